@@ -8,19 +8,28 @@ import type { Replica } from '../gossip/replica/replica.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Time } from '../stream/time.js'
 import { areEnough } from './coherence.js'
+import { peerCount, type Rule } from './options.js'
 import { Waiters } from './wait.js'
 
 /** The options of `settled`. */
 export type SettledOptions = {
   /**
    * How many peers must acknowledge. Default: `'all'`. With `disk: true`, the default is no peer.
+   *
+   * `'connected'` means the peers that are connected at the call, for as long as they stay
+   * connected. Without any, the call resolves immediately.
    */
-  peers?: number | 'all' | undefined
+  peers?: number | 'all' | 'connected' | undefined
   /** Milliseconds until the call rejects with `ERR_TIMEOUT`. Default: no timeout. */
   timeoutMs?: number | undefined
   /** Whether to wait for the journal. Default false. */
   disk?: boolean | undefined
 }
+
+/** The rule for the option `peers`. */
+export const settledPeers: Rule = [
+  "'all', 'connected' or a whole number above zero", (value) => value === 'connected' || peerCount[1](value)
+]
 
 /** The maximum number of missing hosts that an error names. */
 const namedMax = 5
@@ -40,11 +49,16 @@ export class AckWaiter {
   /**
    * Waits until `peers` hosts have acknowledged all local writes so far. Resolves with their names.
    */
-  wait(peers: number | 'all', timeoutMs: number | undefined): Promise<string[]> {
+  wait(peers: number | 'all' | 'connected', timeoutMs: number | undefined): Promise<string[]> {
     const seq = this.gossip.own.held.have
     const confirmed = new Set<string>()
+    const atCall = peers === 'connected' ? new Set(this.#connected()) : null
+    const unconfirmed = (): string[] => {
+      const hosts = atCall === null ? [...this.everyone()] : this.#connected().filter((host) => atCall.has(host))
+      return [...new Set(hosts)].filter((host) => !confirmed.has(host))
+    }
     const onTimeout = (): never => {
-      const missing = [...this.everyone()].filter((host) => !confirmed.has(host)).slice(0, namedMax)
+      const missing = unconfirmed().slice(0, namedMax)
       const named = missing.length === 0 ? '' : ` (missing: ${missing.join(', ')})`
       const what = `${confirmed.size} of ${peers} peers confirmed within ${timeoutMs} ms${named}`
       throw new GossipError('ERR_TIMEOUT', `${what}; what was written stays written.`)
@@ -52,7 +66,8 @@ export class AckWaiter {
     const sizeBefore = this.#waiters.size
     const hosts = this.#waiters.waitUntil(() => {
       this.#addHolders(seq, confirmed)
-      return (seq === 0 || areEnough(confirmed, peers, this.everyone())) && [...confirmed]
+      if (seq === 0) return [...confirmed]
+      return (peers === 'connected' ? unconfirmed().length === 0 : areEnough(confirmed, peers, this.everyone())) && [...confirmed]
     }, { timeoutMs, onTimeout })
     // Peers delay their acknowledgements unless they are asked.
     if (this.#waiters.size > sizeBefore) for (const { sender, sends } of this.gossip.sessions) if (sends) sender.confirm()
@@ -66,6 +81,12 @@ export class AckWaiter {
 
   close(): void {
     if (this.#waiters.size > 0) this.#waiters.rejectAll(closedError(this.gossip.own.host, 'what it wrote stays written here'))
+  }
+
+  /** The connected hosts to which this host sends all its changes. */
+  #connected(): string[] {
+    const served = [...this.gossip.sessions].filter(({ sends, withholds }) => sends && !withholds)
+    return served.flatMap(({ peer }) => peer?.host ?? [])
   }
 
   /** Adds the connected hosts that hold all local changes up to `seq`. */

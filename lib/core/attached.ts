@@ -59,8 +59,8 @@ export abstract class Attached<E extends Events & { [K in keyof E]: unknown[] }>
   /**
    * Waits until `peers` peers have acknowledged all local writes so far, and resolves with their
    * host names. The default, `'all'`, means all expected and connected peers, and at least one.
-   * Only directly connected hosts acknowledge. If nothing was ever written, it resolves
-   * immediately.
+   * `'connected'` means the connected peers, which may be none. Only directly connected hosts
+   * acknowledge. If nothing was ever written, it resolves immediately.
    *
    * With `disk: true` it waits until the journal has all changes held so far. It then waits for
    * peers only if `peers` is set too.

@@ -17,7 +17,7 @@ import type { SessionStream } from '../stream/duplex.js'
 import { realTime, type Time } from '../stream/time.js'
 import type { Frame } from '../wire/message.js'
 import { othersBy } from '../wire/parse.js'
-import { AckWaiter, type SettledOptions } from './ack-waiter.js'
+import { AckWaiter, settledPeers, type SettledOptions } from './ack-waiter.js'
 import { Coherence, type Doubt } from './coherence.js'
 import type { PeerEvents } from './events.js'
 import { GracefulClose } from './graceful-close.js'
@@ -25,7 +25,7 @@ import { JournalCloser } from './journal-closer.js'
 import type { Key } from './key.js'
 import type { Kinds } from './kinds.js'
 import { lifeOf, unforeseenKey } from './life.js'
-import { checkCore, checkExpected, checkOptions, flag, leaves, peerCount, sessionOptions, span } from './options.js'
+import { checkCore, checkExpected, checkOptions, flag, leaves, sessionOptions, span } from './options.js'
 import type { CloseOptions, CoreOptions, StreamOptions } from './options.js'
 import { keyCheckOf, kindsOf, limitsOf, partFor, type Parts } from './parts.js'
 import type { ConfirmOptions, Proof, Proofs } from './proofs.js'
@@ -133,8 +133,8 @@ export class Core extends Emitter<PeerEvents> {
   /**
    * Waits until `peers` peers have acknowledged all local writes so far, and resolves with their
    * host names. The default, `'all'`, means all expected and connected peers, and at least one.
-   * Only directly connected hosts acknowledge. If nothing was ever written, it resolves
-   * immediately.
+   * `'connected'` means the connected peers, which may be none. Only directly connected hosts
+   * acknowledge. If nothing was ever written, it resolves immediately.
    *
    * With `disk: true` it waits until the journal has all changes held so far. It then waits for
    * peers only if `peers` is set too.
@@ -143,7 +143,7 @@ export class Core extends Emitter<PeerEvents> {
    * `ERR_CLOSED`. The writes are not undone.
    */
   async settled(options: SettledOptions = {}): Promise<string[]> {
-    checkOptions(options, { peers: peerCount, timeoutMs: span, disk: flag }, 'settled')
+    checkOptions(options, { peers: settledPeers, timeoutMs: span, disk: flag }, 'settled')
     const { disk = false, peers = disk ? undefined : 'all', timeoutMs } = options
     this.checkOpen('nothing can be settled')
     this.ackWaiter ??= new AckWaiter(this.gossip, this.time, () => this.everyone())

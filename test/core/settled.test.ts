@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises'
 import test from 'tape'
 import { createStore, link, type Store } from '../../index.js'
 import { Clock, runPromises } from '../clock.js'
-import { join, storeAt, storesAt } from '../stores.js'
+import { FakePeer, join, storeAt, storesAt } from '../stores.js'
 
 /** How much of virtual time passes until a promise is kept; the most that is waited, if it is not. */
 async function msUntil(clock: Clock, promise: Promise<unknown>, mostMs = 1_000): Promise<number> {
@@ -118,4 +118,23 @@ test('receives a peer\'s reply immediately when it is written in the turn of the
     t.equal(await Promise.race([heard, setTimeout(30_000, 'late', { ref: false })]), 'heard', `${first} wrote before`)
     await Promise.all([asked.close(), answering.close()])
   }
+})
+
+test("waits only for the peers that are and stay connected when peers is 'connected'", async (t) => {
+  const clock = new Clock()
+  const [a, b] = [storeAt(clock, 'a', { expect: ['away'] }), storeAt(clock, 'b')]
+  a.counter('calls').increment()
+  t.deepEqual(await a.settled({ peers: 'connected' }), [], 'without a peer')
+  link(a, b)
+  const mute = new FakePeer(a.createStream()).hello('mute')
+  clock.run(100)
+  a.counter('calls').increment()
+  const late = a.settled({ peers: 'connected', timeoutMs: 50 }).catch((error: Error) => error.message)
+  const settled = a.settled({ peers: 'connected' })
+  new FakePeer(a.createStream()).hello('later')
+  t.equal(await msUntil(clock, settled, 100), 100)
+  t.match(String(await late), /\(missing: mute\)/)
+  mute.stop()
+  t.ok(await msUntil(clock, settled, 100) < 100)
+  t.deepEqual(await settled, ['b'])
 })
