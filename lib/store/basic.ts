@@ -24,7 +24,7 @@ import type { Source } from '../pull.js'
 import { openKinds, type StoreKind } from './added-kinds.js'
 import { Counter } from './counter.js'
 import type { WriteOptions } from './handle.js'
-import { anyName, keyOf, ValueListeners } from './listeners.js'
+import { keyOf, ValueListeners } from './listeners.js'
 import { entriesOf, namesOf, type Entry } from './names.js'
 import { storeFactory, type AnyStoreOptions, type StoreOptions } from './options.js'
 import { Reader, viewOf, type ChangeView } from './reader.js'
@@ -50,7 +50,8 @@ export class BasicStore extends Attached<StoreEvents> {
   trial?: Trial | undefined
   /** @internal */
   readonly opened: ReturnType<typeof openKinds>
-  protected isClosed = false
+  /** @internal */
+  isClosed = false
 
   /**
    * `create` is called to create the core, unless the option `gossip` passes a shared one. `own`
@@ -99,6 +100,14 @@ export class BasicStore extends Attached<StoreEvents> {
     const given = [...this.opened.keys()].join(', ') || 'none'
     const problem = `this host was not given the kind ${shown(kindName || kind)}, but ${given}`
     throw misuse(`${problem}: pass it in createStore({ kinds: [...] })`)
+  }
+
+  /**
+   * The time by this store's clock (the option `now`), in milliseconds since 1970. Expiries are
+   * judged by it: `{ expire: store.now() + 60_000 }`.
+   */
+  now(): number {
+    return this.gossip.clock()
   }
 
   /**
@@ -192,9 +201,13 @@ export class BasicStore extends Attached<StoreEvents> {
         const { name } = change
         if (name.kind === eventKind) return
         this.opened.get(name.kind)?.take?.(change)
-        this.markChanged(name)
-        if (!this.hasListeners('change')) return
-        this.emit('change', viewOf(this.gossip, change), this.gossip.sessions.of(change.from)?.peer?.host ?? null)
+        const key = this.markChanged(name)
+        const isLocal = key !== null && change.from === 0 && change.author === this.gossip.own
+        if (this.hasListeners('change')) {
+          this.emit('change', viewOf(this.gossip, change), this.gossip.sessions.of(change.from)?.peer?.host ?? null)
+        }
+        // This comes last, because a subscriber may write, and events must keep their order.
+        if (isLocal) this.valueListeners.callSubscribers(key)
       },
       expire: (name) => {
         if (name.kind === eventKind) return
@@ -205,12 +218,16 @@ export class BasicStore extends Attached<StoreEvents> {
     }
   }
 
-  /** Schedules the value listeners of a name that has changed or expired. */
-  private markChanged(name: { kind: string; text: string }): void {
+  /**
+   * Schedules the value listeners of a name that has changed or expired, and returns their key.
+   * Returns null if the store has no value listeners.
+   */
+  private markChanged(name: { kind: string; text: string }): string | null {
     const { valueListeners } = this
-    if (valueListeners.isIdle) return
-    valueListeners.markChanged(anyName)
-    valueListeners.markChanged(keyOf(name.kind, this.titleOf(name.kind, name.text)))
+    if (valueListeners.isIdle) return null
+    const key = keyOf(name.kind, this.titleOf(name.kind, name.text))
+    valueListeners.markChanged(key)
+    return key
   }
 
   /** Stops writes and listeners. */

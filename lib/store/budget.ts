@@ -70,8 +70,9 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
     return name === undefined ? 0 : this.kind.granted(name)
   }
 
+  /** `available` and `left`. Once `subscribe` was used, it is the same object until they change. */
   get value(): BudgetValue {
-    return { available: this.available, left: this.left }
+    return this.stable({ available: this.available, left: this.left })
   }
 
   /**

@@ -21,7 +21,7 @@ export class Counter<N = number> extends Handle<CounterKind<N>, N> {
    * rounded.
    */
   get value(): N {
-    return totalOf(this.kind, this.found())
+    return this.stable(totalOf(this.kind, this.found()))
   }
 
   /**
@@ -42,6 +42,10 @@ export class Counter<N = number> extends Handle<CounterKind<N>, N> {
   decrement(n?: N, options?: WriteOptions): Reading<N> {
     const { numbers } = this.kind
     return this.add(numbers.subtract(numbers.zero, this.checked(n)), options)
+  }
+
+  protected override isEqual(a: N, b: N): boolean {
+    return this.kind.numbers.compare(a, b) === 0
   }
 
   private add(n: N, options: WriteOptions | undefined): Reading<N> {

@@ -41,9 +41,9 @@ export class Elements extends Handle<SetKind, string[]> {
     return [...this.elements]
   }
 
-  /** @internal */
+  /** Like `values()`. Once `subscribe` was used, it is the same array until the set changes. */
   get value(): string[] {
-    return this.values()
+    return this.stable(this.values())
   }
 
   /**

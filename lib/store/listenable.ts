@@ -2,7 +2,7 @@
  * Defines the base class of all handles, such as the result of `store.counter(name)`. It reads a
  * name's value, and subscribes to its changes.
  */
-import { check, checkOptions, hasCalls } from '../core/options.js'
+import { call, check, checkOptions, hasCalls } from '../core/options.js'
 import type { Rule } from '../core/options.js'
 import { misuse, type GossipError } from '../errors.js'
 import type { Kind } from '../kinds/kind.js'
@@ -24,7 +24,13 @@ const change: Rule = ['"change"', (event) => event === 'change']
 /** The rule for the option `signal`. */
 export const abortSignal: Rule = ['an AbortSignal', (value) => hasCalls(value, ['addEventListener'])]
 
+/** Adds a listener, and returns a function that removes it. */
+export type Subscribe = (listener: () => void) => () => void
+
 export abstract class Listenable<K extends Kind, Value> extends Shown {
+  /** Set at the first use of `subscribe`. `last` is the value that was last returned. */
+  declare private watched?: { subscribe: Subscribe; last?: Value }
+
   constructor(
     /** The name for which this handle was created. */
     readonly name: string,
@@ -34,11 +40,7 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
     super()
   }
 
-  /**
-   * The plain value.
-   *
-   * @internal
-   */
+  /** The value, as known to this host. */
   abstract get value(): Value
 
   /** @internal */
@@ -82,6 +84,45 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   changes(options: Ending = {}): AsyncGenerator<Value, void, undefined> {
     checkOptions(options, { signal: abortSignal }, 'changes')
     return this.store.valueListeners.changes(this, options)
+  }
+
+  /**
+   * Adds a listener that is called without arguments when the value may have changed, and returns a
+   * function that removes it. After a local write, the listener runs before the write returns.
+   * After remote changes and after the expiry, it runs once for each turn.
+   *
+   * It needs no `this`, and is the same function each time. From its first use, this handle's
+   * `value` is the same object until it changes, so do not modify that object. This is what React
+   * needs: `useSyncExternalStore(handle.subscribe, () => handle.value)`.
+   *
+   * @throws GossipError `ERR_OPTION` if `listener` is not a function.
+   */
+  get subscribe(): Subscribe {
+    // React reads `value` before it subscribes. So the getter, not the call, makes values stable.
+    this.watched ??= {
+      subscribe: (listener) => {
+        check('a listener', call, listener ?? null)
+        return this.watch(listener)
+      }
+    }
+    return this.watched.subscribe
+  }
+
+  /** Implements `subscribe`. */
+  protected watch(listener: () => void): () => void {
+    return this.store.valueListeners.subscribe(this.key, listener)
+  }
+
+  /** Returns `value`. Once `subscribe` was used, returns the last value instead if it is equal. */
+  protected stable(value: Value): Value {
+    const { watched } = this
+    if (watched === undefined) return value
+    if (watched.last === undefined || !this.isEqual(watched.last, value)) watched.last = value
+    return watched.last
+  }
+
+  protected isEqual(a: Value, b: Value): boolean {
+    return JSON.stringify(a) === JSON.stringify(b)
   }
 
   /** The kind and name, for error messages. */

@@ -1,7 +1,7 @@
 /**
  * Notifies the subscribers of single names: the listeners of `handle.on('change')`, and the
  * iterators of `handle.changes()`. Each gets the new value, once for all changes in one turn of the
- * event loop.
+ * event loop. The listeners of `handle.subscribe` are called at once after a local write.
  */
 import { onAbort } from '../core/wait.js'
 import { Listeners } from '../emitter.js'
@@ -26,6 +26,7 @@ export const anyName = ''
 export class ValueListeners extends Listeners {
   /** The keys of names that have changed since the listeners were last called. */
   readonly #changed = new Set<string>()
+  #isFlushDue = false
   #isClosed = false
 
   constructor(private readonly store: BasicStore) {
@@ -39,9 +40,22 @@ export class ValueListeners extends Listeners {
 
   /** Records that a name has changed or expired. Its listeners are called after this turn. */
   markChanged(key: string): void {
-    if (!this.all.has(key)) return
-    if (this.#changed.size === 0) this.store.core.time.soon(() => this.#flush())
-    this.#changed.add(key)
+    this.#schedule(anyName)
+    this.#schedule(key)
+    this.#schedule(subscribersOf(key))
+  }
+
+  /** Calls the listeners of `handle.subscribe` now, instead of after this turn. */
+  callSubscribers(key: string): void {
+    if (this.#changed.delete(subscribersOf(key))) this.#call(subscribersOf(key))
+  }
+
+  /** Adds a listener of `handle.subscribe`, and returns a function that removes it. */
+  subscribe(key: string, listener: () => void): () => void {
+    // The wrapper keeps two subscriptions of one listener apart.
+    const own = (): void => listener()
+    this.add(subscribersOf(key), own)
+    return () => this.remove(subscribersOf(key), own)
   }
 
   /**
@@ -99,8 +113,25 @@ export class ValueListeners extends Listeners {
   #flush(): void {
     const keys = [...this.#changed]
     this.#changed.clear()
-    for (const key of keys) this.notify(undefined, key, [], (error) => this.store.reportError(error))
+    this.#isFlushDue = false
+    for (const key of keys) this.#call(key)
   }
+
+  #schedule(key: string): void {
+    if (!this.all.has(key)) return
+    if (!this.#isFlushDue) this.store.core.time.soon(() => this.#flush())
+    this.#isFlushDue = true
+    this.#changed.add(key)
+  }
+
+  #call(key: string): void {
+    this.notify(undefined, key, [], (error) => this.store.reportError(error))
+  }
+}
+
+/** The key of the listeners that `subscribe` has added to the name with that key. */
+function subscribersOf(key: string): string {
+  return `\u0000${key}`
 }
 
 /** The key of a name's listeners. */

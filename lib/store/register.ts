@@ -43,7 +43,7 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
 
   /**
    * A fresh copy of the latest value. Undefined if there is none, it was cleared, or `check`
-   * rejects it.
+   * rejects it. Once `subscribe` was used, it is the same copy until the value changes.
    *
    * Throws if `check` throws.
    */
@@ -51,8 +51,7 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
     const { text } = this
     if (text === null) return undefined
     const value = JSON.parse(text) as Json
-    if (this.guard === undefined) return value as T
-    return this.guard(value) ? value : undefined
+    return this.guard === undefined || this.guard(value) ? this.stable(value as T) : undefined
   }
 
   /**

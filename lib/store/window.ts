@@ -105,6 +105,32 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
     return this.read()
   }
 
+  /** Also calls the listener when counts leave the window, which is not a change in the log. */
+  protected override watch(listener: () => void): () => void {
+    const { store } = this
+    const stepMs = this.spanMs / steps
+    let cancel = (): void => {}
+    const arm = (): void => {
+      cancel()
+      const { value } = this
+      if (value === 0) return
+      cancel = store.core.time.after(stepMs - (store.now() % stepMs), () => {
+        if (store.isClosed) return
+        arm()
+        if (this.value !== value) store.call(listener)
+      }, true)
+    }
+    const unsubscribe = super.watch(() => {
+      arm()
+      listener()
+    })
+    arm()
+    return () => {
+      cancel()
+      unsubscribe()
+    }
+  }
+
   private period(at: number): Period {
     return new Period(this.name, this.kind, this.store, Math.floor(at / this.spanMs) * this.spanMs, this.spanMs)
   }
