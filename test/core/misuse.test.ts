@@ -86,7 +86,7 @@ const misuse: Record<string, [call: (scene: Scene) => unknown, says: RegExp][]> 
 
 /** Calls that take nothing, or for which anything does. */
 const easy = new Set([
-  'isGossipError', 'Store.doubts', 'Store.peers', 'Store.statistics', 'Store.forget', 'Store.reauthorize', 'Bus.off', 'Bus.removeListener', 'Bus.offAny', 'Bus.drained', 'Bus.doubts', 'Bus.peers', 'Bus.toJSON', 'Flood.drained',
+  'isGossipError', 'Store.doubts', 'Store.peers', 'Store.statistics', 'Store.now', 'Store.forget', 'Store.reauthorize', 'Bus.off', 'Bus.removeListener', 'Bus.offAny', 'Bus.drained', 'Bus.doubts', 'Bus.peers', 'Bus.toJSON', 'Flood.drained',
   'Flood.doubts', 'Flood.peers', 'Core.doubts', 'Core.peers', 'Core.statistics', 'Core.forget', 'Core.reauthorize', 'Elements.has', 'Elements.values'
 ])
 
@@ -95,7 +95,7 @@ const inner = new Set([
   'constructor', 'open', 'confirm', 'expectPeer', 'forgetPeer', 'everyone', 'end', 'attach', 'expects', 'peer', 'checkOpen',
   'emitError', 'notify', 'observer', 'review', 'reader', 'checkName', 'markChanged', 'plainOf', 'titleOf', 'send', 'receive',
   'add', 'finish', 'keep', 'drop', 'idOf', 'tooManyAuthors', 'tryClear', 'take', 'sweep', 'attempt', 'removal', 'checked', 'outOfRange',
-  'writeText', 'textOf'
+  'writeText', 'textOf', 'isEqual'
 ])
 
 /** How many classes beside that of listeners a thing is of. */
