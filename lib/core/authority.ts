@@ -5,7 +5,7 @@ import { sessionError, untold } from '../errors.js'
 import type { KeyCheck } from '../gossip/sync/access.js'
 import { Permit } from '../gossip/sync/access.js'
 import type { Rights } from '../gossip/sync/access.js'
-import { check, checkOptions, type Rule, type Rules } from './options.js'
+import { check, checkOptions, flag, type Rule, type Rules } from './options.js'
 
 /** A peer that asks for access. */
 export type Stranger = {
@@ -21,18 +21,22 @@ export type Stranger = {
   proven: boolean
 }
 
-/** Returns a peer's rights. `true` grants all rights; `false` grants none, and ends the session. */
+/**
+ * Returns a peer's rights. `true` is the same as `{}`: all rights, and the default of `server`.
+ * `false` grants none, and ends the session.
+ */
 export type Authorize = (peer: Stranger) => Rights | boolean
 
 const isRight = (value: unknown): boolean => typeof value === 'boolean' || typeof value === 'function'
 const right: Rule = ['true, false or a function', isRight]
 const rights = {
-  read: right, write: right, relay: [`${right[0]}, or an array of hosts`, (value) => isRight(value) || Array.isArray(value)]
+  read: right, write: right, relay: [`${right[0]}, or an array of hosts`, (value) => isRight(value) || Array.isArray(value)],
+  packets: right, server: flag
 } as const satisfies Rules<Rights>
 // Refuse a promise (from an async function) and a Map. They have no properties `read`, `write` and
 // `relay`, and a missing right counts as granted. So they would grant everything.
 const answer: Rule = [
-  'true, false or an object of read, write, relay (no promise)',
+  'true, false or an object of read, write, relay, packets, server (no promise)',
   (value) => typeof value === 'boolean' || ({}).toString.call(value) === '[object Object]'
 ]
 
@@ -54,9 +58,12 @@ export function authorityOf(authorize: Authorize, emitError: (error: unknown) =>
   return (stream, { host, life }) => {
     const given = ask(() => checked(authorize({ host, life, id: stream.id, proven: stream.host !== null })))
     if (given === false) throw sessionError('ERR_RIGHT', `${host} is allowed nothing here (authorize)`, untold)
-    if (given === true) return null
-    const { read, write, relay } = given
-    return new Permit(host, { read: guarded(read), write: guarded(write), relay: guarded(relay) })
+    const isServer = stream.isPublic !== true
+    if (given === true) return isServer ? null : new Permit(host, { server: false })
+    const { read, write, relay, packets, server = isServer } = given
+    return new Permit(host, {
+      read: guarded(read), write: guarded(write), relay: guarded(relay), packets: guarded(packets), server
+    })
   }
 }
 

@@ -7,22 +7,34 @@
  *
  * A change that its sender may not write is refused. The session requests it again once the sender
  * has the right.
+ *
+ * Names that begin with `_server/` are for servers only, whatever `read` and `write` allow.
  */
 import type { Change } from '../../log/change.js'
 import type { Author } from '../../log/author.js'
+import { isServerName } from '../../log/server-names.js'
 import type { Handshake } from './handshake.js'
 import type { Peer } from './peer.js'
+
+/** What is known of a peer's stream, apart from what the peer says. */
+export type Access = {
+  /** The stream's label. */
+  id: string | null
+  /** The host that the stream was made for. */
+  host: string | null
+  /** Whether the peer came by a way that is open to web pages. */
+  isPublic?: boolean | undefined
+}
 
 export type KeyCheck = {
   /** Begins the handshake of a new session; null if the network has no key. */
   handshake: (() => Handshake) | null
   /**
-   * Returns a peer's rights; null for all rights. `stream` has the stream's label, and the host
-   * that the stream was made for.
+   * Returns a peer's rights; null for all rights.
    *
    * @throws GossipError if the peer has no rights at all.
    */
-  authorize(stream: { id: string | null; host: string | null }, peer: Peer): Permit | null
+  authorize(stream: Access, peer: Pick<Peer, 'host' | 'life'>): Permit | null
 }
 
 /** Admits every peer, with all rights. */
@@ -31,7 +43,7 @@ export const openKeyCheck: KeyCheck = { handshake: null, authorize: () => null }
 /** The kind and name of a change. */
 export type Place = { kind: string; name: string }
 
-/** The rights of a peer; a right that is left out is granted. */
+/** The rights of a peer. A right that is left out is granted, except for `server`. */
 export type Rights = {
   /** What the peer may read: everything, nothing, or some names. */
   read?: boolean | ((place: Place) => boolean) | undefined
@@ -39,12 +51,26 @@ export type Rights = {
   write?: boolean | ((place: Place) => boolean) | undefined
   /** The other hosts whose changes the peer may relay: all, none, or some. */
   relay?: boolean | readonly string[] | ((host: string) => boolean) | undefined
+  /**
+   * Whether the peer may send packets and questions to this node. A function gets the packet's
+   * channel, or null for `node.send` and `node.ask`. A forbidden packet ends the link with
+   * `ERR_RIGHT`. The peer may always answer this node's questions.
+   */
+  packets?: boolean | ((channel: string | null) => boolean) | undefined
+  /**
+   * Whether the peer may use the names and channels that begin with `_server/`. The other rights
+   * still apply to them. Default: false for a peer that dialled this node by WebSocket, because it
+   * may be a web page; true for all others.
+   */
+  server?: boolean | undefined
 }
 
 /** Checks the rights of one peer. None of these methods may throw. */
 export class Permit {
-  /** Whether the peer may not read everything. */
+  /** Whether the right `read` is restricted. */
   readonly partial: boolean
+  /** Whether the peer may use the names and channels that begin with `_server/`. */
+  readonly isServer: boolean
 
   constructor(
     /** The peer's host name. */
@@ -52,16 +78,31 @@ export class Permit {
     private readonly rights: Rights
   ) {
     this.partial = (rights.read ?? true) !== true
+    this.isServer = rights.server ?? true
   }
 
   /** Whether the peer may read a change. */
   canRead({ name: { kind, text } }: Change): boolean {
-    return isAllowed(this.rights.read, kind, text)
+    return this.allows('read', kind, text)
   }
 
   /** Whether the peer may write a change of that author to that name. */
   canWrite(author: Author, kind: string, text: string): boolean {
-    return (author.host === this.host || this.#relays(author.host)) && isAllowed(this.rights.write, kind, text)
+    return (author.host === this.host || this.#relays(author.host)) && this.allows('write', kind, text)
+  }
+
+  /** Whether the peer may read or write a name. */
+  allows(access: 'read' | 'write', kind: string, name: string): boolean {
+    if (!this.isServer && isServerName(name)) return false
+    const right = this.rights[access] ?? true
+    return typeof right === 'function' ? right({ kind, name }) : right
+  }
+
+  /** Whether the peer may send a packet or a question on a channel. */
+  canSend(channel: string | null): boolean {
+    if (!this.isServer && isServerName(channel ?? '')) return false
+    const { packets = true } = this.rights
+    return typeof packets === 'function' ? packets(channel) : packets
   }
 
   #relays(host: string): boolean {
@@ -69,8 +110,4 @@ export class Permit {
     if (typeof relay === 'boolean') return relay
     return typeof relay === 'function' ? relay(host) : relay.includes(host)
   }
-}
-
-function isAllowed(right: Rights['read'], kind: string, name: string): boolean {
-  return typeof right === 'function' ? right({ kind, name }) : right ?? true
 }
