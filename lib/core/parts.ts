@@ -113,8 +113,9 @@ export function limitsOf({ bounds }: Parts, given?: GivenLimits): Limits {
 export function keyCheckOf(parts: Parts, { key, authorize, random }: CoreOptions, emitError: (error: unknown) => void): KeyCheck {
   return {
     handshake: key === undefined ? null : partFor(parts, 'access', 'key').handshakesOf(key, random),
+    // Without `authorize`, the part still keeps the names of servers from pages.
     authorize: authorize === undefined
-      ? openKeyCheck.authorize
+      ? parts.access?.authorityOf(() => true, emitError) ?? openKeyCheck.authorize
       : partFor(parts, 'access', 'authorize').authorityOf(authorize, emitError)
   }
 }

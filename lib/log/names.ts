@@ -17,6 +17,7 @@ import type { HashKey } from './hash.js'
 import { Block, blockBits, blockRows, newColumn, placeOf, Rows } from './rows.js'
 import { NameHashTable } from './name-hash-table.js'
 import { Expiry } from './expiry.js'
+import { isServerName } from './server-names.js'
 import { Texts } from './texts.js'
 
 /** The cells of a name form a linked list up to this length. Above it, the name gets an index. */
@@ -189,6 +190,8 @@ export class Names extends Rows<NameBlock, Name> {
   readonly groups = new Map<string, Group>()
   /** How many names were ever added. */
   made = 0
+  /** Whether a name was ever added that only servers may read. */
+  hasServerName = false
   /**
    * A cache of the last lookup and its row, because one write looks up the same name several times.
    */
@@ -249,6 +252,7 @@ export class Names extends Rows<NameBlock, Name> {
     const block = this.blocks[row >> blockBits] as NameBlock
     const i = placeOf(row)
     this.made += 1
+    this.hasServerName ||= isServerName(text)
     if (block.used === 1) {
       block.group = group
       block.id = this.made

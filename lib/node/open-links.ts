@@ -48,7 +48,7 @@ export class OpenLinks {
     link.proven = connection.host !== undefined
     const port = new LinkPort(link, this.links)
     const options = {
-      id: connection.user ?? link.uri ?? link.address, host: connection.host ?? null,
+      id: connection.user ?? link.uri ?? link.address, host: connection.host ?? null, isPublic: connection.isPublic,
       expected: false, send: true, receive: true, delayMs: 0, extension: port
     }
     const { session, stream } = this.core.open(options, {

@@ -7,6 +7,7 @@
  */
 import type { Link, LinkMessage } from '../dial/link.js'
 import type { Outbox, PendingPacket } from '../dial/outbox.js'
+import { sessionError } from '../errors.js'
 import type { Peer } from '../gossip/sync/peer.js'
 import type { Extension, Session } from '../gossip/sync/session.js'
 import type { Frame, Link as LinkFrame } from '../wire/message.js'
@@ -68,6 +69,10 @@ export class LinkPort implements Extension {
       return this.links.receive(this.link, { choice, keeps, uris })
     }
     const { packet, reply } = message
+    const isAnswer = reply?.question === null
+    if (!isAnswer && this.session?.permit?.canSend(null) === false) {
+      throw sessionError('ERR_RIGHT', `${this.#host} sent a packet without the right to (authorize)`, 'the packet was dropped')
+    }
     // An answer confirms its question, and all packets before it.
     if (reply !== null) this.#confirmUpTo(this.sent.findIndex(({ pending }) => pending.frame.q === reply.answerTo))
     this.links.node.receive(this.#host, packet, reply)

@@ -16,6 +16,8 @@ export interface Connection extends Duplex<Uint8Array, Uint8Array | string> {
   readonly host?: string | undefined
   /** The authenticated user, if known. It replaces the address as the peer's `id`. */
   readonly user?: string | undefined
+  /** Whether the peer may be a web page. It then lacks the right `server`, unless granted. */
+  readonly isPublic?: boolean | undefined
   /** Closes both directions immediately, and discards unsent data. */
   destroy(error?: Error): void
 }

@@ -2,7 +2,7 @@
  * Shares code between the transports over IP: DNS lookup, `localhost`, listening and dialling.
  */
 import dns, { type LookupAddress } from 'node:dns'
-import { isIP, type AddressInfo, type LookupFunction, type Server, type Socket } from 'node:net'
+import { isIP, type AddressInfo, type ListenOptions, type LookupFunction, type Server, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import type { Server as TlsServer, TLSSocket } from 'node:tls'
 import { GossipError } from '../errors.js'
@@ -143,6 +143,8 @@ export type Listening = { address: string; port: number; close: () => void }
 /**
  * Listens with servers from `make`. `localhost` gets one server for each loopback address that this
  * machine has.
+ *
+ * Port 0 is exclusive. Otherwise all workers of Node's `cluster` would share one port.
  */
 export async function listenAt(host: string, port: number, make: () => Server, tries = 1): Promise<Listening> {
   const hosts = isLocalhost(host) ? loopbacks : [host]
@@ -153,7 +155,7 @@ export async function listenAt(host: string, port: number, make: () => Server, t
   for (const one of hosts) {
     const server = make()
     try {
-      await listen(server, { host: one, port: port === 0 ? first()?.port ?? 0 : port })
+      await listen(server, { host: one, port: port === 0 ? first()?.port ?? 0 : port, exclusive: port === 0 })
       servers.push(server)
     } catch (error) {
       const code = ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code ?? ''
@@ -176,7 +178,7 @@ export async function listenAt(host: string, port: number, make: () => Server, t
  * Later errors are ignored. Each concerns one connection that could not be accepted, and its client
  * sees the failure.
  */
-export function listen(server: Server, where: { host: string; port: number } | { path: string }): Promise<void> {
+export function listen(server: Server, where: ListenOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     server.on('error', (cause) => {
       reject(new GossipError('ERR_OPTION', `cannot listen: ${cause.message}; nothing was changed.`, { cause }))

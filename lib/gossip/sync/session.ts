@@ -31,6 +31,8 @@ export type SessionOptions = {
   id: string | null
   /** The host that must be at the other end, if that is known. */
   host: string | null
+  /** Whether the peer came by a way that is open to web pages. See `Rights.server`. */
+  isPublic?: boolean | undefined
   /** Whether the other end is expected back when the session ends. */
   expected: boolean
   /** Whether this host sends changes. */
@@ -151,7 +153,8 @@ export class Session {
    * peer cannot confirm that it holds everything.
    */
   get withholds(): boolean {
-    return this.permit?.partial === true
+    const { permit } = this
+    return permit !== null && (permit.partial || (!permit.isServer && this.replica.log.names.hasServerName))
   }
 
   /**
