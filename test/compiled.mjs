@@ -22,7 +22,7 @@ export async function compile(root, place) {
   const ours = { ...shared, outdir: folder, outbase: '.', splitting: true, format: 'esm', packages: 'external', sourcemap: true, sourcesContent: false }
   const tape = join(folder, 'tape/index.cjs')
   await build({ ...shared, stdin: { contents: "module.exports = require('tape')", resolveDir: root }, outfile: tape })
-  const tests = readdirSync(join(root, 'test'), { recursive: true }).filter((path) => path.endsWith('.test.ts')).map((path) => join('test', path))
+  const tests = readdirSync(join(root, 'test'), { recursive: true }).filter((path) => path.endsWith('.test.ts') && !path.includes('node_modules')).map((path) => join('test', path))
   await build({ ...ours, entryPoints: [...tests, ...started], chunkNames: 'part-[hash]', define: { 'import.meta.url': 'sourceUrl' }, plugins: [placed(tape)] })
   // Examples name each other as they are run. Of errors a test loads a second copy.
   const examples = readdirSync(join(root, 'example')).filter((path) => path.endsWith('.ts')).map((path) => join('example', path))

@@ -55,7 +55,7 @@ const layers: readonly (readonly string[])[] = [
   ['store', 'flood', 'bus', 'transport'],
   ['journal'],
   ['node', 'sim'],
-  ['cli']
+  ['plugs', 'cli']
 ]
 
 const streamLayer = layers.findIndex((layer) => layer.includes('stream'))

@@ -88,7 +88,7 @@ function pathOf(name) {
 
 function testFiles() {
   return readdirSync(join(root, 'test'), { recursive: true })
-    .filter((name) => name.endsWith('.test.ts'))
+    .filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules'))
     .map((name) => `test/${name.split(sep).join('/')}`)
     .sort()
 }
