@@ -1,18 +1,29 @@
 /**
- * What a row is given: how often to measure, which rivals there are, and hosts that are gone when it is over.
+ * Gives a row its sizes, its rivals and its processes, and ends these processes after each measurement.
  */
+import type { AnyDeeds } from './deeds.js'
 import type { Figure } from './figures.js'
 import { Host } from './host.js'
+import { Server, type ServerName } from './server.js'
 import { missingFor, type SystemName } from './systems.js'
 
+/** Measures one subject once. It gives one number, or several by name; '' names the main one. */
+type Measure<Subject> = (subject: Subject) => Promise<number | Record<string, number>>
+
+/** The figures by `subject` or `subject: part`, and a note for each subject that failed. */
+type Measured = { figures: Map<string, Figure>; notes: string[] }
+
+type Process = { end(): Promise<void> }
+
 export class Bench {
-  private readonly hosts = new Set<Host>()
+  private readonly processes = new Set<Process>()
+  private isClosed = false
 
   constructor(
     readonly quick: boolean,
     /** How often each thing is measured. */
     readonly runs: number,
-    /** What else goes to the reader while it is measured. */
+    /** Reports progress. */
     private readonly say: (line: string) => void
   ) {}
 
@@ -26,46 +37,85 @@ export class Bench {
     return names.filter((name) => missingFor(name).length === 0)
   }
 
-  async start(system: SystemName, name: string, flags: string[] = []): Promise<Host> {
-    const host = await Host.start(system, name, flags)
-    this.hosts.add(host)
-    return host
+  /** Starts a host of a system. */
+  start(system: SystemName, name: string): Promise<Host> {
+    return this.fork('system', name, system)
   }
 
-  async end(): Promise<void> {
-    const hosts = [...this.hosts]
-    this.hosts.clear()
-    await Promise.all(hosts.map((host) => host.end()))
+  /** Starts a script of processes/. */
+  async fork<Deeds extends AnyDeeds>(script: string, name: string, ...args: string[]): Promise<Host<Deeds>> {
+    return this.own(await Host.start<Deeds>(script, name, args))
   }
 
-  /** Measures every subject once, then again, each time in another order. Whoever fails is told and left out, not hidden. */
-  async interleaved<Subject extends string>(
-    subjects: readonly Subject[], unit: string, measure: (subject: Subject, run: number) => Promise<number | Record<string, number>>
-  ): Promise<{ figures: Map<string, Figure>; notes: string[] }> {
+  /** Starts a server, and waits until it answers. */
+  async server(name: ServerName, more: string[] = []): Promise<Server> {
+    return this.own(await Server.start(name, more))
+  }
+
+  /**
+   * Measures one subject after the other, in each run in another order. `runsMin` is for what is
+   * short and varies much; a quick run ignores it.
+   */
+  interleaved<Subject extends string>(
+    subjects: readonly Subject[], unit: string, measure: Measure<Subject>, runsMin = 1
+  ): Promise<Measured> {
+    const runs = Array.from({ length: Math.max(this.runs, this.size(runsMin, 1)) }, (_, run) => run % subjects.length)
+    const order = runs.flatMap((first) => [...subjects.slice(first), ...subjects.slice(0, first)])
+    return this.measure(order.map((subject) => [subject]), unit, measure)
+  }
+
+  /** Measures all subjects at the same time. That suits subjects which mostly wait. */
+  together<Subject extends string>(subjects: readonly Subject[], unit: string, measure: Measure<Subject>): Promise<Measured> {
+    return this.measure(Array.from({ length: this.runs }, () => subjects), unit, measure)
+  }
+
+  /** Ends all processes, also those that a row still starts after it was cut. */
+  close(): Promise<void> {
+    this.isClosed = true
+    return this.end()
+  }
+
+  /** Measures group after group. A subject that fails gets a note, and is left out of later runs. */
+  private async measure<Subject extends string>(
+    groups: (readonly Subject[])[], unit: string, measure: Measure<Subject>
+  ): Promise<Measured> {
     const figures = new Map<string, Figure>()
     const failed = new Map<Subject, string>()
-    for (let run = 0; run < this.runs; run += 1) {
-      for (const [i] of subjects.entries()) {
-        const subject = subjects[(i + run) % subjects.length] as Subject
-        if (failed.has(subject)) continue
-        try {
-          const measured = await measure(subject, run)
-          const parts = typeof measured === 'number' ? { '': measured } : measured
-          for (const [part, value] of Object.entries(parts)) this.put(figures, part === '' ? subject : `${subject}: ${part}`, unit, value)
-          this.say(`  ${subject} ${Object.entries(parts).map(([part, value]) => `${part} ${Math.round(value * 100) / 100}`).join(', ')}`)
-        } catch (error) {
-          failed.set(subject, `${subject}: ${error instanceof Error ? error.message.split('\n')[0] ?? '' : String(error)}`)
-          this.say(`  ${failed.get(subject) ?? ''}`)
-        }
-        await this.end()
+    const once = async (subject: Subject): Promise<void> => {
+      try {
+        const measured = await measure(subject)
+        const parts = Object.entries(typeof measured === 'number' ? { '': measured } : measured)
+        for (const [part, value] of parts) put(figures, part === '' ? subject : `${subject}: ${part}`, unit, value)
+        this.say(`${subject} ${parts.map(([part, value]) => `${part} ${Math.round(value * 100) / 100}`).join(', ')}`)
+      } catch (error) {
+        const note = `${subject}: ${error instanceof Error ? error.message.split('\n')[0] ?? '' : String(error)}`
+        failed.set(subject, note)
+        this.say(note)
       }
+    }
+    for (const group of groups) {
+      await Promise.all(group.filter((subject) => !this.isClosed && !failed.has(subject)).map(once))
+      await this.end()
     }
     return { figures, notes: [...failed.values()] }
   }
 
-  private put(figures: Map<string, Figure>, subject: string, unit: string, value: number): void {
-    const figure = figures.get(subject) ?? { subject, unit, runs: [] }
-    figures.set(subject, figure)
-    figure.runs.push(value)
+  private async own<One extends Process>(one: One): Promise<One> {
+    this.processes.add(one)
+    if (!this.isClosed) return one
+    await this.end()
+    throw new Error('the row was cut')
   }
+
+  private async end(): Promise<void> {
+    const processes = [...this.processes]
+    this.processes.clear()
+    await Promise.all(processes.map((one) => one.end()))
+  }
+}
+
+function put(figures: Map<string, Figure>, subject: string, unit: string, value: number): void {
+  const figure = figures.get(subject) ?? { subject, unit, runs: [] }
+  figures.set(subject, figure)
+  figure.runs.push(value)
 }

@@ -1,22 +1,23 @@
 /**
  * Outcomes as an SVG picture: for each row that has them, bars of ours and its rivals; without scripts or fonts of its own.
  */
-import { median, type Figure, type Outcome } from './figures.js'
+import { median, type Figure } from './figures.js'
+import type { Result } from './results.js'
 import { shown } from './table.js'
-
-type About = { node: string; cpu: string; cpus: number; quick: boolean }
 
 const width = 860
 const left = 250
 const bar = 16
 const gap = 6
 
-export function chartOf(outcomes: readonly Outcome[], about: About): string {
+export function chartOf(outcomes: readonly Result[]): string {
   const parts: string[] = []
   let y = 30
-  for (const { title, figures } of outcomes) {
+  const machines = new Set<string>()
+  for (const { title, figures, machine, isQuick } of outcomes) {
     const drawn = figures.filter(({ subject }) => !subject.includes(': '))
     if (drawn.length < 2) continue
+    machines.add(isQuick ? `${machine}, a quick run` : machine)
     parts.push(text(12, y, title, 'title'))
     y += 14
     const max = Math.max(...drawn.map(({ runs }) => Math.max(...runs)))
@@ -26,7 +27,7 @@ export function chartOf(outcomes: readonly Outcome[], about: About): string {
     }
     y += 26
   }
-  const where = `Node ${about.node}, ${about.cpus} × ${about.cpu.trim()}; ${about.quick ? 'a quick run, ' : ''}medians of ${runsOf(outcomes)}, whiskers: least and most`
+  const where = `${[...machines].join('; ')}; medians of ${runsOf(outcomes)}, whiskers: least and most`
   parts.push(text(12, y, where, 'small'))
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${y + 16}" viewBox="0 0 ${width} ${y + 16}" role="img" ` +
     `aria-label="pull-gossip beside its rivals">\n<style>${style}</style>\n<rect width="100%" height="100%" fill="#fff"/>\n${parts.join('\n')}\n</svg>\n`
@@ -52,7 +53,7 @@ function text(x: number, y: number, words: string, kind: string): string {
 }
 
 /** How often things were measured: rows may have been measured at different times. */
-function runsOf(outcomes: readonly Outcome[]): string {
+function runsOf(outcomes: readonly Result[]): string {
   const counts = outcomes.flatMap(({ figures }) => figures.map(({ runs }) => runs.length))
   return [...new Set([Math.min(...counts), Math.max(...counts)])].join(' to ')
 }

@@ -31,11 +31,25 @@ export function verdict(what: string, runs: readonly number[], target: Target | 
   return { what, median: median(runs), low: Math.min(...runs), high: Math.max(...runs), target }
 }
 
-/** `one` by `other` in each run, times a factor. */
+/** `one` by `other` in each run. If `one` was measured more often, its median stands for each run. */
 export function ratio(what: string, one: Figure | undefined, other: Figure | undefined, target: Target | null = null): Verdict[] {
   if (one === undefined || other === undefined) return []
-  return [verdict(what, one.runs.map((value, run) => value / (other.runs[run] ?? NaN)), target)]
+  const ours = one.runs.length === other.runs.length ? one.runs : []
+  return [verdict(what, other.runs.map((value, run) => (ours[run] ?? median(one.runs)) / value), target)]
 }
+
+/** A figure as it is, held against a target; nothing if it was not measured. */
+export function plain(what: string, figure: Figure | undefined, target: Target | null = null): Verdict[] {
+  return figure === undefined ? [] : [verdict(what, figure.runs, target)]
+}
+
+/** The figure with the lowest median, of those that were measured. */
+export function lowest(figures: readonly (Figure | undefined)[]): Figure | undefined {
+  return figures.filter((figure) => figure !== undefined).sort((a, b) => median(a.runs) - median(b.runs))[0]
+}
+
+export const atMost = (at: number): Target => ({ sense: '<=', at })
+export const atLeast = (at: number): Target => ({ sense: '>=', at })
 
 /** Whether the median is what it has to be. */
 export function holds({ median: value, target }: Verdict): boolean | null {

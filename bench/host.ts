@@ -6,20 +6,27 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
-import type { Deeds } from './child.js'
-
-type Answer<Deed extends keyof Deeds> = Awaited<ReturnType<Deeds[Deed]>>
+import type { AnyDeeds } from './deeds.js'
+import type { Deeds as SystemDeeds } from './processes/system.js'
 
 type Waiting = { resolve: (value: never) => void; reject: (error: Error) => void }
 
 const folder = fileURLToPath(new URL('.', import.meta.url))
 
-/** Hosts run JavaScript: a loader of TypeScript has a thread of its own in each, whose garbage collection would count as CPU of the host. */
-buildSync({ absWorkingDir: folder, entryPoints: ['child.ts'], outdir: 'out', bundle: true, splitting: true, packages: 'external', format: 'esm', platform: 'node' })
+/**
+ * Compiles the scripts in processes/. A loader of TypeScript has a thread of its own, whose garbage
+ * collection would count as CPU of the host.
+ */
+export function buildHosts(): void {
+  buildSync({
+    absWorkingDir: folder, entryPoints: ['processes/*.ts'], outdir: 'out', bundle: true, splitting: true, packages: 'external',
+    format: 'esm', platform: 'node'
+  })
+}
 
 const deadlineMs = 60_000
 
-export class Host {
+export class Host<Deeds extends AnyDeeds = SystemDeeds> {
   private readonly waiting = new Map<number, Waiting>()
   private asked = 0
 
@@ -36,23 +43,25 @@ export class Host {
     child.on('exit', (code, signal) => this.fail(`the host ${name} ended by ${signal ?? `exit code ${String(code)}`}`))
   }
 
-  /** Starts one; `more` are flags of node's. */
-  static async start(system: string, name: string, more: string[] = []): Promise<Host> {
-    const child = fork(join(folder, 'out/child.js'), [system, name], { execArgv: ['--expose-gc', '--no-warnings', ...more], stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+  /** Starts a script of processes/, which gets `args` and then `name` as its arguments. */
+  static async start<Deeds extends AnyDeeds>(script: string, name: string, args: readonly string[]): Promise<Host<Deeds>> {
+    const child = fork(join(folder, `out/${script}.js`), [...args, name], {
+      execArgv: ['--expose-gc', '--no-warnings'], stdio: ['ignore', 'ignore', 'inherit', 'ipc']
+    })
     const [first] = (await Promise.race([once(child, 'message'), once(child, 'exit')])) as [unknown]
-    if (typeof first !== 'object') throw new Error(`a host of ${system} did not start`)
+    if (typeof first !== 'object') throw new Error(`the host ${name} did not start`)
     return new Host(name, child)
   }
 
-  do<Deed extends keyof Deeds>(deed: Deed, ...args: Parameters<Deeds[Deed]>): Promise<Answer<Deed>> {
+  do<Deed extends keyof Deeds & string>(deed: Deed, ...args: Parameters<Deeds[Deed]>): Promise<Awaited<ReturnType<Deeds[Deed]>>> {
     this.asked += 1
     const id = this.asked
-    this.child.send({ id, deed, args })
-    const answer = new Promise<Answer<Deed>>((resolve, reject) => {
+    const answer = new Promise<never>((resolve, reject) => {
       const late = setTimeout(() => this.fail(`the host ${this.name} did not come to the end of "${deed}" within ${deadlineMs / 1_000} s`), deadlineMs)
       const over = <T>(tell: (told: T) => void) => (told: T): void => { clearTimeout(late); tell(told) }
       this.waiting.set(id, { resolve: over(resolve), reject: over(reject) })
     })
+    this.child.send({ id, deed, args }, (error) => { if (error !== null) this.fail(`the host ${this.name} has ended`) })
     // If another host failed meanwhile, nobody waits for this answer.
     answer.catch(() => {})
     return answer

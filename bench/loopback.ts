@@ -17,7 +17,8 @@ export async function freePort(): Promise<number> {
   return port
 }
 
-async function portOf(server: net.Server): Promise<number> {
+/** Lets a server listen on a free port. */
+export async function portOf(server: net.Server): Promise<number> {
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   return (server.address() as net.AddressInfo).port
@@ -38,5 +39,36 @@ export function eachLine(socket: net.Socket, take: (line: string) => void): void
     const lines = (rest + chunk).split('\n')
     rest = lines.pop() ?? ''
     for (const line of lines) take(line)
+  })
+}
+
+/** A binary message with a type from 0 to 255. */
+export type Frame = { type: number; body: Uint8Array }
+
+/** The type, and then the length of the body. */
+const headBytes = 5
+
+export function sendFrame(socket: net.Socket, type: number, body: Uint8Array): void {
+  const head = Buffer.alloc(headBytes)
+  head.writeUInt8(type)
+  head.writeUInt32BE(body.length, 1)
+  socket.cork()
+  socket.write(head)
+  socket.write(body)
+  socket.uncork()
+}
+
+/** Calls `take` after each read, with the frames that it completed. */
+export function eachFrames(socket: net.Socket, take: (frames: Frame[]) => void): void {
+  let rest: Buffer = Buffer.alloc(0)
+  socket.on('data', (chunk: Buffer) => {
+    rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
+    const frames: Frame[] = []
+    while (rest.length >= headBytes && rest.length >= headBytes + rest.readUInt32BE(1)) {
+      const end = headBytes + rest.readUInt32BE(1)
+      frames.push({ type: rest.readUInt8(), body: rest.subarray(headBytes, end) })
+      rest = rest.subarray(end)
+    }
+    take(frames)
   })
 }

@@ -87,6 +87,43 @@ declare module 'yjs' {
   export function applyUpdate(doc: Doc, bytes: Uint8Array, from: unknown): void
 }
 
+declare module 'loro-crdt' {
+  export class VersionVector {
+    static decode(bytes: Uint8Array): VersionVector
+    encode(): Uint8Array
+  }
+  type LoroMap = {
+    set(key: string, value: number): void
+    subscribe(tell: (batch: { events: { diff: { updated: Record<string, number> } }[] }) => void): () => void
+  }
+  export class LoroDoc {
+    getMap(name: string): LoroMap
+    commit(): void
+    oplogVersion(): VersionVector
+    export(options: { mode: 'update'; from: VersionVector }): Uint8Array
+    importBatch(updates: Uint8Array[]): unknown
+    subscribeLocalUpdates(tell: (bytes: Uint8Array) => void): () => void
+  }
+}
+
+declare module 'tinybase' {
+  export type MergeableStore = {
+    setValue(id: string, value: number): void
+    transaction(run: () => void): void
+    addValueListener(id: null, tell: (store: MergeableStore, id: string, value: number) => void): string
+  }
+  export function createMergeableStore(): MergeableStore
+}
+
+declare module 'tinybase/synchronizers' {
+  import type { MergeableStore } from 'tinybase'
+  export type Receive = (from: string, requestId: string | null, message: number, body: unknown) => void
+  type Send = (to: string | null, requestId: string | null, message: number, body: unknown) => void
+  export function createCustomSynchronizer(
+    store: MergeableStore, send: Send, listen: (receive: Receive) => void, destroy: () => void, requestTimeoutSeconds: number
+  ): { startSync(): Promise<unknown> }
+}
+
 declare module 'zeromq' {
   export class Push {
     readonly lastEndpoint: string | null

@@ -12,6 +12,7 @@ import { hot } from './rows/hot.js'
 import { idle } from './rows/idle.js'
 import { imports } from './rows/import.js'
 import { increments } from './rows/increments.js'
+import { latency } from './rows/latency.js'
 import { names } from './rows/names.js'
 import { peers } from './rows/peers.js'
 import { reconnect } from './rows/reconnect.js'
@@ -22,6 +23,34 @@ import { stalled } from './rows/stalled.js'
 import { start } from './rows/start.js'
 import { store } from './rows/store.js'
 
-export const rows: Readonly<Record<string, (bench: Bench) => Promise<Outcome>>> = {
-  store, hot, increments, ring, saturated, relay, reconnect, first, idle, heap, stalled, fan, audit, growth, start, import: imports, size, peers, names
+export type Row = {
+  name: string
+  measure: (bench: Bench) => Promise<Outcome>
+  /** About how long one run at full size takes on two cores. */
+  seconds: number
+  /** Whether the row only counts bytes or the CPU of idle processes. Such rows run together, at the end. */
+  canOverlap?: true
 }
+
+export const rows: readonly Row[] = [
+  { name: 'store', measure: store, seconds: 100 },
+  { name: 'hot', measure: hot, seconds: 10 },
+  { name: 'increments', measure: increments, seconds: 30 },
+  { name: 'latency', measure: latency, seconds: 50 },
+  { name: 'ring', measure: ring, seconds: 200 },
+  { name: 'saturated', measure: saturated, seconds: 70 },
+  { name: 'relay', measure: relay, seconds: 10 },
+  { name: 'reconnect', measure: reconnect, seconds: 40, canOverlap: true },
+  { name: 'first', measure: first, seconds: 30 },
+  { name: 'idle', measure: idle, seconds: 100, canOverlap: true },
+  { name: 'heap', measure: heap, seconds: 30, canOverlap: true },
+  { name: 'stalled', measure: stalled, seconds: 70, canOverlap: true },
+  { name: 'fan', measure: fan, seconds: 15 },
+  { name: 'audit', measure: audit, seconds: 15 },
+  { name: 'growth', measure: growth, seconds: 80 },
+  { name: 'start', measure: start, seconds: 10 },
+  { name: 'import', measure: imports, seconds: 5 },
+  { name: 'size', measure: size, seconds: 5, canOverlap: true },
+  { name: 'peers', measure: peers, seconds: 60, canOverlap: true },
+  { name: 'names', measure: names, seconds: 30 }
+]

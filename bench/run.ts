@@ -1,70 +1,88 @@
 /**
- * Measures ours and its rivals side by side:
+ * Measures pull-gossip and its rivals side by side. README.md has the rows and the options.
  *
- *     npm run bench                          everything, five times: an hour; writes the chart and the ratios of docs/figures.md as well
- *     npm run bench -- --quick               smaller, once: two minutes on a quiet machine
- *     npm run bench -- --only store,ring     some rows
- *     npm run bench -- --runs 9              as often
- *     npm run bench -- --out folder          where bench.json and bench.svg go; bench/out/ for a part unless told
- *
- * Rivals are installed by `npm ci --prefix bench`; those that are missing are told, and are no fault.
+ * Each row is printed and saved when it ends, so a run that is cut loses only its current row.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { cpus, totalmem } from 'node:os'
+import { existsSync } from 'node:fs'
+import { cpus } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { renewed } from '../scripts/page.js'
 import { Bench } from './bench.js'
-import { chartOf } from './chart.js'
-import type { Outcome } from './figures.js'
-import { rows } from './rows.js'
+import { buildHosts } from './host.js'
+import { record, save, type Result } from './results.js'
+import { rows, type Row } from './rows.js'
 import { missingFor, systemNames } from './systems.js'
-import { ratiosOf, tableOf } from './table.js'
+import { tableOf } from './table.js'
+
+/** A row is cut after this many times its usual duration. */
+const patience = 3
 
 const { values } = parseArgs({
   options: {
-    only: { type: 'string' }, quick: { type: 'boolean', default: false }, runs: { type: 'string' }, out: { type: 'string' }
+    only: { type: 'string' }, quick: { type: 'boolean', default: false }, runs: { type: 'string' }, out: { type: 'string' },
+    merge: { type: 'boolean', default: false }
   }
 })
 
-if (!existsSync(new URL('../dist/esm/index.js', import.meta.url))) throw new Error('there is no dist: run `npm run build` first, as `npm run bench` does.')
+if (!existsSync(new URL('../dist/node/index.js', import.meta.url))) {
+  throw new Error('there is no dist: run `npm run build` first, as `npm run bench` does.')
+}
 
-const only = values.only?.split(',') ?? Object.keys(rows)
-const unknown = only.find((name) => !Object.hasOwn(rows, name))
-if (unknown !== undefined) throw new Error(`there is no row "${unknown}"; there are ${Object.keys(rows).join(', ')}.`)
+const only = values.only?.split(',') ?? rows.map(({ name }) => name)
+const chosen = only.map((name) => {
+  const row = rows.find((one) => one.name === name)
+  if (row === undefined) throw new Error(`there is no row "${name}"; there are ${rows.map((one) => one.name).join(', ')}.`)
+  return row
+})
 
 const runs = values.runs === undefined ? (values.quick ? 1 : 5) : Number(values.runs)
-if (!Number.isSafeInteger(runs) || runs < 1) throw new Error(`--runs takes a whole number above zero, not ${String(values.runs)}.`)
+if (!Number.isSafeInteger(runs) || runs < 1) throw new Error(`--runs takes a whole number above zero, not ${values.runs}.`)
 
-// What the docs show is of a whole run.
-const part = values.quick || values.only !== undefined
-const out = values.out ?? fileURLToPath(new URL(part ? 'out' : '.', import.meta.url))
+const isTrial = values.quick || values.out !== undefined
+if (values.merge && isTrial) throw new Error('--merge writes the docs, so it takes neither --quick nor --out.')
+const isRecorded = values.merge || (!isTrial && values.only === undefined)
+const out = values.out ?? fileURLToPath(new URL('out', import.meta.url))
+const machine = `Node ${process.versions.node}, ${cpus().length} × ${cpus()[0]?.model.trim() ?? 'unknown'}`
+
+// With this variable, Node reads all root certificates at its start. That hides most of the
+// difference between the start of a program and that of bare Node.
+delete process.env['NODE_EXTRA_CA_CERTS']
 
 const say = (line: string): void => { process.stderr.write(`${line}\n`) }
-const bench = new Bench(values.quick, runs, say)
 const missing = new Set(systemNames.flatMap(missingFor))
 if (missing.size > 0) say(`not installed, and so not measured: ${[...missing].join(', ')}. Run: npm ci --prefix bench`)
 
-const outcomes: Outcome[] = []
-for (const name of only) {
-  say(name)
-  const row = rows[name]
-  if (row !== undefined) outcomes.push(await row(bench))
-}
-await bench.end()
+const results: Result[] = []
+const failed: string[] = []
 
-const [cpu] = cpus()
-const about = {
-  node: process.version, cpu: cpu?.model ?? '', cpus: cpus().length, memoryGiB: Math.round(totalmem() / 2 ** 30), quick: values.quick, runs,
-  missing: [...missing]
+// Only `process.exit` calls the listeners that end the servers.
+process.once('SIGTERM', () => process.exit(143))
+buildHosts()
+for (const row of chosen.filter(({ canOverlap }) => !canOverlap)) await run(row)
+await Promise.all(chosen.filter(({ canOverlap }) => canOverlap).map(run))
+
+if (failed.length > 0) say(`failed, wholly or in part: ${failed.join(', ')}. Repeat them with --only${isRecorded ? ' and --merge' : ''}.`)
+process.exit(failed.length > 0 ? 1 : 0)
+
+async function run({ name, measure, seconds }: Row): Promise<void> {
+  const bench = new Bench(values.quick, runs, (line) => say(`${name}: ${line}`))
+  const startedAt = performance.now()
+  const secondsMax = 30 + patience * seconds * runs
+  const late = new Promise<never>((_, reject) => {
+    setTimeout(() => reject(new Error(`it did not end within ${secondsMax} s`)), secondsMax * 1_000).unref()
+  })
+  try {
+    const outcome = await Promise.race([measure(bench), late])
+    const result = { ...outcome, machine, isQuick: values.quick, seconds: Math.round((performance.now() - startedAt) / 1_000) }
+    console.log(`${tableOf(result)}\n  took ${result.seconds} s\n`)
+    if (outcome.notes.length > 0) failed.push(name)
+    results.push(result)
+    if (isRecorded) record(result, rows.map((row) => row.name))
+    else save(results, out)
+  } catch (error) {
+    say(`${name}: ${error instanceof Error ? error.stack ?? '' : String(error)}`)
+    failed.push(name)
+  } finally {
+    await bench.close()
+  }
 }
-console.log(tableOf(outcomes))
-mkdirSync(out, { recursive: true })
-writeFileSync(`${out}/bench.json`, `${JSON.stringify({ about, outcomes }, null, 2)}\n`)
-const isForDocs = !part && values.out === undefined
-writeFileSync(isForDocs ? new URL('../docs/bench.svg', import.meta.url) : `${out}/bench.svg`, chartOf(outcomes, about))
-if (isForDocs) {
-  const page = new URL('../docs/figures.md', import.meta.url)
-  writeFileSync(page, renewed(readFileSync(page, 'utf8'), 'ratios', ratiosOf(outcomes)))
-}
-process.exit()

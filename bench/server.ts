@@ -36,6 +36,10 @@ export function servers(): ServerName[] {
   })
 }
 
+/** A server does not notice that the bench has ended. */
+const running = new Set<ChildProcess>()
+process.on('exit', () => { for (const child of running) child.kill('SIGKILL') })
+
 export class Server {
   private constructor(
     readonly port: number,
@@ -50,6 +54,7 @@ export class Server {
     const port = await freePort()
     const startedAt = performance.now()
     const child = spawn(needed === undefined ? process.execPath : programAt(needed) ?? needed, [...args(port), ...more], { stdio: 'ignore' })
+    running.add(child.once('exit', () => running.delete(child)))
     while (!await answers(port, say)) {
       if (child.exitCode !== null) throw new Error(`${name} ended with exit code ${child.exitCode}`)
       await new Promise((resolve) => setTimeout(resolve, 2))
@@ -64,6 +69,7 @@ export class Server {
   }
 
   async end(): Promise<void> {
+    if (!running.has(this.child)) return
     this.child.kill('SIGKILL')
     await once(this.child, 'exit')
   }

@@ -35,6 +35,7 @@ const systems = {
   'axon': { needs: ['axon'], load: async () => (await import('./systems/axon.js')).make },
   'masterless': { needs: ['masterless'], load: async () => (await import('./systems/masterless.js')).make },
   'ws': { needs: ['ws'], load: async () => (await import('./systems/ws.js')).make },
+  'socket.io': { needs: ['socket.io', 'socket.io-client'], load: async () => (await import('./systems/socket-io.js')).make },
   'zeromq': { needs: ['zeromq'], load: async () => (await import('./systems/zeromq.js')).make },
   'NATS': { needs: ['nats'], program: 'nats-server', load: async () => (await import('./systems/nats.js')).make },
   'Redis': { needs: ['redis'], program: 'redis-server', load: async () => (await import('./systems/redis.js')).make },
@@ -43,6 +44,8 @@ const systems = {
   'scuttlebutt': { needs: ['scuttlebutt'], load: async () => (await import('./systems/scuttlebutt.js')).make },
   'EBT': { needs: ['epidemic-broadcast-trees'], load: async () => (await import('./systems/ebt.js')).make },
   'yjs': { needs: ['yjs'], load: async () => (await import('./systems/yjs.js')).make },
+  'Loro': { needs: ['loro-crdt'], load: async () => (await import('./systems/loro.js')).make },
+  'TinyBase': { needs: ['tinybase'], load: async () => (await import('./systems/tinybase.js')).make },
   'automerge': { needs: ['@automerge/automerge'], load: async () => (await import('./systems/automerge.js')).make }
 } satisfies Record<string, Entry>
 

@@ -2,12 +2,10 @@
  * Outcomes as text: for a terminal, and as the table of docs/figures.md.
  */
 import { holds, median, type Outcome } from './figures.js'
+import { mediansOf, readRuns } from './runs.js'
 
-export function tableOf(outcomes: readonly Outcome[]): string {
-  return outcomes.map(rowsOf).join('\n\n')
-}
-
-function rowsOf({ row, title, figures, verdicts, notes }: Outcome): string {
+/** All figures and verdicts of one row, for a terminal. */
+export function tableOf({ row, title, figures, verdicts, notes }: Outcome): string {
   const lines = [`${row}: ${title}`]
   for (const { subject, unit, runs } of figures) {
     const name = subject.includes(': ') ? subject : `${subject}, ${unit}`
@@ -22,13 +20,36 @@ function rowsOf({ row, title, figures, verdicts, notes }: Outcome): string {
   return lines.join('\n')
 }
 
-/** What has an aim, as a table in Markdown. */
+/** What has an aim, as a table in Markdown: the latest median, and the range over all recorded runs. */
 export function ratiosOf(outcomes: readonly Outcome[]): string {
-  const rows = outcomes.flatMap(({ title, verdicts }) => verdicts.flatMap(({ what, median: middle, low, high, target }) => {
-    if (target === null) return []
-    return [`| ${title} | ${what} | ${shown(middle)} (${shown(low)} … ${shown(high)}) | ${target.sense === '>=' ? '≥' : '≤'} ${shown(target.at)} |`]
+  const runs = readRuns()
+  const lines = outcomes.flatMap(({ row, title, verdicts }) => verdicts.filter(({ target }) => target !== null).map((one, i) => {
+    const medians = mediansOf(runs, row, one.what)
+    const aim = `${one.target?.sense === '>=' ? '≥' : '≤'} ${shown(one.target?.at ?? NaN)}${holds(one) === true ? '' : ', missed'}`
+    const all = medians.length > 1 ? `${rangeOf(medians, 3)} (${medians.length} runs)` : ''
+    return `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${one.what} | ${shown(one.median)} | ${all} | ${aim} |`
   }))
-  return ['| row | what | median (least … most) | aim |', '|---|---|---|---|', ...rows].join('\n')
+  const machines = runs.map(({ machine, day }) => `- ${day}: ${machine}`)
+  const head = ['| row | what | latest run | all runs | aim |', '|---|---|---|---|---|']
+  return [...head, ...lines, '', 'The recorded runs:', '', ...machines].join('\n')
+}
+
+/** The main figures as a list in Markdown. Each is the range over all recorded runs. */
+export function headlineOf(): string {
+  const runs = readRuns()
+  const range = (row: string, what: string): string => rangeOf(mediansOf(runs, row, what), 2)
+  const rivals = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].filter((name) => mediansOf(runs, 'store', `ours / ${name}`).length > 0)
+  const ratios = rivals.map((name) => `${range('store', `ours / ${name}`)} × ${name}`)
+  return [
+    `- Changes a second from host to host, over TCP: ${ratios.join(', ')}.`,
+    `- Eight hosts that all write at full speed: ${range('saturated', 'ours / scuttlebutt, the flooding rival')} × scuttlebutt.`
+  ].join('\n')
+}
+
+/** "2.1 to 2.9", or one number if all values are equal in so many digits. */
+function rangeOf(values: readonly number[], digits: number): string {
+  const ends = [Math.min(...values), Math.max(...values)].map((value) => shown(Number(value.toPrecision(digits))))
+  return [...new Set(ends)].join(' to ')
 }
 
 export function shown(value: number): string {

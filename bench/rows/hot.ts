@@ -14,7 +14,7 @@ export async function hot(bench: Bench): Promise<Outcome> {
   const { figures, notes } = await bench.interleaved(['hot names', 'distinct names'], 'changes/s', async (subject) => {
     const namesOf = (some: number): number => (subject === 'hot names' ? names : some)
     return transfer(await pair(bench, 'ours', { count: warm, names: namesOf(warm) }), { count, names: namesOf(count) })
-  })
+  }, 3)
   return {
     row: 'hot', title: `the same on ${names.toLocaleString('en')} hot names`, figures: [...figures.values()], notes,
     verdicts: ratio('hot / distinct names', figures.get('hot names'), figures.get('distinct names'), { sense: '>=', at: 2 })

@@ -1,43 +1,58 @@
 /**
- * A link on which nothing happens any more, with many names at both ends: bytes and CPU a second in the first minute after the last write.
+ * Measures hosts that hold many names and have no work: bytes and CPU a second, in the first minute
+ * after the last write.
+ *
+ * A host with a peer hashes new cells for its audits after the next ping. That work falls into the
+ * first seconds, so the CPU of the remaining time is given separately.
  */
 import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
-import { ratio, verdict, type Outcome } from '../figures.js'
-import { pair, transfer } from './pair.js'
+import { atMost, plain, type Outcome } from '../figures.js'
+import type { Host } from '../host.js'
+import { pair } from './pair.js'
 
-/** What ours puts off while changes come in is done once in so much time, so that no compiler is measured. */
-const warmUpMs = 12_000
-
-/** No rival: what a process takes that only holds as many names. Node tidies up its memory some time after the last write. */
+/** No rival: a process that only holds as many names. Node compacts its heap some time after the last write. */
 const least = 'the least a store does'
 
+const alone = 'ours without a peer'
+const firstSeconds = 20
+const [cpu, laterCpu] = ['CPU, ms/s', `CPU after ${firstSeconds} s, ms/s`]
+
 export async function idle(bench: Bench): Promise<Outcome> {
-  const names = bench.size(100_000, 20_000)
-  const seconds = bench.size(60, 20)
-  const { figures, notes } = await bench.interleaved(bench.present(['ours', least, 'scuttlebutt', 'EBT']), 'bytes/s', async (system) => {
-    const count = (system === 'ours' || system === least ? names : 10_000) / 2
-    const joined = await pair(bench, system, { count, names: count })
-    await setTimeout(warmUpMs)
-    await transfer(joined, { count, names: count })
-    const { a } = joined
-    const [before, beforeMs] = [await a.do('traffic'), await a.do('cpuMs')]
-    await setTimeout(seconds * 1_000)
-    const [after, afterMs] = [await a.do('traffic'), await a.do('cpuMs')]
-    return {
-      'out, bytes/s': (after.written - before.written) / seconds, 'in, bytes/s': (after.read - before.read) / seconds,
-      'CPU, ms/s': (afterMs - beforeMs) / seconds
+  const names = bench.size(1_000_000, 100_000)
+  const seconds = bench.size(60, 30)
+  const subjects = [alone, ...bench.present(['ours', least, 'scuttlebutt', 'EBT'])] as const
+  const { figures, notes } = await bench.together(subjects, 'bytes/s', async (subject) => {
+    if (subject === alone) {
+      const host = await bench.start('ours', 'alpha')
+      await host.do('offer', { count: names })
+      return watch(host, seconds)
     }
+    const count = subject === 'ours' || subject === least ? names : 10_000
+    const { a, b } = await pair(bench, subject, { count: 0, names: 0 })
+    // Only a system that cannot tell when its peer holds all is asked for its sum.
+    await a.do('offer', { count })
+    if (await a.do('settled') === null) await b.do('reach', count, count)
+    return watch(a, seconds)
   })
-  const ours = (part: string, at: number) => {
-    const figure = figures.get(`ours: ${part}`)
-    return figure === undefined ? [] : [verdict(`ours, ${part}`, figure.runs, { sense: '<=', at })]
-  }
+  const aimed = (subject: string, part: string, at: number) => plain(`${subject}, ${part}`, figures.get(`${subject}: ${part}`), atMost(at))
   return {
     row: 'idle', title: `an idle link with ${names.toLocaleString('en')} names (rivals: 10,000)`, figures: [...figures.values()], notes,
     verdicts: [
-      ...ours('out, bytes/s', 100), ...ours('in, bytes/s', 100), ...ours('CPU, ms/s', 2),
-      ...ratio(`CPU: ours / ${least}`, figures.get('ours: CPU, ms/s'), figures.get(`${least}: CPU, ms/s`))
+      ...aimed('ours', 'out, bytes/s', 100), ...aimed('ours', 'in, bytes/s', 100), ...aimed('ours', cpu, 2), ...aimed('ours', laterCpu, 2),
+      ...aimed(alone, cpu, 2)
     ]
+  }
+}
+
+async function watch(host: Host, seconds: number): Promise<Record<string, number>> {
+  const [before, beforeMs] = [await host.do('traffic'), await host.do('cpuMs')]
+  await setTimeout(firstSeconds * 1_000)
+  const betweenMs = await host.do('cpuMs')
+  await setTimeout((seconds - firstSeconds) * 1_000)
+  const [after, afterMs] = [await host.do('traffic'), await host.do('cpuMs')]
+  return {
+    'out, bytes/s': (after.written - before.written) / seconds, 'in, bytes/s': (after.read - before.read) / seconds,
+    [cpu]: (afterMs - beforeMs) / seconds, [laterCpu]: (afterMs - betweenMs) / (seconds - firstSeconds)
   }
 }

@@ -10,10 +10,12 @@ const names = 1_000
 const mebi = 1 << 20
 
 /** So many of them: rivals are given fewer, as they take longer. */
-const counts: Partial<Record<SystemName, number>> = { ours: 1_000_000, scuttlebutt: 100_000, yjs: 100_000, automerge: 10_000 }
+const counts: Partial<Record<SystemName, number>> = {
+  ours: 1_000_000, scuttlebutt: 100_000, yjs: 100_000, Loro: 100_000, TinyBase: 100_000, automerge: 10_000
+}
 
 export async function increments(bench: Bench): Promise<Outcome> {
-  const subjects = bench.present(['ours', 'scuttlebutt', 'yjs', 'automerge'])
+  const subjects = bench.present(['ours', 'scuttlebutt', 'yjs', 'Loro', 'TinyBase', 'automerge'])
   const { figures, notes } = await bench.interleaved(subjects, 'increments/s', async (system) => {
     const count = bench.size(1, 0.2) * (counts[system] ?? 0)
     // A third as many go before, as in the row `store`, so that both ends are warm.
@@ -30,7 +32,7 @@ export async function increments(bench: Bench): Promise<Outcome> {
     row: 'increments', title: `increments over ${names.toLocaleString('en')} names until the other host has converged`,
     figures: [...figures.values()], notes,
     verdicts: [
-      ...ratio(`ours / ${best?.subject ?? 'best rival'}, the best rival`, figures.get('ours'), best, { sense: '>=', at: 5 }),
+      ...ratio('ours / the best rival', figures.get('ours'), best, { sense: '>=', at: 5 }),
       ...(heap === undefined ? [] : [verdict('heap that the writer grew by, MiB', heap.runs, { sense: '<=', at: 8 })])
     ]
   }

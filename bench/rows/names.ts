@@ -7,11 +7,12 @@ import { join } from 'node:path'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import type * as Nodes from '../../lib/node/index.js'
 import type { Bench } from '../bench.js'
-import { verdict, type Outcome } from '../figures.js'
+import { built } from '../built.js'
+import { atMost, plain, type Outcome } from '../figures.js'
 import { freePort } from '../loopback.js'
 import { Server } from '../server.js'
 
-const { createNode } = (await import(new URL('../../dist/esm/lib/node/index.js', import.meta.url).href)) as typeof Nodes
+const { createNode } = await built<typeof Nodes>('node')
 const openSeconds = 10
 
 export async function names(bench: Bench): Promise<Outcome> {
@@ -41,10 +42,10 @@ export async function names(bench: Bench): Promise<Outcome> {
     }
   })
   rmSync(folder, { recursive: true })
-  const must = (part: string, at: number) => verdict(part, figures.get(`ours: ${part}`)?.runs ?? [], { sense: '<=', at })
+  const must = (part: string, at: number) => plain(part, figures.get(`ours: ${part}`), atMost(at))
   return {
     row: 'names', title: `the program with ${count.toLocaleString('en')} names`, figures: [...figures.values()], notes,
-    verdicts: [must('start, CPU-s', 2.5), must('longest answer meanwhile, ms', 20), must('open page, % of a core', 5)]
+    verdicts: [must('start, CPU-s', 2.5), must('longest answer meanwhile, ms', 20), must('open page, % of a core', 5)].flat()
   }
 }
 

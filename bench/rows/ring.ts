@@ -3,7 +3,7 @@
  * when it was written; every other host notes when it came.
  */
 import type { Bench } from '../bench.js'
-import { median, quantile, ratio, verdict, type Outcome } from '../figures.js'
+import { lowest, quantile, ratio, verdict, type Outcome } from '../figures.js'
 import type { Host } from '../host.js'
 import type { SystemName } from '../systems.js'
 
@@ -80,8 +80,7 @@ export async function ring(bench: Bench): Promise<Outcome> {
     return { 'p50, ms': p50, 'p99, ms': p99, 'copies a message': copies, 'bytes a message and host': bytes, 'CPU a message and host, µs': cpuUs, 'not seen by all': lost }
   })
   const of = (subject: string, part: string) => figures.get(`${subject}: ${part}`)
-  const bestOf = (part: string) => rivals.map((name) => of(name, part)).filter((figure) => figure !== undefined)
-    .sort((a, b) => median(a.runs) - median(b.runs))[0]
+  const bestOf = (part: string) => lowest(rivals.map((name) => of(name, part)))
   const [p99, cpu] = ['p99, ms', 'CPU a message and host, µs']
   const [best, leanest] = [bestOf(p99), bestOf(cpu)]
   const copies = of('ours', 'copies a message')
@@ -89,8 +88,8 @@ export async function ring(bench: Bench): Promise<Outcome> {
     row: 'ring', title: '8 hosts, 16 links, 1,000 changes/s: to the last host', figures: [...figures.values()], notes,
     verdicts: [
       ...(copies === undefined ? [] : [verdict('copies a change of ours', copies.runs, { sense: '<=', at: 25 })]),
-      ...ratio(`p99 of ours / ${best?.subject ?? 'best rival'}`, of('ours', p99), best, { sense: '<=', at: 0.9 }),
-      ...ratio(`CPU of ours / ${leanest?.subject ?? 'best rival'}`, of('ours', cpu), leanest, { sense: '<=', at: 0.9 }),
+      ...ratio('p99: ours / the best rival', of('ours', p99), best, { sense: '<=', at: 0.9 }),
+      ...ratio('CPU: ours / the best rival', of('ours', cpu), leanest, { sense: '<=', at: 0.9 }),
       ...ratio(`CPU of ours / ${least}`, of('ours', cpu), of(least, cpu))
     ]
   }

@@ -13,30 +13,38 @@ const least = 'the least a store does'
 
 const conflicts: SystemName[] = [
   ceiling, least, 'raw JSON with Nagle', 'raw JSON', 'msgpackr', 'cbor-x', 'doubleline', 'axon', 'masterless', 'ws', 'zeromq', 'NATS', 'Redis', 'gossipsub',
-  'gossipsub unsigned', 'scuttlebutt', 'yjs'
+  'gossipsub unsigned', 'scuttlebutt', 'yjs', 'Loro', 'TinyBase'
 ]
 
 /** What only delivers, and forgets: shown beside, but no limit. */
 const ceilings: SystemName[] = [ceiling, 'msgpackr', 'cbor-x']
 
 /** Rivals that keep state are to be left further behind. */
-const targets: Partial<Record<SystemName, number>> = { yjs: 3 }
+const targets: Partial<Record<SystemName, number>> = { yjs: 3, Loro: 3, TinyBase: 3 }
+
+/** The README quotes these, so they are measured at least three times. */
+const headline: SystemName[] = ['ours', least, 'scuttlebutt', 'yjs']
 
 const busier = 'CPU a change of the busier end, µs'
 
 /** Those that are too slow, or grow too fast, for the whole number. */
-const small: Partial<Record<SystemName, number>> = { 'scuttlebutt': 100_000, 'yjs': 100_000, 'gossipsub': 10_000, 'gossipsub unsigned': 30_000 }
+const small: Partial<Record<SystemName, number>> = {
+  'scuttlebutt': 100_000, 'yjs': 100_000, 'Loro': 50_000, 'TinyBase': 50_000, 'gossipsub': 5_000, 'gossipsub unsigned': 30_000
+}
 
 export async function store(bench: Bench): Promise<Outcome> {
   const count = bench.size(300_000, 100_000)
   const subjects = bench.present(['ours', ...conflicts])
-  const { figures, notes } = await bench.interleaved(subjects, 'changes/s', async (system) => {
+  const measure = async (system: SystemName) => {
     const some = Math.min(count, small[system] ?? count)
     // New names take another way through a store than known ones: a third as many go before, so that both ends are warm.
     const warm = Math.floor(some / 3)
     const { perSecond, busierUs } = await weighed(await pair(bench, system, { count: warm, names: warm }), { count: some, names: some })
     return { '': perSecond, [busier]: busierUs }
-  })
+  }
+  const main = await bench.interleaved(subjects.filter((name) => headline.includes(name)), 'changes/s', measure, 3)
+  const rest = await bench.interleaved(subjects.filter((name) => !headline.includes(name)), 'changes/s', measure)
+  const [figures, notes] = [new Map([...main.figures, ...rest.figures]), [...main.notes, ...rest.notes]]
   const ours = figures.get('ours')
   return {
     row: 'store', title: `A → B, ${count.toLocaleString('en')} changes on distinct names`, figures: [...figures.values()], notes,

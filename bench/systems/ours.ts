@@ -7,14 +7,14 @@
 import type * as Main from '../../index.js'
 import type * as Codec from '../../lib/wire/codec.js'
 import type * as Tcp from '../../lib/transport/tcp.js'
+import { built } from '../built.js'
 import { nowNs, type System } from '../system.js'
 import { Tally, Values } from '../tally.js'
 
-const dist = new URL('../../dist/esm/', import.meta.url)
-const main = (await import(new URL('index.js', dist).href)) as typeof Main
+const main = await built<typeof Main>('index')
 export const { createStore } = main
-export const { doubleline } = (await import(new URL('lib/wire/codec.js', dist).href)) as typeof Codec
-const tcp = (await import(new URL('lib/transport/tcp.js', dist).href)) as typeof Tcp
+export const { doubleline } = await built<typeof Codec>('codec')
+const tcp = await built<typeof Tcp>('tcp')
 
 /** How often what is held is looked at. */
 const lookMs = 5

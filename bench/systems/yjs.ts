@@ -3,7 +3,7 @@
  */
 import type net from 'node:net'
 import * as Y from 'yjs'
-import { dial, listen } from '../loopback.js'
+import { dial, eachFrames, listen, sendFrame } from '../loopback.js'
 import { drained } from '../sockets.js'
 import type { Make, System } from '../system.js'
 import { Tally, Values } from '../tally.js'
@@ -28,7 +28,7 @@ class Yjs extends Tally implements System {
       for (const name of event.keysChanged) if (name !== null) this.take(name, this.theirs.rise(name, this.totals.get(name) ?? 0))
     })
     this.doc.on('update', (bytes: Uint8Array, from: unknown) => {
-      for (const socket of this.sockets) if (socket !== from) send(socket, update, bytes)
+      for (const socket of this.sockets) if (socket !== from) sendFrame(socket, update, bytes)
     })
   }
 
@@ -62,34 +62,19 @@ class Yjs extends Tally implements System {
     this.welcome()
     socket.on('error', () => {})
     socket.on('close', () => this.sockets.delete(socket))
-    send(socket, vector, Y.encodeStateVector(this.doc))
+    sendFrame(socket, vector, Y.encodeStateVector(this.doc))
     return new Promise((resolve) => {
-      let rest: Buffer = Buffer.alloc(0)
-      socket.on('data', (chunk: Buffer) => {
-        rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
-        while (rest.length >= 5 && rest.length >= 5 + rest.readUInt32BE(1)) {
-          const end = 5 + rest.readUInt32BE(1)
-          const body = rest.subarray(5, end)
-          if (rest[0] === vector) send(socket, update, Y.encodeStateAsUpdate(this.doc, body))
+      eachFrames(socket, (frames) => {
+        for (const { type, body } of frames) {
+          if (type === vector) sendFrame(socket, update, Y.encodeStateAsUpdate(this.doc, body))
           else {
             Y.applyUpdate(this.doc, body, socket)
             resolve()
           }
-          rest = rest.subarray(end)
         }
       })
     })
   }
-}
-
-function send(socket: net.Socket, what: number, bytes: Uint8Array): void {
-  const head = Buffer.alloc(5)
-  head.writeUInt8(what)
-  head.writeUInt32BE(bytes.length, 1)
-  socket.cork()
-  socket.write(head)
-  socket.write(bytes)
-  socket.uncork()
 }
 
 export const make: Make = () => Promise.resolve(new Yjs())

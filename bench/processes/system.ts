@@ -2,12 +2,13 @@
  * One host in a process of its own. The parent tells it what to do over IPC, and is told what came of it; what is measured travels by TCP.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
-import { Offer, type OfferOptions } from './offer.js'
-import { audits, type Names } from './audits.js'
-import { fan } from './fan.js'
-import { cut, traffic } from './sockets.js'
-import { nowNs, type System } from './system.js'
-import { makerOf } from './systems.js'
+import { Offer, type OfferOptions } from '../offer.js'
+import { audits, type Names } from '../audits.js'
+import { cpuMs, serve } from '../deeds.js'
+import { fan } from '../fan.js'
+import { cut, traffic } from '../sockets.js'
+import { nowNs, type System } from '../system.js'
+import { makerOf } from '../systems.js'
 
 export type Usage = {
   /** CPU of the process since it began, user and system. */
@@ -59,25 +60,15 @@ const deeds = {
   turnMsMax: () => delay.max / 1e6,
   traffic: () => traffic(),
   /** CPU since it began, but for that of summing. `usage` tidies up first. */
-  cpuMs: (): number => {
-    const { user, system: kernel } = process.cpuUsage()
-    return (user + kernel) / 1_000 - (hosted.summingMs ?? 0)
-  },
+  cpuMs: () => cpuMs() - (hosted.summingMs ?? 0),
   usage: (): Usage => {
     globalThis.gc?.()
-    const cpuMs = deeds.cpuMs()
+    const spentMs = deeds.cpuMs()
     const { heapUsed, rss, external } = process.memoryUsage()
-    return { cpuMs, heapBytes: heapUsed, outsideBytes: external, rssBytes: rss, ...traffic(), received: hosted.received(), ns: nowNs() }
+    return { cpuMs: spentMs, heapBytes: heapUsed, outsideBytes: external, rssBytes: rss, ...traffic(), received: hosted.received(), ns: nowNs() }
   }
 }
 
 export type Deeds = typeof deeds
 
-process.on('message', ({ id, deed, args }: { id: number; deed: keyof Deeds; args: unknown[] }) => {
-  const answer = (more: object): void => { process.send?.({ id, ...more }) }
-  Promise.resolve()
-    .then(() => (deeds[deed] as (...given: unknown[]) => unknown)(...args))
-    .then((value) => answer({ value }), (error: unknown) => answer({ error: error instanceof Error ? error.stack : String(error) }))
-})
-process.on('disconnect', () => process.exit())
-process.send?.({ ready: true })
+serve(deeds)

@@ -1,0 +1,11 @@
+/**
+ * Loads pull-gossip as Node's users get it: from dist/node, not from the sources.
+ */
+
+/** The folder of the package. This file runs from bench/, and compiled from bench/out/. */
+const root = new URL(import.meta.url.endsWith('.ts') ? '../' : '../../', import.meta.url)
+
+/** One entry of the package, such as `node`. The caller names its type by the sources. */
+export async function built<Entry>(entry: string): Promise<Entry> {
+  return await import(new URL(`dist/node/${entry}.js`, root).href) as Entry
+}

@@ -1,0 +1,8 @@
+/**
+ * Writes the chart and the figures of the docs from bench.json and runs.json, without measuring:
+ *
+ *     node --import tsx bench/docs.ts
+ */
+import { renewDocs } from './results.js'
+
+renewDocs()

@@ -1,0 +1,65 @@
+/**
+ * Saves what rows measured.
+ *
+ * bench.json has the latest result of each row, with all its figures. runs.json has only the
+ * medians that are compared, but of each recorded run on each machine.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { renewed } from '../scripts/page.js'
+import { chartOf } from './chart.js'
+import type { Outcome } from './figures.js'
+import { readRuns, runsFile } from './runs.js'
+import { headlineOf, ratiosOf } from './table.js'
+
+/** The outcome of a row, and how it was measured. */
+export type Result = Outcome & { machine: string; isQuick: boolean; seconds?: number }
+
+const fileAt = (path: string): URL => new URL(path, import.meta.url)
+
+/** Writes results and their chart into a folder. The docs stay as they are. */
+export function save(outcomes: readonly Result[], folder: string): void {
+  mkdirSync(folder, { recursive: true })
+  writeJson(join(folder, 'bench.json'), { outcomes })
+  writeFileSync(join(folder, 'bench.svg'), chartOf(outcomes))
+}
+
+/** Replaces one row in bench.json, adds it to runs.json, and renews the docs. `order` names all rows. */
+export function record(result: Result, order: readonly string[]): void {
+  const outcomes = [...readResults().filter(({ row }) => row !== result.row), result]
+  outcomes.sort((a, b) => order.indexOf(a.row) - order.indexOf(b.row))
+  writeJson(fileAt('bench.json'), { outcomes })
+  addToRuns(result)
+  renewDocs()
+}
+
+/** Writes the chart, the table of docs/figures.md, and the headline of each page that has a place for one. */
+export function renewDocs(): void {
+  const outcomes = readResults()
+  writeFileSync(fileAt('../docs/bench.svg'), chartOf(outcomes))
+  for (const page of [fileAt('../docs/figures.md'), fileAt('../README.md')]) {
+    let text = readFileSync(page, 'utf8')
+    for (const [name, part] of Object.entries({ ratios: ratiosOf(outcomes), headline: headlineOf() })) {
+      if (text.includes(`<!-- ${name}: `)) text = renewed(text, name, part)
+    }
+    writeFileSync(page, text)
+  }
+}
+
+function readResults(): Result[] {
+  return (JSON.parse(readFileSync(fileAt('bench.json'), 'utf8')) as { outcomes: Result[] }).outcomes
+}
+
+/** All rows of one machine and day are one run, so a row that is repeated replaces itself. */
+function addToRuns({ row, verdicts, machine }: Result): void {
+  const runs = readRuns()
+  const day = new Date().toISOString().slice(0, 10)
+  let run = runs.find((one) => one.machine === machine && one.day === day)
+  if (run === undefined) runs.push(run = { machine, day, medians: {} })
+  run.medians[row] = Object.fromEntries(verdicts.map(({ what, median }) => [what, Number(median.toPrecision(3))]))
+  writeJson(runsFile, runs)
+}
+
+function writeJson(file: string | URL, value: unknown): void {
+  writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`)
+}
