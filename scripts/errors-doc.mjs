@@ -12,21 +12,18 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** What to do about a refusal; the protocol says only what it means. */
 const remedies = {
-  name: 'use another name, or raise `nameBytesMax` at the refusing host',
-  part: 'use a shorter part (in a set, the element), or raise `partBytesMax` at the refusing host',
-  body: 'update the older host; if limits are not the defaults, set the same limits at every host',
-  room: 'raise `cellsMax` or `bytesMax` at the refusing host; it requests the change again once it has room',
-  unknown: 'update the refusing host, or raise its `unknownBytesMax`; it requests the change again once it has room',
-  authors: 'raise `authorsMax` at the refusing host; it requests the change again once it has room',
-  impostor: 'find the host that forges changes, or that runs on a copy of the journal of the refusing host; ' +
-    'restart one of the two with an empty folder',
-  skew: 'correct the clocks: within a minute, a node, or a page with `register` of `pull-gossip/kinds`, rewrites such registers. ' +
-    'Other changes are requested again once their time has come',
-  elements: 'remove elements, or raise `elementsMax` at the refusing host; it requests the change again once it has room',
-  disk: 'free or repair the disk of the refusing host; once its journal can be written, the session restarts',
-  right: 'grant that right in `authorize` at the refusing host; after `reauthorize()`, it requests the change again',
-  share: 'find out why one host writes this much, or raise `authorBytesMax` at the refusing host; ' +
-    'it requests the change again once it has room'
+  name: 'use another name, or raise that limit',
+  part: 'use a shorter set element, or raise that limit',
+  body: 'update the older host, or set the same limits everywhere',
+  room: 'raise that limit',
+  unknown: 'update the host, or raise that limit',
+  authors: 'raise that limit',
+  impostor: 'find the forger; if a copied journal runs, restart one of the two hosts with an empty folder',
+  skew: 'correct the clocks',
+  elements: 'remove elements, or raise that limit',
+  disk: 'free or repair the disk',
+  right: 'grant the right, and call `reauthorize()`',
+  share: 'find out why that host writes so much, or raise that limit'
 }
 
 function read(path) {
@@ -97,6 +94,8 @@ ${below}
 An invalid change does not end a session: that change is refused, and all others are accepted. Both hosts emit
 [\`refused\`](store.md#events). Its \`by\` is \`'us'\` at the refusing host, and \`'peer'\` at the sender. If the peer is expected, both
 hosts list it in \`doubts()\` as \`refused\`, until the change is accepted or the session ends.
+
+Limits, disk and rights are those of the refusing host. It requests the change again when the reason has passed.
 
 | code | meaning | what to do |
 |---|---|---|

@@ -1,7 +1,7 @@
 /**
- * Verifies docs/blue-rings.md. Each table row and list item has a function here that contains
- * exactly the code shown there. A row without a function fails, and so does a function without a
- * row.
+ * Tests how pull-gossip does what blue-rings did. Each row and list item about blue-rings in
+ * docs/migrating.md has a function here that contains its code. The other functions test further
+ * differences.
  */
 import { readFileSync } from 'node:fs'
 import pull from 'pull-stream'
@@ -19,7 +19,8 @@ import { codeOf, FakePeer, join, storeAt, storesAt } from '../stores.js'
 
 type Run = (t: Test) => void | Promise<void>
 
-const page = readFileSync(new URL('../../docs/blue-rings.md', import.meta.url), 'utf8')
+const migrating = readFileSync(new URL('../../docs/migrating.md', import.meta.url), 'utf8')
+const page = /^## blue-rings\n(.*?)^#/ms.exec(migrating)?.[1] ?? ''
 const source = readFileSync(new URL(import.meta.url), 'utf8')
 
 const host = 'alpha'
@@ -847,16 +848,14 @@ function codesIn(text: string): string[] {
 function rowsOf(text: string): Line[] {
   const [, , ...body] = text.split('\n').filter((line) => line.startsWith('|'))
   return body.map((line) => {
-    const [, left = '', here = '', otherwise = '', ...more] = line.split('|').map((cell) => cell.trim())
-    if (more.join('') !== '') throw new Error(`a row of more than three cells: ${line}`)
-    return { left, codes: codesIn(`${here} ${otherwise}`) }
+    const [, left = '', here = ''] = line.split('|').map((cell) => cell.trim())
+    return { left, codes: codesIn(here) }
   })
 }
 
-/** The lines of the list under "What behaves otherwise". */
+/** The items of the list. */
 function linesOf(text: string): Line[] {
-  const list = /^## What behaves otherwise\n(.*?)^As there:/ms.exec(text)?.[1] ?? ''
-  return list.split(/^- /m).slice(1).map((line) => ({ left: /^\*\*(.+?)\*\*/.exec(line)?.[1] ?? line, codes: codesIn(line) }))
+  return text.split(/^- /m).slice(1).map((line) => ({ left: /^\*\*(.+?)\*\*/.exec(line)?.[1] ?? line, codes: codesIn(line) }))
 }
 
 /** The sources of the functions of one of our maps, as they are written in this file. */
@@ -877,14 +876,15 @@ function functionsOf(map: string): Map<string, string> {
 
 function agree(t: Test, shown: Line[], map: string): void {
   const functions = functionsOf(map)
-  t.deepEqual(shown.map(({ left }) => left), [...functions.keys()], 'the page and the test have the same, in the same order')
+  t.ok(shown.length > 5, `${shown.length} ${map}`)
+  t.deepEqual(shown.filter(({ left }) => !functions.has(left)), [], 'each has a function')
   for (const { left, codes } of shown) {
     const text = functions.get(left) ?? ''
     t.deepEqual(codes.filter((code) => !text.includes(code)), [], `${left}: its code is run`)
   }
 }
 
-test('every table row and list item has a function, and every function has a row or item', (t) => {
+test('every table row and list item has a function that runs its code', (t) => {
   const tables = page.split('\n').filter((line, i, all) => line.startsWith('|') && all[i - 1]?.startsWith('|') !== true)
   t.equal(tables.length, 1, 'there is one table')
   agree(t, rowsOf(page), 'rows')
@@ -893,7 +893,7 @@ test('every table row and list item has a function, and every function has a row
 })
 
 test('detects a row whose code is not run', (t) => {
-  const [row] = rowsOf(page.replace('| `node.store` has', '| `store.counters()` has'))
+  const [row] = rowsOf(page.replace('`createNode({ host, listen, connect })`', '`store.counters()`'))
   const text = functionsOf('rows').get(row?.left ?? '') ?? ''
   t.deepEqual(row?.codes.filter((code) => !text.includes(code)), ['store.counters()'])
   t.end()

@@ -70,6 +70,6 @@ test('docs/program.md names every command, and only existing flags', (t) => {
   const known = new Set(programOf().commands.flatMap((command) => [command, ...command.commands]).flatMap(({ options }) => options.map(({ long }) => long)))
   for (const command of programOf().commands) if (!command.name().startsWith('demo-')) t.ok(new RegExp(`\\b${command.name()}\\b`).test(page), command.name())
   const named = [...page.matchAll(/(?<![-\w])--[a-z][a-z-]+/g)].map(([flag]) => flag)
-  t.deepEqual(named.filter((flag) => !known.has(flag) && flag !== '--help'), [], 'all flags that are named')
+  t.deepEqual(named.filter((flag) => !known.has(flag) && flag !== '--help' && flag !== '--version'), [], 'all flags that are named')
   t.end()
 })

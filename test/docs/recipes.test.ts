@@ -1,6 +1,6 @@
 /**
- * Tests that the recipes in docs/recipes.md survive crashes. Each runs in processes that are killed
- * at the worst moment and restarted.
+ * Tests that the recipes in docs/recipes.md and docs/budgets.md survive crashes. Each runs in
+ * processes that are killed at the worst moment and restarted.
  */
 import { spawnSync, spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -37,8 +37,8 @@ function run(recipe: string, { folder, told }: { folder: string; told: string },
   return `${signal ?? String(status)}${stderr}`
 }
 
-test('the page shows the same functions that these tests run', (t) => {
-  const page = readFileSync(here('../../docs/recipes.md'), 'utf8')
+test('the pages show the same functions that these tests run', (t) => {
+  const page = ['recipes', 'budgets'].map((name) => readFileSync(here(`../../docs/${name}.md`), 'utf8')).join('')
   const functions = readFileSync(here('../recipes/recipes.ts'), 'utf8').split(/^(?=\/\*\* )/m).slice(1)
   t.equal(functions.length, 8)
   for (const one of functions) t.ok(page.includes(one.replace('export ', '').trim()), one.split('\n')[1])

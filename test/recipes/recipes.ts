@@ -1,29 +1,32 @@
 /**
- * Contains exact copies of the functions in docs/recipes.md, for processes that the tests kill.
+ * Contains exact copies of the functions in docs/recipes.md and docs/budgets.md, for processes that
+ * the tests kill.
  */
 import { renameSync, writeFileSync } from 'node:fs'
 import { isGossipError, type Bus, type Counter, type Json, type Store } from '../../index.js'
 import type { GossipNode } from '../../lib/node/index.js'
 import { budget, slidingWindow } from '../../lib/store/kinds.js'
 
-/** Says whether a customer pays, once that cannot be forgotten. */
+/** Returns whether the customer paid. Resolves when the journal has the charge. */
 export async function charge(store: Store, who: string, cents: number): Promise<boolean> {
   const account = store.use(budget, who)
-  // Another worker may hold the money. Who has too little need not wait for that.
+  // Wait for other hosts only if they can have enough.
   if (account.left < cents || !await account.spend(cents, { timeoutMs: 1_000 })) return false
   await store.settled({ disk: true })
   return true
 }
 
-/** Says with which HTTP status to answer a call. With 200 it is paid for: once, however often it is sent with the same id. */
+/** Returns the HTTP status for a call. With 200, the call is paid once, also if it is retried. */
 export async function admit(store: Store, who: string, call: string, cents: number, perMinute: number): Promise<200 | 402 | 429 | 503> {
-  const [account, rate, paid] = [store.use(budget, who), store.use(slidingWindow, `rate/${who}`), store.register(`paid/${who}/${call}`)]
+  const account = store.use(budget, who)
+  const rate = store.use(slidingWindow, `rate/${who}`)
+  const paid = store.register(`paid/${who}/${call}`)
   try {
     for (let tries = 0; paid.value === undefined; tries += 1) {
       if (rate.value >= perMinute) return 429
       if (account.left < cents) return 402
-      if (tries === 10) return 503 // There is money, but another host holds it.
-      // Before the charge: where the store is full, this throws, and nobody pays.
+      if (tries === 10) return 503 // Another host holds the money.
+      // If the store is full, this throws before the customer pays.
       if (account.available >= cents) paid.write(cents, { expire: Date.now() + 600_000 })
       if (account.spend(cents)) rate.add()
       else await new Promise((resolve) => { setTimeout(resolve, 100) })
@@ -31,12 +34,12 @@ export async function admit(store: Store, who: string, call: string, cents: numb
     await store.settled({ disk: true })
     return 200
   } catch (error) {
-    if (isGossipError(error) && error.code !== 'ERR_OPTION') return 503 // The disk is full, or the host ends.
+    if (isGossipError(error) && error.code !== 'ERR_OPTION') return 503 // Full disk, or shutdown.
     throw error
   }
 }
 
-/** Adds a payment to what a customer can spend, once, however often it is told. One host does that. */
+/** Grants a payment once, also if it is reported again. Call it at one host only. */
 export async function topUp(store: Store, who: string, payment: string, cents: number): Promise<void> {
   const payments = store.set(`payments/${who}`)
   payments.add(JSON.stringify([payment, cents]))
@@ -46,7 +49,7 @@ export async function topUp(store: Store, who: string, payment: string, cents: n
   await store.settled({ disk: true })
 }
 
-/** Runs every job that comes by the bus, one after the other. A job stands in the store until it is done. */
+/** Runs the jobs of the bus in order. A job stays in the store until it is done. */
 export function work(store: Store, bus: Bus, run: (job: Json) => Promise<void>): void {
   const todo = `todo/${store.host}/`
   let last = Promise.resolve()
@@ -58,7 +61,7 @@ export function work(store: Store, bus: Bus, run: (job: Json) => Promise<void>):
       store.register(name).clear()
     })
   }
-  for (const { name } of store.names(todo)) add(name) // What an earlier process had not done.
+  for (const { name } of store.names(todo)) add(name) // Jobs from before a restart.
   bus.on('job', (id = null, job = null) => {
     const name = `${todo}${String(id)}`
     store.register(name).write(job, { expire: Date.now() + 7 * 86_400_000 })
@@ -66,7 +69,7 @@ export function work(store: Store, bus: Bus, run: (job: Json) => Promise<void>):
   })
 }
 
-/** Has one worker do the job of a register, and the next one if no answer says in time that it is done. The job stands in the store until then. */
+/** Gives the job in a register to one worker, and to the next after a timeout. */
 export async function assign(boss: GossipNode, name: string, timeoutMs: number): Promise<void> {
   const job = boss.store.register(name)
   for (let turn = Math.floor(Math.random() * 1_000); job.value !== undefined; turn += 1) {
@@ -81,7 +84,7 @@ export async function assign(boss: GossipNode, name: string, timeoutMs: number):
   }
 }
 
-/** Writes what was counted under a prefix, such as that of a month that is over. The file is there whole, or not at all. */
+/** Writes the counts under a prefix to a CSV file, atomically. */
 export async function report(store: Store, prefix: string, file: string): Promise<void> {
   while (!store.coherent) await new Promise((resolve) => { store.once('coherent', () => resolve(null)) })
   const lines: string[] = []
@@ -90,7 +93,7 @@ export async function report(store: Store, prefix: string, file: string): Promis
   renameSync(`${file}.part`, file)
 }
 
-/** Opens a day: every customer may make so many calls. One host does that, as often as it likes. */
+/** Grants each customer the limit of a day. Safe to repeat, at one host only. */
 export function openDay(store: Store, day: string, limit: number): void {
   const expire = Date.parse(day) + 2 * 86_400_000
   for (const who of store.set('customers').values()) {
@@ -99,7 +102,7 @@ export function openDay(store: Store, day: string, limit: number): void {
   }
 }
 
-/** Adds up what pages count in `NAME/HOUR`, and tells the total in `NAME`. Hours that are over for a day become one number, and end. */
+/** Sums the counters `NAME/HOUR` into `NAME`. Hours older than a day are merged, and expire. */
 export function addUp(store: Store, name: string, now = Date.now()): void {
   const hourMs = 3_600_000
   const last = Math.floor(now / hourMs) - 24

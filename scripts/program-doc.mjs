@@ -1,0 +1,13 @@
+/**
+ * Writes the flags into docs/program.md, and the metrics into docs/http.md, from the program itself.
+ *
+ *     node --import tsx scripts/program-doc.mjs
+ */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { renewed } from './page.ts'
+import { programTables } from './program-tables.ts'
+
+for (const { path, name, text } of await programTables()) {
+  const file = new URL(`../${path}`, import.meta.url)
+  writeFileSync(file, renewed(readFileSync(file, 'utf8'), name, text))
+}

@@ -1,0 +1,71 @@
+/**
+ * Compares the figures of docs/figures.md and README.md with the simulation and the last benchmark.
+ */
+import { readFileSync } from 'node:fs'
+import test from 'tape'
+import type { Outcome } from '../../bench/figures.js'
+import { ratiosOf } from '../../bench/table.js'
+import { createStore, link, type Source, type Store } from '../../index.js'
+import { doubleline } from '../../lib/wire/codec.js'
+import { renewed } from '../../scripts/page.js'
+import { until } from '../nodes.js'
+import { flood, frame } from '../sim/cost.js'
+import { pageOf, readme, root } from './pages.js'
+
+const figures = pageOf('docs/figures.md').text
+
+/** Connects two stores until both are coherent, and returns the bytes of both directions. */
+async function reconnect(a: Store, b: Store): Promise<number> {
+  let bytes = 0
+  const counted = (read: Source<Uint8Array>): Source<Uint8Array> => (abort, cb) => read(abort, (end, chunk) => {
+    bytes += chunk?.length ?? 0
+    cb(end, chunk)
+  })
+  const [left, right] = [a.createStream({ host: b.host }), b.createStream({ host: a.host })]
+  right.sink(doubleline.parse()(counted(doubleline.stringify()(left.source))))
+  left.sink(doubleline.parse()(counted(doubleline.stringify()(right.source))))
+  await until('both are coherent', () => a.coherent && b.coherent)
+  left.source(true, () => {})
+  return bytes
+}
+
+test('an idle reconnect takes the stated bytes, with 2 authors and with 102', async (t) => {
+  const [alpha, beta] = [createStore({ host: 'alpha' }), createStore({ host: 'beta' })]
+  t.teardown(() => Promise.all([alpha.close(), beta.close()]))
+  for (const store of [alpha, beta]) store.counter('calls').increment()
+  await reconnect(alpha, beta)
+  const bytes = await reconnect(alpha, beta)
+  for (const text of [figures, readme.text]) t.match(text, new RegExp(`^\\| idle reconnect.* \\| ${bytes} bytes`, 'm'))
+
+  for (let i = 0; i < 100; i += 1) {
+    const guest = createStore({ host: `guest ${i}` })
+    guest.counter('calls').increment()
+    const cut = link(guest, alpha)
+    await guest.settled()
+    cut()
+  }
+  for (const { host } of alpha.doubts()) if (host !== 'beta') alpha.forget(host)
+  await reconnect(alpha, beta)
+  t.deepEqual([await reconnect(alpha, beta), beta.counter('calls').value], [bytes, 102])
+})
+
+test('the figures of changes and floods match the simulation', (t) => {
+  const { perWrite, most } = flood(false)
+  t.ok(figures.includes(`| ${frame(1).bytes} bytes |`), `${frame(1).bytes} bytes for one change`)
+  t.ok(figures.includes(`| ${Math.round(frame(1_000).bytesEach)} bytes a change |`), `${frame(1_000).bytesEach} bytes in a batch`)
+  t.ok(figures.includes(`sent ${Math.round(perWrite)} times, bound 2E − (N − 1) = ${most} |`), `${perWrite} of ${most}`)
+  t.end()
+})
+
+test('the ratios match the last full benchmark', (t) => {
+  const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Outcome[] }
+  t.equal(figures, renewed(figures, 'ratios', ratiosOf(outcomes)))
+  const ratio = (row: string, what: string): string => {
+    const verdict = outcomes.find((outcome) => outcome.row === row)?.verdicts.find((one) => one.what === what)
+    return String(Number(verdict?.median.toPrecision(2)))
+  }
+  const [scuttlebutt, yjs, json] = ['scuttlebutt', 'yjs', 'raw JSON in 16 KiB batches'].map((rival) => ratio('store', `ours / ${rival}`))
+  t.ok(readme.text.includes(`| ${scuttlebutt} × as many as scuttlebutt, ${yjs} × yjs; ${json} × bare JSON in batches,`), 'and so are those of the README')
+  t.ok(readme.text.includes(`| ${ratio('saturated', 'ours / scuttlebutt, the flooding rival')} × as many as scuttlebutt |`))
+  t.end()
+})

@@ -1,0 +1,39 @@
+/**
+ * Reads the README, the pages under docs/ and the other texts of the repository.
+ */
+import { readFileSync, readdirSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+
+/** A block of code, and the heading above it. */
+export type Block = { language: string; text: string; heading: string }
+export type Page = { path: string; text: string; blocks: Block[] }
+type Manifest = {
+  version: string
+  files: string[]
+  scripts: Record<string, string>
+  exports: Record<string, string | { import: { default: string } }>
+}
+
+export const root = fileURLToPath(new URL('../..', import.meta.url)).replaceAll('\\', '/')
+export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as Manifest
+
+/** The pages under docs/. */
+export const manual = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md')).sort().map((name) => pageOf(`docs/${name}`))
+export const readme = pageOf('README.md')
+export const pages = [readme, ...['CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md', 'bench/README.md'].map(pageOf), ...manual]
+
+export function pageOf(path: string): Page {
+  const text = readFileSync(root + path, 'utf8')
+  const blocks = [...text.matchAll(/^```(\w*)\n(.*?)^```$/gms)].map(({ 1: language = '', 2: code = '', index }): Block => {
+    return { language, text: code, heading: /.*^#+ ([^\n]+)/ms.exec(text.slice(0, index))?.[1] ?? '' }
+  })
+  return { path, text, blocks }
+}
+
+/** Returns the source file of each entry of the package, by the name that users import. */
+export function entries(): Record<string, string[]> {
+  return Object.fromEntries(Object.entries(manifest.exports).flatMap(([entry, target]) => {
+    if (typeof target === 'string') return []
+    return [[`pull-gossip${entry.slice(1)}`, [root + target.import.default.replace('./dist/esm/', '').replace(/\.js$/, '.ts')]]]
+  }))
+}
