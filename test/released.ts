@@ -2,6 +2,9 @@
  * Builds each released version from this repository's history, and installs it in a project of its own. Today's package gets such a project, too.
  * A test can then run the same program with both.
  *
+ * To add a release, add its commit to `commits`, and run
+ * `RELEASED=<version> node --import tsx test/released/released-program.test.ts`.
+ *
  * Released versions are cached under node_modules/.cache. If the history lacks a commit, `why` of its release says so.
  */
 import { execFile, execFileSync } from 'node:child_process'

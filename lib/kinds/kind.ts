@@ -4,6 +4,14 @@
  *
  * A body has a wire form (JSON) and a stored form, which parameters call `kept`. A kind is pure.
  * Storing, ordering and replicating changes works the same for all kinds.
+ *
+ * To add a kind:
+ * 1. Implement `Kind` in a new file of this folder.
+ * 2. Add a `StoreKind` with its handle, like store/distinct.ts, and export it from store/kinds.ts.
+ * 3. Describe it in docs/protocol.md and docs/kinds.md, and add a golden transcript.
+ * 4. Add it to test/kinds/laws.test.ts.
+ *
+ * Users must pass a new kind in `kinds`. A built-in kind would change every hello and transcript.
  */
 
 import type { Json } from '../json.js'

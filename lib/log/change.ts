@@ -5,6 +5,10 @@
  * `Change` only points to its cell, and then shows the newer write. So code that keeps a change for
  * later must also keep its `arrival`, to detect an overwrite. A dropped change stays readable until
  * the current turn of the event loop ends.
+ *
+ * The log keeps cells and names in columns, so that the garbage collector does not visit a million
+ * objects. Each lookup makes a new `Change` or `Name`: compare changes with `isSame`, and names by
+ * `id`. `copyOf` keeps a change. To read a name's cells over several turns, use `log.cellsOf`.
  */
 import type { Author } from './author.js'
 import type { Expire } from './expire.js'

@@ -133,7 +133,7 @@ test('exits silently when the reader of listen closes', async (t) => {
   t.equal(err, 'listening at piped\n')
 })
 
-test('docs/bus.md shows the real output of its commands, and lists all stream events', async (t) => {
+test('docs/bus.md shows the real output of its commands, and docs/http.md the bounds of its stream', async (t) => {
   const page = readFileSync(new URL('../../docs/bus.md', import.meta.url), 'utf8')
   const [listen, ...emits] = (/```sh\n([^]*?)```/.exec(page)?.[1] ?? '').trimEnd().split('\n')
   const { host: alpha, uri } = await listening(t, 'alpha')
@@ -150,7 +150,8 @@ test('docs/bus.md shows the real output of its commands, and lists all stream ev
   t.equal(err, 'listening at beta\nlistening at alpha\n')
   const { args } = JSON.parse((await run(['listen', '--json', '--old', '--count', '1', '--host', 'alpha'])).out.split('\n')[1] ?? '') as { args: unknown }
   t.deepEqual(args, ['v1.2.3', { by: 'alice' }])
-  t.ok(page.includes(heardMax.toLocaleString('en')) && page.includes(`${heardCharsMax >> 20} MiB`), 'and the bounds')
+  const http = readFileSync(new URL('../../docs/http.md', import.meta.url), 'utf8')
+  t.ok(http.includes(heardMax.toLocaleString('en')) && http.includes(`${heardCharsMax >> 20} MiB`), 'and the bounds')
 })
 
 test('does not report an event as acknowledged when it was dropped before a host returned', async (t) => {
