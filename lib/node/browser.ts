@@ -25,6 +25,7 @@ export type { PageJournal } from '../journal/indexed-db.js'
 export type { Journal }
 export type { Connection }
 export type { Listener, OwnTransport, Refuse, Transport } from '../transport/transport.js'
+export type { Channel, ChannelEvents, SendResult } from './channel.js'
 export type { NodeEvents } from './events.js'
 export type { GossipNode } from './node.js'
 export type { NodePeer } from './peers.js'

@@ -10,7 +10,6 @@ import { GossipError } from '../errors.js'
 import type { Json } from '../json.js'
 import type { Reply } from '../wire/message.js'
 import type { Messenger } from './messenger.js'
-import type { Platform } from './options.js'
 
 /** Answers a question with JSON, or with a promise of JSON. */
 export type Answerer = (packet: Json, host: string) => Json | void | Promise<Json | void>
@@ -26,7 +25,6 @@ export class Questions {
   constructor(
     private readonly node: Messenger,
     private readonly core: Core,
-    private readonly platform: Platform,
     /**
      * The number of the last question. It starts at a random value, so that a late answer to this
      * host's previous process does not match a new question.
@@ -101,7 +99,7 @@ export class Questions {
       if (answerer !== null) answer = node.packets.prepare((await answerer(packet, host)) ?? null)
     } catch (error) {
       // Another host's question must not end this process.
-      if (!node.emitError(error)) this.platform.warn(error)
+      node.warn(error)
     }
     const reply = answer ?? node.packets.prepare(null)
     reply.frame.r = question
