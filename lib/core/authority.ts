@@ -58,12 +58,12 @@ export function authorityOf(authorize: Authorize, emitError: (error: unknown) =>
   return (stream, { host, life }) => {
     const given = ask(() => checked(authorize({ host, life, id: stream.id, proven: stream.host !== null })))
     if (given === false) throw sessionError('ERR_RIGHT', `${host} is allowed nothing here (authorize)`, untold)
-    const isServer = stream.isPublic !== true
-    if (given === true) return isServer ? null : new Permit(host, { server: false })
-    const { read, write, relay, packets, server = isServer } = given
+    const { isPublic = false, onServerName } = stream
+    if (given === true && !isPublic) return null
+    const { read, write, relay, packets, server }: Rights = given === true ? {} : given
     return new Permit(host, {
-      read: guarded(read), write: guarded(write), relay: guarded(relay), packets: guarded(packets), server
-    })
+      read: guarded(read), write: guarded(write), relay: guarded(relay), packets: guarded(packets), server: server ?? !isPublic
+    }, server === undefined ? onServerName : undefined)
   }
 }
 

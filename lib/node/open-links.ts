@@ -3,6 +3,8 @@
  */
 import type { Core } from '../core/core.js'
 import type { Link } from '../dial/link.js'
+import { GossipError } from '../errors.js'
+import type { Access } from '../gossip/sync/access.js'
 import type { Session } from '../gossip/sync/session.js'
 import type { Connection } from '../transport/connection.js'
 import { doubleline } from '../wire/codec.js'
@@ -48,7 +50,7 @@ export class OpenLinks {
     link.proven = connection.host !== undefined
     const port = new LinkPort(link, this.links)
     const options = {
-      id: connection.user ?? link.uri ?? link.address, host: connection.host ?? null, isPublic: connection.isPublic,
+      id: connection.user ?? link.uri ?? link.address, host: connection.host ?? null, ...this.#accessOf(link, connection),
       expected: false, send: true, receive: true, delayMs: 0, extension: port
     }
     const { session, stream } = this.core.open(options, {
@@ -70,6 +72,25 @@ export class OpenLinks {
   /** Destroys all connections immediately. */
   destroy(): void {
     for (const { connection } of this.#all.values()) connection.destroy()
+  }
+
+  /**
+   * Decides whether a peer may be a web page. If it may as well be a server, the first name that is
+   * kept from it is reported.
+   */
+  #accessOf(link: Link, { isPublic = false, origin }: Connection): Pick<Access, 'isPublic' | 'onServerName'> {
+    if (origin !== undefined) return { isPublic: true }
+    if (!isPublic || this.core.gossip.keyCheck.handshake !== null) return {}
+    let isReported = false
+    const report = (): void => {
+      const problem = 'a WebSocket without a key may lead to a web page, so it carries no names that begin with _server/'
+      const remedy = 'Rate limits and Socket.IO need them: give all servers a key, or set the right server in authorize.'
+      this.links.reportRefusal('right', link.address ?? link.uri, new GossipError('ERR_RIGHT', `${problem}. ${remedy}`))
+    }
+    return { isPublic, onServerName: () => {
+      if (!isReported) this.core.time.soon(report)
+      isReported = true
+    } }
   }
 
   #remove(link: Link): void {

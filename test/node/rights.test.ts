@@ -3,14 +3,23 @@
  * only from peers that may send them.
  */
 import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
 import { createStore, link, type Rights } from '../../index.js'
-import { memory, ws, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
+import { memory, ws, type GossipNode, type NodeOptions, type Transport } from '../../lib/node/index.js'
+import { unreached } from '../../lib/transport/connection.js'
+import { opened } from '../../lib/transport/websocket.js'
 import { listening, loopback, memberOf, next, nodeOf, told, until } from '../nodes.js'
 import { codeOf } from '../stores.js'
 
 type Site = { site: GossipNode; server: GossipNode; page: GossipNode; frames: string[] }
 
-/** Creates a site with a server on TCP and a page on a WebSocket. `frames` has the page's traffic. */
+/** Dials as a browser does: with the header `Origin`. */
+const browser: Transport = {
+  ...ws(),
+  connect: (uri, signal) => opened(new WebSocket(uri, { origin: 'http://127.0.0.1' }), signal, (cause) => unreached(cause))
+}
+
+/** Creates a site with a server on TCP, and a page. `frames` has the page's traffic. */
 async function siteOf(t: Test, options: Partial<NodeOptions> = {}): Promise<Site> {
   const site = nodeOf(t, 'site', { listen: loopback, ...options })
   await listening(site)
@@ -19,7 +28,9 @@ async function siteOf(t: Test, options: Partial<NodeOptions> = {}): Promise<Site
   const frames: string[] = []
   const { key } = options
   const server = nodeOf(t, 'server', { connect: site.info() ?? [], key })
-  const page = nodeOf(t, 'page', { connect: uri, key, debug: (...args) => { frames.push(JSON.stringify(args)) } })
+  const page = nodeOf(t, 'page', {
+    connect: uri, key, transports: { ws: browser }, debug: (...args) => { frames.push(JSON.stringify(args)) }
+  })
   await Promise.all([server.ready(), page.ready()])
   return { site, server, page, frames }
 }
@@ -53,7 +64,7 @@ test('keeps the names of servers from a page that connects later', async (t) => 
   site.store.register('_server/session').write('secret')
   site.store.counter('visits').increment()
   await listening(site)
-  const page = nodeOf(t, 'page', { connect: site.info() ?? [] })
+  const page = nodeOf(t, 'page', { connect: site.info() ?? [], transports: { ws: browser } })
   await page.ready()
   t.deepEqual(page.store.names().map(({ name }) => name), ['visits'])
 })
@@ -69,15 +80,46 @@ test('waits for a page in settled until the site holds a name of servers', async
 
 test('sends the names of servers by WebSocket when authorize grants the right', async (t) => {
   const transports = { ws: ws({ admit: ({ url }) => (url === '/?token=4f1c' ? 'a server' : 'a visitor') }) }
-  const site = nodeOf(t, 'site', { listen: 'ws://127.0.0.1:0', transports, authorize: ({ id }) => ({ server: id === 'a server' }) })
+  const site = nodeOf(t, 'site', {
+    listen: 'ws://127.0.0.1:0', transports, authorize: ({ id }) => ({ server: id === 'a server' })
+  })
   site.store.counter('_server/hits').increment()
   await listening(site)
-  const server = nodeOf(t, 'server', { connect: `${site.info()}/?token=4f1c` })
+  const server = nodeOf(t, 'server', { connect: `${site.info()}/?token=4f1c`, authorize: () => ({ server: true }) })
   const page = nodeOf(t, 'page', { connect: site.info() ?? [] })
   await Promise.all([server.ready(), page.ready()])
   server.store.counter('_server/hits').increment()
   await server.store.settled()
   t.deepEqual([site, server, page].map(({ store }) => store.counter('_server/hits').value), [2, 2, 0])
+})
+
+/** Links two servers by WebSocket. Each has counted a hit and a visit. */
+async function serversOf(t: Test, key?: string): Promise<{ servers: [GossipNode, GossipNode]; refusals: string[] }> {
+  const a = nodeOf(t, 'a', { listen: 'ws://127.0.0.1:0', key })
+  await listening(a)
+  const b = nodeOf(t, 'b', { connect: a.info() ?? [], key, expect: ['a'] })
+  a.store.expect('b')
+  const refusals: string[] = []
+  for (const node of [a, b]) {
+    node.on('refused', (why, _address, error) => refusals.push(`${node.host} ${why} ${error?.message}`))
+    for (const name of ['_server/hits', '_server/more', 'visits']) node.store.counter(name).increment()
+  }
+  await Promise.all([a.ready(), b.ready()])
+  return { servers: [a, b], refusals }
+}
+
+test('sends the names of servers by WebSocket when the network has a key', async (t) => {
+  const { servers, refusals } = await serversOf(t, 'a key that only servers know')
+  t.deepEqual(await Promise.all(servers.map(({ store }) => store.settled())), [['b'], ['a']])
+  t.deepEqual([servers.map(({ store }) => store.counter('_server/hits').value), refusals], [[2, 2], []])
+})
+
+test('tells both ends once, and stays coherent, when a WebSocket without a key withholds names', async (t) => {
+  const { servers, refusals } = await serversOf(t)
+  await until('both have reported', () => refusals.length === 2)
+  t.deepEqual(servers.map(({ store }) => [store.counter('_server/hits').value, store.counter('visits').value]), [[1, 2], [1, 2]])
+  t.match(refusals.sort().join('\n'), /^a right ERR_RIGHT.*give all servers a key.*\nb right ERR_RIGHT.*$/)
+  t.deepEqual(await Promise.all(servers.map(({ store }) => store.settled({ peers: 'connected' }))), [[], []])
 })
 
 test('sends the withheld names when a peer gets the right later', async (t) => {
@@ -128,4 +170,22 @@ test('takes packets when authorize restricts only other rights', async (t) => {
   const [site, guest] = await pairOf(t, { read: false, write: false, relay: false, server: false })
   guest.send('site', 1)
   t.deepEqual(await next(site, 'message'), ['guest', 1])
+})
+
+test('takes packets only on the channels that authorize allows', async (t) => {
+  const [site, guest] = await pairOf(t, { packets: (channel) => channel === 'chat' })
+  const heard: unknown[] = []
+  for (const name of ['chat', 'admin']) site.channel(name).on('message', (_, packet) => heard.push(packet))
+  guest.channel('chat').send('site', 'allowed')
+  guest.channel('admin').send('site', 'forbidden')
+  const [, error] = await next(site, 'disconnect')
+  t.deepEqual([heard, codeOf(error)], [['allowed'], 'ERR_RIGHT'])
+})
+
+test('uses a channel of servers in neither direction when the peer is no server', async (t) => {
+  const [site, guest] = await pairOf(t, { server: false })
+  site.channel('_server/jobs').on('message', () => t.fail('the packet was delivered'))
+  t.equal(site.channel('_server/jobs').send('guest', 1), 'refused')
+  guest.channel('_server/jobs').send('site', 1)
+  t.equal(codeOf((await next(site, 'disconnect'))[1]), 'ERR_RIGHT')
 })

@@ -22,8 +22,10 @@ export type Access = {
   id: string | null
   /** The host that the stream was made for. */
   host: string | null
-  /** Whether the peer came by a way that is open to web pages. */
+  /** Whether the peer may be a web page. It then lacks the right `server` by default. */
   isPublic?: boolean | undefined
+  /** Called whenever that default keeps a name from the peer. */
+  onServerName?: (() => void) | undefined
 }
 
 export type KeyCheck = {
@@ -59,8 +61,8 @@ export type Rights = {
   packets?: boolean | ((channel: string | null) => boolean) | undefined
   /**
    * Whether the peer may use the names and channels that begin with `_server/`. The other rights
-   * still apply to them. Default: false for a peer that dialled this node by WebSocket, because it
-   * may be a web page; true for all others.
+   * still apply to them. Default: false for web pages, and for every peer on a WebSocket unless
+   * the network has a `key`; true for all others.
    */
   server?: boolean | undefined
 }
@@ -75,7 +77,8 @@ export class Permit {
   constructor(
     /** The peer's host name. */
     private readonly host: string,
-    private readonly rights: Rights
+    private readonly rights: Rights,
+    private readonly onServerName?: () => void
   ) {
     this.partial = (rights.read ?? true) !== true
     this.isServer = rights.server ?? true
@@ -93,7 +96,10 @@ export class Permit {
 
   /** Whether the peer may read or write a name. */
   allows(access: 'read' | 'write', kind: string, name: string): boolean {
-    if (!this.isServer && isServerName(name)) return false
+    if (!this.isServer && isServerName(name)) {
+      this.onServerName?.()
+      return false
+    }
     const right = this.rights[access] ?? true
     return typeof right === 'function' ? right({ kind, name }) : right
   }
