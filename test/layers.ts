@@ -69,6 +69,7 @@ const nodeAllowed = new Set(['transport', 'node', 'journal', 'cli'])
 /** The packages that may be imported. The program bundles its own, and users install `ws`. */
 const packages: Readonly<Record<string, readonly string[]>> = {
   transport: ['ws'],
+  plugs: ['socket.io-adapter'],
   cli: ['commander', 'fastest-levenshtein', 'prom-client', 'string-width']
 }
 const impure = new Set(

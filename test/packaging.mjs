@@ -45,7 +45,7 @@ function checkManifest(manifest) {
   for (const field of ['dependencies', 'peerDependencies', 'optionalDependencies', 'bundleDependencies', 'bundledDependencies']) {
     assert.deepEqual(Object.keys(manifest[field] ?? {}), [], `package.json has ${field}`)
   }
-  assert.deepEqual(manifest.peerDependenciesMeta, { ws: { optional: true } }, 'package.json does not name ws alone as optional')
+  assert.deepEqual(manifest.peerDependenciesMeta, { 'socket.io-adapter': { optional: true }, ws: { optional: true } }, 'package.json names other optional packages')
   for (const script of ['preinstall', 'install', 'postinstall', 'prepublish', 'preprepare', 'postprepare']) {
     assert.equal(manifest.scripts?.[script], undefined, `package.json has the script ${script}`)
   }
@@ -86,6 +86,16 @@ function load(type, folder) {
   const specifiers = entries.map((entry) => `pull-gossip${entry.slice(1)}`)
   writeFileSync(join(folder, 'main.js'), programs[type](JSON.stringify(specifiers)))
   return JSON.parse(sh('node main.js', folder))
+}
+
+/** Only its own entry needs `socket.io-adapter`. The project gets that package afterwards, as Socket.IO brings it. */
+function addSocketIoAdapter(project) {
+  const others = JSON.stringify(entries.filter((entry) => entry !== './socket.io').map((entry) => `pull-gossip${entry.slice(1)}`))
+  for (const [type, file] of [['module', 'others.mjs'], ['commonjs', 'others.cjs']]) {
+    writeFileSync(join(project, file), programs[type](others))
+    sh(`node ${file}`, project)
+  }
+  symlinkSync(join(root, 'node_modules/socket.io-adapter'), join(project, 'node_modules/socket.io-adapter'), 'junction')
 }
 
 function checkNames(esm, cjs) {
@@ -183,6 +193,7 @@ try {
   tool('publint/src/cli.js', 'run', '--strict', tarball)
   // node16 leaves out only resolution by old tools that know no exports map; those get the main entry alone at run time.
   tool('@arethetypeswrong/cli/dist/index.js', '--profile', 'node16', '--no-definitely-typed', '--no-emoji', '--no-color', tarball)
+  addSocketIoAdapter(project)
   checkNames(load('module', project), load('commonjs', project))
   checkErrors(project)
   checkPageSize(project)

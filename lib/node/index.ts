@@ -3,6 +3,7 @@
  */
 export { createBus } from './bus.js'
 export type { BusPeer, NodeBus, NodeBusOptions } from './bus.js'
+export type { Channel, ChannelEvents, SendResult } from './channel.js'
 export { createNode } from './create.js'
 export type { GossipNode } from './node.js'
 export type { Answerer, AskOptions } from './questions.js'

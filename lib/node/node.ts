@@ -47,7 +47,7 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
 
   /** @internal */
   constructor(options: NodeOptions, platform: Platform) {
-    super()
+    super(platform)
     const { core, expireDefault, listen, connect, replay, transports } = nodeOptions(options, platform)
     this.core = openCore(core, platform)
     this.core.attach(skewedRegisters(this.core))
@@ -58,7 +58,7 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
     const { random = Math.random } = core
     this.links = new Links(this, this.core, transports, random)
     this.packets = new PacketQueues(this.core.limits, (host) => this.links.emitDrain(host))
-    this.questions = new Questions(this, this.core, platform, random() * 2 ** 32 >>> 0)
+    this.questions = new Questions(this, this.core, random() * 2 ** 32 >>> 0)
     this.readyWaiters = new Waiters(this.core.time)
     this.core.on('coherent', () => this.readyWaiters.review())
     this.listening = new Listening(transports, this.links, (uri) => this.onListening(uri), (error) => this.onListenError(error))

@@ -12,6 +12,7 @@ import type { Peer } from '../gossip/sync/peer.js'
 import type { Extension, Session } from '../gossip/sync/session.js'
 import type { Frame, Link as LinkFrame } from '../wire/message.js'
 import type { Parsed } from '../wire/parse.js'
+import { canCarry } from './channel.js'
 import type { Links } from './links.js'
 
 /**
@@ -51,6 +52,7 @@ export class LinkPort implements Extension {
     const outbox = this.links.outbox(this.link)
     const pending = outbox?.take() ?? null
     if (outbox === null || pending === null) return null
+    if (session !== null && !canCarry(session, pending.frame)) return this.#skip(session, outbox, pending)
     this.sent.push({ pending, pingAt: 0, outbox })
     // The ping is delayed to confirm several packets together, unless the session is closing.
     const canDelay = session?.state === 'open' && this.sent.length % packetsPerPing > 0
@@ -68,14 +70,14 @@ export class LinkPort implements Extension {
       const { choice, keeps, uris } = message
       return this.links.receive(this.link, { choice, keeps, uris })
     }
-    const { packet, reply } = message
+    const { packet, reply, channel = null } = message
     const isAnswer = reply?.question === null
-    if (!isAnswer && this.session?.permit?.canSend(null) === false) {
+    if (!isAnswer && this.session?.permit?.canSend(channel) === false) {
       throw sessionError('ERR_RIGHT', `${this.#host} sent a packet without the right to (authorize)`, 'the packet was dropped')
     }
     // An answer confirms its question, and all packets before it.
     if (reply !== null) this.#confirmUpTo(this.sent.findIndex(({ pending }) => pending.frame.q === reply.answerTo))
-    this.links.node.receive(this.#host, packet, reply)
+    this.links.node.receive(this.#host, packet, reply, channel)
   }
 
   silence(): void {
@@ -114,6 +116,16 @@ export class LinkPort implements Extension {
       outbox.settle(pending)
       return pending
     })
+  }
+
+  /** Reports a packet as lost, which was queued before it was known that the peer cannot get it. */
+  #skip(session: Session, outbox: Outbox, pending: PendingPacket): null {
+    session.replica.soon(() => {
+      outbox.settle(pending)
+      this.links.node.reportLost(this.#host, pending, false)
+      session.wake()
+    })
+    return null
   }
 
   #reportSilence(isSilent: boolean): void {

@@ -16,8 +16,10 @@ export interface Connection extends Duplex<Uint8Array, Uint8Array | string> {
   readonly host?: string | undefined
   /** The authenticated user, if known. It replaces the address as the peer's `id`. */
   readonly user?: string | undefined
-  /** Whether the peer may be a web page. It then lacks the right `server`, unless granted. */
+  /** Whether web pages can use this transport. Only a key then gives a peer the right `server`. */
   readonly isPublic?: boolean | undefined
+  /** The origin of the web page at the other end, if the peer named one. */
+  readonly origin?: string | undefined
   /** Closes both directions immediately, and discards unsent data. */
   destroy(error?: Error): void
 }

@@ -61,7 +61,8 @@ export async function listenForWebSockets(
     } finally {
       clearTimeout(timeout)
     }
-    Object.assign(connection, { remoteAddress, isPublic: true, user: typeof user === 'string' ? user : undefined })
+    const { origin } = request.headers
+    Object.assign(connection, { remoteAddress, isPublic: true, origin, user: typeof user === 'string' ? user : undefined })
     accept(connection, remoteAddress ?? null)
   }
   const route = (server: Server): (() => void) => routeUpgrades(server, pathname, (request, socket, head) => {

@@ -67,7 +67,7 @@ export function ws(
       socket.once('upgrade', (response: { socket: Socket | null }) => {
         if (proxy === null) remoteAddress = response.socket?.remoteAddress ?? remoteAddress
       })
-      return Object.assign(await dialled(socket, signal), { remoteAddress })
+      return Object.assign(await dialled(socket, signal), { remoteAddress, isPublic: true })
     },
     check: (uri) => { read(uri) },
     reach(advertised, { remoteAddress }) {

@@ -104,6 +104,8 @@ export type Ask = { w: Record<AuthorKey, number>; d?: Record<AuthorKey, [number,
 /** A direct message of a node. */
 export type Packet = {
   m: Json
+  /** The channel; only for a peer with the feature `channels`. Requests and replies have none. */
+  ch?: string
   /** The number of a request. The reply repeats it as `r`. */
   q?: number
   r?: number

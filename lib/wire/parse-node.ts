@@ -6,7 +6,7 @@ import { isNestedBeyond } from '../json.js'
 import type { Json } from '../json.js'
 import { isCount, urisMax } from '../limits.js'
 import type { Limits } from '../limits.js'
-import { isList, isUri, must, type Fields } from './checks.js'
+import { isList, isToken, isUri, must, type Fields } from './checks.js'
 import type { Parsed } from './parse.js'
 
 export function parseNode(fields: Fields, limits: Limits): Parsed {
@@ -14,13 +14,15 @@ export function parseNode(fields: Fields, limits: Limits): Parsed {
 }
 
 /** Limits the depth, because the recipient may serialize the packet recursively. */
-function parsePacket({ m, q, r, e }: Fields, { depthMax }: Limits): Parsed {
+function parsePacket({ m, q, r, e, ch }: Fields, { depthMax }: Limits): Parsed {
   if (isNestedBeyond(m, depthMax)) {
     throw new GossipError('ERR_SIZE', `a packet was nested deeper than depthMax ${depthMax} levels; it was discarded.`)
   }
   const [question, answerTo] = [isCount(q) ? q : null, isCount(r) ? r : null]
   const reply = question === null && answerTo === null ? null : { question, answerTo, failed: e === true }
-  return { type: 'packet', packet: m as Json, reply }
+  if (ch === undefined) return { type: 'packet', packet: m as Json, reply }
+  must(isToken(ch) && reply === null, 'm.ch')
+  return { type: 'packet', packet: m as Json, reply, channel: ch }
 }
 
 function parseLink({ l, keep, uris = [] }: Fields): Parsed {

@@ -49,7 +49,7 @@ export type Parsed =
     }
   | { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null }
   | { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][] }
-  | { type: 'packet'; packet: Json; reply: Reply | null }
+  | { type: 'packet'; packet: Json; reply: Reply | null; channel?: string }
   | { type: 'bye'; code: string; leave: boolean }
   | { type: 'link'; choice: number; keeps: boolean; uris: string[] }
   | ParsedAudit

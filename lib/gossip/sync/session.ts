@@ -305,6 +305,7 @@ export class Session {
     const digest = (isPartial ? null : replica.digest) ?? `- ${own.life}`
     this.ourHello = { digest, end: log.end, moves: log.moves }
     const features = [...(send ? [] : ['mute']), ...(receive ? [] : ['deaf']), ...(this.extension === null ? [] : ['node'])]
+    if (this.extension !== null) features.push('channels')
     if (send && receive) features.push(...replica.checksums?.byFeature.keys() ?? [])
     const frame: Hello = { v: 1, h: own.host, i: own.life, x: digest }
     if (net !== null) frame.net = net
