@@ -220,6 +220,16 @@ export interface Limits {
   backoffMsMax: number
   /** After a link has lasted this long, the backoff is reset to `backoffMsMin`. */
   stableMs: number
+  /**
+   * A member that is missing or closed leaves the list after this time: a day. After a longer
+   * partition, only the addresses in `connect` join the parts again.
+   */
+  memberMs: number
+  /**
+   * Members on the list, including this host. Members that closed or left make room for new ones.
+   * Beyond it, a node emits `meshProblem`, and a host with `expect: 'all'` is not coherent.
+   */
+  membersMax: number
   /** Packets to one host that wait for a link, or for the host's acknowledgement. */
   packetsMax: number
   /** Bytes of these packets as JSON. Must stay below every peer's `frameBytesMax`. */
@@ -297,6 +307,8 @@ export const limits: Readonly<Limits> = Object.freeze({
   backoffMsMin: 200,
   backoffMsMax: 30_000,
   stableMs: 10_000,
+  memberMs: 86_400_000,
+  membersMax: 1_000,
   packetsMax: 1_000,
   packetBytesMax: 1_000_000,
   syncMs: 100,

@@ -49,7 +49,7 @@ const layers: readonly (readonly string[])[] = [
   ['limits', 'errors', 'pull', 'json', 'shown'],
   ['log'],
   ['kinds', 'wire'],
-  ['gossip', 'dial'],
+  ['gossip', 'dial', 'mesh'],
   ['stream', 'emitter'],
   ['core'],
   ['store', 'flood', 'bus', 'transport'],

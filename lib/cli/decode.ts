@@ -72,8 +72,16 @@ function formatMessage(message: Parsed, frame: number, names: Map<number, string
     case 'link': return `${at}choice ${message.choice}${message.keeps ? ', keeps' : ''}` +
       (message.uris.length === 0 ? '' : `, listens at ${message.uris.map(plain).join(' ')}`)
     case 'audit': return `${at}${audited(message)}`
+    case 'members': return `${at}${membersOf(message)}`
     case 'unknown': return `${at}a message of an unknown type`
   }
+}
+
+function membersOf({ rows }: Extract<Parsed, { type: 'members' }>): string {
+  const entries = rows.map(([host, count, ageMs, state = '', uris = []]) => {
+    return [plain(host), `count ${count}`, `${ageMs} ms ago`, plain(state), ...uris.map(plain)].join(' ').trimEnd()
+  })
+  return entries.join(', ') || 'refuses to exchange lists'
 }
 
 function stanceOf({ claim, partial }: Extract<Parsed, { type: 'have' }>): string {

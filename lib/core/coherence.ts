@@ -17,8 +17,11 @@ import type { Session } from '../gossip/sync/session.js'
  * connected is not complete. `refused`: one side refused changes of the other. `differs`: an audit
  * (a comparison of checksums) found different contents. `unproven`: both sides audit and are idle,
  * but no audit has shown equal contents yet.
+ *
+ * Two reasons need `expect: 'all'`. `missing`: a member is heard neither directly nor through
+ * others. `unlisted`: a connected host tells no member list, so unknown hosts may be behind it.
  */
-export type DoubtReason = 'disconnected' | 'silent' | 'unclaimed' | 'refused' | 'differs' | 'unproven'
+export type DoubtReason = 'disconnected' | 'silent' | 'unclaimed' | 'refused' | 'differs' | 'unproven' | 'missing' | 'unlisted'
 
 /** A host in doubt. */
 export type Doubt = {
@@ -31,7 +34,16 @@ export type Doubt = {
   count?: number
 }
 
-/** The reasons, most serious first. Null means no doubt. */
+/** What a review finds about one host. `since` is set if the reason began before the review. */
+export type Finding = { why: DoubtReason | null; count: number; since?: number }
+
+/** The member list's part in a review. */
+export interface MemberDoubts {
+  /** Adds members to the findings about the expected hosts, and clears doubts that the list ends. */
+  amend(findings: Map<string, Finding>): void
+}
+
+/** The reasons of a session, most serious first. Null means no doubt. */
 const order: readonly (DoubtReason | null)[] = ['disconnected', 'silent', 'unclaimed', 'refused', 'differs', 'unproven', null]
 
 export class Coherence {
@@ -41,6 +53,7 @@ export class Coherence {
    * The hosts that the user expects by name. If one leaves, it is expected again when it returns.
    */
   readonly named = new Set<string>()
+  members: MemberDoubts | null = null
   #doubts = new Map<string, Doubt>()
 
   /** Whether no expected host is in doubt. */
@@ -83,7 +96,7 @@ export class Coherence {
    */
   review(sessions: Peers, now: number, ended: Session | null = null): boolean {
     /** For each host, the least serious doubt among its sessions. */
-    const best = new Map<string, { why: DoubtReason | null; count: number }>()
+    const best = new Map<string, Finding>()
     for (const host of this.expected) best.set(host, { why: 'disconnected', count: 0 })
     for (const session of sessions) {
       const known = best.get(session.peer?.host ?? '')
@@ -91,18 +104,17 @@ export class Coherence {
       const why = doubtOf(session)
       if (order.indexOf(why) > order.indexOf(known.why)) Object.assign(known, { why, count: session.audit.open })
     }
+    sessions.absent = absentOf(best, sessions, ended?.peer)
+    this.members?.amend(best)
     const doubts = new Map<string, Doubt>()
-    const absent = new Map<string, Peer | null>()
-    for (const [host, { why, count }] of best) {
+    for (const [host, { why, count, since: began = now }] of best) {
       if (why === null) continue
-      if (why === 'disconnected') absent.set(host, ended?.peer?.host === host ? ended.peer : sessions.absent.get(host) ?? null)
       const before = this.#doubts.get(host)
-      const since = before?.why === why ? before.since : now
+      const since = before?.why === why ? before.since : began
       doubts.set(host, why === 'differs' ? { host, why, since, count } : { host, why, since })
     }
     const was = this.coherent
     this.#doubts = doubts
-    sessions.absent = absent
     return was !== this.coherent
   }
 }
@@ -115,7 +127,17 @@ export function areEnough(confirmed: ReadonlySet<string>, peers: number | 'all',
   return peers === 'all' ? confirmed.size > 0 && [...everyone].every((host) => confirmed.has(host)) : confirmed.size >= peers
 }
 
-function doubtOf(session: Session): DoubtReason | null {
+/** Returns the last known state of each disconnected host. `ended` has just disconnected. */
+function absentOf(findings: ReadonlyMap<string, Finding>, sessions: Peers, ended?: Peer | null): Map<string, Peer | null> {
+  const absent = new Map<string, Peer | null>()
+  for (const [host, { why }] of findings) {
+    if (why === 'disconnected') absent.set(host, ended?.host === host ? ended : sessions.absent.get(host) ?? null)
+  }
+  return absent
+}
+
+/** Returns why a session's peer is in doubt; null if it is in sync. */
+export function doubtOf(session: Session): DoubtReason | null {
   if (session.heartbeat.silent) return 'silent'
   if (!session.synced) return 'unclaimed'
   const { refusals, refusedByPeer, audit } = session

@@ -16,7 +16,6 @@ import type { Duplex } from '../pull.js'
 import type { SessionStream } from '../stream/duplex.js'
 import { realTime, type Time } from '../stream/time.js'
 import type { Frame } from '../wire/message.js'
-import { othersBy } from '../wire/parse.js'
 import { AckWaiter, settledPeers, type SettledOptions } from './ack-waiter.js'
 import { Coherence, type Doubt } from './coherence.js'
 import type { PeerEvents } from './events.js'
@@ -25,9 +24,10 @@ import { JournalCloser } from './journal-closer.js'
 import type { Key } from './key.js'
 import type { Kinds } from './kinds.js'
 import { lifeOf, unforeseenKey } from './life.js'
+import type { Membership } from './membership.js'
 import { checkCore, checkExpected, checkOptions, flag, leaves, sessionOptions, span } from './options.js'
 import type { CloseOptions, CoreOptions, StreamOptions } from './options.js'
-import { keyCheckOf, kindsOf, limitsOf, partFor, type Parts } from './parts.js'
+import { keyCheckOf, kindsOf, limitsOf, membersFor, parserOf, partFor, type Parts } from './parts.js'
 import type { ConfirmOptions, Proof, Proofs } from './proofs.js'
 import type { LogReader } from './reader.js'
 import { Streams, type StreamEnds } from './streams.js'
@@ -48,6 +48,8 @@ export class Core extends Emitter<PeerEvents> {
   readonly clock: () => number
   /** @internal */
   readonly kinds: Kinds
+  /** @internal Undefined if this host keeps no member list. */
+  readonly membership: Membership | undefined
   /** Replaced, never modified, so that a reader can detach while the list is iterated. */
   private readers: readonly LogReader[] = []
   private readonly coherence = new Coherence()
@@ -61,12 +63,13 @@ export class Core extends Emitter<PeerEvents> {
   /** @internal */
   gracefulClose: GracefulClose | null = null
 
-  constructor(options: CoreOptions, private readonly parts: Parts) {
+  constructor(options: CoreOptions, private readonly parts: Parts, isMember?: boolean) {
     super()
     checkCore(options)
-    const { host, expect = [], net = null, pingMs, numbers = [], kinds = [], journal, limits, debug = null } = options
+    const { host, expect, net = null, pingMs, numbers = [], kinds = [], journal, limits, debug = null } = options
     const { now = Date.now, random, time = realTime, audit = parts.audits !== undefined } = options
     const bounds = limitsOf(parts, pingMs === undefined ? limits : { ...limits, pingMs })
+    const members = membersFor(parts, expect, isMember)
     this.host = host
     this.time = time
     this.clock = steady(now)
@@ -77,7 +80,7 @@ export class Core extends Emitter<PeerEvents> {
       keyCheck: keyCheckOf(parts, options, (error) => this.reportError(error)),
       listener: this.observer(), clock: this.clock, hashKey: unforeseenKey(), soon: (wake) => time.soon(wake),
       digest: parts.journals?.digest,
-      parseOther: othersBy({ node: parts.nodes?.parse, audit: parts.audits?.parse, proof: parts.access?.parse }),
+      parseOther: parserOf({ ...parts, members }),
       audit: audit ? partFor(parts, 'audits', 'audit').Audits : undefined, events: parts.events?.keep
     })
     this.streams = new Streams(this, debug)
@@ -89,7 +92,8 @@ export class Core extends Emitter<PeerEvents> {
         else this.notify('unwritable', failure)
       })
     }
-    for (const other of expect) {
+    this.membership = members && new members.Membership(this, this.coherence, expect === 'all', () => this.review())
+    for (const other of typeof expect === 'object' ? expect : []) {
       this.coherence.named.add(other)
       this.coherence.expected.add(other)
     }
@@ -291,6 +295,7 @@ export class Core extends Emitter<PeerEvents> {
     if (this.closing !== null) return this.closing
     this.closing = this.journalCloser.end(this.streams.idle, (error) => this.emitError(error))
     this.stopSweeping()
+    this.membership?.close(leave)
     this.streams.cutAt(this.time.now() + this.gossip.limits.closeMs)
     this.gracefulClose = new GracefulClose(this.gossip, this.time, leave, (missing) => {
       this.ackWaiter?.close()

@@ -4,7 +4,7 @@
 import { Core } from './core.js'
 import { checkOptions, coreRules } from './options.js'
 import type { CoreOptions } from './options.js'
-import { access, audits, bounds, events, journals, nodes, values } from './parts.js'
+import { access, audits, bounds, events, journals, members, nodes, values } from './parts.js'
 
 /**
  * Creates a core that stores, floods and buses can share: `createStore({ gossip })`,
@@ -21,6 +21,6 @@ export function createGossip(options: CoreOptions): Core {
 }
 
 /** Creates a core. The caller must have checked the names of the options. */
-export function createCore(options: CoreOptions): Core {
-  return new Core(options, { access, audits, bounds, events, journals, nodes, values })
+export function createCore(options: CoreOptions, isMember = false): Core {
+  return new Core(options, { access, audits, bounds, events, journals, members, nodes, values }, isMember)
 }

@@ -28,8 +28,12 @@ export type CoreOptions = {
    * This host's name, unique in the network: 1–64 bytes of UTF-8, no `~`, no control characters.
    */
   host: string
-  /** The hosts on which `coherent` depends. */
-  expect?: readonly string[] | undefined
+  /**
+   * The hosts on which `coherent` depends. With `'all'`, it depends on all members of the network,
+   * also on those that are connected only through others. Each host then needs this option, or the
+   * option `mesh` of a node.
+   */
+  expect?: readonly string[] | 'all' | undefined
   /** The network's name, 1–64 bytes. Streams from another network are refused. Default: none. */
   net?: string | undefined
   /**
@@ -132,7 +136,7 @@ export const hostName: Rule = ['1–64 bytes of UTF-8 without "~" and control ch
 /** The options of `createGossip`. The tables of the other factories build on this one. */
 export const coreRules = {
   host: null,
-  expect: list,
+  expect: ["an array or 'all'", (value) => value === 'all' || Array.isArray(value)],
   net: [`a string of 1–${tokenBytesMax} bytes`, isToken],
   key: null,
   authorize: call,
@@ -200,7 +204,7 @@ function checkValues(given: object, rules: AnyRules): void {
 export function checkCore(options: CoreOptions): void {
   checkValues(options, coreRules)
   check('host', hostName, options.host)
-  checkExpected(options.expect ?? [], options.host)
+  if (options.expect !== 'all') checkExpected(options.expect ?? [], options.host)
 }
 
 /** Validates the names of expected hosts. */

@@ -21,7 +21,9 @@ import { limits } from '../limits.js'
 import type { GivenLimits, Limits } from '../limits.js'
 import type { Log } from '../log/log.js'
 import type { Time } from '../stream/time.js'
+import { othersBy, type ParseOther } from '../wire/parse.js'
 import { parseAudit } from '../wire/parse-audit.js'
+import { parseMembers } from '../wire/parse-members.js'
 import { parseNode } from '../wire/parse-node.js'
 import { parseProof } from '../wire/parse-proof.js'
 import { authorityOf } from './authority.js'
@@ -29,6 +31,7 @@ import { hostLimits } from './host-limits.js'
 import { handshakesOf } from './key.js'
 import { Kinds, plainCounters } from './kinds.js'
 import type { AddedKind } from './kinds.js'
+import { Membership } from './membership.js'
 import { countersOf } from './number-kinds.js'
 import type { CoreOptions } from './options.js'
 import { Proofs } from './proofs.js'
@@ -67,6 +70,9 @@ export const audits = { Audits, parse: parseAudit, Proofs, values }
 /** Messages between nodes: packets, and control messages about the link. */
 export const nodes = { parse: parseNode }
 
+/** The list of members: the options `mesh` and `expect: 'all'`. Web pages are no members. */
+export const members = { Membership, parse: parseMembers }
+
 /** The optional parts of a host. */
 export type Parts = {
   access?: typeof access | undefined
@@ -74,6 +80,7 @@ export type Parts = {
   bounds?: typeof bounds | undefined
   events?: typeof events | undefined
   journals?: typeof journals | undefined
+  members?: typeof members | undefined
   nodes?: typeof nodes | undefined
   values?: typeof values | undefined
 }
@@ -87,6 +94,24 @@ export function partFor<Name extends keyof Parts>(parts: Parts, name: Name, what
   const part = parts[name]
   if (part !== undefined) return part
   throw missingPart(name, what)
+}
+
+/**
+ * Returns the part `members` if the host keeps a member list.
+ *
+ * @throws GossipError `ERR_OPTION` in a web page.
+ */
+export function membersFor(parts: Parts, expect: CoreOptions['expect'], isMember = false): Parts['members'] {
+  if (!isMember && expect !== 'all') return undefined
+  if (parts.members === undefined) throw misuse("a web page is no member, so it cannot expect 'all'")
+  return parts.members
+}
+
+/** Returns the parser of the messages that these parts add. */
+export function parserOf(parts: Parts): ParseOther {
+  return othersBy({
+    node: parts.nodes?.parse, audit: parts.audits?.parse, proof: parts.access?.parse, members: parts.members?.parse
+  })
 }
 
 /** The error for a feature whose part is missing. */

@@ -36,6 +36,7 @@ export class Streams {
       throw new GossipError('ERR_PEERS', `${open.size} streams are open, which is the limit peersMax; no stream was made.`)
     }
     const session = new Session(gossip, options, time.now())
+    this.core.membership?.attach(session)
     const trace: Trace | null = debug && ((way, frame) => this.core.call(() => {
       if (debug.enabled !== false) debug('%s %s %s %j', gossip.own.host, way, session.name, frame)
     }))

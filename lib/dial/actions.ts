@@ -31,6 +31,10 @@ export type DialInput<Connection = unknown> =
   | { type: 'dialFailed'; attempt: DialAttempt; error: Error | null }
   /** A dial was not made, because its address leads only to other hosts (`Dial.placesToTry`). */
   | { type: 'dialSkipped'; attempt: DialAttempt }
+  /** The mesh has dialled a member. The result is `open`. Another host's hello closes the link. */
+  | { type: 'memberDialled'; host: string; uri: string; connection: Connection }
+  /** The member list says that a host without a link has left. */
+  | { type: 'memberLeft'; host: string }
   /** The peer's hello arrived. */
   | { type: 'hello'; link: Link; peer: PeerIdentity }
   | { type: 'message'; link: Link; message: LinkMessage }

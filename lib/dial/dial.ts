@@ -16,7 +16,7 @@ import { Link, type LinkEnd, type LinkMessage, type PeerIdentity } from './link.
 import { Pair } from './pair.js'
 import type { DialAttempt } from './target.js'
 
-export type DialOptions = { host: string; limits: Limits; random: () => number }
+export type DialOptions = { host: string; limits: Limits; random: () => number; advertise?: readonly string[] | null | undefined }
 
 /**
  * The errors that only a broken peer, or one from outside the network, causes. They count towards
@@ -28,8 +28,10 @@ export class Dial<Connection = unknown> {
   readonly host: string
   readonly limits: Limits
   readonly random: () => number
-  /** The addresses that this node advertises in its link messages. */
+  /** The addresses at which this node listens. */
   uris: readonly string[] = []
+  /** The addresses that this node tells others instead of `uris`, if the user gave any. */
+  readonly advertise: readonly string[] | null
   readonly #inbound: InboundLimits
   /** The hosts reported as `connected`, with their link; null for a kept host that has lost it. */
   readonly #reported = new Map<string, Link | null>()
@@ -42,7 +44,8 @@ export class Dial<Connection = unknown> {
   private readonly dialler: Dialler
   private choiceCount = 0
 
-  constructor({ host, limits, random }: DialOptions) {
+  constructor({ host, limits, random, advertise = null }: DialOptions) {
+    this.advertise = advertise
     this.host = host
     this.limits = limits
     this.random = random
@@ -67,6 +70,11 @@ export class Dial<Connection = unknown> {
   /** Whether `outboundMax` hosts and addresses are kept. */
   get isFull(): boolean {
     return this.dialler.isFull
+  }
+
+  /** The number of hosts whose link this node has dialled. */
+  get outboundLinks(): number {
+    return [...this.pairs.values()].filter(({ chosen }) => chosen !== null && chosen.uri !== null).length
   }
 
   keeps(host: string): boolean {
@@ -144,6 +152,8 @@ export class Dial<Connection = unknown> {
       case 'dialled': return this.#dialled(input.attempt, input.connection, input.place)
       case 'dialFailed': return this.dialler.failed(input.attempt, input.error, now)
       case 'dialSkipped': return this.dialler.skipped(input.attempt, now)
+      case 'memberDialled': return this.#memberDialled(input)
+      case 'memberLeft': return this.#memberLeft(input.host)
       case 'hello': return this.#hello(input.link, input.peer, now)
       case 'message': return this.receive(input.link, input.message, now)
       case 'probeAnswered': return this.#pairOf(input.link)?.probeAnswered(input.link, now)
@@ -204,6 +214,19 @@ export class Dial<Connection = unknown> {
     this.request(this.dialler.dialled(attempt, link) ? { type: 'open', link, connection } : { type: 'destroy', connection })
   }
 
+  #memberDialled({ host, uri, connection }: Extract<DialInput<Connection>, { type: 'memberDialled' }>): void {
+    const link = this.createLink(uri, null, null)
+    link.member = host
+    this.request({ type: 'open', link, connection })
+  }
+
+  #memberLeft(host: string): void {
+    const target = this.dialler.targets.kept(host)
+    if (target === undefined) return
+    this.dialler.targets.markLeft(target)
+    this.reportIfAway(host)
+  }
+
   private createLink(uri: string | null, address: string | null, place: string | null): Link {
     this.#linkCount += 1
     return new Link(this.#linkCount, uri, address, place)
@@ -211,6 +234,7 @@ export class Dial<Connection = unknown> {
 
   #hello(link: Link, peer: PeerIdentity, now: number): void {
     this.#inbound.countHello(link)
+    if ((link.member ?? peer.host) !== peer.host) return this.request({ type: 'close', link, reason: 'unkept' })
     link.peer = peer
     this.dialler.hello(link, peer, now)
     const pair = this.pairs.get(peer.host) ?? new Pair(this, peer.host)
@@ -292,7 +316,7 @@ export class Dial<Connection = unknown> {
     if (target !== undefined && chosen?.message != null) target.advertised = chosen.message.uris
     // The report waits for the first link message, which has the host's addresses.
     if (chosen !== null && chosen.isKeptByPeer !== null) this.#reportConnected(host, chosen, now)
-    if (chosen?.isKeptByPeer === false && target === undefined) pair.close('unkept')
+    if (chosen?.isKeptByPeer === false && target === undefined && !chosen.isLasting) pair.close('unkept')
     if (pair.chosen === null && this.#reported.has(host)) {
       if (target === undefined) this.#reportDisconnected(host, error)
       else this.#reported.set(host, null)

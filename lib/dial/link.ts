@@ -27,6 +27,10 @@ export class Link {
   message: LinkMessage | null = null
   /** Whether the transport has authenticated the peer. */
   proven = false
+  /** The member for which the mesh dialled this link; null for all other links. */
+  member: string | null = null
+  /** Whether the link stays open although neither end keeps the other, as in a mesh. */
+  isLasting = false
   /** When `Pair` chose this link as the one to use for its host. */
   chosenAt = -Infinity
 

@@ -196,7 +196,7 @@ export class Pair {
 
   #send(link: Link, choice: number): void {
     const { dial } = this
-    dial.request({ type: 'send', link, message: { choice, keeps: dial.keeps(this.host), uris: dial.uris } })
+    dial.request({ type: 'send', link, message: { choice, keeps: dial.keeps(this.host), uris: dial.advertise ?? dial.uris } })
   }
 
   private drop(link: Link, reason: CloseReason): void {

@@ -9,6 +9,7 @@ import type { Transport } from '../transport/transport.js'
 import { unix } from '../transport/unix.js'
 import { readAddress } from '../transport/uri.js'
 import { ws } from '../transport/ws.js'
+import { Mesh } from './mesh.js'
 import type { GossipNode } from './node.js'
 import type { NodeOptions, Platform } from './options.js'
 import { ProcessNode } from './process-node.js'
@@ -23,6 +24,7 @@ const noTls: Transport = { listen: throwNoCertificates, connect: throwNoCertific
 export const nodePlatform: Platform = {
   transports: () => ({ tcp: tcp(), unix: unix(), ws: ws(), wss: ws(), tls: noTls }),
   address: readAddress,
+  mesh: (context) => new Mesh(context),
   journal: (folder, limits) => journalIn(folder, { limits }),
   // Node prints no stack if it is given the error itself.
   warn: (error) => { process.emitWarning(String(error instanceof Error ? error.stack : error), 'PullGossipWarning') }

@@ -7,6 +7,7 @@ import type { Events } from '../emitter.js'
 import type { GossipError } from '../errors.js'
 import type { Json } from '../json.js'
 import type { Mismatch, RefusalReason } from './link-refusals.js'
+import type { MemberUpdate, MeshProblem } from './members.js'
 
 /** The events of a node. In a listener, `this` is the node. */
 export type NodeEvents = Events & {
@@ -45,6 +46,13 @@ export type NodeEvents = Events & {
    * refused node emits `backoff` with the same error code.
    */
   refused: [why: RefusalReason, address: string | null, error?: GossipError]
+  /** Another member has appeared or left, or its state or addresses have changed. */
+  member: [member: MemberUpdate]
+  /**
+   * The mesh is incomplete, and `message` says what to do. Emitted once for each problem. Without a
+   * listener, it becomes a process warning.
+   */
+  meshProblem: [problem: MeshProblem, message: string]
   /** @internal Like `refused` for a mismatch, but emitted every time. */
   refusal: [why: Mismatch]
 }

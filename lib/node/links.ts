@@ -7,7 +7,7 @@
 import type { Core } from '../core/core.js'
 import { ActionQueue } from '../dial/action-queue.js'
 import type { DialAction, DialInput } from '../dial/actions.js'
-import { Dial } from '../dial/dial.js'
+import { Dial, type DialOptions } from '../dial/dial.js'
 import type { CloseReason, Link, LinkEnd, LinkMessage } from '../dial/link.js'
 import type { Outbox, PendingPacket } from '../dial/outbox.js'
 import type { GossipError } from '../errors.js'
@@ -16,6 +16,7 @@ import type { Connection } from '../transport/connection.js'
 import { turnAway } from '../transport/turn-away.js'
 import { DialAttempts } from './dial-attempts.js'
 import { explainBye, mismatchOf, nameTaken, RepeatFilter, type Mismatch } from './link-refusals.js'
+import type { NodeMesh } from './members.js'
 import type { Messenger } from './messenger.js'
 import { OpenLinks } from './open-links.js'
 import type { Transports } from './transports.js'
@@ -27,6 +28,8 @@ type Action = DialAction<Connection> | { type: 'drain'; host: string } | { type:
 export class Links {
   readonly dial: Dial<Connection>
   readonly open: OpenLinks
+  /** Null if the node keeps no member list. */
+  mesh: NodeMesh | null = null
   readonly #queue = new ActionQueue<Action>((action) => this.#perform(action))
   readonly #attempts: DialAttempts
   readonly #refusals = new RepeatFilter()
@@ -37,17 +40,21 @@ export class Links {
     readonly node: Messenger,
     private readonly core: Core,
     private readonly transports: Transports,
-    random: () => number
+    { random, advertise }: Pick<DialOptions, 'random' | 'advertise'>
   ) {
     this.#alarm = alarmOf(core.time, () => this.handle({ type: 'tick' }))
-    this.dial = new Dial({ host: core.host, limits: core.limits, random })
+    this.dial = new Dial({ host: core.host, limits: core.limits, random, advertise })
     this.#attempts = new DialAttempts(transports, this)
     this.open = new OpenLinks(core, this)
   }
 
   /** Passes an input to `Dial`, and performs the resulting actions. */
   handle(input: DialInput<Connection>): void {
-    this.#run(() => this.dial.handle(input, this.core.time.now()))
+    this.#run(() => {
+      const actions = this.dial.handle(input, this.core.time.now())
+      this.mesh?.observe(input)
+      return actions
+    })
   }
 
   /** Emits `drain`, after the actions in progress. */

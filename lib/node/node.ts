@@ -15,6 +15,7 @@ import { skewedRegisters } from '../store/skewed-registers.js'
 import { createStore, type Store } from '../store/store.js'
 import { Links } from './links.js'
 import { Listening } from './listening.js'
+import type { Member, NodeMesh } from './members.js'
 import { Messenger } from './messenger.js'
 import { nodeOptions, openCore, tooManyKept, type NodeOptions, type Platform } from './options.js'
 import { PacketQueues } from './packet-queues.js'
@@ -48,19 +49,20 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
   /** @internal */
   constructor(options: NodeOptions, platform: Platform) {
     super(platform)
-    const { core, expireDefault, listen, connect, replay, transports } = nodeOptions(options, platform)
-    this.core = openCore(core, platform)
+    const { core, expireDefault, listen, connect, mesh, advertise, replay, transports } = nodeOptions(options, platform)
+    this.core = openCore(core, platform, mesh !== false)
     this.core.attach(skewedRegisters(this.core))
     this.replay = replay
     this.store = createStore({ gossip: this.core, expireDefault })
     this.host = this.core.host
     this.transports = transports
     const { random = Math.random } = core
-    this.links = new Links(this, this.core, transports, random)
+    this.links = new Links(this, this.core, transports, { random, advertise })
     this.packets = new PacketQueues(this.core.limits, (host) => this.links.emitDrain(host))
     this.questions = new Questions(this, this.core, random() * 2 ** 32 >>> 0)
     this.readyWaiters = new Waiters(this.core.time)
     this.core.on('coherent', () => this.readyWaiters.review())
+    this.links.mesh = this.createMesh(platform, mesh === true)
     this.listening = new Listening(transports, this.links, (uri) => this.onListening(uri), (error) => this.onListenError(error))
     this.listening.open(listen)
     this.cancelOnWake = platform.onWake?.(() => this.links.handle({ type: 'wake' }))
@@ -142,7 +144,30 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
   }
 
   /**
-   * Resolves once the node listens, and is in sync with all hosts that it keeps or expects.
+   * Returns all members of the network, including this host, sorted by name.
+   *
+   * @throws GossipError `ERR_OPTION` if the node has neither `mesh` nor `expect: 'all'`.
+   */
+  members(): Member[] {
+    return this.meshFor('members').members()
+  }
+
+  /**
+   * Takes a missing or closed member off the lists of all hosts, which then stop expecting it.
+   * Returns false if it is not on the list. A removed host that runs again is a member again.
+   *
+   * @throws GossipError `ERR_OPTION` if the member is there, or the node has neither `mesh` nor
+   * `expect: 'all'`; `ERR_CLOSED`.
+   */
+  remove(host: string): boolean {
+    check('a host to remove', hostName, host)
+    this.checkOpen()
+    return this.meshFor('remove').remove(host)
+  }
+
+  /**
+   * Resolves once the node listens, and is in sync with all hosts that it keeps or expects. In a
+   * mesh it also waits for their member lists, but not for missing members.
    *
    * Rejects if the node cannot listen or is closed first, and with `ERR_TIMEOUT` after `timeoutMs`
    * (default: no timeout).
@@ -156,7 +181,7 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
     }
     await this.readyWaiters.waitUntil(() => {
       this.checkOpen()
-      return this.listening.isOpen() && this.core.coherent
+      return this.listening.isOpen() && this.isInSync
     }, { timeoutMs, onTimeout })
   }
 
@@ -197,6 +222,24 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
       for (const host of this.packets.hosts()) this.dropUnsent(host)
       this.questions.close()
     }
+  }
+
+  private createMesh(platform: Platform, isActive: boolean): NodeMesh | null {
+    const { core, core: { membership }, links, transports, readyWaiters } = this
+    if (membership === undefined) return null
+    const onReview = (): void => { if (readyWaiters.size > 0) core.time.soon(() => readyWaiters.review()) }
+    const warn = (message: string): void => platform.warn(message)
+    return platform.mesh?.({ core, membership, links, transports, isActive, onReview, warn }) ?? null
+  }
+
+  private get isInSync(): boolean {
+    const { core } = this
+    return core.membership?.awaitsList !== true && core.doubts().every(({ why }) => why === 'missing' || why === 'unlisted')
+  }
+
+  private meshFor(call: string): NodeMesh {
+    if (this.links.mesh === null) throw misuse(`${call}() needs a node that was created with the option mesh`)
+    return this.links.mesh
   }
 
   private onListening(uri: string): void {

@@ -3,13 +3,17 @@
  */
 import type { Core } from '../core/core.js'
 import { createCore } from '../core/create.js'
+import type { Membership } from '../core/membership.js'
 import { checkOptions, flag, type CoreOptions, type Rule, type Rules } from '../core/options.js'
-import { GossipError } from '../errors.js'
+import { GossipError, misuse } from '../errors.js'
 import type { Journal } from '../gossip/persistence/journal.js'
 import { isObject } from '../json.js'
-import { withLimits, type GivenLimits, type Limits } from '../limits.js'
+import { uriBytesMax, urisMax, withLimits, type GivenLimits, type Limits } from '../limits.js'
+import { exceeds } from '../log/text.js'
 import { storeFactory, type NameOptions } from '../store/options.js'
 import type { OwnTransport, Transport } from '../transport/transport.js'
+import type { Links } from './links.js'
+import type { NodeMesh } from './members.js'
 import { Transports } from './transports.js'
 
 /** The options of `createNode`: those of `createStore`, and where to listen and to dial. */
@@ -23,6 +27,17 @@ export type NodeOptions = Omit<CoreOptions, 'journal'> & NameOptions & {
   listen?: string | readonly string[] | undefined
   /** The hosts to stay connected to: for each one an address, or an array of its addresses. */
   connect?: string | readonly (string | readonly string[])[] | undefined
+  /**
+   * With `true`, the node learns all members of its network from any one of them, and keeps links
+   * with eight. With `'passive'`, it learns and passes on the members, but makes no links for that,
+   * and tells no address. Default: `false`, or `'passive'` with `expect: 'all'`.
+   */
+  mesh?: boolean | 'passive' | undefined
+  /**
+   * The addresses at which other hosts dial this node, at most 8. Needed behind a proxy or a
+   * published port, and for a certificate of `wss://`. Default: the addresses of `listen`.
+   */
+  advertise?: string | readonly string[] | undefined
   /** Whether `bus` also receives earlier events that other hosts still keep. Default false. */
   replay?: boolean | undefined
   /**
@@ -39,11 +54,25 @@ const addresses: Rule = [
 /** Returns the table of options of `createNode`. The core validates a `journal` object. */
 function nodeRules(): Rules<NodeOptions> {
   return {
-    ...storeFactory.own, journal: null, listen: addresses, connect: addresses, replay: flag, transports: ['an object', isObject]
+    ...storeFactory.own, journal: null, listen: addresses, connect: addresses, replay: flag, transports: ['an object', isObject],
+    mesh: ["true, false or 'passive'", (value) => typeof value === 'boolean' || value === 'passive'], advertise: addresses
   }
 }
 
 export type AddressUse = 'dial' | 'listen'
+
+/** What the mesh needs of its node. */
+export type MeshContext = {
+  core: Core
+  membership: Membership
+  links: Links
+  transports: Transports
+  /** Whether the node tells its addresses and dials members. Otherwise it only keeps the list. */
+  isActive: boolean
+  /** See `MemberNode.onReview`. */
+  onReview: () => void
+  warn: (message: string) => void
+}
 
 /** What differs between Node and a browser. */
 export interface Platform {
@@ -53,6 +82,8 @@ export interface Platform {
   address(given: unknown, use: AddressUse): string
   /** Opens the journal for a string in the option `journal`. */
   journal(name: string, limits: GivenLimits | undefined): Journal
+  /** Creates the mesh of a node. A browser has none. */
+  mesh?(context: MeshContext): NodeMesh
   /** Shows an error to the developer, without ending the program. */
   warn(error: unknown): void
   /** Calls `wake` whenever the network may be back. Returns a function that cancels this. */
@@ -65,6 +96,8 @@ type CheckedOptions = NameOptions & {
   core: NodeCoreOptions
   listen: string[]
   connect: string[][]
+  mesh: boolean | 'passive'
+  advertise: string[] | null
   replay: boolean
   transports: Transports
 }
@@ -76,20 +109,30 @@ type CheckedOptions = NameOptions & {
  */
 export function nodeOptions(options: NodeOptions, platform: Platform): CheckedOptions {
   checkOptions(options, nodeRules(), 'createNode')
-  const { expireDefault, listen = [], connect = [], replay = false, transports: given = {}, ...core } = options
+  const { expireDefault, listen = [], connect = [], replay = false, transports: given = {}, ...rest } = options
+  const { mesh = false, advertise, ...core } = rest
+  if (mesh !== false && platform.mesh === undefined) throw misuse('a web page cannot be a member: leave out the option mesh')
   const transports = new Transports(platform, given, options.host)
   const hosts = [connect].flat().map((one) => transports.readAll(one, 'dial'))
   const limits = withLimits(core.limits)
   if (hosts.length > limits.outboundMax) throw tooManyKept(limits)
   const listenAt = [listen].flat().map((one) => transports.read(one, 'listen'))
-  return { core, expireDefault, listen: listenAt, connect: hosts, replay, transports }
+  const told = advertise === undefined ? null : readAdvertised(advertise, platform)
+  return { core, expireDefault, listen: listenAt, connect: hosts, mesh, advertise: told, replay, transports }
+}
+
+/** This node needs no transport for these addresses, because only others dial them. */
+function readAdvertised(given: string | readonly string[], platform: Platform): string[] {
+  const uris = [given].flat().map((one) => platform.address(one, 'dial'))
+  if (uris.length <= urisMax && !uris.some((uri) => exceeds(uri, uriBytesMax))) return uris
+  throw misuse(`advertise takes at most ${urisMax} addresses of at most ${uriBytesMax} bytes each`)
 }
 
 /** Creates the core of a node. If that fails, it closes the journal that it opened. */
-export function openCore({ journal: given, ...options }: NodeCoreOptions, platform: Platform): Core {
+export function openCore({ journal: given, ...options }: NodeCoreOptions, platform: Platform, isMember: boolean): Core {
   const journal = typeof given === 'string' ? platform.journal(given, options.limits) : given
   try {
-    return createCore({ ...options, journal })
+    return createCore({ ...options, journal }, isMember)
   } catch (error) {
     if (typeof given === 'string') journal?.close(() => {})
     throw error

@@ -2,7 +2,7 @@
  * Defines the messages on the wire, as docs/protocol.md specifies them. All are plain JSON.
  *
  * A frame is one message or an array of messages. One key identifies a message's type: `v a c t m w
- * b l g proof`. New versions only add fields, and receivers ignore unknown ones.
+ * b l g proof members`. New versions only add fields, and receivers ignore unknown ones.
  */
 import type { Json } from '../json.js'
 
@@ -20,7 +20,10 @@ export type Hello = {
   x: string
   /** Codecs to which the sender can switch. */
   z?: string[]
-  /** Features: `mute` sends no changes, `deaf` accepts none, `node` accepts packets and links. */
+  /**
+   * Features: `mute` sends no changes, `deaf` accepts none, `node` accepts packets and links,
+   * `members` keeps a member list.
+   */
   f?: string[]
   /** Only in a keyed network: 32 hexadecimal digits, new for each session. */
   nonce?: string
@@ -128,9 +131,19 @@ export type Link = {
   uris?: string[]
 }
 
+/** An entry of the member list. Without `state` and `uris`, the last row's of this host hold. */
+export type MemberRow = [host: string, count: number, ageMs: number, state?: string, uris?: string[]]
+
+/** Entries of the member list. Without rows, the sender refuses to exchange lists. */
+export type Members = {
+  members: MemberRow[]
+  /** The IP address at which the sender sees the receiver. */
+  seen?: string
+}
+
 export type Bye = { b: string; leave?: true }
 
-export type Message = Hello | KeyProof | Have | Changes | Ping | Ask | Packet | Bye | Link | Audit
+export type Message = Hello | KeyProof | Have | Changes | Ping | Ask | Packet | Bye | Link | Audit | Members
 
 /** One message, or a batch of messages. */
 export type Frame = Message | Message[]

@@ -17,6 +17,7 @@ import {
 } from './checks.js'
 import type { Reply } from './message.js'
 import type { ParsedAudit } from './parse-audit.js'
+import type { ParsedMembers } from './parse-members.js'
 
 export type { ParsedAudit }
 
@@ -53,6 +54,7 @@ export type Parsed =
   | { type: 'bye'; code: string; leave: boolean }
   | { type: 'link'; choice: number; keeps: boolean; uris: string[] }
   | ParsedAudit
+  | ParsedMembers
   | { type: 'unknown' }
 
 /** Validates a message of an optional type. */
@@ -62,16 +64,18 @@ export type ParseOther = (fields: Fields, limits: Limits) => Parsed
 export const unknown = (): Parsed => ({ type: 'unknown' })
 
 /** Combines the parsers of optional types. A type without a parser is `unknown`. */
-export function othersBy({ node, audit, proof }: Record<'node' | 'audit' | 'proof', ParseOther | undefined>): ParseOther {
+export function othersBy(parsers: Partial<Record<'node' | 'audit' | 'proof' | 'members', ParseOther | undefined>>): ParseOther {
+  const { node, audit, proof, members } = parsers
   return (fields, limits) => {
-    const parser = 'm' in fields || 'l' in fields ? node : 'g' in fields ? audit : 'proof' in fields ? proof : undefined
+    const parser = 'm' in fields || 'l' in fields ? node : 'g' in fields ? audit : 'proof' in fields ? proof
+      : 'members' in fields ? members : undefined
     return (parser ?? unknown)(fields, limits)
   }
 }
 
 /**
- * Returns the messages of a frame. `others` validates the messages of audits, nodes and keys.
- * Without it, they are `unknown`.
+ * Returns the messages of a frame. `others` validates the messages of audits, nodes, keys and
+ * members. Without it, they are `unknown`.
  *
  * @throws GossipError `ERR_FRAME` for an invalid frame, `ERR_SIZE` above `messagesMax` messages or
  * `depthMax` levels in a packet.

@@ -744,6 +744,29 @@ edge('stableMs', 'a link that stood for so long begins the waits anew; a millise
   }
 })
 
+/** Returns the doubts of a host `a` after `ms`. Its peer `b` has told it of members that are missing from the start. */
+function doubtsAfter(ms: number, bounds: Partial<Limits>, missing: readonly string[]): string[] {
+  const clock = new Clock()
+  const a = storeAt(clock, 'a', { expect: 'all', limits: bounds })
+  const b = storeAt(clock, 'b', { expect: 'all' })
+  const cuts = missing.map((host) => link(b, storeAt(clock, host, { expect: 'all' })))
+  clock.run(100)
+  for (const cut of cuts) cut()
+  link(a, b)
+  clock.run(ms - 100)
+  return a.doubts().map(({ host, why }) => `${host} ${why}`).sort()
+}
+
+edge('memberMs', 'a member that was last heard so long ago leaves the list at the next count; a millisecond less does not', (t) => {
+  t.deepEqual(doubtsAfter(20_001, { memberMs: 20_000 }, ['c']), [])
+  t.deepEqual(doubtsAfter(20_001, { memberMs: 20_001 }, ['c']), ['c missing'])
+})
+
+edge('membersMax', 'so many members are listed; with one more, the host says that its list is incomplete', (t) => {
+  t.deepEqual(doubtsAfter(1_000, { membersMax: 4 }, ['c', 'd']), ['c missing', 'd missing'])
+  t.deepEqual(doubtsAfter(1_000, { membersMax: 3 }, ['c', 'd']), ['b unlisted', 'c missing', 'd missing'])
+})
+
 edge('packetsMax', 'so many packets wait for a host, or for its word; one more is not taken', (t) => {
   const letter = { packet: 1, frame: { m: 1 }, bytes: 1 }
   const outbox = new Outbox({ packetsMax: 2, packetBytesMax: 100 }, () => {})

@@ -84,6 +84,12 @@ export class Permit {
     this.isServer = rights.server ?? true
   }
 
+  /** Whether the peer may read, write and relay without restriction. */
+  get hasAll(): boolean {
+    const { write = true, relay = true } = this.rights
+    return !this.partial && write === true && relay === true
+  }
+
   /** Whether the peer may read a change. */
   canRead({ name: { kind, text } }: Change): boolean {
     return this.allows('read', kind, text)

@@ -1,8 +1,9 @@
 /**
- * Defines two optional parts of a session: the packets of a node, and the audit.
+ * Defines the optional parts of a session: the packets of a node, the member list, and the audit.
  */
 import type { Frame } from '../../wire/message.js'
 import type { Parsed } from '../../wire/parse.js'
+import type { ParsedMembers } from '../../wire/parse-members.js'
 import type { Audit } from '../antientropy/audit.js'
 import type { Peer } from './peer.js'
 
@@ -26,6 +27,17 @@ export interface Extension {
   asked(sentAt: number): void
   /** The peer has received the ping with this timestamp. */
   echoed(sentAt: number): void
+}
+
+/** Lets a host exchange its member list through a session. */
+export interface SessionMembers {
+  take(message: ParsedMembers, now: number): void
+  /** The next frame; null if there is none. */
+  next(now: number): Frame | null
+  /** The session has sent this frame of its own. */
+  sent(frame: Frame): void
+  /** The frame to send before the bye; null if there is none. */
+  last(now: number): Frame | null
 }
 
 /** The public members of `Audit`, so that `noAudit` can take its place. */

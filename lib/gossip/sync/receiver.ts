@@ -29,11 +29,9 @@ export class Receiver {
   constructor(private readonly session: Session) {}
 
   take(message: Parsed, now: number): void {
-    const { session, session: { peer, extension, audit, handshake } } = this
+    const { session, session: { peer, extension, audit } } = this
     const { type } = message
-    const isIgnored = type === 'unknown' || ((type === 'packet' || type === 'link') && extension === null) ||
-      (type === 'audit' && !audit.active) || (type === 'proof' && handshake === null)
-    if (isIgnored) session.counts.unknown += 1
+    if (type === 'unknown' || this.#lacksPart(type)) session.counts.unknown += 1
     else if (type === 'bye') this.#bye(message)
     else if (type === 'hello') this.hello(message)
     else if (type === 'proof') this.#proof(message)
@@ -46,7 +44,15 @@ export class Receiver {
       if (session.phase === 'serving') session.review()
       audit.hear(message.sum, message.echo, now)
     } else if (type === 'audit') audit.take(message, now)
+    else if (type === 'members') session.members?.take(message, now)
     else extension?.take(message)
+  }
+
+  /** Whether a message is for an optional part that this session lacks. */
+  #lacksPart(type: Parsed['type']): boolean {
+    const { extension, audit, handshake } = this.session
+    return ((type === 'packet' || type === 'link') && extension === null) || (type === 'audit' && !audit.active) ||
+      (type === 'proof' && handshake === null)
   }
 
   private hello(message: Of<'hello'>): void {

@@ -14,7 +14,7 @@ import { parse, type Parsed } from '../../wire/parse.js'
 import type { GapRequests } from '../events/gap-requests.js'
 import type { Replica } from '../replica/replica.js'
 import type { Permit } from './access.js'
-import { noAudit, type Extension, type SessionAudit } from './extensions.js'
+import { noAudit, type Extension, type SessionAudit, type SessionMembers } from './extensions.js'
 import type { Greeting, Handshake } from './handshake.js'
 import { Heartbeat } from './heartbeat.js'
 import type { Peer } from './peer.js'
@@ -88,6 +88,8 @@ export class Session {
    */
   wake: () => void = () => {}
   readonly audit: SessionAudit = this.replica.checksums?.open(this) ?? noAudit
+  /** Null if this host keeps no member list. It is set before the first frame. */
+  members: SessionMembers | null = null
   readonly sender: Sender = new Sender(this)
   readonly #receiver = new Receiver(this)
   /** A `closing` session has still to send its bye. A `closed` session sends nothing. */
@@ -96,6 +98,8 @@ export class Session {
   ourHello: { digest: string; end: number; moves: number } | null = null
   /** Whether the peer announced that it will not come back. */
   left = false
+  /** The code of the bye that ended the session, whichever end sent it. */
+  byeCode: string | null = null
   /** Whether the peer filters what this host may read. */
   peerWithholds = false
   /** Whether the stream leads back to this host, in its current life. */
@@ -178,7 +182,9 @@ export class Session {
       count += messages.length
       for (const message of messages) {
         const isHandled = this.state === 'open' || (this.#isDraining && handledWhileDraining.has(message.type))
-        if (isHandled) this.#receiver.take(message, now)
+        if (!isHandled) continue
+        if (message.type === 'bye') this.byeCode ??= message.code
+        this.#receiver.take(message, now)
       }
     } catch (error) {
       this.fail(error as Error)
@@ -202,7 +208,7 @@ export class Session {
     }
     try {
       const frame = this.ourHello === null ? this.#hello()
-        : this.state === 'closing' ? this.#nextWhileClosing(now) : sender.next(now)
+        : this.state === 'closing' ? this.#nextWhileClosing(now) : this.#next(now)
       this.isReadOpen = frame === null
       if (frame !== null) this.counts.framesOut += 1
       if (sender.backlog.servedTo !== servedTo) replica.events?.dropSent()
@@ -307,6 +313,7 @@ export class Session {
     const features = [...(send ? [] : ['mute']), ...(receive ? [] : ['deaf']), ...(this.extension === null ? [] : ['node'])]
     if (this.extension !== null) features.push('channels')
     if (send && receive) features.push(...replica.checksums?.byFeature.keys() ?? [])
+    if (this.members !== null) features.push('members')
     const frame: Hello = { v: 1, h: own.host, i: own.life, x: digest }
     if (net !== null) frame.net = net
     if (handshake !== null) frame.nonce = handshake.nonce
@@ -315,6 +322,15 @@ export class Session {
     if (handshake !== null) handshake.ours = parse(frame, replica.limits)[0] as Greeting
     this.compare()
     return barrier === null ? frame : barrier.put(frame)
+  }
+
+  /** The member list is asked again if the sender has nothing, because it waits for exactly that. */
+  #next(now: number): Frame | null {
+    const { members, sender } = this
+    if (members === null) return sender.next(now)
+    const frame = members.next(now) ?? sender.next(now) ?? members.next(now)
+    if (frame !== null) members.sent(frame)
+    return frame
   }
 
   /** Whether the bye waits, because packets are not acknowledged yet. */
@@ -327,6 +343,8 @@ export class Session {
     const packet = this.#isDraining ? this.extension?.next(now) ?? null : null
     if (packet !== null) return packet
     if (this.#isDraining) return now >= this.heartbeat.dueAt ? this.sender.ping(now) : null
+    const last = this.members?.last(now) ?? null
+    if (last !== null) return last
     this.state = 'closed'
     return this.#bye
   }
@@ -337,6 +355,7 @@ export class Session {
     if (was === 'closed' || (was === 'closing' && bye !== null)) return
     this.state = bye === null ? 'closed' : 'closing'
     this.#bye = bye
+    this.byeCode ??= bye?.b ?? null
     if (was === 'open') {
       // Only the bye is left to send, so the host forgets the session.
       replica.sessions.remove(this)
