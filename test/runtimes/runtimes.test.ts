@@ -50,16 +50,15 @@ async function bundleApp(platform: 'node' | 'browser', code: string): Promise<st
   const folder = join(project, 'app')
   mkdirSync(folder, { recursive: true })
   const files = {
-    'use-value.js': blockOf('browsers.md', 'useSyncExternalStore'),
     'page-node.js': blockOf('frameworks.md', 'function pageNode'),
     'calls.js': blockOf('frameworks.md', 'function Calls'),
     'app.js': `import { StrictMode } from 'react'
       import { bigint, createStore } from 'pull-gossip'
       import { Calls } from './calls.js'
-      import { useValue } from './use-value.js'
+      import { useValue } from 'pull-gossip/react'
       export const store = createStore({ host: 'own' })
       export const bytes = store.counter('bytes', bigint)
-      const Bytes = () => <b>{String(useValue(store, bytes))}</b>
+      const Bytes = () => <b>{String(useValue(bytes))}</b>
       export const app = <StrictMode><Calls /><Bytes /></StrictMode>`
   }
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
@@ -85,7 +84,7 @@ test('the React code of the docs renders on a server, hydrates in StrictMode wit
   const server = join(project, 'server.cjs')
   writeFileSync(server, await bundleApp('node', "import { renderToString } from 'react-dom/server'\nprocess.stdout.write(renderToString(app))"))
   const html = await run(process.execPath, server)
-  t.equal(html, '<button>…</button><b>undefined</b>')
+  t.equal(html, '<button>…</button><b>0</b>')
 
   const site = createStore({ host: 'site' })
   t.teardown(() => site.close())

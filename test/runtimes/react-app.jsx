@@ -1,0 +1,72 @@
+/**
+ * The app of react.test.ts, for its server and its page. `source` makes handles, like a client.
+ * Every component makes its handle anew in each render.
+ */
+import { StrictMode, useEffect, useState } from 'react'
+import { useValue } from 'pull-gossip/react'
+
+/** What the test reads in the page. */
+export const seen = { cells: new Set(), effects: 0, subscriptions: 0 }
+
+/** Wraps a handle, to count its subscriptions. */
+function counted(handle) {
+  const { subscribe, initial } = handle
+  return {
+    initial,
+    get value() { return handle.value },
+    subscribe(listener) {
+      const unsubscribe = subscribe(listener)
+      seen.subscriptions += 1
+      return () => {
+        seen.subscriptions -= 1
+        unsubscribe()
+      }
+    }
+  }
+}
+
+function Votes({ source }) {
+  const votes = source.counter('votes')
+  return <button onClick={() => votes.increment()}>{`${useValue(counted(votes))} ${useValue(votes, 7)}`}</button>
+}
+
+function Note({ source }) {
+  const note = source.register('note')
+  return <input value={useValue(note) ?? ''} onChange={({ target }) => note.write(target.value)} />
+}
+
+/** Renders again after each effect. If each render had a new object, that would never end. */
+function Settings({ source }) {
+  const settings = useValue(source.register('settings'))
+  const [, setEffects] = useState(0)
+  useEffect(() => setEffects(seen.effects += 1), [settings])
+  return <output>{settings?.colors.join()}</output>
+}
+
+/** Has no handle at first, and the next counter after each click. */
+function Choice({ source }) {
+  const [i, setI] = useState(0)
+  return <b onClick={() => setI(i + 1)}>{useValue(i === 0 ? null : source.counter(`cell/${i}`)) ?? 'none'}</b>
+}
+
+function Cell({ source, i }) {
+  seen.cells.add(i)
+  return <i>{useValue(source.counter(`cell/${i}`))}</i>
+}
+
+export function App({ source }) {
+  return (
+    <StrictMode>
+      <Votes source={source} /><Note source={source} /><Settings source={source} /><Choice source={source} />
+      {Array.from({ length: 1_000 }, (_, i) => <Cell key={i} source={source} i={i} />)}
+    </StrictMode>
+  )
+}
+
+/** Returns a component, as a module does each time that hot reload runs it. */
+export function edition(source, name) {
+  return function Edited() {
+    const [clicks, setClicks] = useState(0)
+    return <p onClick={() => setClicks(clicks + 1)}>{`${name} ${clicks} ${useValue(counted(source.counter(name)))}`}</p>
+  }
+}
