@@ -62,14 +62,14 @@ const streamLayer = layers.findIndex((layer) => layer.includes('stream'))
 const main = 'index.ts'
 
 /** The entries that must run in a browser, with everything that they import. */
-const browserEntries = [main, 'lib/node/browser.ts']
+const browserEntries = [main, 'lib/node/browser.ts', 'lib/plugs/react.ts']
 
 const nodeAllowed = new Set(['transport', 'node', 'journal', 'cli'])
 
 /** The packages that may be imported. The program bundles its own, and users install `ws`. */
 const packages: Readonly<Record<string, readonly string[]>> = {
   transport: ['ws'],
-  plugs: ['socket.io-adapter'],
+  plugs: ['react', 'socket.io-adapter'],
   cli: ['commander', 'fastest-levenshtein', 'prom-client', 'string-width']
 }
 const impure = new Set(

@@ -45,7 +45,8 @@ function checkManifest(manifest) {
   for (const field of ['dependencies', 'peerDependencies', 'optionalDependencies', 'bundleDependencies', 'bundledDependencies']) {
     assert.deepEqual(Object.keys(manifest[field] ?? {}), [], `package.json has ${field}`)
   }
-  assert.deepEqual(manifest.peerDependenciesMeta, { 'socket.io-adapter': { optional: true }, ws: { optional: true } }, 'package.json names other optional packages')
+  const optional = { optional: true }
+  assert.deepEqual(manifest.peerDependenciesMeta, { react: optional, 'socket.io-adapter': optional, ws: optional }, 'package.json names other optional packages')
   for (const script of ['preinstall', 'install', 'postinstall', 'prepublish', 'preprepare', 'postprepare']) {
     assert.equal(manifest.scripts?.[script], undefined, `package.json has the script ${script}`)
   }
@@ -88,14 +89,14 @@ function load(type, folder) {
   return JSON.parse(sh('node main.js', folder))
 }
 
-/** Only its own entry needs `socket.io-adapter`. The project gets that package afterwards, as Socket.IO brings it. */
-function addSocketIoAdapter(project) {
-  const others = JSON.stringify(entries.filter((entry) => entry !== './socket.io').map((entry) => `pull-gossip${entry.slice(1)}`))
+/** Only their own entries need `socket.io-adapter` and `react`. The project gets these packages afterwards. */
+function addOptionalPackages(project) {
+  const others = JSON.stringify(entries.filter((entry) => !['./socket.io', './react'].includes(entry)).map((entry) => `pull-gossip${entry.slice(1)}`))
   for (const [type, file] of [['module', 'others.mjs'], ['commonjs', 'others.cjs']]) {
     writeFileSync(join(project, file), programs[type](others))
     sh(`node ${file}`, project)
   }
-  symlinkSync(join(root, 'node_modules/socket.io-adapter'), join(project, 'node_modules/socket.io-adapter'), 'junction')
+  for (const name of ['socket.io-adapter', 'react']) symlinkSync(join(root, 'node_modules', name), join(project, 'node_modules', name), 'junction')
 }
 
 function checkNames(esm, cjs) {
@@ -121,7 +122,7 @@ function checkPageSize(project) {
 
 /** Compiles a page in the project, with the names of a browser and none of Node. */
 function checkPageTypes(project) {
-  const entries = ['', '/browser', '/kinds', '/codec', '/level', '/sim']
+  const entries = ['', '/browser', '/kinds', '/codec', '/level', '/sim', '/react']
   const ports = `import { createTab, joinTab } from 'pull-gossip/browser'
     joinTab(createTab(() => new SharedWorker('worker.js').port).store, new MessageChannel().port1)\n`
   writeFileSync(join(project, 'page.ts'), ports + entries.map((entry, i) => `export * as entry${i} from 'pull-gossip${entry}'\n`).join(''))
@@ -193,7 +194,7 @@ try {
   tool('publint/src/cli.js', 'run', '--strict', tarball)
   // node16 leaves out only resolution by old tools that know no exports map; those get the main entry alone at run time.
   tool('@arethetypeswrong/cli/dist/index.js', '--profile', 'node16', '--no-definitely-typed', '--no-emoji', '--no-color', tarball)
-  addSocketIoAdapter(project)
+  addOptionalPackages(project)
   checkNames(load('module', project), load('commonjs', project))
   checkErrors(project)
   checkPageSize(project)

@@ -70,6 +70,10 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
     return name === undefined ? 0 : this.kind.granted(name)
   }
 
+  get initial(): BudgetValue {
+    return { available: 0, left: 0 }
+  }
+
   /** `available` and `left`. Once `subscribe` was used, it is the same object until they change. */
   get value(): BudgetValue {
     return this.stable({ available: this.available, left: this.left })

@@ -16,6 +16,10 @@ import type { Reading } from './listenable.js'
  * even while hosts are disconnected. The value may be negative.
  */
 export class Counter<N = number> extends Handle<CounterKind<N>, N> {
+  get initial(): N {
+    return this.kind.numbers.zero
+  }
+
   /**
    * The sum over all hosts, as known to this host. Never throws: a sum beyond the safe integers is
    * rounded.

@@ -15,6 +15,10 @@ import type { WriteOptions } from './handle.js'
  * of 1.6 %.
  */
 export class Distinct extends Handle<DistinctKind, number> {
+  get initial(): number {
+    return 0
+  }
+
   /** The estimated number of different strings, as known to this host. */
   get value(): number {
     const name = this.found()

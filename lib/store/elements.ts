@@ -41,6 +41,10 @@ export class Elements extends Handle<SetKind, string[]> {
     return [...this.elements]
   }
 
+  get initial(): string[] {
+    return []
+  }
+
   /** Like `values()`. Once `subscribe` was used, it is the same array until the set changes. */
   get value(): string[] {
     return this.stable(this.values())

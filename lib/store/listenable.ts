@@ -43,6 +43,9 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   /** The value, as known to this host. */
   abstract get value(): Value
 
+  /** The value before any write. `useValue` of `pull-gossip/react` renders it on a server. */
+  abstract get initial(): Value
+
   /** @internal */
   get key(): string {
     return keyOf(this.kind.kind, this.name)

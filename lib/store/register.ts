@@ -41,6 +41,10 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
     this.guard = options.check
   }
 
+  get initial(): T | undefined {
+    return undefined
+  }
+
   /**
    * A fresh copy of the latest value. Undefined if there is none, it was cleared, or `check`
    * rejects it. Once `subscribe` was used, it is the same copy until the value changes.

@@ -45,6 +45,10 @@ class Period extends Handle<WindowKind, number> {
     this.put(part, counts.set(at, count), this.beginWrite(undefined))
   }
 
+  get initial(): number {
+    return 0
+  }
+
   get value(): number {
     return this.since(0)
   }
@@ -78,6 +82,10 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
     const { nameBytesMax } = store.gossip.limits
     if (exceeds(name, nameBytesMax - endBytes)) throw this.misuse(`has a name of more than ${nameBytesMax - endBytes} bytes`)
     this.spanMs = spanMs
+  }
+
+  get initial(): number {
+    return 0
   }
 
   /**
