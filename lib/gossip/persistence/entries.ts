@@ -17,6 +17,11 @@
  *         also has the count of its cells, except in the middle of a batch.
  *     t m s
  *         Entries of topics (`events/topic.ts`).
+ *     v visit
+ *         [last, code]: the last write of a client's visit, and the code if it was refused. Without
+ *         a visit: ["life","id",floor], the head of this table (`client-server/visits.ts`).
+ *     x number
+ *         [[key, value]…]: a redo record (`transactions.ts`).
  *
  * The released version and this one must open each other's journals. So new items are only appended
  * to a list, and a new type of entry gets its own letter. A version that does not know the letter
@@ -34,7 +39,7 @@ type NameOf = Pick<Name, 'kind' | 'text'>
 /** The key of the entry that identifies the journal's owner. */
 export const lifeKey = 'o'
 
-export function cellKey({ author, part, name: { kind, text } }: Change): string {
+export function cellKey({ author, part, name: { kind, text } }: Pick<Change, 'author' | 'part'> & { name: NameOf }): string {
   return `c${JSON.stringify([kind, text, part, author.id])}`
 }
 
@@ -48,6 +53,10 @@ export function nameKey({ kind, text }: NameOf): string {
 
 export function heldKey(id: string): string {
   return `h${id}`
+}
+
+export function visitKey(visit: string): string {
+  return `v${visit}`
 }
 
 /** Returns the value for `lifeKey`: the journal's host and its life. */

@@ -13,8 +13,9 @@ import { endsAt } from '../replica/lifetime.js'
 import { resetHeld } from '../replica/author-recovery.js'
 import { UnconfirmedWrites } from '../replica/unconfirmed-writes.js'
 import type { Replica } from '../replica/replica.js'
-import { heldKey, lifeKey } from './entries.js'
+import { heldKey, lifeKey, visitKey } from './entries.js'
 import type { Journal } from './journal.js'
+import { entriesToRedo } from './transactions.js'
 
 /** The prefix of the keys of events. */
 const eventPrefix = `c["${eventKind}"`
@@ -31,8 +32,8 @@ type Life = [host?: string, life?: string, since?: Seq | null, from?: Seq | null
 type VectorEntry = [have: Seq, ranges: [Seq, Seq][], cells?: number]
 
 /**
- * Fills an empty replica from a journal. Returns the obsolete keys, or null if the journal lost
- * data and must be rewritten.
+ * Fills an empty replica, and the table `visits`, from a journal. Returns the obsolete keys, or null
+ * if the journal must be rewritten: it lost data, or has a redo record.
  *
  * A *life* is one incarnation of the host, with its own author id and seqs. The journal's life
  * continues if the journal has everything that peers may have received. Otherwise the replica keeps
@@ -41,8 +42,8 @@ type VectorEntry = [have: Seq, ranges: [Seq, Seq][], cells?: number]
  * @throws GossipError `ERR_JOURNAL` if the journal belongs to another host, or contains data that
  * this store cannot hold.
  */
-export function restore(replica: Replica, journal: Journal): string[] | null {
-  const entries = load(replica, journal)
+export function restore(replica: Replica, journal: Journal, visits: Map<string, string>): string[] | null {
+  const entries = load(replica, journal, visits)
   const { log, own, clockSetback } = replica
   const [, life, since = null, from = since, overAt = 0] = lifeIn(entries, own.host)
   const before = life === undefined || journal.doubt !== null ? null : log.meet(`${own.host}~${life}`)
@@ -62,7 +63,7 @@ export function restore(replica: Replica, journal: Journal): string[] | null {
   if (resumed !== null) resume(replica, resumed, since, from, entries)
   // The journal does not record whose changes were dropped, so some may be this host's.
   clockSetback.note(replica.own, overAt)
-  return stale
+  return keysToRemove(stale, entries)
 }
 
 /**
@@ -87,10 +88,10 @@ export function tidy(replica: Replica): void {
 }
 
 /**
- * Reads the journal, and puts the cells into the log. Returns the other entries, which can be
- * applied only after all cells.
+ * Reads the journal, puts the cells into the log, and fills `visits`. Returns the other entries,
+ * which can be applied only after all cells.
  */
-function load(replica: Replica, journal: Journal): Entries {
+function load(replica: Replica, journal: Journal, visits: Map<string, string>): Entries {
   const [entries, events] = [new Map<string, string>(), new Map<string, string>()]
   const cells = new CellLoader(replica)
   journal.load((key, value) => {
@@ -100,6 +101,8 @@ function load(replica: Replica, journal: Journal): Entries {
     if (value === null) map.delete(key)
     else map.set(key, value)
   })
+  redo(replica, cells, entries)
+  for (const [key, value] of entriesOfTypes('v', entries)) visits.set(key, value)
   // Restore events in order of arrival, so that the oldest is dropped first. New events get higher
   // arrivals.
   const arrived = [...events].map(([key, value]) => {
@@ -110,6 +113,32 @@ function load(replica: Replica, journal: Journal): Entries {
   replica.log.end = Math.max(replica.log.end, arrived.at(-1)?.arrival ?? 0)
   for (const { key, value } of arrived) cells.load(key, value)
   return entries
+}
+
+/** Returns `stale`, or null after a redo: only a rewrite gives the redone entries their own keys. */
+function keysToRemove(stale: string[], entries: Entries): string[] | null {
+  return entriesOfTypes('x', entries).next().done === true ? stale : null
+}
+
+/** Applies the redo records that a crash has left (transactions.ts). */
+function redo({ log, own }: Replica, cells: CellLoader, entries: Map<string, string>): void {
+  const records = [...entriesOfTypes('x', entries)]
+  if (records.length === 0) return
+  // A batch removes these records before it writes the count of cells. So an earlier version has
+  // written since, and the table of visits may not match the cells. Without its head it is void.
+  const [, life] = lifeIn(entries, own.host)
+  if (vectorEntryOf(entries, { id: `${own.host}~${life}` })?.[2] !== undefined) return void entries.delete(visitKey(''))
+  for (const [key, value] of entriesToRedo(records)) {
+    if (key[0] !== 'c') {
+      if (value === null) entries.delete(key)
+      else entries.set(key, value)
+    } else if (value !== null) {
+      const [kind, text, part, id] = JSON.parse(key.slice(1)) as [string, string, string, string]
+      const author = log.author(id)
+      const held = author && log.names.find(kind, text)?.find(author, part)
+      if ((held?.seq ?? 0) < readCell(value)[0]) cells.load(key, value)
+    }
+  }
 }
 
 /** Puts cells into the log while their entries are read. */
@@ -195,7 +224,7 @@ function *entriesOfTypes(letters: string, entries: Entries): Generator<[key: str
   for (const entry of entries) if (letters.includes(entry[0].charAt(0))) yield entry
 }
 
-function vectorEntryOf(entries: Entries, { id }: Author): VectorEntry | null {
+function vectorEntryOf(entries: Entries, { id }: Pick<Author, 'id'>): VectorEntry | null {
   return JSON.parse(entries.get(heldKey(id)) ?? 'null') as VectorEntry | null
 }
 

@@ -7,8 +7,8 @@
  * is never written.
  *
  * A crash may keep only the first entries of a batch, and those must be valid without the rest. So
- * the order is: positions of event readers, removals of expired names, cells by arrival, removals
- * of superseded cells, expiries, version vector.
+ * the order is: positions of event readers, removals of expired names, the redo record, cells by
+ * arrival, removals of superseded cells, expiries, visits, version vector.
  *
  * The journal stores the number of this host's cells, so a wrong count at the next start means that
  * cells were lost. A batch that changes these cells first removes the count, and records up to
@@ -24,9 +24,7 @@ import type { UnconfirmedWrites } from '../replica/unconfirmed-writes.js'
 import type { Replica } from '../replica/replica.js'
 import { cellKey, contentOf, endOf, entriesOf, heldEntry, heldKey, lifeKey, lifeOf, nameKey, wasKey } from './entries.js'
 import type { Entry, Journal, Source } from './journal.js'
-
-/** Returns an entry's value at the time of writing; null removes the key. */
-type ValueGetter = () => string | null
+import { Transactions, type ValueGetter } from './transactions.js'
 
 const removal: ValueGetter = () => null
 
@@ -81,6 +79,7 @@ export class JournalWriter implements Source {
   #iterations = 0
   private cancel: (() => void) | null = null
   #waiters: Waiter[] = []
+  private readonly transactions = new Transactions()
   readonly #life: ValueGetter = () => lifeOf(this.replica)
 
   constructor(
@@ -88,7 +87,9 @@ export class JournalWriter implements Source {
     readonly journal: Journal,
     private readonly options: JournalWriterOptions,
     /** Keys to remove; null if the whole journal must be rewritten. */
-    stale: readonly string[] | null
+    stale: readonly string[] | null,
+    /** The entries of the table of visits. Call `commit` after each update. */
+    readonly visits: Map<string, string>
   ) {
     this.written = this.state
     this.completeTo = replica.own.held.have
@@ -162,6 +163,22 @@ export class JournalWriter implements Source {
     this.#markDirty()
   }
 
+  /**
+   * Schedules an entry of `visits`, and this host's cell of a counter, if one is named. A crash keeps
+   * all that was committed up to some moment, and nothing later.
+   */
+  commit(key: string, counter: string | null): void {
+    const { replica, replica: { log, own }, transactions } = this
+    const getValue = (): string | null => this.visits.get(key) ?? null
+    transactions.add(key, getValue)
+    this.note(key, getValue, this.late)
+    if (counter === null) return
+    transactions.add(cellKey({ author: own, part: '', name: { kind: 'counter', text: counter } }), () => {
+      const cell = log.names.find('counter', counter)?.find(own, '')
+      return cell === undefined ? null : contentOf(replica, cell)
+    })
+  }
+
   forget({ id }: Author): void {
     this.note(heldKey(id), removal, this.late)
   }
@@ -210,7 +227,7 @@ export class JournalWriter implements Source {
 
   /** The approximate number of entries. */
   get size(): number {
-    return this.replica.log.size + this.replica.log.authorsSize
+    return this.replica.log.size + this.replica.log.authorsSize + this.visits.size
   }
 
   /**
@@ -221,6 +238,8 @@ export class JournalWriter implements Source {
     this.#iterations += 1
     try {
       yield* entriesOf(this.replica)
+      yield* this.visits
+      yield* this.redoRecord()
     } finally {
       this.#iterations -= 1
       this.#hasCellCount = false
@@ -245,7 +264,7 @@ export class JournalWriter implements Source {
     const arrived: Change[] = []
     const isAll = whole || log.arrivals.after(this.written.end, (change) => arrived.push(change) < cellsMax)
     const state = isAll ? this.state : { ...this.written, end: (arrived.at(-1) as Change).arrival }
-    const { have } = own.held
+    const [{ have }, { added }] = [own.held, this.transactions]
     const entries = whole ? [] : [...this.batch(arrived, isAll)]
     this.#early = new Map()
     if (isAll) this.late = new Map()
@@ -257,6 +276,7 @@ export class JournalWriter implements Source {
       if (error === null) {
         if (!this.#early.has(lifeKey)) this.#confirmedTo = Infinity
         if (isAll && own === this.replica.own) this.completeTo = have
+        if (isAll) this.transactions.settle(added)
         return this.#advance(state)
       }
       this.#hasCellCount = false
@@ -275,7 +295,9 @@ export class JournalWriter implements Source {
    */
   private *batch(arrived: readonly Change[], isAll: boolean): Generator<Entry, void, undefined> {
     const { replica, replica: { log, own } } = this
-    const touchesOwn = !this.#hasCellCount || own.movedAt > this.written.moves || arrived.some(({ author }) => author === own)
+    const redo = this.redoRecord()
+    const touchesOwn = !this.#hasCellCount || redo.length > 0 || own.movedAt > this.written.moves ||
+      arrived.some(({ author }) => author === own)
     // If this batch confirms the life, peers will receive its changes. The confirmation comes
     // first, because a crash may keep only the start of the batch.
     const life = this.#early.get(lifeKey)
@@ -284,11 +306,20 @@ export class JournalWriter implements Source {
     // may remove that cell, so the number is written first.
     if (touchesOwn) yield heldEntry(own, this.completeTo)
     for (const [key, getValue] of this.#early) if (key !== lifeKey) yield [key, getValue()]
+    yield* redo
     for (const change of arrived) yield [cellKey(change), contentOf(replica, change)]
     if (!isAll) return
     for (const [key, getValue] of this.late) yield [key, getValue()]
     for (const author of log.movedSince(this.written.moves, true)) if (author !== own) yield heldEntry(author)
     if (touchesOwn) yield heldEntry(own, Infinity, ...(this.#iterations === 0 ? [own.series.size] : []))
+  }
+
+  /** Returns the redo record, if one is needed. The end of the next complete batch removes it. */
+  private redoRecord(): [key: string, value: string][] {
+    const record = this.transactions.record()
+    if (record === null) return []
+    this.late.set(record[0], removal)
+    return [record]
   }
 
   /** Records that a state is written, and calls the callbacks that waited for it. */
