@@ -11,7 +11,17 @@ import { mismatchOf } from './link-refusals.js'
 import type { Links } from './links.js'
 import { connectionOf, type Transports } from './transports.js'
 
+/** Takes the connections of clients (`pull-gossip/client`). */
+export interface ClientListener {
+  /** The number of connected clients. */
+  readonly size: number
+  accept(connection: Connection, address: string | null): void
+  close(): void
+}
+
 export class Listening {
+  /** Null in a page, which serves no clients. */
+  clients: ClientListener | null = null
   private readonly listeners: Listener[] = []
   /** The first error since the last `open`. */
   #failure: { error: unknown } | null = null
@@ -28,6 +38,7 @@ export class Listening {
 
   /** Takes a connection from a transport's listener. */
   readonly accepted = (connection: Connection, address: string | null): void => {
+    if (connection.client !== undefined && this.clients !== null) return this.clients.accept(connectionOf(connection), address)
     this.links.handle({ type: 'accepted', connection: connectionOf(connection), address })
   }
 
@@ -61,6 +72,7 @@ export class Listening {
   close(): void {
     this.#isClosed = true
     for (const listener of this.listeners.splice(0)) listener.close()
+    this.clients?.close()
   }
 
   #opened(listener: Listener, onOpen?: (uri: string) => void): void {

@@ -5,6 +5,7 @@
  * Packets have no acknowledgement of their own. When the peer answers ("echoes") a ping, that
  * confirms all packets that were sent before the ping.
  */
+import { passingChannel } from '../client/protocol.js'
 import type { Link, LinkMessage } from '../dial/link.js'
 import type { Outbox, PendingPacket } from '../dial/outbox.js'
 import { sessionError } from '../errors.js'
@@ -72,7 +73,8 @@ export class LinkPort implements Extension {
     }
     const { packet, reply, channel = null } = message
     const isAnswer = reply?.question === null
-    if (!isAnswer && this.session?.permit?.canSend(channel) === false) {
+    // Any client can cause a packet on `passingChannel`, and must not be able to end this link.
+    if (!isAnswer && channel !== passingChannel && this.session?.permit?.canSend(channel) === false) {
       throw sessionError('ERR_RIGHT', `${this.#host} sent a packet without the right to (authorize)`, 'the packet was dropped')
     }
     // An answer confirms its question, and all packets before it.

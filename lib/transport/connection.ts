@@ -20,6 +20,11 @@ export interface Connection extends Duplex<Uint8Array, Uint8Array | string> {
   readonly isPublic?: boolean | undefined
   /** The origin of the web page at the other end, if the peer named one. */
   readonly origin?: string | undefined
+  /**
+   * Set if the other end is a client (`pull-gossip/client`), not a host. A node with a `key` admits
+   * only a client that is marked `keyless`.
+   */
+  readonly client?: 'default' | 'keyless' | undefined
   /** Closes both directions immediately, and discards unsent data. */
   destroy(error?: Error): void
 }

@@ -5,7 +5,7 @@ import type { Source } from '../pull.js'
 import type { Connection } from './connection.js'
 
 /** Sends only a bye with the reason, and closes the connection. */
-export function turnAway(connection: Connection, why: 'certificate' | 'full'): void {
+export function turnAway(connection: Connection, why: 'certificate' | 'disk' | 'full' | 'key' | 'right'): void {
   let isSent = false
   const source: Source<string> = (abort, cb) => {
     if (abort || isSent) return cb(abort || true)

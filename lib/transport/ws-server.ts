@@ -4,6 +4,7 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Server as HttpsServer } from 'node:https'
 import { isIP } from 'node:net'
+import { subprotocol } from '../client/protocol.js'
 import { GossipError, misuse } from '../errors.js'
 import { limits } from '../limits.js'
 import { http, https, tls } from './builtin.js'
@@ -27,12 +28,14 @@ type ListenOptions = {
   given: Server | undefined
   /** As `WebSocketOptions.admit`. */
   admit: (request: IncomingMessage) => unknown
+  /** As `WebSocketOptions.clients`. */
+  clients: boolean | undefined
   secured: SecuredServers
 }
 
 /** Listens at `uri`. `url` is its parsed form. */
 export async function listenForWebSockets(
-  uri: string, url: URL, { given, admit, secured }: ListenOptions,
+  uri: string, url: URL, { given, admit, clients, secured }: ListenOptions,
   accept: Parameters<Transport['listen']>[1], refuse: Refuse = () => {}
 ): Promise<Listener> {
   const { protocol, hostname, port, pathname } = url
@@ -42,13 +45,15 @@ export async function listenForWebSockets(
   }
   const { WebSocketServer } = await loadWs()
   const sockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: limits.frameBytesMax })
-  const take = async (socket: WebSocketLike, request: IncomingMessage): Promise<void> => {
+  const take = async (socket: WebSocketLike & { protocol: string }, request: IncomingMessage): Promise<void> => {
     const remoteAddress = clientAddressOf(request)
     // The connection buffers incoming data while `admit` runs.
     const connection = duplexOf(socket)
     const timeout = setTimeout(() => connection.destroy(), limits.helloMs)
+    const client = socket.protocol !== subprotocol ? undefined : clients === true ? 'keyless' : 'default'
     let user: unknown
     try {
+      if (client !== undefined && clients === false) throw new Error('this host takes no clients')
       user = await admit(request)
       if (user === false) throw new Error('this page may not connect')
     } catch (error) {
@@ -62,7 +67,7 @@ export async function listenForWebSockets(
       clearTimeout(timeout)
     }
     const { origin } = request.headers
-    Object.assign(connection, { remoteAddress, isPublic: true, origin, user: typeof user === 'string' ? user : undefined })
+    Object.assign(connection, { remoteAddress, client, isPublic: true, origin, user: typeof user === 'string' ? user : undefined })
     accept(connection, remoteAddress ?? null)
   }
   const route = (server: Server): (() => void) => routeUpgrades(server, pathname, (request, socket, head) => {

@@ -7,7 +7,7 @@
 import type { IncomingMessage, Server } from 'node:http'
 import { isIP, type Socket } from 'node:net'
 import type { WebSocket } from 'ws'
-import { misuse, shown } from '../errors.js'
+import { misuse, shown, wrongOption } from '../errors.js'
 import { limits } from '../limits.js'
 import { unreached, type Connection } from './connection.js'
 import { reached, withoutBrackets } from './ip.js'
@@ -37,6 +37,12 @@ export type WebSocketOptions = {
    * returned string identifies the user: `authorize` gets it as `id`. May return a promise.
    */
   admit?: ((request: IncomingMessage) => unknown) | undefined
+  /**
+   * Whether pages of `pull-gossip/client` may connect. A client cannot prove a `key`. So by default
+   * clients are let in only if the node has none. With `true`, a key does not keep them out: only
+   * `origins`, `admit` and `authorize` do.
+   */
+  clients?: boolean | undefined
 }
 
 /**
@@ -46,12 +52,13 @@ const attemptMsMax = 2_000
 
 /** Creates the transport. */
 export function ws(
-  { server: given, origins = [], admit = checkOrigin(new Set([origins].flat())), ...certificates }: WebSocketOptions = {}
+  { server: given, origins = [], admit = checkOrigin(new Set([origins].flat())), clients, ...certificates }: WebSocketOptions = {}
 ): SecuredTransport<Pick<WebSocketOptions, 'cert' | 'key' | 'ca'>> {
+  if (clients !== undefined && typeof clients !== 'boolean') throw wrongOption('clients', 'true or false', clients)
   const secured = new SecuredServers(certificates)
   return {
     renew: (next) => secured.renew(next),
-    listen: async (uri, accept, refuse) => listenForWebSockets(uri, read(uri), { given, admit, secured }, accept, refuse),
+    listen: async (uri, accept, refuse) => listenForWebSockets(uri, read(uri), { given, admit, clients, secured }, accept, refuse),
     async connect(uri, signal) {
       const { WebSocket } = await loadWs()
       if (signal.aborted) throw unreached(signal.reason)

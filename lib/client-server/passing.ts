@@ -1,0 +1,107 @@
+/**
+ * Passes a client's writes to the server that first got them, and brings back its answer.
+ *
+ * Only that server knows whether it has made the writes. Nothing here is retried: the client sends
+ * its writes again until it has an answer.
+ */
+import type { Did, Do, WireWrite } from '../client/protocol.js'
+import type { Session } from '../gossip/sync/session.js'
+import { isObject, type Json } from '../json.js'
+import { isCount } from '../limits.js'
+import type { Store } from '../store/store.js'
+import { isDid, isDo } from './requests.js'
+import type { Visits } from './visits.js'
+import { Writes } from './writes.js'
+
+/** The links to other servers. */
+export interface ServerLinks {
+  /** Returns the session of the link to a host, if there is one. */
+  session(host: string): Session | undefined
+  /** Sends a packet on `passingChannel`, or drops it. */
+  send(host: string, packet: Json): void
+}
+
+/** The receiver of an answer. */
+type Asker = { readonly writes: Writes; answer(did: Did): void }
+
+type Question = { host: string; visit: string; asker: Asker; length: number; cancel: () => void }
+
+/**
+ * Open questions, and the characters of their JSON. They share the queues of `node.send`, so
+ * clients must not be able to fill those.
+ */
+const questionsMax = 200
+const lengthMax = 100_000
+
+export class Passing {
+  readonly #questions = new Map<number, Question>()
+  #count = 0
+  #length = 0
+
+  constructor(private readonly store: Store, private readonly visits: Visits, private readonly links: ServerLinks) {}
+
+  /** Passes writes to `host`, if it is linked and may read their names. */
+  pass(host: string, [visit, server, known, first, writes]: Do, asker: Asker): void {
+    const { time, limits } = this.store.core
+    const session = this.links.session(host)
+    // A client moves its register writes to the current visit, so only counters are passed.
+    const canPass = (write: WireWrite): boolean =>
+      !Array.isArray(write) || (write[0] === 'counter' && session?.permit?.allows('read', write[0], write[1]) !== false)
+    if (session === undefined || !writes.every(canPass) || this.#questions.size >= questionsMax) return
+    const id = this.#count += 1
+    const checked = writes.map((write) => asker.writes.refusalOf(write) ?? write) as Json
+    const packet = { id, do: [visit, server, known, first, checked] }
+    const { length } = JSON.stringify(packet)
+    if (this.#length + length > lengthMax) return
+    this.#length += length
+    this.#questions.set(id, { host, visit, asker, length, cancel: time.after(limits.helloMs, () => this.#remove(id), true) })
+    this.links.send(host, packet)
+  }
+
+  /** Handles a packet of another server. Ignores a packet that it does not understand. */
+  receive(host: string, packet: unknown): void {
+    if (!isObject(packet) || !isCount(packet['id'])) return
+    const { id, do: writes, did, author, seq } = packet
+    if (isDo(writes, true)) return this.#take(host, id, writes)
+    const question = this.#questions.get(id)
+    if (question?.host !== host || !isDid(did) || did[0] !== question.visit) return
+    if (typeof author !== 'string' || !isCount(seq)) return
+    this.#deliver(id, question, did, () => (this.store.gossip.log.author(author)?.held.have ?? 0) >= seq)
+  }
+
+  close(): void {
+    for (const id of this.#questions.keys()) this.#remove(id)
+  }
+
+  #take(host: string, id: number, writes: Do): void {
+    const { store, store: { gossip } } = this
+    const session = this.links.session(host)
+    if (session === undefined || !gossip.isWritable) return
+    const did = this.visits.take(writes, new Writes(store, session.permit)) as Json
+    const answer = { id, did, author: gossip.own.id, seq: gossip.own.held.have }
+    if (gossip.writer === null) return this.links.send(host, answer)
+    gossip.writer.flush((error) => { if (error === null) this.links.send(host, answer) })
+  }
+
+  /**
+   * Answers the client once this host holds the changes of the other server. Otherwise the client's
+   * values would jump back. With restricted rights that may never be certain, so the wait is limited.
+   */
+  #deliver(id: number, question: Question, did: Did, isHeld: () => boolean, waitedMs = 0): void {
+    const { time, limits: { haveMs, roundMs } } = this.store.core
+    question.cancel()
+    if (did[1] !== null && waitedMs < 2 * roundMs && !isHeld()) {
+      question.cancel = time.after(haveMs, () => this.#deliver(id, question, did, isHeld, waitedMs + haveMs), true)
+      return
+    }
+    this.#remove(id)
+    question.asker.answer(did)
+  }
+
+  #remove(id: number): void {
+    const question = this.#questions.get(id)
+    question?.cancel()
+    this.#length -= question?.length ?? 0
+    this.#questions.delete(id)
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Validates the messages of clients. The store checks names and values later, when it writes them.
+ */
+import { kinds, lastMax, topicBytesMax, windowMax, type Did, type Do, type Request } from '../client/protocol.js'
+import { isCount } from '../limits.js'
+import { isText } from '../log/text.js'
+import { isFields, isToken, must } from '../wire/checks.js'
+
+/** @throws GossipError `ERR_FRAME` */
+export function parseRequest(frame: unknown): Request {
+  must(isFields(frame), 'message')
+  const { do: writes, want, drop, here } = frame
+  must(writes === undefined || isDo(writes, false), 'do')
+  must(want === undefined || isTopic(want), 'want')
+  must(drop === undefined || isTopic(drop), 'drop')
+  must(here === undefined || (isArray(here) && isText(here[0], topicBytesMax)), 'here')
+  return frame
+}
+
+/** With `isPassed`, the message comes from another server, which may have refused some writes. */
+export function isDo(value: unknown, isPassed: boolean): value is Do {
+  if (!isArray(value)) return false
+  const [visit, server, known, first, writes] = value
+  return isVisit(visit) && isText(server, topicBytesMax) && isCount(known) && isCount(first) && first > known &&
+    isArray(writes) && writes.length <= windowMax && writes.every((write) => isWrite(write) || (isPassed && isToken(write)))
+}
+
+export function isDid(value: unknown): value is Did {
+  if (!isArray(value) || value.length > 3) return false
+  const [visit, last, code] = value
+  return isVisit(visit) && (last === null || isCount(last)) && (code === undefined || isToken(code))
+}
+
+function isVisit(value: unknown): boolean {
+  return typeof value === 'string' && /^\d{1,15}-[0-9a-f]{20}$/.test(value)
+}
+
+function isWrite(value: unknown): boolean {
+  if (!isArray(value)) return value === 0
+  const [kind, name, number] = value
+  if (!isText(name, topicBytesMax)) return false
+  return kind === 'counter' ? Number.isSafeInteger(number) && value.length === 3 : kind === 'register' && isCount(number)
+}
+
+function isTopic(value: unknown): boolean {
+  if (!isArray(value) || value.length !== 3) return false
+  const [kind, name, last] = value
+  const canList = kind === 'counter' || kind === 'register'
+  return kinds.some((one) => one === kind) && isText(name, topicBytesMax) && isCount(last) && last <= (canList ? lastMax : 0)
+}
+
+function isArray(value: unknown): value is unknown[] {
+  return Array.isArray(value)
+}

@@ -1,0 +1,67 @@
+/**
+ * Checks the writes of a client against its rights, and makes them as writes of this host.
+ */
+import type { WireWrite } from '../client/protocol.js'
+import { misuse } from '../errors.js'
+import type { Permit } from '../gossip/sync/access.js'
+import type { Json } from '../json.js'
+import { Written, type RegisterKind } from '../kinds/register.js'
+import type { Name } from '../log/names.js'
+import { isText } from '../log/text.js'
+import type { BasicStore } from '../store/basic.js'
+import { Handle } from '../store/handle.js'
+import type { Store } from '../store/store.js'
+import type { VisitWriter } from './visits.js'
+
+export class Writes implements VisitWriter {
+  /** `permit` has the rights of the client, or of the server that passes its writes on. */
+  constructor(private readonly store: Store, readonly permit: Permit | null) {}
+
+  refusalOf(write: WireWrite): string | null {
+    if (!Array.isArray(write)) return write === 0 ? null : write
+    const { store: { gossip }, permit } = this
+    const [kind, name] = write
+    if (name === '' || !isText(name, gossip.limits.nameBytesMax)) return 'ERR_OPTION'
+    if (write[0] === 'counter' && Math.abs(write[2]) > gossip.limits.clientAmountMax) return 'ERR_RANGE'
+    if (write[0] === 'register' && textOf(this.store, write[3]) === undefined) return 'ERR_OPTION'
+    const content = write[0] === 'counter' ? { amount: write[2] } : { value: write[3] }
+    return permit?.allows('write', kind, name, content) === false ? 'ERR_RIGHT' : null
+  }
+
+  apply(write: WireWrite): void {
+    if (!Array.isArray(write)) return
+    const { store } = this
+    if (write[0] === 'counter') store.counter(write[1]).increment(write[2])
+    else new StampedRegister(write[1], registersOf(store), store).write(write[2], write[3])
+  }
+}
+
+/** Writes a register with the stamp of the client, so that a late or repeated write loses. */
+class StampedRegister extends Handle<RegisterKind, undefined> {
+  readonly value = undefined
+
+  write(stamp: number, value: Json | undefined): void {
+    const { kind, store: { gossip } } = this
+    const text = textOf(this.store, value)
+    if (text === undefined) throw misuse(`${this.title} cannot hold this value`)
+    const until = this.beginWrite(undefined)
+    const [name, now] = [this.known(), gossip.clock()]
+    // Peers would refuse a stamp that is too far ahead.
+    if (kind.aheadMs(new Written(stamp, text), now) > 0) this.put('', new Written(kind.issue(name, gossip.own, now), text), until)
+    else if (stamp > stampOf(name)) this.put('', new Written(stamp, text), until)
+  }
+}
+
+export function registersOf({ gossip }: BasicStore): RegisterKind {
+  return gossip.kind('register') as RegisterKind
+}
+
+/** Returns the stamp of a register's current value; 0 if it was never written. */
+export function stampOf(register: Name | undefined): number {
+  return (register?.cells() ?? []).reduce((max, { body }) => Math.max(max, (body as Written).stamp), 0)
+}
+
+/** Returns a register's text for a value: null to clear it, undefined if it exceeds the limits. */
+function textOf(store: BasicStore, value: Json | undefined): string | null | undefined {
+  return value === undefined ? null : registersOf(store).textOf(value)
+}

@@ -1,0 +1,23 @@
+/**
+ * Public API of pull-gossip/client.
+ */
+import { realTime } from '../stream/time.js'
+import { Client, type ClientOptions } from './client.js'
+
+export type { Client, ClientEvents, ClientOptions, ListOptions, Status, WaitOptions } from './client.js'
+export type { Write } from './outbox.js'
+export type { Counter, Reading, Register, Value } from './values.js'
+
+/**
+ * Creates a client: a small stand-in for a store, whose server reads and writes for it. A write of a
+ * client never counts twice. It counts once as soon as its server can be reached, while the page is
+ * open or has `keep`; otherwise the client emits `unsure`.
+ *
+ * In a page the client dials at once. Elsewhere it dials at the first subscription, write or wait.
+ * So it dials nothing while a server renders a page.
+ *
+ * @throws GossipError `ERR_OPTION` for an unknown or invalid option.
+ */
+export function createClient(options: ClientOptions = {}): Client {
+  return new Client(options, globalThis, realTime)
+}

@@ -1,0 +1,103 @@
+/**
+ * Stores a page's unanswered writes in IndexedDB, for the option `keep`.
+ *
+ * Each page has one record, and holds the Web Lock of that record. A record with a free lock was
+ * left by a closed page. The page that gets this lock adopts the writes.
+ */
+import type { Pending } from './outbox.js'
+import { uniqueName, type Db, type DbStore, type Locks, type Scope } from './scope.js'
+
+const storeName = 'writes'
+
+export class Keep {
+  /** The keys of the records that this page owns. It writes the first, and deletes the others. */
+  private readonly keys: string[]
+  private readonly locked: Promise<unknown>
+  private unlock = (): void => {}
+  private readonly unlocked = new Promise<void>((resolve) => { this.unlock = resolve })
+  private db: Promise<Db> | null = null
+  private isClosed = false
+
+  /** `scope` must have IndexedDB and Web Locks. */
+  constructor(private readonly scope: Scope, private readonly name: string) {
+    const key = uniqueName(scope)
+    this.keys = [key]
+    this.locked = this.lock(key)
+  }
+
+  /** Calls `onAdopt` with the writes of each closed page. The next `save` deletes their records. */
+  async adopt(onAdopt: (writes: Pending[]) => void): Promise<void> {
+    for (const key of (await this.transact((store) => store.getAllKeys())).result) {
+      if (this.isClosed || !await this.lock(key)) continue
+      const { result = '[]' } = await this.transact((store) => store.get(key))
+      if (this.isClosed) return
+      this.keys.push(key)
+      onAdopt(JSON.parse(result as string) as Pending[])
+    }
+  }
+
+  /** Replaces this page's records by these writes, in one transaction. */
+  async save(writes: readonly Pending[]): Promise<void> {
+    const [text, keys] = [writes.length > 0 && JSON.stringify(writes), [...this.keys]]
+    await this.transact((store) => {
+      for (const key of keys) store.delete(key)
+      if (text) store.put(text, keys[0] as string)
+    })
+  }
+
+  /**
+   * Saves these writes, and leaves them to the next page.
+   *
+   * The locks are released as soon as the transaction has begun. A page that is being left runs no
+   * more callbacks, and later transactions wait for this one.
+   */
+  close(writes: readonly Pending[]): Promise<void> {
+    this.isClosed = true
+    const saved = this.save(writes)
+    this.db?.then((db) => db.close()).then(this.unlock, this.unlock)
+    return saved
+  }
+
+  /** Resolves with whether the lock of a record was free. This page then holds it until `close`. */
+  private lock(key: string): Promise<boolean> {
+    const locks = this.scope.navigator?.locks as Locks
+    return new Promise((resolve, reject) => {
+      locks.request(`${this.name} ${key}`, { ifAvailable: true }, (lock) => {
+        resolve(lock !== null)
+        return lock && this.unlocked
+      }).catch(reject)
+    })
+  }
+
+  /** Runs a transaction, and resolves when it is on the disk. Transactions keep their order. */
+  private transact<Result>(run: (store: DbStore) => Result): Promise<Result> {
+    this.db ??= this.locked.then(() => this.open())
+    return this.db.then((db) => new Promise((resolve, reject) => {
+      const transaction = db.transaction(storeName, 'readwrite', { durability: 'strict' })
+      const result = run(transaction.objectStore(storeName))
+      transaction.oncomplete = () => resolve(result)
+      transaction.onabort = () => reject(transaction.error)
+      transaction.commit()
+    }))
+  }
+
+  private open(): Promise<Db> {
+    return new Promise((resolve, reject) => {
+      const request = (this.scope.indexedDB as NonNullable<Scope['indexedDB']>).open(this.name)
+      request.onupgradeneeded = () => request.result.createObjectStore(storeName)
+      request.onerror = () => {
+        this.db = null
+        reject(request.error)
+      }
+      request.onsuccess = () => {
+        const db = request.result
+        // The database is being deleted, or the browser has closed it. The next call opens it again.
+        db.onversionchange = db.onclose = () => {
+          db.close()
+          this.db = null
+        }
+        resolve(db)
+      }
+    })
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * Keeps a client's WebSocket open: dials, splits messages, notices silence, and dials again.
+ */
+import { GossipError, type GossipErrorCode } from '../errors.js'
+import type { Time } from '../stream/time.js'
+import { subprotocol, type Answer, type Hello, type Request } from './protocol.js'
+import type { ClientSocket, ClientSocketClass } from './scope.js'
+
+/** The argument of the event `backoff`. */
+export type Backoff = { waitMs: number; failures: number; error: Error | null }
+
+export type LinkCallbacks = {
+  hello(hello: Hello): void
+  answer(answer: Answer): void
+  /** The connection has ended. `backoff` is null unless the link dials again by itself. */
+  end(backoff: Backoff | null): void
+}
+
+/** The defaults of the limits with these names. A client has no option `limits`. */
+const dialMs = 10_000
+const backoffMsMin = 200
+const backoffMsMax = 30_000
+const stableMs = 10_000
+
+/** A server sends a message at least every second `pingMs`. */
+const silentPings = 3
+
+/** The characters at which a WebSocket message is full. */
+const messageLength = 16_000
+
+/** The close code with which a server refuses a page. */
+const refused = 4403
+
+/** The errors for the reasons in a server's bye. Any other reason is `ERR_BYE`. */
+const byeCodes: Record<string, GossipErrorCode> = { key: 'ERR_KEY', right: 'ERR_RIGHT' }
+
+export class Link {
+  /** The server's hello; null while there is no connection. */
+  hello: Hello | null = null
+  private socket: ClientSocket | null = null
+  private failures = 0
+  private helloAt = 0
+  /** Cancels the timer: the next dial, or the timeout of the connection. */
+  private cancelTimer = (): void => {}
+
+  constructor(
+    private readonly url: string,
+    private readonly Socket: ClientSocketClass,
+    private readonly time: Time,
+    private readonly random: () => number,
+    private readonly callbacks: LinkCallbacks
+  ) {}
+
+  /** Whether a connection is open or opening. */
+  get isActive(): boolean {
+    return this.socket !== null
+  }
+
+  /** Dials now, unless a connection is open or opening. */
+  dial(): void {
+    if (this.socket !== null) return
+    const socket = this.socket = new this.Socket(this.url, subprotocol)
+    const decoder = new TextDecoder()
+    let rest = ''
+    socket.binaryType = 'arraybuffer'
+    // A close event follows every error. Without this listener, `ws` would throw the error.
+    socket.addEventListener('error', () => {})
+    socket.addEventListener('close', ({ code, reason }) => {
+      if (this.socket !== socket) return
+      if (code === refused) this.fail('ERR_RIGHT', `refused this client: ${reason.replace(/\.$/, '')}`)
+      else this.fail('ERR_RESET', this.hello ? 'was lost' : 'was not reached')
+    })
+    socket.addEventListener('message', ({ data }) => {
+      const texts = (rest + (typeof data === 'string' ? data : decoder.decode(data as ArrayBuffer, { stream: true }))).split('\n\n')
+      rest = texts.pop() as string
+      for (const text of texts) if (this.socket === socket) this.receive(text)
+      if (this.socket === socket && this.hello) this.expect(silentPings * this.hello.pingMs)
+    })
+    this.expect(dialMs)
+  }
+
+  /** Dials now, and restarts the backoff, because the network may be back. */
+  hurry(): void {
+    this.failures = 0
+    this.dial()
+  }
+
+  send(requests: readonly Request[]): void {
+    let text = ''
+    for (const request of requests) {
+      text += `${JSON.stringify(request)}\n\n`
+      if (text.length < messageLength && request !== requests.at(-1)) continue
+      this.socket?.send(text)
+      text = ''
+    }
+  }
+
+  /** Ends the connection, and stops dialling. */
+  stop(backoff: Backoff | null = null): void {
+    const { socket } = this
+    if (backoff === null) this.cancelTimer()
+    this.socket = this.hello = null
+    socket?.close()
+    this.callbacks.end(backoff)
+  }
+
+  /** Ends the connection, and dials again later. `what` continues "the server at … ". */
+  fail(code: GossipErrorCode, what: string, cause?: unknown): void {
+    if (this.hello && this.time.now() >= this.helloAt + stableMs) this.failures = 0
+    const waitMs = Math.ceil(this.random() * Math.min(backoffMsMax, backoffMsMin * 2 ** this.failures))
+    // The query may hold a token.
+    const error = new GossipError(code, `the server at ${this.url.split('?')[0]} ${what}; writes wait for the next dial.`, { cause })
+    this.setTimer(waitMs, () => this.dial())
+    this.stop({ waitMs, failures: (this.failures += 1), error })
+  }
+
+  private receive(text: string): void {
+    let message: Answer & Partial<Hello>
+    try {
+      message = { ...JSON.parse(text) as Answer }
+    } catch (cause) {
+      return this.fail('ERR_FRAME', 'sent a message that is not JSON', cause)
+    }
+    const { b: bye, visit, ping } = message
+    if (bye !== undefined) return this.fail(byeCodes[bye] ?? 'ERR_BYE', `ended the connection: ${bye}`, bye)
+    if (!this.hello && visit === undefined) return this.fail('ERR_VERSION', 'takes no clients: update its pull-gossip')
+    // The server counts a connection as pending until the first message.
+    if (!this.hello || ping) this.send([{}])
+    if (this.hello) return this.callbacks.answer(message)
+    this.helloAt = this.time.now()
+    this.callbacks.hello(this.hello = message as Hello)
+  }
+
+  private expect(ms: number): void {
+    this.setTimer(ms, () => this.fail('ERR_TIMEOUT', `sent nothing for ${ms} ms`))
+  }
+
+  private setTimer(ms: number, run: () => void): void {
+    this.cancelTimer()
+    this.cancelTimer = this.time.after(ms, run)
+  }
+}

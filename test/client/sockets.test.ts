@@ -1,0 +1,95 @@
+/**
+ * Tests clients against nodes over real WebSockets: addresses, origins, tokens and keys.
+ */
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
+import { createClient, type Client } from '../../lib/client/index.js'
+import { ws, type GossipNode, type NodeOptions, type WebSocketOptions } from '../../lib/node/index.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { Shelf } from '../../lib/sim/journal.js'
+import { realTime } from '../../lib/stream/time.js'
+import { nodeOf, until } from '../nodes.js'
+
+const key = 'a key that nobody can guess'
+
+async function serverOf(t: Test, options: Partial<NodeOptions> = {}, transport: WebSocketOptions = {}): Promise<GossipNode> {
+  const journal = new Shelf(new Chance(1), { syncMs: 1 }).open(realTime)
+  const node = nodeOf(t, 'a', { listen: 'ws://127.0.0.1:0/gossip', journal, transports: { ws: ws(transport) }, ...options })
+  await node.on('refused', () => {}).ready()
+  return node
+}
+
+function clientOf(t: Test, connect: string | null, origin?: string): Client {
+  class Socket extends WebSocket {
+    constructor(url: string, protocol: string) {
+      super(url, protocol, origin === undefined ? {} : { origin })
+    }
+  }
+  const client = createClient({ connect: connect ?? '', WebSocket: Socket })
+  t.teardown(() => client.close())
+  return client
+}
+
+/** Resolves with the error of the client's first dial, or with "ready". */
+function outcomeOf(client: Client): Promise<string> {
+  return new Promise((resolve) => {
+    client.once('backoff', (_, { error }) => resolve(String(error?.message)))
+    client.ready().then(() => resolve('ready'), () => {})
+  })
+}
+
+test('shares counters, registers, lists and presence between two clients and a host at one address', async (t) => {
+  const server = await serverOf(t)
+  const peer = nodeOf(t, 'b', { connect: server.info() ?? '' })
+  const [one, two] = [clientOf(t, server.info()), clientOf(t, server.info())]
+  const handles = [two.counter('votes'), two.register('title'), two.list('chat/'), two.list('room/')]
+  for (const handle of handles) handle.subscribe(() => {})
+  one.counter('votes').increment(2)
+  one.register('title').write({ text: 'ü'.repeat(5_000) })
+  one.register('chat/1').write('hi')
+  one.here('room/', 'ann')
+  await one.settled()
+  await two.ready()
+  await until('all has arrived', () => two.list('room/').value.length + two.list('chat/').value.length === 2 && peer.store.counter('votes').value === 2)
+  t.deepEqual(handles.slice(0, 3).map(({ value }) => value), [2, { text: 'ü'.repeat(5_000) }, [['chat/1', 'hi']]])
+  t.deepEqual([server.store.peers().map(({ host }) => host), peer.store.statistics().authors], [['b'], 2], 'clients are no peers or authors')
+  await one.close()
+  await until('ann has left', () => two.list('room/').value.length === 0)
+})
+
+test("serves clients on the user's HTTP server, and gives authorize the user of a token", async (t) => {
+  const http = createServer()
+  await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve))
+  t.teardown(() => void http.close())
+  const connect = `ws://127.0.0.1:${(http.address() as AddressInfo).port}/gossip`
+  const server = await serverOf(t, { listen: connect, authorize: ({ id }) => ({ write: ({ name }) => name === id }) }, {
+    server: http, admit: ({ url = '' }) => url.endsWith('?token=secret') && 'ann'
+  })
+  const refusal = await outcomeOf(clientOf(t, `${connect}?token=wrong`))
+  t.ok(/^ERR_RIGHT: .*this page may not connect/.test(refusal) && !refusal.includes('wrong'), refusal)
+  const client = clientOf(t, `${connect}?token=secret`)
+  const refused: string[] = []
+  client.on('refused', ({ name }, code) => refused.push(`${name} ${code}`))
+  for (const name of ['bob', 'ann']) client.counter(name).increment()
+  await client.settled()
+  t.deepEqual([refused, server.store.names()], [['bob ERR_RIGHT'], [{ kind: 'counter', name: 'ann' }]])
+})
+
+test('refuses a client of a site that is not in origins', async (t) => {
+  const server = await serverOf(t, {}, { origins: 'https://good.test' })
+  t.match(await outcomeOf(clientOf(t, server.info(), 'https://bad.test')), /^ERR_RIGHT: .*add the site to origins/)
+  t.equal(await outcomeOf(clientOf(t, server.info(), 'https://good.test')), 'ready')
+})
+
+test('refuses clients when the node has a key, unless the option clients lets them in', async (t) => {
+  t.match(await outcomeOf(clientOf(t, (await serverOf(t, { key })).info())), /^ERR_KEY/)
+  t.match(await outcomeOf(clientOf(t, (await serverOf(t, {}, { clients: false })).info())), /^ERR_RIGHT: .*takes no clients/)
+  const server = await serverOf(t, { key }, { clients: true })
+  server.store.counter('_server/x').increment()
+  const client = clientOf(t, server.info())
+  client.counter('_server/x').subscribe(() => {})
+  t.deepEqual([await outcomeOf(client), client.counter('_server/x').value], ['ready', 0])
+  t.throws(() => ws({ clients: 'yes' as never }), /clients must be true or false/)
+})

@@ -1,0 +1,84 @@
+/**
+ * Simulates the IndexedDB and the Web Locks of one browser, in virtual time.
+ *
+ * Transactions run in the order in which they began. Those of a page that has crashed may be lost.
+ */
+import type { Db, DbRequest, DbTransaction, Scope } from '../../lib/client/scope.js'
+import type { Time } from '../../lib/stream/time.js'
+
+/** The page that uses the storage. `call` runs a callback when, and if, the page runs. */
+export type User = { call(run: () => void): void; readonly hasCrashed: boolean }
+
+export class Storage {
+  readonly records = new Map<string, unknown>()
+  /** Which transactions fail: those that add data, as when the disk is full, or all that change any. */
+  fails: 'never' | 'put' | 'always' = 'never'
+  readonly #locks = new Map<string, User>()
+  readonly #queue: (() => void)[] = []
+
+  constructor(private readonly time: Time, private readonly delayMs: () => number) {}
+
+  /** Returns the globals of a page. */
+  scopeOf(user: User): Pick<Scope, 'indexedDB' | 'navigator'> {
+    const db: Db = { createObjectStore() {}, transaction: () => this.#transaction(user), close() {}, onversionchange: null, onclose: null }
+    const open = (): DbRequest<Db> => {
+      const request = requestOf(db)
+      this.#enqueue(() => user.call(() => request.onsuccess?.()))
+      return request
+    }
+    const request = (name: string, _: unknown, hold: (lock: unknown) => unknown): Promise<unknown> => new Promise((resolve) => {
+      this.time.after(this.delayMs(), () => user.call(() => {
+        if (this.#locks.has(name)) return resolve(hold(null))
+        this.#locks.set(name, user)
+        resolve(Promise.resolve(hold({})).then(() => this.#locks.delete(name)))
+      }))
+    })
+    return { indexedDB: { open }, navigator: { locks: { request } } }
+  }
+
+  /** Frees the locks of a page that is gone. */
+  release(user: User): void {
+    for (const [name, holder] of this.#locks) if (holder === user) this.#locks.delete(name)
+  }
+
+  locksOf(user: User): number {
+    return [...this.#locks.values()].filter((holder) => holder === user).length
+  }
+
+  #transaction(user: User): DbTransaction {
+    const { records } = this
+    const steps: (() => unknown)[] = []
+    const does = new Set<string>()
+    const step = <Result>(what: string, run: () => Result): DbRequest<Result> => {
+      const request = requestOf(undefined as Result)
+      does.add(what)
+      steps.push(() => Object.assign(request, { result: run() }))
+      return request
+    }
+    const transaction: DbTransaction = {
+      error: new Error('the simulated disk is full'), oncomplete: null, onabort: null, commit() {},
+      objectStore: () => ({
+        get: (key) => step('get', () => records.get(key)),
+        getAllKeys: () => step('get', () => [...records.keys()].sort()),
+        put: (value, key) => step('put', () => records.set(key, value)),
+        delete: (key) => step('delete', () => records.delete(key))
+      })
+    }
+    this.#enqueue(() => {
+      if (user.hasCrashed) return
+      const hasFailed = this.fails === 'always' ? !does.has('get') : this.fails === 'put' && does.has('put')
+      if (!hasFailed) for (const run of steps) run()
+      user.call(() => (hasFailed ? transaction.onabort : transaction.oncomplete)?.())
+    })
+    return transaction
+  }
+
+  #enqueue(run: () => void): void {
+    this.#queue.push(run)
+    this.time.after(this.delayMs(), () => this.#queue.shift()?.())
+  }
+}
+
+function requestOf<Result>(result: Result): DbRequest<Result> {
+  return { result, error: null, onsuccess: null, onerror: null }
+}

@@ -1,0 +1,267 @@
+/**
+ * Runs real clients and real nodes in virtual time. Only sockets, disks and browsers are simulated.
+ */
+import { Client, type ClientOptions } from '../../lib/client/client.js'
+import type { ClientSocket, Scope } from '../../lib/client/scope.js'
+import { nodePlatform } from '../../lib/node/create.js'
+import type { GossipNode, NodeOptions, Transport } from '../../lib/node/index.js'
+import { ProcessNode } from '../../lib/node/process-node.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { VirtualClock } from '../../lib/sim/clock.js'
+import { Shelf } from '../../lib/sim/journal.js'
+import type { Time } from '../../lib/stream/time.js'
+import type { Connection } from '../../lib/transport/connection.js'
+import { Storage, type User } from './storage.js'
+import { connectionOf, wire, type End, type SimConnection } from './wire.js'
+
+export class World {
+  readonly clock = new VirtualClock()
+  readonly chance: Chance
+  readonly servers: Server[] = []
+  /** The longest delay of a chunk on a wire. */
+  latencyMs = 5
+
+  constructor(seed = 1) {
+    this.chance = new Chance(seed)
+  }
+
+  readonly random = (): number => this.chance.next()
+
+  /** Starts a server, which is linked with the earlier ones. */
+  server(host: string, options: Partial<NodeOptions> = {}, hasJournal = true): Server {
+    const server = new Server(this, host, { connect: this.servers.map((one) => `sim://${one.host}`), ...options }, hasJournal)
+    this.servers.push(server)
+    return server.start()
+  }
+
+  /** Opens a page. */
+  page(options: PageOptions = {}): Page {
+    return new Page(this, options)
+  }
+
+  storage(): Storage {
+    return new Storage(this.clock, () => this.random() * 8)
+  }
+
+  wire(): [End, End] {
+    return wire(this.clock, () => this.random() * this.latencyMs)
+  }
+
+  /** Advances time. Promises settle between two timers. */
+  async run(ms: number): Promise<void> {
+    const { clock } = this
+    const until = clock.now() + ms
+    for (;;) {
+      await new Promise(setImmediate)
+      clock.settle()
+      await new Promise(setImmediate)
+      if (clock.now() >= until) return
+      clock.runUntil(Math.min(clock.nextAt, until))
+    }
+  }
+}
+
+/** Returns timers whose callbacks go through `call`. */
+function timeOf(clock: VirtualClock, call: (run: () => void) => void): Time {
+  return {
+    now: () => clock.now(),
+    soon: (run) => clock.soon(() => call(run)),
+    after: (ms, run) => {
+      let isCancelled = false
+      const cancel = clock.after(ms, () => call(() => { if (!isCancelled) run() }))
+      return () => {
+        isCancelled = true
+        cancel()
+      }
+    }
+  }
+}
+
+export class Server {
+  node!: GossipNode
+  readonly shelf: Shelf | null
+  readonly warnings: string[] = []
+  /** The connections of clients, the newest last. */
+  readonly connections: SimConnection[] = []
+  #accept: ((connection: Connection, from: string | null) => void) | null = null
+  #ends: End[] = []
+  #process = { isAlive: false }
+
+  constructor(private readonly world: World, readonly host: string, private readonly options: Partial<NodeOptions>, hasJournal: boolean) {
+    this.shelf = hasJournal ? new Shelf(world.chance, { writeMs: 10 }) : null
+  }
+
+  get isUp(): boolean {
+    return this.#process.isAlive
+  }
+
+  start(): this {
+    const { world, world: { clock, random }, host } = this
+    const process = this.#process = { isAlive: true }
+    const time = timeOf(clock, (run) => { if (process.isAlive) run() })
+    const sim: Transport = {
+      listen: async (uri, accept) => {
+        if (process.isAlive) this.#accept = accept
+        return { uri, close: () => { this.#accept = null } }
+      },
+      connect: async (uri) => {
+        const end = process.isAlive ? world.servers.find((one) => uri === `sim://${one.host}`)?.dial() : null
+        if (end == null) throw new Error(`no server is at ${uri}`)
+        this.#ends.push(end)
+        return connectionOf(end)
+      }
+    }
+    const options = { host, time, now: clock.date, random, listen: `sim://${host}`, transports: { sim }, audit: false }
+    const platform = { ...nodePlatform, warn: (warning: unknown) => this.warnings.push(String(warning)) }
+    this.node = new ProcessNode({ ...options, journal: this.shelf?.open(time), ...this.options }, platform)
+    return this
+  }
+
+  /** Ends the process at once. Data that it has sent may still arrive. */
+  kill(): this {
+    this.#process.isAlive = false
+    this.#accept = null
+    this.shelf?.crash()
+    for (const end of this.#ends.splice(0)) end.close()
+    return this
+  }
+
+  /** Returns the other end of a new connection; null if the server is down. */
+  dial(more: Partial<Connection> = {}, address: string | null = null): End | null {
+    if (this.#accept === null) return null
+    const [near, far] = this.world.wire()
+    const connection = connectionOf(far, more)
+    this.#ends = [...this.#ends.filter(({ isClosed }) => !isClosed), far]
+    if (more.client !== undefined) this.connections.push(connection)
+    this.#accept(connection, address)
+    return near
+  }
+
+  counter(name: string): number {
+    return this.node.store.counter(name).value
+  }
+}
+
+export type PageOptions = ClientOptions & {
+  /** Chooses the server of each dial. Default: the first. */
+  route?: () => Server | undefined
+  storage?: Storage
+  user?: string
+  address?: string
+  /** How far the page's clock is ahead. */
+  skewMs?: number
+}
+
+/** A page with one client. */
+export class Page implements User {
+  readonly client: Client
+  /** The events of the client, as text. */
+  readonly events: string[] = []
+  /** This page's ends of its connections, the newest last. */
+  readonly ends: End[] = []
+  state: 'running' | 'frozen' | 'gone' = 'running'
+  hasCrashed = false
+  /** While true, dials are not answered. */
+  isOffline = false
+  #frozen: (() => void)[] = []
+  readonly #listeners = new Set<readonly [string, () => void]>()
+
+  constructor(private readonly world: World, readonly options: PageOptions) {
+    const { route: _, storage, user: _user, address: _address, skewMs = 0, ...given } = options
+    const scope: Scope = {
+      ...storage?.scopeOf(this),
+      Date: { now: () => world.clock.date() + skewMs }, Math: { random: world.random }, location: { href: 'https://site.test/' },
+      WebSocket: this.#socketClass(),
+      addEventListener: (type, listener) => this.#listeners.add([type, listener]),
+      removeEventListener: (type, listener) => {
+        for (const one of this.#listeners) if (one[0] === type && one[1] === listener) this.#listeners.delete(one)
+      }
+    }
+    // In a browser, `soon` is a microtask, which runs even at `pagehide`.
+    const time = { ...timeOf(world.clock, (run) => this.call(run)), soon: queueMicrotask }
+    this.client = new Client({ ...storage && { keep: 'user' }, ...given }, scope, time)
+      .on('refused', ({ name }, code) => this.events.push(`refused ${name} ${code}`))
+      .on('unsure', (writes) => this.events.push(`unsure ${writes.map(({ name }) => name).join()}`))
+      .on('backoff', (_, { error }) => this.events.push(`backoff ${(error as { code?: string }).code}`))
+      .on('error', (error) => this.events.push(`error ${(error as { code?: string }).code ?? String(error)}`))
+  }
+
+  /** This page's end of its newest connection. */
+  get end(): End {
+    return this.ends.at(-1) as End
+  }
+
+  call(run: () => void): void {
+    if (this.state === 'running') run()
+    else if (this.state === 'frozen') this.#frozen.push(run)
+  }
+
+  dispatch(type: string): void {
+    for (const one of [...this.#listeners]) if (one[0] === type) one[1]()
+  }
+
+  /** Subscribes to a handle, and returns it. */
+  watch<Handle extends { subscribe(listener: () => void): unknown }>(handle: Handle): Handle {
+    handle.subscribe(() => {})
+    return handle
+  }
+
+  /** Leaves the page. It stays in the back/forward cache, or is closed. */
+  async hide(state: 'frozen' | 'gone'): Promise<void> {
+    this.dispatch('pagehide')
+    this.state = state
+    await new Promise(setImmediate)
+    if (state === 'gone') this.options.storage?.release(this)
+  }
+
+  /** Brings the page back from the cache. */
+  show(): void {
+    this.state = 'running'
+    this.dispatch('pageshow')
+    for (const run of this.#frozen.splice(0)) run()
+  }
+
+  /** Ends the page without an event. */
+  crash(): void {
+    ;[this.state, this.hasCrashed] = ['gone', true]
+    for (const end of this.ends) end.close()
+    this.options.storage?.release(this)
+  }
+
+  #socketClass(): new () => ClientSocket {
+    const dial = (): End | null => {
+      const { route = () => this.world.servers[0], user, address } = this.options
+      const end = route()?.dial({ client: 'default', user }, address) ?? null
+      if (end !== null) this.ends.push(end)
+      return end
+    }
+    const { world: { clock } } = this
+    const isOffline = (): boolean => this.isOffline
+    const call = (run: () => void): void => this.call(run)
+    return class {
+      binaryType = ''
+      readonly #listeners = new Map<string, (event: never) => void>()
+      readonly #end = isOffline() ? undefined : dial()
+
+      constructor() {
+        const emit = (data: Uint8Array | null): void => call(() => {
+          this.#listeners.get(data === null ? 'close' : 'message')?.({ data, code: 1006, reason: '' } as never)
+        })
+        if (this.#end === null) clock.after(1, () => emit(null))
+        else if (this.#end !== undefined) this.#end.onData = emit
+      }
+
+      addEventListener(type: string, listener: (event: never) => void): void {
+        this.#listeners.set(type, listener)
+      }
+
+      send(text: string): void {
+        this.#end?.send(text)
+      }
+
+      close(): void {
+        this.#end?.close()
+      }
+    }
+  }
+}
