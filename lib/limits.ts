@@ -200,6 +200,23 @@ export interface Limits {
   faultsMax: number
   /** How long an address stays blocked. */
   shunMs: number
+  /**
+   * Connected clients (`pull-gossip/client`) of a node. They are not links. The limits for pending
+   * links and for one address apply to clients separately.
+   */
+  clientsMax: number
+  /**
+   * The most that a client may add or subtract in one write. The writes of all clients share one
+   * total, which a few huge amounts would exhaust.
+   */
+  clientAmountMax: number
+  /** Bytes of the messages that wait for slow clients. Beyond it, the slowest are disconnected. */
+  clientBytesMax: number
+  /**
+   * Ended connections of clients whose last write a node remembers, in about 200 bytes each. A
+   * client that repeats a write of a forgotten one is told that the write is unsure.
+   */
+  visitsMax: number
   /** Hosts and addresses to which a node keeps links. */
   outboundMax: number
   /** Concurrent dials of a node; further dials are queued. */
@@ -300,6 +317,10 @@ export const limits: Readonly<Limits> = Object.freeze({
   pendingAddressMax: 50,
   faultsMax: 100,
   shunMs: 30_000,
+  clientsMax: 10_000,
+  clientAmountMax: 1_000_000,
+  clientBytesMax: 256 << 20,
+  visitsMax: 100_000,
   outboundMax: 200,
   dialsMax: 16,
   dialMs: 10_000,

@@ -51,9 +51,9 @@ const layers: readonly (readonly string[])[] = [
   ['kinds', 'wire'],
   ['gossip', 'dial', 'mesh'],
   ['stream', 'emitter'],
-  ['core'],
+  ['core', 'client'],
   ['store', 'flood', 'bus', 'transport'],
-  ['journal'],
+  ['journal', 'client-server'],
   ['node', 'sim'],
   ['plugs', 'cli']
 ]
@@ -62,7 +62,7 @@ const streamLayer = layers.findIndex((layer) => layer.includes('stream'))
 const main = 'index.ts'
 
 /** The entries that must run in a browser, with everything that they import. */
-const browserEntries = [main, 'lib/node/browser.ts', 'lib/plugs/react.ts']
+const browserEntries = [main, 'lib/node/browser.ts', 'lib/plugs/react.ts', 'lib/client/index.ts']
 
 const nodeAllowed = new Set(['transport', 'node', 'journal', 'cli'])
 

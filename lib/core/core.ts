@@ -214,6 +214,7 @@ export class Core extends Emitter<PeerEvents> {
       session.review()
       session.wake()
     }
+    for (const reader of this.readers) reader.reauthorize?.()
   }
 
   /**

@@ -162,7 +162,8 @@ export function kindsOf(parts: Parts, bounds: Limits, numbers: readonly Numbers<
  * writing fails, and null when it works again.
  */
 function begin(gossip: Replica, journal: Journal, time: Time, onTurn: (failure: Error | null) => void): void {
-  const stale = restore(gossip, journal)
-  gossip.writer = new JournalWriter(gossip, journal, { after: (ms, run) => time.after(ms, run, true), onTurn }, stale)
+  const visits = new Map<string, string>()
+  const stale = restore(gossip, journal, visits)
+  gossip.writer = new JournalWriter(gossip, journal, { after: (ms, run) => time.after(ms, run, true), onTurn }, stale, visits)
   tidy(gossip)
 }

@@ -18,6 +18,8 @@ export interface LogReader {
   expire?(name: Ended): void
   /** The core has emitted an event. */
   notify?<K extends keyof PeerEvents>(event: K, ...args: PeerEvents[K]): void
+  /** The user has called `reauthorize`. */
+  reauthorize?(): void
   /** A peer has acknowledged more changes. */
   acknowledge?(session: Session): void
   /**

@@ -12,7 +12,7 @@ import { BoundedMap } from '../limits/bounded-map.js'
 export type Mismatch = (typeof mismatches)[number]
 
 /** Why an inbound link is refused. */
-export type RefusalReason = InboundLimit | 'peersMax' | Mismatch
+export type RefusalReason = InboundLimit | 'peersMax' | 'clientsMax' | Mismatch
 
 /** The shortest interval between two reports of one reason and address. */
 const quietMs = 600_000

@@ -5,6 +5,7 @@
 import type { AnyEvents, EventMap } from '../bus/bus.js'
 import { GossipError, isGossipError } from '../errors.js'
 import { BoundedMap } from '../limits/bounded-map.js'
+import { clientServerOf } from './clients.js'
 import type { NodeEvents } from './events.js'
 import { LinkWarnings } from './link-warnings.js'
 import { GossipNode } from './node.js'
@@ -22,6 +23,7 @@ export class ProcessNode<E extends EventMap<E> = AnyEvents> extends GossipNode<E
     // name may go away for good.
     this.failures = new BoundedMap(2 * this.core.limits.outboundMax)
     this.warnings = new LinkWarnings(this.host, platform)
+    this.listening.clients = clientServerOf(this, this.store, platform, options.random)
   }
 
   override async ready(options: { timeoutMs?: number | undefined } = {}): Promise<void> {

@@ -19,6 +19,7 @@ import { Shelf } from '../../lib/sim/journal.js'
 import { GossipError, type GossipErrorCode } from '../../lib/errors.js'
 import { doubleline } from '../../lib/wire/codec.js'
 import { Outbox } from '../../lib/dial/outbox.js'
+import { clientEdges } from '../client/edges.js'
 import { Clock } from '../clock.js'
 import { Record as Recorded } from '../dial/record.js'
 import { codeOf, FakePeer, storeAt } from '../stores.js'
@@ -908,6 +909,8 @@ edge('diskRetryMs', 'a journal that could not be written is tried again after so
   clock.run(2)
   t.deepEqual([turns, store.counter('x').increment().value], [['unwritable', 'writable'], 2])
 })
+
+for (const one of clientEdges) edge(...one)
 
 for (const bound of Object.keys(limits)) {
   const known = edges.get(bound)

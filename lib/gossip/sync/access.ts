@@ -10,6 +10,7 @@
  *
  * Names that begin with `_server/` are for servers only, whatever `read` and `write` allow.
  */
+import type { Json } from '../../json.js'
 import type { Change } from '../../log/change.js'
 import type { Author } from '../../log/author.js'
 import { isServerName } from '../../log/server-names.js'
@@ -45,12 +46,20 @@ export const openKeyCheck: KeyCheck = { handshake: null, authorize: () => null }
 /** The kind and name of a change. */
 export type Place = { kind: string; name: string }
 
+/** What a client wants to write. The change of a host or of a page with a store has neither field. */
+export type Content = {
+  /** What a client adds to a counter; negative for a decrement. */
+  amount?: number | undefined
+  /** What a client writes to a register. The field is there, and undefined, if it clears it. */
+  value?: Json | undefined
+}
+
 /** The rights of a peer. A right that is left out is granted, except for `server`. */
 export type Rights = {
   /** What the peer may read: everything, nothing, or some names. */
   read?: boolean | ((place: Place) => boolean) | undefined
   /** What the peer may write. */
-  write?: boolean | ((place: Place) => boolean) | undefined
+  write?: boolean | ((place: Place & Content) => boolean) | undefined
   /** The other hosts whose changes the peer may relay: all, none, or some. */
   relay?: boolean | readonly string[] | ((host: string) => boolean) | undefined
   /**
@@ -101,13 +110,13 @@ export class Permit {
   }
 
   /** Whether the peer may read or write a name. */
-  allows(access: 'read' | 'write', kind: string, name: string): boolean {
+  allows(access: 'read' | 'write', kind: string, name: string, content?: Content): boolean {
     if (!this.isServer && isServerName(name)) {
       this.onServerName?.()
       return false
     }
     const right = this.rights[access] ?? true
-    return typeof right === 'function' ? right({ kind, name }) : right
+    return typeof right === 'function' ? right({ kind, name, ...content }) : right
   }
 
   /** Whether the peer may send a packet or a question on a channel. */
