@@ -39,6 +39,7 @@ export class Writes implements VisitWriter {
 /** Writes a register with the stamp of the client, so that a late or repeated write loses. */
 class StampedRegister extends Handle<RegisterKind, undefined> {
   readonly value = undefined
+  readonly initial = undefined
 
   write(stamp: number, value: Json | undefined): void {
     const { kind, store: { gossip } } = this

@@ -72,7 +72,7 @@ export class Replicator implements ValueContext {
   private lastStamp = 0
   private cancelRetry = (): void => {}
   private readonly pageListeners = Object.entries({
-    pagehide: () => void this.pause('hidden'),
+    pagehide: (): void => void this.pause('hidden'),
     pageshow: () => { if (this.state === 'hidden') this.run() },
     offline: () => { if (this.link?.hello) this.link.fail('ERR_RESET', 'was lost, because the browser is offline') },
     online: () => this.hurry(),

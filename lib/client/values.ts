@@ -68,6 +68,11 @@ export class Value<T> extends Shown {
     return this.cached.value
   }
 
+  /** The value before any answer or write. `useValue` renders it on a server. */
+  get initial(): T {
+    return (this.topic === null ? { coherent: false, pending: 0 } : this.compute([])) as T
+  }
+
   /** Returns the value, and whether the server keeps it current. */
   read(): Reading<T> {
     return { coherent: this.isCurrent, value: this.value }
