@@ -28,6 +28,11 @@ export class Counter<N = number> extends Handle<CounterKind<N>, N> {
     return this.stable(totalOf(this.kind, this.found()))
   }
 
+  /** Whether this host knows a write to the counter. False again after the expiry. */
+  get exists(): boolean {
+    return this.found() !== undefined
+  }
+
   /**
    * Adds `n` (default 1), which may be negative.
    *
@@ -46,6 +51,20 @@ export class Counter<N = number> extends Handle<CounterKind<N>, N> {
   decrement(n?: N, options?: WriteOptions): Reading<N> {
     const { numbers } = this.kind
     return this.add(numbers.subtract(numbers.zero, this.checked(n)), options)
+  }
+
+  /**
+   * Subtracts the value that this host knows. What other hosts count in the meantime stays. Writes
+   * nothing if the value is 0. Throws like `increment`.
+   *
+   * Let only one host reset a counter. If two hosts reset it before either hears of the other, both
+   * subtract, and the value falls below 0. Any host may `clear()` an `expiringCounter`.
+   */
+  reset(): Reading<N> {
+    const { numbers } = this.kind
+    this.store.checkOpen()
+    const { value } = this
+    return numbers.compare(value, numbers.zero) === 0 ? this.read() : this.add(numbers.subtract(numbers.zero, value), undefined)
   }
 
   protected override isEqual(a: N, b: N): boolean {

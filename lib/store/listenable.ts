@@ -24,12 +24,9 @@ const change: Rule = ['"change"', (event) => event === 'change']
 /** The rule for the option `signal`. */
 export const abortSignal: Rule = ['an AbortSignal', (value) => hasCalls(value, ['addEventListener'])]
 
-/** Adds a listener, and returns a function that removes it. */
-export type Subscribe = (listener: () => void) => () => void
-
 export abstract class Listenable<K extends Kind, Value> extends Shown {
   /** Set at the first use of `subscribe`. `last` is the value that was last returned. */
-  declare private watched?: { subscribe: Subscribe; last?: Value }
+  declare private watched?: { subscribe: (listener: () => void) => () => void; last?: Value }
 
   constructor(
     /** The name for which this handle was created. */
@@ -100,7 +97,7 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
    *
    * @throws GossipError `ERR_OPTION` if `listener` is not a function.
    */
-  get subscribe(): Subscribe {
+  get subscribe(): (listener: () => void) => () => void {
     // React reads `value` before it subscribes. So the getter, not the call, makes values stable.
     this.watched ??= {
       subscribe: (listener) => {
