@@ -13,6 +13,7 @@ import type { BasicStore } from './basic.js'
 import { Handle } from './handle.js'
 import { Listenable } from './listenable.js'
 import type { Reading } from './listenable.js'
+import { watchOverTime } from './watch-over-time.js'
 
 /** The options of a sliding window. */
 export type WindowOptions = {
@@ -25,6 +26,9 @@ export type WindowOptions = {
 
 /** The bytes that `windowName` appends to the user's name: a colon and the period's expiry. */
 const endBytes = 10
+
+/** A number of occurrences, and the time at which they leave the window. */
+type Count = { leavesAt: number; count: number }
 
 /** The counts of one fixed period, which starts at a multiple of the span. */
 class Period extends Handle<WindowKind, number> {
@@ -49,8 +53,29 @@ class Period extends Handle<WindowKind, number> {
     return 0
   }
 
+  /** Takes back up to `n` of this host's counts that are in the window. Returns how many. */
+  subtract(n: number, now: number): number {
+    const part = String(this.spanMs)
+    const counts = new Map(this.mine(part)?.body as Counts | undefined)
+    let left = n
+    for (const [at, count] of [...counts].sort(([a], [b]) => b - a)) {
+      const taken = this.leavesAt(at) > now ? Math.min(left, count) : 0
+      left -= taken
+      if (taken === count) counts.delete(at)
+      else counts.set(at, count - taken)
+    }
+    if (left < n) this.put(part, counts, null)
+    return n - left
+  }
+
   get value(): number {
     return this.since(0)
+  }
+
+  /** The counts of all hosts that are still in the window. */
+  counts(now: number): Count[] {
+    const all = (this.found()?.cells(String(this.spanMs)) ?? []).flatMap(({ body }) => [...(body as Counts)])
+    return all.map(([at, count]) => ({ leavesAt: this.leavesAt(at), count })).filter(({ leavesAt }) => leavesAt > now)
   }
 
   /** The sum of the counts from `step` on. */
@@ -60,6 +85,10 @@ class Period extends Handle<WindowKind, number> {
       for (const [at, count] of body as Counts) if (at >= step) sum += count
     }
     return sum
+  }
+
+  private leavesAt(step: number): number {
+    return this.fromMs + this.spanMs + step * (this.spanMs / steps)
   }
 }
 
@@ -106,37 +135,62 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
    * `ERR_FULL`, `ERR_CLOSED`. Nothing is changed then.
    */
   add(n = 1): Reading<number> {
-    if (!isWhole(n)) throw this.misuse(`counts in whole numbers above zero, not ${shown(n)}`)
+    this.checked(n)
     this.store.checkOpen()
     const now = this.store.gossip.clock()
     this.period(now).add(n, now)
     return this.read()
   }
 
-  /** Also calls the listener when counts leave the window, which is not a change in the log. */
+  /**
+   * Takes back up to `n` (default 1) of this host's own counts in the window, newest first. Counts
+   * of other hosts stay, as do those from before a restart without a journal.
+   *
+   * @throws GossipError `ERR_OPTION` if `n` is not a whole number above zero; `ERR_CLOSED`,
+   * `ERR_DISK`. Nothing is changed then.
+   */
+  subtract(n = 1): Reading<number> {
+    let left = this.checked(n)
+    this.store.checkOpen()
+    const now = this.store.now()
+    for (const period of this.periods(now).reverse()) if (left > 0) left -= period.subtract(left, now)
+    return this.read()
+  }
+
+  /**
+   * The milliseconds until `n` (default 1) more occurrences fit under `limit`, if no host counts in
+   * the meantime. Returns 0 if they fit now, and `Infinity` if `n` is above `limit`.
+   *
+   * @throws GossipError `ERR_OPTION` if `limit` or `n` is not a whole number above zero.
+   */
+  msUntilRoom(limit: number, n = 1): number {
+    let room = this.checked(limit) - this.checked(n)
+    if (room < 0) return Infinity
+    const now = this.store.now()
+    for (const { leavesAt, count } of this.counts(now).sort((a, b) => b.leavesAt - a.leavesAt)) {
+      room -= count
+      if (room < 0) return Math.ceil(leavesAt - now)
+    }
+    return 0
+  }
+
   protected override watch(listener: () => void): () => void {
-    const { store } = this
-    const stepMs = this.spanMs / steps
-    let cancel = (): void => {}
-    const arm = (): void => {
-      cancel()
-      const { value } = this
-      if (value === 0) return
-      cancel = store.core.time.after(stepMs - (store.now() % stepMs), () => {
-        if (store.isClosed) return
-        arm()
-        if (this.value !== value) store.call(listener)
-      }, true)
-    }
-    const unsubscribe = super.watch(() => {
-      arm()
-      listener()
-    })
-    arm()
-    return () => {
-      cancel()
-      unsubscribe()
-    }
+    const changesAt = (): number => this.counts(this.store.now()).reduce((at, { leavesAt }) => Math.min(at, leavesAt), Infinity)
+    return watchOverTime(this.store, this.key, changesAt, listener)
+  }
+
+  private checked(n: number): number {
+    if (isWhole(n)) return n
+    throw this.misuse(`counts in whole numbers above zero, not ${shown(n)}`)
+  }
+
+  private counts(now: number): Count[] {
+    return this.periods(now).flatMap((period) => period.counts(now))
+  }
+
+  /** The periods that may have counts in the window, oldest first. */
+  private periods(now: number): Period[] {
+    return [now - this.spanMs, now, now + this.spanMs].map((at) => this.period(at))
   }
 
   private period(at: number): Period {

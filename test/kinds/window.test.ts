@@ -111,3 +111,41 @@ test('refuses an invalid count, span or name', (t) => {
   for (const part of ['', '060000', '60001', '1e5', 'x']) t.equal(kind.decode([], part), undefined, `part "${part}"`)
   t.end()
 })
+
+test('takes back only its own counts that are still in the window, newest first', (t) => {
+  const clock = new Clock()
+  const stores = ['alpha', 'beta'].map((host) => storeAt(clock, host, { kinds: [slidingWindow] })) as [Store, Store]
+  const [alpha, beta] = stores.map((store) => store.use(slidingWindow, 'calls')) as [SlidingWindow, SlidingWindow]
+  link(...stores)
+  for (const n of [100, 2, 3]) {
+    clock.run(40_000)
+    alpha.add(n)
+  }
+  beta.add(10)
+  clock.run(100)
+  t.deepEqual([alpha.subtract(4).value, beta.subtract().value], [11, 14])
+  clock.run(100)
+  t.deepEqual([alpha.value, beta.value], [10, 10])
+  clock.run(20_000)
+  t.equal(beta.value, 9, 'the oldest count stayed, and has left now')
+  t.deepEqual([alpha.subtract(5).value, thrown(() => alpha.subtract(0))], [9, 'ERR_OPTION'])
+  t.end()
+})
+
+test('tells to the millisecond when it has room', (t) => {
+  const clock = new Clock(12_345)
+  const calls = storeAt(clock, 'alpha', { kinds: [slidingWindow] }).use(slidingWindow, 'calls')
+  const wrong: number[] = []
+  for (let i = 0; i < 100; i += 1) {
+    const n = 1 + (i % 4)
+    const ms = calls.msUntilRoom(10, n)
+    clock.run(Math.max(0, ms - 1))
+    if (ms > 0 && calls.value + n <= 10) wrong.push(i)
+    clock.run(Math.min(1, ms))
+    if (calls.add(n).value > 10) wrong.push(i)
+    clock.run((i * 7_919) % 9_000)
+  }
+  t.deepEqual(wrong, [])
+  t.deepEqual([calls.msUntilRoom(1, 2), thrown(() => calls.msUntilRoom(0)), thrown(() => calls.msUntilRoom(5, 0.5))], [Infinity, 'ERR_OPTION', 'ERR_OPTION'])
+  t.end()
+})
