@@ -22,6 +22,8 @@ export type Explanation = {
    * - `dying`: this host can no longer revive it, but still accepts its changes from peers.
    * - `resting`: its changes are dropped, and it cannot be created again yet.
    * - `new`: it can be created; for example, this host has refused all its changes.
+   *
+   * An `expiringCounter` or `expiringRegister` can be written in every phase.
    */
   phase: Phase
   /** The name's current expiry: the maximum over all changes. */

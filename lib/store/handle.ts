@@ -169,7 +169,7 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
   }
 
   /** The expiry to store in a change. Throws if the name cannot be written any more. */
-  private expireOf(until: Expire, name: Name | undefined): Expire {
+  protected expireOf(until: Expire, name: Name | undefined): Expire {
     const { gossip, expireDefault } = this.store
     const phase = gossip.lifetimes.phase(name)
     if (phase === 'dying' || phase === 'resting') {

@@ -1,17 +1,16 @@
 /**
- * Tests that merging budgets, windows and distinct counts is commutative, associative and
- * idempotent. Stores must hold the same state when changes arrive in any order, through any other
- * stores, and repeatedly.
+ * Tests that merging the optional kinds is commutative, associative and idempotent. Stores must hold
+ * the same state when changes arrive in any order, through any other stores, and repeatedly.
  */
 import test from 'tape'
 import type { Store } from '../../index.js'
 import { Chance } from '../../lib/sim/chance.js'
-import { budget, distinct, slidingWindow } from '../../lib/store/kinds.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/store/kinds.js'
 import { Clock } from '../clock.js'
 import { seedsOf, toldOf } from '../sim/seeds.js'
 import { storeAt } from '../stores.js'
 
-const kinds = [budget, distinct, slidingWindow]
+const kinds = [budget, distinct, expiringCounter, expiringRegister, slidingWindow]
 const header = '{"pullGossip":"changes","version":1}\n'
 
 /** The changes that a store holds, as lines. */
@@ -40,19 +39,29 @@ async function history(clock: Clock, chance: Chance): Promise<string[]> {
     else if (deed === 2) one.use(slidingWindow, 'calls').add(chance.whole(1, 3))
     else if (deed === 3) one.use(distinct, 'callers').add(`caller ${chance.whole(0, 9)}`)
     else await one.importFrom(header + (await linesOf(other)).join('\n'))
+    if (chance.odds(0.1)) one.use(slidingWindow, 'calls').subtract()
+    writeExpiring(one, chance)
     clock.run(chance.pick([0, 300, 2_000]))
     for (const store of hosts) for (const line of await linesOf(store)) lines.add(line)
   }
   return [...lines]
 }
 
+function writeExpiring(store: Store, chance: Chance): void {
+  const options = { ttlMs: chance.pick([300, 3_000, 30_000]) }
+  const [counter, register] = [store.use(expiringCounter, 'tries', options), store.use(expiringRegister, 'cached', options)]
+  if (chance.odds(0.2)) chance.pick([counter, register]).clear()
+  else if (chance.odds(0.5)) counter.increment()
+  else register.write(chance.whole(0, 99))
+}
+
 /** The contents of a store, and the values that its users read. */
 async function shown(store: Store): Promise<string> {
   const values = [store.use(budget, 'quota').value, store.use(budget, 'quota').granted, store.use(slidingWindow, 'calls').value, store.use(distinct, 'callers').value]
-  return JSON.stringify([values, (await linesOf(store)).sort()])
+  return JSON.stringify([values, store.use(expiringCounter, 'tries').value, store.use(expiringRegister, 'cached').value, (await linesOf(store)).sort()])
 }
 
-test('budgets, windows and distinct counts converge when changes arrive in any order, by any route and repeatedly', async (t) => {
+test('the optional kinds converge when changes arrive in any order, by any route and repeatedly', async (t) => {
   const seeds = seedsOf(200)
   const faults: number[] = []
   for (const seed of seeds) {

@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url'
 import test from 'tape'
 import { createStore, link, type Store } from '../../index.js'
 import { openJournal } from '../../lib/journal/index.js'
-import { budget, distinct, slidingWindow } from '../../lib/store/kinds.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/store/kinds.js'
 import { Clock } from '../clock.js'
 import { lack } from '../lack.js'
 import { openRelease, type Project } from '../released.js'
@@ -115,6 +115,10 @@ async function playKnown(project: Project): Promise<void> {
       t.equal(beta.use(to.budget, 'quota').spend(70), true, 'the rights arrived')
       clock.run(30_000)
       t.deepEqual([valuesOf(from, alpha), valuesOf(to, beta)], [[30, 4, 3], [30, 4, 3]])
+      const newer = from === today ? alpha : beta
+      newer.use(slidingWindow, 'calls').subtract(2)
+      clock.run(1_000)
+      t.deepEqual([valuesOf(from, alpha), valuesOf(to, beta)], [[30, 2, 3], [30, 2, 3]], 'also after a subtraction')
       t.deepEqual([alpha.coherent, beta.coherent, errors], [true, true, []])
       t.end()
     })
@@ -141,8 +145,41 @@ async function playKnown(project: Project): Promise<void> {
   }
 }
 
+function playExpiring(project: Project, version: string): void {
+  test(`today's hosts reuse expiring names when a host of ${version} is between them`, async (t) => {
+    const old = await load<Main>(project, 'index.js')
+    const clock = new Clock()
+    const options = { time: clock, now: clock.date, kinds: [expiringCounter, expiringRegister] }
+    const [alpha, beta] = [createStore({ host: 'alpha', ...options }), createStore({ host: 'beta', ...options })]
+    const between = old.createStore({ host: 'between', time: clock, now: clock.date })
+    link(alpha, between)
+    link(between, beta)
+    // The host in between keeps a name for 31 minutes, and blocks it for one more.
+    for (const [i, minutes] of [0, 1.5, 20, 31.5, 33, 0].entries()) {
+      const [writer, reader] = i % 2 === 0 ? [alpha, beta] : [beta, alpha]
+      writer.use(expiringCounter, 'x').increment(2, { ttlMs: 1_000 })
+      writer.use(expiringRegister, 'x').write(i, { ttlMs: 1_000 })
+      writer.counter('total').increment(5)
+      clock.run(500)
+      t.deepEqual([reader.use(expiringCounter, 'x').value, reader.use(expiringRegister, 'x').value], [2, i])
+      reader.counter('total').reset()
+      clock.run(500 + minutes * 60_000)
+    }
+    t.deepEqual([alpha, beta, between].map((store) => [store.coherent, store.counter('total').value]), Array(3).fill([true, 0]))
+  })
+}
+
+// Tape ends when it runs out of tests. So the first test waits until all others are defined.
+let onDefined = (): void => {}
+const defined = new Promise<void>((resolve) => { onDefined = resolve })
+test('loads the released versions', () => defined)
+
 for (const [version, play] of [['0.1.0', playUnknown], ['0.2.0', playKnown]] as const) {
   const { project, why } = openRelease(version)
   if (project === null) test(`the newer kinds beside ${version}`, { skip: lack(why) }, () => {})
-  else await play(project)
+  else {
+    await play(project)
+    playExpiring(project, version)
+  }
 }
+onDefined()
