@@ -53,13 +53,13 @@ class Period extends Handle<WindowKind, number> {
     return 0
   }
 
-  /** Takes back up to `n` of this host's counts that are in the window. Returns how many. */
-  subtract(n: number, now: number): number {
+  /** Takes back up to `n` of this host's counts, newest first. Returns how many. */
+  subtract(n: number): number {
     const part = String(this.spanMs)
     const counts = new Map(this.mine(part)?.body as Counts | undefined)
     let left = n
     for (const [at, count] of [...counts].sort(([a], [b]) => b - a)) {
-      const taken = this.leavesAt(at) > now ? Math.min(left, count) : 0
+      const taken = Math.min(left, count)
       left -= taken
       if (taken === count) counts.delete(at)
       else counts.set(at, count - taken)
@@ -152,8 +152,7 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
   subtract(n = 1): Reading<number> {
     let left = this.checked(n)
     this.store.checkOpen()
-    const now = this.store.now()
-    for (const period of this.periods(now).reverse()) if (left > 0) left -= period.subtract(left, now)
+    for (const period of this.periods(this.store.now()).reverse()) left -= period.subtract(left)
     return this.read()
   }
 
