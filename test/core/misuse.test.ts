@@ -87,7 +87,7 @@ const misuse: Record<string, [call: (scene: Scene) => unknown, says: RegExp][]> 
 /** Calls that take nothing, or for which anything does. */
 const easy = new Set([
   'isGossipError', 'Store.doubts', 'Store.peers', 'Store.statistics', 'Store.now', 'Store.forget', 'Store.reauthorize', 'Bus.off', 'Bus.removeListener', 'Bus.offAny', 'Bus.drained', 'Bus.doubts', 'Bus.peers', 'Bus.toJSON', 'Flood.drained',
-  'Flood.doubts', 'Flood.peers', 'Core.doubts', 'Core.peers', 'Core.statistics', 'Core.forget', 'Core.reauthorize', 'Elements.has', 'Elements.values'
+  'Flood.doubts', 'Flood.peers', 'Core.doubts', 'Core.peers', 'Core.statistics', 'Core.forget', 'Core.reauthorize', 'Counter.reset', 'Elements.has', 'Elements.values'
 ])
 
 /** Methods that are marked as internal, or private. */

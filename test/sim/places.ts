@@ -37,6 +37,7 @@ import { Session } from '../../lib/gossip/sync/session.js'
 import { BudgetKind } from '../../lib/kinds/budget.js'
 import { CounterKind } from '../../lib/kinds/counter.js'
 import { DistinctKind } from '../../lib/kinds/distinct.js'
+import { ExpiringKind } from '../../lib/kinds/expiring.js'
 import { RegisterKind } from '../../lib/kinds/register.js'
 import { SetKind } from '../../lib/kinds/set.js'
 import { WindowKind } from '../../lib/kinds/window.js'
@@ -60,7 +61,7 @@ export type Place<Code> = {
   code?: Code
 }
 
-type Class<This> = (new (...args: never[]) => This) & { prototype: object }
+type Class<This> = (abstract new (...args: never[]) => This) & { prototype: object }
 
 /** Returns the name of the member that `read` reads, without running any real code. */
 function memberOf<This>(read: (it: This) => unknown): string {
@@ -156,6 +157,8 @@ export const places = {
   'what a sweep of a set covers': method(SetKind, (it) => it.sweep),
   'which cells of a set are superseded': method(SetKind, (it) => it.superseded),
   'which cells of a distinct count are superseded': method(DistinctKind, (it) => it.superseded),
+  'whether an expiring entry supersedes another': method(ExpiringKind, (it) => it.supersedes),
+  'which expiring entries count': method(ExpiringKind, (it) => it.entries),
   'how a window is encoded': method(WindowKind, (it) => it.encode),
   'how many rights each author has': method(BudgetKind, (it) => it.shares),
   'which authors request rights': method(BudgetKeeper, (it) => it['askersOf']),
