@@ -42,7 +42,7 @@ export type Parsed =
   | { type: 'proof'; proofs: string[] }
   | {
       type: 'have'; stated: Stated[]; sent: number; refused: ReadonlyMap<string, number> | null
-      claim: 'all' | 'these' | null; partial: boolean; more: boolean; late: Stated[]
+      claim: 'all' | 'these' | null; partial: boolean; more: boolean; distances: Stated[]
     }
   | {
       type: 'change'; number: number; id: string | null; kind: string; seqs: number[]; names: string[]
@@ -121,7 +121,7 @@ function parseHave({ a, d, u = 0, r, y, p, o, e = {} }: Fields): Parsed {
   must(y === undefined || y === true || y === 'these', 'a.y')
   return {
     type: 'have', stated: parseStated(a, d), sent: u, refused: r === undefined ? null : parseRefused(r),
-    claim: y === true ? 'all' : y ?? null, partial: p === true && y === undefined, more: o === true, late: parseStated(e)
+    claim: y === true ? 'all' : y ?? null, partial: p === true && y === undefined, more: o === true, distances: parseStated(e)
   }
 }
 

@@ -6,6 +6,7 @@
  */
 import { auditMutations } from './mutations/antientropy.js'
 import { conflictMutations } from './mutations/conflict.js'
+import { copyMutations } from './mutations/copies.js'
 import { eventMutations } from './mutations/events.js'
 import { kindMutations } from './mutations/kinds.js'
 import { logMutations } from './mutations/log.js'
@@ -92,5 +93,5 @@ export function faultsAt(seed: number, { history, options }: Pick<Mutation, 'his
 
 export const mutations: readonly Mutation[] = [
   ...syncMutations, ...replicaMutations, ...logMutations, ...kindMutations, ...eventMutations, ...auditMutations,
-  ...conflictMutations
+  ...conflictMutations, ...copyMutations
 ]

@@ -5,10 +5,10 @@
  * of each topic, for disconnected peers. It also holds each author's latest event, from which peers
  * detect what they missed.
  *
- * An older event is dropped once it was sent to every healthy peer. A peer is healthy if it is
- * connected and neither silent nor stalled. So a healthy peer never loses an event to `max`, only
- * to `bufferBytesMax`. At that limit this host cannot emit, and events from peers replace the
- * oldest ones.
+ * An older event is dropped once every healthy peer was sent it, or has acknowledged it. A peer is
+ * healthy if it is connected and neither silent nor stalled. So a healthy peer never loses an event
+ * to `max`, only to `bufferBytesMax`. At that limit this host cannot emit, and events from peers
+ * replace the oldest ones.
  *
  * An *arrival* is the position of a change in this host's log: 1, 2, 3… over all authors. A
  * *reader* is a local subscriber of a topic.
@@ -52,6 +52,8 @@ export class EventBuffer {
   #isTrimScheduled = false
   /** Cache for `servedTo`; null if it must be recomputed. */
   #servedToAll: number | null = null
+  /** Cache for `heldFrom`; null if it must be recomputed. */
+  #heldFromAll: number | null = null
   /** The highest arrival up to which a peer was sent everything before it disconnected. */
   #servedToGone = 0
 
@@ -139,7 +141,7 @@ export class EventBuffer {
     topic.remove(event)
     if (event.arrival > topic.unsent.servedTo) topic.unsent.servedTo = NaN
     this.bytes -= this.#bytesOf(event)
-    if (this.isIdle) this.#servedToAll = null
+    if (this.isIdle) this.#servedToAll = this.#heldFromAll = null
   }
 
   /** Call when an event was dropped. */
@@ -198,7 +200,7 @@ export class EventBuffer {
    */
   dropSent(ended?: Session): void {
     this.#servedToGone = Math.max(this.#servedToGone, ended?.sender.backlog.servedTo ?? 0)
-    this.#servedToAll = null
+    this.#servedToAll = this.#heldFromAll = null
     this.trimSoon()
   }
 
@@ -304,6 +306,19 @@ export class EventBuffer {
   }
 
   /**
+   * The arrival up to which no change is held back from a peer (held-back.ts). Later events are
+   * kept, but do not slow down emitters.
+   */
+  private get heldFrom(): number {
+    if (this.#heldFromAll !== null) return this.#heldFromAll
+    let least = Infinity
+    for (const { heartbeat: { silent, stalled }, sender } of this.replica.sessions) {
+      if (!silent && !stalled) least = Math.min(least, sender.backlog.heldBack.from)
+    }
+    return this.#heldFromAll = least
+  }
+
+  /**
    * Whether every peer has reported, since the event arrived, that it has sent all it holds. Then
    * no peer has earlier events left to send.
    */
@@ -319,9 +334,10 @@ export class EventBuffer {
     const { sessions } = this.replica
     for (const peer of sessions.absent.values()) if (peer?.covers(author, seq) !== true) return true
     // Only unhealthy peers can lack the event: it was sent to all healthy ones.
-    for (const { peer, sends, heartbeat, sender } of sessions) {
+    for (const { peer, sends, heartbeat, sender: { backlog } } of sessions) {
       const isHealthy = !heartbeat.silent && !heartbeat.stalled
-      if (!isHealthy && sends && sender.backlog.servedTo < arrival && peer?.covers(author, seq) === false) return true
+      const isSent = arrival <= Math.min(backlog.servedTo, backlog.heldBack.from)
+      if (!isHealthy && sends && !isSent && peer?.covers(author, seq) === false) return true
     }
     return sessions.absent.size === 0 && sessions.size === 0 && arrival > this.#servedToGone
   }
@@ -342,6 +358,10 @@ export class EventBuffer {
     while (topic.counted > topic.max || this.isFull(bytes)) {
       const oldest = topic.first()
       if (oldest === null || oldest.arrival > this.servedTo) return
+      if (oldest.arrival > this.heldFrom) {
+        if (this.isFull(bytes)) for (const { sender } of this.replica.sessions) sender.backlog.release()
+        return
+      }
       const delivery = this.deliveries.get(topic)
       if (delivery?.awaits(oldest) !== true) this.dropOldest(topic, oldest)
       else if (this.#isClaimed(oldest)) delivery.release(oldest.author)

@@ -8,7 +8,8 @@
  * `y: true` covers every vector sent in this session, and requires that all changes were sent.
  *
  * `y: 'these'` covers only the vector in the same message. That is the vector at the start of a
- * full pass (backlog.ts), claimed once the pass is over.
+ * full pass (backlog.ts), claimed once the pass is over. While changes are held back
+ * (held-back.ts), it is the entries of the other authors.
  *
  * `log.moves` is a counter that rises whenever this host's vector changes. It serves here as the
  * version of that vector.
@@ -45,22 +46,27 @@ export class AckSender {
   askedAt = 0
   /** Authors whose id was sent in this session. Later messages name them only by number. */
   readonly introduced = new Set<Author>()
-  /**
-   * Authors whose changes other peers delivered first. The next `have` that names such an author
-   * asks this peer to delay that author's changes, to avoid duplicates.
-   */
-  readonly toHoldBack = new Set<Author>()
+  /** The numbers that the next `have` tells the peer about routes (routes.ts). */
+  readonly distances = new Map<Author, number>()
+  /** Whether one of these numbers asks the peer to stop holding back. */
+  #isDistanceUrgent = false
   /** Whether the whole vector has still to be sent. */
   #isFullVectorDue = false
   /** `log.moves` at the last `have`, and at the last claim. */
   #reportedMoves = 0
   #claimedMoves = 0
+  /** `log.moves` at the last claim, or at the last `have` that claimed as much as it could. */
+  #claimedSomeMoves = 0
   /** `refusals.moves` at the last report of refusals. */
   #refused = 0
   /** When the last `have` was sent; `Infinity` until both hellos are known. */
   #reportedAt = Infinity
   /** How many changes had been sent at the last `have`. */
   #sent = 0
+  /** The end of the log at the last checkpoint (`isCheckpoint`). */
+  #checkpoint = 0
+  /** For each `have` that was built while changes were held back: whether it is a checkpoint. */
+  readonly #checkpoints = new WeakMap<Have, boolean>()
   private queue: Entry[] = []
   private noted: Noted | null = null
 
@@ -73,7 +79,7 @@ export class AckSender {
   start(moves: number | null): void {
     this.#reportedAt = -Infinity
     this.#isFullVectorDue = moves === null
-    this.#reportedMoves = this.#claimedMoves = moves ?? 0
+    this.#reportedMoves = this.#claimedMoves = this.#claimedSomeMoves = moves ?? 0
   }
 
   /** Discards the claim of the current full pass, and schedules a claim of the current vector. */
@@ -82,9 +88,16 @@ export class AckSender {
     this.isClaimDue = true
   }
 
+  /** Schedules a number about an author's route. With `isUrgent` it does not wait for `haveMs`. */
+  tell(author: Author, distance: number, isUrgent = false): void {
+    this.distances.set(author, distance)
+    this.#isDistanceUrgent ||= isUrgent
+    this.session.wake()
+  }
+
   /** Whether a `have` must be sent before any changes. */
   get isUrgent(): boolean {
-    return this.#isFullVectorDue || this.queue.length > 0 || this.noted?.isOver === true
+    return this.#isFullVectorDue || this.#isDistanceUrgent || this.queue.length > 0 || this.noted?.isOver === true
   }
 
   /**
@@ -97,11 +110,12 @@ export class AckSender {
    * does not wake the peer's process separately.
    */
   nextAt(drained: boolean, alone = false): number {
-    const { counts, refusals, replica: { log, limits } } = this.session
+    const { counts, refusals, sender, replica: { log, limits } } = this.session
     const haves = counts.changesOut > this.#sent + changesMany ? alone ? 2 : 1.5 : 1
     if (this.isUrgent || (drained && this.isClaimDue)) return -Infinity
-    const moved = log.moves > this.#reportedMoves || refusals.moves > this.#refused
-    const isDue = moved || (drained && this.#reportedMoves > this.#claimedMoves)
+    const moved = log.moves > this.#reportedMoves || refusals.moves > this.#refused || this.distances.size > 0
+    const isUnclaimed = this.#reportedMoves > (drained ? this.#claimedMoves : this.#claimedSomeMoves)
+    const isDue = moved || (isUnclaimed && (drained || sender.isServed))
     return isDue ? this.#reportedAt + (this.askedAt < Infinity ? haves * limits.haveMs : 0) : Infinity
   }
 
@@ -109,19 +123,17 @@ export class AckSender {
    * Builds the next `have`. A peer that may not read everything gets `p` instead of a claim, which
    * means that all readable changes were sent.
    */
-  nextHave(drained: boolean, now: number): Have {
-    const { isJournaledOnly, replica: { log, writer } } = this.session
+  nextHave(drained: boolean, now: number): Have | Have[] {
+    const { sender } = this.session
     this.#reportedAt = now
     // If everything is sent, the full claim below replaces the claim of the pass. The peer needs a
     // full claim to deliver events that arrived out of order.
     if (!drained && this.noted?.isOver === true) return this.#claimNoted(this.noted)
-    if (this.queue.length === 0) {
-      // While the journal cannot be written, report only what it has.
-      const moved = log.movedSince(this.#reportedMoves)
-      this.queue = this.#entries(isJournaledOnly ? [...moved].filter((author) => writer?.hasHeld(author)) : moved)
-      this.#reportedMoves = log.moves
-    }
-    const have = this.#have(this.queue.splice(0, entriesMax))
+    const claimsSome = !drained && sender.isServed
+    if (this.queue.length === 0) this.#fillQueue(claimsSome ? this.#claimedSomeMoves : this.#reportedMoves)
+    const entries = this.queue.splice(0, entriesMax)
+    if (claimsSome) return this.#claimSome(entries)
+    const have = this.#have(entries)
     if (this.queue.length > 0) {
       if (this.#isFullVectorDue) have.o = true
       return have
@@ -130,9 +142,18 @@ export class AckSender {
     if (!drained) return have
     // Only a full claim answers the peer's request. A full pass may have begun before the request.
     this.isClaimDue = false
+    sender.backlog.heldBack.claimAt = Infinity
     this.claim(this.#reportedMoves)
     have[this.session.withholds ? 'p' : 'y'] = true
     return have
+  }
+
+  /**
+   * Whether a `have` is a *checkpoint*: the peer was sent, or has acknowledged, all that this host
+   * held at the checkpoint before. Unlike full claims, these go on while changes are held back.
+   */
+  isCheckpoint(have: Have): boolean {
+    return this.#checkpoints.get(have) ?? (have.y ?? have.p) !== undefined
   }
 
   /** Takes a snapshot of the vector, for the claim at the end of the full pass that begins now. */
@@ -161,6 +182,17 @@ export class AckSender {
     return [author.number, author.id]
   }
 
+  /** Queues the entries that have changed since `moves`, and those that a distance belongs to. */
+  #fillQueue(moves: number): void {
+    const { isJournaledOnly, replica: { log, writer } } = this.session
+    const { distances } = this
+    const moved = distances.size === 0 ? log.movedSince(moves) : new Set([...log.movedSince(moves), ...distances.keys()])
+    // While the journal cannot be written, report only what it has.
+    this.queue = this.#entries(isJournaledOnly ? [...moved].filter((author) => writer?.hasHeld(author)) : moved)
+    this.#reportedMoves = log.moves
+    this.#isDistanceUrgent = false
+  }
+
   /** Returns the current vector entries of these authors. */
   #entries(authors: Iterable<Author>): Entry[] {
     const { replica } = this.session
@@ -179,6 +211,29 @@ export class AckSender {
     return entries
   }
 
+  /**
+   * Claims the entries that held-back changes do not affect, and acknowledges the others.
+   *
+   * The peer needs these claims to acknowledge superseded changes, for which its other peers wait.
+   */
+  #claimSome(entries: Entry[]): Have | Have[] {
+    const { sender: { backlog: { heldBack } }, replica: { log } } = this.session
+    const claimed = entries.filter(({ author }) => this.canClaim(author))
+    const others = entries.filter((entry) => !claimed.includes(entry))
+    const have: Have = claimed.length === 0 ? this.#have(others) : { ...this.#have(claimed), y: 'these' }
+    const isCheckpoint = heldBack.from >= this.#checkpoint
+    if (isCheckpoint) this.#checkpoint = log.end
+    this.#checkpoints.set(have, isCheckpoint)
+    this.#claimedSomeMoves = this.#reportedMoves
+    return claimed.length === 0 || others.length === 0 ? have : [have, this.#have(others)]
+  }
+
+  /** Whether a claim about an author is true and of use while other changes are held back. */
+  private canClaim(author: Author): boolean {
+    const { peer, withholds, sender: { backlog: { heldBack } } } = this.session
+    return !withholds && !heldBack.has(author) && !heldBack.supersedesOthers && (peer?.held(author)?.have ?? 0) < author.told
+  }
+
   #claimNoted({ entries, moves }: Noted): Have {
     const have = this.#have(entries.splice(0, entriesMax))
     if (entries.length === 0) this.claim(moves)
@@ -189,16 +244,22 @@ export class AckSender {
   private claim(moves: number): void {
     this.noted = null
     this.hasClaimed = true
+    this.#checkpoint = this.session.replica.log.end
     this.#claimedMoves = Math.max(this.#claimedMoves, moves)
+    this.#claimedSomeMoves = Math.max(this.#claimedSomeMoves, moves)
   }
 
   #have(entries: Entry[]): Have {
     const { counts, refusals } = this.session
     const have: Have = this.#vector(entries)
     if (counts.changesOut > 0) have.u = this.#sent = counts.changesOut
-    // `e` asks the peer to delay changes, and lists only authors that are in the vector `a`.
-    // Released versions ignore `e`, so they would miss an author's id that is sent only there.
-    for (const { author, have: held } of entries) if (this.toHoldBack.delete(author)) (have.e ??= {})[author.number] = held
+    // `e` lists only authors that are in the vector `a`. Released versions ignore `e`, so they
+    // would miss an author's id that is sent only there.
+    for (const { author } of entries) {
+      const distance = this.distances.get(author)
+      if (distance !== undefined) (have.e ??= {})[author.number] = distance
+      this.distances.delete(author)
+    }
     if (refusals.moves > this.#refused) {
       have.r = Object.fromEntries(refusals.standing())
       this.#refused = refusals.moves

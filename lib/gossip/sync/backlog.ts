@@ -9,18 +9,17 @@
  * Writes do not change the order of that pass, so frequently written cells cannot starve the
  * others.
  *
- * A peer that gets an author's changes sooner from other hosts can ask to *hold them back*. They
- * then wait for `heldMs`, and are sent only if the peer still lacks them.
+ * The cursor passes the changes that the peer gets from another host. They wait in `heldBack`.
  */
 import type { Author } from '../../log/author.js'
 import { isSame } from '../../log/change.js'
 import type { Change } from '../../log/change.js'
 import { SeqSet } from '../../log/seq-set.js'
 import type { Seq } from '../../log/seq-set.js'
-import { eventKind } from '../../kinds/event.js'
 import type { Name } from '../../log/names.js'
 import type { AckSender } from './ack-sender.js'
 import type { Batch } from './batch.js'
+import { HeldBack } from './held-back.js'
 import type { Session } from './session.js'
 import { whySkipped } from './why-not-sent.js'
 
@@ -39,36 +38,17 @@ type Repeat = { name: Name; author: Author | null; part: string; until: number }
 /** A full pass over all cells. It sends the changes that arrived after `from` and up to `end`. */
 type Pass = { cells: Iterator<Change>; from: number; end: number }
 
-/**
- * How long changes are held back. By then the peer has acknowledged nearly all changes that other
- * hosts brought it.
- */
-const heldMs = 500
-
-/** Changes are held back only if a round trip takes at most this long. */
-const nearMs = 50
-
-/** How long requests to hold back are ignored after other hosts failed to deliver in time. */
-const distrustMs = 300_000
-
 export class Backlog {
   /** The log position, in order of arrival, up to which changes were sent or skipped. */
   cursor = 0
   /** Whether the last `fill` skipped a change. */
   hasSkipped = false
+  readonly heldBack = new HeldBack(this.session)
   /**
-   * Authors whose changes reach the peer sooner through other hosts.
-   *
-   * The value is the seq that those hosts must deliver by `releaseAt`. It is `Infinity` while no
-   * change of the author is held back.
+   * After a release the cursor passes the log up to `to` a second time. Only the changes of
+   * `authors` were held back there; the others were sent.
    */
-  readonly heldBack = new Map<Author, Seq>()
-  /**
-   * Requests to hold back are ignored until this time; 0 if other hosts never failed to deliver.
-   */
-  #trustedAt = 0
-  /** When held-back changes are sent, if the peer still lacks them; `Infinity` without any. */
-  releaseAt = Infinity
+  #released = { to: 0, authors: new Set<Author>() }
   private pass: Pass | null = null
   /**
    * The authors of the catch-up (`#catchUp`), and those that the peer has requested since it began
@@ -124,7 +104,7 @@ export class Backlog {
     return this.caughtUp && this.pass === null
   }
 
-  /** The log position up to which everything was sent; 0 during a catch-up. */
+  /** The log position up to which everything was sent or is held back; 0 during a catch-up. */
   get servedTo(): number {
     return this.#catchUp.size === 0 ? this.cursor : 0
   }
@@ -139,6 +119,7 @@ export class Backlog {
    * holds now.
    */
   beginPass(): void {
+    this.release()
     this.pass = { cells: this.log.cells(), from: this.cursor, end: this.log.end }
   }
 
@@ -151,33 +132,16 @@ export class Backlog {
     return false
   }
 
-  /** Accepts the peer's request to hold back an author's changes. Null is an unknown author. */
-  holdBack(stated: { author: Author } | null): void {
-    if (stated === null || this.heldBack.has(stated.author) || this.session.heartbeat.heardAt < this.#trustedAt) return
-    this.heldBack.set(stated.author, Infinity)
-  }
-
   /** Sends the held-back changes that the peer still lacks. A claim follows. */
   release(): void {
-    const { peer, heartbeat } = this.session
-    if (this.releaseAt === Infinity) return
-    this.releaseAt = Infinity
+    const { heldBack } = this
+    if (heldBack.isEmpty) return
+    const { from } = heldBack
+    this.#released = { to: this.cursor, authors: heldBack.clear() }
+    this.cursor = from
     this.ackSender.isClaimDue = true
-    for (const [author, due] of this.heldBack) {
-      if (due === Infinity) continue
-      const held = peer?.held(author)
-      author.series.after(held?.have ?? 0, (change) => {
-        if (change.arrival <= this.cursor && this.lacks(change)) this.repeat(change)
-        return true
-      })
-      this.heldBack.set(author, Infinity)
-      // Other hosts did not deliver in time, so stop holding back. Otherwise two hosts could wait
-      // for each other repeatedly.
-      if ((held?.top ?? 0) < due) {
-        this.heldBack.delete(author)
-        this.#trustedAt = heartbeat.heardAt + distrustMs
-      }
-    }
+    this.session.replica.events?.dropSent()
+    this.session.wake()
   }
 
   /** Advances the cursor past changes that need not be sent. */
@@ -215,22 +179,10 @@ export class Backlog {
     if (saying !== null && !isSame(saying, change) && this.lacks(saying)) batch.add(saying)
   }
 
-  /**
-   * Holds a change back if the peer gets that author's changes sooner from other hosts.
-   *
-   * Events are never held back, because hosts drop them once they are sent. Nothing is held back on
-   * a slow link, where the fastest route changes all the time.
-   */
-  #holdsBack({ author, seq, name }: Change): boolean {
-    const { ackSender, session: { heartbeat: { rttMs, pulledAt } } } = this
-    const due = this.heldBack.get(author)
-    if (due === undefined || name.kind === eventKind || (rttMs ?? Infinity) > nearMs) return false
-    if (ackSender.isClaimDue || ackSender.askedAt === Infinity) return false
-    // Expect the change from other hosts only if at least half of the waiting time is left.
-    if (pulledAt <= this.releaseAt - heldMs / 2) this.heldBack.set(author, seq)
-    else if (due === Infinity) return false
-    this.releaseAt = Math.min(this.releaseAt, pulledAt + heldMs)
-    return true
+  /** Whether the cursor, which a release has set back, has sent a change before. */
+  #wasSent(change: Change): boolean {
+    const { to, authors } = this.#released
+    return this.cursor < to && change.arrival <= to && !authors.has(change.author)
   }
 
   /** Adds new arrivals to `batch`. Without one, stops at the first change that the peer lacks. */
@@ -238,7 +190,7 @@ export class Backlog {
     this.hasSkipped = false
     const ended = this.log.arrivals.after(this.cursor, (change) => {
       if (batch?.full === true) return false
-      if (!this.lacks(change) || (this.heldBack.size > 0 && this.#holdsBack(change))) this.hasSkipped = true
+      if (this.#wasSent(change) || !this.lacks(change) || this.heldBack.hold(change)) this.hasSkipped = true
       else if (batch === null) return false
       else this.put(change, batch)
       this.cursor = change.arrival

@@ -25,6 +25,8 @@ export class Heartbeat {
   stalled = false
   /** The last round trip measured, in milliseconds; null before the first. */
   rttMs: number | null = null
+  /** The shortest round trip measured; `Infinity` before the first. */
+  rttMinMs = Infinity
   /** The deadline for the peer to identify itself; `Infinity` once it has. */
   helloAt: number
   /** When the last frame arrived, and when the stream last pulled. */
@@ -79,6 +81,7 @@ export class Heartbeat {
     this.echoedTo = Math.max(this.echoedTo, Math.min(echo, this.sentAt))
     const answers = this.#asked !== 0 && echo >= this.#asked
     if (answers || (echo !== 0 && echo === this.sentAt)) this.rttMs = Math.max(0, now - echo - Math.max(0, held))
+    this.rttMinMs = Math.min(this.rttMinMs, this.rttMs ?? Infinity)
     if (answers) this.#asked = echo >= this.#askedLast ? 0 : echo + 1
     else this.#answerDue = true
     this.extension?.echoed(echo)

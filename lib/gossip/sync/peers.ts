@@ -7,6 +7,7 @@ import type { Seq } from '../../log/seq-set.js'
 import type { Replica } from '../replica/replica.js'
 import type { Batch } from './batch.js'
 import type { Peer, UnknownAuthorQuota } from './peer.js'
+import { Routes } from './routes.js'
 import type { Session } from './session.js'
 
 export class Peers {
@@ -16,6 +17,7 @@ export class Peers {
    * send it too. Null at first.
    */
   liveFrame: Batch | null = null
+  readonly routes = new Routes()
   /** The session that is handling a received frame; null if there is none. */
   receiving: Session | null = null
   readonly #byNumber = new Map<Origin, Session>()
@@ -50,8 +52,9 @@ export class Peers {
     return this.#made
   }
 
-  remove({ number }: Session): void {
-    this.#byNumber.delete(number)
+  remove(session: Session): void {
+    this.#byNumber.delete(session.number)
+    this.routes.remove(session)
   }
 
   /**
@@ -89,9 +92,10 @@ export class Peers {
     for (const { peer, sender } of this) {
       peer?.forget(author)
       sender.ackSender.introduced.delete(author)
-      sender.ackSender.toHoldBack.delete(author)
-      sender.backlog.heldBack.delete(author)
+      sender.ackSender.distances.delete(author)
+      sender.backlog.heldBack.authors.delete(author)
     }
+    this.routes.forget(author)
     for (const peer of this.absent.values()) peer?.forget(author)
   }
 

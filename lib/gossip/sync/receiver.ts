@@ -8,11 +8,10 @@
 import { GossipError, sessionError, untold } from '../../errors.js'
 import type { Kind } from '../../kinds/kind.js'
 import type { Author } from '../../log/author.js'
-import type { Origin } from '../../log/change.js'
 import { latest } from '../../log/expire.js'
 import type { Expire } from '../../log/expire.js'
 import type { Seq } from '../../log/seq-set.js'
-import type { Parsed } from '../../wire/parse.js'
+import type { Parsed, Stated } from '../../wire/parse.js'
 import { isRefusal, type Outcome } from '../replica/acceptance.js'
 import type { Greeting } from './handshake.js'
 import { Peer } from './peer.js'
@@ -39,11 +38,8 @@ export class Receiver {
     else if (type === 'change') this.#changes(message, peer)
     else if (type === 'have') this.have(message, peer)
     else if (type === 'ask') this.#ask(message, peer)
-    else if (type === 'ping') {
-      session.heartbeat.take(message, now)
-      if (session.phase === 'serving') session.review()
-      audit.hear(message.sum, message.echo, now)
-    } else if (type === 'audit') audit.take(message, now)
+    else if (type === 'ping') this.#ping(message, now)
+    else if (type === 'audit') audit.take(message, now)
     else if (type === 'members') session.members?.take(message, now)
     else extension?.take(message)
   }
@@ -53,6 +49,14 @@ export class Receiver {
     const { extension, audit, handshake } = this.session
     return ((type === 'packet' || type === 'link') && extension === null) || (type === 'audit' && !audit.active) ||
       (type === 'proof' && handshake === null)
+  }
+
+  #ping(message: Of<'ping'>, now: number): void {
+    const { session, session: { heartbeat, heartbeat: { rttMinMs } } } = this
+    heartbeat.take(message, now)
+    if (session.phase === 'serving') session.review()
+    if (heartbeat.rttMinMs < rttMinMs) session.replica.sessions.routes.measured(session)
+    session.audit.hear(message.sum, message.echo, now)
   }
 
   private hello(message: Of<'hello'>): void {
@@ -109,7 +113,7 @@ export class Receiver {
     return sessionError('ERR_KEY', `${theirs.host} did not prove that it knows the key`, untold)
   }
 
-  private have({ stated, sent, refused, claim, partial, more, late }: Of<'have'>, peer: Peer): void {
+  private have({ stated, sent, refused, claim, partial, more, distances }: Of<'have'>, peer: Peer): void {
     const { session, session: { refusals, sender: { backlog } } } = this
     if (sent !== session.counts.changesIn) {
       const problem = `${peer.host} counts ${sent} changes sent, and ${session.counts.changesIn} arrived`
@@ -129,7 +133,8 @@ export class Receiver {
     if (believed === 'all') this.#believeAll(peer, authors)
     if (isAnswer) this.#answered(partial, peer)
     if (refused !== null) this.#refused(refused)
-    for (const one of late) backlog.holdBack(peer.asked(one))
+    backlog.heldBack.acknowledge()
+    for (const one of distances) this.#distance(one, peer)
     if (claim !== null || partial) peer.claimed = true
     // The peer's first vector is complete, so the catch-up can start.
     if (!more && !session.serving) {
@@ -138,6 +143,15 @@ export class Receiver {
     }
     session.replica.listener.acknowledge(session)
     if (!session.synced || refused !== null || refusals.moved) session.review()
+  }
+
+  /** Handles the peer's number about an author's route (routes.ts). */
+  #distance(stated: Stated, peer: Peer): void {
+    const { session } = this
+    const author = peer.asked(stated)?.author
+    if (author === undefined) return
+    session.sender.backlog.heldBack.request(author, stated.have > 0)
+    session.replica.sessions.routes.offered(author, session, stated.have)
   }
 
   /**
@@ -249,9 +263,7 @@ export class Receiver {
     const outcome = replica.learn({
       author, seq, kind, text, part, expire, known, body: bodies[i], from: number, repairs: audit.repairs, permit
     })
-    if (outcome === 'duplicate' && kind.fleeting !== true) {
-      this.#onDuplicate(author, replica.log.names.find(kindName, text)?.find(author, part)?.from ?? 0)
-    }
+    if (i === 0) this.#noteRoute(outcome, author, kindName, text, part)
     if (!isRefusal(outcome)) return outcome
     const fits = outcome !== 'name' && outcome !== 'part'
     // `hides`: whether the change may have made the peer drop other changes. In a set, a body that
@@ -266,19 +278,12 @@ export class Receiver {
     return outcome
   }
 
-  /**
-   * Handles a change that another session delivered first.
-   *
-   * Only one of the two peers needs to send that author's changes without delay. If the other peer
-   * is the better source, this one is asked to hold them back. The best source is the author
-   * itself, then the older session. A peer that filters what this host may read is never the better
-   * one.
-   */
-  #onDuplicate(author: Author, from: Origin): void {
-    const { peer, number, sender, replica: { sessions } } = this.session
-    const other = sessions.of(from)
-    const isBetter = other?.peerWithholds === false && (other.number < number || other.peer?.host === author.host)
-    if (isBetter && peer?.host !== author.host) sender.ackSender.toHoldBack.add(author)
+  /** Tells the routes which session brought a change first. One change of a message is enough. */
+  #noteRoute(outcome: Outcome, author: Author, kind: string, text: string, part: string): void {
+    const { session, session: { replica: { log, sessions } } } = this
+    if (outcome === 'kept') sessions.routes.arrived(author, session)
+    if (outcome !== 'duplicate') return
+    sessions.routes.duplicated(author, session, sessions.of(log.names.find(kind, text)?.find(author, part)?.from ?? 0))
   }
 
   /** Refuses the changes of an author beyond `authorsMax`. */

@@ -149,7 +149,7 @@ export class Sender {
     const { drained, session: { audit, counts, gapRequests, heartbeat, refusals } } = this
     if (this.barrier?.hasFrames === true) return counts.framesOut > 0 ? heartbeat.dueAt : Infinity
     const askAt = this.#canAsk ? Math.min(refusals.askAt, gapRequests?.nextAt ?? Infinity) : Infinity
-    const changesAt = Math.min(delayedUntil(this), this.backlog.releaseAt)
+    const changesAt = Math.min(delayedUntil(this), this.backlog.heldBack.releaseAt)
     return Math.min(heartbeat.dueAt, changesAt, askAt, this.ackSender.nextAt(drained, true), drained ? audit.nextAt : Infinity)
   }
 
@@ -172,9 +172,13 @@ export class Sender {
 
   /** Whether everything was sent, so that a claim can be made. */
   get drained(): boolean {
-    const { session, backlog } = this
-    if (whyBlocked(session) !== null || session.isJournaledOnly || session.ahead) return false
-    return backlog.drained && backlog.releaseAt === Infinity
+    return this.isServed && this.backlog.heldBack.isEmpty
+  }
+
+  /** Whether everything was sent, except for changes that are held back. */
+  get isServed(): boolean {
+    const { session } = this
+    return whyBlocked(session) === null && !session.isJournaledOnly && !session.ahead && this.backlog.drained
   }
 
   /** Returns a `have` if one is due, or else a request for refused changes, or null. */
@@ -187,7 +191,7 @@ export class Sender {
     const { drained } = this
     if (now < ackSender.nextAt(drained, alone)) return this.#canAsk && now >= refusals.askAt ? this.#ask(now) : null
     const have = ackSender.nextHave(drained, now)
-    if (!session.synced && (have.y !== undefined || have.p !== undefined)) session.review()
+    if (!session.synced && ackSender.hasClaimed) session.review()
     return have
   }
 
@@ -231,7 +235,10 @@ export class Sender {
     const { backlog, session: { audit, counts, replica: { limits, own, sessions } } } = this
     let sent: Batch | null = null
     // Audit messages wait until no change is held back.
-    if (now >= Math.min(backlog.releaseAt, audit.nextAt)) backlog.release()
+    if (now >= Math.min(backlog.heldBack.releaseAt, audit.nextAt)) {
+      backlog.heldBack.expire(now)
+      backlog.release()
+    }
     while (sent === null && !backlog.drained) {
       this.waitingSince ??= now
       if (whyDelayed(this, now) !== null) return null
@@ -283,7 +290,7 @@ export class Sender {
   /** Whether the peer lacks all changes of a frame, and none was superseded or dropped since. */
   private canReuse(batch: Batch): boolean {
     const { ackSender, backlog } = this
-    return batch.everyAuthor((author) => ackSender.introduced.has(author) && !backlog.heldBack.has(author)) &&
+    return batch.everyAuthor((author) => ackSender.introduced.has(author) && !backlog.heldBack.authors.has(author)) &&
       batch.every((change) => isLive(change) && change.arrival <= batch.to && backlog.lacks(change))
   }
 }

@@ -53,7 +53,7 @@ export function whyNotSent(session: Session | null, change: Change, now: number)
   }
 
   // The peer asked for a wait, because another host brings it this author's changes sooner.
-  if ((backlog.heldBack.get(change.author) ?? Infinity) < Infinity) return 'otherRoute'
+  if (backlog.heldBack.has(change.author)) return 'otherRoute'
 
   // The change was sent. A peer reports how many changes it refused, but not which ones.
   return isDoubtful(session.refusedByPeer) ? 'refused' : 'unacknowledged'

@@ -9,7 +9,7 @@ import { replace } from '../plant.js'
 export const eventMutations: readonly Mutation[] = [
   {
     name: 'an event is delivered although earlier ones are missing',
-    seed: 894,
+    seed: 298,
     history: 'event',
     patches: [replace('whether a range of seqs is held', () => () => true)]
   },

@@ -105,7 +105,7 @@ export const replicaMutations: readonly Mutation[] = [
   },
   {
     name: 'a blocked name does not count against the quota',
-    seed: 2,
+    seed: 3,
     history: 'network',
     patches: [replace('how a blocked name counts against the quota', () => () => undefined)]
   },

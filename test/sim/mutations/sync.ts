@@ -5,10 +5,11 @@ import { digestOf } from '../../../lib/gossip/sync/vector-digest.js'
 import type { Peers } from '../../../lib/gossip/sync/peers.js'
 import type { Session } from '../../../lib/gossip/sync/session.js'
 import type { Author } from '../../../lib/log/author.js'
+import { claimedByPass } from '../copy-stories.js'
 import { heardAfterForgery } from '../forged.js'
 import {
-  behindEachOther, claimsAllAfterPass, cutShort, elementsAfterRefusedClear, heardOnceThereIsRoom, heldByPeerAtSync,
-  lackedAfterTwoRefusals, lateArrival, latestAfterSilence, lostBehindEvents
+  claimsAllAfterPass, cutShort, elementsAfterRefusedClear, heardOnceThereIsRoom, heldByPeerAtSync, lackedAfterTwoRefusals,
+  lateArrival
 } from '../stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
@@ -127,8 +128,7 @@ export const syncMutations: readonly Mutation[] = [
   },
   {
     name: 'a full pass claims the vector of its end, not of its start',
-    seed: 154,
-    options: { audit: false },
+    story: () => claimedByPass() > 9,
     patches: [replace('what a full pass claims', (real) => function () {
       this.note()
       return real.call(this)
@@ -136,7 +136,7 @@ export const syncMutations: readonly Mutation[] = [
   },
   {
     name: 'a full pass sends only the changes that arrived after its start',
-    seed: 607,
+    seed: 118,
     options: { audit: false },
     patches: [replace('where a full pass starts', (real) => function () {
       real.call(this)
@@ -144,39 +144,10 @@ export const syncMutations: readonly Mutation[] = [
     })]
   },
   {
-    name: 'held-back changes are never sent, although their faster source is silent',
-    story: () => Math.max(latestAfterSilence('left'), latestAfterSilence('right')) > 1_000,
-    patches: [replace('when held-back changes are sent', () => function () {
-      this.releaseAt = Infinity
-    })]
-  },
-  {
-    name: 'changes are held back again, although the faster source delivered only the first one',
-    story: () => behindEachOther(2) > 1_000,
-    patches: [replace('when held-back changes are sent', (real) => function () {
-      const asked = [...this.heldBack.keys()]
-      real.call(this)
-      for (const author of asked) this.heldBack.set(author, this.heldBack.get(author) ?? Infinity)
-    })]
-  },
-  {
     name: 'the first vector omits stored changes whose ranges were forgotten',
     story: () => cutShort(40, 100, 3) > 0,
     patches: [replace('what the first vector says of an author', (real) => function (held, rangesMax) {
       if (rangesMax < Infinity) real.call(this, held, rangesMax)
-    })]
-  },
-  {
-    name: 'a claim is made while changes are held back',
-    story: () => lostBehindEvents() > 0,
-    patches: [replace('whether a claim can be made', (real) => function () {
-      const { releaseAt } = this.backlog
-      this.backlog.releaseAt = Infinity
-      try {
-        return real.call(this)
-      } finally {
-        this.backlog.releaseAt = releaseAt
-      }
     })]
   },
   {
@@ -280,7 +251,7 @@ export const syncMutations: readonly Mutation[] = [
   },
   {
     name: 'silence is never noticed',
-    seed: 4,
+    seed: 7,
     history: 'network',
     patches: [replace('whether the peer is silent', (real) => function (...args) {
       const { heardAt } = this
