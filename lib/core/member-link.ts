@@ -94,7 +94,8 @@ export class MemberLink implements SessionMembers {
   }
 
   sent(frame: Frame): void {
-    if (this.exchange?.hasUnsent === true && [frame].flat().some((one) => 'a' in one && (one.y ?? one.p) !== undefined)) {
+    const { ackSender } = this.session.sender
+    if (this.exchange?.hasUnsent === true && [frame].flat().some((one) => 'a' in one && ackSender.isCheckpoint(one))) {
       this.exchange.claimed()
     }
   }

@@ -46,7 +46,7 @@ export type Have = {
   p?: true
   /** The vector continues in the next `have`. */
   o?: true
-  /** Authors whose changes reach the sender sooner through other peers, with its positions. */
+  /** Above 0: hold back this author's changes; the sender is this far from it. 0: send them. */
   e?: Record<AuthorKey, number>
 }
 

@@ -27,11 +27,13 @@ import { AckSender } from '../../lib/gossip/sync/ack-sender.js'
 import { Backlog } from '../../lib/gossip/sync/backlog.js'
 import { Handshake } from '../../lib/gossip/sync/handshake.js'
 import { Heartbeat } from '../../lib/gossip/sync/heartbeat.js'
+import { HeldBack } from '../../lib/gossip/sync/held-back.js'
 import { JournalBarrier } from '../../lib/gossip/sync/journal-barrier.js'
 import { Peer } from '../../lib/gossip/sync/peer.js'
 import { Peers } from '../../lib/gossip/sync/peers.js'
 import { Receiver } from '../../lib/gossip/sync/receiver.js'
 import { Refusals } from '../../lib/gossip/sync/refusals.js'
+import { Routes } from '../../lib/gossip/sync/routes.js'
 import { Sender } from '../../lib/gossip/sync/sender.js'
 import { Session } from '../../lib/gossip/sync/session.js'
 import { BudgetKind } from '../../lib/kinds/budget.js'
@@ -99,6 +101,13 @@ export const places = {
   'which changes of an author a catch-up sends': method(Backlog, (it) => it['serveAuthor']),
   'where a full pass starts': method(Backlog, (it) => it.beginPass),
   'when held-back changes are sent': method(Backlog, (it) => it.release),
+  'when the peer has acknowledged held-back changes': method(HeldBack, (it) => it.acknowledge),
+  'what follows when held-back changes are overdue': method(HeldBack, (it) => it.expire),
+  'whether held-back changes supersede those of other authors': getter(HeldBack, (it) => it.supersedesOthers),
+  'which authors are claimed while changes are held back': method(AckSender, (it) => it['canClaim']),
+  'whether a have message is a checkpoint': method(AckSender, (it) => it.isCheckpoint),
+  'what follows for routes when a session ends': method(Routes, (it) => it.remove),
+  'how the offer of a route is handled': method(Routes, (it) => it.offered),
   'how a repaired change is resent': method(Backlog, (it) => it.repeat),
   'what is sent together with a change': method(Backlog, (it) => it['put']),
   'what the next have message says': method(AckSender, (it) => it.nextHave),
@@ -177,6 +186,7 @@ export const places = {
   'what follows when an event is dropped': method(EventBuffer, (it) => it.drop),
   'how the oldest event is dropped': method(EventBuffer, (it) => it['dropOldest']),
   'up to where all peers were sent the events': getter(EventBuffer, (it) => it['servedTo']),
+  'from where events are held back': getter(EventBuffer, (it) => it['heldFrom']),
   'how a topic records an event': method(Topic, (it) => it.add),
   'whether an event was dropped already': method(Topic, (it) => it.isSpent),
   'how a topic is restored from the journal': method(Topic, (it) => it.restore),
