@@ -6,7 +6,8 @@
 import { check, checkOptions, hasCalls, text } from '../core/options.js'
 import { misuse } from '../errors.js'
 import type { BasicStore } from '../store/basic.js'
-import { RateWindow, type Hits } from './rate-window.js'
+import type { ExpiringCounter as Counter } from '../store/expiring.js'
+import { counterOf, hit, hitsOf, refund, type Hits } from './rate-counter.js'
 
 /** The options of `rateLimitStore` and `fastifyRateLimitStore`. */
 export type RateLimitOptions = {
@@ -27,7 +28,7 @@ export type RateLimitStore = {
 type Callback = (error: Error | null, result?: { current: number; ttl: number }) => void
 type Call = (key: string, callback: Callback, windowMs: number) => void
 type FastifyStore = { incr: Call; read: Call; decr: Call; child(route: object): FastifyStore }
-type Route = { continueExceeding?: boolean; exponentialBackoff?: boolean; routeInfo?: { method?: string; url?: string } }
+type Route = { timeWindow?: unknown; routeInfo?: { method?: string; url?: string }; [option: string]: unknown }
 
 /** The option `store` of `@fastify/rate-limit`. */
 export type FastifyRateLimitStore = new (options: object) => FastifyStore
@@ -36,12 +37,12 @@ export type FastifyRateLimitStore = new (options: object) => FastifyStore
  * Returns a store for one limiter of express-rate-limit or hono-rate-limiter. Any string is a key.
  * If `store` is full or closed, a hit throws `ERR_FULL` or `ERR_CLOSED` to the limiter.
  *
- * @throws GossipError `ERR_OPTION`
+ * @throws GossipError `ERR_OPTION`, also if `store` was created without `kinds: [expiringCounter]`.
  */
 export function rateLimitStore(store: BasicStore, options: RateLimitOptions = {}): RateLimitStore {
-  const prefix = prefixOf(store, options, 'rateLimitStore')
+  const prefix = checkedPrefix(store, options, 'rateLimitStore')
   let windowMs = 60_000
-  const windowOf = (key: string): RateWindow => new RateWindow(store, `${prefix}${key}`, windowMs)
+  const counter = (key: string): Counter => counterOf(store, `${windowMs}/${prefix}${key}`)
   return {
     prefix,
     init(limiter) {
@@ -49,40 +50,38 @@ export function rateLimitStore(store: BasicStore, options: RateLimitOptions = {}
       // By this, express-rate-limit tells two limiters from one that counts a request twice.
       this.prefix = `${windowMs}/${prefix}`
     },
-    get: (key) => windowOf(key).read(),
-    increment: (key) => windowOf(key).hit(),
-    decrement: (key) => void windowOf(key).refund(),
-    resetKey: (key) => windowOf(key).reset()
+    get: (key) => hitsOf(counter(key)),
+    increment: (key) => hit(counter(key), windowMs),
+    decrement: (key) => void refund(counter(key), windowMs),
+    resetKey: (key) => void counter(key).clear()
   }
 }
 
 /**
- * Returns a store for `@fastify/rate-limit`, which behaves like `rateLimitStore`. A route with its
- * own limit counts separately.
- *
- * @throws GossipError `ERR_OPTION`; Fastify throws it for `continueExceeding` and
- * `exponentialBackoff`.
+ * Like `rateLimitStore`, for `@fastify/rate-limit`. A route with its own limit counts separately.
+ * The options `continueExceeding` and `exponentialBackoff` make Fastify throw `ERR_OPTION`.
  */
 export function fastifyRateLimitStore(store: BasicStore, options: RateLimitOptions = {}): FastifyRateLimitStore {
-  const prefix = prefixOf(store, options, 'fastifyRateLimitStore')
+  const prefix = checkedPrefix(store, options, 'fastifyRateLimitStore')
   return class Store implements FastifyStore {
-    readonly #prefix: string
-    readonly incr = this.#call((window) => window.hit())
-    readonly read = this.#call((window) => window.read())
-    readonly decr = this.#call((window) => window.refund())
-    readonly child = (route: Route): FastifyStore => new Store(route)
+    readonly incr = this.#call(hit)
+    readonly read = this.#call(hitsOf)
+    readonly decr = this.#call(refund)
+    readonly child = (route: object): FastifyStore => new Store(route)
+    readonly #scope: string
 
-    constructor(route: Route) {
-      const refused = (['continueExceeding', 'exponentialBackoff'] as const).find((name) => route[name] === true)
+    constructor(given: object) {
+      const { timeWindow, routeInfo: { method = '', url = '' } = {}, ...route } = given as Route
+      const refused = ['continueExceeding', 'exponentialBackoff'].find((name) => route[name] === true)
       if (refused !== undefined) throw misuse(`fastifyRateLimitStore cannot extend a window: remove the option ${refused}`)
-      this.#prefix = route.routeInfo === undefined ? prefix : `${prefix}${route.routeInfo.method} ${route.routeInfo.url} `
+      this.#scope = `${typeof timeWindow === 'number' ? timeWindow : ''}/${prefix}${method} ${url} `
     }
 
-    #call(act: (window: RateWindow) => Hits | undefined): Call {
+    #call(act: (counter: Counter, windowMs: number) => Hits | undefined): Call {
       return (key, callback, windowMs) => {
         let hits: Hits | undefined
         try {
-          hits = act(new RateWindow(store, `${this.#prefix}${key}`, windowMs))
+          hits = act(counterOf(store, `${this.#scope}${key}`), windowMs)
         } catch (error) {
           return callback(error as Error)
         }
@@ -92,8 +91,9 @@ export function fastifyRateLimitStore(store: BasicStore, options: RateLimitOptio
   }
 }
 
-function prefixOf(store: BasicStore, options: RateLimitOptions, callee: string): string {
-  check(`the first argument of ${callee}`, ['a store, such as node.store', (one) => hasCalls(one, ['counter'])], store)
+function checkedPrefix(store: BasicStore, options: RateLimitOptions, callee: string): string {
+  check(`the first argument of ${callee}`, ['a store, such as node.store', (one) => hasCalls(one, ['use'])], store)
   checkOptions(options, { prefix: text }, callee)
+  counterOf(store, '') // Throws if the store lacks the kind.
   return options.prefix ?? ''
 }

@@ -5,6 +5,7 @@ const { readdirSync } = require('node:fs')
 const { dirname, join } = require('node:path')
 const { afterEach, mock } = require('node:test')
 const { createStore } = require('pull-gossip')
+const { expiringCounter } = require('pull-gossip/kinds')
 const { fastifyRateLimitStore } = require('pull-gossip/rate-limit')
 
 // The tests move Date, and count timers.
@@ -13,7 +14,7 @@ const time = { now: () => Date.now(), soon: () => {}, after: () => () => {} }
 const localStore = require.resolve('@fastify/rate-limit/store/LocalStore')
 require(localStore)
 require.cache[localStore].exports = function (continueExceeding, exponentialBackoff) {
-  const Store = fastifyRateLimitStore(createStore({ host: 'a', time, now: time.now }))
+  const Store = fastifyRateLimitStore(createStore({ host: 'a', time, now: time.now, kinds: [expiringCounter] }))
   return new Store({ continueExceeding, exponentialBackoff })
 }
 

@@ -9,6 +9,7 @@ import fastify from 'fastify'
 import { Hono } from 'hono'
 import { rateLimiter } from 'hono-rate-limiter'
 import { createStore } from 'pull-gossip'
+import { expiringCounter } from 'pull-gossip/kinds'
 import { fastifyRateLimitStore, rateLimitStore } from 'pull-gossip/rate-limit'
 
 const windowMs = 3_600_000
@@ -27,7 +28,8 @@ const apps = {
   },
   hono(store) {
     const app = new Hono()
-    app.use(rateLimiter({ windowMs, limit: 3, skipFailedRequests: true, keyGenerator: () => 'ann', store: rateLimitStore(store) }))
+    const keyGenerator = () => 'ann'
+    app.use(rateLimiter({ windowMs, limit: 3, skipFailedRequests: true, keyGenerator, store: rateLimitStore(store) }))
     app.get('/', (context) => context.text(''))
     return (path) => app.request(path)
   },
@@ -43,7 +45,7 @@ const apps = {
 }
 
 for (const [name, create] of Object.entries(apps)) {
-  const stores = ['a', 'b'].map((host) => createStore({ host }))
+  const stores = ['a', 'b'].map((host) => createStore({ host, kinds: [expiringCounter] }))
   const [left, right] = stores.map((store) => store.createStream())
   left.sink(right.source)
   right.sink(left.source)
@@ -54,6 +56,7 @@ for (const [name, create] of Object.entries(apps)) {
     await stores[i % 2].settled()
   }
   const retryS = Number(responses.at(-1).headers.get('retry-after'))
-  console.log(name, ...responses.map(({ status }) => status), retryS > 3_400 && retryS <= 3_600 ? 'retry within the hour' : retryS)
+  const retry = retryS > 3_400 && retryS <= 3_600 ? 'retry within the hour' : retryS
+  console.log(name, ...responses.map(({ status }) => status), retry)
   await Promise.all(stores.map((store) => store.close()))
 }

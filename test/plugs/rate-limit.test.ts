@@ -5,11 +5,13 @@ import test from 'tape'
 import type { Store } from '../../index.js'
 import { fastifyRateLimitStore, rateLimitStore, type RateLimitStore } from '../../lib/plugs/rate-limit.js'
 import { Chance, Network, type HostOptions } from '../../lib/sim/index.js'
+import { expiringCounter } from '../../lib/store/kinds.js'
 import { Clock } from '../clock.js'
 import { storeAt } from '../stores.js'
 import { codeOf, thrown } from '../thrown.js'
 
 const windowMs = 60_000
+const kinds = [expiringCounter]
 
 function limiterOf(store: Store, ms = windowMs, prefix?: string): RateLimitStore {
   const limiter = rateLimitStore(store, { prefix })
@@ -24,7 +26,7 @@ function hits(limiter: RateLimitStore, count: number, key = 'ann'): number | und
 
 /** Three linked hosts. `at` returns a limiter on the present store of a host. */
 function threeHosts(optionsOfC: HostOptions = {}): { network: Network; at: (host: string) => RateLimitStore } {
-  const network = new Network()
+  const network = new Network({ hosts: { kinds } })
   network.add('a')
   network.add('b')
   network.add('c', optionsOfC)
@@ -36,7 +38,7 @@ function threeHosts(optionsOfC: HostOptions = {}): { network: Network; at: (host
 test('answers like INCR with PEXPIRE, whatever calls and pauses follow each other', (t) => {
   for (const ms of [1, 7, 1_000, windowMs, 86_400_000]) {
     const [clock, chance] = [new Clock(), new Chance(ms)]
-    const store = storeAt(clock, 'a')
+    const store = storeAt(clock, 'a', { kinds })
     const limiter = limiterOf(store, ms)
     let model: { totalHits: number; endAt: number } | undefined
     const wrong: string[] = []
@@ -46,8 +48,9 @@ test('answers like INCR with PEXPIRE, whatever calls and pauses follow each othe
       const call = chance.pick(['increment', 'increment', 'increment', 'increment', 'decrement', 'resetKey'] as const)
       const answer = limiter[call]('ann') ?? limiter.get('ann')
       if (call === 'increment') model = { totalHits: (model?.totalHits ?? 0) + 1, endAt: model?.endAt ?? store.now() + ms }
-      else if (model !== undefined) model.totalHits = call === 'resetKey' ? 0 : Math.max(0, model.totalHits - 1)
-      const expected = model?.totalHits ? `${model.totalHits} until ${model.endAt}` : 'none'
+      else if (call === 'resetKey') model = undefined
+      else if (model !== undefined) model.totalHits = Math.max(0, model.totalHits - 1)
+      const expected = model ? `${model.totalHits} until ${model.endAt}` : 'none'
       const actual = answer ? `${answer.totalHits} until ${answer.resetTime.getTime()}` : 'none'
       if (actual !== expected) wrong.push(`step ${step}, ${call}: ${actual} instead of ${expected}`)
     }
@@ -57,7 +60,7 @@ test('answers like INCR with PEXPIRE, whatever calls and pauses follow each othe
 })
 
 test('counts each key separately when keys are empty, long, not valid Unicode or look like names', (t) => {
-  const store = storeAt(new Clock(), 'a')
+  const store = storeAt(new Clock(), 'a', { kinds })
   const limiter = limiterOf(store)
   const long = 'x'.repeat(100_000)
   const keys = ['', '\0', '\n', '__proto__', '/', '#', '\ud800', '\ud801', '\ufffd', '😀'.repeat(33), long, `${long}y`]
@@ -70,7 +73,7 @@ test('counts each key separately when keys are empty, long, not valid Unicode or
 })
 
 test('counts separately when limiters differ in prefix or window', (t) => {
-  const store = storeAt(new Clock(), 'a')
+  const store = storeAt(new Clock(), 'a', { kinds })
   const limiters = [limiterOf(store), limiterOf(store, 1_000), limiterOf(store, windowMs, 'login:'), limiterOf(store)]
   t.deepEqual(limiters.map((limiter) => hits(limiter, 1)), [1, 1, 1, 2])
   t.equal(new Set(limiters.map(({ prefix }) => prefix)).size, 3, 'and shows that in the property prefix')
@@ -124,9 +127,44 @@ test('grants no extra hits when two hosts reset a key at the same time', (t) => 
   t.end()
 })
 
+test('grants no extra hits when two hosts refund the same hit', (t) => {
+  const { network, at } = threeHosts()
+  hits(at('a'), 1)
+  network.run(1_000)
+  at('b').decrement('ann')
+  at('c').decrement('ann')
+  network.run(1_000)
+  t.deepEqual([at('a').get('ann')?.totalHits, hits(at('a'), 1), hits(at('a'), 1)], [0, 1, 2])
+  t.end()
+})
+
+test('counts each route of Fastify separately, also when its window changes from hit to hit', (t) => {
+  const store = storeAt(new Clock(), 'a', { kinds })
+  const global = new (fastifyRateLimitStore(store))({ timeWindow: () => 0 })
+  const routeOf = (method: string, url: string): typeof global => global.child({ routeInfo: { method, url } })
+  const stores = [global, global, routeOf('GET', '/a'), routeOf('GET', '/b'), routeOf('PUT', '/a'), routeOf('GET', '/a')]
+  const counts: unknown[] = []
+  stores.forEach((one, i) => one.incr('ann', (_, result) => counts.push(result?.current), windowMs - i))
+  t.deepEqual(counts, [1, 2, 1, 1, 1, 2])
+  t.end()
+})
+
+test('keeps its keys from a peer that is not a server', (t) => {
+  const network = new Network({ hosts: { kinds } })
+  const { store } = network.add('server', { authorize: () => ({ server: false }) })
+  const page = network.add('page')
+  network.link('server', 'page')
+  hits(limiterOf(store), 1)
+  hits(limiterOf(store), 1, 'x'.repeat(1_000))
+  store.counter('votes').increment()
+  network.run(1_000)
+  t.deepEqual(page.store.names().map(({ name }) => name), ['votes'])
+  t.end()
+})
+
 test('throws ERR_FULL for a new key when the store is full, counts known keys, and recovers', (t) => {
   const clock = new Clock()
-  const store = storeAt(clock, 'a', { limits: { cellsMax: 10 } })
+  const store = storeAt(clock, 'a', { kinds, limits: { cellsMax: 10 } })
   const limiter = limiterOf(store)
   for (let key = 0; key < 10; key += 1) limiter.increment(String(key))
   t.equal(thrown(() => limiter.increment('new')), 'ERR_FULL')
@@ -134,16 +172,17 @@ test('throws ERR_FULL for a new key when the store is full, counts known keys, a
   const answers: string[] = []
   new (fastifyRateLimitStore(store))({}).incr('new', (error) => answers.push(codeOf(error)), windowMs)
   t.deepEqual(answers, ['ERR_FULL'], 'Fastify gets it by its callback')
-  clock.run(windowMs + 32 * 60_000)
+  clock.run(windowMs + 60_000)
   t.equal(hits(limiter, 1, 'new'), 1)
   t.end()
 })
 
-test('refuses what is not a store, an unknown option and a window that is not valid', (t) => {
-  const store = storeAt(new Clock(), 'a')
+test('refuses what is not a store or lacks the kind, an unknown option and a window that is not valid', (t) => {
+  const store = storeAt(new Clock(), 'a', { kinds })
   for (const create of [rateLimitStore, fastifyRateLimitStore]) {
     t.throws(() => create({ store } as never), /ERR_OPTION: the first argument of \w+ must be a store, such as node.store/)
     t.throws(() => create(store, { resetExpiryOnChange: true } as never), /ERR_OPTION: .*resetExpiryOnChange/)
+    t.throws(() => create(storeAt(new Clock(), 'b')), /ERR_OPTION: .*expiring-counter.*kinds/)
     t.throws(() => create(store, { prefix: 1 } as never), /ERR_OPTION: prefix must be a string/)
   }
   for (const ms of [0, -1, NaN, Infinity, '1m' as never]) {

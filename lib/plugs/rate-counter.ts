@@ -1,0 +1,40 @@
+/**
+ * Counts the hits of a rate limit's keys, each in an expiring counter that only servers may read.
+ */
+import { serverPrefix } from '../log/server-names.js'
+import { sha256 } from '../log/sha256.js'
+import { isText } from '../log/text.js'
+import type { BasicStore } from '../store/basic.js'
+import { expiringCounter, type ExpiringCounter } from '../store/expiring.js'
+
+/** The hits of a key at all hosts, as known to this host, and the end of its window. */
+export type Hits = { totalHits: number; resetTime: Date }
+
+/** A longer key is hashed. All hosts must agree on it, so it does not depend on `nameBytesMax`. */
+const keyBytesMax = 200
+
+/** Returns the counter of any string. */
+export function counterOf(store: BasicStore, key: string): ExpiringCounter {
+  // JSON escapes lone surrogates, which UTF-8 would make equal.
+  const id = isText(key, keyBytesMax) ? `/${key}` : `#${sha256(new TextEncoder().encode(JSON.stringify(key)))}`
+  return store.use(expiringCounter, `${serverPrefix}rate-limit${id}`)
+}
+
+/** Returns undefined outside a window. */
+export function hitsOf({ value, expire }: ExpiringCounter): Hits | undefined {
+  return expire === null ? undefined : { totalHits: Math.max(0, value), resetTime: new Date(expire) }
+}
+
+/** Counts a hit, which begins a window of `ttlMs` if there is none. */
+export function hit(counter: ExpiringCounter, ttlMs: number): Hits {
+  // The value is negative if several hosts have refunded the same hit.
+  counter.increment(1 - Math.min(0, counter.value), { ttlMs })
+  // The window may have ended since the write.
+  return hitsOf(counter) ?? { totalHits: 1, resetTime: new Date() }
+}
+
+/** Takes back a hit, if there is one. */
+export function refund(counter: ExpiringCounter, ttlMs: number): Hits | undefined {
+  if (counter.value > 0) counter.decrement(1, { ttlMs })
+  return hitsOf(counter)
+}
