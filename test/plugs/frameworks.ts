@@ -4,6 +4,7 @@
  */
 import { execFile } from 'node:child_process'
 import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -11,8 +12,8 @@ import test from 'tape'
 import { deadlineMs } from '../deadline.js'
 import { lack } from '../lack.js'
 
-// Imported by URL, because the compiled test lies in another folder.
-const { install, pack } = await import(new URL('../package.mjs', import.meta.url).href) as typeof import('../package.mjs')
+// Not imported, because the compiled test lies in another folder. During an `await`, tape could finish without tests.
+const { install, pack } = createRequire(import.meta.url)('../package.mjs') as typeof import('../package.mjs')
 
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 const frameworks = join(root, 'test/plugs/node_modules')

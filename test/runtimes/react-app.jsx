@@ -1,9 +1,10 @@
 /**
  * The app of react.test.ts, for its server and its page. `source` makes handles, like a client.
- * Every component makes its handle anew in each render.
+ * Every component makes its handle anew in each render. The test writes vote.jsx from the docs.
  */
 import { StrictMode, useEffect, useState } from 'react'
 import { useValue } from 'pull-gossip/react'
+import { Vote } from './vote.jsx'
 
 /** What the test reads in the page. */
 export const seen = { cells: new Set(), effects: 0, subscriptions: 0 }
@@ -59,6 +60,7 @@ export function App({ source }) {
     <StrictMode>
       <Votes source={source} /><Note source={source} /><Settings source={source} /><Choice source={source} />
       {Array.from({ length: 1_000 }, (_, i) => <Cell key={i} source={source} i={i} />)}
+      <nav><Vote /></nav>
     </StrictMode>
   )
 }

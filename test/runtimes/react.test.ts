@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -13,6 +13,7 @@ import { build } from 'esbuild'
 import { chromium, type Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import type { Store } from '../../index.js'
+import type { Client } from '../../lib/client/index.js'
 import { useValue } from '../../lib/plugs/react.js'
 import { ws } from '../../lib/node/index.js'
 import { args, executablePath, host, inPage, pageOf, root, skip as noChromium } from '../chromium.js'
@@ -35,6 +36,8 @@ if (!skip) {
     symlinkSync(join(here, 'node_modules', name), join(project, 'node_modules', name), 'junction')
   }
   copyFileSync(join(here, 'react-app.jsx'), join(project, 'app.jsx'))
+  const docs = readFileSync(join(root, 'docs/without-redis.md'), 'utf8')
+  writeFileSync(join(project, 'vote.jsx'), /^```jsx\n(.*?)^```$/ms.exec(docs)?.[1] ?? '')
   // Hot reload must be set up before react-dom is loaded.
   writeFileSync(join(project, 'refresh.js'), "import refresh from 'react-refresh/runtime'\nrefresh.injectIntoGlobalHook(window)")
 }
@@ -44,7 +47,9 @@ const sources = {
   store: `import { createNode } from 'pull-gossip/browser'
     import { register } from 'pull-gossip/kinds'
     const { store } = createNode({ connect: '/gossip', kinds: [register] })
-    const source = { counter: (name) => store.counter(name), register: (name) => store.use(register, name) }`
+    const source = { counter: (name) => store.counter(name), register: (name) => store.use(register, name) }`,
+  client: `import { createClient } from 'pull-gossip/client'
+    const source = createClient()`
 }
 
 async function bundled(platform: 'node' | 'browser', contents: string): Promise<string> {
@@ -72,7 +77,7 @@ const renderedOnce = (): Promise<string> => rendering ??= rendered()
 
 /** Serves the app with a node, and opens it. An error in the page, such as a mismatch, fails the test. */
 async function opened(t: Test, source: string): Promise<{ page: Page; store: Store }> {
-  const html = `<!doctype html><main>${await renderedOnce()}</main><aside></aside><script type="module" src="/page.js"></script>`
+  const html = `<!doctype html><main>${await renderedOnce()}</main><aside></aside><script type=module src=page.js></script>`
   const script = await bundled('browser', `import './refresh.js'
     import refresh from 'react-refresh/runtime'
     import { createElement } from 'react'
@@ -92,7 +97,8 @@ async function opened(t: Test, source: string): Promise<{ page: Page; store: Sto
   // The browser closes first, because its page would dial a closed server again and log the failure.
   t.teardown(() => browser.close())
   const page = await pageOf(t, await browser.newContext())
-  const { store } = nodeOf(t, 'site', { listen: `ws://${origin}/gossip`, transports: { ws: ws({ server }) } })
+  const journal = mkdtempSync(join(project, 'journal-'))
+  const { store } = nodeOf(t, 'site', { listen: `ws://${origin}/gossip`, transports: { ws: ws({ server }) }, journal })
   t.teardown(() => void server.close())
   store.counter('votes').increment(2)
   store.register('note').write('ad')
@@ -103,7 +109,7 @@ async function opened(t: Test, source: string): Promise<{ page: Page; store: Sto
 
 test('renders initial values on a server, or the value that it is given', { skip }, async (t) => {
   const cells = '<i>0</i>'.repeat(1_000)
-  t.equal(await renderedOnce(), `<button>0 7</button><input value=""/><output></output><b>none</b>${cells}`)
+  t.equal(await renderedOnce(), `<button>0 7</button><input value=""/><output></output><b>none</b>${cells}<nav><button>0</button></nav>`)
 })
 
 for (const [kind, source] of Object.entries(sources)) {
@@ -117,6 +123,8 @@ for (const [kind, source] of Object.entries(sources)) {
     await shows('button', '2 2', 'hydrates without a mismatch')
     await page.click('button')
     await shows('button', '3 3', 'shows a write of the page')
+    await page.click('nav button')
+    await shows('nav', '4', 'runs the component of the docs')
 
     await shows('input', 'ad', 'shows a register')
     await page.focus('input')
@@ -160,12 +168,15 @@ test('refuses what is not a handle', (t) => {
 })
 
 /** Compiled, never called. */
-export function useTypes(store: Store): [number, number | undefined, number, string[], string | undefined] {
+export function useTypes(store: Store, client: Client): unknown[] {
   const maybe = store.coherent ? store.counter('n') : null
   const note = store.register('note', { check: (value) => typeof value === 'string' })
   // @ts-expect-error A counter has no strings.
   useValue(store.counter('n'), '7')
   // @ts-expect-error Without a handle, the result is undefined.
   useValue(maybe).toFixed()
-  return [useValue(store.counter('n')), useValue(maybe), useValue(maybe, 7), useValue(store.set('s')), useValue(note)]
+  return [
+    useValue(store.counter('n')), useValue(maybe, 7), useValue(store.set('s')), useValue(note), useValue(client.status).pending,
+    useValue(client.list<string>('chat/'))
+  ] satisfies [number, number, string[], string | undefined, number, [string, string][]]
 }
