@@ -64,11 +64,11 @@ function node(cwd: string, ...args: string[]): Promise<End> {
 
 test('each block is code that runs here, a command, a picture, or a file that another test checks', (t) => {
   // test/cli/operations.test.ts has the files of systems, test/page/browser-node.test.ts runs the scripts of pages, test/docs/python.test.ts those in Python.
-  // test/docs/sharing.test.ts runs the server of docs/sharing.md.
+  // test/docs/sharing.test.ts runs the server of docs/sharing.md, and test/plugs/without-redis.test.ts the code of docs/without-redis.md.
   // test/runtimes runs the React code of docs/frameworks.md. No test builds its code for Next.js, Nuxt and Angular: that would take minutes.
-  t.deepEqual([...new Set(blocks.map(({ language }) => language))].sort(), ['dockerfile', 'html', 'ini', 'js', 'python', 'sh', 'text', 'ts', 'yaml'])
+  t.deepEqual([...new Set(blocks.map(({ language }) => language))].sort(), ['dockerfile', 'html', 'ini', 'js', 'jsx', 'python', 'sh', 'text', 'ts', 'yaml'])
   const pathsWith = (wanted: string): string[] => pages.filter((page) => page.blocks.some(({ language }) => language === wanted)).map(({ path }) => path)
-  t.deepEqual([pathsWith('js'), pathsWith('python')], [['docs/browsers.md', 'docs/budgets.md', 'docs/frameworks.md', 'docs/sharing.md'], ['docs/recipes.md']])
+  t.deepEqual([pathsWith('js'), pathsWith('python')], [['docs/browsers.md', 'docs/budgets.md', 'docs/frameworks.md', 'docs/sharing.md', 'docs/without-redis.md'], ['docs/recipes.md']])
   for (const page of pages) t.equal([...page.text.matchAll(/^ *```/gm)].length, 2 * page.blocks.length, `no block of ${page.path} was overlooked`)
   for (const { text, heading } of programs) t.match(text, /\/\/ prints: ./, `the code under "${heading}" says what it prints`)
   t.end()
