@@ -57,7 +57,7 @@ test('five processes count alike to the last word, through a cut link and a kill
   const job = new Program(t, program, ...once, '--corpus', corpus(t), ...pace)
   t.deepEqual(await job.end, { code: 0, signal: null }, 'it ended well')
   t.equal(job.err, '', 'nothing went to stderr')
-  const story = ['the ring is closed', 'CUT', 'all of it claimed by', 'KILLED γ', 'RESTARTED γ', 'HEALED', 'all hosts hold', 'EQUAL: ']
+  const story = ['the mesh is complete', 'CUT', 'all of it claimed by', 'KILLED γ', 'RESTARTED γ', 'HEALED', 'all hosts hold', 'EQUAL: ']
   const places = story.map((what) => job.out.indexOf(what))
   t.ok(places.every((place, i) => place > (places[i - 1] ?? -1)), 'everything happened, one after the other')
   const total = (filesMax * wordsPerFile).toLocaleString('en')
@@ -66,8 +66,11 @@ test('five processes count alike to the last word, through a cut link and a kill
   t.equal(job.out.match(new RegExp(`^ +${filesMax} files, the last of them package\\d+/`, 'gm'))?.length, 5, 'which files have words, and which came last')
   t.equal(job.out.match(/^ +longest: größe112 \(8 in package0\/README\.md\)$/gm)?.length, 5, 'and what is longest')
   t.match(job.out, new RegExp(`^EQUAL: every counter .*, and so are the set of ${filesMax} files and the longest words\\.$`, 'm'))
-  const twice = /link to ., 2 connections: in [\d,]+ bytes, [\d,]+ changes, out [\d,]+ bytes/g
-  t.equal(job.out.match(twice)?.length, 4, 'links that broke say so')
+  t.equal(job.out.match(/^ +link to /gm)?.length, 20, 'each host has found the four others')
+  const again = (peer: string): number => {
+    return job.out.match(new RegExp(`link to ${peer}, [2-9] connections: in [\\d,]+ bytes, [\\d,]+ changes, out [\\d,]+ bytes`, 'g'))?.length ?? 0
+  }
+  t.ok(again('γ') === 4 && again('α') > 0 && again('β') > 0, 'links that broke say so')
   t.match(job.out, /s  α [\d,]+ words, lag [\d,]+/, 'it told how far it was')
   t.equal(new Set(pids(job.out)).size, 6, 'the host that was killed came back as another process')
   t.deepEqual(pids(job.out).filter(lives), [], 'no process is left')
@@ -89,7 +92,7 @@ test('text that grew while it was counted makes the job fail and name the word',
 test('fails the demo and leaves no process when a host dies unexpectedly', async (t) => {
   const job = new Program(t, program, ...once, '--corpus', corpus(t), ...pace)
   const [, pid] = await job.says(/β is process (\d+) /)
-  await job.says(/the ring is closed/)
+  await job.says(/the mesh is complete/)
   process.kill(Number(pid), 'SIGKILL')
   t.deepEqual(await job.end, { code: 1, signal: null })
   t.match(job.out, /FAILED: β ended unasked \(SIGKILL\)/)
@@ -107,7 +110,7 @@ test('an interrupted job ends its hosts and fails', async (t) => {
 
 test('a job that is killed takes its hosts with it', async (t) => {
   const job = new Program(t, program, ...once, '--corpus', corpus(t), ...pace)
-  await job.says(/the ring is closed/)
+  await job.says(/the mesh is complete/)
   job.signal('SIGKILL')
   // Its hosts write to the same pipe, which closes when the last of them is gone.
   t.deepEqual(await job.end, { code: null, signal: 'SIGKILL' })

@@ -34,7 +34,7 @@ test('five hosts appear; a link is cut by a click and the flag turns; it is heal
   const page = await opened(t, url)
   await flag(page, 'coherent')
   t.equal(await page.locator('.host').count(), 5)
-  t.equal(await page.locator('.cable').count(), 6)
+  t.equal(await page.locator('.cable').count(), 10)
   await page.waitForSelector('.change', { state: 'attached' })
   t.pass('changes are seen travelling')
   await picture(page, 'demo')

@@ -6,7 +6,7 @@ import type { FoundWord } from './words.js'
 
 /** A message from the demo to a host. */
 export type HostCommand =
-  /** Keep a link to the neighbour at this port. */
+  /** Join the mesh through the host at this port. */
   | { type: 'dial'; port: number }
   /** Count the words of these files: once, or in an endless loop. */
   | { type: 'count'; folder: string; files: string[]; forever: boolean }

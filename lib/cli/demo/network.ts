@@ -1,5 +1,5 @@
 /**
- * Runs the demo's network: five host processes in a ring, with one extra link across it.
+ * Runs the demo's network: five host processes that form a mesh from one address.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,9 +12,12 @@ import { Child, type ChildCallbacks } from './child.js'
 export const names = ['α', 'β', 'γ', 'δ', 'ε'] as const
 export type Name = (typeof names)[number]
 
-/** The links. The first host of each pair dials. Any two hosts are at most two links apart. */
+/** The only host whose address the others are told. */
+export const seed: Name = 'γ'
+
+/** The links that the mesh makes: one for each pair of hosts. */
 export const links: readonly (readonly [Name, Name])[] = [
-  ['α', 'β'], ['β', 'γ'], ['γ', 'δ'], ['δ', 'ε'], ['ε', 'α'], ['β', 'ε']
+  ['α', 'β'], ['β', 'γ'], ['γ', 'δ'], ['δ', 'ε'], ['ε', 'α'], ['β', 'ε'], ['α', 'γ'], ['α', 'δ'], ['β', 'δ'], ['γ', 'ε']
 ]
 
 type NetworkOptions = ChildCallbacks & {
@@ -55,7 +58,7 @@ export class Network {
   async start(name: Name): Promise<Child> {
     if (this.isEnded) throw new Error('the demo has ended; no host can be started.')
     const { pace, onNote, onLoss } = this.options
-    const expect = links.flatMap(([a, b]) => (a === name ? [b] : b === name ? [a] : []))
+    const expect = names.filter((other) => other !== name)
     const options = { name, hosts: names, expect, pace, port: this.ports.get(name) ?? 0, socket: this.socket(name) }
     const lost = (error: Error): void => {
       this.children.delete(name)
@@ -70,13 +73,10 @@ export class Network {
     return child
   }
 
-  /** Makes a host dial its neighbours. Neighbours that dial this host retry by themselves. */
+  /** Tells a new process which links are cut, and the address of `seed`. */
   connect(name: Name): void {
-    for (const [a, b] of links) {
-      if (a !== name) continue
-      if (this.isCut(a, b)) this.send('cut', a, b)
-      this.send('dial', a, b)
-    }
+    for (const [a, b] of links) if (this.isCut(a, b)) this.cut(a, b)
+    if (name !== seed) this.send('dial', name, seed)
   }
 
   isCut(a: Name, b: Name): boolean {
@@ -86,11 +86,13 @@ export class Network {
   cut(a: Name, b: Name): void {
     this.cutLinks.add(a + b)
     this.send('cut', a, b)
+    this.send('cut', b, a)
   }
 
   heal(a: Name, b: Name): void {
     this.cutLinks.delete(a + b)
     this.send('heal', a, b)
+    this.send('heal', b, a)
   }
 
   async kill(name: Name): Promise<void> {

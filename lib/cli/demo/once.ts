@@ -4,7 +4,7 @@
  * Meanwhile a link is cut and healed, and a host is killed and restarted with an empty store. In
  * the end, each host must have the same counters, sets and registers as a single-process count.
  */
-import { names, Network, type Name } from './network.js'
+import { names, Network, seed, type Name } from './network.js'
 import { linesOf, verdictOf, type Screen } from './report.js'
 import { deal, listCorpus, countExpected } from './words.js'
 
@@ -36,7 +36,7 @@ async function countAndCompare(network: Network, screen: Screen, corpus: string)
 
   await network.open()
   await Promise.all(network.running.map((host) => host.until(({ coherent }) => coherent)))
-  screen.say('the ring is closed: α → β → γ → δ → ε → α, with an extra link β → ε, all coherent')
+  screen.say(`the mesh is complete: each host was told only the address of ${seed}, and found all others`)
   for (const [name, share] of shares) network.child(name)?.send({ type: 'count', folder: corpus, files: share, forever: false })
   await injectFaults(network, screen, corpus, shares)
 
@@ -65,9 +65,9 @@ async function injectFaults(network: Network, screen: Screen, corpus: string, sh
   const { counted, claimedBy } = await gamma.ask({ type: 'pause' }, 'paused')
   screen.say(`γ stopped after ${counted} of its ${gammaFiles.length} files, all of it claimed by ${claimedBy.join(' and ')}`)
   await network.kill('γ')
-  screen.say('KILLED γ')
+  screen.say('KILLED γ; the others stay together')
 
-  // The host listens on its old port, so β reconnects by itself.
+  // The host listens on its old port, so the others reconnect by themselves.
   const restarted = await network.start('γ')
   const rest = gammaFiles.slice(counted)
   network.connect('γ')

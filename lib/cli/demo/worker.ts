@@ -43,7 +43,7 @@ export class Worker {
   constructor(private readonly options: WorkerOptions) {
     const { name, expect, port } = options
     const transports = { tcp: this.transport }
-    this.node = createNode({ host: name, expect, listen: addressOf(port), transports, kinds: addedKinds })
+    this.node = createNode({ host: name, mesh: true, expect, listen: addressOf(port), transports, kinds: addedKinds })
     this.host = new Host(this.node)
     this.node.on('listening', (uri) => void this.listening(Number(uri.split(':')[2])))
     this.node.on('error', (error) => { throw error })
