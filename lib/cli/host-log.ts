@@ -40,7 +40,9 @@ export class HostLog {
     this.coherent = node.store.coherent
     this.logNewAuthor()
     this.logState()
-    if (!quiet) this.logLinks()
+    if (quiet) return
+    this.logLinks()
+    this.logMembers()
   }
 
   /** Writes one line: as JSON with its fields, or as text. */
@@ -147,6 +149,7 @@ export class HostLog {
     const { node } = this
     const { store } = node
     node.on('listening', (uri) => this.say('listening', { uri }, `${node.host} listens at ${uri}`))
+    node.on('meshProblem', (problem, why) => this.say('mesh', { problem, why }, why))
     store.on('unwritable', ({ message }) => (
       this.say('unwritable', { why: message }, `nothing more is taken in: ${message}${remedyOf(message)}`)
     ))
@@ -228,6 +231,18 @@ export class HostLog {
     // A link that is refused right after its hello makes the host briefly coherent at every retry.
     for (const event of ['coherent', 'incoherent'] as const) node.store.on(event, () => this.scheduleCoherence(true))
     node.store.on('refused', () => this.scheduleCoherence(false))
+  }
+
+  /** Logs each member that goes missing, and what becomes of it. */
+  private logMembers(): void {
+    const missing = new Set<string>()
+    this.node.on('member', ({ host, state, since }) => {
+      const wasMissing = missing.delete(host)
+      if (state === 'missing') missing.add(host)
+      if (this.ending || wasMissing === (state === 'missing')) return
+      const what = { missing: `is missing since ${moment(since)}`, there: 'is back', closed: 'has closed', left: 'left the list' }
+      this.say('member', { host, state, since }, `the member ${host} ${what[state]}`)
+    })
   }
 
   /**

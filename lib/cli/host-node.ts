@@ -1,6 +1,7 @@
 /**
  * Creates the node of a host from the flags of `pull-gossip host`.
  */
+import { checkExpected } from '../core/options.js'
 import { journalIn } from '../journal/index.js'
 import { createNode } from '../node/create.js'
 import type { GossipNode } from '../node/node.js'
@@ -15,6 +16,7 @@ import { addedKinds } from './server/added-kinds.js'
 
 export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certificates: Certificates): GossipNode {
   const { host, listen = [], connect = [], expect = [], net, pingMs, expireDefault, limit, journal: folder, durable } = flags
+  const { expectAll = false, mesh = true, advertise } = flags
   const tokens = new HiddenTokens()
   const schemes = Object.entries({ ws: ws(), wss: ws(), ...certificates.transports })
   const transports = Object.fromEntries(schemes.map(([scheme, one]) => [scheme, tokens.over(one)]))
@@ -22,10 +24,14 @@ export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certif
   const limits = limitsOf(limit)
   const journal = folder === undefined ? undefined : journalIn(folder, { durable, limits })
   try {
-    return createNode({
-      host, listen, connect: connect.map((one) => one.split('|').map((address) => tokens.hide(address.trim()))), expect, net, key,
+    checkExpected(expect, host)
+    const node = createNode({
+      host, listen, connect: connect.map((one) => one.split('|').map((address) => tokens.hide(address.trim()))), net, key,
+      expect: expectAll ? 'all' : expect, mesh: mesh || 'passive', advertise,
       pingMs, expireDefault, limits, journal, transports, kinds: addedKinds
     })
+    if (expectAll) for (const other of expect) node.store.expect(other)
+    return node
   } catch (error) {
     journal?.close(() => {})
     throw error

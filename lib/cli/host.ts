@@ -25,6 +25,9 @@ export type HostFlags = EndpointFlags & {
   listen?: string[]
   connect?: string[]
   expect?: string[]
+  expectAll?: boolean
+  mesh?: boolean
+  advertise?: string[]
   net?: string
   keyFile?: string
   tlsCert?: string

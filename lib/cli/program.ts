@@ -8,6 +8,7 @@ import { busCommands } from './commands/bus.js'
 import { countCommand } from './commands/count.js'
 import { counterCommand } from './commands/counter.js'
 import { factCommands } from './commands/facts.js'
+import { membersCommand } from './commands/members.js'
 import { registerCommand } from './commands/register.js'
 import { decodeCommand } from './commands/decode.js'
 import { setCommand } from './commands/set.js'
@@ -49,6 +50,7 @@ and from a third
   setCommand(program)
   addedCommands(program)
   factCommands(program)
+  membersCommand(program)
   watchCommand(program)
   busCommands(program)
   countCommand(program)

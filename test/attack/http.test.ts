@@ -20,7 +20,7 @@ import { ask, events, post, read, served, until } from '../requests.js'
 
 /** A host whose HTTP may write; closed with the test. */
 async function opened(t: Test): Promise<{ host: Host; port: number; ask: (path: string, more?: RequestInit) => Promise<Response> }> {
-  const host = new Host(createNode({ host: 'α' }))
+  const host = new Host(createNode({ host: 'α', mesh: true }))
   t.teardown(() => host.close())
   await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)
   const ask = (path: string, more: RequestInit = {}): Promise<Response> => fetch(`${host.url ?? ''}${path}`, more)
@@ -211,7 +211,7 @@ test('refuses an invalid key and an empty token, without printing them', async (
 })
 
 test('counts refused links in the metrics, by the limit that they exceeded', async (t) => {
-  const host = new Host(createNode({ host: 'α', listen: 'tcp://127.0.0.1:0', limits: { pendingMax: 1 } }))
+  const host = new Host(createNode({ host: 'α', mesh: true, listen: 'tcp://127.0.0.1:0', limits: { pendingMax: 1 } }))
   t.teardown(() => host.close())
   await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: false, names: [] } }, null)
   await host.node.ready()

@@ -30,13 +30,14 @@ function helpOf(leaf: string): string {
 
 test('every command has help with an example, and the program names all of them and its exit codes', async (t) => {
   const help = await says(t, ['--help'])
-  const commands = 'host counter register set budget window distinct names peers stats health explain watch emit listen count journal demo sim bench decode'.split(' ')
+  const commands = 'host counter register set budget window distinct names peers members stats health explain watch emit listen count journal demo sim bench decode'.split(' ')
   for (const command of commands) t.match(help, new RegExp(`^  ${command} `, 'm'), command)
   for (const code of [0, 1, 2, 3, 4]) t.match(help, new RegExp(`^  ${code}  `, 'm'), `exit code ${code}`)
   t.notOk(help.includes('demo-host'), 'what is for itself is not shown')
   const below = ['counter incr', 'counter decr', 'counter get', 'register set', 'register clear', 'register get', 'set add', 'set rm', 'set clear', 'set has', 'set ls', 'journal check', 'journal export', 'journal import']
+    .concat(['members ls', 'members rm'])
     .concat(['budget grant', 'budget spend', 'budget reclaim', 'budget get', 'window add', 'window get', 'distinct add', 'distinct get'])
-  const leaves = [...commands.filter((command) => !['counter', 'register', 'set', 'budget', 'window', 'distinct', 'journal'].includes(command)), ...below]
+  const leaves = [...commands.filter((command) => !['counter', 'register', 'set', 'budget', 'window', 'distinct', 'journal', 'members'].includes(command)), ...below]
   t.deepEqual(leaves.filter((leaf) => !/Examples?:\n  \$ pull-gossip|Examples?:\n  \$ tail|Examples?:\n  \$ tcpflow/.test(helpOf(leaf))), [], 'all have examples')
   t.deepEqual(leaves.filter((leaf) => commandOf(leaf).description().includes('\n')), [], 'lines are as long as the terminal is wide')
   const { code, out, err } = await run(['counter', 'get', '--help'])

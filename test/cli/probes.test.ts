@@ -76,7 +76,7 @@ test('a host whose disk is full is alive and not ready, until there is room', as
 })
 
 test('a host whose store is closed is neither alive nor ready nor healthy', async (t) => {
-  const node = createNode({ host: 'closed' })
+  const node = createNode({ host: 'closed', mesh: true })
   const host = new Host(node)
   t.teardown(() => host.close())
   await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)

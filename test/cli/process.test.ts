@@ -212,7 +212,7 @@ test('listens for accept errors on every server, because Node would end the proc
     servers.push(this)
     return Reflect.apply(listen, this, args) as Server
   }
-  const node = createNode({ host: 'alpha', listen: 'tcp://127.0.0.1:0' })
+  const node = createNode({ host: 'alpha', mesh: true, listen: 'tcp://127.0.0.1:0' })
   const alpha = new Host(node)
   await alpha.open({ socket: [join(folderOf(t), 'socket')], http: { address: '127.0.0.1', port: 0, write: false, names: [] } }, null)
   await node.ready()
@@ -260,7 +260,7 @@ test('distinguishes a write that the full disk lacks from a refused write', asyn
 })
 
 test('reports a write as applied and a refused spend as not spent when the journal fails', async (t) => {
-  const node = createNode({ host: 'alpha', kinds: [budget] })
+  const node = createNode({ host: 'alpha', mesh: true, kinds: [budget] })
   const alpha = new Host(node, true)
   await alpha.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)
   node.store.settled = () => Promise.reject(new Error('the disk is full'))

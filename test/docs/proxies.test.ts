@@ -78,7 +78,7 @@ for (const proxy of proxies) {
   test(`hosts and pages replicate through ${command}, also after it reloads its configuration`, { skip }, async (t) => {
     const authority = new Authority()
     const { ca } = authority.of('site', { address: '127.0.0.1' })
-    const host = new Host(createNode({ host: 'web' }))
+    const host = new Host(createNode({ host: 'web', mesh: true }))
     t.teardown(() => host.close())
     await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: ['example.org'] } }, null)
     const port = await freePort()

@@ -85,7 +85,9 @@ const meanings: Partial<Record<Doubted['why'], string>> = {
   silent: 'it is connected, but has sent nothing for a while',
   unclaimed: 'it is not in step yet',
   unproven: 'it sends no checksum of its data',
-  differs: 'its data differs, and is being repaired'
+  differs: 'its data differs, and is being repaired',
+  missing: 'no host hears it; if it is gone for good, run pull-gossip members rm',
+  unlisted: 'it tells no members, so unknown hosts may be behind it; upgrade it'
 }
 
 async function health(flags: AskFlags): Promise<void> {

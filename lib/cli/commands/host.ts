@@ -20,6 +20,9 @@ export function hostCommand(program: Command): void {
       '--connect <address>', 'a peer to stay connected to, like tcp://b:4000; separate several addresses of one peer with |'
     ))
     .addOption(listFlag('--expect <host>', 'a host that is required for coherence, in addition to the peers that it connects to'))
+    .addOption(flag('--expect-all', 'require all members of the network for coherence'))
+    .addOption(flag('--no-mesh', 'dial only the --connect addresses, and tell the members no address of this host'))
+    .addOption(listFlag('--advertise <address>', 'the address at which members dial this host, if --listen is not that'))
     .addOption(textFlag('--net <name>', 'the name of the network; hosts of other networks are refused'))
     .addOption(textFlag(
       '--key-file <path>', "a file with the network's key, or with two keys on two lines during a key rotation"
@@ -50,6 +53,7 @@ Examples:
   $ pull-gossip host --host beta --connect tcp://alpha.lan:4000 --journal /var/lib/pull-gossip/beta
   $ PULL_GOSSIP_HOST=gamma PULL_GOSSIP_CONNECT=tcp://a:4000,tcp://b:4000 pull-gossip host
 
+One --connect address of any running host is enough: the host learns the other members, and dials them.
 Without --key-file, any client that reaches a listening address can join and write.
 A key does not encrypt the traffic: use tls:// for that.
 With --http-write, pages can join the network by a WebSocket at /gossip of the HTTP address.

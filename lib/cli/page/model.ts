@@ -38,7 +38,7 @@ function lineOf(a: string, peer: DemoPeer): Line {
   return { a, b: host, state: stateOf(peer), lag, rttMs, changesOut, changesIn, bytes: bytesIn + bytesOut, cuttable: false }
 }
 
-/** The network as one host knows it: its own links, and hosts it has heard of. */
+/** The network as one host knows it: its own links, the members, and other writers. */
 export function pictureOf(view: View): Picture {
   const doubts = new Map(view.doubts.map(({ host, why }) => [host, why]))
   const peers = view.peers.map(({ host, connected }): Dot => {
@@ -46,7 +46,12 @@ export function pictureOf(view: View): Picture {
     return { name: host, place: why !== undefined ? 'doubt' : connected ? 'up' : 'down', note: why ?? '' }
   })
   const self: Dot = { name: view.host, place: 'self', note: 'this host' }
-  const far = view.others.map((name): Dot => ({ name, place: 'far', note: 'no link from here' }))
+  const missing = new Set(view.members.filter(({ state }) => state === 'missing').map(({ host }) => host))
+  const others = new Set([...view.members.map(({ host }) => host), ...view.others])
+  for (const { name } of [self, ...peers]) others.delete(name)
+  const far = [...others].map((name): Dot => (
+    missing.has(name) ? { name, place: 'down', note: 'missing' } : { name, place: 'far', note: 'no link from here' }
+  ))
   return { dots: [self, ...peers, ...far], lines: view.peers.map((peer) => lineOf(view.host, peer)), centre: view.host }
 }
 

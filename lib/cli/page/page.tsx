@@ -12,7 +12,7 @@ import { get, post, unlock, whenLocked } from './api.js'
 import { Controls } from './controls.js'
 import { Foreign, plain } from './foreign.js'
 import { demoPicture, pictureOf, type Line } from './model.js'
-import { Peers, Tail } from './peers.js'
+import { Members, Peers, Tail } from './peers.js'
 import { clock, forgetRates, Rate, short } from './rates.js'
 import { follow } from './stream.js'
 import { Topology } from './topology.js'
@@ -91,6 +91,7 @@ function Host(
         />}
         <Tail lines={tail} />
         {view !== null && <Peers view={view} />}
+        {view !== null && view.members.length > 1 && <Members members={view.members} />}
       </div>
     </>
   )

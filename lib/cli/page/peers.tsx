@@ -1,7 +1,8 @@
 /**
- * Shows the peers of the host with their traffic, and the newest changes and events.
+ * Shows the host's peers with their traffic, all members, and the newest changes and events.
  */
 import type { JSX } from 'preact'
+import type { Member } from '../../node/members.js'
 import type { NodePeer } from '../../node/node.js'
 import type { TailLine, View } from '../server/view.js'
 import { Foreign } from './foreign.js'
@@ -63,6 +64,28 @@ function refusedBy({ refused, refusedByPeer }: NodePeer): string {
     ...Object.entries(refusedByPeer).map(([code, n]) => `${code} ${n} there`)
   ]
   return text.length === 0 ? '–' : text.join(', ')
+}
+
+/** Lists the missing members first. */
+export function Members({ members }: { members: readonly Member[] }): JSX.Element {
+  const missing = members.filter(({ state }) => state === 'missing')
+  return (
+    <section class="panel members" aria-label="Members">
+      <h2>Members <small>{members.length}{missing.length > 0 && `, ${missing.length} missing`}</small></h2>
+      <table aria-label="Members">
+        <thead><tr>{['host', 'state', 'addresses'].map((name) => <th key={name} scope="col">{name}</th>)}</tr></thead>
+        <tbody>
+          {[...missing, ...members.filter(({ state }) => state !== 'missing')].map(({ host, state, since, uris }) => (
+            <tr key={host} class={state === 'missing' ? 'wrong' : ''}>
+              <th scope="row"><Foreign text={host} /></th>
+              <td>{state} since {clock(since)}</td>
+              <td><Foreign text={uris.join(' ') || '–'} /></td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  )
 }
 
 export function Tail({ lines }: { lines: readonly TailLine[] }): JSX.Element {

@@ -43,6 +43,7 @@ async function metricsOf(watch: Watch): Promise<Registry> {
   collectDefaultMetrics({ register: registry })
   hostMetrics(add, watch)
   peerMetrics(add, watch)
+  memberMetrics(add, watch)
   return registry
 }
 
@@ -152,5 +153,18 @@ function peerMetrics(add: Add, watch: Watch): void {
     return labels().flatMap((peer) => {
       return traffic.refused(peer).map(({ code, by, count }) => ({ labels: { peer, code, by }, value: count }))
     })
+  })
+}
+
+function memberMetrics(add: Add, { node }: Watch): void {
+  add('members', 'Members of the network, including this host, by state: there, missing or closed.', ['state'], () => {
+    const states = node.members().map(({ state }) => state)
+    return ['there', 'missing', 'closed'].map((state) => ({
+      labels: { state }, value: states.filter((one) => one === state).length
+    }))
+  })
+  add('member_missing_since_seconds', 'When each missing member was last heard, in seconds since 1970.', ['member'], () => {
+    const missing = node.members().filter(({ state }) => state === 'missing')
+    return missing.map(({ host, since }) => ({ labels: { member: host }, value: since / 1_000 }))
   })
 }

@@ -9,6 +9,7 @@ import { batchRoute } from './batch.js'
 import { busRoutes } from './bus.js'
 import { eventRoute } from './events.js'
 import { factRoutes } from './facts.js'
+import { membersRoute } from './members.js'
 import { metricsRoute } from './metrics.js'
 import { probeRoute } from './probes.js'
 import { valueRoutes } from './values.js'
@@ -24,7 +25,7 @@ export function routesOf(watch: Watch): Route[] {
   }
   return [
     probeRoute(watch.node), ...factRoutes(watch), ...valueRoutes(watch.node.store), ...addedRoutes(watch.node.store),
-    batchRoute(watch.node.store), ...busRoutes(watch, enter),
+    batchRoute(watch.node.store), membersRoute(watch.node), ...busRoutes(watch, enter),
     eventRoute(watch, enter), viewRoute(watch, enter), metricsRoute(watch), assetRoute()
   ]
 }

@@ -2,6 +2,7 @@
  * Serves `/view`: snapshots of a host for the page, as server-sent events. Slow readers skip some.
  */
 import type { Doubt } from '../../core/coherence.js'
+import type { Member } from '../../node/members.js'
 import type { NodePeer } from '../../node/node.js'
 import type { Statistics } from '../../core/view.js'
 import type { Store } from '../../store/store.js'
@@ -29,6 +30,8 @@ export type View = {
   /** At most `hostsMax` peers. Those in doubt are never left out in favour of others. */
   peers: NodePeer[]
   peersCount: number
+  /** All members of the network, sorted by name. */
+  members: Member[]
   /** Hosts that wrote stored changes, but have no link to this host. */
   others: string[]
   statistics: Statistics
@@ -57,7 +60,7 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
     : [...all].sort((a, b) => Number(doubted.has(b.host)) - Number(doubted.has(a.host))).slice(0, hostsMax)
   return {
     host: node.host, at: Date.now(), coherent: store.coherent, since: watch.since, doubts: doubts.slice(0, hostsMax),
-    peers, peersCount: all.length,
+    peers, peersCount: all.length, members: node.members(),
     others: [...watch.hosts].filter((host) => host !== node.host && !there.has(host)), statistics: store.statistics(),
     names: directory.size, namesVersion: directory.version, changes: watch.count, writable,
     tail: [
