@@ -11,7 +11,7 @@ import { pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 
 /** What tests start beside themselves. */
-const started = ['test/flood/peer.ts', 'test/heap.ts', 'test/leaks.ts', 'test/network/host.ts', 'test/network/lost.ts', 'test/network/node.ts', 'test/network/wire.ts', 'test/sim/run.ts']
+const started = ['test/flood/peer.ts', 'test/heap.ts', 'test/leaks.ts', 'test/network/host.ts', 'test/network/lost.ts', 'test/network/member.ts', 'test/network/node.ts', 'test/network/wire.ts', 'test/sim/run.ts']
 
 /** Compiles all of it into a new folder within `place`; gives that folder. */
 export async function compile(root, place) {

@@ -37,7 +37,7 @@ const groupsMax = 4
  * Slow files, longest first, so that no long file runs alone at the end. Each has its own process. A file that is not listed takes a few seconds at most.
  */
 const firstFiles = [
-  'visits', 'page', 'lists', 'screens', 'reconnects', 'http-streams', 'browser-journal', 'cli-bus', 'network', 'day', 'pods', 'cli/words', 'leaks', 'cli', 'docs', 'cli-journal', 'released', 'released-data',
+  'visits', 'page', 'lists', 'screens', 'reconnects', 'http-streams', 'browser-journal', 'cli-bus', 'network', 'thirty', 'day', 'pods', 'cli/words', 'leaks', 'cli', 'docs', 'cli-journal', 'released', 'released-data',
   'upgrade', 'installed', 'program-doc', 'browser', 'browser-level', 'browser-node', 'carriers', 'cables', 'program-carriers', 'networks', 'cut', 'recipes', 'heap', 'journal',
   'cli/http'
 ].map(pathOf)

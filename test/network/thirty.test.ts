@@ -1,0 +1,91 @@
+/**
+ * Runs thirty processes in network namespaces as one mesh, with the default limits, through a
+ * silent partition and killed hosts.
+ *
+ * ROUNDS=20 repeats the faults; SEED chooses the hosts that they hit.
+ */
+import type { ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
+import { setTimeout as wait } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import test from 'tape'
+import { deadlineMs } from '../deadline.js'
+import { lack } from '../lack.js'
+import type { MemberOrder, MemberState } from './member.js'
+import { Network, probe } from './network.js'
+
+const machine = await probe()
+const skip = lack('missing' in machine ? machine.missing : null)
+
+const rounds = Number(process.env['ROUNDS'] ?? 1)
+const seed = Number(process.env['SEED'] ?? 1)
+const hosts = Array.from({ length: 30 }, (_, i) => `h${String(i).padStart(2, '0')}`)
+const key = 'a key that nobody can guess'
+
+/** Returns the hosts in an order that depends on the seed and the round. */
+function shuffled(round: number): string[] {
+  const rank = (host: string): number => Math.sin(seed * 7_919 + round * 104_729 + hosts.indexOf(host) * 613) * 1e4 % 1
+  return hosts.toSorted((a, b) => rank(a) - rank(b))
+}
+
+test('stays one network and counts exactly when hosts that know one address are cut apart and killed', { skip }, async (t) => {
+  t.comment(`SEED=${seed}`)
+  const network = await Network.open(new Map(hosts.map((host) => [host, null])), 'none')
+  const running = new Map<string, ChildProcess>()
+  t.teardown(async () => {
+    for (const child of running.values()) child.kill('SIGKILL')
+    await network.close()
+  })
+  const start = (host: string, known: string): void => {
+    const connect = host === known ? [] : `tcp://${network.addressOf(known)}:4000`
+    running.set(host, network.start(host, 'member', { host, key, listen: 'tcp://0.0.0.0:4000', connect }))
+  }
+  const order = async (host: string, what: MemberOrder = {}): Promise<MemberState> => {
+    const child = running.get(host) as ChildProcess
+    child.send(what)
+    return (await once(child, 'message') as [MemberState])[0]
+  }
+  const add = (some: readonly string[]): Promise<unknown> => Promise.all(some.map((host) => order(host, { add: 1 })))
+  /** Waits until each of these hosts hears exactly these hosts, misses `missing`, and holds `total`. */
+  const agree = async (what: string, some: readonly string[], total: number, missing: readonly string[] = []): Promise<void> => {
+    const wanted = { total, coherent: missing.length === 0, there: some.toSorted(), missing: missing.toSorted() }
+    const startedAt = Date.now()
+    const firstOther = async (): Promise<MemberState | undefined> => {
+      for (const host of some) {
+        const state = await order(host)
+        if (!isDeepStrictEqual(state, wanted)) return state
+      }
+      return undefined
+    }
+    let other = await firstOther()
+    for (; other !== undefined && Date.now() < startedAt + deadlineMs; other = await firstOther()) await wait(200)
+    t.deepEqual(other ?? wanted, wanted, `${what}, after ${Date.now() - startedAt} ms`)
+  }
+
+  let [known = ''] = hosts
+  let total = hosts.length
+  for (const host of hosts) start(host, known)
+  await add(hosts)
+  await agree('all have joined by one address', hosts, total)
+  for (let round = 0; round < rounds; round += 1) {
+    const others = shuffled(round).filter((host) => host !== known)
+    const [dead, left, right] = [[known, ...others.slice(0, 9)], others.slice(9, 19), others.slice(19)]
+    const living = [...left, ...right]
+    network.split(...left)
+    for (const host of dead) running.get(host)?.kill('SIGKILL')
+    await add(living)
+    await Promise.all([
+      agree('one side stays together, and misses all others', left, total + left.length, [...dead, ...right]),
+      agree('the other side does the same', right, total + right.length, [...dead, ...left])
+    ])
+    total += living.length
+    network.heal()
+    await agree('the sides are one network again, without the host whose address they knew', living, total, dead)
+    known = left[0] ?? ''
+    await order(known, { remove: dead })
+    await agree('the living are coherent once the dead are removed', living, total)
+    if (round + 1 === rounds) break
+    for (const host of dead) start(host, known)
+    await agree('the killed hosts are back, without memory', hosts, total)
+  }
+})
