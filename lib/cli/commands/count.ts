@@ -1,24 +1,10 @@
 /**
  * Defines `pull-gossip count [FILE]`, which counts lines into replicated counters.
  */
-import { setTimeout as wait } from 'node:timers/promises'
-import { basename } from 'node:path'
 import type { Command } from 'commander'
-import { patienceMs } from '../bounds.js'
-import { Counting } from '../count/counting.js'
-import type { Format } from '../count/entries.js'
-import { inputOf } from '../count/input.js'
-import { Notes } from '../count/notes.js'
-import { exits, Failure } from '../failure.js'
+import type { CountFlags } from '../count/run.js'
 import { flag } from '../flags.js'
-import { figure, plain } from '../text.js'
-import { asks, begin, type AskFlags } from './asking.js'
-import { interrupted } from './watch.js'
-
-/** The interval at which a log is polled. */
-const pollMs = 250
-
-type CountFlags = AskFlags & { by?: string; name: string; format?: Format; follow?: boolean; evenSo?: boolean }
+import { asks } from './asking.js'
 
 export function countCommand(program: Command): void {
   asks(program.command('count [file]')).summary('count lines into replicated counters')
@@ -50,47 +36,5 @@ Guarantees:
   - when two processes count one file into one host with the same --name and --by.
   If lines may be missing or count twice, stderr says so. docs/count.md lists all cases, including the crash of a host.
   A pipe has no position. If this program is killed, lines that it has read but not sent are lost.`)
-    .action(count)
-}
-
-async function count(file: string | undefined, flags: CountFlags): Promise<void> {
-  const { name, by = null, follow = false, evenSo = false } = flags
-  checkFile(file, follow)
-  const { client, terminal } = await begin(flags)
-  const signal = interrupted()
-  const notes = new Notes((text) => terminal.note(`count: ${text}`))
-  const plan = { prefix: name, by, format: flags.format ?? formatOf(file), notes }
-  const pause = (): Promise<void> => wait(pollMs, undefined, { signal }).catch(() => {})
-  const counting = new Counting(client, terminal, { plan, follow, evenSo, patienceMs, pause }, signal)
-  const shown = plain(file ?? '')
-  try {
-    let input = await inputOf(file, { name, by })
-    if (input === null && !follow) throw new Failure(`there is no file ${shown}; --follow waits for one.`, exits.usage)
-    if (input === null) terminal.note(`count: there is no file ${shown} yet; waiting for it.`)
-    while (input === null && !signal.aborted) {
-      await pause()
-      input = await inputOf(file, { name, by })
-    }
-    if (input !== null && 'stream' in input) {
-      if (follow) throw new Failure(`--follow needs a file, and ${shown} is not a regular file.`, exits.usage)
-      await counting.stream(input.stream)
-    } else if (input !== null) await counting.log(input)
-  } finally {
-    terminal.clear()
-  }
-  terminal.answer({ lines: counting.lines }, () => `${figure(counting.lines)} lines`)
-}
-
-/** @throws Failure if the argument can never name a file. */
-function checkFile(file: string | undefined, follow: boolean): void {
-  if (file === '') throw new Failure('the name of the file is empty; nothing was counted. Is a variable not set?', exits.usage)
-  if (follow && (file === undefined || file === '-')) {
-    throw new Failure('--follow needs a file; to follow through a pipe, use `tail -F FILE | pull-gossip count`.', exits.usage)
-  }
-}
-
-/** Detects a table by its file name, also after rotation: orders.csv.gz, orders.tsv.1. */
-function formatOf(file = ''): Format {
-  const [, extension] = /\.(csv|tsv)(?:[.-]|$)/i.exec(basename(file)) ?? []
-  return (extension?.toLowerCase() as Format | undefined) ?? 'auto'
+    .action(async (file: string | undefined, flags: CountFlags) => (await import('../count/run.js')).count(file, flags))
 }
