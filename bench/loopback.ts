@@ -11,10 +11,15 @@ export async function listen(join: (socket: net.Socket) => void, noDelay = true)
 
 /** A port on which nobody listens now. */
 export async function freePort(): Promise<number> {
-  const server = net.createServer()
-  const port = await portOf(server)
-  server.close()
-  return port
+  return (await freePorts(1))[0] as number
+}
+
+/** So many different ports on which nobody listens now. */
+export async function freePorts(count: number): Promise<number[]> {
+  const servers = Array.from({ length: count }, () => net.createServer())
+  const ports = await Promise.all(servers.map(portOf))
+  for (const server of servers) server.close()
+  return ports
 }
 
 /** Lets a server listen on a free port. */

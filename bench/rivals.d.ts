@@ -73,11 +73,14 @@ declare module 'epidemic-broadcast-trees' {
 declare module 'yjs' {
   type Transaction = { local: boolean }
   export class Map<Value> {
+    readonly size: number
     get(key: string): Value | undefined
     set(key: string, value: Value): void
     observe(tell: (event: { keysChanged: Set<string | null> }, transaction: Transaction) => void): void
   }
   export class Doc {
+    readonly clientID: number
+    destroy(): void
     getMap<Value>(name: string): Map<Value>
     transact(run: () => void): void
     on(event: 'update', tell: (bytes: Uint8Array, from: unknown) => void): void
@@ -85,6 +88,21 @@ declare module 'yjs' {
   export function encodeStateVector(doc: Doc): Uint8Array
   export function encodeStateAsUpdate(doc: Doc, vector: Uint8Array): Uint8Array
   export function applyUpdate(doc: Doc, bytes: Uint8Array, from: unknown): void
+}
+
+declare module 'y-websocket' {
+  import type { Doc } from 'yjs'
+  export class WebsocketProvider {
+    constructor(url: string, room: string, doc: Doc, options: { WebSocketPolyfill: unknown; disableBc: boolean })
+    readonly ws: import('ws').WebSocket
+    once(event: 'sync', tell: (isSynced: boolean) => void): void
+    destroy(): void
+  }
+}
+
+declare module '@y/websocket-server/utils' {
+  export function getYDoc(name: string): import('yjs').Doc
+  export function setupWSConnection(socket: import('ws').WebSocket, request: import('node:http').IncomingMessage): void
 }
 
 declare module 'loro-crdt' {
@@ -159,7 +177,7 @@ declare module 'nats' {
     subscribe(subject: string, options: { callback: (error: Error | null, message: { string(): string }) => void }): unknown
     flush(): Promise<void>
   }
-  export function connect(options: { servers: string }): Promise<NatsConnection>
+  export function connect(options: { servers: string; reconnect?: boolean }): Promise<NatsConnection>
 }
 
 declare module 'redis' {
@@ -167,9 +185,18 @@ declare module 'redis' {
     on(event: 'error', tell: (error: Error) => void): Client
     connect(): Promise<unknown>
     publish(channel: string, message: string): Promise<number>
+    sendCommand(words: string[]): Promise<unknown>
     subscribe(channel: string, hear: (message: string) => void): Promise<void>
   }
   export function createClient(options: { url: string }): Client
+}
+
+declare module 'rate-limit-redis' {
+  export class RedisStore {
+    constructor(options: { sendCommand(...words: string[]): Promise<unknown> })
+    init(options: { windowMs: number }): Promise<void>
+    increment(key: string): Promise<unknown>
+  }
 }
 
 declare module '@libp2p/gossipsub' {

@@ -4,6 +4,7 @@
 import type { Bench } from './bench.js'
 import type { Outcome } from './figures.js'
 import { audit } from './rows/audit.js'
+import { visits, watchers } from './rows/clients.js'
 import { fan } from './rows/fan.js'
 import { first } from './rows/first.js'
 import { growth } from './rows/growth.js'
@@ -13,8 +14,10 @@ import { idle } from './rows/idle.js'
 import { imports } from './rows/import.js'
 import { increments } from './rows/increments.js'
 import { latency } from './rows/latency.js'
+import { mesh } from './rows/mesh.js'
 import { names } from './rows/names.js'
 import { peers } from './rows/peers.js'
+import { plugs } from './rows/plugs.js'
 import { reconnect } from './rows/reconnect.js'
 import { relay } from './rows/relay.js'
 import { ring, saturated } from './rows/ring.js'
@@ -47,6 +50,10 @@ export const rows: readonly Row[] = [
   { name: 'stalled', measure: stalled, seconds: 70, canOverlap: true },
   { name: 'fan', measure: fan, seconds: 15 },
   { name: 'audit', measure: audit, seconds: 15 },
+  { name: 'mesh', measure: mesh, seconds: 50 },
+  { name: 'visits', measure: visits, seconds: 50 },
+  { name: 'watchers', measure: watchers, seconds: 50 },
+  { name: 'plugs', measure: plugs, seconds: 25 },
   { name: 'growth', measure: growth, seconds: 80 },
   { name: 'start', measure: start, seconds: 10 },
   { name: 'import', measure: imports, seconds: 5 },

@@ -1,43 +1,43 @@
 /**
- * What doubles when something doubles: names, peers, rate, hosts. A cost that doubles too has the factor 2 a step; one that squares, 4.
+ * Doubles a size four times, and measures the CPU. A cost that doubles too has the factor 2 a step;
+ * one that squares, 4. The verdict is on the last two steps, where fixed costs matter least.
  */
 import type { Bench } from '../bench.js'
-import { verdict, type Figure, type Outcome } from '../figures.js'
-import { pair, transfer } from './pair.js'
-import { ringOf } from './ring.js'
+import { atMost, verdict, type Figure, type Outcome } from '../figures.js'
+import type { Deeds, Work } from '../processes/growth.js'
+import { pair } from './pair.js'
 
-type Growth = { what: string; steps: number[]; unit: string; cost: (bench: Bench, step: number) => Promise<number> }
+type Growth = { what: string; first: number; unit: string; cost: (bench: Bench, size: number) => Promise<number> }
+
+/** A work of processes/growth.ts. It is done at its first size before, so that no compiler is measured. */
+const inOneProcess = (what: Work, first: number): Growth => ({
+  what, first, unit: 'CPU-ms',
+  cost: async (bench, size) => {
+    const host = await bench.fork<Deeds>('growth', what)
+    await host.do('work', what, first)
+    return host.do('work', what, size)
+  }
+})
 
 const growths: Growth[] = [
+  inOneProcess('names', 50_000),
+  inOneProcess('authors', 5_000),
+  inOneProcess('peers that are away', 125),
+  inOneProcess('events kept', 5_000),
+  inOneProcess('hosts in a mesh', 8),
   {
-    what: 'names', steps: [50_000, 100_000, 200_000, 400_000], unit: 'ms to hand over',
-    cost: async (bench, names) => (names / (await transfer(await pair(bench, 'ours'), { count: names, names }))) * 1e3
-  },
-  {
-    what: 'peers', steps: [8, 16, 32, 64], unit: 'µs a change',
+    what: 'peers', first: 4, unit: 'µs a change',
     cost: async (bench, peers) => (await bench.start('ours', 'hub')).do('fan', peers, 4_000)
   },
   {
-    what: 'changes/s', steps: [500, 1_000, 2_000, 4_000], unit: 'CPU-ms of 2 hosts',
+    what: 'changes/s', first: 250, unit: 'CPU-ms of 2 hosts',
     cost: async (bench, rate) => {
       const { a, b, sum, names } = await pair(bench, 'ours')
       const cpu = async (): Promise<number> => (await a.do('usage')).cpuMs + (await b.do('usage')).cpuMs
       const before = await cpu()
-      const reached = b.do('reach', sum + rate * 3, names + rate * 3)
-      await a.do('offer', { count: rate * 3, rate })
+      const reached = b.do('reach', sum + rate * 2, names + rate * 2)
+      await a.do('offer', { count: rate * 2, rate })
       await reached
-      return (await cpu()) - before
-    }
-  },
-  {
-    what: 'hosts of degree 2', steps: [2, 4, 8], unit: 'CPU-ms of all',
-    cost: async (bench, size) => {
-      const hosts = await ringOf(bench, 'ours', size, size)
-      const cpu = async (): Promise<number> => (await Promise.all(hosts.map((host) => host.do('usage')))).reduce((sum, { cpuMs }) => sum + cpuMs, 0)
-      const before = await cpu()
-      const reached = hosts.slice(1).map((host) => host.do('reach', 20_000, 20_000))
-      await hosts[0]?.do('offer', { count: 20_000, turn: 100 })
-      await Promise.all(reached)
       return (await cpu()) - before
     }
   }
@@ -47,16 +47,15 @@ export async function growth(bench: Bench): Promise<Outcome> {
   const figures: Figure[] = []
   const notes: string[] = []
   const verdicts: Outcome['verdicts'] = []
-  for (const { what, steps, unit, cost } of growths) {
-    const shown = bench.quick ? steps.slice(0, 2) : steps
-    const subjects = shown.map((step) => `${step} ${what}`)
+  for (const { what, first, unit, cost } of growths) {
+    const subjects = [1, 2, 4, 8, 16].slice(0, bench.size(5, 3)).map((times) => `${first * times} ${what}`)
     const measured = await bench.interleaved(subjects, unit, (subject) => cost(bench, Number(subject.split(' ')[0])))
     figures.push(...measured.figures.values())
     notes.push(...measured.notes)
-    const [first, last] = [measured.figures.get(subjects[0] ?? ''), measured.figures.get(subjects.at(-1) ?? '')]
-    if (first === undefined || last === undefined || subjects.length < 2) continue
-    const factors = last.runs.map((value, run) => (value / (first.runs[run] ?? NaN)) ** (1 / (subjects.length - 1)))
-    verdicts.push(verdict(`cost each time ${what} double, times`, factors, { sense: '<=', at: 2.5 }))
+    const [earlier, last] = [-3, -1].map((step) => measured.figures.get(subjects.at(step) ?? ''))
+    if (earlier === undefined || last === undefined) continue
+    const factors = last.runs.map((value, run) => Math.sqrt(value / (earlier.runs[run] ?? NaN)))
+    verdicts.push(verdict(`cost when ${what} double, times`, factors, atMost(2.5)))
   }
   return { row: 'growth', title: 'what doubling costs', figures, verdicts, notes }
 }

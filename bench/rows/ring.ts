@@ -7,19 +7,19 @@ import { lowest, quantile, ratio, verdict, type Outcome } from '../figures.js'
 import type { Host } from '../host.js'
 import type { SystemName } from '../systems.js'
 
-const hostsMax = 8
+const [size, chord] = [8, 3]
 const networks: SystemName[] = ['ours', 'scuttlebutt', 'EBT', 'gossipsub unsigned']
 
 /** No rival: it promises nothing. It says what copies cost on this machine. */
 const least = 'the least a flood does'
 
 /** Joined hosts: a ring, and from each a chord. */
-export async function ringOf(bench: Bench, system: SystemName, size = hostsMax, chord = 3): Promise<Host[]> {
+async function ringOf(bench: Bench, system: SystemName): Promise<Host[]> {
   const hosts = await Promise.all(Array.from({ length: size }, (_, i) => bench.start(system, `h${i}`)))
   const ports = await Promise.all(hosts.map((host) => host.do('listen')))
   for (const [i, host] of hosts.entries()) {
     await host.do('connect', ports[(i + 1) % size] ?? 0)
-    if (size > 2 * chord) await host.do('connect', ports[(i + chord) % size] ?? 0)
+    await host.do('connect', ports[(i + chord) % size] ?? 0)
   }
   await Promise.all(hosts.map((host) => host.do('joined')))
   return hosts

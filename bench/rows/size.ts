@@ -5,12 +5,13 @@ import { gzipSync } from 'node:zlib'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import type { Bench } from '../bench.js'
-import type { Outcome } from '../figures.js'
+import { atMost, plain, ratio, type Outcome } from '../figures.js'
 
 const folder = fileURLToPath(new URL('..', import.meta.url))
 
 /** The code of each page. It keeps what it imports, so that nothing of that is left out. */
 const pages = {
+  'ours, a client': "import { createClient } from '../dist/esm/lib/client/index.js'; globalThis.kept = [createClient]",
   'ours, a store of counters': "import { createSmallStore } from '../dist/esm/lib/store/small.js'; globalThis.kept = [createSmallStore]",
   'ours, a node': "import { createNode } from '../dist/esm/lib/node/browser.js'; globalThis.kept = [createNode]",
   'ours, a store with everything': "import { createStore } from '../dist/esm/index.js'; globalThis.kept = [createStore]",
@@ -26,5 +27,12 @@ export async function size(bench: Bench): Promise<Outcome> {
     })
     return gzipSync(outputFiles[0]?.contents ?? new Uint8Array(), { level: 9 }).length
   })
-  return { row: 'size', title: 'what a page loads', figures: [...figures.values()], notes, verdicts: [] }
+  const client = figures.get('ours, a client')
+  return {
+    row: 'size', title: 'what a page loads', figures: [...figures.values()], notes,
+    verdicts: [
+      ...plain('a client, bytes gzipped', client, atMost(6_000)),
+      ...['socket.io-client', 'yjs with y-websocket'].flatMap((name) => ratio(`a client / ${name}`, client, figures.get(name), atMost(1)))
+    ]
+  }
 }

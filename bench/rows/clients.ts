@@ -1,0 +1,84 @@
+/**
+ * Measures a site with one live counter: what a visit costs its server, and what watching clients cost.
+ */
+import type { Bench } from '../bench.js'
+import { atLeast, atMost, plain, ratio, type Outcome } from '../figures.js'
+import type { Host } from '../host.js'
+import type { Deeds as SiteDeeds } from '../processes/site.js'
+import type { Deeds as VisitorDeeds } from '../processes/visitors.js'
+
+type Site = { server: Host<SiteDeeds>; visitors: Host<VisitorDeeds> }
+
+const [rate, cpu, bytes] = ['visits/s', 'server CPU a visit, ms', 'bytes a visit']
+
+async function siteOf(bench: Bench, system: string): Promise<Site> {
+  const server = await bench.fork<SiteDeeds>('site', 'site', system)
+  return { server, visitors: await bench.fork<VisitorDeeds>('visitors', 'visitors', system, String(await server.do('port'))) }
+}
+
+/** Visits that each add one. Bytes are those of both directions, with the HTTP upgrade. */
+export async function visits(bench: Bench): Promise<Outcome> {
+  const earlier = bench.size(100_000, 5_000)
+  const later = `after ${earlier.toLocaleString('en')} visits, `
+  const { figures, notes } = await bench.interleaved(bench.present(['ours', 'socket.io', 'yjs']), '', async (system) => {
+    // Each visit makes the document of yjs larger, so fewer visits favour it.
+    const count = bench.size(2_000, 400) / (system === 'yjs' ? 10 : 1)
+    const site = await siteOf(bench, system)
+    await visit(site, count)
+    const first = await visit(site, count)
+    if (system !== 'ours') return first
+    await site.server.do('fill', earlier)
+    const last = await visit(site, count)
+    return { ...first, ...Object.fromEntries(Object.entries(last).map(([part, value]) => [later + part, value])) }
+  })
+  const of = (system: string, part: string) => figures.get(`${system}: ${part}`)
+  return {
+    row: 'visits', title: 'visits of pages that read a counter and add one', figures: [...figures.values()], notes,
+    verdicts: [
+      ...['socket.io', 'yjs'].flatMap((rival) => [
+        ...ratio(`${rate}: ours / ${rival}`, of('ours', rate), of(rival, rate), atLeast(1)),
+        ...ratio(`${bytes}: ours / ${rival}`, of('ours', bytes), of(rival, bytes), atMost(1))
+      ]),
+      ...plain(later + cpu, of('ours', later + cpu), atMost(2)),
+      ...plain(later + bytes, of('ours', later + bytes), atMost(1_000)),
+      ...ratio(`${later}CPU / that of the first visits`, of('ours', later + cpu), of('ours', cpu), atMost(1.25))
+    ]
+  }
+}
+
+async function visit({ server, visitors }: Site, count: number): Promise<Record<string, number>> {
+  const [votes, before, startedAt] = [await server.do('count'), await server.do('spent'), performance.now()]
+  await visitors.do('visit', count)
+  const [seconds, after] = [(performance.now() - startedAt) / 1_000, await server.do('spent')]
+  const counted = await server.do('count') - votes
+  if (counted !== count) throw new Error(`${counted} of ${count} visits were counted`)
+  return { [rate]: count / seconds, [cpu]: (after.cpuMs - before.cpuMs) / count, [bytes]: (after.bytes - before.bytes) / count }
+}
+
+/** Clients that watch a counter which changes 100 times a second. Their number doubles four times. */
+export async function watchers(bench: Bench): Promise<Outcome> {
+  const most = bench.size(10_000, 1_600)
+  const [share, fresh] = ['% of a core', 'seconds between two values']
+  const partOf = (count: number, what: string): string => `${count.toLocaleString('en')} clients, ${what}`
+  const { figures, notes } = await bench.interleaved(['ours'], '', async (system) => {
+    const { server, visitors } = await siteOf(bench, system)
+    const measured: Record<string, number> = {}
+    let connected = 0
+    for (const count of [16, 8, 4, 2, 1].map((part) => most / part)) {
+      await visitors.do('watch', count - connected)
+      connected = count
+      // The last step is long enough for several rounds and heartbeats.
+      const seconds = count === most ? bench.size(10, 3) : 2
+      const [before, updates] = [await server.do('spent'), await visitors.do('updates')]
+      await server.do('change', 100, seconds)
+      measured[partOf(count, share)] = ((await server.do('spent')).cpuMs - before.cpuMs) / seconds / 10
+      measured[partOf(count, fresh)] = seconds * count / (await visitors.do('updates') - updates)
+    }
+    return measured
+  })
+  const last = (what: string, at: number) => plain(partOf(most, what), figures.get(`ours: ${partOf(most, what)}`), atMost(at))
+  return {
+    row: 'watchers', title: 'clients that watch a counter which changes 100 times a second', figures: [...figures.values()], notes,
+    verdicts: [...last(share, 20), ...last(fresh, 2)]
+  }
+}
