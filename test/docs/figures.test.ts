@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'tape'
 import type { Outcome } from '../../bench/figures.js'
-import { ratiosOf } from '../../bench/table.js'
+import { headlineOf, ratiosOf } from '../../bench/table.js'
 import { createStore, link, type Source, type Store } from '../../index.js'
 import { doubleline } from '../../lib/wire/codec.js'
 import { renewed } from '../../scripts/page.js'
@@ -60,12 +60,6 @@ test('the figures of changes and floods match the simulation', (t) => {
 test('the ratios match the last full benchmark', (t) => {
   const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Outcome[] }
   t.equal(figures, renewed(figures, 'ratios', ratiosOf(outcomes)))
-  const ratio = (row: string, what: string): string => {
-    const verdict = outcomes.find((outcome) => outcome.row === row)?.verdicts.find((one) => one.what === what)
-    return String(Number(verdict?.median.toPrecision(2)))
-  }
-  const [scuttlebutt, yjs, json] = ['scuttlebutt', 'yjs', 'raw JSON in 16 KiB batches'].map((rival) => ratio('store', `ours / ${rival}`))
-  t.ok(readme.text.includes(`| ${scuttlebutt} × as many as scuttlebutt, ${yjs} × yjs; ${json} × bare JSON in batches,`), 'and so are those of the README')
-  t.ok(readme.text.includes(`| ${ratio('saturated', 'ours / scuttlebutt, the flooding rival')} × as many as scuttlebutt |`))
+  t.equal(readme.text, renewed(readme.text, 'headline', headlineOf()), 'and so do those of the README')
   t.end()
 })
