@@ -46,9 +46,9 @@ test('stays one network and counts exactly when hosts that know one address are 
     return (await once(child, 'message') as [MemberState])[0]
   }
   const add = (some: readonly string[]): Promise<unknown> => Promise.all(some.map((host) => order(host, { add: 1 })))
-  /** Waits until each of these hosts hears exactly these hosts, misses `missing`, and holds `total`. */
+  /** Waits until each of these hosts hears exactly these hosts, doubts exactly `missing`, and holds `total`. */
   const agree = async (what: string, some: readonly string[], total: number, missing: readonly string[] = []): Promise<void> => {
-    const wanted = { total, coherent: missing.length === 0, there: some.toSorted(), missing: missing.toSorted() }
+    const wanted = { total, there: some.toSorted(), doubts: missing.toSorted() }
     const startedAt = Date.now()
     const firstOther = async (): Promise<MemberState | undefined> => {
       for (const host of some) {
