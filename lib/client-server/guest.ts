@@ -21,7 +21,7 @@ export interface GuestContext {
   write(guest: Guest, writes: Do): void
   /** The client has sent its first message. */
   greeted(guest: Guest): void
-  /** Includes the guest in the next round. `isAwaited` is true if the client waits for an answer. */
+  /** Includes the guest in the next round. `isAwaited`: the client waits for an answer. */
   schedule(guest: Guest, isAwaited: boolean): void
   /** Ends the guest's connection. `error` is null after a normal end. */
   fail(guest: Guest, error: unknown): void

@@ -8,7 +8,7 @@ import type { Store } from '../store/store.js'
 import { SortedNames } from './sorted-names.js'
 import { registersOf, stampOf } from './writes.js'
 
-/** A name whose value has changed. `added` is 1 if it had no value before, -1 if it has none now. */
+/** A changed name. `added` is 1 if it had no value before, and -1 if it has none now. */
 export type Update = { name: string; added: number }
 
 /** A subscription, as its view knows it. */

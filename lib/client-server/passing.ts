@@ -85,7 +85,7 @@ export class Passing {
 
   /**
    * Answers the client once this host holds the changes of the other server. Otherwise the client's
-   * values would jump back. With restricted rights that may never be certain, so the wait is limited.
+   * values would jump back. Restricted rights can hide those changes, so the wait is limited.
    */
   #deliver(id: number, question: Question, did: Did, isHeld: () => boolean, waitedMs = 0): void {
     const { time, limits: { haveMs, roundMs } } = this.store.core

@@ -62,7 +62,7 @@ function refusalOf(name: string, who: Json | undefined, writes: Writes): string 
   return writes.refusalOf(['register', name, 0]) ?? (who === undefined ? null : writes.refusalOf(['register', name, 0, who]))
 }
 
-/** Returns the code with which the store refuses a write, or null. The register then just expires. */
+/** Returns the code with which the store refuses a write, or null. The register then expires. */
 function attempt(write: () => unknown): string | null {
   try {
     write()

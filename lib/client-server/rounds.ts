@@ -2,8 +2,8 @@
  * Sends messages to clients in rounds, and rests between rounds.
  *
  * A round builds the messages of all clients from one state of the store, and sends them when the
- * journal has that state. So a value and the confirmation of its writes arrive together, and a crash
- * takes neither back.
+ * journal has that state. So a value and the confirmation of its writes arrive together, and a
+ * crash takes neither back.
  */
 import type { Core } from '../core/core.js'
 import { alarmOf, spanMsMin, type Alarm } from '../stream/time.js'

@@ -108,7 +108,7 @@ export class ClientServer implements GuestContext {
     if (target !== host) return this.passing.pass(target, writes, guest)
     if (gossip.writer === null && !this.#hasWarned) {
       this.#hasWarned = true
-      this.node.warn(`${host} confirms the writes of clients without a journal, so a crash can lose them. Pass the option journal.`)
+      this.node.warn(`${host} confirms the writes of clients without a journal, so a crash can lose them. Give it one.`)
     }
     guest.answer(this.#visits.take(writes, guest.writes))
   }
@@ -136,7 +136,8 @@ export class ClientServer implements GuestContext {
   #authorize({ user, client }: Connection, address: string | null): Writes {
     const { store, store: { gossip: { keyCheck } } } = this
     if (keyCheck.handshake !== null && client !== 'keyless') {
-      throw sessionError('ERR_KEY', 'a client has no key, and this host has one: pass ws({ clients: true }) to let clients in', untold)
+      const problem = 'a client has no key, and this host has one: pass ws({ clients: true }) to let clients in'
+      throw sessionError('ERR_KEY', problem, untold)
     }
     const access = { id: user ?? address, host: null, isPublic: true }
     return new Writes(store, keyCheck.authorize(access, { host: clientHost, life: '' }))
@@ -177,8 +178,9 @@ export class ClientServer implements GuestContext {
     const now = time.now()
     for (const guest of this.#guests.keys()) {
       const silentMs = now - guest.heardAt
-      if (!guest.hasSpoken && silentMs >= helloMs) this.fail(guest, sessionError('ERR_HELLO', `a client sent nothing for ${helloMs} ms`))
-      else if (silentMs >= timeoutMs) this.#end(guest, 'timeout')
+      if (!guest.hasSpoken && silentMs >= helloMs) {
+        this.fail(guest, sessionError('ERR_HELLO', `a client sent nothing for ${helloMs} ms`))
+      } else if (silentMs >= timeoutMs) this.#end(guest, 'timeout')
       else {
         guest.beat(silentMs >= timeoutMs / 3)
         guest.presence.renew(now)

@@ -111,7 +111,7 @@ export class Visits {
         return [number]
       } catch (error) {
         if (!isGossipError(error)) throw error
-        // A closed store refuses nothing for good. The client sends the write again after a restart.
+        // This is no refusal: the client sends the write again after a restart.
         if (error.code === 'ERR_CLOSED') {
           this.set(visitKey(visit), `[${number - 1}]`)
           throw error

@@ -69,7 +69,9 @@ export type ClientEvents = Events & {
   backoff: [address: string, wait: Backoff]
 }
 
-type HandleClass = new (name: string, topic: Topic, context: Replicator, compute: () => never) => Value<unknown>
+type HandleClass = new (
+  name: string, topic: Topic, context: Replicator, initial: never, compute: (rows: Row[]) => unknown
+) => Value<unknown>
 
 /** How long `close` waits for answers. */
 const closeMs = 1_000
@@ -107,7 +109,9 @@ export class Client extends Emitter<ClientEvents> {
       error: (error) => this.reportError(error),
       review: () => this.review()
     })
-    this.status = new Value('status', null, replicator, () => ({ coherent: this.coherent, pending: replicator.outbox.size }))
+    this.status = new Value('status', null, replicator, { coherent: false, pending: 0 }, () => ({
+      coherent: this.coherent, pending: replicator.outbox.size
+    }))
     // Outside of a page, the first use dials. Rendering on a server only reads, which is no use.
     if (scope.location === undefined) return
     if (keep !== undefined && !canKeep) time.soon(() => replicator.reportDisk('IndexedDB and Web Locks need HTTPS or localhost'))
@@ -160,14 +164,14 @@ export class Client extends Emitter<ClientEvents> {
     checkKeys(options, ['kind', 'last'], 'list')
     const { kind = 'register', last = lastMax } = options
     if (kind !== 'register' && kind !== 'counter') throw wrongOption('kind', '"register" or "counter"', kind)
-    if (!Number.isInteger(last) || last < 1 || last > lastMax) throw wrongOption('last', `a whole number from 1 to ${lastMax}`, last)
+    if (!Number.isInteger(last) || last < 1 || last > lastMax) throw wrongOption('last', `an integer from 1 to ${lastMax}`, last)
     return this.handle(Value, kind, prefix, [], last)
   }
 
   /**
-   * Shows `who` in `list(place)` for as long as this client is connected. Use a place that ends with
-   * a slash: the server writes a register whose name is the place plus a random suffix. A second
-   * call for one place replaces `who`. Returns a function that leaves the place.
+   * Shows `who` in `list(place)` while this client is connected. The server writes a register whose
+   * name is the place plus a random suffix, so end the place with a slash. A second call for one
+   * place replaces `who`. Returns a function that leaves the place.
    *
    * @throws GossipError `ERR_OPTION`, `ERR_FULL` beyond 100 places, `ERR_CLOSED`.
    */
@@ -228,7 +232,7 @@ export class Client extends Emitter<ClientEvents> {
       if (last > 0) return rows.slice(-last).map((row) => [row[0], row[2]])
       return rows[0] === undefined ? empty : rows[0][2]
     }
-    const made = new Class(name, topic, this.replicator, compute as () => never)
+    const made = new Class(name, topic, this.replicator, empty as never, compute)
     this.handles.set(key, new WeakRef(made))
     this.collected.register(made, key)
     return made
@@ -241,7 +245,9 @@ export class Client extends Emitter<ClientEvents> {
     if (timeoutMs !== undefined && !(Number.isFinite(timeoutMs) && timeoutMs >= 0)) {
       throw wrongOption('timeoutMs', 'a number of milliseconds', timeoutMs)
     }
-    if (replicator.link === null) throw misuse('outside of a page, a client needs connect: "wss://…", and in Node 20 the option WebSocket')
+    if (replicator.link === null) {
+      throw misuse('outside of a page, a client needs connect: "wss://…", and in Node 20 the option WebSocket')
+    }
     replicator.start()
     let check = (): void => {}
     let cancel = check

@@ -9,9 +9,11 @@ export type { Write } from './outbox.js'
 export type { Counter, Reading, Register, Value } from './values.js'
 
 /**
- * Creates a client: a small stand-in for a store, whose server reads and writes for it. A write of a
- * client never counts twice. It counts once as soon as its server can be reached, while the page is
- * open or has `keep`; otherwise the client emits `unsure`.
+ * Creates a client, which has no store: its server reads and writes for it.
+ *
+ * A client's write never counts twice. It counts once as soon as the server that first got it can
+ * be reached while the page is open, or has `keep`. After a day, or if that server lost its memory,
+ * the client emits `unsure`.
  *
  * In a page the client dials at once. Elsewhere it dials at the first subscription, write or wait.
  * So it dials nothing while a server renders a page.

@@ -11,35 +11,39 @@ const storeName = 'writes'
 
 export class Keep {
   /** The keys of the records that this page owns. It writes the first, and deletes the others. */
-  private readonly keys: string[]
-  private readonly locked: Promise<unknown>
-  private unlock = (): void => {}
-  private readonly unlocked = new Promise<void>((resolve) => { this.unlock = resolve })
-  private db: Promise<Db> | null = null
-  private isClosed = false
+  readonly #keys: string[]
+  readonly #locked: Promise<unknown>
+  #unlock = (): void => {}
+  readonly #unlocked = new Promise<void>((resolve) => { this.#unlock = resolve })
+  #db: Promise<Db> | null = null
+  #isClosed = false
+  readonly #scope: Scope
+  readonly #name: string
 
   /** `scope` must have IndexedDB and Web Locks. */
-  constructor(private readonly scope: Scope, private readonly name: string) {
+  constructor(scope: Scope, name: string) {
+    this.#scope = scope
+    this.#name = name
     const key = uniqueName(scope)
-    this.keys = [key]
-    this.locked = this.lock(key)
+    this.#keys = [key]
+    this.#locked = this.#lock(key)
   }
 
   /** Calls `onAdopt` with the writes of each closed page. The next `save` deletes their records. */
   async adopt(onAdopt: (writes: Pending[]) => void): Promise<void> {
-    for (const key of (await this.transact((store) => store.getAllKeys())).result) {
-      if (this.isClosed || !await this.lock(key)) continue
-      const { result = '[]' } = await this.transact((store) => store.get(key))
-      if (this.isClosed) return
-      this.keys.push(key)
+    for (const key of (await this.#transact((store) => store.getAllKeys())).result) {
+      if (!await this.#lock(key) || this.#isClosed) continue
+      const { result = '[]' } = await this.#transact((store) => store.get(key))
+      if (this.#isClosed) return
+      this.#keys.push(key)
       onAdopt(JSON.parse(result as string) as Pending[])
     }
   }
 
   /** Replaces this page's records by these writes, in one transaction. */
   async save(writes: readonly Pending[]): Promise<void> {
-    const [text, keys] = [writes.length > 0 && JSON.stringify(writes), [...this.keys]]
-    await this.transact((store) => {
+    const [text, keys] = [writes.length > 0 && JSON.stringify(writes), [...this.#keys]]
+    await this.#transact((store) => {
       for (const key of keys) store.delete(key)
       if (text) store.put(text, keys[0] as string)
     })
@@ -52,27 +56,27 @@ export class Keep {
    * more callbacks, and later transactions wait for this one.
    */
   close(writes: readonly Pending[]): Promise<void> {
-    this.isClosed = true
+    this.#isClosed = true
     const saved = this.save(writes)
-    this.db?.then((db) => db.close()).then(this.unlock, this.unlock)
+    this.#db?.then((db) => db.close()).then(this.#unlock, this.#unlock)
     return saved
   }
 
   /** Resolves with whether the lock of a record was free. This page then holds it until `close`. */
-  private lock(key: string): Promise<boolean> {
-    const locks = this.scope.navigator?.locks as Locks
+  #lock(key: string): Promise<boolean> {
+    const locks = this.#scope.navigator?.locks as Locks
     return new Promise((resolve, reject) => {
-      locks.request(`${this.name} ${key}`, { ifAvailable: true }, (lock) => {
+      locks.request(`${this.#name} ${key}`, { ifAvailable: true }, (lock) => {
         resolve(lock !== null)
-        return lock && this.unlocked
+        return lock && this.#unlocked
       }).catch(reject)
     })
   }
 
   /** Runs a transaction, and resolves when it is on the disk. Transactions keep their order. */
-  private transact<Result>(run: (store: DbStore) => Result): Promise<Result> {
-    this.db ??= this.locked.then(() => this.open())
-    return this.db.then((db) => new Promise((resolve, reject) => {
+  #transact<Result>(run: (store: DbStore) => Result): Promise<Result> {
+    this.#db ??= this.#locked.then(() => this.#open())
+    return this.#db.then((db) => new Promise((resolve, reject) => {
       const transaction = db.transaction(storeName, 'readwrite', { durability: 'strict' })
       const result = run(transaction.objectStore(storeName))
       transaction.oncomplete = () => resolve(result)
@@ -81,20 +85,20 @@ export class Keep {
     }))
   }
 
-  private open(): Promise<Db> {
+  #open(): Promise<Db> {
     return new Promise((resolve, reject) => {
-      const request = (this.scope.indexedDB as NonNullable<Scope['indexedDB']>).open(this.name)
+      const request = (this.#scope.indexedDB as NonNullable<Scope['indexedDB']>).open(this.#name)
       request.onupgradeneeded = () => request.result.createObjectStore(storeName)
       request.onerror = () => {
-        this.db = null
+        this.#db = null
         reject(request.error)
       }
       request.onsuccess = () => {
         const db = request.result
-        // The database is being deleted, or the browser has closed it. The next call opens it again.
+        // The database is being deleted, or the browser closed it. The next call opens it again.
         db.onversionchange = db.onclose = () => {
           db.close()
-          this.db = null
+          this.#db = null
         }
         resolve(db)
       }

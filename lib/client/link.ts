@@ -37,51 +37,63 @@ const byeCodes: Record<string, GossipErrorCode> = { key: 'ERR_KEY', right: 'ERR_
 export class Link {
   /** The server's hello; null while there is no connection. */
   hello: Hello | null = null
-  private socket: ClientSocket | null = null
-  private failures = 0
-  private helloAt = 0
+  #socket: ClientSocket | null = null
+  #failures = 0
+  #helloAt = 0
   /** Cancels the timer: the next dial, or the timeout of the connection. */
-  private cancelTimer = (): void => {}
+  #cancelTimer = (): void => {}
+  readonly #url: string
+  readonly #Socket: ClientSocketClass
+  readonly #time: Time
+  readonly #random: () => number
+  readonly #callbacks: LinkCallbacks
 
   constructor(
-    private readonly url: string,
-    private readonly Socket: ClientSocketClass,
-    private readonly time: Time,
-    private readonly random: () => number,
-    private readonly callbacks: LinkCallbacks
-  ) {}
+    url: string,
+    Socket: ClientSocketClass,
+    time: Time,
+    random: () => number,
+    callbacks: LinkCallbacks
+  ) {
+    this.#url = url
+    this.#Socket = Socket
+    this.#time = time
+    this.#random = random
+    this.#callbacks = callbacks
+  }
 
   /** Whether a connection is open or opening. */
   get isActive(): boolean {
-    return this.socket !== null
+    return this.#socket !== null
   }
 
   /** Dials now, unless a connection is open or opening. */
   dial(): void {
-    if (this.socket !== null) return
-    const socket = this.socket = new this.Socket(this.url, subprotocol)
+    if (this.#socket !== null) return
+    const socket = this.#socket = new this.#Socket(this.#url, subprotocol)
     const decoder = new TextDecoder()
     let rest = ''
     socket.binaryType = 'arraybuffer'
     // A close event follows every error. Without this listener, `ws` would throw the error.
     socket.addEventListener('error', () => {})
     socket.addEventListener('close', ({ code, reason }) => {
-      if (this.socket !== socket) return
+      if (this.#socket !== socket) return
       if (code === refused) this.fail('ERR_RIGHT', `refused this client: ${reason.replace(/\.$/, '')}`)
       else this.fail('ERR_RESET', this.hello ? 'was lost' : 'was not reached')
     })
     socket.addEventListener('message', ({ data }) => {
-      const texts = (rest + (typeof data === 'string' ? data : decoder.decode(data as ArrayBuffer, { stream: true }))).split('\n\n')
+      const chunk = typeof data === 'string' ? data : decoder.decode(data as ArrayBuffer, { stream: true })
+      const texts = (rest + chunk).split('\n\n')
       rest = texts.pop() as string
-      for (const text of texts) if (this.socket === socket) this.receive(text)
-      if (this.socket === socket && this.hello) this.expect(silentPings * this.hello.pingMs)
+      for (const text of texts) if (this.#socket === socket) this.#receive(text)
+      if (this.#socket === socket && this.hello) this.#expect(silentPings * this.hello.pingMs)
     })
-    this.expect(dialMs)
+    this.#expect(dialMs)
   }
 
   /** Dials now, and restarts the backoff, because the network may be back. */
   hurry(): void {
-    this.failures = 0
+    this.#failures = 0
     this.dial()
   }
 
@@ -90,31 +102,32 @@ export class Link {
     for (const request of requests) {
       text += `${JSON.stringify(request)}\n\n`
       if (text.length < messageLength && request !== requests.at(-1)) continue
-      this.socket?.send(text)
+      this.#socket?.send(text)
       text = ''
     }
   }
 
   /** Ends the connection, and stops dialling. */
   stop(backoff: Backoff | null = null): void {
-    const { socket } = this
-    if (backoff === null) this.cancelTimer()
-    this.socket = this.hello = null
+    const socket = this.#socket
+    if (backoff === null) this.#cancelTimer()
+    this.#socket = this.hello = null
     socket?.close()
-    this.callbacks.end(backoff)
+    this.#callbacks.end(backoff)
   }
 
   /** Ends the connection, and dials again later. `what` continues "the server at … ". */
   fail(code: GossipErrorCode, what: string, cause?: unknown): void {
-    if (this.hello && this.time.now() >= this.helloAt + stableMs) this.failures = 0
-    const waitMs = Math.ceil(this.random() * Math.min(backoffMsMax, backoffMsMin * 2 ** this.failures))
+    if (this.hello && this.#time.now() >= this.#helloAt + stableMs) this.#failures = 0
+    const waitMs = Math.ceil(this.#random() * Math.min(backoffMsMax, backoffMsMin * 2 ** this.#failures))
     // The query may hold a token.
-    const error = new GossipError(code, `the server at ${this.url.split('?')[0]} ${what}; writes wait for the next dial.`, { cause })
-    this.setTimer(waitMs, () => this.dial())
-    this.stop({ waitMs, failures: (this.failures += 1), error })
+    const [address] = this.#url.split('?')
+    const error = new GossipError(code, `the server at ${address} ${what}; writes wait for the next dial.`, { cause })
+    this.#setTimer(waitMs, () => this.dial())
+    this.stop({ waitMs, failures: (this.#failures += 1), error })
   }
 
-  private receive(text: string): void {
+  #receive(text: string): void {
     let message: Answer & Partial<Hello>
     try {
       message = { ...JSON.parse(text) as Answer }
@@ -126,17 +139,17 @@ export class Link {
     if (!this.hello && visit === undefined) return this.fail('ERR_VERSION', 'takes no clients: update its pull-gossip')
     // The server counts a connection as pending until the first message.
     if (!this.hello || ping) this.send([{}])
-    if (this.hello) return this.callbacks.answer(message)
-    this.helloAt = this.time.now()
-    this.callbacks.hello(this.hello = message as Hello)
+    if (this.hello) return this.#callbacks.answer(message)
+    this.#helloAt = this.#time.now()
+    this.#callbacks.hello(this.hello = message as Hello)
   }
 
-  private expect(ms: number): void {
-    this.setTimer(ms, () => this.fail('ERR_TIMEOUT', `sent nothing for ${ms} ms`))
+  #expect(ms: number): void {
+    this.#setTimer(ms, () => this.fail('ERR_TIMEOUT', `sent nothing for ${ms} ms`))
   }
 
-  private setTimer(ms: number, run: () => void): void {
-    this.cancelTimer()
-    this.cancelTimer = this.time.after(ms, run)
+  #setTimer(ms: number, run: () => void): void {
+    this.#cancelTimer()
+    this.#cancelTimer = this.#time.after(ms, run)
   }
 }

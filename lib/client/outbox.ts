@@ -32,9 +32,9 @@ export class Outbox {
   /** The writes in the order in which they were made. */
   all: Pending[] = []
   /** The last number that was given out in the current visit. */
-  private count = 0
+  #count = 0
   /** For each visit, the last number that was sent on the current connection. */
-  private readonly sentTo = new Map<string, number>()
+  readonly #sentTo = new Map<string, number>()
 
   /** The number of writes that await an answer. */
   get size(): number {
@@ -51,39 +51,39 @@ export class Outbox {
 
   /** Starts the visit of a new connection. */
   begin(): void {
-    this.count = 0
-    this.sentTo.clear()
+    this.#count = 0
+    this.#sentTo.clear()
   }
 
   /** Makes `take` return the writes of earlier visits again. */
   retry(current: string): void {
-    for (const visit of this.sentTo.keys()) if (visit !== current) this.sentTo.delete(visit)
+    for (const visit of this.#sentTo.keys()) if (visit !== current) this.#sentTo.delete(visit)
   }
 
   /** Gives unsent writes their numbers in the current visit. Returns whether anything changed. */
   assign({ visit, server }: Hello, at: number, nextStamp: () => number): boolean {
-    const { count } = this
-    this.moveRegisters(visit)
+    const count = this.#count
+    this.#moveRegisters(visit)
     let room = windowMax - this.all.filter(({ sent }) => sent?.visit === visit).length
     for (const one of this.all) {
       if (one.write?.kind === 'register') one.stamp ||= nextStamp()
       if (one.sent || room === 0) continue
       room -= 1
-      one.sent = { visit, server, number: (this.count += 1), at }
+      one.sent = { visit, server, number: (this.#count += 1), at }
     }
-    return this.count > count
+    return this.#count > count
   }
 
   /** Returns the messages for the numbered writes that were not sent on this connection. */
   take(canSend: (one: Sent) => boolean): Do[] {
     const messages: Do[] = []
-    for (const [visit, writes] of this.byVisit()) {
+    for (const [visit, writes] of this.#byVisit()) {
       const known = (writes[0] as Sent).sent.number - 1
       let length = batchLength
       for (const one of writes) {
         const { server, number } = one.sent
-        if (number <= (this.sentTo.get(visit) ?? 0) || !canSend(one)) continue
-        this.sentTo.set(visit, number)
+        if (number <= (this.#sentTo.get(visit) ?? 0) || !canSend(one)) continue
+        this.#sentTo.set(visit, number)
         if (length >= batchLength) {
           length = 0
           messages.push([visit, server, known, number, []])
@@ -96,12 +96,12 @@ export class Outbox {
     return messages
   }
 
-  /** Removes the writes that an answer covers, and returns them. */
+  /** Removes the writes that an answer covers, and returns them in order. */
   answer([visit, last, code]: Did): Pending[] {
     const answered = this.remove(({ sent }) => sent?.visit === visit && sent.number <= (last ?? Infinity))
     // The server has ignored the writes after a refused one.
-    if (code !== undefined && answered.length > 0) this.sentTo.delete(visit)
-    return answered
+    if (code !== undefined && answered.length > 0) this.#sentTo.delete(visit)
+    return answered.sort(byNumber)
   }
 
   /** Removes the writes that match, and returns them. */
@@ -112,22 +112,29 @@ export class Outbox {
   }
 
   /** Makes the register writes of earlier visits unsent again. A placeholder keeps each number. */
-  private moveRegisters(current: string): void {
+  #moveRegisters(current: string): void {
     this.all = this.all.flatMap((one): Pending[] => {
       const { write, stamp, sent } = one
-      return write?.kind === 'register' && sent && sent.visit !== current ? [{ write: null, stamp, sent }, { write, stamp }] : [one]
+      if (write?.kind !== 'register' || !sent || sent.visit === current) return [one]
+      return [{ write: null, stamp, sent }, { write, stamp }]
     })
     const awaited = new Set(this.all.map(({ write, sent }) => write && sent?.visit))
     this.remove(({ write, sent }) => write === null && !awaited.has(sent?.visit))
   }
 
-  private byVisit(): Map<string, Sent[]> {
+  /** Returns the numbered writes of each visit, in order. */
+  #byVisit(): Map<string, Sent[]> {
     const visits = new Map<string, Sent[]>()
-    for (const one of this.all) {
-      if (one.sent) visits.set(one.sent.visit, [...visits.get(one.sent.visit) ?? [], one as Sent])
+    for (const one of this.all.filter((other): other is Sent => other.sent !== undefined).sort(byNumber)) {
+      if (!visits.get(one.sent.visit)?.push(one)) visits.set(one.sent.visit, [one])
     }
     return visits
   }
+}
+
+/** The writes of a closed page are older than this page's own, but may get higher numbers. */
+function byNumber(a: Pending, b: Pending): number {
+  return (a as Sent).sent.number - (b as Sent).sent.number
 }
 
 function wireOf({ write, stamp }: Pending): WireWrite {

@@ -42,7 +42,11 @@ export type Row = [name: string, stamp: number, value?: Json]
  * A write. A register without a value is cleared. `0` only takes its number. A string is the code
  * with which another server has refused the write; only servers send it.
  */
-export type WireWrite = ['counter', name: string, amount: number] | ['register', name: string, stamp: number, value?: Json] | 0 | string
+export type WireWrite =
+  | ['counter', name: string, amount: number]
+  | ['register', name: string, stamp: number, value?: Json]
+  | 0
+  | string
 
 /** Writes of a visit from number `first` on. The client knows the outcomes up to number `known`. */
 export type Do = [visit: string, server: string, known: number, first: number, writes: WireWrite[]]
@@ -56,7 +60,7 @@ export type Did = [visit: string, last: number | null, code?: string]
 /** A message of the client. An empty one is a heartbeat. `here` without a value leaves. */
 export type Request = { do?: Do; want?: Topic; drop?: Topic; here?: [name: string, who?: Json] }
 
-/** The server's first message. `server` is its host name, `~`, and the id of its table of visits. */
+/** The server's first message. `server` is `host~id`, with the id of its table of visits. */
 export type Hello = { visit: string; server: string; now: number; pingMs: number }
 
 /** A later message of the server. An empty one is a heartbeat. */

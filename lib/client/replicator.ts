@@ -52,37 +52,41 @@ export class Replicator implements ValueContext {
   /** The value of `here` for each place. */
   readonly places = new Map<string, { who: Json }>()
   /** The handles that the server knows of on this connection, by topic. */
-  private readonly asked = new Map<string, Value<unknown>>()
+  readonly #asked = new Map<string, Value<unknown>>()
   /** The presence that servers were told of, by name. */
-  private readonly announced = new Map<string, { who: Json }>()
+  readonly #announced = new Map<string, { who: Json }>()
   /** The end of the names of presence. It is new for each connection. */
-  private suffix = ''
-  private keep: Keep | null = null
+  #suffix = ''
+  #keep: Keep | null = null
   /** Whether the outbox has changed since `keep` was last told. */
-  private isUnsaved = false
-  private isSaving = false
+  #isUnsaved = false
+  #isSaving = false
   /** The numbers of writes that `keep` has stored. */
-  private readonly stored = new WeakSet<object>()
+  readonly #stored = new WeakSet<object>()
   /** The number of running searches for the writes of closed pages. */
-  private adopting = 0
-  private state: 'idle' | 'running' | 'hidden' | 'closed' = 'idle'
-  private isFlushDue = false
+  #adopting = 0
+  #state: 'idle' | 'running' | 'hidden' | 'closed' = 'idle'
+  #isFlushDue = false
   /** The server's clock minus this one; null before the first hello. */
-  private offsetMs: number | null = null
-  private lastStamp = 0
-  private cancelRetry = (): void => {}
-  private readonly pageListeners = Object.entries({
-    pagehide: (): void => void this.pause('hidden'),
-    pageshow: () => { if (this.state === 'hidden') this.run() },
+  #offsetMs: number | null = null
+  #lastStamp = 0
+  #cancelRetry = (): void => {}
+  readonly #pageListeners = Object.entries({
+    pagehide: (): void => void this.#pause('hidden'),
+    pageshow: () => { if (this.#state === 'hidden') this.#run() },
     offline: () => { if (this.link?.hello) this.link.fail('ERR_RESET', 'was lost, because the browser is offline') },
-    online: () => this.hurry(),
-    visibilitychange: () => this.hurry()
+    online: () => this.#hurry(),
+    visibilitychange: () => this.#hurry()
   })
+  readonly #options: ReplicatorOptions
+  readonly #events: ReplicatorEvents
 
-  constructor(private readonly options: ReplicatorOptions, private readonly events: ReplicatorEvents) {
+  constructor(options: ReplicatorOptions, events: ReplicatorEvents) {
+    this.#options = options
+    this.#events = events
     const { url, Socket, scope, time } = options
     this.link = url === undefined || Socket === undefined ? null : new Link(url, Socket, time, () => scope.Math.random(), {
-      hello: (hello) => this.onHello(hello), answer: (answer) => this.onAnswer(answer), end: (backoff) => this.onEnd(backoff)
+      hello: (hello) => this.#onHello(hello), answer: (answer) => this.#onAnswer(answer), end: (backoff) => this.#onEnd(backoff)
     })
   }
 
@@ -91,7 +95,7 @@ export class Replicator implements ValueContext {
   }
 
   get isClosed(): boolean {
-    return this.state === 'closed'
+    return this.#state === 'closed'
   }
 
   /** Whether the server has answered all subscriptions. */
@@ -101,21 +105,21 @@ export class Replicator implements ValueContext {
 
   /** Whether all writes are answered. A hidden page has given its writes to `keep`, unanswered. */
   get isSettled(): boolean {
-    return this.outbox.size + this.adopting === 0 && this.state !== 'hidden'
+    return this.outbox.size + this.#adopting === 0 && this.#state !== 'hidden'
   }
 
   /** Starts to dial, unless that has happened. */
   start(): void {
-    if (this.state !== 'idle' || this.link === null) return
-    for (const [type, listener] of this.pageListeners) this.options.scope.addEventListener?.(type, listener)
-    this.run()
+    if (this.#state !== 'idle' || this.link === null) return
+    for (const [type, listener] of this.#pageListeners) this.#options.scope.addEventListener?.(type, listener)
+    this.#run()
   }
 
   /** Ends the link for good. Resolves when `keep` has the unanswered writes. */
   async close(): Promise<void> {
-    for (const [type, listener] of this.pageListeners) this.options.scope.removeEventListener?.(type, listener)
-    await this.pause('closed')
-    this.report(this.outbox.remove(() => true), true)
+    for (const [type, listener] of this.#pageListeners) this.#options.scope.removeEventListener?.(type, listener)
+    await this.#pause('closed')
+    this.#report(this.outbox.remove(() => true), true)
   }
 
   watch(value: Value<unknown>, isWatched: boolean): void {
@@ -133,19 +137,19 @@ export class Replicator implements ValueContext {
     this.checkOpen()
     // A list may show the register, too.
     for (const value of this.watched) if (value.covers(write)) above = Math.max(above, value.rows.get(write.name)?.[1] ?? 0)
-    this.outbox.add(write, write.kind === 'register' && this.offsetMs !== null ? this.nextStamp(above) : 0)
-    this.isUnsaved = true
+    this.outbox.add(write, write.kind === 'register' && this.#offsetMs !== null ? this.#nextStamp(above) : 0)
+    this.#isUnsaved = true
     this.flushSoon()
     // A page that is being left has no record any more.
-    if (this.state === 'hidden' && this.options.keep !== undefined) void this.leaveWrites(this.openKeep())
-    else this.changed([write])
+    if (this.#state === 'hidden' && this.#options.keep !== undefined) void this.#leaveWrites(this.#openKeep())
+    else this.#changed([write])
   }
 
   call(listener: () => void): void {
     try {
       listener()
     } catch (error) {
-      this.events.error(error)
+      this.#events.error(error)
     }
   }
 
@@ -156,96 +160,97 @@ export class Replicator implements ValueContext {
   /** Sends what is new after this turn. */
   flushSoon(): void {
     this.start()
-    if (this.isFlushDue) return
-    this.isFlushDue = true
-    this.options.time.soon(() => {
-      this.isFlushDue = false
-      this.flush()
+    if (this.#isFlushDue) return
+    this.#isFlushDue = true
+    this.#options.time.soon(() => {
+      this.#isFlushDue = false
+      this.#flush()
     })
   }
 
-  private run(): void {
-    this.state = 'running'
-    this.keep = this.openKeep()
-    this.adopt()
+  #run(): void {
+    this.#state = 'running'
+    this.#keep = this.#openKeep()
+    this.#adopt()
     this.link?.dial()
   }
 
-  private hurry(): void {
-    if (this.state === 'running') this.link?.hurry()
+  #hurry(): void {
+    if (this.#state === 'running') this.link?.hurry()
   }
 
   /**
-   * Ends the link, the timers and the locks. With `keep`, the writes leave this page: while it is in
-   * the back/forward cache, another page may send them.
+   * Ends the link, the timers and the locks. With `keep`, the writes leave this page: while it is
+   * in the back/forward cache, another page may send them.
    */
-  private pause(state: 'hidden' | 'closed'): Promise<void> | undefined {
-    const { keep } = this
-    if (keep === null) this.flush()
-    this.state = state
-    this.keep = null
-    const left = keep === null ? undefined : this.leaveWrites(keep)
+  #pause(state: 'hidden' | 'closed'): Promise<void> | undefined {
+    const keep = this.#keep
+    if (keep === null) this.#flush()
+    this.#state = state
+    this.#keep = null
+    const left = keep === null ? undefined : this.#leaveWrites(keep)
     this.link?.stop()
     return left
   }
 
-  private openKeep(): Keep | null {
-    const { scope, keep } = this.options
+  #openKeep(): Keep | null {
+    const { scope, keep } = this.#options
     return keep === undefined ? null : new Keep(scope, `pull-gossip client ${keep}`)
   }
 
-  private async leaveWrites(keep: Keep | null): Promise<void> {
+  async #leaveWrites(keep: Keep | null): Promise<void> {
     this.version += 1
     await keep?.close(this.outbox.remove(() => true)).catch((cause: unknown) => this.reportDisk(cause))
   }
 
   /** Takes over the writes of closed pages. */
-  private adopt(): void {
-    if (this.keep === null) return
-    this.adopting += 1
-    void this.keep.adopt((writes) => {
+  #adopt(): void {
+    if (this.#keep === null) return
+    this.#adopting += 1
+    void this.#keep.adopt((writes) => {
+      for (const { sent } of writes) if (sent) this.#stored.add(sent)
       this.outbox.all.unshift(...writes)
-      this.isUnsaved = true
+      this.#isUnsaved = true
     }).catch((cause: unknown) => this.reportDisk(cause)).then(() => {
-      this.adopting -= 1
-      this.flush()
-      this.changed(null)
+      this.#adopting -= 1
+      this.#flush()
+      this.#changed(null)
     })
   }
 
   /** Numbers the new writes, stores them, and sends all that the server lacks. */
-  private flush(): void {
-    const { keep, link, outbox } = this
+  #flush(): void {
+    const [keep, link, outbox] = [this.#keep, this.link, this.outbox]
     const hello = link?.hello
-    if (hello && outbox.assign(hello, this.serverNow, () => this.nextStamp(0))) this.isUnsaved = true
-    if (keep !== null && this.isUnsaved && !this.isSaving) void this.save(keep)
-    if (!hello || this.adopting > 0) return
-    const writes = outbox.take(({ sent }) => keep === null || sent.visit !== hello.visit || this.stored.has(sent))
+    if (hello && outbox.assign(hello, this.#serverNow, () => this.#nextStamp(0))) this.#isUnsaved = true
+    if (keep !== null && this.#isUnsaved && !this.#isSaving) void this.#save(keep)
+    if (!hello || this.#adopting > 0) return
+    const writes = outbox.take(({ sent }) => keep === null || this.#stored.has(sent))
     // Writes go before subscriptions, so that no value includes a write that seems unanswered.
-    link.send([...writes.map((one) => ({ do: one })), ...this.topicRequests(), ...this.presenceRequests()])
-    this.review()
+    link.send([...writes.map((one) => ({ do: one })), ...this.#topicRequests(), ...this.#presenceRequests()])
+    this.#review()
   }
 
   /**
-   * Stores the outbox. If that fails, it deletes the old record, and the client goes on without one.
-   * If that fails too, new writes wait until a later attempt succeeds.
+   * Stores the outbox. If that fails, it deletes the old record, and the client goes on without
+   * one. If that fails too, new writes wait until a later attempt succeeds.
    */
-  private async save(keep: Keep): Promise<void> {
+  async #save(keep: Keep): Promise<void> {
     const numbered = this.pending.flatMap(({ sent }) => sent ?? [])
-    this.isUnsaved = false
-    this.isSaving = true
+    this.#isUnsaved = false
+    this.#isSaving = true
     const isSaved = await keep.save(this.pending).then(() => true, (cause: unknown) => {
       this.reportDisk(cause)
-      return this.keep === keep && keep.save([]).then(() => true, () => false)
+      return this.#keep === keep && keep.save([]).then(() => true, () => false)
     })
-    this.isSaving = false
-    if (isSaved) for (const sent of numbered) this.stored.add(sent)
-    if (isSaved || this.keep !== keep) this.flush()
-    else this.isUnsaved = true
+    this.#isSaving = false
+    if (isSaved) for (const sent of numbered) this.#stored.add(sent)
+    if (isSaved || this.#keep !== keep) this.#flush()
+    else this.#isUnsaved = true
   }
 
-  private topicRequests(): Request[] {
-    const { asked, watched } = this
+  #topicRequests(): Request[] {
+    const [asked, watched] = [this.#asked, this.watched]
     const requests: Request[] = []
     for (const [key, value] of asked) {
       if (watched.has(value)) continue
@@ -262,9 +267,9 @@ export class Replicator implements ValueContext {
   }
 
   /** Also removes the names of earlier connections, whose end the server may not have noticed. */
-  private presenceRequests(): Request[] {
-    const { announced } = this
-    const current = new Map([...this.places].map(([place, presence]) => [place + this.suffix, presence]))
+  #presenceRequests(): Request[] {
+    const announced = this.#announced
+    const current = new Map([...this.places].map(([place, presence]) => [place + this.#suffix, presence]))
     const requests: Request[] = []
     for (const name of announced.keys()) if (!current.has(name) && announced.delete(name)) requests.push({ here: [name] })
     for (const [name, presence] of current) {
@@ -274,33 +279,35 @@ export class Replicator implements ValueContext {
     return requests
   }
 
-  private onHello(hello: Hello): void {
-    const { scope } = this.options
-    this.offsetMs = hello.now - scope.Date.now()
-    this.suffix = uniqueName(scope)
+  #onHello(hello: Hello): void {
+    const { scope } = this.#options
+    this.#offsetMs = hello.now - scope.Date.now()
+    this.#suffix = uniqueName(scope)
     this.outbox.begin()
-    this.retryAfter(retryMsMin, hello)
-    this.flush()
+    this.#retryAfter(retryMsMin, hello)
+    this.#flush()
   }
 
-  /** Asks again for the writes of earlier visits, and looks again for the writes of closed pages. */
-  private retryAfter(ms: number, hello: Hello): void {
-    this.cancelRetry = this.options.time.after(ms, () => {
-      this.retryAfter(Math.min(2 * ms, retryMsMax), hello)
-      const isOver = ({ sent }: Pending): boolean => sent !== undefined && sent.server !== hello.server && sent.at < this.serverNow - unsureMs
-      const over = new Set(ms < retryMsMax ? [] : this.pending.filter(isOver).map(({ sent }) => sent?.visit as string))
+  /** Resends the writes of earlier visits, and looks again for those of closed pages. */
+  #retryAfter(ms: number, hello: Hello): void {
+    const { server } = hello
+    this.#cancelRetry = this.#options.time.after(ms, () => {
+      this.#retryAfter(Math.min(2 * ms, retryMsMax), hello)
+      // The first retries give an old write its chance, as after a day offline.
+      const overAt = ms < retryMsMax ? 0 : this.#serverNow - unsureMs
+      const over = this.pending.flatMap(({ sent }) => (sent && sent.server !== server && sent.at < overAt ? sent.visit : []))
       this.outbox.retry(hello.visit)
-      this.adopt()
-      this.onAnswer({ did: [...over].map((visit) => [visit, null]) })
-      this.flush()
+      this.#adopt()
+      this.#onAnswer({ did: [...new Set(over)].map((visit) => [visit, null]) })
+      this.#flush()
     })
   }
 
   /** Applies values and confirmations together, before any listener runs. */
-  private onAnswer({ is = [], did = [], no = [] }: Answer): void {
+  #onAnswer({ is = [], did = [], no = [] }: Answer): void {
     const updated = new Set<Value<unknown>>()
     for (const [topic, isWhole, rows] of is) {
-      const value = this.asked.get(JSON.stringify(topic))
+      const value = this.#asked.get(JSON.stringify(topic))
       if (value === undefined) continue
       if (isWhole) value.rows.clear()
       value.isCurrent ||= isWhole
@@ -311,57 +318,57 @@ export class Replicator implements ValueContext {
     const outcomes = did.map((one) => [this.outbox.answer(one), one] as const)
     const answered = outcomes.flatMap(([writes]) => writesOf(writes))
     if (outcomes.some(([writes]) => writes.length > 0)) {
-      this.isUnsaved = true
+      this.#isUnsaved = true
       this.flushSoon()
     }
     this.version += 1
     for (const [writes, [, last, code]] of outcomes) {
       const refused = writes.at(-1)?.write
-      if (code !== undefined && refused) this.events.refused(refused, code)
-      this.report(writes, last === null)
+      if (code !== undefined && refused) this.#events.refused(refused, code)
+      this.#report(writes, last === null)
     }
-    for (const [name, code] of no) this.events.refused({ kind: 'register', name, value: this.announced.get(name)?.who }, code)
-    this.changed(answered, updated)
+    for (const [name, code] of no) this.#events.refused({ kind: 'register', name, value: this.#announced.get(name)?.who }, code)
+    this.#changed(answered, updated)
   }
 
-  private onEnd(backoff: Backoff | null): void {
-    this.cancelRetry()
-    for (const value of this.asked.values()) value.isCurrent = false
-    this.asked.clear()
+  #onEnd(backoff: Backoff | null): void {
+    this.#cancelRetry()
+    for (const value of this.#asked.values()) value.isCurrent = false
+    this.#asked.clear()
     this.isCoherent = false
-    this.review()
-    if (backoff !== null) this.events.backoff(backoff)
+    this.#review()
+    if (backoff !== null) this.#events.backoff(backoff)
   }
 
-  /** Notifies the `updated` handles, and those that show one of `writes`; with null, all handles. */
-  private changed(writes: readonly Write[] | null, updated?: ReadonlySet<Value<unknown>>): void {
+  /** Notifies the `updated` handles and those that show one of `writes`; with null, all. */
+  #changed(writes: readonly Write[] | null, updated?: ReadonlySet<Value<unknown>>): void {
     this.version += 1
     for (const value of [...this.watched]) {
       if (writes === null || updated?.has(value) === true || writes.some((write) => value.covers(write))) value.notify()
     }
-    this.review()
+    this.#review()
   }
 
-  private review(): void {
+  #review(): void {
     this.isCoherent ||= this.isAnswered
     this.version += 1
-    this.events.review()
+    this.#events.review()
   }
 
-  private report(writes: readonly Pending[], isUnsure: boolean): void {
-    if (isUnsure && writesOf(writes).length > 0) this.events.unsure(writesOf(writes))
+  #report(writes: readonly Pending[], isUnsure: boolean): void {
+    if (isUnsure && writesOf(writes).length > 0) this.#events.unsure(writesOf(writes))
   }
 
   reportDisk(cause: unknown): void {
-    this.events.error(new GossipError('ERR_DISK', 'keep cannot use IndexedDB; closing the page may lose writes.', { cause }))
+    this.#events.error(new GossipError('ERR_DISK', 'keep cannot use IndexedDB; closing the page may lose writes.', { cause }))
   }
 
-  private get serverNow(): number {
-    return this.options.scope.Date.now() + (this.offsetMs ?? 0)
+  get #serverNow(): number {
+    return this.#options.scope.Date.now() + (this.#offsetMs ?? 0)
   }
 
-  private nextStamp(above: number): number {
-    return (this.lastStamp = Math.max(Math.floor(this.serverNow) * stampsPerMs, this.lastStamp + 1, above + 1))
+  #nextStamp(above: number): number {
+    return (this.#lastStamp = Math.max(Math.floor(this.#serverNow) * stampsPerMs, this.#lastStamp + 1, above + 1))
   }
 }
 

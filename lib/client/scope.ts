@@ -1,5 +1,5 @@
 /**
- * Declares the globals that a client uses. Tests replace them; outside of browsers most are missing.
+ * Declares the globals that a client uses. Tests replace them, and Node lacks most.
  */
 
 /** The part of the WebSocket API that a client uses. */

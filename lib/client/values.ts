@@ -50,7 +50,9 @@ export class Value<T> extends Shown {
     readonly topic: Topic | null,
     /** @internal */
     protected readonly context: ValueContext,
-    private readonly compute: (rows: Row[]) => T
+    /** The value before any answer or write. A server renders it, and the page hydrates with it. */
+    readonly initial: T,
+    private readonly compute: (rows: Row[]) => unknown
   ) {
     super()
   }
@@ -62,15 +64,10 @@ export class Value<T> extends Shown {
   get value(): T {
     const { cached, context: { version } } = this
     if (cached?.version === version) return cached.value
-    const fresh = this.compute(this.merged())
+    const fresh = this.compute(this.merged()) as T
     const text = JSON.stringify(fresh) as string | undefined
     this.cached = { version, text, value: cached !== null && cached.text === text ? cached.value : fresh }
     return this.cached.value
-  }
-
-  /** The value before any answer or write. `useValue` renders it on a server. */
-  get initial(): T {
-    return (this.topic === null ? { coherent: false, pending: 0 } : this.compute([])) as T
   }
 
   /** Returns the value, and whether the server keeps it current. */

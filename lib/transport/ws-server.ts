@@ -67,7 +67,7 @@ export async function listenForWebSockets(
       clearTimeout(timeout)
     }
     const { origin } = request.headers
-    Object.assign(connection, { remoteAddress, client, isPublic: true, origin, user: typeof user === 'string' ? user : undefined })
+    Object.assign(connection, { remoteAddress, client, isPublic: true, origin }, typeof user === 'string' ? { user } : {})
     accept(connection, remoteAddress ?? null)
   }
   const route = (server: Server): (() => void) => routeUpgrades(server, pathname, (request, socket, head) => {

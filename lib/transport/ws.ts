@@ -58,7 +58,9 @@ export function ws(
   const secured = new SecuredServers(certificates)
   return {
     renew: (next) => secured.renew(next),
-    listen: async (uri, accept, refuse) => listenForWebSockets(uri, read(uri), { given, admit, clients, secured }, accept, refuse),
+    async listen(uri, accept, refuse) {
+      return listenForWebSockets(uri, read(uri), { given, admit, clients, secured }, accept, refuse)
+    },
     async connect(uri, signal) {
       const { WebSocket } = await loadWs()
       if (signal.aborted) throw unreached(signal.reason)

@@ -32,8 +32,8 @@ type Life = [host?: string, life?: string, since?: Seq | null, from?: Seq | null
 type VectorEntry = [have: Seq, ranges: [Seq, Seq][], cells?: number]
 
 /**
- * Fills an empty replica, and the table `visits`, from a journal. Returns the obsolete keys, or null
- * if the journal must be rewritten: it lost data, or has a redo record.
+ * Fills an empty replica, and the table `visits`, from a journal. Returns the obsolete keys, or
+ * null if the journal must be rewritten: it lost data, or has a redo record.
  *
  * A *life* is one incarnation of the host, with its own author id and seqs. The journal's life
  * continues if the journal has everything that peers may have received. Otherwise the replica keeps
@@ -115,7 +115,7 @@ function load(replica: Replica, journal: Journal, visits: Map<string, string>): 
   return entries
 }
 
-/** Returns `stale`, or null after a redo: only a rewrite gives the redone entries their own keys. */
+/** Returns `stale`, or null after a redo: only a rewrite stores the redone entries for good. */
 function keysToRemove(stale: string[], entries: Entries): string[] | null {
   return entriesOfTypes('x', entries).next().done === true ? stale : null
 }

@@ -164,8 +164,8 @@ export class JournalWriter implements Source {
   }
 
   /**
-   * Schedules an entry of `visits`, and this host's cell of a counter, if one is named. A crash keeps
-   * all that was committed up to some moment, and nothing later.
+   * Schedules an entry of `visits`, and this host's cell of a counter, if one is named. A crash
+   * keeps all that was committed up to some moment, and nothing later.
    */
   commit(key: string, counter: string | null): void {
     const { replica, replica: { log, own }, transactions } = this
