@@ -20,12 +20,16 @@ export class World {
   readonly servers: Server[] = []
   /** The longest delay of a chunk on a wire. */
   latencyMs = 5
+  /** Time that has passed for the clocks, but not for the timers. */
+  skippedMs = 0
 
   constructor(seed = 1) {
     this.chance = new Chance(seed)
   }
 
   readonly random = (): number => this.chance.next()
+
+  readonly date = (): number => this.clock.date() + this.skippedMs
 
   /** Starts a server, which is linked with the earlier ones. */
   server(host: string, options: Partial<NodeOptions> = {}, hasJournal = true): Server {
@@ -53,10 +57,9 @@ export class World {
     const until = clock.now() + ms
     for (;;) {
       await new Promise(setImmediate)
-      clock.settle()
-      await new Promise(setImmediate)
-      if (clock.now() >= until) return
-      clock.runUntil(Math.min(clock.nextAt, until))
+      if (clock['turn'].length > 0) clock.settle()
+      else if (clock.now() >= until && clock.nextAt > until) return
+      else clock.runUntil(Math.min(clock.nextAt, until))
     }
   }
 }
@@ -111,7 +114,7 @@ export class Server {
         return connectionOf(end)
       }
     }
-    const options = { host, time, now: clock.date, random, listen: `sim://${host}`, transports: { sim }, audit: false }
+    const options = { host, time, now: world.date, random, listen: `sim://${host}`, transports: { sim }, audit: false }
     const platform = { ...nodePlatform, warn: (warning: unknown) => this.warnings.push(String(warning)) }
     this.node = new ProcessNode({ ...options, journal: this.shelf?.open(time), ...this.options }, platform)
     return this
@@ -170,7 +173,7 @@ export class Page implements User {
     const { route: _, storage, user: _user, address: _address, skewMs = 0, ...given } = options
     const scope: Scope = {
       ...storage?.scopeOf(this),
-      Date: { now: () => world.clock.date() + skewMs }, Math: { random: world.random }, location: { href: 'https://site.test/' },
+      Date: { now: () => world.date() + skewMs }, Math: { random: world.random }, location: { href: 'https://site.test/' },
       WebSocket: this.#socketClass(),
       addEventListener: (type, listener) => this.#listeners.add([type, listener]),
       removeEventListener: (type, listener) => {
@@ -198,6 +201,11 @@ export class Page implements User {
 
   dispatch(type: string): void {
     for (const one of [...this.#listeners]) if (one[0] === type) one[1]()
+  }
+
+  /** The events that begin with this word. */
+  told(word: string): string[] {
+    return this.events.filter((event) => event.startsWith(word))
   }
 
   /** Subscribes to a handle, and returns it. */

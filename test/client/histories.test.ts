@@ -1,0 +1,44 @@
+/**
+ * Plays random histories of real clients and servers in virtual time (history.ts).
+ */
+import test from 'tape'
+import { seedsOf, toldOf } from '../sim/seeds.js'
+import { play } from './history.js'
+import { sceneOf } from './stories.js'
+
+test('counts no write twice, and loses none silently, when pages, links and servers fail', async (t) => {
+  const seeds = seedsOf(120)
+  const faults: string[] = []
+  for (const seed of seeds) faults.push(...(await play(seed)).slice(0, 1).map((fault) => `seed ${seed}: ${fault}`))
+  t.deepEqual(faults.slice(0, 10), [], toldOf(seeds))
+})
+
+test('shows the last readable names of each prefix when names come and go at random', async (t) => {
+  for (const seed of seedsOf(20)) {
+    const canRead = (name: string): boolean => !name.endsWith('3')
+    const { world, server, page } = await sceneOf({ authorize: () => ({ read: ({ name }) => canRead(name) }) }, () => ({}), seed)
+    const { chance } = world
+    const lists = ['', 'a', 'a1', 'b'].flatMap((prefix) => [1, 5, 1_000].map((last) => ({ prefix, last })))
+    const model = new Map<string, number>()
+    let wrong = 0
+    for (let step = 0; step < 40; step += 1) {
+      if (step === seed % 10) for (const { prefix, last } of lists) page.watch(page.client.list(prefix, { last }))
+      const connection = server.connections[0] as (typeof server.connections)[number]
+      if (chance.odds(0.2)) connection.isFull = true
+      for (let i = chance.odds(0.03) ? 3_000 : chance.whole(1, 8); i > 0; i -= 1) {
+        const name = chance.pick(['a', 'b', 'c']) + chance.whole(0, i > 10 ? 2_000 : 15)
+        if (chance.odds(0.4) && model.delete(name)) server.node.store.register(name).clear()
+        else server.node.store.register(name).write(model.set(name, step).get(name) ?? 0)
+      }
+      await world.run(100)
+      if (step < seed % 10 || chance.odds(0.3)) continue
+      connection.drain()
+      await world.run(200)
+      const all = [...model].filter(([name]) => canRead(name)).sort(([a], [b]) => (a < b ? -1 : 1))
+      wrong += lists.filter(({ prefix, last }) => (
+        String(page.client.list(prefix, { last }).value) !== String(all.filter(([name]) => name.startsWith(prefix)).slice(-last))
+      )).length
+    }
+    t.equal(wrong, 0, `seed ${seed}`)
+  }
+})

@@ -1,0 +1,212 @@
+/**
+ * Tests the handles, presence and calls of a client, in virtual time.
+ */
+import { gzipSync } from 'node:zlib'
+import { fileURLToPath } from 'node:url'
+import { build } from 'esbuild'
+import test from 'tape'
+import { createClient, type Client } from '../../lib/client/index.js'
+import { budget } from '../../lib/store/kinds.js'
+import { thrown } from '../thrown.js'
+import { sceneOf } from './stories.js'
+import { World } from './world.js'
+
+const codeOf = (promise: Promise<unknown>): Promise<unknown> => promise.catch((error: { code: string }) => error.code)
+
+test('shows a write at once, calls only the listeners of its name, and never jumps back', async (t) => {
+  const { world, server, page: { client } } = await sceneOf()
+  const seen: unknown[] = []
+  const { subscribe } = client.counter('x')
+  subscribe(() => seen.push(client.counter('x').value))
+  client.counter('other').subscribe(() => seen.push('other'))
+  client.status.subscribe(() => seen.push(`pending ${client.status.value.pending}`))
+  t.deepEqual([client.counter('x').increment(3), seen], [{ coherent: true, value: 3 }, [3, 'pending 1']])
+  await world.run(200)
+  server.node.store.counter('x').decrement()
+  await world.run(200)
+  t.deepEqual(seen, [3, 'pending 1', 'pending 0', 2])
+})
+
+test('returns one handle for a name, and one value until it changes', async (t) => {
+  const { world, page, page: { client } } = await sceneOf()
+  const register = page.watch(client.register('r'))
+  register.write({ a: 1 })
+  const { value } = register
+  await world.run(200)
+  page.end.reset()
+  await world.run(2_000)
+  t.ok(register === client.register('r') && register.value === value && client.list('a') === client.list('a', { last: 1_000 }))
+  t.deepEqual([register.initial, client.counter('x').initial, client.status.initial], [undefined, 0, { coherent: false, pending: 0 }])
+})
+
+test('sends nothing when a subscription ends and begins in one turn, and stops a value after the last one', async (t) => {
+  const { world, server, page, page: { client } } = await sceneOf()
+  const counter = client.counter('y')
+  const first = counter.subscribe(() => {})
+  await world.run(200)
+  const { bytes } = page.end
+  first()
+  const second = counter.subscribe(() => {})
+  await world.run(200)
+  t.deepEqual([page.end.bytes, counter.read().coherent], [bytes, true])
+  second()
+  await world.run(200)
+  server.node.store.counter('y').increment()
+  await world.run(200)
+  t.deepEqual(counter.read(), { coherent: false, value: 0 })
+})
+
+test('reads sets and budgets, and empties a name when it expires', async (t) => {
+  const { world, server: { node: { store } }, page, page: { client } } = await sceneOf({ kinds: [budget] })
+  const handles = [client.set('s'), client.budget('b'), client.counter('c'), client.list('', { kind: 'counter' })].map((one) => page.watch(one))
+  store.set('s').add('a')
+  store.use(budget, 'b').grant(5)
+  store.counter('c').increment(2, { expire: world.date() + 1_000 })
+  await world.run(200)
+  t.deepEqual(handles.map(({ value }) => value), [['a'], { available: 5, left: 5 }, 2, [['c', 2]]])
+  await world.run(3_000)
+  t.deepEqual(handles.slice(2).map(({ value }) => value), [0, []])
+})
+
+test('sends only the new entry when a long list grows', async (t) => {
+  const { world, server: { node: { store } }, page } = await sceneOf()
+  for (let i = 1_000; i < 3_000; i += 1) store.register(`chat/${i}`).write('a message')
+  const list = page.watch(page.client.list('chat/'))
+  await world.run(500)
+  const { bytes } = page.end.other
+  store.register('chat/3000').write('the last')
+  await world.run(500)
+  t.deepEqual([list.value.length, list.value[0]?.[0], list.value.at(-1)], [1_000, 'chat/2001', ['chat/3000', 'the last']])
+  t.ok(page.end.other.bytes - bytes < 150)
+})
+
+test('lets its write win over the value that it shows, when that has a later stamp', async (t) => {
+  const { world, server, page } = await sceneOf()
+  const register = page.watch(page.client.register('r'))
+  world.skippedMs = 30_000
+  server.node.store.register('r').write('ahead')
+  world.skippedMs = 0
+  await world.run(200)
+  register.write('mine')
+  await world.run(200)
+  t.deepEqual([register.value, server.node.store.register('r').value], ['mine', 'mine'])
+})
+
+test('lists a page once while it is connected, and removes it when it leaves, or its network or server dies', async (t) => {
+  const world = new World()
+  const [a, b] = [world.server('a'), world.server('b')]
+  await world.run(10)
+  const watcher = world.page()
+  const room = watcher.watch(watcher.client.list<string>('room/'))
+  const here = async (ms: number): Promise<string> => world.run(ms).then(() => room.value.map(([, who]) => who).sort().join())
+  const [ann, bob, cy] = [world.page(), world.page(), world.page({ route: () => b })]
+  const stale = ann.client.here('room/', 'anne')
+  const leave = ann.client.here('room/', 'ann')
+  stale()
+  bob.client.here('room/', 'bob')
+  cy.client.here('room/', 'cy')
+  t.equal(await here(1_000), 'ann,bob,cy')
+  const { bytes } = watcher.end.other
+  t.deepEqual([await here(200_000), watcher.end.other.bytes - bytes < 400], ['ann,bob,cy', true], 'renewals are not sent')
+  bob.end.isHeld = bob.end.other.isHeld = true
+  t.equal(await here(20_000), 'ann,bob,cy', 'the new connection replaces the old one')
+  leave()
+  t.equal(await here(200), 'bob,cy')
+  bob.end.isHeld = bob.end.other.isHeld = bob.isOffline = true
+  b.kill()
+  t.deepEqual([await here(66_000), a.node.listening.clients?.size], ['', 2])
+})
+
+test('tells when it is coherent, and ends its link at once when the browser is offline', async (t) => {
+  const { world, page, page: { client } } = await sceneOf()
+  const events: string[] = []
+  client.on('coherent', () => events.push('coherent')).on('incoherent', () => events.push('incoherent'))
+  await world.run(120_000)
+  t.deepEqual([events, page.ends.length], [[], 1], 'an idle connection stays')
+  page.isOffline = true
+  page.dispatch('offline')
+  client.counter('x').increment()
+  t.deepEqual([events, client.status.value], [['incoherent'], { coherent: false, pending: 1 }])
+  const waits = Promise.all([codeOf(client.ready({ timeoutMs: 100 })), codeOf(client.settled())])
+  await world.run(200)
+  page.isOffline = false
+  await world.run(12_000)
+  t.deepEqual([events, await waits], [['incoherent', 'coherent'], ['ERR_TIMEOUT', undefined]])
+})
+
+test('sends its writes when it closes, tells the rest as unsure, and leaves no timer', async (t) => {
+  const { world, server, page } = await sceneOf()
+  page.client.counter('x').increment()
+  void page.client.close()
+  const offline = world.page({ route: () => undefined })
+  offline.client.counter('y').increment()
+  const settled = codeOf(offline.client.settled())
+  void offline.client.close()
+  await world.run(2_000)
+  t.deepEqual([server.counter('x'), page.events, offline.told('unsure'), await settled], [1, [], ['unsure y'], 'ERR_CLOSED'])
+  t.deepEqual([page.client.counter('x').value, thrown(() => page.client.counter('x').increment())], [1, 'ERR_CLOSED'])
+  void server.node.close()
+  await world.run(2_000)
+  t.equal(world.clock.pending, 0)
+})
+
+test('goes on without its record, and says so, when the disk of the browser is full', async (t) => {
+  const { world, server, page } = await sceneOf({}, (one) => ({ storage: Object.assign(one.storage(), { fails: 'put' as const }) }))
+  page.client.counter('x').increment()
+  await world.run(500)
+  t.deepEqual([server.counter('x'), page.events], [1, ['error ERR_DISK']])
+  const insecure = world.page({ keep: 'ann' })
+  await world.run(500)
+  t.deepEqual([insecure.client.coherent, insecure.events], [true, ['error ERR_DISK']], 'or when it has no IndexedDB')
+})
+
+test('dials nothing while a server renders', async (t) => {
+  let dials = 0
+  const Socket = function () { dials += 1 } as never
+  const [byPath, byUrl] = [createClient({ keep: 'ann', WebSocket: Socket }), createClient({ connect: 'wss://site.test', WebSocket: Socket })]
+  byPath.counter('x').subscribe(() => {})
+  t.deepEqual([byUrl.counter('x').value, byUrl.list('a').value, byUrl.status.value], [0, [], { coherent: false, pending: 0 }])
+  t.deepEqual([await codeOf(byPath.ready()), dials], ['ERR_OPTION', 0])
+})
+
+test('throws a coded error when it is misused', async (t) => {
+  const wrong: ((client: Client) => unknown)[] = [
+    () => createClient({ conect: '/' } as never), () => createClient({ connect: 'example.org' }), () => createClient({ keep: '' }),
+    () => createClient({ WebSocket: 5 as never }), () => createClient('/gossip' as never),
+    (client) => client.counter(''), (client) => client.set('ü'.repeat(129)), (client) => client.register('\ud800'),
+    (client) => client.counter('x').increment(0.5), (client) => client.counter('x').decrement('1' as never),
+    (client) => client.register('r').write(undefined as never), (client) => client.register('r').write({ at: new Date() } as never),
+    (client) => client.list('a', { last: 1_001 }), (client) => client.list('a', { kind: 'set' as never }),
+    (client) => client.counter('x').subscribe(5 as never), (client) => client.here('', 1), (client) => client.on('error', 5 as never)
+  ]
+  const client = createClient()
+  t.deepEqual(wrong.map((call) => thrown(() => call(client))), wrong.map(() => 'ERR_OPTION'))
+  t.deepEqual([client.status.value.pending, await codeOf(client.settled({ timeoutMs: -1 }))], [0, 'ERR_OPTION'])
+})
+
+test('works at its fixed limits, and throws ERR_FULL beyond them', async (t) => {
+  const world = new World()
+  const server = world.server('a')
+  const page = world.page()
+  const { client } = page
+  const fill = (count: number, add: (i: number) => unknown): unknown => {
+    for (let i = 0; i < count; i += 1) add(i)
+    return thrown(() => add(count))
+  }
+  const lists = fill(100, (i) => page.watch(client.list(`l${i}`)))
+  const counters = Array.from({ length: 100 }, (_, i) => client.counter(`${i}`))
+  const codes = [fill(10_000, (i) => counters[i % 100]?.increment()), fill(1_900, (i) => page.watch(client.set(`s${i}`))), fill(100, (i) => client.here(`${i}/`, i))]
+  await world.run(5_000)
+  t.deepEqual([lists, ...codes], Array(4).fill('ERR_FULL'))
+  t.deepEqual([server.counter('99'), server.node.store.names().length, client.coherent, page.ends.length], [100, 200, true, 1])
+})
+
+test('loads at most 8 kB, and nothing of the store', async (t) => {
+  const { outputFiles: [bundle], metafile } = await build({
+    entryPoints: ['lib/client/index.ts'], absWorkingDir: fileURLToPath(new URL('../..', import.meta.url)),
+    format: 'esm', target: 'es2022', bundle: true, minify: true, write: false, metafile: true
+  })
+  const bytes = gzipSync(bundle?.contents ?? '', { level: 9 }).length
+  t.ok(bytes <= 8_000, `${bytes} bytes`)
+  t.deepEqual(Object.keys(metafile.inputs).filter((path) => !/^lib\/(client\/.*|\w+\.ts|stream\/time\.ts)$/.test(path)), [])
+})
