@@ -4,27 +4,33 @@
  * A round builds the messages of all clients from one state of the store, and sends them when the
  * journal has that state. So a value and the confirmation of its writes arrive together, and a
  * crash takes neither back.
+ *
+ * A *full* round serves all clients that have news. While the server rests after it, smaller rounds
+ * serve only the clients that await an answer. Each sort has its own rest.
  */
 import type { Core } from '../core/core.js'
 import { alarmOf, spanMsMin, type Alarm } from '../stream/time.js'
 import type { Guest } from './guest.js'
 import type { KindView } from './kind-view.js'
 
-/** The rest after a round, as a multiple of its duration. Rounds take at most 1/7 of the time. */
+/** The rest after a round, in units of its duration. Each sort takes at most 1/7 of the time. */
 const restFactor = 6
 
 export class Rounds {
+  /** The guests that have news, and those of them that await an answer. */
   readonly #due = new Set<Guest>()
+  readonly #awaited = new Set<Guest>()
   /** The guests whose connections have not taken their whole message. */
   readonly #slow = new Set<Guest>()
   readonly #alarm: Alarm
-  /** Why the next round is needed: a client awaits an answer, or only values have changed. */
-  #need: 'answer' | 'change' | null = null
+  /** Whether the views have changes that their subscribers do not know of yet. */
+  #hasChanges = false
   #isRunning = false
   #isSoon = false
   #isClosed = false
-  #endedAt = -Infinity
-  #restMs = 0
+  /** When the rests end. */
+  #fullAt = -Infinity
+  #answersAt = -Infinity
 
   /** `drop` ends the connection of a guest, with that reason. */
   constructor(
@@ -38,19 +44,21 @@ export class Rounds {
   /** Includes a guest in the next round. */
   add(guest: Guest, isAwaited: boolean): void {
     this.#due.add(guest)
-    this.request(isAwaited)
+    if (isAwaited) this.#awaited.add(guest)
+    this.#arm()
   }
 
   remove(guest: Guest): void {
     this.#due.delete(guest)
+    this.#awaited.delete(guest)
     this.#slow.delete(guest)
     guest.isInRound = false
   }
 
-  /** Schedules a round. Unless a client awaits it, the rest before it is at least `haveMs`. */
-  request(isAwaited: boolean): void {
-    if (this.#need === 'answer' || (this.#need !== null && !isAwaited)) return
-    this.#need = isAwaited ? 'answer' : 'change'
+  /** Schedules a full round, because a view has changes. */
+  request(): void {
+    if (this.#hasChanges) return
+    this.#hasChanges = true
     this.#arm()
   }
 
@@ -59,7 +67,7 @@ export class Rounds {
     this.#isClosed = true
     this.#alarm(Infinity)
     // A round may be waiting for the journal.
-    this.afterJournal(() => this.#round(done))
+    this.afterJournal(() => this.#round(true, done))
   }
 
   private afterJournal(run: (error: Error | null) => void): void {
@@ -68,11 +76,16 @@ export class Rounds {
     else writer.flush(run)
   }
 
+  /** When the next round is due. */
+  get #nextAt(): number {
+    const fullAt = this.#hasChanges || this.#due.size > 0 ? this.#fullAt : Infinity
+    return Math.min(fullAt, this.#awaited.size > 0 ? this.#answersAt : Infinity)
+  }
+
   #arm(): void {
-    const { time, limits } = this.core
-    if (this.#isRunning || this.#isSoon || this.#isClosed || this.#need === null) return
-    const at = this.#endedAt + Math.max(this.#restMs, this.#need === 'change' ? limits.haveMs : 0)
-    if (at - time.now() >= spanMsMin) return this.#alarm(at)
+    const { time } = this.core
+    if (this.#isRunning || this.#isSoon || this.#isClosed) return
+    if (this.#nextAt - time.now() >= spanMsMin) return this.#alarm(this.#nextAt)
     this.#isSoon = true
     time.soon(() => {
       this.#isSoon = false
@@ -81,43 +94,47 @@ export class Rounds {
   }
 
   #run(): void {
-    if (this.#isRunning || this.#isClosed || this.#need === null) return
+    const dueAt = this.core.time.now() + spanMsMin
+    if (this.#isRunning || this.#isClosed || this.#nextAt > dueAt) return this.#arm()
     this.#alarm(Infinity)
     this.#isRunning = true
-    this.#round(() => {
+    this.#round(this.#fullAt <= dueAt, () => {
       this.#isRunning = false
       this.#arm()
     })
   }
 
-  #round(done: () => void): void {
-    const { time, limits } = this.core
+  #round(isFull: boolean, done: () => void): void {
+    const { time, limits: { haveMs, pingMs } } = this.core
     const startedAt = time.now()
-    const messages = this.#build()
+    for (const view of this.views.values()) view.beginRound()
+    this.#hasChanges = false
+    const isForAll = isFull && this.#due.size > this.#awaited.size
+    const messages = this.#build([...isFull ? this.#due : this.#awaited])
+    for (const view of this.views.values()) view.endRound()
     const buildMs = time.now() - startedAt
     this.afterJournal((error) => {
       const sentAt = time.now()
       const guests = this.#send(messages, error)
-      this.#endedAt = time.now()
+      const now = time.now()
       // The maximum matters if the process was suspended in the middle of the round.
-      this.#restMs = Math.min(limits.pingMs, restFactor * (buildMs + this.#endedAt - sentAt))
+      const restMs = Math.min(pingMs, restFactor * (buildMs + now - sentAt))
+      if (isFull) this.#fullAt = now + Math.max(haveMs, restMs)
+      if (!isForAll) this.#answersAt = now + restMs
       for (const guest of guests) guest.socket.resume()
       done()
     })
   }
 
-  #build(): Map<Guest, string[]> {
+  #build(guests: readonly Guest[]): Map<Guest, string[]> {
     const messages = new Map<Guest, string[]>()
-    for (const view of this.views.values()) view.beginRound()
-    const guests = [...this.#due]
-    this.#due.clear()
-    this.#need = null
     for (const guest of guests) {
+      this.#due.delete(guest)
+      this.#awaited.delete(guest)
       guest.isInRound = guest.socket.isReady
       guest.isSkipped = !guest.isInRound
       if (guest.isInRound) messages.set(guest, guest.build())
     }
-    for (const view of this.views.values()) view.endRound()
     return messages
   }
 

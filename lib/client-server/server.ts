@@ -148,7 +148,7 @@ export class ClientServer implements GuestContext {
     if (this.#isWatching) return
     this.#isWatching = true
     const note = (name: { kind: string; text: string }): void => {
-      if (this.#views.get(name.kind)?.note(name) === true) this.#rounds.request(false)
+      if (this.#views.get(name.kind)?.note(name) === true) this.#rounds.request()
     }
     this.store.core.attach({
       change: ({ name }) => note(name),

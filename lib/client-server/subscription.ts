@@ -15,8 +15,9 @@ export interface Reader {
 }
 
 export class Subscription implements Subscriber {
-  /** The changes to send; null if the client must get all rows. */
-  #updates: readonly Update[] | null = null
+  /** The changes to send, by round, and their number; null if the client must get all rows. */
+  #updates: (readonly Update[])[] | null = null
+  #count = 0
   #isDue = false
   /** For a list: the client has the `#size` readable names from `#from` on. */
   #from = ''
@@ -33,13 +34,17 @@ export class Subscription implements Subscriber {
   }
 
   update(updates: readonly Update[]): void {
-    // A slow client that has missed a round gets all rows, so that no changes pile up for it.
-    this.#markDue(this.#isDue || updates.length > lastMax ? null : updates)
+    this.#count += updates.length
+    // A slow client gets all rows instead, so that no changes pile up for it.
+    if (this.#count > lastMax) this.#updates = null
+    else if (updates.length > 0) this.#updates?.push(updates)
+    this.#markDue()
   }
 
   /** Makes the next message carry all rows. */
   resend(): void {
-    this.#markDue(null)
+    this.#updates = null
+    this.#markDue()
   }
 
   end(): void {
@@ -50,28 +55,29 @@ export class Subscription implements Subscriber {
   take(): { isWhole: boolean; rows: string[] } {
     const updates = this.#updates
     const [, name] = this.topic
-    this.#updates = null
+    this.#updates = []
+    this.#count = 0
     this.#isDue = false
     if (!this.isList) return { isWhole: updates === null, rows: this.#canRead(name) ? [this.view.row(name)] : [] }
-    if (updates !== null) return { isWhole: false, rows: this.#changedRows(updates) }
+    if (updates !== null) return { isWhole: false, rows: this.#changedRows(updates.flat()) }
     this.#size = 0
     return { isWhole: true, rows: this.#fill((other) => other < name || other.startsWith(name)) }
   }
 
-  #markDue(updates: readonly Update[] | null): void {
-    this.#updates = updates
+  #markDue(): void {
     if (!this.#isDue) this.reader.markDue(this)
     this.#isDue = true
   }
 
   #changedRows(updates: readonly Update[]): string[] {
     const from = this.#from
-    const rows: string[] = []
+    const names = new Set<string>()
     for (const { name, added } of updates) {
       if (name < from || !this.#canRead(name)) continue
-      rows.push(this.view.row(name))
+      names.add(name)
       this.#size += added
     }
+    const rows = Array.from(names, (name) => this.view.row(name))
     return rows.concat(this.#size > this.topic[2] ? this.#trim() : this.#fill((name) => name < from))
   }
 

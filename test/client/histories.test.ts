@@ -17,7 +17,7 @@ test('shows the last readable names of each prefix when names come and go at ran
   for (const seed of seedsOf(20)) {
     const canRead = (name: string): boolean => !name.endsWith('3')
     const { world, server, page } = await sceneOf({ authorize: () => ({ read: ({ name }) => canRead(name) }) }, () => ({}), seed)
-    const { chance } = world
+    const [{ chance }, writer] = [world, world.page().client]
     const lists = ['', 'a', 'a1', 'b'].flatMap((prefix) => [1, 5, 1_000].map((last) => ({ prefix, last })))
     const model = new Map<string, number>()
     let wrong = 0
@@ -30,8 +30,10 @@ test('shows the last readable names of each prefix when names come and go at ran
         if (chance.odds(0.4) && model.delete(name)) server.node.store.register(name).clear()
         else server.node.store.register(name).write(model.set(name, step).get(name) ?? 0)
       }
-      await world.run(100)
-      if (step < seed % 10 || chance.odds(0.3)) continue
+      // The answer to another client's write starts a round that leaves this page out.
+      writer.counter('x').increment()
+      await world.run(chance.pick([15, 100]))
+      if (step < seed % 10 || chance.odds(0.6)) continue
       connection.drain()
       await world.run(200)
       const all = [...model].filter(([name]) => canRead(name)).sort(([a], [b]) => (a < b ? -1 : 1))

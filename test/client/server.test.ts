@@ -164,7 +164,7 @@ test('sends at most one message each haveMs, and none to a client that has not r
   t.equal(slow.messages.length, 2)
   connection.drain()
   await world.run(200)
-  t.deepEqual([slow.messages.slice(2), page.client.counter('x').value], [[{ is: [[['counter', 'x', 0], true, [['x', 0, 200]]]] }], 200])
+  t.deepEqual([slow.messages.slice(2), page.client.counter('x').value], [[{ is: [[['counter', 'x', 0], false, [['x', 0, 200]]]] }], 200])
 })
 
 test('stops reading from a client that does not read its answers', async (t) => {
@@ -240,4 +240,27 @@ test('applies the rights of both servers to a write that is passed on, and keeps
   for (const packet of [null, { id: 1 }, { id: 1, do: [] }, { id: 1, did: [] }]) b.node.channel(passingChannel).send('a', packet)
   await world.run(5_000)
   t.deepEqual([page.told('refused'), a.node.store.names().map(({ name }) => name), ends], [['refused y ERR_RIGHT', 'refused z ERR_RIGHT'], ['x'], []])
+})
+
+test('answers a new client and a write at once while it rests after a slow round', async (t) => {
+  const slowly = (): boolean => {
+    server.busyMs += 100
+    return true
+  }
+  const authorize: Authorize = ({ id }) => id !== 'slow' || { read: slowly }
+  const world = new World()
+  const server: Server = world.server('a', { authorize })
+  await world.run(10)
+  const watcher = world.page({ user: 'slow' })
+  const counter = watcher.watch(watcher.client.counter('x'))
+  while (!watcher.client.coherent) await world.run(10)
+  await world.run(1_000)
+  server.node.store.counter('x').increment()
+  while (counter.value === 0) await world.run(10)
+  const { client } = world.page()
+  client.counter('x').increment()
+  await world.run(300)
+  t.deepEqual([client.status.value, counter.value], [{ coherent: true, pending: 0 }, 1])
+  await world.run(500)
+  t.equal(counter.value, 2)
 })

@@ -84,6 +84,8 @@ export class Server {
   node!: GossipNode
   readonly shelf: Shelf | null
   readonly warnings: string[] = []
+  /** Time that only this server's timers have seen pass, as while it computes. */
+  busyMs = 0
   /** The connections of clients, the newest last. */
   readonly connections: SimConnection[] = []
   #accept: ((connection: Connection, from: string | null) => void) | null = null
@@ -101,7 +103,7 @@ export class Server {
   start(): this {
     const { world, world: { clock, random }, host } = this
     const process = this.#process = { isAlive: true }
-    const time = timeOf(clock, (run) => { if (process.isAlive) run() })
+    const time = { ...timeOf(clock, (run) => { if (process.isAlive) run() }), now: () => clock.now() + this.busyMs }
     const sim: Transport = {
       listen: async (uri, accept) => {
         if (process.isAlive) this.#accept = accept
