@@ -96,6 +96,7 @@ export class Dialler {
 
   /** See `Dial.placesToTry`. */
   placesToTry({ target }: DialAttempt, places: readonly string[]): readonly string[] {
+    target.hadSeveralPlaces = places.length > 1
     const free = places.filter((place) => {
       const owner = this.#places.owner(place)
       if (owner === undefined || owner === target.host) return true
@@ -144,7 +145,7 @@ export class Dialler {
     const target = this.#endHandshake(link)
     if (target === null || uri === null) return
     const { isSeeker } = target
-    target.resetSelfDials(uri)
+    this.targets.resetSelfDials(target, uri)
     const wasThere = place !== null && this.#places.owner(place) === host
     if (place !== null) this.#places.record(place, host, life)
     const isShared = place !== null && this.#places.isShared(place)
@@ -170,6 +171,8 @@ export class Dialler {
     if (!mirrored) return this.backOff(target, error, now)
     const { uri, place } = link
     if (place !== null) this.#places.record(place)
+    // The other places of the address must still be tried. They show whether the host is gone.
+    if (target.host !== null && target.hadSeveralPlaces && place !== null) return this.backOff(target, error, now, selfDialsMax)
     target.countSelfDial(uri ?? '')
     if (target.host === null && !target.isSeeker && target.selfDials === selfDialsMax) {
       this.dial.request({ type: 'forget', hostOrUri: target.name })

@@ -35,6 +35,8 @@ export class Target {
   dialAt: number
   /** When the last dial started. */
   dialledAt = -Infinity
+  /** Whether the address of the last dial resolved to several places. */
+  hadSeveralPlaces = false
   attempt: DialAttempt | null = null
   /** A dialled link that waits for the peer's hello. */
   link: Link | null = null

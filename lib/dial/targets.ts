@@ -84,6 +84,11 @@ export class Targets {
     this.dial.request({ type: 'expect', hostOrUri: target.name })
   }
 
+  /** Records that another host answered for a target. All hosts may then be sought there again. */
+  resetSelfDials(target: Target, uri: string): void {
+    for (const one of this.all) if (one === target || one.host !== null) one.resetSelfDials(uri)
+  }
+
   /**
    * Records which host answered for a target. If that host already has a target, merges the two.
    */
