@@ -4,6 +4,7 @@
 import { isDoubtful } from '../gossip/replica/acceptance.js'
 import type { SessionMembers } from '../gossip/sync/extensions.js'
 import type { Session } from '../gossip/sync/session.js'
+import { silentPings } from '../limits.js'
 import { Exchange } from '../mesh/exchange.js'
 import type { Frame } from '../wire/message.js'
 import type { ParsedMembers } from '../wire/parse-members.js'
@@ -21,7 +22,7 @@ export class MemberLink implements SessionMembers {
   #isRefusalDue = false
   #hasGreeted = false
 
-  constructor(readonly session: Session, private readonly membership: Membership) {}
+  constructor(readonly session: Session, private readonly membership: Membership, private readonly openedAt: number) {}
 
   get isResponsive(): boolean {
     return this.session.state === 'open' && !this.session.heartbeat.silent
@@ -51,9 +52,21 @@ export class MemberLink implements SessionMembers {
     return drained && barrier?.hasFrames !== true
   }
 
+  /**
+   * When a frame that arrives now was sent, as far as this host can tell.
+   *
+   * An age does not include the time in the network, and TCP delivers old frames after an outage.
+   * But a peer that works echoes a ping before it would count as silent.
+   */
+  private sentAt(now: number): number {
+    const { heartbeat: { echoedTo }, replica: { limits } } = this.session
+    return Math.min(now, Math.max(echoedTo, this.openedAt) + silentPings * limits.pingMs)
+  }
+
   /** Whether the peer may get this host's list, and add to it. */
   private get isTrusted(): boolean {
-    return this.session.permit?.hasAll !== false && (this.membership.node?.trusts(this.session) ?? true)
+    const { session, session: { permit }, membership: { node } } = this
+    return permit?.hasAll !== false && (node?.trusts(session) ?? permit?.isServer ?? true)
   }
 
   /** Starts the exchange once the peer is known, and ends it if the peer has lost rights. */
@@ -71,7 +84,7 @@ export class MemberLink implements SessionMembers {
   take({ rows, seen }: ParsedMembers, now: number): void {
     if (this.exchange === null) return
     if (rows.length === 0) this.exchange = null
-    else this.exchange.receive(rows, now)
+    else this.exchange.receive(rows, this.sentAt(now))
     if (seen !== null) this.membership.node?.onSeen(seen)
     this.membership.received(this)
   }
@@ -94,10 +107,9 @@ export class MemberLink implements SessionMembers {
   }
 
   sent(frame: Frame): void {
+    if (this.exchange?.hasUnsent !== true) return
     const { ackSender } = this.session.sender
-    if (this.exchange?.hasUnsent === true && [frame].flat().some((one) => 'a' in one && ackSender.isCheckpoint(one))) {
-      this.exchange.claimed()
-    }
+    if ([frame].flat().some((one) => 'a' in one && ackSender.isCheckpoint(one))) this.exchange.claimed()
   }
 
   last(now: number): Frame | null {

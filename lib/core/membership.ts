@@ -54,7 +54,7 @@ export class Membership implements MemberDoubts {
   /** Lets a new session carry the list, if changes flow both ways. */
   attach(session: Session): void {
     if (!session.options.send || !session.options.receive) return
-    const link = new MemberLink(session, this)
+    const link = new MemberLink(session, this, this.core.time.now())
     session.members = link
     this.#links.add(link)
   }

@@ -20,6 +20,9 @@ export type MemberChange = MemberStatus & { wasListed: boolean }
 /** Regular counts are collected for this long, so that one frame carries many. */
 const batchMs = 250
 
+/** Other news leave at once, but not more often than this. Many hosts may come or go together. */
+const burstMs = 25
+
 /** After a link was lost, a higher count has this long to arrive through other links. */
 const suspectMs = 300
 
@@ -43,6 +46,7 @@ export class MemberList {
   #reviewAt = Infinity
   readonly #news = new Map<string, Entry>()
   #newsAt = Infinity
+  #toldAt = -Infinity
   readonly #changes: MemberChange[] = []
   readonly #startedAt: number
 
@@ -160,6 +164,7 @@ export class MemberList {
     const news = [...this.#news.values()]
     this.#news.clear()
     this.#newsAt = Infinity
+    this.#toldAt = now
     return news
   }
 
@@ -184,7 +189,7 @@ export class MemberList {
     return now >= madeAt + this.limits.memberMs
   }
 
-  /** Makes a new count. A regular one rises by 1; all members pass on any other without delay. */
+  /** Makes a new count. A regular one rises by 1; all members pass on any other sooner. */
   #raise(changed: Partial<Entry>, now: number, step = 2): void {
     const before = this.own
     if (hasEnded(before)) return
@@ -196,7 +201,7 @@ export class MemberList {
   #tell(entry: Entry, before: Entry | undefined, now: number): void {
     const isRegular = before?.state === entry.state && entry.count === before.count + 1
     this.#news.set(entry.host, entry)
-    this.#newsAt = Math.min(this.#newsAt, isRegular ? now + batchMs : now)
+    this.#newsAt = Math.min(this.#newsAt, isRegular ? now + batchMs : Math.max(now, this.#toldAt + burstMs))
   }
 
   /** Decides the state of a member, and records a change. */

@@ -58,11 +58,12 @@ export class Mesh implements MemberNode, NodeMesh {
   }
 
   trusts(session: Session): boolean {
-    if (session.handshake !== null || session.options.host !== null) return true
+    const isProven = session.handshake !== null || session.options.host !== null
     const address = this.addressOf(session)
-    const mayBePage = session.permit?.isServer === false
-    if (!mayBePage && (address === null || scopeOf(address) !== 'public')) return true
-    const why = mayBePage ? 'came by WebSocket, and may be a web page' : `has the public address ${address}`
+    const isServer = session.permit?.isServer !== false
+    if (isServer && (isProven || address === null || scopeOf(address) !== 'public')) return true
+    if (isProven) return false
+    const why = !isServer ? 'is connected by WebSocket, and may be a web page' : `has the public address ${address}`
     this.#report('untrusted', `${session.name} is no member, because it ${why}. Give all hosts a key, or certificates.`)
     return false
   }
