@@ -30,6 +30,9 @@ export function uriOf(machine: number, scheme = 'tcp'): string {
   return `${scheme}://${ipOf(machine)}:4000`
 }
 
+/** A name that resolves to all machines on which a node listens, like a service of Kubernetes. */
+export const service = 'tcp://service:4000'
+
 export class Fleet {
   readonly clock = new VirtualClock()
   readonly chance: Chance
@@ -37,6 +40,8 @@ export class Fleet {
   readonly hosts = new Map<string, Host>()
   /** Every dial so far. */
   readonly dials: { host: string; uri: string; at: number }[] = []
+  /** What other addresses with a name resolve to. */
+  readonly names = new Map<string, string[]>()
   /** What the nodes emitted as `error`. */
   readonly errors: unknown[] = []
   /** The bytes that have arrived at all hosts. */
@@ -185,9 +190,18 @@ export class Fleet {
         this.#listeners.set(uri, { host, accept })
         return { uri, close: () => { this.#listeners.delete(uri) } }
       },
+      places: async (uri) => {
+        this.#hasPromises = true
+        if (uri === service && this.#listeners.size === 0) throw unreached(new Error('the name has no address'))
+        return uri === service ? this.chance.shuffled([...this.#listeners.keys()]) : this.names.get(uri) ?? [uri]
+      },
       connect: (uri, signal) => new Promise((resolve, reject) => {
         this.dials.push({ host: host.name, uri, at: this.clock.now() })
-        signal.addEventListener('abort', () => reject(unreached(signal.reason)))
+        signal.addEventListener('abort', () => {
+          this.#hasPromises = true
+          reject(unreached(signal.reason))
+        })
+        this.#hasPromises = true
         const latencyMs = this.chance.whole(1, 10)
         // As TCP does, the dial tries again each second while nothing answers.
         const knock = (): void => {

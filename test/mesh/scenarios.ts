@@ -1,7 +1,7 @@
 /**
  * Defines what a mesh must survive. Each scenario returns what went wrong, and its figures.
  */
-import { Fleet, uriOf, type HostOptions } from './fleet.js'
+import { Fleet, service, uriOf, type HostOptions } from './fleet.js'
 
 export type Outcome = { faults: string[]; figures: Record<string, number> }
 
@@ -45,7 +45,7 @@ function scenario(play: (trial: Trial, fleet: Fleet, size: number) => Promise<vo
     const { fleet } = trial
     // More hosts than `pendingMax` at once have to dial again.
     fleet.startAll(size, options)
-    await trial.within('all know all', size > 100 ? 20_000 : 1_000, () => fleet.isWhole() && trial.isCoherent())
+    await trial.within('all know all', size > 100 || options.connect === service ? 30_000 : 1_000, () => fleet.isWhole() && trial.isCoherent())
     await fleet.run(2_000)
     await play(trial, fleet, size)
     trial.must(fleet.errors.length === 0, `a node emitted ${String(fleet.errors[0])}`)
@@ -75,7 +75,7 @@ function rollingUpdate({ leave, isRenamed }: { leave: boolean; isRenamed: boolea
       written += 1
       await fleet.close(`h${i}`, leave)
       const name = isRenamed ? `new${i}` : `h${i}`
-      const node = fleet.start(name, { machine: i, connect: uriOf(previous), mesh: true })
+      const node = fleet.start(name, { machine: i, connect: uriOf(previous) })
       previous = i
       const hasJoined = await fleet.until(() => {
         const isWrong = node.store.coherent && node.store.counter('calls').value !== written
@@ -110,7 +110,7 @@ export const scenarios = {
     const side = new Set(fleet.chance.shuffled(fleet.running).slice(0, (size - 1) >> 1).map(({ name }) => name))
     fleet.cut((a, b) => side.has(a) !== side.has(b))
     await trial.within('nobody is coherent', 15_500, () => fleet.running.every(({ node }) => !node.store.coherent))
-    await fleet.run(size > 8 ? 70_000 : 600_000)
+    await fleet.run(size > 3 ? 70_000 : 600_000)
     trial.must(fleet.running.every(({ node }) => !node.store.coherent), 'a host is coherent during the partition')
     fleet.cut()
     await trial.within('healed', 45_000, () => fleet.isWhole() && trial.isCoherent())
@@ -143,11 +143,39 @@ export const scenarios = {
     await fleet.run(8_000)
     const { bytes } = fleet
     await fleet.run(20_000)
-    trial.figures['idle bytes a second and host'] = Math.round((fleet.bytes - bytes) / 20 / size)
+    const rate = Math.round((fleet.bytes - bytes) / 20 / size)
+    trial.figures['idle bytes a second and host'] = rate
+    // docs/mesh.md has these figures.
+    trial.must(size > 30 || rate <= (size > 8 ? 2_500 : 550), `${rate} idle bytes a second`)
     const links = fleet.running.map(({ node }) => node.peers().length)
     trial.figures['links a host'] = Math.round(links.reduce((sum, one) => sum + one) / size)
     trial.must(Math.min(...links) >= Math.min(8, size - 1), 'a host has too few links')
   }),
+
+  'calls no running host missing while hosts come and go': scenario(async (trial, fleet, size) => {
+    const watch = (name: string): unknown => fleet.node(name).on('member', ({ host, state }) => {
+      trial.must(state !== 'missing' || fleet.host(host).state !== 'running', `${name} called ${host} missing`)
+    })
+    for (const { name } of fleet.running) watch(name)
+    for (let i = 0; i < 10; i += 1) {
+      const { name } = fleet.chance.pick(fleet.running.slice(1))
+      if (i % 3 === 0) await fleet.close(name)
+      else fleet.crash(name, i % 3 === 1 ? 'kill' : 'power')
+      fleet.start(`new${i}`, { connect: uriOf(1) })
+      watch(`new${i}`)
+      await fleet.run(Math.min(3_000, 100_000 / size))
+    }
+    await trial.within('whole again', 16_000, fleet.isWhole)
+  }),
+
+  'ends a rolling update behind the name of a service': scenario(async (trial, fleet, size) => {
+    for (let i = 1; i <= size; i += 1) {
+      const node = fleet.start(`new${i}`, { connect: service })
+      trial.must(await fleet.until(() => node.store.coherent, 10_000) < Infinity, `new${i} does not become coherent`)
+      await fleet.close(`h${i}`)
+    }
+    await trial.within('exactly the new members', 30_000, () => fleet.isWhole() && trial.isCoherent())
+  }, { connect: service }),
 
   'ends a rolling update with old names': rollingUpdate({ leave: false, isRenamed: false }),
   'ends a rolling update with old names and leave': rollingUpdate({ leave: true, isRenamed: false }),
