@@ -7,6 +7,7 @@
 import { Core } from '../../lib/core/core.js'
 import { GracefulClose } from '../../lib/core/graceful-close.js'
 import { JournalCloser } from '../../lib/core/journal-closer.js'
+import { MemberLink } from '../../lib/core/member-link.js'
 import { Proofs } from '../../lib/core/proofs.js'
 import { Dial } from '../../lib/dial/dial.js'
 import { Pair } from '../../lib/dial/pair.js'
@@ -48,6 +49,10 @@ import type { Change } from '../../lib/log/change.js'
 import { RankIndex } from '../../lib/log/rank-index.js'
 import { SeqSet } from '../../lib/log/seq-set.js'
 import { StampClock } from '../../lib/log/stamp.js'
+import { Exchange } from '../../lib/mesh/exchange.js'
+import { MemberList } from '../../lib/mesh/member-list.js'
+import { Neighbours } from '../../lib/mesh/neighbours.js'
+import { DialPolicy } from '../../lib/node/mesh-addresses.js'
 import { Shelf } from '../../lib/sim/journal.js'
 import { BasicStore } from '../../lib/store/basic.js'
 import { BudgetKeeper } from '../../lib/store/budget-keeper.js'
@@ -224,6 +229,20 @@ export const places = {
   'when peers have confirmed a name': method(Proofs, (it) => it.confirm),
   'how an export is recorded': method(Export, (it) => it['publish']),
   'how names are listed': method(BasicStore, (it) => it.names),
+
+  // The mesh
+  'whether a count may be sent': getter(MemberLink, (it) => it['isDrained']),
+  'whether counts are taken': getter(MemberLink, (it) => it.canTake),
+  'whether a peer may exchange lists': getter(MemberLink, (it) => it['isTrusted']),
+  'when a count was sent': method(MemberLink, (it) => it['sentAt']),
+  'how a claim lets counts follow': method(MemberLink, (it) => it.sent),
+  'what precedes the bye of a member': method(MemberLink, (it) => it.last),
+  'how an entry is encoded': method(Exchange, (it) => it.rowOf),
+  'what a host does with its own entry': method(MemberList, (it) => it['hearOfSelf']),
+  'whether an entry is too old': method(MemberList, (it) => it['isExpired']),
+  'what follows when a link to a member is lost': method(MemberList, (it) => it.loseLink),
+  'which absent member is dialled': method(Neighbours, (it) => it['search']),
+  'whether the mesh may dial an address': method(DialPolicy, (it) => it.allows),
 
   // Dialling
   'how a link is created': method(Dial, (it) => it['createLink']),
