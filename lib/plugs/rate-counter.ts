@@ -27,10 +27,11 @@ export function hitsOf({ value, expire }: ExpiringCounter): Hits | undefined {
 
 /** Counts a hit, which begins a window of `ttlMs` if there is none. */
 export function hit(counter: ExpiringCounter, ttlMs: number): Hits {
-  // The value is negative if several hosts have refunded the same hit.
-  counter.increment(1 - Math.min(0, counter.value), { ttlMs })
+  const { value } = counter.increment(1, { ttlMs })
+  // The value was negative if several hosts have refunded the same hit.
+  if (value < 1) counter.increment(1 - value, { ttlMs })
   // The window may have ended since the write.
-  return hitsOf(counter) ?? { totalHits: 1, resetTime: new Date() }
+  return { totalHits: Math.max(1, value), resetTime: new Date(counter.expire ?? Date.now()) }
 }
 
 /** Takes back a hit, if there is one. */
