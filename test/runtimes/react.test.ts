@@ -108,8 +108,8 @@ async function opened(t: Test, source: string): Promise<{ page: Page; store: Sto
 }
 
 test('renders initial values on a server, or the value that it is given', { skip }, async (t) => {
-  const cells = '<i>0</i>'.repeat(1_000)
-  t.equal(await renderedOnce(), `<button>0 7</button><input value=""/><output></output><b>none</b>${cells}<nav><button>0</button></nav>`)
+  const rest = `${'<i>0</i>'.repeat(1_000)}<nav><button>0</button></nav>`
+  t.equal(await renderedOnce(), `<button>0 7</button><input value=""/><output></output><b>none</b>${rest}`)
 })
 
 for (const [kind, source] of Object.entries(sources)) {
