@@ -36,11 +36,11 @@ export type Row = {
 }
 
 export const rows: readonly Row[] = [
-  { name: 'store', measure: store, seconds: 100 },
-  { name: 'hot', measure: hot, seconds: 10 },
+  { name: 'store', measure: store, seconds: 125 },
+  { name: 'hot', measure: hot, seconds: 15 },
   { name: 'increments', measure: increments, seconds: 30 },
   { name: 'latency', measure: latency, seconds: 50 },
-  { name: 'ring', measure: ring, seconds: 200 },
+  { name: 'ring', measure: ring, seconds: 220 },
   { name: 'saturated', measure: saturated, seconds: 70 },
   { name: 'relay', measure: relay, seconds: 10 },
   { name: 'reconnect', measure: reconnect, seconds: 40, canOverlap: true },
@@ -51,13 +51,13 @@ export const rows: readonly Row[] = [
   { name: 'fan', measure: fan, seconds: 15 },
   { name: 'audit', measure: audit, seconds: 15 },
   { name: 'mesh', measure: mesh, seconds: 50 },
-  { name: 'visits', measure: visits, seconds: 50 },
-  { name: 'watchers', measure: watchers, seconds: 50 },
-  { name: 'plugs', measure: plugs, seconds: 25 },
-  { name: 'growth', measure: growth, seconds: 80 },
+  { name: 'visits', measure: visits, seconds: 75 },
+  { name: 'watchers', measure: watchers, seconds: 70 },
+  { name: 'plugs', measure: plugs, seconds: 30 },
+  { name: 'growth', measure: growth, seconds: 90 },
   { name: 'start', measure: start, seconds: 10 },
   { name: 'import', measure: imports, seconds: 5 },
   { name: 'size', measure: size, seconds: 5, canOverlap: true },
   { name: 'peers', measure: peers, seconds: 60, canOverlap: true },
-  { name: 'names', measure: names, seconds: 30 }
+  { name: 'names', measure: names, seconds: 35 }
 ]

@@ -1,6 +1,7 @@
 /**
  * Measures a site with one live counter: what a visit costs its server, and what watching clients cost.
  */
+import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
 import { atLeast, atMost, plain, ratio, type Outcome } from '../figures.js'
 import type { Host } from '../host.js'
@@ -10,6 +11,8 @@ import type { Deeds as VisitorDeeds } from '../processes/visitors.js'
 type Site = { server: Host<SiteDeeds>; visitors: Host<VisitorDeeds> }
 
 const [rate, cpu, bytes] = ['visits/s', 'server CPU a visit, ms', 'bytes a visit']
+
+const waitSecondsMax = 20
 
 async function siteOf(bench: Bench, system: string): Promise<Site> {
   const server = await bench.fork<SiteDeeds>('site', 'site', system)
@@ -27,7 +30,7 @@ export async function visits(bench: Bench): Promise<Outcome> {
     await visit(site, count)
     const first = await visit(site, count)
     if (system !== 'ours') return first
-    await site.server.do('fill', earlier)
+    for (let part = 0; part < 5; part += 1) await site.server.do('fill', earlier / 5)
     const last = await visit(site, count)
     return { ...first, ...Object.fromEntries(Object.entries(last).map(([part, value]) => [later + part, value])) }
   })
@@ -58,7 +61,7 @@ async function visit({ server, visitors }: Site, count: number): Promise<Record<
 /** Clients that watch a counter which changes 100 times a second. Their number doubles four times. */
 export async function watchers(bench: Bench): Promise<Outcome> {
   const most = bench.size(10_000, 1_600)
-  const [share, fresh] = ['% of a core', 'seconds between two values']
+  const [share, fresh, wait] = ['% of a core', 'seconds between two values', 'seconds for a new visit']
   const partOf = (count: number, what: string): string => `${count.toLocaleString('en')} clients, ${what}`
   const { figures, notes } = await bench.interleaved(['ours'], '', async (system) => {
     const { server, visitors } = await siteOf(bench, system)
@@ -74,11 +77,22 @@ export async function watchers(bench: Bench): Promise<Outcome> {
       measured[partOf(count, share)] = ((await server.do('spent')).cpuMs - before.cpuMs) / seconds / 10
       measured[partOf(count, fresh)] = seconds * count / (await visitors.do('updates') - updates)
     }
-    return measured
+    return { ...measured, [partOf(most, wait)]: await lateVisit(bench, server) }
   })
   const last = (what: string, at: number) => plain(partOf(most, what), figures.get(`ours: ${partOf(most, what)}`), atMost(at))
   return {
     row: 'watchers', title: 'clients that watch a counter which changes 100 times a second', figures: [...figures.values()], notes,
-    verdicts: [...last(share, 20), ...last(fresh, 2)]
+    verdicts: [...last(share, 20), ...last(fresh, 2), ...last(wait, 1)]
   }
+}
+
+/** The seconds of one visit while the counter changes, but at most `waitSecondsMax`. */
+async function lateVisit(bench: Bench, server: Host<SiteDeeds>): Promise<number> {
+  // The process of the watchers is busy, so the visitor gets its own.
+  const visitor = await bench.fork<VisitorDeeds>('visitors', 'visitor', 'ours', String(await server.do('port')))
+  const changed = server.do('change', 100, waitSecondsMax + 1)
+  await setTimeout(1_000)
+  const startedAt = performance.now()
+  await Promise.race([visitor.do('visit', 1), changed])
+  return (performance.now() - startedAt) / 1_000
 }

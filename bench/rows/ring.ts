@@ -74,7 +74,7 @@ async function offered(hosts: readonly Host[], rate: number, seconds: number, wa
 /** At 1,000 messages a second: copies, delay to the last host, bytes. */
 export async function ring(bench: Bench): Promise<Outcome> {
   const rivals = bench.present(networks.slice(1))
-  const [seconds, warmSeconds] = [bench.size(10, 3), bench.size(40, 3)]
+  const [seconds, warmSeconds] = [bench.size(10, 3), bench.size(30, 3)]
   const { figures, notes } = await bench.interleaved(['ours', ...rivals, least], 'ms', async (system) => {
     const { copies, p50, p99, bytes, lost, cpuUs } = await offered(await ringOf(bench, system), 1_000, seconds, warmSeconds)
     return { 'p50, ms': p50, 'p99, ms': p99, 'copies a message': copies, 'bytes a message and host': bytes, 'CPU a message and host, µs': cpuUs, 'not seen by all': lost }

@@ -29,7 +29,8 @@ const busier = 'CPU a change of the busier end, µs'
 
 /** Those that are too slow, or grow too fast, for the whole number. */
 const small: Partial<Record<SystemName, number>> = {
-  'scuttlebutt': 100_000, 'yjs': 100_000, 'Loro': 50_000, 'TinyBase': 50_000, 'gossipsub': 5_000, 'gossipsub unsigned': 30_000
+  'scuttlebutt': 100_000, 'yjs': 100_000, 'Loro': 50_000, 'TinyBase': 50_000, 'Redis': 100_000,
+  'gossipsub': 5_000, 'gossipsub unsigned': 30_000
 }
 
 export async function store(bench: Bench): Promise<Outcome> {
