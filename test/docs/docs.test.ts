@@ -18,6 +18,21 @@ type End = { code: number; stdout: string; stderr: string }
 const blocks = pages.flatMap((page) => page.blocks)
 const programs = blocks.filter(({ language }) => language === 'ts')
 
+/** The languages that every page may use. */
+const languages = ['ts', 'sh', 'text']
+
+/** The further languages of each page, and the tests that check them. */
+const checkedElsewhere: Record<string, string[]> = {
+  'docs/browsers.md': ['js', 'html'], // test/page/browser-node.test.ts
+  'docs/budgets.md': ['js'], // the same
+  'docs/frameworks.md': ['js'], // test/runtimes, React only: the other frameworks take minutes to build
+  'docs/http.md': ['html'], // test/page/reconnects.test.ts
+  'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/cli/operations.test.ts
+  'docs/recipes.md': ['python'], // python.test.ts
+  'docs/sharing.md': ['js'], // sharing.test.ts
+  'docs/without-redis.md': ['js', 'jsx'] // test/plugs/without-redis.test.ts, test/runtimes
+}
+
 /** One wrong line for each entry: the compiler must find the entry's types. */
 const planted = `
 import { createStore } from 'pull-gossip'
@@ -63,12 +78,10 @@ function node(cwd: string, ...args: string[]): Promise<End> {
 }
 
 test('each block is code that runs here, a command, a picture, or a file that another test checks', (t) => {
-  // test/cli/operations.test.ts has the files of systems, test/page/browser-node.test.ts runs the scripts of pages, test/docs/python.test.ts those in Python.
-  // test/docs/sharing.test.ts runs the server of docs/sharing.md, and test/plugs/without-redis.test.ts the code of docs/without-redis.md.
-  // test/runtimes runs the React code of docs/frameworks.md. No test builds its code for Next.js, Nuxt and Angular: that would take minutes.
-  t.deepEqual([...new Set(blocks.map(({ language }) => language))].sort(), ['dockerfile', 'html', 'ini', 'js', 'jsx', 'python', 'sh', 'text', 'ts', 'yaml'])
-  const pathsWith = (wanted: string): string[] => pages.filter((page) => page.blocks.some(({ language }) => language === wanted)).map(({ path }) => path)
-  t.deepEqual([pathsWith('js'), pathsWith('python')], [['docs/browsers.md', 'docs/budgets.md', 'docs/frameworks.md', 'docs/sharing.md', 'docs/without-redis.md'], ['docs/recipes.md']])
+  const unchecked = pages.flatMap(({ path, blocks: own }) => own.flatMap(({ language }) => {
+    return languages.includes(language) || checkedElsewhere[path]?.includes(language) === true ? [] : [`${path}: ${language}`]
+  }))
+  t.deepEqual(unchecked, [])
   for (const page of pages) t.equal([...page.text.matchAll(/^ *```/gm)].length, 2 * page.blocks.length, `no block of ${page.path} was overlooked`)
   for (const { text, heading } of programs) t.match(text, /\/\/ prints: ./, `the code under "${heading}" says what it prints`)
   t.end()
