@@ -34,10 +34,12 @@ export function flagsOf(commands: readonly Command[]): Flag[] {
 
 /** Returns the name and help text of each metric that a running host serves. */
 export async function metrics(): Promise<{ name: string; help: string }[]> {
-  const host = new Host(createNode({ host: 'docs' }))
+  const host = new Host(createNode({ host: 'docs', mesh: 'passive' }))
   try {
     await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: false, names: [] } }, null)
-    const text = await (await fetch(new URL('/metrics', host.url ?? ''))).text()
+    const answer = await fetch(new URL('/metrics', host.url ?? ''))
+    const text = await answer.text()
+    if (!answer.ok) throw new Error(`/metrics answered ${answer.status}: ${text}`)
     return [...text.matchAll(/^# HELP (pull_gossip_\w+) (.*)$/gm)].map(([, name = '', help = '']) => ({ name, help }))
   } finally {
     await host.close()
