@@ -55,15 +55,20 @@ export class Roster {
 
   #suspect(host: string): void {
     const suspects = [...this.#entries.values()].filter((entry) => entry.host === host)
-    if (suspects.length === 0) return
+    // A host may have two links for a moment, when both ends have dialled.
+    if (suspects.length === 0 || this.#isLinked(host)) return
     const endedAt = this.core.time.now()
     this.callbacks.onLinkEnd()
     this.core.time.after(detourMs, () => {
       for (const { server } of suspects) {
-        if ((this.#entries.get(server.uid)?.heardAt ?? endedAt) > endedAt) continue
+        if ((this.#entries.get(server.uid)?.heardAt ?? endedAt) > endedAt || this.#isLinked(host)) continue
         this.remove(server.uid)
         this.callbacks.onGone(server)
       }
     }, true)
+  }
+
+  #isLinked(host: string): boolean {
+    return [...this.core.gossip.sessions].some(({ peer }) => peer?.host === host)
   }
 }

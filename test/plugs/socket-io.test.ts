@@ -12,7 +12,7 @@ import test, { type Test } from 'tape'
 import { link } from '../../index.js'
 import { memory, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
 import { createAdapter, type AdapterOptions } from '../../lib/plugs/socket-io.js'
-import { memberOf, nodeOf, until } from '../nodes.js'
+import { frozen, memberOf, nodeOf, until } from '../nodes.js'
 import { codeOf } from '../stores.js'
 import { root, skip } from './frameworks.js'
 
@@ -247,6 +247,20 @@ test('keeps a server when its link ends and another path remains', { skip }, asy
   t.deepEqual(await Promise.all([a, b, c].map(({ io }) => io.adapter.serverCount())), [3, 3, 3])
 })
 
+test('keeps a server that answers late when one of two links to it ends', { skip }, async (t) => {
+  const network = frozen()
+  const limits = { closeMs: 1 }
+  const a = await appOf(t, memberOf(t, network, 'a', { limits }), rareHeartbeats)
+  const b = await appOf(t, memberOf(t, network, 'b', { limits, connect: 'memory://a' }), rareHeartbeats)
+  await Promise.all([counted(a.io, 2), counted(b.io, 2)])
+  const cut = link(a.node.store, b.node.store)
+  await until('both links are in sync', () => a.node.store.peers().filter(({ synced }) => synced).length === 2)
+  network.freeze()
+  cut()
+  await wait(1_200)
+  t.equal(await a.io.adapter.serverCount(), 2)
+})
+
 /** Starts two apps, and cuts the link between them. `heal` resolves when they are linked again. */
 async function cutOf(t: Test, limits: NodeOptions['limits']): Promise<{ a: App; b: App; heal: () => Promise<void> }> {
   const a = await appOf(t, nodeOf(t, 'a', { limits }), rareHeartbeats)
@@ -268,6 +282,20 @@ test('answers without a server that is cut off, and delivers its messages afterw
   t.deepEqual(await heardBy([a, b], a), [[1, 2], [1, 2]])
   await counted(a.io, 2)
   t.deepEqual([a.errors, b.errors], [[], []])
+})
+
+test('stops waiting for a server after heartbeatTimeout when its link falls silent', { skip }, async (t) => {
+  const network = frozen()
+  const heartbeats = { heartbeatInterval: 100, heartbeatTimeout: 300 }
+  const a = await appOf(t, memberOf(t, network, 'a', { limits: { closeMs: 1 } }), heartbeats)
+  const b = await appOf(t, memberOf(t, network, 'b', { limits: { closeMs: 1 }, connect: 'memory://a' }), heartbeats)
+  b.server.of('/late')
+  await counted(a.io, 2)
+  await heardBy([a], b)
+  network.freeze(true)
+  await wait(heartbeats.heartbeatTimeout + 100)
+  t.equal(await a.server.of('/late').adapter.serverCount(), 1)
+  t.equal((await a.io.timeout(30_000).fetchSockets()).length, 1)
 })
 
 test('emits an error, and delivers no part of a message, when a cut lasts beyond bufferMax', { skip }, async (t) => {
