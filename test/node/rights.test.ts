@@ -69,6 +69,18 @@ test('keeps the names of servers from a page that connects later', async (t) => 
   t.deepEqual(page.store.names().map(({ name }) => name), ['visits'])
 })
 
+test('takes no page as a member when it knows the key', async (t) => {
+  const options = { key: 'a key that pages know, too', mesh: true }
+  const site = nodeOf(t, 'site', { listen: 'ws://127.0.0.1:0', ...options })
+  await listening(site)
+  const connect = site.info() ?? []
+  const page = nodeOf(t, 'page', { connect, transports: { ws: browser }, ...options })
+  await page.ready()
+  nodeOf(t, 'server', { connect, ...options })
+  await until('the server is a member', () => site.members().some(({ host }) => host === 'server'))
+  t.notOk(site.members().some(({ host }) => host === 'page'))
+})
+
 test('waits for a page in settled until the site holds a name of servers', async (t) => {
   const { site } = await siteOf(t)
   site.store.counter('visits').increment()

@@ -8,7 +8,9 @@ import { createNode } from 'pull-gossip/node'
 import { rateLimitStore } from 'pull-gossip/rate-limit'
 import { createAdapter } from 'pull-gossip/socket.io'
 
-const node = createNode({ host: `app-${process.pid}`, listen: 'tcp://127.0.0.1:0', connect: process.env.GOSSIP ?? [], kinds: [expiringCounter] })
+const node = createNode({
+  host: `app-${process.pid}`, listen: 'tcp://127.0.0.1:0', connect: process.env.GOSSIP ?? [], mesh: true, kinds: [expiringCounter]
+})
 await node.ready()
 process.env.GOSSIP ??= node.info()
 cluster.worker?.once('disconnect', () => node.close())

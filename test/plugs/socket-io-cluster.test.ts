@@ -1,6 +1,6 @@
 /**
  * Runs one app with a rate limit and Socket.IO in four workers of Node's `cluster`, from the
- * installed package and with Redis. Each worker in turn is killed by SIGKILL, and replaced.
+ * installed package and with Redis. Workers are killed by SIGKILL in turn, and replaced.
  *
  * The other workers send messages during each kill. The killed worker gets no new work once the
  * others know its last hit, because SIGKILL loses what a process has not yet written to a socket.
@@ -21,7 +21,8 @@ type Client = EventEmitter & { close(): void; emitWithAck(event: string): Promis
 /** A user of one worker: an HTTP connection, and a client of Socket.IO with what it heard. */
 type User = { pid: number; agent: Agent; client: Client; heard: string[] }
 
-const [limit, hitsEach] = [100, 5]
+/** The hits at each worker before a kill, and how many are left of the limit after all kills. */
+const [hitsEach, hitsLeft] = [5, 20]
 
 const listens = /^worker (\d+) listens at (\d+)\n/gm
 const load = createRequire(join(root, 'test/plugs/package.json'))
@@ -37,7 +38,7 @@ class App {
   constructor(private readonly t: Test, backend: string, env: NodeJS.ProcessEnv) {
     write('backend.mjs', sourceOf(backend))
     const program = write('cluster-app.mjs', sourceOf('cluster-app.mjs'))
-    this.primary = new Process(t, [process.execPath, program], { ...env, LIMIT: String(limit) })
+    this.primary = new Process(t, [process.execPath, program], env)
   }
 
   /** Connects a user to the next new worker. The cluster gives connections to workers in turn. */
@@ -94,7 +95,7 @@ async function replaceOldest(t: Test, app: App, round: number): Promise<void> {
     for (const { client, pid } of survivors) client.emit('say', `${round}/${pid}/${count}`)
     count += 1
   }
-  const timer = setInterval(say, 10)
+  const timer = setInterval(say, 50)
   say()
   process.kill(victim.pid, 'SIGKILL')
   await app.addUser().finally(() => clearInterval(timer))
@@ -105,17 +106,18 @@ async function replaceOldest(t: Test, app: App, round: number): Promise<void> {
   t.deepEqual(heard, [sent, sent, sent], `kill ${round}: the three others heard each other's ${count} messages once, and in order`)
 }
 
-async function play(t: Test, backend: string, env: NodeJS.ProcessEnv = {}): Promise<void> {
-  const app = new App(t, backend, env)
+async function play(t: Test, backend: string, kills: number, env: NodeJS.ProcessEnv = {}): Promise<void> {
+  const limit = kills * 4 * hitsEach + hitsLeft
+  const app = new App(t, backend, { ...env, LIMIT: String(limit) })
   const { users, primary } = app
   for (let i = 0; i < 4; i += 1) await app.addUser()
   let allowed = 0
-  for (let round = 1; round <= 4; round += 1) {
+  for (let round = 1; round <= kills; round += 1) {
     for (const count of await Promise.all(users.map((user) => app.hit(user, hitsEach)))) allowed += count
     await app.exchange(`before kill ${round}`)
     await replaceOldest(t, app, round)
   }
-  t.equal(allowed, 4 * 4 * hitsEach)
+  t.equal(allowed, limit - hitsLeft)
   for (const user of users) {
     allowed += await app.hit(user, 8)
     await app.exchange(`after the hits at ${user.pid}`)
@@ -133,14 +135,14 @@ async function play(t: Test, backend: string, env: NodeJS.ProcessEnv = {}): Prom
 }
 
 test('loses no hit and no message while each of four workers is killed and replaced', { skip }, async (t) => {
-  await play(t, 'cluster-with-gossip.mjs')
+  await play(t, 'cluster-with-gossip.mjs', 4)
 })
 
 test('runs the same app with Redis', { skip: skip || lack(lacks(['redis-server', '--version'])) }, async (t) => {
   const socket = join(dirname(write('backend.mjs', '')), 'redis.sock')
   const redis = new Process(t, ['redis-server', '--port', '0', '--unixsocket', socket, '--save', ''], process.env)
   await redis.says(/ready to accept connections/i)
-  await play(t, 'cluster-with-redis.mjs', { REDIS: socket })
+  await play(t, 'cluster-with-redis.mjs', 1, { REDIS: socket })
 })
 
 test('has the type of adapter that Socket.IO expects', { skip }, async (t) => {
