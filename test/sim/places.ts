@@ -24,6 +24,7 @@ import { Conflicts } from '../../lib/gossip/replica/conflict.js'
 import { Lifetimes } from '../../lib/gossip/replica/lifetime.js'
 import { Quota } from '../../lib/gossip/replica/quota.js'
 import { Replica } from '../../lib/gossip/replica/replica.js'
+import { Permit } from '../../lib/gossip/sync/access.js'
 import { AckSender } from '../../lib/gossip/sync/ack-sender.js'
 import { Backlog } from '../../lib/gossip/sync/backlog.js'
 import { Handshake } from '../../lib/gossip/sync/handshake.js'
@@ -93,6 +94,7 @@ export const places = {
   'how the digests of two hellos are compared': method(Session, (it) => it.compare),
   'whether changes flow from the peer': getter(Session, (it) => it.receives),
   'whether this host filters what the peer reads': getter(Session, (it) => it.withholds),
+  'whether a peer may read a change': method(Permit, (it) => it.canRead),
   'whether the peer knows own changes that this host lost': getter(Session, (it) => it.ahead),
   'which number a new session gets': method(Peers, (it) => it.add),
   'whether the peer has received the catch-up': getter(Sender, (it) => it.isCatchUpReceived),
