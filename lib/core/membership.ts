@@ -21,7 +21,7 @@ export interface MemberNode {
   /** A member did not fit into `membersMax`. */
   onFull(): void
   /** A member left or was removed, and has no link. */
-  onRemoved(host: string): void
+  onRemoved(host: string, uris: readonly string[]): void
   onChanges(changes: readonly MemberChange[]): void
   /** The doubts are being recomputed. */
   onReview(): void
@@ -33,6 +33,8 @@ export class Membership implements MemberDoubts {
   isClosed = false
   readonly #links = new Set<MemberLink>()
   readonly #alarm: Alarm
+  /** The members that have left, and that the next update is to stop expecting. */
+  readonly #left = new Set<string>()
   #pruneAt = 0
   #isUpdateDue = false
   /** The wall clock minus the monotonic clock. It is kept, so that `since` does not jitter. */
@@ -131,18 +133,24 @@ export class Membership implements MemberDoubts {
     const linked = new Set<string>()
     for (const link of this.#links) {
       link.review()
-      const { session, exchange, isResponsive, wasResponsive } = link
+      const { session, isResponsive, wasResponsive } = link
       if (session.state !== 'open') this.#links.delete(link)
       link.wasResponsive = isResponsive
       if (link.isInSync) linked.add(session.name)
       if (isResponsive) this.#take(link, now)
-      else if (wasResponsive && exchange?.peerEntry !== undefined && !this.#isResponsive(session.name)) {
-        this.list.loseLink(exchange.peerEntry, now)
-      }
+      else if (wasResponsive) this.#lose(link, now)
     }
     this.list.setLinked(linked, now)
-    if (this.list.hasChanges || now >= this.list.deadlineAt) this.updateSoon()
+    if (this.list.hasChanges || this.#left.size > 0 || now >= this.list.deadlineAt) this.updateSoon()
     else this.#alarm(this.list.deadlineAt)
+  }
+
+  /** Handles a link that has just ended or fallen silent. */
+  #lose({ session: { peer }, exchange }: MemberLink, now: number): void {
+    if (peer === null || this.#isResponsive(peer.host)) return
+    if (exchange?.peerEntry !== undefined) this.list.loseLink(exchange.peerEntry, now)
+    // The member was removed while this link still seemed to work.
+    if (this.list.stateOf(peer.host) === 'left') this.#left.add(peer.host)
   }
 
   #isResponsive(host: string): boolean {
@@ -170,8 +178,13 @@ export class Membership implements MemberDoubts {
     if (now >= this.#pruneAt) this.#pruneAt = now + countMs
     const changes = list.takeChanges()
     this.#alarm(list.deadlineAt)
-    // A member that was only forgotten has no state, and stays expected.
-    for (const { host, wasListed } of changes) if (wasListed && list.stateOf(host) === 'left') this.#stopExpecting(host)
+    // A host that the user expects by name may have left long before this host started.
+    for (const { host, state, wasListed } of changes) {
+      if (state === 'left' && (wasListed || !this.coherence.named.has(host))) this.#left.add(host)
+    }
+    const left = [...this.#left]
+    this.#left.clear()
+    for (const host of left) this.#stopExpecting(host)
     this.reviewDoubts()
     if (changes.length > 0) this.node?.onChanges(changes)
   }
@@ -179,11 +192,14 @@ export class Membership implements MemberDoubts {
   /** Treats a removed member like a peer that closed with `leave`. */
   #stopExpecting(host: string): void {
     const { core, coherence: { named } } = this
+    const status = this.list.statusOf(host)
+    // A member that was only forgotten has no status, and stays expected.
+    if (status?.state !== 'left') return
     const sessions = [...core.gossip.sessions].filter(({ peer }) => peer?.host === host)
     // A responsive peer is about to send its bye, or to contradict the removal.
     if (sessions.some(({ heartbeat }) => !heartbeat.silent)) return
     for (const session of sessions) session.close('timeout')
-    this.node?.onRemoved(host)
+    this.node?.onRemoved(host, status.uris)
     const isNamed = named.has(host)
     core.forget(host)
     if (isNamed) named.add(host)

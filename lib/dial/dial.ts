@@ -153,7 +153,7 @@ export class Dial<Connection = unknown> {
       case 'dialFailed': return this.dialler.failed(input.attempt, input.error, now)
       case 'dialSkipped': return this.dialler.skipped(input.attempt, now)
       case 'memberDialled': return this.#memberDialled(input)
-      case 'memberLeft': return this.#memberLeft(input.host)
+      case 'memberLeft': return this.#memberLeft(input.host, input.uris)
       case 'hello': return this.#hello(input.link, input.peer, now)
       case 'message': return this.receive(input.link, input.message, now)
       case 'probeAnswered': return this.#pairOf(input.link)?.probeAnswered(input.link, now)
@@ -220,10 +220,13 @@ export class Dial<Connection = unknown> {
     this.request({ type: 'open', link, connection })
   }
 
-  #memberLeft(host: string): void {
-    const target = this.dialler.targets.kept(host)
-    if (target === undefined) return
-    this.dialler.targets.markLeft(target)
+  /** The host may be kept by name, or by an address at which it has never answered this node. */
+  #memberLeft(host: string, uris: readonly string[]): void {
+    const { targets } = this.dialler
+    for (const target of targets.all) {
+      const isHost = target.host === null ? !target.isSeeker && uris.some((uri) => target.uris.has(uri)) : target.host === host
+      if (isHost && !target.hasLeft) targets.markLeft(target)
+    }
     this.reportIfAway(host)
   }
 

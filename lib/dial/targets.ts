@@ -100,7 +100,7 @@ export class Targets {
       this.all.delete(target)
     } else {
       target.host = host
-      target.isSeeker = false
+      target.isSeeker = target.hasLeft = false
       this.#byHost.set(host, target)
       this.dial.request({ type: 'expect', hostOrUri: host })
     }

@@ -78,7 +78,11 @@ export class MemberList {
     return [{ host, state, sinceAt: state === 'there' ? this.#startedAt : madeAt, uris }, ...this.#statuses.values()]
   }
 
-  /** Returns the state of another host; undefined if it is not on the list. */
+  /** Returns another member; undefined if it is not on the list. */
+  statusOf(host: string): MemberStatus | undefined {
+    return this.#statuses.get(host)
+  }
+
   stateOf(host: string): EntryState | undefined {
     return this.#statuses.get(host)?.state
   }

@@ -93,8 +93,8 @@ export class Mesh implements MemberNode, NodeMesh {
     this.#report('membersMax', `its list is full at ${membersMax} members, and lacks others. Raise the limit membersMax.`)
   }
 
-  onRemoved(host: string): void {
-    this.context.links.handle({ type: 'memberLeft', host })
+  onRemoved(host: string, uris: readonly string[]): void {
+    this.context.links.handle({ type: 'memberLeft', host, uris })
   }
 
   onChanges(changes: readonly MemberChange[]): void {

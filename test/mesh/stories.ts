@@ -144,6 +144,41 @@ export const stories = {
     }
   },
 
+  'stops expecting a removed member whose link seemed to work at the time': {
+    sees: [],
+    async play(fleet) {
+      fleet.startAll(3)
+      await fleet.run(1_000)
+      fleet.crash('h1', 'power')
+      // So h3 knows sooner than h2 that h1 is missing.
+      fleet.node('h3').disconnect('h1')
+      await fleet.run(1_000)
+      fleet.node('h3').remove('h1')
+      await fleet.run(12_000)
+      return doubtsOf(fleet, 'h2')
+    }
+  },
+
+  'stops expecting the address of a removed member that never answered, until it answers': {
+    sees: [[`${uriOf(1)} disconnected`, 'h1 missing'], [], true],
+    async play(fleet) {
+      fleet.cut((a, b) => a === 'h1' && b === 'h3')
+      fleet.startAll(2)
+      fleet.start('h3', { connect: [uriOf(1), uriOf(2)] })
+      await fleet.run(1_000)
+      fleet.crash('h1', 'power')
+      await fleet.run(16_000)
+      const before = doubtsOf(fleet, 'h3').reverse()
+      fleet.node('h2').remove('h1')
+      await fleet.run(100)
+      const after = doubtsOf(fleet, 'h3')
+      fleet.cut()
+      fleet.start('h1')
+      await fleet.run(15_000)
+      return [before, after, fleet.node('h3').peers().some(({ host, kept }) => host === 'h1' && kept)]
+    }
+  },
+
   'counts on above an earlier run whose clock was ahead': {
     sees: ['a there', 'b there', 'c there'],
     async play(fleet) {
