@@ -1,0 +1,76 @@
+/**
+ * Serves a site with votes, a chat and presence. Its pages are clients (`pull-gossip/client`).
+ *
+ *     npm start -- [port] [journal folder]
+ *
+ * Open it in two windows. Stop the server, vote on, and start it again: each vote counts once.
+ * In a copy of this folder, first run `npm install path/to/pull-gossip-0.3.0.tgz`.
+ */
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { build } from 'esbuild'
+import { createNode, ws } from 'pull-gossip/node'
+import { choices, nameLengthMax, textLengthMax } from './shared.js'
+
+const [port = '8080', journal = 'data'] = process.argv.slice(2)
+
+const { outputFiles: [script] } = await build({ entryPoints: ['page.js'], bundle: true, minify: true, format: 'esm', write: false })
+const files = new Map([
+  ['/', { type: 'text/html', body: readFileSync('index.html') }],
+  ['/style.css', { type: 'text/css', body: readFileSync('style.css') }],
+  ['/page.js', { type: 'text/javascript', body: script.contents }]
+])
+
+const server = createServer((request, response) => {
+  const file = files.get(request.url.split('?')[0])
+  if (file === undefined) response.writeHead(404).end()
+  else response.writeHead(200, { 'content-type': `${file.type}; charset=utf-8` }).end(file.body)
+})
+await once(server.listen(port, '127.0.0.1'), 'listening')
+const address = `127.0.0.1:${server.address().port}`
+
+const node = createNode({
+  host: 'site',
+  journal,
+  listen: `ws://${address}/gossip`,
+  transports: { ws: ws({ server }) },
+  authorize: () => ({ write: mayWrite })
+})
+await node.ready()
+console.log(`open http://${address}`)
+
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => node.close().then(() => process.exit()))
+
+/**
+ * Whether a visitor may make a write. Visitors can send anything, so the server checks it all.
+ *
+ * This site has no login, so a visitor can vote often and use any name. docs/access.md adds users.
+ */
+function mayWrite(write) {
+  const { kind, name, amount, value } = write
+  if (kind === 'counter') return amount === 1 && choices.some((choice) => name === `vote/${choice}`)
+  // Only the writes of clients have `value`. It is undefined when a visitor leaves.
+  if (kind !== 'register' || !('value' in write)) return false
+  if (name.startsWith('here/')) return value === undefined || isText(value, nameLengthMax)
+  return isMessage(value) && isChatName(name) && isUnchanged(name, value)
+}
+
+function isMessage(value) {
+  return Array.isArray(value) && value.length === 2 && isText(value[0], nameLengthMax) && isText(value[1], textLengthMax)
+}
+
+function isText(value, lengthMax) {
+  return typeof value === 'string' && value.length > 0 && value.length <= lengthMax
+}
+
+/** Names sort by their time. A message from the future would stay at the end of the chat. */
+function isChatName(name) {
+  const [, writtenAt] = /^chat\/(\d{13})-\w+$/.exec(name) ?? []
+  return Number(writtenAt) < Date.now() + 600_000
+}
+
+/** A page may send its message again after a break, but no visitor may replace a message. */
+function isUnchanged(name, value) {
+  return JSON.stringify(node.store.register(name).value ?? value) === JSON.stringify(value)
+}
