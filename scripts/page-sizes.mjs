@@ -15,13 +15,12 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 /** More than fixes of bugs take, and less than a part takes that gets into every page by mistake. */
 const tolerance = 0.1
 
-/** Names that come from `pull-gossip/kinds`; the others come from `pull-gossip/browser`. */
-const kinds = ['register', 'set']
+/** The sources of the names that do not come from `pull-gossip/browser`. */
+const sources = { register: 'store/kinds', set: 'store/kinds', createClient: 'client/index' }
 
 /** The size of a bundle that exports these names, in bytes. */
 async function sizeOf(names) {
-  const from = (path, isFromThere) => `export { ${names.filter(isFromThere)} } from './lib/${path}.js'\n`
-  const contents = from('node/browser', (name) => !kinds.includes(name)) + from('store/kinds', (name) => kinds.includes(name))
+  const contents = names.map((name) => `export { ${name} } from './lib/${sources[name] ?? 'node/browser'}.js'\n`).join('')
   const { outputFiles: [page] } = await build({
     stdin: { contents, resolveDir: root, loader: 'ts' }, absWorkingDir: root, platform: 'browser', format: 'esm', target: 'es2022',
     bundle: true, minify: true, write: false

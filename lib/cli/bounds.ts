@@ -19,7 +19,7 @@ export const requestMs = 10_000
  */
 export const idleMs = 75_000
 
-/** Open connections of the HTTP server. */
+/** Open connections of the HTTP server. WebSockets count against the limits of the node instead. */
 export const connectionsMax = 256
 
 /** Open event streams. Each takes a few kilobytes of kernel memory, and has no queue. */
@@ -146,6 +146,15 @@ export const filesMs = 1_000
 
 /** How often a host checks whether its certificate and key files were replaced. */
 export const renewalMs = 60_000
+
+/** How often a host looks for departed authors. */
+export const departedReviewMs = 60_000
+
+/** How long an author must be absent to count as departed. Restarts take far less. */
+export const departedMs = 3_600_000
+
+/** Bytes of departed authors from which the log warns: about 10,000 counters. */
+export const departedBytesMin = 4_000_000
 
 /** How long before a certificate expires the daily warnings start. */
 export const expiryMs = 14 * 86_400_000

@@ -18,6 +18,7 @@ export type EndpointFlags = {
   httpToken?: string
   httpName?: string[]
   httpOrigin?: string[]
+  httpClients?: boolean
   socket: string | boolean
 }
 
@@ -31,6 +32,8 @@ export type Endpoints = {
     token?: string | undefined
     names: readonly string[]
     origins?: readonly string[]
+    /** Whether clients may connect although the network has a key. */
+    clients?: boolean | undefined
   } | null
 }
 
@@ -40,12 +43,13 @@ export type Endpoints = {
  * @throws Failure if flags contradict each other, or if other machines could write without a token.
  */
 export function endpointsOf(
-  { socket, host, http, httpWrite = false, httpToken: token, httpName = [], httpOrigin = [] }: EndpointFlags
+  { socket, host, http, httpWrite = false, httpToken: token, httpName = [], httpOrigin = [], httpClients }: EndpointFlags
 ): Endpoints {
   const httpToken = tokenOf(token, '--http-token')
   const paths = socketsFor(host, socket)
-  if (httpOrigin.length > 0 && (http === undefined || !httpWrite)) {
-    throw new Failure('--http-origin means nothing without --http and --http-write.', exits.usage)
+  if ((httpOrigin.length > 0 || httpClients === true) && (http === undefined || !httpWrite)) {
+    const flag = httpOrigin.length > 0 ? '--http-origin' : '--http-clients'
+    throw new Failure(`${flag} means nothing without --http and --http-write.`, exits.usage)
   }
   if (http === undefined) {
     if (httpWrite || httpToken !== undefined) {
@@ -62,7 +66,9 @@ export function endpointsOf(
   }
   return {
     socket: paths,
-    http: { address, port, write: httpWrite, token: httpToken, names: httpName, origins: httpOrigin.map(pageOrigin) }
+    http: {
+      address, port, write: httpWrite, token: httpToken, names: httpName, origins: httpOrigin.map(pageOrigin), clients: httpClients
+    }
   }
 }
 

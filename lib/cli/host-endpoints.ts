@@ -82,14 +82,14 @@ export class Host {
     })
     this.http = server
     this.url = `http://${isIP(http.address) === 6 ? `[${http.address}]` : http.address}:${port}`
-    if (http.write) await this.takeSessions(server)
+    if (http.write) await this.takeSessions(server, http.clients)
     log?.announce('http', this.url, `its page is ${this.url}`)
   }
 
-  /** Lets pages join the network by a WebSocket on the HTTP server. */
-  private async takeSessions(server: HttpServer): Promise<void> {
+  /** Lets pages connect by a WebSocket on the HTTP server, as hosts or as clients. */
+  private async takeSessions(server: HttpServer, clients: boolean | undefined): Promise<void> {
     const { accepted, refused } = this.node.listening
-    const transport = ws({ server: server.http, admit: (request) => server.admit(request) })
+    const transport = ws({ server: server.http, admit: (request) => server.admit(request), clients })
     await transport.listen(`ws://localhost${sessionPath}`, accepted, refused)
   }
 

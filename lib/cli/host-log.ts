@@ -15,6 +15,7 @@ import { EventLosses, type Loss } from './event-losses.js'
 import { placeOf } from './failure.js'
 import { hintOn, reasonOf } from './link-failure.js'
 import { refusalsOf } from './refusals.js'
+import type { DepartedAuthors } from './server/departed.js'
 import { causeOf } from './server/fault.js'
 import type { Terminal } from './terminal.js'
 import { figure, moment, plain } from './text.js'
@@ -82,6 +83,17 @@ export class HostLog {
     const what = `the certificate in ${file} ${leftMs > 0 ? 'expires' : 'has expired'} at ${moment(at)}`
     this.once(
       file, String(Math.ceil(leftMs / 86_400_000)), 'certificate', { file, expires: at }, `${what}: put a new one in its place`
+    )
+  }
+
+  /** Logs once that departed authors take more than half of the store. */
+  noteDeparted({ isAlarming, authors, bytes }: DepartedAuthors): void {
+    if (!isAlarming) return
+    const held = this.node.store.statistics().bytes
+    this.once(
+      'departed authors', '', 'departed', { authors, bytes, held },
+      `departed authors (${figure(authors)}) take ${Math.round(100 * bytes / held)} % of what this host holds. ` +
+      'Give hosts a stable name and a journal, let names expire, and use pull-gossip/client in pages'
     )
   }
 

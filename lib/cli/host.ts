@@ -8,7 +8,7 @@ import { isatty } from 'node:tty'
 import { isGossipError } from '../errors.js'
 import type { Durable } from '../gossip/persistence/journal.js'
 import type { GossipNode } from '../node/node.js'
-import { filesMs, renewalMs } from './bounds.js'
+import { departedReviewMs, filesMs, renewalMs } from './bounds.js'
 import { Certificates, firstExpiry, mistakesIn } from './certificates.js'
 import { closeLostTerminals, shortage } from './descriptors.js'
 import { endpointsOf, type EndpointFlags } from './endpoints.js'
@@ -86,6 +86,10 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
     })
     renewing(log, 'key', () => keys?.renew(node.store) === true)
   }, renewalMs)
+  const reviews = setInterval(() => {
+    host.watch.departed.review()
+    log.noteDeparted(host.watch.departed)
+  }, departedReviewMs)
   try {
     await Promise.race([host.open(endpoints, log), failed])
     // Logged after the endpoints, so that the first lines have the host's addresses.
@@ -98,8 +102,7 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
     try {
       await host.close(flags.leave).catch((error: unknown) => { throw lossOf(error) })
     } finally {
-      clearInterval(files)
-      clearInterval(renewal)
+      for (const timer of [files, renewal, reviews]) clearInterval(timer)
       await lines.end()
     }
   }

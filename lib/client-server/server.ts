@@ -136,7 +136,7 @@ export class ClientServer implements GuestContext {
   #authorize({ user, client }: Connection, address: string | null): Writes {
     const { store, store: { gossip: { keyCheck } } } = this
     if (keyCheck.handshake !== null && client !== 'keyless') {
-      const problem = 'a client has no key, and this host has one: pass ws({ clients: true }) to let clients in'
+      const problem = 'a client has no key, and this host has one: let clients in by ws({ clients: true }) or --http-clients'
       throw sessionError('ERR_KEY', problem, untold)
     }
     const access = { id: user ?? address, host: null, isPublic: true }

@@ -11,7 +11,7 @@ const storeName = 'writes'
 
 export class Keep {
   /** The keys of the records that this page owns. It writes the first, and deletes the others. */
-  readonly #keys: string[]
+  #keys: string[]
   readonly #locked: Promise<unknown>
   #unlock = (): void => {}
   readonly #unlocked = new Promise<void>((resolve) => { this.#unlock = resolve })
@@ -54,11 +54,15 @@ export class Keep {
    *
    * The locks are released as soon as the transaction has begun. A page that is being left runs no
    * more callbacks, and later transactions wait for this one.
+   *
+   * Each further call leaves another record. The database stays open for that, because a page that
+   * is being left cannot open it again.
    */
   close(writes: readonly Pending[]): Promise<void> {
     this.#isClosed = true
     const saved = this.save(writes)
-    this.#db?.then((db) => db.close()).then(this.#unlock, this.#unlock)
+    this.#keys = [uniqueName(this.#scope)]
+    this.#db?.then(this.#unlock, this.#unlock)
     return saved
   }
 

@@ -58,6 +58,8 @@ export class Replicator implements ValueContext {
   /** The end of the names of presence. It is new for each connection. */
   #suffix = ''
   #keep: Keep | null = null
+  /** The closed `keep` of a page that is being left. It stores what the page's listeners write. */
+  #leftKeep: Keep | null = null
   /** Whether the outbox has changed since `keep` was last told. */
   #isUnsaved = false
   #isSaving = false
@@ -140,8 +142,7 @@ export class Replicator implements ValueContext {
     this.outbox.add(write, write.kind === 'register' && this.#offsetMs !== null ? this.#nextStamp(above) : 0)
     this.#isUnsaved = true
     this.flushSoon()
-    // A page that is being left has no record any more.
-    if (this.#state === 'hidden' && this.#options.keep !== undefined) void this.#leaveWrites(this.#openKeep())
+    if (this.#leftKeep !== null) void this.#leaveWrites(this.#leftKeep)
     else this.#changed([write])
   }
 
@@ -169,8 +170,10 @@ export class Replicator implements ValueContext {
   }
 
   #run(): void {
+    const { scope, keep } = this.#options
     this.#state = 'running'
-    this.#keep = this.#openKeep()
+    this.#leftKeep = null
+    if (keep !== undefined) this.#keep = new Keep(scope, `pull-gossip client ${keep}`)
     this.#adopt()
     this.link?.dial()
   }
@@ -188,19 +191,15 @@ export class Replicator implements ValueContext {
     if (keep === null) this.#flush()
     this.#state = state
     this.#keep = null
+    this.#leftKeep ??= keep
     const left = keep === null ? undefined : this.#leaveWrites(keep)
     this.link?.stop()
     return left
   }
 
-  #openKeep(): Keep | null {
-    const { scope, keep } = this.#options
-    return keep === undefined ? null : new Keep(scope, `pull-gossip client ${keep}`)
-  }
-
-  async #leaveWrites(keep: Keep | null): Promise<void> {
+  async #leaveWrites(keep: Keep): Promise<void> {
     this.version += 1
-    await keep?.close(this.outbox.remove(() => true)).catch((cause: unknown) => this.reportDisk(cause))
+    await keep.close(this.outbox.remove(() => true)).catch((cause: unknown) => this.reportDisk(cause))
   }
 
   /** Takes over the writes of closed pages. */

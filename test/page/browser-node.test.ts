@@ -28,35 +28,37 @@ test.onFinish(() => void Promise.resolve(browser?.close()).then(() => rmSync(fol
 /** Installs the package, and bundles the scripts of the docs with it. Also returns its entries for Node. */
 async function installed(): Promise<{ scripts: Record<string, string>; plain: string; entry: typeof import('../../lib/node/index.js'); kinds: typeof import('../../lib/store/kinds.js') }> {
   const docs = readFileSync(new URL('../../docs/browsers.md', import.meta.url), 'utf8')
-  const [counter = '', , , kept = '', worker = '', tab = '', timed = '', hook = '', vueHook = ''] = [...docs.matchAll(/^```js\n(.*?)^```$/gms)].map(([, code]) => code)
+  const [counter = '', , chat = '', vueHook = '', , parts = '', kept = '', worker = '', tab = '', timed = ''] = [...docs.matchAll(/^```js\n(.*?)^```$/gms)].map(([, code]) => code)
   const project = join(folder, 'project')
   const home = install(process.env['TARBALL'] ?? pack(folder), project)
   symlinkSync(fileURLToPath(new URL('../../node_modules/ws', import.meta.url)), join(home, '../ws'))
   const [, spender = ''] = /^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../docs/budgets.md', import.meta.url), 'utf8')) ?? []
-  const made = counter.replace('ws://localhost:8080/gossip', '/gossip')
+  const client = counter.replace('ws://localhost:8080/gossip', '/gossip')
+  // The handles of a store work like those of a client.
+  const button = counter.slice(counter.indexOf('const calls')).replace('client.', 'node.store.')
+  const made = `import { createNode } from 'pull-gossip/browser'
+    const node = createNode({ connect: '/gossip' })
+    ${button}`
   const late = `import { register } from 'pull-gossip/kinds'
     ${timed.replace('{ connect', '{ kinds: [register], connect')}
     const title = node.store.use(register, 'title')
     node.store.on('change', () => { document.querySelector('button').textContent = title.value })`
-  const list = `import { createNode } from 'pull-gossip/browser'
-    import { register, set } from 'pull-gossip/kinds'
+  const list = `import { useValue } from 'pull-gossip/react'
     import { createElement, render } from 'react'
-    ${hook}
-    const node = createNode({ kinds: [register, set], connect: '/gossip' })
-    const [calls, title, tags] = [node.store.counter('calls'), node.store.use(register, 'title'), node.store.use(set, 'tags')]
-    const List = () => [calls, title, tags].map((handle) => JSON.stringify(useValue(node.store, handle))).join(' ')
+    ${parts.replace(/key: '.*?', /, '')}
+    const [calls, tags] = [node.store.counter('calls'), node.store.use(set, 'tags')]
+    const List = () => [calls, title, tags].map((handle) => JSON.stringify(useValue(handle))).join(' ')
     render(createElement(List), document.querySelector('button'))
     Object.assign(globalThis, { node, title, tags })`
   // As much of Vue as the hook uses: a ref that shows what it is given.
   const vue = join(folder, 'vue.js')
   writeFileSync(vue, `export const onScopeDispose = () => {}
     export const shallowRef = () => ({ set value(value) { document.querySelector('button').textContent = value } })`)
-  const ref = `import { createNode } from 'pull-gossip/browser'
+  const ref = `import { createClient } from 'pull-gossip/client'
     ${vueHook}
-    const node = createNode({ connect: '/gossip' })
-    useValue(node.store, node.store.counter('calls'))`
-  const codes = { '/ref.js': ref, '/memory.js': made, '/kept.js': kept + made.slice(made.indexOf('const calls')), '/alone.js': kept.replace(/\.catch\(.*$/m, ''), '/late.js': late, '/list.js': list,
-    '/spender.js': `${spender}\nglobalThis.left = node.store.use(budget, 'left')\nglobalThis.ready = node.ready()`, '/worker.js': worker, '/tab.js': `${tab}\n${made.slice(made.indexOf('const calls'))}` }
+    useValue(createClient().counter('calls'))`
+  const codes = { '/chat.js': chat, '/ref.js': ref, '/memory.js': made, '/kept.js': kept + button, '/alone.js': kept.replace(/\.catch\(.*$/m, ''), '/late.js': late, '/list.js': list,
+    '/spender.js': `${spender}\nglobalThis.left = node.store.use(budget, 'left')\nglobalThis.ready = node.ready()`, '/worker.js': worker, '/tab.js': `${tab}\n${button}` }
   // Preact has the hooks of React.
   const alias = { react: fileURLToPath(new URL('../../node_modules/preact/compat/dist/compat.module.js', import.meta.url)), vue }
   const built = await Promise.all(Object.entries(codes).map(async ([path, code]) => {
@@ -67,8 +69,8 @@ async function installed(): Promise<{ scripts: Record<string, string>; plain: st
   // A site below a path, without a bundler.
   const [, command = '', plain = ''] = /### Without a bundler[^]*?^```sh\nnpx ([^]*?)^```[^]*?^```html\n([^]*?)^```/m.exec(docs) ?? []
   sh(`${JSON.stringify(fileURLToPath(new URL('../../node_modules/.bin/', import.meta.url)))}${command}`, project)
-  const parts = readdirSync(join(project, 'pull-gossip')).map((name) => [`/shop/pull-gossip/${name}`, readFileSync(join(project, 'pull-gossip', name), 'utf8')])
-  const scripts = Object.fromEntries([...built, ...parts, ['/shop/counter.js', made.replace('/gossip\'', './gossip\'')]]) as Record<string, string>
+  const files = readdirSync(join(project, 'pull-gossip')).map((name) => [`/shop/pull-gossip/${name}`, readFileSync(join(project, 'pull-gossip', name), 'utf8')])
+  const scripts = Object.fromEntries([...built, ...files, ['/shop/counter.js', client.replace('/gossip\'', './gossip\'')]]) as Record<string, string>
   const entry = await import(pathToFileURL(join(home, 'dist/esm/lib/node/index.js')).href) as typeof import('../../lib/node/index.js')
   const kinds = await import(pathToFileURL(join(home, 'dist/esm/lib/store/kinds.js')).href) as typeof import('../../lib/store/kinds.js')
   return { scripts, plain, entry, kinds }
@@ -90,7 +92,7 @@ class Site {
       if (script !== undefined) response.writeHead(200, { 'content-type': 'text/javascript' }).end(script)
       else {
         const html = url === '/shop/' ? this.user.plain : `<script type="module" src="${url}.js"></script>`
-        response.writeHead(200, { 'content-type': 'text/html' }).end(`<!doctype html><link rel="icon" href="data:,"><button></button>${html}`)
+        response.writeHead(200, { 'content-type': 'text/html' }).end(`<!doctype html><link rel="icon" href="data:,"><button></button><form><input></form><output></output>${html}`)
       }
     })
     this.server.listen(port, host)
@@ -193,8 +195,18 @@ test('two pages and a host in Node count together through a reload, a restart of
   await shows(await open('/ref'), 9)
   t.pass('so does one of Vue')
 
-  await shows(await open('/shop/'), 9)
-  t.pass('and a page without a bundler, of a site below a path')
+  const shop = await open('/shop/')
+  await shows(shop, 9)
+  await shop.click('button')
+  await all(10)
+  t.pass('a client counts with them, without a bundler, on a site below a path')
+
+  const chat = await open('/chat')
+  await chat.fill('input', '<b>hello</b>', { timeout: deadlineMs })
+  await chat.keyboard.press('Enter')
+  await until('the server had the message', () => site.node.store.names('chat/').length === 1)
+  await chat.waitForFunction("document.querySelector('output').innerText === '1 online\\nann: <b>hello</b>'", undefined, { timeout: deadlineMs })
+  t.pass('the chat shows a message, and who is online')
 
   const spender = await open('/spender')
   await inPage(spender, 'ready.then(() => left.grant(10))')
@@ -211,12 +223,12 @@ test('two pages and a host in Node count together through a reload, a restart of
     return page
   }
   const other = await tab()
-  await Promise.all([shows(first, 9), shows(other, 9)])
+  await Promise.all([shows(first, 10), shows(other, 10)])
   await site.node.close()
   await first.click('button')
-  await shows(other, 10)
+  await shows(other, 11)
   await Promise.all([first.close(), other.close()])
-  await shows(await tab(), 10)
+  await shows(await tab(), 11)
   t.pass('tabs share a worker, which keeps what they wrote without the server')
 })
 

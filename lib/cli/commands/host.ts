@@ -39,6 +39,7 @@ export function hostCommand(program: Command): void {
     .addOption(flag('--http-token <token>', 'a bearer token that requests over HTTP must send; prefer the environment variable'))
     .addOption(listFlag('--http-name <name>', 'a host name to accept over HTTP, in addition to localhost and IP addresses'))
     .addOption(listFlag('--http-origin <origin>', 'another origin whose pages may join at /gossip, like http://localhost:5173'))
+    .addOption(flag('--http-clients', 'with --key-file: let pages of pull-gossip/client read and write at /gossip without the key'))
     .addOption(flag('--socket <path>', 'the Unix socket that the other commands use').default(true, 'in a folder of this user'))
     .addOption(flag('--no-socket', 'do not create a Unix socket'))
     .addOption(flag('--expire-default <span>', 'the default lifetime of a new name').argParser(span))
@@ -56,7 +57,7 @@ Examples:
 One --connect address of any running host is enough: the host learns the other members, and dials them.
 Without --key-file, any client that reaches a listening address can join and write.
 A key does not encrypt the traffic: use tls:// for that.
-With --http-write, pages can join the network by a WebSocket at /gossip of the HTTP address.
+With --http-write, pages can connect by a WebSocket at /gossip of the HTTP address, as clients or as hosts.
 They must come from that address, or from an --http-origin.`)
   const notes = notesOn(host)
   host.action(async (flags: HostFlags) => (await import('../host.js')).runHost(flags, notes()))

@@ -94,7 +94,9 @@ function hostMetrics(add: Add, watch: Watch): void {
     'authors', 'Authors that are remembered: each start of a host without a journal is one.', [],
     () => one(store.statistics().authors)
   )
+  add('departed_bytes', 'Held bytes of authors that have neither run nor written for an hour.', [], () => one(watch.departed.bytes))
   add('peers', 'Peers that are connected.', [], () => one(store.statistics().peers))
+  add('clients', 'Clients (pull-gossip/client) that are connected.', [], () => one(watch.node.listening.clients?.size ?? 0))
   const { heard, refusals } = watch
   add('links_refused_total', 'Inbound links that were refused, by the limit that was reached or the reason.', ['bound'], () => {
     return [...refusals].map(([bound, value]) => ({ labels: { bound }, value }))

@@ -11,6 +11,7 @@ import type { ChangeView } from '../../store/reader.js'
 import { hostsMax, tailMax } from '../bounds.js'
 import type { Expiry } from '../certificates.js'
 import { reasonOf } from '../link-failure.js'
+import { DepartedAuthors } from './departed.js'
 import { Directory } from './directory.js'
 import { Heard } from './heard.js'
 import { News } from './news.js'
@@ -19,8 +20,10 @@ import { Traffic } from './peers.js'
 /** A change, and the peer that sent it. `from` is null for a local write. */
 export type Noted = { number: number; at: number; change: ChangeView; from: string | null }
 
-/** The limits on inbound links. */
-const bounds = ['inboundMax', 'inboundAddressMax', 'pendingMax', 'pendingAddressMax', 'faultsMax', 'peersMax'] as const
+/** The limits on inbound links and clients. */
+const bounds = [
+  'inboundMax', 'inboundAddressMax', 'pendingMax', 'pendingAddressMax', 'faultsMax', 'peersMax', 'clientsMax'
+] as const
 
 export class Watch {
   /** When `coherent` last changed. */
@@ -36,6 +39,7 @@ export class Watch {
   /** Hosts whose last session ended because their journal failed. They stay here until synced. */
   readonly journalless = new Set<string>()
   readonly traffic: Traffic
+  readonly departed: DepartedAuthors
   /** Changes recorded so far. */
   count = 0
   /** The first `hostsMax` hosts that wrote stored changes. */
@@ -48,6 +52,7 @@ export class Watch {
     this.heard = new Heard(node)
     this.news = new News(node.store)
     this.traffic = new Traffic(node)
+    this.departed = new DepartedAuthors(node)
     node.store.on('coherent', turned)
     node.store.on('incoherent', turned)
     const refused = (why: RefusalReason): void => { this.refusals.set(why, (this.refusals.get(why) ?? 0) + 1) }
