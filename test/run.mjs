@@ -37,8 +37,9 @@ const groupsMax = 4
  * Slow files, longest first, so that no long file runs alone at the end. Each has its own process. A file that is not listed takes a few seconds at most.
  */
 const firstFiles = [
-  'visits', 'page', 'lists', 'screens', 'reconnects', 'http-streams', 'browser-journal', 'cli-bus', 'network', 'thirty', 'day', 'pods', 'cli/words', 'leaks', 'cli', 'docs', 'cli-journal', 'released', 'released-data',
-  'upgrade', 'installed', 'program-doc', 'browser', 'browser-level', 'browser-node', 'carriers', 'cables', 'program-carriers', 'networks', 'cut', 'recipes', 'heap', 'journal',
+  'visits', 'page', 'lists', 'screens', 'page/client', 'client-site', 'released-pages', 'socket-io-cluster', 'without-redis', 'client/installed', 'mesh/sockets',
+  'reconnects', 'http-streams', 'browser-journal', 'cli-bus', 'network', 'thirty', 'day', 'pods', 'cli/words', 'leaks', 'cli', 'docs', 'cli-journal', 'released', 'released-data',
+  'upgrade', 'repository/installed', 'program-doc', 'browser', 'browser-level', 'browser-node', 'carriers', 'cables', 'program-carriers', 'networks', 'cut', 'recipes', 'heap', 'journal',
   'cli/http'
 ].map(pathOf)
 /**
@@ -47,7 +48,7 @@ const firstFiles = [
  */
 const computingFiles = [
   'sim/sim', 'mortal', 'foe', 'mutations', 'simulation', 'journaled', 'model', 'budgets', 'sim-kinds', 'forged', 'set', 'distinct', 'checks', 'sync/fuzz', 'attack/sybils', 'attack/honest',
-  'count-rotation', 'conformance', 'bodies'
+  'mesh/scenarios', 'mesh/stories', 'client/histories', 'sync/copies', 'count-rotation', 'conformance', 'bodies'
 ].map(pathOf)
 /** Files that count the heap bytes, timers or sockets of their process, and so cannot share it. */
 const aloneFiles = ['attack/memory', 'blue-rings', 'transport'].map(pathOf)
