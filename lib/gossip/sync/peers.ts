@@ -138,8 +138,7 @@ export class Peers {
     author.held.forget()
     replica.note(author, seq)
     for (const { peer, sender } of this) {
-      // Release held-back changes first: after `forget`, it is unknown which of them the peer
-      // lacks.
+      // Held-back changes wait for a vector entry that is forgotten now, so send them.
       sender.backlog.release()
       peer?.forget(author)
     }
