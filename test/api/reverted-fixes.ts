@@ -4,10 +4,12 @@
 import { areEnough } from '../../lib/core/coherence.js'
 import { plant, replace, type Patch } from '../sim/plant.js'
 import { type Api } from './host.js'
-import { explore, type Found } from './play.js'
+import type { History } from './history.js'
+import { explore, play, type Found } from './play.js'
+import { stories } from './stories.js'
 
-/** `seed` is that of a history that finds the bug. */
-export type RevertedFix = { name: string; seed: number; patches: readonly Patch[] }
+/** `seed` is that of a history that finds the bug. A `story` finds one that few histories do. */
+export type RevertedFix = { name: string; seed?: number; story?: History | undefined; patches: readonly Patch[] }
 
 export const revertedFixes: readonly RevertedFix[] = [
   {
@@ -56,7 +58,7 @@ export const revertedFixes: readonly RevertedFix[] = [
   },
   {
     name: 'events are dropped before they are delivered',
-    seed: 1100,
+    story: stories['events that wait for what lies before them are kept until they are told']?.history,
     patches: [replace('whether an event is still to be delivered', () => () => false)]
   },
   {
@@ -102,10 +104,12 @@ export const revertedFixes: readonly RevertedFix[] = [
   }
 ]
 
-/** Reverts a fix, and returns the first history that fails. Tries `seed` first, then all seeds from 1. */
-export async function findWithout({ seed, patches }: RevertedFix, api: Api, seedMax: number): Promise<Found | null> {
+/** Reverts a fix, and returns the first history that fails. Tries `story` or `seed` first, then all seeds from 1. */
+export async function findWithout({ seed = 1, story, patches }: RevertedFix, api: Api, seedMax: number): Promise<Found | null> {
   const undo = plant(patches)
   try {
+    const faults = story === undefined ? [] : await play(api, story)
+    if (story !== undefined && faults.length > 0) return { seed: 0, history: story, faults }
     let found = await explore(api, seed, false)
     for (let next = 1; found === null && next <= seedMax; next += 1) found = await explore(api, next, false)
     return found
