@@ -53,8 +53,8 @@ class StampedRegister extends Handle<RegisterKind, undefined> {
   }
 }
 
-export function registersOf({ gossip }: BasicStore): RegisterKind {
-  return gossip.kind('register') as RegisterKind
+export function registersOf(store: BasicStore): RegisterKind {
+  return store.gossip.kind('register') as RegisterKind
 }
 
 /** Returns the stamp of a register's current value; 0 if it was never written. */
