@@ -1,7 +1,7 @@
 /**
  * Tests how pull-gossip does what blue-rings did. Each row and list item about blue-rings in
- * docs/migrating.md has a function here that contains its code. The other functions test further
- * differences.
+ * docs/migrating.md has a function here that contains its code. A row without a function fails,
+ * and so does a function without a row.
  */
 import { readFileSync } from 'node:fs'
 import pull from 'pull-stream'
@@ -362,7 +362,7 @@ const rows: Record<string, Run> = {
     t.deepEqual([alone.coherent, alone.peers().length], [true, 1])
   },
 
-  '`bind`, `connected`, `disconnected` (never shown to users)': (t) => {
+  '`bind`, `connected`, `disconnected` (internal)': (t) => {
     const clock = new Clock()
     const [store, beta] = storesAt(clock, 'alpha', 'beta')
     const told: string[] = []
@@ -434,6 +434,60 @@ const rows: Record<string, Run> = {
     t.equal(meetAgain(), 1)
   },
 
+  '"usable for billing"': async (t) => {
+    const alpha = createStore({ host })
+    const port = await served(t, alpha)
+    const store = createStore({ host: 'beta' })
+    const tcp = connect(port, '127.0.0.1')
+    pull(tcp, doubleline.parse(), store.createStream({ host: 'alpha' }), doubleline.stringify(), tcp)
+    store.counter(name).increment(amount)
+    const hosts = await soon((async () => await store.settled())())
+    t.deepEqual([hosts, alpha.counter(name).value], [['alpha'], 2])
+    await store.close()
+  },
+
+  '"\'last-writer wins\' text registers"': (t) => {
+    const { clock, alpha: store, beta } = pair()
+    store.register(name).write({ any: ['JSON'] })
+    clock.run(1_000)
+    t.deepEqual(beta.register(name).value, { any: ['JSON'] })
+    beta.register(name).write('first')
+    clock.run(1_000)
+    store.register(name).write(value)
+    clock.run(1_000)
+    t.deepEqual([store.register(name).value, beta.register(name).value], [value, value])
+  },
+
+  '"receiver-only"': (t) => {
+    const clock = new Clock()
+    const [store, beta] = storesAt(clock, 'alpha', 'beta')
+    join(store.createStream({ send: false }), beta.createStream())
+    store.counter(name).increment(2)
+    beta.counter(name).increment(3)
+    clock.run(1_000)
+    t.deepEqual([store.counter(name).value, beta.counter(name).value], [5, 3])
+    const { clock: second, store: publisher } = single()
+    const reader = storeAt(second, 'beta')
+    join(((store: Store) => store.createStream({ receive: false }))(publisher), reader.createStream())
+    publisher.counter(name).increment(2)
+    reader.counter(name).increment(3)
+    second.run(1_000)
+    t.deepEqual([publisher.counter(name).value, reader.counter(name).value], [2, 5])
+  },
+
+  '"subscriptions should be symmetrical"': (t) => {
+    const clock = new Clock()
+    const [store, beta] = storesAt(clock, 'alpha', 'beta')
+    join(store.createStream(), beta.createStream())
+    store.counter(name).increment(2)
+    beta.counter(name).increment(3)
+    clock.run(1_000)
+    t.deepEqual([store.counter(name).value, beta.counter(name).value], [5, 5])
+  }
+}
+
+/** What blue-rings promised, and holds here too. */
+const same: Record<string, Run> = {
   '"all methods are synchronous"': async (t) => {
     const { clock, alpha: store } = pair()
     t.deepEqual(store.counter(name).increment(), { coherent: true, value: 1 })
@@ -489,30 +543,6 @@ const rows: Record<string, Run> = {
     t.deepEqual([store.doubts(), store.counter(name).value, beta.counter(name).value], [[], 5, 5])
   },
 
-  '"usable for billing"': async (t) => {
-    const alpha = createStore({ host })
-    const port = await served(t, alpha)
-    const store = createStore({ host: 'beta' })
-    const tcp = connect(port, '127.0.0.1')
-    pull(tcp, doubleline.parse(), store.createStream({ host: 'alpha' }), doubleline.stringify(), tcp)
-    store.counter(name).increment(amount)
-    const hosts = await soon((async () => await store.settled())())
-    t.deepEqual([hosts, alpha.counter(name).value], [['alpha'], 2])
-    await store.close()
-  },
-
-  '"\'last-writer wins\' text registers"': (t) => {
-    const { clock, alpha: store, beta } = pair()
-    store.register(name).write({ any: ['JSON'] })
-    clock.run(1_000)
-    t.deepEqual(beta.register(name).value, { any: ['JSON'] })
-    beta.register(name).write('first')
-    clock.run(1_000)
-    store.register(name).write(value)
-    clock.run(1_000)
-    t.deepEqual([store.register(name).value, beta.register(name).value], [value, value])
-  },
-
   '"keeping it until `expire`"': (t) => {
     const { clock, store } = single()
     store.counter(name).increment()
@@ -524,33 +554,6 @@ const rows: Record<string, Run> = {
     t.equal(store.counter(name).value, 3)
     clock.run(1)
     t.equal(store.counter(name).value, 0)
-  },
-
-  '"receiver-only"': (t) => {
-    const clock = new Clock()
-    const [store, beta] = storesAt(clock, 'alpha', 'beta')
-    join(store.createStream({ send: false }), beta.createStream())
-    store.counter(name).increment(2)
-    beta.counter(name).increment(3)
-    clock.run(1_000)
-    t.deepEqual([store.counter(name).value, beta.counter(name).value], [5, 3])
-    const { clock: second, store: publisher } = single()
-    const reader = storeAt(second, 'beta')
-    join(((store: Store) => store.createStream({ receive: false }))(publisher), reader.createStream())
-    publisher.counter(name).increment(2)
-    reader.counter(name).increment(3)
-    second.run(1_000)
-    t.deepEqual([publisher.counter(name).value, reader.counter(name).value], [2, 5])
-  },
-
-  '"subscriptions should be symmetrical"': (t) => {
-    const clock = new Clock()
-    const [store, beta] = storesAt(clock, 'alpha', 'beta')
-    join(store.createStream(), beta.createStream())
-    store.counter(name).increment(2)
-    beta.counter(name).increment(3)
-    clock.run(1_000)
-    t.deepEqual([store.counter(name).value, beta.counter(name).value], [5, 5])
   }
 }
 
@@ -848,9 +851,16 @@ function codesIn(text: string): string[] {
 function rowsOf(text: string): Line[] {
   const [, , ...body] = text.split('\n').filter((line) => line.startsWith('|'))
   return body.map((line) => {
-    const [, left = '', here = ''] = line.split('|').map((cell) => cell.trim())
+    const [, left = '', here = '', ...more] = line.split('|').map((cell) => cell.trim())
+    if (more.join('') !== '') throw new Error(`a row of more than two cells: ${line}`)
     return { left, codes: codesIn(here) }
   })
+}
+
+/** The quotations in the sentence about what holds as before. */
+function promisesOf(text: string): Line[] {
+  const sentence = /^These hold as before:(.*?)\n\n/ms.exec(text)?.[1] ?? ''
+  return [...sentence.matchAll(/"[^"]+"/g)].map(([left]) => ({ left, codes: codesIn(left) }))
 }
 
 /** The items of the list. */
@@ -876,18 +886,18 @@ function functionsOf(map: string): Map<string, string> {
 
 function agree(t: Test, shown: Line[], map: string): void {
   const functions = functionsOf(map)
-  t.ok(shown.length > 5, `${shown.length} ${map}`)
-  t.deepEqual(shown.filter(({ left }) => !functions.has(left)), [], 'each has a function')
+  t.deepEqual(shown.map(({ left }) => left), [...functions.keys()], 'the page and the test have the same, in the same order')
   for (const { left, codes } of shown) {
     const text = functions.get(left) ?? ''
     t.deepEqual(codes.filter((code) => !text.includes(code)), [], `${left}: its code is run`)
   }
 }
 
-test('every table row and list item has a function that runs its code', (t) => {
+test('every table row and list item has a function, and every function has a row or item', (t) => {
   const tables = page.split('\n').filter((line, i, all) => line.startsWith('|') && all[i - 1]?.startsWith('|') !== true)
   t.equal(tables.length, 1, 'there is one table')
   agree(t, rowsOf(page), 'rows')
+  agree(t, promisesOf(page), 'same')
   agree(t, linesOf(page), 'lines')
   t.end()
 })
@@ -899,6 +909,6 @@ test('detects a row whose code is not run', (t) => {
   t.end()
 })
 
-for (const [map, kind] of [[rows, 'row'], [lines, 'line']] as const) {
+for (const [map, kind] of [[rows, 'row'], [same, 'promise'], [lines, 'line']] as const) {
   for (const [left, run] of Object.entries(map)) test(`${kind} ${left}`, async (t) => await run(t))
 }
