@@ -45,12 +45,13 @@ test('the Python recipe prints its documented output', { skip }, async (t) => {
 test('the Python recipe prints the same output when its host is killed several times', { skip }, async (t) => {
   const data = folder(t)
   const { host: first, port } = await served(t, 'alpha', '--http-write', '--journal', data)
-  let [host, isOver] = [first, false]
+  let host = first
+  const recipe = { isOver: false }
   // Slowly, so that there is time for several kills.
   const slow = program.replaceAll('8080', String(port)).replace('answer = json.load(response)', 'answer = json.load(response); time.sleep(0.2)')
-  const ran = python(slow).finally(() => { isOver = true })
+  const ran = python(slow).finally(() => { recipe.isOver = true })
   let kills = 0
-  for (; !isOver && kills < 5; kills += 1) {
+  for (; !recipe.isOver && kills < 5; kills += 1) {
     // The recipe asks again every half a second.
     await new Promise((resolve) => { setTimeout(resolve, 600) })
     host.signal('SIGKILL')
