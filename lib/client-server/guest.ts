@@ -1,7 +1,7 @@
 /**
  * Holds the server's state of one connected client, handles its requests, and builds its messages.
  */
-import { listsMax, topicsMax, type Did, type Do, type Hello, type Kind, type Request, type Topic } from '../client/protocol.js'
+import { lastMax, listsMax, topicsMax, type Did, type Do, type Hello, type Kind, type Request, type Topic } from '../client/protocol.js'
 import type { Link } from '../dial/link.js'
 import { isGossipError, sessionError } from '../errors.js'
 import type { Store } from '../store/store.js'
@@ -30,6 +30,12 @@ export interface GuestContext {
 const heartbeat = '{}\n\n'
 const ping = '{"ping":true}\n\n'
 
+/**
+ * The steps after which a message takes no more subscriptions. Only a search among names that the
+ * client may not read takes so many.
+ */
+const stepsMax = 2 * listsMax * lastMax
+
 export class Guest implements Reader {
   readonly socket: ClientSocket
   readonly presence: Presence
@@ -40,12 +46,14 @@ export class Guest implements Reader {
   isInRound = false
   /** Whether a round has skipped this guest, because its connection was full. */
   isSkipped = false
+  /** The number of names that the last `build` looked at. */
+  steps = 0
   #hasHello = false
   /** Whether a message was sent since the last `beat`. */
   #wasSent = false
   readonly #subscriptions = new Map<string, Subscription>()
   #lists = 0
-  #due: Subscription[] = []
+  readonly #due = new Set<Subscription>()
   readonly #did = new Map<string, Did>()
   #no: [name: string, code: string][] = []
 
@@ -59,20 +67,21 @@ export class Guest implements Reader {
   ) {
     this.heardAt = server.store.core.time.now()
     this.presence = new Presence(server.store)
-    this.socket = new ClientSocket(connection, {
+    this.socket = new ClientSocket(connection, server.store.core, {
       frame: (frame) => this.#onFrame(frame),
-      drain: () => { if (this.isSkipped) server.schedule(this, false) },
+      drain: () => { if (this.isSkipped) server.schedule(this, this.#did.size > 0) },
       pause: () => server.schedule(this, true),
       end: (error) => server.fail(this, error)
     })
   }
 
   canRead(kind: string, name: string): boolean {
+    this.steps += 1
     return this.writes.permit?.allows('read', kind, name) !== false
   }
 
   markDue(subscription: Subscription): void {
-    this.#due.push(subscription)
+    this.#due.add(subscription)
     this.server.schedule(this, false)
   }
 
@@ -92,6 +101,7 @@ export class Guest implements Reader {
 
   /** Returns the pieces of the next message, from the current values; none if nothing is new. */
   build(): string[] {
+    this.steps = 0
     if (!this.#hasHello) {
       const { gossip } = this.server.store
       this.#hasHello = true
@@ -132,15 +142,18 @@ export class Guest implements Reader {
 
   #values(): string[] {
     const pieces: string[] = []
-    for (const subscription of this.#due.splice(0)) {
-      if (this.#subscriptions.get(subscription.key) !== subscription) continue
+    for (const subscription of this.#due) {
+      if (this.steps >= stepsMax) break
+      this.#due.delete(subscription)
       const { isWhole, rows } = subscription.take()
       if (!isWhole && rows.length === 0) continue
       pieces.push(`${pieces.length === 0 ? '{"is":[' : ','}[${subscription.key},${isWhole},[`)
-      for (const [i, row] of rows.entries()) pieces.push(...(i === 0 ? [row] : [',', row]))
+      for (const row of rows) pieces.push(row, ',')
+      if (rows.length > 0) pieces.pop()
       pieces.push(']]')
     }
     if (pieces.length > 0) pieces.push(']')
+    if (this.#due.size > 0) this.server.schedule(this, false)
     return pieces
   }
 
@@ -183,8 +196,10 @@ export class Guest implements Reader {
 
   #drop(key: string): void {
     const subscription = this.#subscriptions.get(key)
-    subscription?.end()
-    if (subscription?.isList === true) this.#lists -= 1
+    if (subscription === undefined) return
+    subscription.end()
+    if (subscription.isList) this.#lists -= 1
+    this.#due.delete(subscription)
     this.#subscriptions.delete(key)
   }
 }

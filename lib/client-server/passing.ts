@@ -26,17 +26,20 @@ type Asker = { readonly writes: Writes; answer(did: Did): void }
 
 type Question = { host: string; visit: string; asker: Asker; length: number; cancel: () => void }
 
+/** The number of open questions to one host, and the characters of their JSON. */
+type Load = { count: number; length: number }
+
 /**
- * Open questions, and the characters of their JSON. They share the queues of `node.send`, so
- * clients must not be able to fill those.
+ * The limits of a `Load`. Questions share a host's queue with `node.send`, so clients must not be
+ * able to fill it. Each host has its own load, so that a silent host delays no other.
  */
 const questionsMax = 200
 const lengthMax = 100_000
 
 export class Passing {
   readonly #questions = new Map<number, Question>()
+  readonly #loads = new Map<string, Load>()
   #count = 0
-  #length = 0
 
   constructor(private readonly store: Store, private readonly visits: Visits, private readonly links: ServerLinks) {}
 
@@ -47,13 +50,14 @@ export class Passing {
     // A client moves its register writes to the current visit, so only counters are passed.
     const canPass = (write: WireWrite): boolean =>
       !Array.isArray(write) || (write[0] === 'counter' && session?.permit?.allows('read', write[0], write[1]) !== false)
-    if (session === undefined || !writes.every(canPass) || this.#questions.size >= questionsMax) return
+    const load = this.#loads.get(host) ?? { count: 0, length: 0 }
+    if (session === undefined || !writes.every(canPass) || load.count >= questionsMax) return
     const id = this.#count += 1
     const checked = writes.map((write) => asker.writes.refusalOf(write) ?? write) as Json
     const packet = { id, do: [visit, server, known, first, checked] }
     const { length } = JSON.stringify(packet)
-    if (this.#length + length > lengthMax) return
-    this.#length += length
+    if (load.length + length > lengthMax) return
+    this.#loads.set(host, { count: load.count + 1, length: load.length + length })
     this.#questions.set(id, { host, visit, asker, length, cancel: time.after(limits.helloMs, () => this.#remove(id), true) })
     this.links.send(host, packet)
   }
@@ -100,8 +104,11 @@ export class Passing {
 
   #remove(id: number): void {
     const question = this.#questions.get(id)
-    question?.cancel()
-    this.#length -= question?.length ?? 0
+    if (question === undefined) return
+    question.cancel()
     this.#questions.delete(id)
+    const { count, length } = this.#loads.get(question.host) as Load
+    if (count === 1) this.#loads.delete(question.host)
+    else this.#loads.set(question.host, { count: count - 1, length: length - question.length })
   }
 }

@@ -19,7 +19,7 @@ export class Presence {
   /** Writes `who` to a register, or without `who` clears it. Returns a refusal's code, or null. */
   set(name: string, who: Json | undefined, writes: Writes): string | null {
     const wasHere = this.#names.delete(name)
-    const code = this.#names.size >= placesMax ? 'ERR_FULL' : refusalOf(name, who, writes)
+    const code = this.#names.size >= placesMax ? 'ERR_FULL' : refusalOf(name, who, writes) ?? this.#refusalOfName(name)
     if (code === null && who !== undefined) {
       const failure = attempt(() => this.store.register(name).write(who, { expire: this.#expire }))
       if (failure === null) this.#names.set(name, who)
@@ -49,6 +49,12 @@ export class Presence {
   leaveAll(): void {
     for (const name of this.#names.keys()) attempt(() => this.store.register(name).clear())
     this.#names.clear()
+  }
+
+  /** Presence must not give an expiry to a register that has none: later writes would keep it. */
+  #refusalOfName(name: string): string | null {
+    const register = this.store.register(name)
+    return register.expire === null && register.value !== undefined ? 'ERR_RIGHT' : null
   }
 
   get #expire(): number {

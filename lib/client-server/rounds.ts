@@ -1,12 +1,15 @@
 /**
  * Sends messages to clients in rounds, and rests between rounds.
  *
- * A round builds the messages of all clients from one state of the store, and sends them when the
+ * A round builds the messages of its clients from one state of the store, and sends them when the
  * journal has that state. So a value and the confirmation of its writes arrive together, and a
  * crash takes neither back.
  *
- * A *full* round serves all clients that have news. While the server rests after it, smaller rounds
+ * A *full* round serves the clients that have news. While the server rests after it, smaller rounds
  * serve only the clients that await an answer. Each sort has its own rest.
+ *
+ * A round blocks the process, so its work is limited. The clients that it leaves out come first in
+ * the next one.
  */
 import type { Core } from '../core/core.js'
 import { alarmOf, spanMsMin, type Alarm } from '../stream/time.js'
@@ -15,6 +18,13 @@ import type { KindView } from './kind-view.js'
 
 /** The rest after a round, in units of its duration. Each sort takes at most 1/7 of the time. */
 const restFactor = 6
+
+/**
+ * The steps after which a round takes no more clients. A step looks at one name. Sending a message
+ * costs about as much as `messageSteps`, so a round serves up to 1,000 clients.
+ */
+const stepsMax = 100_000
+const messageSteps = 100
 
 export class Rounds {
   /** The guests that have news, and those of them that await an answer. */
@@ -110,7 +120,7 @@ export class Rounds {
     for (const view of this.views.values()) view.beginRound()
     this.#hasChanges = false
     const isForAll = isFull && this.#due.size > this.#awaited.size
-    const messages = this.#build([...isFull ? this.#due : this.#awaited])
+    const messages = this.#build([...isFull ? this.#due : this.#awaited], this.#isClosed ? Infinity : stepsMax)
     for (const view of this.views.values()) view.endRound()
     const buildMs = time.now() - startedAt
     this.afterJournal((error) => {
@@ -126,14 +136,17 @@ export class Rounds {
     })
   }
 
-  #build(guests: readonly Guest[]): Map<Guest, string[]> {
+  #build(guests: readonly Guest[], stepsLeft: number): Map<Guest, string[]> {
     const messages = new Map<Guest, string[]>()
     for (const guest of guests) {
+      if (stepsLeft <= 0) break
       this.#due.delete(guest)
       this.#awaited.delete(guest)
       guest.isInRound = guest.socket.isReady
       guest.isSkipped = !guest.isInRound
-      if (guest.isInRound) messages.set(guest, guest.build())
+      if (guest.isSkipped) continue
+      messages.set(guest, guest.build())
+      stepsLeft -= messageSteps + guest.steps
     }
     return messages
   }

@@ -44,7 +44,8 @@ export class ClientServer implements GuestContext {
   readonly #beatAlarm: Alarm
   #isWatching = false
   #isClosed = false
-  #hasWarned = false
+  /** The warnings that were given. Each is given once. */
+  readonly #warned = new Set<'journal' | 'authorize'>()
 
   constructor(readonly store: Store, private readonly node: ServerContext, random: (() => number) | undefined) {
     const { core, gossip } = store
@@ -106,9 +107,8 @@ export class ClientServer implements GuestContext {
     const { host, gossip } = this.store
     const [target = ''] = writes[1].split('~')
     if (target !== host) return this.passing.pass(target, writes, guest)
-    if (gossip.writer === null && !this.#hasWarned) {
-      this.#hasWarned = true
-      this.node.warn(`${host} confirms the writes of clients without a journal, so a crash can lose them. Give it one.`)
+    if (gossip.writer === null) {
+      this.#warnOnce('journal', `${host} confirms the writes of clients without a journal, so a crash can lose them. Give it one.`)
     }
     guest.answer(this.#visits.take(writes, guest.writes))
   }
@@ -139,8 +139,19 @@ export class ClientServer implements GuestContext {
       const problem = 'a client has no key, and this host has one: let clients in by ws({ clients: true }) or --http-clients'
       throw sessionError('ERR_KEY', problem, untold)
     }
-    const access = { id: user ?? address, host: null, isPublic: true }
+    const access = { id: user ?? address, host: null, isPublic: true, onError: this.#onAuthorizeError }
     return new Writes(store, keyCheck.authorize(access, { host: clientHost, life: '' }))
+  }
+
+  /** A client chooses the value that `write` gets, and must not end the process by an odd one. */
+  readonly #onAuthorizeError = (error: unknown): void => {
+    if (this.store.core.emitError(error)) return
+    this.#warnOnce('authorize', `authorize threw, so a client was refused: ${String(error)}`)
+  }
+
+  #warnOnce(topic: 'journal' | 'authorize', message: string): void {
+    if (!this.#warned.has(topic)) this.node.warn(message)
+    this.#warned.add(topic)
   }
 
   /** Follows the store from the first client on. A host without clients pays nothing for them. */

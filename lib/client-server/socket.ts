@@ -1,6 +1,7 @@
 /**
  * Reads the frames of one client's connection, and writes messages to it at the client's pace.
  */
+import type { Core } from '../core/core.js'
 import { encoder, isObject } from '../json.js'
 import { limits } from '../limits.js'
 import type { Abort, Source, SourceCallback } from '../pull.js'
@@ -10,7 +11,7 @@ import { doubleline } from '../wire/codec.js'
 import { sizeOf } from '../wire/size.js'
 
 export interface SocketCallbacks {
-  /** Handles a frame. Returns its cost: the number of its writes. */
+  /** Handles a frame. Returns the number of its writes. */
   frame(frame: unknown): number
   /** The connection can take the next message. */
   drain(): void
@@ -35,10 +36,13 @@ export class ClientSocket {
   #read: Source<unknown>
   #next: (() => void) | null = null
   #cost = 0
+  /** When the client's messages so far would have been read at `changesPerSecondMax`. */
+  #dueAt = -Infinity
+  #cancelWait = (): void => {}
   #isReading = true
   #ended: Abort = null
 
-  constructor(private readonly connection: Connection, private readonly callbacks: SocketCallbacks) {
+  constructor(private readonly connection: Connection, private readonly core: Core, private readonly callbacks: SocketCallbacks) {
     this.#read = doubleline.parse()(connection.source)
   }
 
@@ -50,10 +54,11 @@ export class ClientSocket {
   start(): void {
     this.connection.sink(this.#source)
     pump(this.#read, () => !this.#isReading, (frame, next) => {
-      this.#cost += 1 + this.callbacks.frame(frame) + ((isObject(frame) ? sizeOf(frame) ?? 0 : 0) >> 10)
-      if (this.#cost < costMax) return next()
-      this.#next = next
-      this.callbacks.pause()
+      const count = 1 + this.callbacks.frame(frame)
+      this.#cost += count + ((isObject(frame) ? sizeOf(frame) ?? 0 : 0) >> 10)
+      const waitMs = this.#throttle(count)
+      if (waitMs > 0 && this.#isReading) this.#cancelWait = this.core.time.after(waitMs, () => this.#readOn(next))
+      else this.#readOn(next)
     }, (end) => this.callbacks.end(end === true ? null : end))
   }
 
@@ -68,6 +73,7 @@ export class ClientSocket {
   stopReading(): void {
     if (!this.#isReading) return
     this.#isReading = false
+    this.#cancelWait()
     this.#read(true, () => {})
   }
 
@@ -88,6 +94,20 @@ export class ClientSocket {
     this.unsentLength = 0
     this.#serve()
     if (isStalled) this.connection.destroy()
+  }
+
+  /** Counts messages and writes, and returns how long the next read must wait. */
+  #throttle(count: number): number {
+    const { time, limits: { changesPerSecondMax, changesBurstMax, pingMs } } = this.core
+    const [now, eachMs] = [time.now(), 1_000 / changesPerSecondMax]
+    this.#dueAt = Math.max(this.#dueAt, now) + count * eachMs
+    return Math.min(pingMs, this.#dueAt - now - changesBurstMax * eachMs)
+  }
+
+  #readOn(next: () => void): void {
+    if (this.#cost < costMax) return next()
+    this.#next = next
+    this.callbacks.pause()
   }
 
   readonly #source: Source<Uint8Array> = (abort, cb) => {

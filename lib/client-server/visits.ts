@@ -29,11 +29,15 @@ type Outcome = [last: number, code?: string]
 
 const headKey = visitKey('')
 
+/** An idle iterator keeps every earlier hash table of its Map alive. So it is dropped this often. */
+const movesMax = 10_000
+
 export class Visits {
   /** The journal's entries of the table, the least recently used first. */
   readonly #entries: Map<string, string>
   /** Finds the oldest entry. A new iterator would have to skip all deleted entries each time. */
   #oldest: Iterator<string, undefined> | null = null
+  #moves = 0
   /** The keys of the visits of open connections. They are not forgotten. */
   private readonly open = new Set<string>()
   private head: Head
@@ -135,7 +139,15 @@ export class Visits {
 
   #moveToEnd(key: string): void {
     const value = this.#entries.get(key)
-    if (value !== undefined && this.#entries.delete(key)) this.#entries.set(key, value)
+    if (value !== undefined) this.#put(key, value)
+  }
+
+  /** Puts an entry at the end, or removes it. */
+  #put(key: string, value: string | null): void {
+    this.#entries.delete(key)
+    if (value !== null) this.#entries.set(key, value)
+    this.#moves += 1
+    if (this.#moves % movesMax === 0) this.#oldest = null
   }
 
   private isKept(key: string): boolean {
@@ -160,8 +172,7 @@ export class Visits {
 
   /** Sets or removes an entry. The journal gets it together with this host's cell of `counter`. */
   private set(key: string, value: string | null, counter: string | null = null): void {
-    this.#entries.delete(key)
-    if (value !== null) this.#entries.set(key, value)
+    this.#put(key, value)
     this.gossip.writer?.commit(key, counter)
   }
 }

@@ -45,20 +45,20 @@ const answer: Rule = [
  * denied.
  */
 export function authorityOf(authorize: Authorize, emitError: (error: unknown) => void): KeyCheck['authorize'] {
-  const ask = <Answer>(user: () => Answer): Answer | false => {
-    try {
-      return user()
-    } catch (error) {
-      emitError(error)
-      return false
-    }
-  }
-  const guarded = <What, Right>(given: Right | ((what: What) => boolean)): Right | ((what: What) => boolean) =>
-    typeof given === 'function' ? (what) => ask(() => (given as (what: What) => boolean)(what) === true) : given
   return (stream, { host, life }) => {
+    const { isPublic = false, onServerName, onError = emitError } = stream
+    const ask = <Answer>(user: () => Answer): Answer | false => {
+      try {
+        return user()
+      } catch (error) {
+        onError(error)
+        return false
+      }
+    }
+    const guarded = <What, Right>(given: Right | ((what: What) => boolean)): Right | ((what: What) => boolean) =>
+      typeof given === 'function' ? (what) => ask(() => (given as (what: What) => boolean)(what) === true) : given
     const given = ask(() => checked(authorize({ host, life, id: stream.id, proven: stream.host !== null })))
     if (given === false) throw sessionError('ERR_RIGHT', `${host} is allowed nothing here (authorize)`, untold)
-    const { isPublic = false, onServerName } = stream
     if (given === true && !isPublic) return null
     const { read, write, relay, packets, server }: Rights = given === true ? {} : given
     return new Permit(host, {

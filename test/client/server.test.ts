@@ -2,41 +2,12 @@
  * Tests what a server allows its clients, and how it treats slow and broken ones, in virtual time.
  */
 import test from 'tape'
-import { passingChannel, type Hello } from '../../lib/client/protocol.js'
+import { passingChannel } from '../../lib/client/protocol.js'
 import type { Authorize } from '../../lib/core/authority.js'
 import { told } from '../nodes.js'
+import { fakeOf } from './fake-client.js'
 import { sceneOf } from './stories.js'
-import type { End } from './wire.js'
 import { World, type Server } from './world.js'
-
-/** A client that is played message by message. */
-class FakeClient {
-  text = ''
-  readonly end: End
-
-  constructor(server: Server, address: string | null = null) {
-    this.end = server.dial({ client: 'default' }, address) as End
-    this.end.onData = (data) => { this.text += data === null ? '' : Buffer.from(data).toString() }
-  }
-
-  get messages(): unknown[] {
-    return this.text.split('\n\n').slice(0, -1).map((text) => JSON.parse(text) as unknown)
-  }
-
-  get hello(): Hello {
-    return this.messages[0] as Hello
-  }
-
-  send(...messages: unknown[]): void {
-    this.end.send(messages.map((one) => `${typeof one === 'string' ? one : JSON.stringify(one)}\n\n`).join(''))
-  }
-}
-
-async function fakeOf(world: World, server: Server, address?: string): Promise<FakeClient> {
-  const fake = new FakeClient(server, address)
-  await world.run(200)
-  return fake
-}
 
 test('speaks the documented messages', async (t) => {
   const { world, server } = await sceneOf({ authorize: () => ({ write: ({ name }) => name !== 'no' }) })
