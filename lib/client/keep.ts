@@ -16,6 +16,8 @@ export class Keep {
   #unlock = (): void => {}
   readonly #unlocked = new Promise<void>((resolve) => { this.#unlock = resolve })
   #db: Promise<Db> | null = null
+  /** Whether the database was ever open. If not, this page has no record. */
+  #wasOpen = false
   #isClosed = false
   readonly #scope: Scope
   readonly #name: string
@@ -43,6 +45,7 @@ export class Keep {
   /** Replaces this page's records by these writes, in one transaction. */
   async save(writes: readonly Pending[]): Promise<void> {
     const [text, keys] = [writes.length > 0 && JSON.stringify(writes), [...this.#keys]]
+    if (!text && !this.#wasOpen) return
     await this.#transact((store) => {
       for (const key of keys) store.delete(key)
       if (text) store.put(text, keys[0] as string)
@@ -104,6 +107,7 @@ export class Keep {
           db.close()
           this.#db = null
         }
+        this.#wasOpen = true
         resolve(db)
       }
     })

@@ -4,12 +4,17 @@
 import { GossipError, type GossipErrorCode } from '../errors.js'
 import type { Time } from '../stream/time.js'
 import { subprotocol, type Answer, type Hello, type Request } from './protocol.js'
-import type { ClientSocket, ClientSocketClass } from './scope.js'
+import type { ClientSocket, ClientSocketClass, Scope } from './scope.js'
 
 /** The argument of the event `backoff`. */
 export type Backoff = { waitMs: number; failures: number; error: Error | null }
 
-export type LinkCallbacks = {
+/** What a link dials, and whom it calls. */
+export type LinkContext = {
+  url: string
+  Socket: ClientSocketClass
+  scope: Scope
+  time: Time
   hello(hello: Hello): void
   answer(answer: Answer): void
   /** The connection has ended. `backoff` is null unless the link dials again by itself. */
@@ -42,24 +47,10 @@ export class Link {
   #helloAt = 0
   /** Cancels the timer: the next dial, or the timeout of the connection. */
   #cancelTimer = (): void => {}
-  readonly #url: string
-  readonly #Socket: ClientSocketClass
-  readonly #time: Time
-  readonly #random: () => number
-  readonly #callbacks: LinkCallbacks
+  readonly #context: LinkContext
 
-  constructor(
-    url: string,
-    Socket: ClientSocketClass,
-    time: Time,
-    random: () => number,
-    callbacks: LinkCallbacks
-  ) {
-    this.#url = url
-    this.#Socket = Socket
-    this.#time = time
-    this.#random = random
-    this.#callbacks = callbacks
+  constructor(context: LinkContext) {
+    this.#context = context
   }
 
   /** Whether a connection is open or opening. */
@@ -70,7 +61,7 @@ export class Link {
   /** Dials now, unless a connection is open or opening. */
   dial(): void {
     if (this.#socket !== null) return
-    const socket = this.#socket = new this.#Socket(this.#url, subprotocol)
+    const socket = this.#socket = new this.#context.Socket(this.#context.url, subprotocol)
     const decoder = new TextDecoder()
     let rest = ''
     socket.binaryType = 'arraybuffer'
@@ -113,15 +104,15 @@ export class Link {
     if (backoff === null) this.#cancelTimer()
     this.#socket = this.hello = null
     socket?.close()
-    this.#callbacks.end(backoff)
+    this.#context.end(backoff)
   }
 
   /** Ends the connection, and dials again later. `what` continues "the server at … ". */
   fail(code: GossipErrorCode, what: string, cause?: unknown): void {
-    if (this.hello && this.#time.now() >= this.#helloAt + stableMs) this.#failures = 0
-    const waitMs = Math.ceil(this.#random() * Math.min(backoffMsMax, backoffMsMin * 2 ** this.#failures))
+    if (this.hello && this.#context.time.now() >= this.#helloAt + stableMs) this.#failures = 0
+    const waitMs = Math.ceil(this.#context.scope.Math.random() * Math.min(backoffMsMax, backoffMsMin * 2 ** this.#failures))
     // The query may hold a token.
-    const [address] = this.#url.split('?')
+    const [address] = this.#context.url.split('?')
     const error = new GossipError(code, `the server at ${address} ${what}; writes wait for the next dial.`, { cause })
     this.#setTimer(waitMs, () => this.dial())
     this.stop({ waitMs, failures: (this.#failures += 1), error })
@@ -139,9 +130,9 @@ export class Link {
     if (!this.hello && visit === undefined) return this.fail('ERR_VERSION', 'takes no clients: update its pull-gossip')
     // The server counts a connection as pending until the first message.
     if (!this.hello || ping) this.send([{}])
-    if (this.hello) return this.#callbacks.answer(message)
-    this.#helloAt = this.#time.now()
-    this.#callbacks.hello(this.hello = message as Hello)
+    if (this.hello) return this.#context.answer(message)
+    this.#helloAt = this.#context.time.now()
+    this.#context.hello(this.hello = message as Hello)
   }
 
   #expect(ms: number): void {
@@ -150,6 +141,6 @@ export class Link {
 
   #setTimer(ms: number, run: () => void): void {
     this.#cancelTimer()
-    this.#cancelTimer = this.#time.after(ms, run)
+    this.#cancelTimer = this.#context.time.after(ms, run)
   }
 }

@@ -31,6 +31,10 @@ const batchLength = 16_000
 export class Outbox {
   /** The writes in the order in which they were made. */
   all: Pending[] = []
+  /** The number of calls of `add`. */
+  added = 0
+  /** The value of `added` at each write. The writes of closed pages have none. */
+  readonly #order = new WeakMap<Write, number>()
   /** The last number that was given out in the current visit. */
   #count = 0
   /** For each visit, the last number that was sent on the current connection. */
@@ -41,12 +45,19 @@ export class Outbox {
     return this.all.filter(({ write }) => write !== null).length
   }
 
-  /** Adds a write. It replaces an unsent write to the same register. */
+  /** Adds a write. It replaces an unsent write to the same register, and inherits its order. */
   add(write: Write, stamp: number): void {
-    if (write.kind === 'register') {
-      this.remove(({ sent, write: other }) => !sent && other?.kind === write.kind && other.name === write.name)
-    }
+    const [replaced] = write.kind === 'register'
+      ? this.remove(({ sent, write: other }) => !sent && other?.kind === write.kind && other.name === write.name)
+      : []
+    this.added += 1
+    this.#order.set(write, replaced ? this.#orderOf(replaced) : this.added)
     this.all.push({ write, stamp })
+  }
+
+  /** Whether one of the first `added` writes awaits its answer. */
+  awaits(added: number): boolean {
+    return this.all.some((one) => one.write && this.#orderOf(one) <= added)
   }
 
   /** Starts the visit of a new connection. */
@@ -109,6 +120,10 @@ export class Outbox {
     const removed = this.all.filter(matches)
     this.all = this.all.filter((one) => !matches(one))
     return removed
+  }
+
+  #orderOf({ write }: Pending): number {
+    return this.#order.get(write as Write) ?? 0
   }
 
   /** Makes the register writes of earlier visits unsent again. A placeholder keeps each number. */

@@ -87,7 +87,8 @@ export class Replicator implements ValueContext {
     this.#options = options
     this.#events = events
     const { url, Socket, scope, time } = options
-    this.link = url === undefined || Socket === undefined ? null : new Link(url, Socket, time, () => scope.Math.random(), {
+    this.link = url === undefined || Socket === undefined ? null : new Link({
+      url, Socket, scope, time,
       hello: (hello) => this.#onHello(hello), answer: (answer) => this.#onAnswer(answer), end: (backoff) => this.#onEnd(backoff)
     })
   }
@@ -105,9 +106,9 @@ export class Replicator implements ValueContext {
     return this.link?.hello != null && [...this.watched].every(({ isCurrent }) => isCurrent)
   }
 
-  /** Whether all writes are answered. A hidden page has given its writes to `keep`, unanswered. */
-  get isSettled(): boolean {
-    return this.outbox.size + this.#adopting === 0 && this.#state !== 'hidden'
+  /** Whether the first `added` writes are answered. A hidden page has left its writes to `keep`. */
+  isSettled(added = Infinity): boolean {
+    return !this.outbox.awaits(added) && this.#adopting === 0 && this.#state !== 'hidden'
   }
 
   /** Starts to dial, unless that has happened. */

@@ -13,6 +13,8 @@ export class Storage {
   readonly records = new Map<string, unknown>()
   /** Which transactions fail: those that add data, as when the disk is full, or all that change any. */
   fails: 'never' | 'put' | 'always' = 'never'
+  /** Whether the user has blocked site data. Every request for a lock then rejects. */
+  isForbidden = false
   readonly #locks = new Map<string, User>()
   readonly #queue: (() => void)[] = []
 
@@ -26,7 +28,8 @@ export class Storage {
       this.#enqueue(() => user.call(() => request.onsuccess?.()))
       return request
     }
-    const request = (name: string, _: unknown, hold: (lock: unknown) => unknown): Promise<unknown> => new Promise((resolve) => {
+    const request = (name: string, _: unknown, hold: (lock: unknown) => unknown): Promise<unknown> => new Promise((resolve, reject) => {
+      if (this.isForbidden) return reject(new Error('SecurityError'))
       this.time.after(this.delayMs(), () => user.call(() => {
         if (this.#locks.has(name)) return resolve(hold(null))
         this.#locks.set(name, user)

@@ -160,6 +160,25 @@ test('goes on without its record, and says so, when the disk of the browser is f
   t.deepEqual([insecure.client.coherent, insecure.events], [true, ['error ERR_DISK']], 'or when it has no IndexedDB')
 })
 
+test('sends its writes, and says that keep fails, when the browser forbids storage', async (t) => {
+  const { world, server, page } = await sceneOf({}, (one) => ({ storage: Object.assign(one.storage(), { isForbidden: true }) }))
+  page.client.counter('x').increment()
+  await world.run(500)
+  t.deepEqual([server.counter('x'), page.client.status.value.pending, page.events[0]], [1, 0, 'error ERR_DISK'])
+})
+
+test('resolves settled when the earlier writes are answered, although the page goes on writing', async (t) => {
+  const { world, server, page: { client } } = await sceneOf()
+  const seen: unknown[] = []
+  client.register('r').write(0)
+  void client.settled().then(() => seen.push(server.node.store.register('r').value !== undefined))
+  for (let i = 1; i <= 100; i += 1) {
+    client.register('r').write(i)
+    await world.run(1)
+  }
+  t.deepEqual(seen, [true])
+})
+
 test('dials nothing while a server renders', async (t) => {
   let dials = 0
   const Socket = function () { dials += 1 } as never
