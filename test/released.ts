@@ -180,7 +180,8 @@ export function openToday(): Project {
   const { PROGRAM: program } = process.env
   mkdirSync(join(project.folder, 'node_modules'))
   if (program === undefined) buildInto(project)
-  else symlinkSync(join(dirname(program), '../..'), project.path(''), 'junction')
+  // A copy finds the optional packages of the checkout, such as ws. A link would not.
+  else cpSync(join(dirname(program), '../..'), project.path(''), { recursive: true })
   return project
 }
 
