@@ -348,7 +348,7 @@ class History {
       post: async (_, body) => {
         dies()
         try {
-          await route({ method: 'POST', path: ['batch'], query: new URLSearchParams(), writer: true, body: async () => JSON.parse(JSON.stringify(body)) as unknown, raw: {} as IncomingMessage, signal: new AbortController().signal })
+          await route({ method: 'POST', path: ['batch'], query: new URLSearchParams(), writer: true, isServer: true, body: async () => JSON.parse(JSON.stringify(body)) as unknown, raw: {} as IncomingMessage, signal: new AbortController().signal })
         } catch (error) {
           throw error instanceof Refusal ? new Failure(error.message, 1, error.code) : error
         }

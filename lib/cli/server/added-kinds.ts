@@ -2,7 +2,7 @@
  * Serves `/budgets/NAME`, `/windows/NAME` and `/distinct/NAME`. GET reads, and POST writes.
  */
 import type { Store } from '../../store/store.js'
-import { budget, distinct, slidingWindow } from '../../store/kinds.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../store/kinds.js'
 import { titleOf } from '../../kinds/window.js'
 import { isCount, isWhole } from '../../limits.js'
 import { fields, Refusal, writing, type Answer, type Request, type Route } from './answer.js'
@@ -10,8 +10,11 @@ import { budgets } from './budgets.js'
 import { Query } from './query.js'
 import { ending, named, reading } from './values.js'
 
-/** The optional kinds that the program adds to its store. */
-export const addedKinds = [budget, distinct, slidingWindow]
+/**
+ * The optional kinds that the program adds to its store. The expiring kinds have no routes. As
+ * unknown kinds, the keys of an app's rate limit would soon fill `unknownBytesMax`.
+ */
+export const addedKinds = [budget, distinct, slidingWindow, expiringCounter, expiringRegister]
 
 export function addedRoutes(store: Store): Route[] {
   return [

@@ -4,6 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { isGossipError, type GossipErrorCode } from '../../errors.js'
 import { integer } from '../../kinds/numbers.js'
+import { isServerName } from '../../log/server-names.js'
 import { Refusal, wrongMethod } from './refusal.js'
 
 export { Refusal, wrongMethod }
@@ -15,6 +16,8 @@ export type Request = {
   query: URLSearchParams
   /** Whether the endpoint allows writes. */
   writer: boolean
+  /** Whether the request may use names that begin with `_server/`. True on the Unix socket only. */
+  isServer: boolean
   /** Reads and parses the body. */
   body(): Promise<unknown>
   /** Aborts when the connection closes or the host stops. A waiting request must then not write. */
@@ -112,6 +115,7 @@ export async function fields(request: Request, known: readonly string[]): Promis
   for (const key of given.keys()) {
     if (!known.includes(key)) throw new Refusal(400, `there is no field ${JSON.stringify(key)}; there are ${known.join(', ')}.`)
   }
+  checkName(request, given.get('once'))
   return given
 }
 
@@ -119,7 +123,16 @@ export async function fields(request: Request, known: readonly string[]): Promis
  * Returns the name in a request, or null for another route. The name is the second path segment, or
  * the parameter `name`. Clients remove `.` and `..` from paths, so these names need the parameter.
  */
-export function nameIn({ path, query }: Request, kind: string): string | null {
+export function nameIn(request: Request, kind: string): string | null {
+  const { path, query } = request
   if (path[0] !== kind || path.length > 2) return null
-  return path[1] ?? query.get('name')
+  const name = path[1] ?? query.get('name')
+  checkName(request, name)
+  return name
+}
+
+/** Refuses a name of servers over HTTP, because pages may use HTTP, even with the token. */
+export function checkName({ isServer }: Request, name: unknown): void {
+  if (isServer || typeof name !== 'string' || !isServerName(name)) return
+  throw new Refusal(403, 'HTTP serves no names that begin with _server/; nothing was changed. Use the socket of the host.')
 }

@@ -8,7 +8,7 @@ import type { Json } from '../../json.js'
 import type { Store } from '../../store/store.js'
 import { together } from '../../store/trial.js'
 import { batchNamesMax } from '../bounds.js'
-import { checkWriter, fields, Refusal, type Request, type Route } from './answer.js'
+import { checkName, checkWriter, fields, Refusal, type Request, type Route } from './answer.js'
 
 /** How far an input was read. */
 export type Position = { name: string; before: Json; after: Json }
@@ -22,6 +22,7 @@ async function answer(store: Store, request: Request): Promise<{ json: unknown }
   const given = await fields(request, ['counts', 'position'])
   const counts = countsOf(given.get('counts'))
   const position = positionOf(given.get('position'))
+  for (const name of [...counts.keys(), position?.name]) checkName(request, name)
   const register = position === null ? null : store.register(position.name)
   if (register !== null && position !== null) {
     const now = register.value ?? null

@@ -9,13 +9,19 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { eventKind } from '../../kinds/event.js'
 import { BoundedMap } from '../../limits/bounded-map.js'
 import { Names, type Name } from '../../log/names.js'
+import { isServerName } from '../../log/server-names.js'
 import type { GossipNode } from '../../node/node.js'
 import { searchesMax, sliceMs } from '../bounds.js'
 import { shownName } from './added-kinds.js'
 import { SortedNames } from './sorted-names.js'
 
 /** A filter: a substring, and a kind or null for all kinds. */
-export type Search = { text: string; kind: string | null }
+export type Search = {
+  text: string
+  kind: string | null
+  /** Whether to find names that begin with `_server/`, too. Default false. */
+  isServer?: boolean
+}
 
 /** The result of a search. It is complete once `whole` resolves. */
 type Result = { fits: (name: Name) => boolean; names: SortedNames; whole: Promise<void> }
@@ -69,19 +75,20 @@ export class Directory {
   }
 
   /** Returns the matching names, sorted. The list stays live: it changes with the store. */
-  async find({ text, kind }: Search): Promise<SortedNames> {
+  async find({ text, kind, isServer = false }: Search): Promise<SortedNames> {
     await this.whole
-    if (text === '' && kind === null) return this.names
-    const key = JSON.stringify([text, kind])
-    const result = this.results.get(key) ?? this.search(text.toLowerCase(), kind)
+    if (text === '' && kind === null && (isServer || !this.known.hasServerName)) return this.names
+    const key = JSON.stringify([text, kind, isServer])
+    const result = this.results.get(key) ?? this.search(text.toLowerCase(), kind, isServer)
     // Setting a known search again makes it the last to be evicted.
     this.results.set(key, result)
     await result.whole
     return result.names
   }
 
-  private search(folded: string, kind: string | null): Result {
-    const fits = (name: Name): boolean => (kind === null || name.kind === kind) && name.text.toLowerCase().includes(folded)
+  private search(folded: string, kind: string | null, isServer: boolean): Result {
+    const fits = (name: Name): boolean =>
+      (kind === null || name.kind === kind) && (isServer || !isServerName(name.text)) && name.text.toLowerCase().includes(folded)
     const names = new SortedNames(this.known)
     const whole = inSteps(this.known, (name) => {
       if (fits(name)) names.add(name)

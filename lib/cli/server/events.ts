@@ -8,6 +8,7 @@
 import type { ServerResponse } from 'node:http'
 import { eventKind } from '../../kinds/event.js'
 import type { Change } from '../../log/change.js'
+import { isServerName } from '../../log/server-names.js'
 import { viewOf } from '../../store/reader.js'
 import { patternMax, sliceChanges } from '../bounds.js'
 import { kinds } from '../kinds.js'
@@ -19,15 +20,15 @@ import { matches } from '../../bus/pattern.js'
 import { Query } from './query.js'
 import type { Watch } from './watch.js'
 
-/** The filters of a reader, and its last event id. */
-type Wanted = { pattern: string | null; kind: string | null; old: boolean; last: string | null }
+/** The filters of a reader, and its last event id. `isServer` is that of its request. */
+type Wanted = { pattern: string | null; kind: string | null; old: boolean; last: string | null; isServer: boolean }
 
 /** `enter` takes one of the limited places for streams, or throws. */
 export function eventRoute(watch: Watch, enter: () => () => void): Route {
-  return atPath('events', ({ query: given, raw }) => {
+  return atPath('events', ({ query: given, raw, isServer }) => {
     const query = new Query(given, ['names', 'kind', 'old', 'lastEventId'])
     const wanted = {
-      pattern: query.text('names'), kind: query.one('kind', kinds), old: query.flag('old'), last: lastIdOf(raw, query)
+      pattern: query.text('names'), kind: query.one('kind', kinds), old: query.flag('old'), last: lastIdOf(raw, query), isServer
     }
     if (wanted.pattern !== null && wanted.pattern.length > patternMax) {
       throw new Refusal(400, `a pattern has at most ${patternMax} characters.`)
@@ -82,9 +83,9 @@ class ChangeReader {
         this.at = news.start
         this.stream.tell('skipped', { news: skipped })
       } else {
-        const { event, data } = news.item(this.at)
+        const { event, data, isForServers } = news.item(this.at)
         this.at += 1
-        this.stream.tell(event, data)
+        if (this.wanted.isServer || !isForServers) this.stream.tell(event, data)
       }
     }
     this.read()
@@ -114,10 +115,11 @@ class ChangeReader {
   }
 
   private sendChange(change: Change): void {
-    const { pattern, kind } = this.wanted
+    const { pattern, kind, isServer } = this.wanted
     const given = change.name.kind
     const name = shownName(given, change.name.text)
     if (given === eventKind || (kind !== null && kind !== given) || (pattern !== null && !matches(pattern, name))) return
+    if (!isServer && isServerName(name)) return
     const { core, store } = this.watch.node
     const view = { ...viewOf(core.gossip, change), name }
     this.stream.tell('change', { ...view, value: rowOf(store, view.kind, view.name).value })

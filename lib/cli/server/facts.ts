@@ -78,7 +78,7 @@ function health({ node, since, failures, journalless }: Watch): Answer {
 async function names(watch: Watch, request: Request): Promise<object> {
   const { directory, node } = watch
   const query = new Query(request.query, ['search', 'prefix', 'kind', 'offset', 'limit', 'after', 'afterKind'])
-  const search = { text: query.text('search') ?? '', kind: query.one('kind', kinds) }
+  const search = { text: query.text('search') ?? '', kind: query.one('kind', kinds), isServer: request.isServer }
   const [after, afterKind] = [query.text('after'), query.one('afterKind', kinds)]
   const [offset, limit] = [query.whole('offset', 0, Number.MAX_SAFE_INTEGER), query.whole('limit', 100, rowsMax)]
   const found = await directory.find(search)

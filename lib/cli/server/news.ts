@@ -4,10 +4,12 @@
  * A reader keeps only a position. Comparing it with `start` shows how many items the reader missed.
  */
 import type { PeerView } from '../../core/view.js'
+import { isServerName } from '../../log/server-names.js'
 import type { Store } from '../../store/store.js'
 import { newsMax } from '../bounds.js'
 
-type Item = { event: string; data: unknown }
+/** `isForServers` marks news about a name that begins with `_server/`. */
+type Item = { event: string; data: unknown; isForServers: boolean }
 
 export class News {
   /** Items since the start. */
@@ -21,7 +23,7 @@ export class News {
     store.on('coherent', () => this.add('coherent', {}))
     store.on('incoherent', (doubts) => this.add('incoherent', { doubts }))
     store.on('refused', ({ peer: { host }, code, count, by }) => this.add('refused', { host, code, count, by }))
-    store.on('expire', (name) => this.add('expire', name))
+    store.on('expire', (name) => this.add('expire', name, isServerName(name.name)))
   }
 
   /** The number of the oldest buffered item. */
@@ -40,8 +42,8 @@ export class News {
     return () => void this.listeners.delete(listener)
   }
 
-  private add(event: string, data: unknown): void {
-    this.ring[this.count % newsMax] = { event, data }
+  private add(event: string, data: unknown, isForServers = false): void {
+    this.ring[this.count % newsMax] = { event, data, isForServers }
     this.count += 1
     for (const listener of this.listeners) listener()
   }

@@ -173,7 +173,8 @@ export class HttpServer {
     const reads = method === 'GET' || method === 'HEAD'
     if (!isProbe(path)) this.guard?.check(raw, reads && this.options.open?.(path) === true)
     const request: Request = {
-      method, path, query, writer: this.options.writer, raw, signal, body: () => unlessAborted(signal, readBody(raw))
+      method, path, query, writer: this.options.writer, isServer: this.guard === null, raw, signal,
+      body: () => unlessAborted(signal, readBody(raw))
     }
     for (const route of this.options.routes) {
       const answer = await route(request)

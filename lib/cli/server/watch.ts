@@ -5,6 +5,7 @@
  * them. Everything else is counted from the start.
  */
 import { isGossipError } from '../../errors.js'
+import { isServerName } from '../../log/server-names.js'
 import type { GossipNode } from '../../node/node.js'
 import { mismatches, type RefusalReason } from '../../node/link-refusals.js'
 import type { ChangeView } from '../../store/reader.js'
@@ -40,7 +41,7 @@ export class Watch {
   readonly journalless = new Set<string>()
   readonly traffic: Traffic
   readonly departed: DepartedAuthors
-  /** Changes recorded so far. */
+  /** Changes recorded so far. They are for the page, so names of servers are left out. */
   count = 0
   /** The first `hostsMax` hosts that wrote stored changes. */
   readonly hosts = new Set<string>()
@@ -79,7 +80,8 @@ export class Watch {
     this.names = names
     this.node.store.on('change', (change, from) => {
       names.add(change.kind, change.name)
-      this.note(change, from)
+      this.meet(change.host)
+      if (!isServerName(change.name)) this.note(change, from)
     })
     for (const { host, series } of this.node.core.gossip.log.everyAuthor()) if (series.size > 0) this.meet(host)
     return names
@@ -95,7 +97,6 @@ export class Watch {
     const number = this.count
     this.ring[number % tailMax] = { number, at: Date.now(), change, from }
     this.count = number + 1
-    this.meet(change.host)
   }
 
   private meet(host: string): void {
