@@ -1,6 +1,7 @@
 /**
  * Counts the hits of a rate limit's keys, each in an expiring counter that only servers may read.
  */
+import { check, checkOptions, hasCalls, text } from '../core/options.js'
 import { serverPrefix } from '../log/server-names.js'
 import { sha256 } from '../log/sha256.js'
 import { isText } from '../log/text.js'
@@ -18,6 +19,14 @@ export function counterOf(store: BasicStore, key: string): ExpiringCounter {
   // JSON escapes lone surrogates, which UTF-8 would make equal.
   const id = isText(key, keyBytesMax) ? `/${key}` : `#${sha256(new TextEncoder().encode(JSON.stringify(key)))}`
   return store.use(expiringCounter, `${serverPrefix}rate-limit${id}`)
+}
+
+/** Checks the arguments of `callee`, and returns the option `prefix`. */
+export function checkedPrefix(store: BasicStore, options: { prefix?: string | undefined }, callee: string): string {
+  check(`the first argument of ${callee}`, ['a store, such as node.store', (one) => hasCalls(one, ['use'])], store)
+  checkOptions(options, { prefix: text }, callee)
+  counterOf(store, '') // Throws if the store lacks the kind.
+  return options.prefix ?? ''
 }
 
 /** Returns undefined outside a window. */

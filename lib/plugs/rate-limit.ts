@@ -3,11 +3,10 @@
  * hosts share. As with Redis, a key's window begins with its first hit. A hit waits for no peer, so
  * hits that are still in transit are not counted yet.
  */
-import { check, checkOptions, hasCalls, text } from '../core/options.js'
 import { misuse } from '../errors.js'
 import type { BasicStore } from '../store/basic.js'
 import type { ExpiringCounter as Counter } from '../store/expiring.js'
-import { counterOf, hit, hitsOf, refund, type Hits } from './rate-counter.js'
+import { checkedPrefix, counterOf, hit, hitsOf, refund, type Hits } from './rate-counter.js'
 
 /** The options of `rateLimitStore` and `fastifyRateLimitStore`. */
 export type RateLimitOptions = {
@@ -71,10 +70,12 @@ export function fastifyRateLimitStore(store: BasicStore, options: RateLimitOptio
     readonly #scope: string
 
     constructor(given: object) {
-      const { timeWindow, routeInfo: { method = '', url = '' } = {}, ...route } = given as Route
+      const { timeWindow, routeInfo, ...route } = given as Route
       const refused = ['continueExceeding', 'exponentialBackoff'].find((name) => route[name] === true)
       if (refused !== undefined) throw misuse(`fastifyRateLimitStore cannot extend a window: remove the option ${refused}`)
-      this.#scope = `${typeof timeWindow === 'number' ? timeWindow : ''}/${prefix}${method} ${url} `
+      // The global limit has no `routeInfo`, and `fastify.rateLimit(options)` has an empty one.
+      const place = routeInfo === undefined ? ' ' : `${routeInfo.method ?? '*'} ${routeInfo.url ?? '*'}`
+      this.#scope = `${typeof timeWindow === 'number' ? timeWindow : ''}/${prefix}${place} `
     }
 
     #call(act: (counter: Counter, windowMs: number) => Hits | undefined): Call {
@@ -89,11 +90,4 @@ export function fastifyRateLimitStore(store: BasicStore, options: RateLimitOptio
       }
     }
   }
-}
-
-function checkedPrefix(store: BasicStore, options: RateLimitOptions, callee: string): string {
-  check(`the first argument of ${callee}`, ['a store, such as node.store', (one) => hasCalls(one, ['use'])], store)
-  checkOptions(options, { prefix: text }, callee)
-  counterOf(store, '') // Throws if the store lacks the kind.
-  return options.prefix ?? ''
 }

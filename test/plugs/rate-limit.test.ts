@@ -149,6 +149,16 @@ test('counts each route of Fastify separately, also when its window changes from
   t.end()
 })
 
+test('counts a limiter of fastify.rateLimit(options) apart from the global one', (t) => {
+  const global = new (fastifyRateLimitStore(storeAt(new Clock(), 'a', { kinds })))({ timeWindow: windowMs })
+  const counts: unknown[] = []
+  for (const one of [global, global.child({ timeWindow: windowMs, routeInfo: {} })]) {
+    one.incr('ann', (_, result) => counts.push(result?.current), windowMs)
+  }
+  t.deepEqual(counts, [1, 1])
+  t.end()
+})
+
 test('keeps its keys from a peer that is not a server', (t) => {
   const network = new Network({ hosts: { kinds } })
   const { store } = network.add('server', { authorize: () => ({ server: false }) })
