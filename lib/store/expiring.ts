@@ -42,7 +42,8 @@ export abstract class Expiring<K extends ExpiringKind<Kept>, Kept, Value> extend
 
   /** When the value ends, in milliseconds since 1970. Null if there is no value. */
   override get expire(): number | null {
-    return lastEndOf(this.shown())
+    const end = lastEndOf(this.shown())
+    return end === null ? null : Math.min(end, this.horizonAt)
   }
 
   /**

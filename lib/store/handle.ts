@@ -164,7 +164,7 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
     return new GossipError('ERR_FULL', `${what}; nothing was written to ${this.title}.`)
   }
 
-  private get horizonAt(): number {
+  protected get horizonAt(): number {
     return this.store.gossip.clock() + this.store.gossip.limits.horizonMs
   }
 

@@ -154,6 +154,16 @@ test('forwards the largest value through a host that does not know the kind', (t
   t.end()
 })
 
+test('shows an end no later than horizonMs when another host wrote a later one', (t) => {
+  const clock = new Clock()
+  const [a, b] = [storeAt(clock, 'a', { kinds }), storeAt(clock, 'b', { kinds, limits: { horizonMs: 9e15 } })]
+  link(a, b)
+  b.use(expiringCounter, 'x', { ttlMs: 9e15 }).increment()
+  clock.run(100)
+  t.equal(a.use(expiringCounter, 'x').expire, a.now() + a.gossip.limits.horizonMs)
+  t.end()
+})
+
 test('refuses invalid arguments and bodies', async (t) => {
   const store = storeAt(new Clock(), 'a', { kinds })
   const [counter, register] = [store.use(expiringCounter, 'x', options), store.use(expiringRegister, 'x')]
