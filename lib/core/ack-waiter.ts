@@ -31,8 +31,12 @@ export const settledPeers: Rule = [
   "'all', 'connected' or a whole number above zero", (value) => value === 'connected' || peerCount[1](value)
 ]
 
-/** The maximum number of missing hosts that an error names. */
+/** The maximum number of hosts in one list of an error. */
 const namedMax = 5
+
+function listOf(title: string, hosts: readonly string[]): string {
+  return hosts.length === 0 ? '' : ` (${title}: ${hosts.slice(0, namedMax).join(', ')})`
+}
 
 export class AckWaiter {
   readonly #waiters: Waiters
@@ -58,8 +62,8 @@ export class AckWaiter {
       return [...new Set(hosts)].filter((host) => !confirmed.has(host))
     }
     const onTimeout = (): never => {
-      const missing = unconfirmed().slice(0, namedMax)
-      const named = missing.length === 0 ? '' : ` (missing: ${missing.join(', ')})`
+      const restricted = [...this.gossip.sessions].flatMap(({ peer, withholds }) => (withholds ? peer?.host ?? [] : []))
+      const named = listOf('missing', unconfirmed()) + listOf('may not read all names, and so cannot confirm', restricted)
       const what = `${confirmed.size} of ${peers} peers confirmed within ${timeoutMs} ms${named}`
       throw new GossipError('ERR_TIMEOUT', `${what}; what was written stays written.`)
     }

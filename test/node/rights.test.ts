@@ -90,6 +90,13 @@ test('waits for a page in settled until the site holds a name of servers', async
   t.deepEqual(await site.store.settled(), ['server'])
 })
 
+test('names the peers that cannot confirm when settled times out', async (t) => {
+  const [site] = await pairOf(t, { server: false })
+  site.store.counter('_server/hits').increment()
+  const error = await site.store.settled({ timeoutMs: 1 }).catch((error: unknown) => error)
+  t.match(String(error), /ERR_TIMEOUT.*may not read all names, and so cannot confirm: guest/)
+})
+
 test('sends the names of servers by WebSocket when authorize grants the right', async (t) => {
   const transports = { ws: ws({ admit: ({ url }) => (url === '/?token=4f1c' ? 'a server' : 'a visitor') }) }
   const site = nodeOf(t, 'site', {
