@@ -51,6 +51,8 @@ export abstract class Messenger extends Emitter<NodeEvents> {
    * Returns the channel with this name, of 1–64 bytes. Its packets reach only the channel of the
    * same name at other hosts. A name that begins with `_server/` needs the right `server`.
    *
+   * The node keeps each channel that was asked for, so use a fixed set of names.
+   *
    * @throws GossipError `ERR_OPTION`
    */
   channel(name: string): Channel {
