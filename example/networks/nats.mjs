@@ -48,8 +48,8 @@ const nats = (client) => ({
 })
 
 const clients = await Promise.all([0, 1].map(() => connect({ servers: process.argv[2] })))
-const alpha = createNode({ host: 'alpha', listen: 'nats://alpha', transports: { nats: nats(clients[0]) } })
-const beta = createNode({ host: 'beta', connect: 'nats://alpha', transports: { nats: nats(clients[1]) } })
+const alpha = createNode({ host: 'alpha', listen: 'nats://alpha', mesh: true, transports: { nats: nats(clients[0]) } })
+const beta = createNode({ host: 'beta', listen: 'nats://beta', connect: 'nats://alpha', mesh: true, transports: { nats: nats(clients[1]) } })
 alpha.store.counter('calls').increment(2)
 beta.store.counter('calls').increment(3)
 await beta.ready()

@@ -88,13 +88,15 @@ test('the manifest is YAML, and its probes, ports and variables are those of the
   }
   const script = 'import json, sys, yaml; print(json.dumps(list(yaml.safe_load_all(sys.stdin))))'
   const [service, set] = JSON.parse(spawnSync('python3', ['-c', script], { input: blockOf('yaml'), encoding: 'utf8' }).stdout) as [Service, StatefulSet]
-  const { template, serviceName, replicas, volumeClaimTemplates } = set.spec
+  const { template, serviceName, volumeClaimTemplates } = set.spec
   const { containers: [host], volumes } = template.spec
   t.deepEqual([service.kind, set.kind, serviceName], ['Service', 'StatefulSet', service.metadata.name])
   t.ok(isTaken(Object.fromEntries(host.env.map(({ name, value }) => [name, value]))))
   t.deepEqual([host.livenessProbe.httpGet.path, host.readinessProbe.httpGet.path], ['/alive', '/ready'])
   t.deepEqual(host.ports.map(({ name, containerPort }) => [name, containerPort]), service.spec.ports.map(({ name, port }) => [name, port]))
-  t.equal(host.env[0]?.value.split(',').length, replicas, 'each host knows all')
+  const mesh = [`tcp://${service.metadata.name}:${service.spec.ports[0]?.port}`, '1']
+  const valueOf = (variable: string): string | undefined => host.env.find(({ name }) => name === variable)?.value
+  t.deepEqual(['PULL_GOSSIP_CONNECT', 'PULL_GOSSIP_EXPECT_ALL'].map(valueOf), mesh, 'each host dials the service, and expects all')
   const names = [...volumes, ...volumeClaimTemplates.map(({ metadata }) => metadata)].map(({ name }) => name)
   t.deepEqual(host.volumeMounts.map(({ name }) => name).filter((name) => !names.includes(name)), [])
   t.end()
@@ -106,7 +108,7 @@ type Service = { kind: string; metadata: Named; spec: { ports: (Named & { port: 
 type StatefulSet = {
   kind: string
   spec: {
-    serviceName: string; replicas: number; volumeClaimTemplates: { metadata: Named }[]
+    serviceName: string; volumeClaimTemplates: { metadata: Named }[]
     template: { spec: { volumes: Named[]; containers: [{ env: (Named & { value: string })[]; ports: (Named & { containerPort: number })[]; volumeMounts: Named[]; livenessProbe: Probe; readinessProbe: Probe }] } }
   }
 }

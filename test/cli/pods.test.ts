@@ -75,7 +75,12 @@ class Pods {
   }
 }
 
-for (const [what, more] of [['the name of each', {}], ['the name of the service alone', { PULL_GOSSIP_CONNECT: 'tcp://pull-gossip:4000' }]] as const) {
+const eachByName = {
+  PULL_GOSSIP_CONNECT: [0, 1, 2].map((i) => `tcp://pull-gossip-${i}.pull-gossip:4000`).join(','),
+  PULL_GOSSIP_EXPECT_ALL: '0'
+}
+
+for (const [what, more] of [['the name of each', eachByName], ['the name of the service alone', {}]] as const) {
   test(`pods that know ${what} find each other again whatever their addresses, and count exactly`, { skip: lack(noContainer) }, async (t) => {
     const machine = await probe()
     if ('missing' in machine) return t.skip(`not tried: ${machine.missing}`)
