@@ -33,7 +33,7 @@ if (mode !== undefined && mode !== '--check') throw new Error(`there is no optio
 
 for (const [file, line] of [
   ['docs/browsers.md', /^\| (`create.*`) \| (\d+) \|$/gm],
-  ['README.md', /^\| what a page loads with (`createNode`), gzipped \| (\d+) kB \|$/gm]
+  ['README.md', /^\| what a page loads with (`create\w+`), gzipped \| (\d+) kB \|$/gm]
 ]) {
   let text = readFileSync(root + file, 'utf8')
   const lines = [...text.matchAll(line)]
