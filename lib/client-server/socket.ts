@@ -24,6 +24,8 @@ export interface SocketCallbacks {
 /** The frames, writes and kilobytes that are read from a client between two answers. */
 const costMax = 1_000
 
+const parse = /* @__PURE__ */ doubleline.parse()
+
 /** The last chunk, so that clients that get the same text share its bytes. */
 let shared = { text: '', bytes: new Uint8Array(0) }
 
@@ -43,7 +45,7 @@ export class ClientSocket {
   #ended: Abort = null
 
   constructor(private readonly connection: Connection, private readonly core: Core, private readonly callbacks: SocketCallbacks) {
-    this.#read = doubleline.parse()(connection.source)
+    this.#read = parse(connection.source)
   }
 
   /** Whether the connection has taken all earlier messages, and asks for the next. */

@@ -58,7 +58,7 @@ export class Visits {
   begin(): { visit: string; server: string } {
     const { gossip, random, head: [, , floor] } = this
     if (this.server === null) this.#setHead([gossip.own.life, hexOf(12, random), floor])
-    const visit = `${this.#latestAt}-${hexOf(20, random)}`
+    const visit = `${this.#latestAt}-${this.#secret()}`
     this.open.add(visitKey(visit))
     return { visit, server: this.server as string }
   }
@@ -158,6 +158,12 @@ export class Visits {
     const [life, id, floor] = this.head
     this.#setHead([life, id, Math.max(floor, parseInt(key.slice(headKey.length)))])
     this.set(key, null)
+  }
+
+  /** Returns 20 random hex digits. `hexOf` would call the system's generator for each. */
+  #secret(): string {
+    if (this.random !== undefined) return hexOf(20, this.random)
+    return Array.from(crypto.getRandomValues(new Uint8Array(10)), (byte) => byte.toString(16).padStart(2, '0')).join('')
   }
 
   /** The `at` of a visit that begins now. */

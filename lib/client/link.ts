@@ -33,7 +33,8 @@ const silentPings = 3
 /** The characters at which a WebSocket message is full. */
 const messageLength = 16_000
 
-/** The close code with which a server refuses a page. */
+/** The close codes of a normal end, and of a server that refuses a page. */
+const normal = 1000
 const refused = 4403
 
 /** The errors for the reasons in a server's bye. Any other reason is `ERR_BYE`. */
@@ -103,7 +104,7 @@ export class Link {
     const socket = this.#socket
     if (backoff === null) this.#cancelTimer()
     this.#socket = this.hello = null
-    socket?.close()
+    socket?.close(normal)
     this.#context.end(backoff)
   }
 

@@ -6,7 +6,7 @@
 export interface ClientSocket {
   binaryType: string
   send(text: string): void
-  close(): void
+  close(code: number): void
   addEventListener(type: 'error', listener: () => void): void
   addEventListener(type: 'message', listener: (event: { data: unknown }) => void): void
   addEventListener(type: 'close', listener: (event: { code: number; reason: string }) => void): void
