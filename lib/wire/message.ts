@@ -46,8 +46,12 @@ export type Have = {
   p?: true
   /** The vector continues in the next `have`. */
   o?: true
-  /** Above 0: hold back this author's changes; the sender is this far from it. 0: send them. */
-  e?: Record<AuthorKey, number>
+  /**
+   * Above 0: hold back this author's changes; the sender is this far from it. 0: send them.
+   *
+   * The name `e` is taken: 0.2.0 sends seqs in it, and holds back at any number, even 0.
+   */
+  h?: Record<AuthorKey, number>
 }
 
 /** Changes of one author and kind, as columns, ordered by sequence number. */

@@ -12,8 +12,11 @@ import { Pipe } from '../../lib/sim/pipe.js'
 import type { Time } from '../../lib/stream/time.js'
 import { broken, unreached } from '../../lib/transport/connection.js'
 
-/** The options of a node, its machine's number, and how far its clock is ahead. */
-export type HostOptions = Partial<NodeOptions> & { machine?: number; aheadMs?: number }
+/**
+ * The options of a node, its machine's number, and how far its clock is ahead. `create` can be the
+ * `createNode` of a released version.
+ */
+export type HostOptions = Partial<NodeOptions> & { machine?: number; aheadMs?: number; create?: typeof createNode }
 
 /** One run of a node. `power`: the machine answers nothing any more. */
 export type Host = { name: string; machine: number; node: GossipNode; state: 'running' | 'stopped' | 'power' }
@@ -79,7 +82,8 @@ export class Fleet {
   /** Starts a node. By default it listens on a new machine, or on that of its last run. */
   start(name: string, options: HostOptions = {}): GossipNode {
     const { clock, chance } = this
-    const { machine = this.hosts.get(name)?.machine ?? this.#machines + 1, aheadMs = 0, ...given } = { ...this.defaults, ...options }
+    const { create = createNode, aheadMs = 0, ...rest } = { ...this.defaults, ...options }
+    const { machine = this.hosts.get(name)?.machine ?? this.#machines + 1, ...given } = rest
     this.#machines = Math.max(this.#machines, machine)
     const host = { name, machine, state: 'running' } as Host
     const whileRunning = (run: () => void) => (): void => { if (host.state === 'running') run() }
@@ -87,7 +91,7 @@ export class Fleet {
       now: () => clock.now(), soon: (run) => clock.soon(whileRunning(run)), after: (ms, run) => clock.after(ms, whileRunning(run))
     }
     const transport = this.#transportOf(host)
-    host.node = createNode({
+    host.node = create({
       host: name, listen: uriOf(machine), time, now: () => Math.floor(clock.date() + aheadMs), random: () => chance.next(),
       transports: { tcp: transport, tls: transport }, ...given
     })

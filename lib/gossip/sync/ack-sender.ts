@@ -253,11 +253,11 @@ export class AckSender {
     const { counts, refusals } = this.session
     const have: Have = this.#vector(entries)
     if (counts.changesOut > 0) have.u = this.#sent = counts.changesOut
-    // `e` lists only authors that are in the vector `a`. Released versions ignore `e`, so they
+    // `h` lists only authors that are in the vector `a`. Released versions ignore `h`, so they
     // would miss an author's id that is sent only there.
     for (const { author } of entries) {
       const distance = this.distances.get(author)
-      if (distance !== undefined) (have.e ??= {})[author.number] = distance
+      if (distance !== undefined) (have.h ??= {})[author.number] = distance
       this.distances.delete(author)
     }
     if (refusals.moves > this.#refused) {
