@@ -35,7 +35,8 @@ export type NodeOptions = Omit<CoreOptions, 'journal'> & NameOptions & {
   mesh?: boolean | 'passive' | undefined
   /**
    * The addresses at which other hosts dial this node, at most 8. Needed behind a proxy or a
-   * published port, and for a certificate of `wss://`. Default: the addresses of `listen`.
+   * published port, and for a certificate of `wss://`. Every peer sees them, so put no secret into
+   * them. Default: the addresses of `listen`.
    */
   advertise?: string | readonly string[] | undefined
   /** Whether `bus` also receives earlier events that other hosts still keep. Default false. */

@@ -61,3 +61,8 @@ test('expects a named host that is no member when --expect comes with --expect-a
   await hosted(t, 'e1', '--expect-all', '--expect', 'e2')
   t.match((await run(['health', '--host', 'e1'])).out, /e2: disconnected/)
 })
+
+test('refuses to advertise an address with a token', async (t) => {
+  const { code, out, err } = await run(['host', '--host', 'a1', '--advertise', 'ws://127.0.0.1:9/gossip?token=sesame'])
+  t.deepEqual([code, /--advertise takes no token/.test(err), /sesame/.test(out + err)], [2, true, false])
+})
