@@ -16,6 +16,8 @@ export interface MemberNode {
   trusts(session: Session): boolean
   /** The address from which a peer is connected, if known. */
   addressOf(session: Session): string | null
+  /** Whether a member that is there tells this address. */
+  isThereAt(uri: string): boolean
   /** A peer sees this host at this IP address. */
   onSeen(address: string): void
   /** A member did not fit into `membersMax`. */
@@ -105,7 +107,7 @@ export class Membership implements MemberDoubts {
     if (!this.expectsAll) return
     for (const [host, finding] of findings) {
       const isLinkDoubt = finding.why === 'disconnected' || finding.why === 'silent' || finding.why === 'unclaimed'
-      if (isLinkDoubt && this.list.stateOf(host) === 'there') finding.why = null
+      if (isLinkDoubt && this.#isThere(host)) finding.why = null
     }
     const add = (host: string, finding: Finding): void => {
       if ((findings.get(host)?.why ?? null) === null) findings.set(host, finding)
@@ -115,6 +117,12 @@ export class Membership implements MemberDoubts {
       const why = this.#doubtOfList(link)
       if (why !== null) add(link.session.name, { why, count: 0 })
     }
+  }
+
+  /** A node expects an address until a host has answered there. */
+  #isThere(hostOrUri: string): boolean {
+    const state = this.list.stateOf(hostOrUri)
+    return state === undefined ? this.node?.isThereAt(hostOrUri) === true : state === 'there'
   }
 
   /** Returns why this host may not know all members behind a link; null if it does. */

@@ -77,6 +77,12 @@ export class Dial<Connection = unknown> {
     return [...this.pairs.values()].filter(({ chosen }) => chosen !== null && chosen.uri !== null).length
   }
 
+  /** The number of further links that fit under `peersMax`. Each kept host has a reserved one. */
+  get room(): number {
+    const meshLinks = [...this.pairs.values()].filter(({ host, chosen }) => chosen?.member != null && !this.keeps(host))
+    return this.limits.peersMax - this.#inbound.size - this.dialler.outboundCount - meshLinks.length
+  }
+
   keeps(host: string): boolean {
     return this.dialler.targets.kept(host) !== undefined
   }
@@ -200,10 +206,7 @@ export class Dial<Connection = unknown> {
 
   #accepted(connection: Connection, address: string | null, now: number): void {
     const limit = this.#isClosed ? 'peersMax' : this.#inbound.exceededBy(address, now)
-    // Leave room under `peersMax` for the links that this node dials.
-    if (limit !== null || this.#inbound.size + this.dialler.outboundCount >= this.limits.peersMax) {
-      return this.request({ type: 'refuse', connection, address, limit: limit ?? 'peersMax' })
-    }
+    if (limit !== null || this.room <= 0) return this.request({ type: 'refuse', connection, address, limit: limit ?? 'peersMax' })
     const link = this.createLink(null, address, null)
     this.#inbound.add(link)
     this.request({ type: 'open', link, connection })

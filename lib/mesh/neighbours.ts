@@ -73,6 +73,11 @@ export class Neighbours {
     if (known !== undefined && known.state !== 'closed') known.partedAt = now
   }
 
+  /** Stops dialling a member until its next `update`. */
+  forget(host: string): void {
+    this.#candidates.delete(host)
+  }
+
   /** Call this when a link or a dial has ended. */
   reviewSoon(now: number): void {
     if (this.#reviewAt > now + jitterMs) this.#reviewAt = now + this.random() * jitterMs
@@ -97,14 +102,20 @@ export class Neighbours {
   }
 
   /**
-   * Picks at most one of the members that lack a link. If they are few, it mostly picks none, so
-   * that all hosts together dial each of them about once a second. A lone host searches faster.
+   * Picks some of the members that lack a link. If they are few, it mostly picks none, so that all
+   * hosts together dial each of them about once a second. A lone host searches faster.
+   *
+   * It picks at most one closed member, and one other. Rolling updates leave many closed names
+   * behind, which must not slow down the search for missing members.
    */
   private search(lacking: readonly Candidate[], isAlone: boolean, now: number): Candidate[] {
     this.#searchAt = now + (isAlone && lacking.length > 0 ? paceMs : searchMs) * (0.5 + this.random())
-    const picked = lacking[Math.floor(this.random() * lacking.length)]
-    const odds = lacking.length / (this.#candidates.size + 1) * searchMs / paceMs
-    return picked !== undefined && this.random() < odds ? [picked] : []
+    const closed = lacking.filter(({ state }) => state === 'closed')
+    const hosts = this.#candidates.size - closed.length + 1
+    return [lacking.filter(({ state }) => state !== 'closed'), closed].flatMap((group) => {
+      if (group.length === 0 || this.random() >= group.length / hosts * searchMs / paceMs) return []
+      return group[Math.floor(this.random() * group.length)] ?? []
+    })
   }
 
   /** Returns the next dial of a member; null if it has to wait. */

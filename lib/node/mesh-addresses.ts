@@ -54,6 +54,11 @@ export function isWildcard(uri: string): boolean {
   return ['0.0.0.0', '::'].includes(hostOf(uri))
 }
 
+/** Whether an address leads to different hosts on different machines. */
+export function isLocal(uri: string): boolean {
+  return schemeOf(uri) === 'unix' || ['loopback', 'linkLocal'].includes(scopeOf(hostOf(uri)))
+}
+
 /** Whether an IP address is on an interface of this machine. */
 export function isOwnAddress(address: string): boolean {
   return scopeOf(address) === 'loopback' || Object.values(networkInterfaces()).flat().some((one) => one?.address === address)

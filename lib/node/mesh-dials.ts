@@ -50,6 +50,8 @@ export class MeshDials {
     } else if (input.type === 'hello' || input.type === 'ended' || input.type === 'silence') {
       const { link, link: { member, peer } } = input
       if (member !== null && (input.type === 'hello' || peer === null)) this.#running.delete(member)
+      // The member has restarted without a list, as after a downgrade. It would end every link.
+      if (input.type === 'hello' && member === input.peer.host && !link.isLasting) this.#neighbours.forget(member)
       const isParting = input.type === 'ended' && link.message !== null && this.links.open.get(link)?.session.byeCode === 'close'
       if (isParting && peer !== null) this.#neighbours.part(peer.host, now)
       this.#neighbours.reviewSoon(now)
@@ -67,7 +69,7 @@ export class MeshDials {
 
   #dialDue(): void {
     const { links: { dial }, core: { limits, time, gossip } } = this
-    const room = Math.min(limits.dialsMax, limits.outboundMax - dial.outboundLinks, limits.peersMax - gossip.sessions.size)
+    const room = Math.min(limits.dialsMax, limits.outboundMax - dial.outboundLinks, dial.room, limits.peersMax - gossip.sessions.size)
     const isBusy = (host: string): boolean => this.#running.has(host) || !dial.needsLink(host)
     for (const one of this.#neighbours.due(isBusy, room - this.#running.size, time.now())) this.#start(one)
     this.#arm()

@@ -13,7 +13,7 @@ import type { MemberChange, MemberStatus } from '../mesh/member-list.js'
 import type { Connection } from '../transport/connection.js'
 import { isToken } from '../wire/checks.js'
 import type { Member, MemberUpdate, MeshProblem, NodeMesh } from './members.js'
-import { isOwnAddress, isWildcard, scopeOf } from './mesh-addresses.js'
+import { isLocal, isOwnAddress, isWildcard, scopeOf } from './mesh-addresses.js'
 import { MeshDials } from './mesh-dials.js'
 import type { MeshContext } from './options.js'
 import { LinkPort } from './port.js'
@@ -75,8 +75,8 @@ export class Mesh implements MemberNode, NodeMesh {
   }
 
   onSeen(address: string): void {
-    const { core, links, membership, isActive } = this.context
-    if (!isActive || this.#seen.has(address) || !links.dial.uris.some(isWildcard)) return
+    const { core, membership, isActive } = this.context
+    if (!isActive || this.#seen.has(address) || !this.#given.some(isWildcard)) return
     if (this.#seen.size < urisMax && isOwnAddress(address)) {
       this.#seen.add(address)
       return this.#advertise()
@@ -94,7 +94,12 @@ export class Mesh implements MemberNode, NodeMesh {
   }
 
   onRemoved(host: string, uris: readonly string[]): void {
-    this.context.links.handle({ type: 'memberLeft', host, uris })
+    // A successor may have taken over an address.
+    this.context.links.handle({ type: 'memberLeft', host, uris: uris.filter((uri) => this.#membersAt(uri).length === 0) })
+  }
+
+  isThereAt(uri: string): boolean {
+    return this.#membersAt(uri).some(({ state }) => state === 'there') && !isLocal(uri)
   }
 
   onChanges(changes: readonly MemberChange[]): void {
@@ -107,13 +112,25 @@ export class Mesh implements MemberNode, NodeMesh {
     this.context.onReview()
   }
 
+  /** The addresses that the user gave for this node. */
+  get #given(): readonly string[] {
+    const { advertise, uris } = this.context.links.dial
+    return advertise ?? uris
+  }
+
+  /** Returns the other members that tell an address. */
+  #membersAt(uri: string): MemberStatus[] {
+    const { core, membership: { list } } = this.context
+    return list.statuses().filter(({ host, state, uris }) => state !== 'left' && host !== core.host && uris.includes(uri))
+  }
+
   /** Tells the addresses of this node. `0.0.0.0` becomes each address at which peers see it. */
   #advertise(): void {
-    const { core, membership, links: { dial }, transports, isActive } = this.context
+    const { core, membership, transports, isActive } = this.context
     if (!isActive) return
-    const wildcards = dial.uris.filter(isWildcard)
+    const wildcards = this.#given.filter(isWildcard)
     const seen = [...this.#seen].flatMap((remoteAddress) => transports.reachable(wildcards, { remoteAddress } as Connection))
-    const uris = dial.advertise ?? [...dial.uris, ...seen].filter((uri) => !isWildcard(uri))
+    const uris = [...this.#given, ...seen].filter((uri) => !isWildcard(uri))
     membership.list.advertise([...new Set(uris)].slice(0, urisMax), core.time.now())
     membership.updateSoon()
   }

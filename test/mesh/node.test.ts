@@ -134,6 +134,15 @@ test('says so when it has no address to tell', async (t) => {
   t.deepEqual([problems, fleet.node('h1').members().at(-1)?.uris], [['address'], []])
 })
 
+test('tells no address when advertise is empty, and says so when it is a wildcard', async (t) => {
+  const fleet = await meshOf(1)
+  const problems: string[] = []
+  fleet.start('h2', { connect: uriOf(1), advertise: [] })
+  fleet.start('h3', { connect: uriOf(1), advertise: 'tcp://0.0.0.0:5000', machine: 65_000 }).on('meshProblem', (why) => problems.push(why))
+  await fleet.run(20_000)
+  t.deepEqual([fleet.node('h1').members().map(({ uris }) => uris), problems], [[[uriOf(1)], [], []], ['address']])
+})
+
 test('leaves a pair apart after disconnect, until one of the two restarts', async (t) => {
   const fleet = await meshOf(3)
   fleet.node('h2').disconnect('h3')

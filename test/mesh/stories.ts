@@ -179,6 +179,97 @@ export const stories = {
     }
   },
 
+  'keeps expecting the address of a removed member when a missing member has it too': {
+    sees: [`${uriOf(1)} disconnected`],
+    async play(fleet) {
+      fleet.startAll(2)
+      await fleet.run(1_000)
+      await fleet.close('h1', true)
+      fleet.start('successor', { machine: 1, connect: uriOf(2) })
+      await fleet.run(1_000)
+      fleet.crash('successor')
+      fleet.start('h3', { connect: [uriOf(1), uriOf(2)], expect: [] })
+      await fleet.run(1_000)
+      return doubtsOf(fleet, 'h3')
+    }
+  },
+
+  'doubts no address that never answered while its member is there through others': {
+    sees: [[], ['h1 missing', `${uriOf(1)} disconnected`]],
+    async play(fleet) {
+      fleet.cut((a, b) => a === 'h1' && b === 'h3')
+      fleet.startAll(2)
+      fleet.start('h3', { connect: [uriOf(1), uriOf(2)] })
+      await fleet.run(1_000)
+      const before = doubtsOf(fleet, 'h3')
+      fleet.crash('h1')
+      await fleet.run(1_000)
+      return [before, doubtsOf(fleet, 'h3')]
+    }
+  },
+
+  'doubts a loopback address that never answered, although a member tells it': {
+    sees: ['tcp://127.0.0.1:4000 disconnected'],
+    async play(fleet) {
+      fleet.start('h1', { advertise: 'tcp://127.0.0.1:4000' })
+      fleet.start('h2', { connect: ['tcp://127.0.0.1:4000', uriOf(1)] })
+      await fleet.run(1_000)
+      return doubtsOf(fleet, 'h2')
+    }
+  },
+
+  'stops dialling a member that has restarted without a member list': {
+    sees: 1,
+    async play(fleet) {
+      fleet.startAll(3)
+      await fleet.run(1_000)
+      await fleet.close('h3')
+      fleet.start('h3', { connect: uriOf(1), mesh: false, expect: [] })
+      const { length } = fleet.dials
+      await fleet.run(120_000)
+      return fleet.dials.slice(length).filter(({ host }) => host === 'h2').length
+    }
+  },
+
+  'finds a missing member soon among many names that have closed': {
+    sees: true,
+    async play(fleet) {
+      fleet.startAll(2)
+      for (let i = 0; i < 60; i += 1) {
+        fleet.start(`pod${i}`, { connect: uriOf(1), limits: { outboundMax: 1 } })
+        await fleet.run(200)
+        await fleet.close(`pod${i}`)
+      }
+      const waits: number[] = []
+      fleet.start('h3', { connect: uriOf(1) })
+      await fleet.run(1_000)
+      for (let i = 0; i < 4; i += 1) {
+        fleet.crash('h3')
+        await fleet.run(1_000)
+        fleet.start('h3')
+        waits.push(await fleet.until(fleet.isWhole, 30_000, 500))
+      }
+      return Math.max(...waits) < Infinity
+    }
+  },
+
+  'leaves room under peersMax for a kept host beside the links of the mesh': {
+    sees: [],
+    async play(fleet) {
+      fleet.startAll(2, { expect: [] })
+      await fleet.run(1_000)
+      // No member can dial h3, so h3 dials h2.
+      fleet.start('h3', { connect: uriOf(1), advertise: 'tcp://nowhere:1', expect: [], limits: { peersMax: 3 } })
+      await fleet.run(1_000)
+      fleet.crash('h1')
+      for (const name of ['x', 'y']) fleet.start(name, { connect: uriOf(3), mesh: false, expect: [] })
+      await fleet.run(1_000)
+      fleet.start('h1', { mesh: 'passive' })
+      await fleet.run(30_000)
+      return doubtsOf(fleet, 'h3')
+    }
+  },
+
   'counts on above an earlier run whose clock was ahead': {
     sees: ['a there', 'b there', 'c there'],
     async play(fleet) {
