@@ -56,7 +56,7 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
     [['names', '--limit', '5'], {}, /^error: unknown option '--limit'\n\(pull-gossip names --help says what it takes\)\n$/],
     [['get', 'calls'], {}, /unknown command 'get'\n\(Did you mean one of counter get, register get, budget get, .*\?\)\n\(pull-gossip --help lists the commands\)/],
     [['has'], {}, /Did you mean set has\?/],
-    [['ls'], {}, /Did you mean one of set ls, budget ls\?/],
+    [['ls'], {}, /Did you mean one of set ls, budget ls, members ls\?/],
     [['bus'], {}, /unknown command 'bus'\n\(Did you mean one of emit, listen\?\)/],
     [['start'], {}, /Did you mean host\?/],
     [['list'], {}, /Did you mean names\?/],
