@@ -40,6 +40,8 @@ const script = `import { createClient } from 'pull-gossip/client'
     }
   })`
 
+const voteWhileLeaving = "for (const type of ['pagehide', 'visibilitychange']) addEventListener(type, () => vote(1), { once: true })"
+
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-clients-'))
 let code: Promise<string> | undefined
 let browser: Promise<Browser> | undefined
@@ -111,12 +113,14 @@ test('counts each vote once when the page is left, closed or crashes at any mome
   let votes = 0
   const reloads = [
     'vote(2); location.reload()',
-    ...[0, 5].map((ms) => `vote(1); setTimeout(() => { vote(1); location.reload() }, ${ms})`),
-    "for (const type of ['pagehide', 'visibilitychange']) addEventListener(type, () => vote(1)); location.reload()"
+    ...[0, 5].map((ms) => `vote(1); setTimeout(() => { vote(1); location.reload() }, ${ms})`)
   ]
-  for (const reload of reloads) {
-    await tab.run(`client.ready().then(() => client.settled()).then(() => { globalThis.isOld = true; setTimeout(() => { ${reload} }) })`)
+  const reloadBy = async (code: string): Promise<void> => {
+    await tab.run(`client.ready().then(() => client.settled()).then(() => { globalThis.isOld = true; setTimeout(() => { ${code} }) })`)
     await tab.until("!globalThis.isOld && typeof client === 'object'")
+  }
+  for (const reload of reloads) {
+    await reloadBy(reload)
     await isExact(t, tab, port, votes += 2, reload)
   }
   for (const end of ['close', 'crash']) {
@@ -134,7 +138,13 @@ test('counts each vote once when the page is left, closed or crashes at any mome
   }
   await tab.run('vote(1)')
   await tab.page.close()
-  await isExact(t, await Tab.open(t, context, url), port, votes + 1, 'a close right after a vote')
+  tab = await Tab.open(t, context, url)
+  await isExact(t, tab, port, votes += 1, 'a close right after a vote')
+  // A browser may discard the transactions that a page begins while it is destroyed.
+  await reloadBy(`${voteWhileLeaving}; location.reload()`)
+  await tab.until('client.settled().then(async () => !await hasRecords())')
+  const counted = await votesAt(port) - votes
+  t.ok(counted >= 0 && counted <= 2, `${counted} of 2 votes in the last listeners of a page count, and none twice`)
 })
 
 test('counts each vote once when a tunnel swallows answers and writes, without keep', { skip }, async (t) => {
@@ -178,8 +188,8 @@ test('counts each vote once when the Back button restores a page from the back/f
     front.ports = []
     front.cut()
     await tab.until('!client.coherent')
-    await tab.run('vote(3)')
-    votes += 5
+    await tab.run(`vote(3); ${voteWhileLeaving}`)
+    votes += 7
     await tab.run(`globalThis.isOld = true; location.href = '${next}'`)
     await tab.until("!globalThis.isOld && document.readyState === 'complete'")
     front.ports = [port]
