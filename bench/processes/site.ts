@@ -36,7 +36,9 @@ const sites: Record<string, () => Promise<Site>> = {
       connect: () => Promise.reject(new Error('this transport only listens'))
     }
     const node = createNode({
-      host: 'site', listen: ['ws://127.0.0.1:0', 'direct://site'], transports: { direct }, limits: { pendingMax: atOnce }
+      host: 'site', listen: ['ws://127.0.0.1:0', 'direct://site'], transports: { direct },
+      // The row `watchers` adds one visitor to 10,000 clients.
+      limits: { pendingMax: atOnce, clientsMax: 10_001 }
     })
     const uris: string[] = []
     node.on('listening', (uri) => uris.push(uri))

@@ -16,8 +16,8 @@ import { alarmOf, spanMsMin, type Alarm } from '../stream/time.js'
 import type { Guest } from './guest.js'
 import type { KindView } from './kind-view.js'
 
-/** The rest after a round, in units of its duration. Each sort takes at most 1/7 of the time. */
-const restFactor = 6
+/** The rest after a round, in units of its duration. Each sort takes at most 1/8 of the time. */
+const restFactor = 7
 
 /**
  * The steps after which a round takes no more clients. A step looks at one name. Sending a message
