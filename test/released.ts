@@ -178,8 +178,6 @@ export function openToday(): Project {
   const project = new Project(mkdtempSync(join(cache, 'pull-gossip-today-')))
   test.onFinish(() => rmSync(project.folder, { recursive: true, force: true }))
   const { PROGRAM: program } = process.env
-  // Without this file, a bundler takes `pull-gossip` for the checkout itself, whose dist may be old.
-  writeFileSync(join(project.folder, 'package.json'), '{}')
   mkdirSync(join(project.folder, 'node_modules'))
   if (program === undefined) buildInto(project)
   // A copy finds the optional packages of the checkout, such as ws. A link would not.
