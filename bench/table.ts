@@ -26,11 +26,11 @@ export function ratiosOf(outcomes: readonly Outcome[]): string {
   const lines = outcomes.flatMap(({ row, title, verdicts }) => verdicts.filter(({ target }) => target !== null).map((one, i) => {
     const medians = mediansOf(runs, row, one.what)
     const aim = `${one.target?.sense === '>=' ? '≥' : '≤'} ${shown(one.target?.at ?? NaN)}${holds(one) === true ? '' : ', missed'}`
-    const all = medians.length > 1 ? `${rangeOf(medians, 3)} (${medians.length} runs)` : ''
-    return `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${one.what} | ${shown(one.median)} | ${all} | ${aim} |`
+    const measured = medians.length > 1 ? rangeOf(medians, 3) : shown(one.median)
+    return `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${one.what} | ${measured} | ${aim} |`
   }))
   const machines = runs.map(({ machine, day }) => `- ${day}: ${machine}`)
-  const head = ['| row | what | latest run | all runs | aim |', '|---|---|---|---|---|']
+  const head = ['| row | what | measured | aim |', '|---|---|---|---|']
   return [...head, ...lines, '', 'The recorded runs:', '', ...machines].join('\n')
 }
 
