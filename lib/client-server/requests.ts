@@ -17,12 +17,12 @@ export function parseRequest(frame: unknown): Request {
   return frame
 }
 
-/** With `isPassed`, the message comes from another server, which may have refused some writes. */
+/** With `isPassed`, the message comes from another server. */
 export function isDo(value: unknown, isPassed: boolean): value is Do {
   if (!isArray(value)) return false
   const [visit, server, known, first, writes] = value
   return isVisit(visit) && isText(server, topicBytesMax) && isCount(known) && isCount(first) && first > known &&
-    isArray(writes) && writes.length <= windowMax && writes.every((write) => isWrite(write) || (isPassed && isToken(write)))
+    isArray(writes) && writes.length <= windowMax && writes.every(isPassed ? isPassedWrite : isWrite)
 }
 
 export function isDid(value: unknown): value is Did {
@@ -40,6 +40,11 @@ function isWrite(value: unknown): boolean {
   const [kind, name, number] = value
   if (!isText(name, topicBytesMax)) return false
   return kind === 'counter' ? Number.isSafeInteger(number) && value.length === 3 : kind === 'register' && isCount(number)
+}
+
+/** A server passes on no registers. It replaces a write that it has refused by the code. */
+function isPassedWrite(value: unknown): boolean {
+  return isToken(value) || (isWrite(value) && !(isArray(value) && value[0] === 'register'))
 }
 
 function isTopic(value: unknown): boolean {

@@ -213,6 +213,21 @@ test('applies the rights of both servers to a write that is passed on, and keeps
   t.deepEqual([page.told('refused'), a.node.store.names().map(({ name }) => name), ends], [['refused y ERR_RIGHT', 'refused z ERR_RIGHT'], ['x'], []])
 })
 
+test('ignores a register that a peer passes on, so authorize never throws at its value', async (t) => {
+  const world = new World()
+  const authorize: Authorize = () => ({ write: ({ kind, value }) => kind === 'counter' || (value as string).length < 9 })
+  const [a, b] = [world.server('a', { authorize }), world.server('b')]
+  const errors: unknown[] = []
+  a.node.store.on('error', (error) => errors.push(error))
+  await world.run(1_000)
+  const { visit, server } = (await fakeOf(world, a)).hello
+  for (const write of [['register', 'r', 1, null], ['register', 'r', 1, 'short'], ['counter', 'n', 1]]) {
+    b.node.channel(passingChannel).send('a', { id: 1, do: [visit, server, 0, 1, [write]] })
+  }
+  await world.run(1_000)
+  t.deepEqual([errors, a.node.store.names().map(({ name }) => name)], [[], ['n']])
+})
+
 test('answers a new client and a write at once while it rests after a slow round', async (t) => {
   const slowly = (): boolean => {
     server.busyMs += 100
