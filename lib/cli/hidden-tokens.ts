@@ -3,17 +3,8 @@
  *
  * The node gets the address with `***` in their place. Only the transport gets the real address.
  */
+import { withoutSecrets } from '../transport/secrets.js'
 import type { Transport } from '../transport/transport.js'
-
-/** Secret values in a query. `password` matches the one before the host name. */
-const secret = /((?:^|[?&])[^=&]*(?:token|key|secret|pass|auth|sig)[^=&]*=)[^&#]+/gi
-const password = /^(\w+:\/\/[^/?#@:]*:)[^/?#@]+(?=@)/
-
-/** Returns an address that is safe to show. */
-export function withoutSecrets(address: string): string {
-  const [place = '', ...query] = address.split(/(?=\?)/)
-  return place.replace(password, '$1***') + query.join('').replace(secret, '$1***')
-}
 
 export class HiddenTokens {
   private readonly real = new Map<string, string>()

@@ -9,7 +9,7 @@ import { ws } from '../transport/ws.js'
 import type { Certificates } from './certificates.js'
 import { exits, Failure } from './failure.js'
 import { limitsOf } from './flags.js'
-import { HiddenTokens, withoutSecrets } from './hidden-tokens.js'
+import { HiddenTokens } from './hidden-tokens.js'
 import type { HostFlags } from './host.js'
 import type { KeyFile } from './key.js'
 import { addedKinds } from './server/added-kinds.js'
@@ -21,9 +21,6 @@ export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certif
   const schemes = Object.entries({ ws: ws(), wss: ws(), ...certificates.transports })
   const transports = Object.fromEntries(schemes.map(([scheme, one]) => [scheme, tokens.over(one)]))
   if (folder === undefined && durable !== undefined) throw new Failure('--durable means nothing without --journal.', exits.usage)
-  if (advertise?.some((address) => withoutSecrets(address) !== address) === true) {
-    throw new Failure('--advertise takes no token or password, because every peer and page sees it. Use --key-file.', exits.usage)
-  }
   const limits = limitsOf(limit)
   const journal = folder === undefined ? undefined : journalIn(folder, { durable, limits })
   try {

@@ -11,6 +11,7 @@ import { isObject } from '../json.js'
 import { uriBytesMax, urisMax, withLimits, type GivenLimits, type Limits } from '../limits.js'
 import { exceeds } from '../log/text.js'
 import { storeFactory, type NameOptions } from '../store/options.js'
+import { withoutSecrets } from '../transport/secrets.js'
 import type { OwnTransport, Transport } from '../transport/transport.js'
 import type { Links } from './links.js'
 import type { NodeMesh } from './members.js'
@@ -125,6 +126,9 @@ export function nodeOptions(options: NodeOptions, platform: Platform): CheckedOp
 /** This node needs no transport for these addresses, because only others dial them. */
 function readAdvertised(given: string | readonly string[], platform: Platform): string[] {
   const uris = [given].flat().map((one) => platform.address(one, 'dial'))
+  if (uris.some((uri) => withoutSecrets(uri) !== uri)) {
+    throw misuse('advertise takes no token or password, because every peer and page sees it: use a key instead')
+  }
   if (uris.length <= urisMax && !uris.some((uri) => exceeds(uri, uriBytesMax))) return uris
   throw misuse(`advertise takes at most ${urisMax} addresses of at most ${uriBytesMax} bytes each`)
 }

@@ -62,7 +62,8 @@ test('removes only a member that is not there', async (t) => {
 test('refuses options and calls that make no sense', (t) => {
   const wrong: object[] = [
     { mesh: 'yes' }, { mesh: 1 }, { expect: 'some' }, { advertise: 4000 }, { advertise: 'no address' }, { advertise: 'tcp://a:0' },
-    { advertise: Array(9).fill('tcp://a:1') }, { advertise: `ws://a/${'x'.repeat(250)}` }
+    { advertise: Array(9).fill('tcp://a:1') }, { advertise: `ws://a/${'x'.repeat(250)}` },
+    { advertise: 'ws://a/gossip?token=sesame' }, { advertise: ['tcp://a:1', 'wss://ann:sesame@a/'] }
   ]
   for (const options of wrong) t.equal(thrown(() => createNode({ host: 'a', ...options })), 'ERR_OPTION', JSON.stringify(options))
   const most: NodeOptions = { host: 'a', mesh: true, advertise: [...'12345678'].map((i) => `ws://a/${i.repeat(249)}`) }
