@@ -13,14 +13,7 @@ import { hexOf } from '../core/life.js'
 import { isGossipError } from '../errors.js'
 import { visitKey } from '../gossip/persistence/entries.js'
 import type { Replica } from '../gossip/replica/replica.js'
-
-/** What the table needs to make a write. */
-export interface VisitWriter {
-  /** Returns the code with which a write is refused, or null. */
-  refusalOf(write: WireWrite): string | null
-  /** @throws GossipError if the store refuses the write. Nothing is changed then. */
-  apply(write: WireWrite): void
-}
+import type { Writes } from './writes.js'
 
 type Head = [life: string, id: string, floor: number]
 
@@ -76,7 +69,7 @@ export class Visits {
    *
    * @throws GossipError `ERR_DISK` while the journal cannot be written.
    */
-  take([visit, server, known, first, writes]: Do, writer: VisitWriter): Did {
+  take([visit, server, known, first, writes]: Do, writer: Writes): Did {
     // This may begin a new life, and so change `server`.
     this.gossip.checkWritable()
     const found = server === this.server ? this.outcomeOf(visit) : null
@@ -105,7 +98,7 @@ export class Visits {
     return first > last + 1 ? [] : writes.slice(last + 1 - first)
   }
 
-  #make(visit: string, number: number, write: WireWrite, writer: VisitWriter): Outcome {
+  #make(visit: string, number: number, write: WireWrite, writer: Writes): Outcome {
     let code = writer.refusalOf(write)
     if (code === null) {
       // The table comes first, because a listener of the write may start a batch of the journal.

@@ -11,12 +11,12 @@ import { isText } from '../log/text.js'
 import type { BasicStore } from '../store/basic.js'
 import { Handle } from '../store/handle.js'
 import type { Store } from '../store/store.js'
-import type { VisitWriter } from './visits.js'
 
-export class Writes implements VisitWriter {
+export class Writes {
   /** `permit` has the rights of the client, or of the server that passes its writes on. */
   constructor(private readonly store: Store, readonly permit: Permit | null) {}
 
+  /** Returns the code with which a write is refused, or null. */
   refusalOf(write: WireWrite): string | null {
     if (!Array.isArray(write)) return write === 0 ? null : write
     const { store: { gossip }, permit } = this
@@ -28,6 +28,7 @@ export class Writes implements VisitWriter {
     return permit?.allows('write', kind, name, content) === false ? 'ERR_RIGHT' : null
   }
 
+  /** @throws GossipError if the store refuses the write. Nothing is changed then. */
   apply(write: WireWrite): void {
     if (!Array.isArray(write)) return
     const { store } = this

@@ -9,6 +9,7 @@ import { once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import test from 'tape'
+import { Chance } from '../../lib/sim/chance.js'
 import { deadlineMs } from '../deadline.js'
 import { lack } from '../lack.js'
 import type { MemberOrder, MemberState } from './member.js'
@@ -22,14 +23,9 @@ const seed = Number(process.env['SEED'] ?? 1)
 const hosts = Array.from({ length: 30 }, (_, i) => `h${String(i).padStart(2, '0')}`)
 const key = 'a key that nobody can guess'
 
-/** Returns the hosts in an order that depends on the seed and the round. */
-function shuffled(round: number): string[] {
-  const rank = (host: string): number => Math.sin(seed * 7_919 + round * 104_729 + hosts.indexOf(host) * 613) * 1e4 % 1
-  return hosts.toSorted((a, b) => rank(a) - rank(b))
-}
-
 test('stays one network and counts exactly when hosts that know one address are cut apart and killed', { skip }, async (t) => {
   t.comment(`SEED=${seed}`)
+  const chance = new Chance(seed)
   const network = await Network.open(new Map(hosts.map((host) => [host, null])), 'none')
   const running = new Map<string, ChildProcess>()
   t.teardown(async () => {
@@ -68,7 +64,7 @@ test('stays one network and counts exactly when hosts that know one address are 
   await add(hosts)
   await agree('all have joined by one address', hosts, total)
   for (let round = 0; round < rounds; round += 1) {
-    const others = shuffled(round).filter((host) => host !== known)
+    const others = chance.shuffled(hosts).filter((host) => host !== known)
     const [dead, left, right] = [[known, ...others.slice(0, 9)], others.slice(9, 19), others.slice(19)]
     const living = [...left, ...right]
     network.split(...left)
