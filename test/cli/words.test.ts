@@ -67,10 +67,10 @@ test('five processes count alike to the last word, through a cut link and a kill
   t.equal(job.out.match(/^ +longest: größe112 \(8 in package0\/README\.md\)$/gm)?.length, 5, 'and what is longest')
   t.match(job.out, new RegExp(`^EQUAL: every counter .*, and so are the set of ${filesMax} files and the longest words\\.$`, 'm'))
   t.equal(job.out.match(/^ +link to /gm)?.length, 20, 'each host has found the four others')
-  const again = (peer: string): number => {
-    return job.out.match(new RegExp(`link to ${peer}, [2-9] connections: in [\\d,]+ bytes, [\\d,]+ changes, out [\\d,]+ bytes`, 'g'))?.length ?? 0
-  }
-  t.ok(again('γ') === 4 && again('α') > 0 && again('β') > 0, 'links that broke say so')
+  const reports = hosts.map((host) => job.out.split('\n\n').find((report) => report.startsWith(`${host}  `)) ?? '')
+  const again = /link to (.), [2-9] connections: in [\d,]+ bytes, [\d,]+ changes, out [\d,]+ bytes/g
+  const reconnected = hosts.flatMap((host, i) => [...reports[i]?.matchAll(again) ?? []].map(([, peer]) => `${host}${peer}`))
+  t.deepEqual(['αβ', 'βα', 'αγ', 'βγ', 'δγ', 'εγ'].filter((link) => !reconnected.includes(link)), [], 'each link that broke says so')
   t.match(job.out, /s  α [\d,]+ words, lag [\d,]+/, 'it told how far it was')
   t.equal(new Set(pids(job.out)).size, 6, 'the host that was killed came back as another process')
   t.deepEqual(pids(job.out).filter(lives), [], 'no process is left')

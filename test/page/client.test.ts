@@ -141,10 +141,12 @@ test('counts each vote once when the page is left, closed or crashes at any mome
   tab = await Tab.open(t, context, url)
   await isExact(t, tab, port, votes += 1, 'a close right after a vote')
   // A browser may discard the transactions that a page begins while it is destroyed.
-  await reloadBy(`${voteWhileLeaving}; location.reload()`)
+  await reloadBy(`addEventListener('pagehide', () => votes.increment(1))
+    addEventListener('visibilitychange', () => votes.increment(10))
+    location.reload()`)
   await tab.until('client.settled().then(async () => !await hasRecords())')
   const counted = await votesAt(port) - votes
-  t.ok(counted >= 0 && counted <= 2, `${counted} of 2 votes in the last listeners of a page count, and none twice`)
+  t.ok([0, 1, 10, 11].includes(counted), `neither of the last writes, 1 and 10, counts twice: ${counted}`)
 })
 
 test('counts each vote once when a tunnel swallows answers and writes, without keep', { skip }, async (t) => {

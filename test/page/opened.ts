@@ -23,13 +23,13 @@ function browser(): Promise<Browser> {
 /** Opens a page. Any error in it fails the test, including a violation of its security policy. */
 export async function opened(t: Test, url: string): Promise<Page> {
   const context = await (await browser()).newContext({ viewport: { width: 1240, height: 1000 }, reducedMotion: 'no-preference' })
-  t.teardown(() => context.close())
+  // The page closes before its hosts stop, or it would log failed requests. `t.teardown` can only append.
+  const { _teardown: teardowns } = t as Test & { _teardown: (() => unknown)[] }
+  teardowns.unshift(() => context.close())
   const page = await context.newPage()
   page.setDefaultTimeout(deadlineMs)
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
   page.on('console', (message) => {
-    // After the test, teardown stops its hosts and proxies before it closes the page. Open requests then fail.
-    if ((t as Test & { calledEnd?: boolean }).calledEnd === true && message.text().includes('net::ERR_')) return
     // A stopped host ends its streams and causes 503 responses. The browser logs both as errors.
     if (message.type() === 'error' && !/status of 503|ERR_INCOMPLETE_CHUNKED|ERR_CONNECTION_REFUSED/.test(message.text())) t.fail(`the page logged an error: ${message.text()}`)
   })

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import type { View } from '../../lib/cli/server/view.js'
-import { hosted, program, run } from '../built.js'
+import { hosted, listening, program, run } from '../built.js'
 import { skip } from '../chromium.js'
 import { Program } from '../program.js'
 import { events, post, served, until } from '../requests.js'
@@ -99,6 +99,21 @@ test('shows untrusted text as text, never as markup', { skip }, async (t) => {
   t.equal(await page.locator('.panels img, .panels script, .panels bdi :not(bdi)').count(), 0)
   t.equal(await page.title(), 'β – pull-gossip')
   t.equal(await page.getByRole('button', { name: /Count|\+1/ }).count(), 0, 'and where writes are off there is nothing to write with')
+})
+
+test('lists all members, and shows a killed one first with the time since it is missing', { skip }, async (t) => {
+  const { uri } = await listening(t, 'hub')
+  const flags = ['--connect', uri, '--no-mesh']
+  const [{ url }, far] = await Promise.all([served(t, 'near', ...flags), hosted(t, 'zulu', ...flags)])
+  const page = await opened(t, url)
+  const rows = async (): Promise<string> => (await page.locator('.members tbody tr').allInnerTexts()).join('|').replace(/\s+/g, ' ')
+  await page.locator('.members tbody tr').nth(2).waitFor()
+  t.match(await rows(), new RegExp(`^hub there since [\\d:]+ ${uri}\\|near there since .*\\|zulu there since `))
+  far.signal('SIGKILL')
+  await page.locator('.members h2', { hasText: '3, 1 missing' }).waitFor()
+  t.match(await rows(), /^zulu missing since .*\d\d:\d\d:\d\d –\|hub there /)
+  await page.waitForSelector('.host.down[data-host="zulu"]')
+  await picture(page, 'members')
 })
 
 test('a list that became shorter than it was scrolled shows what is left', { skip }, async (t) => {
