@@ -14,7 +14,7 @@ export async function freePort(): Promise<number> {
   return (await freePorts(1))[0] as number
 }
 
-/** So many different ports on which nobody listens now. */
+/** Returns `count` different ports that are free now. */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => net.createServer())
   const ports = await Promise.all(servers.map(portOf))

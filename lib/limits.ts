@@ -213,8 +213,8 @@ export interface Limits {
   /** Bytes of the messages that wait for slow clients. Beyond it, the slowest are disconnected. */
   clientBytesMax: number
   /**
-   * Ended connections of clients whose last write a node remembers, in about 200 bytes each. A
-   * client that repeats a write of a forgotten one is told that the write is unsure.
+   * A node remembers this many ended connections of clients, in about 200 bytes each. A repeated
+   * write from an older connection is reported as unsure.
    */
   visitsMax: number
   /** Hosts and addresses to which a node keeps links. */

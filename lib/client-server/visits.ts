@@ -47,7 +47,7 @@ export class Visits {
     return life === own.life ? `${own.host}~${id}` : null
   }
 
-  /** Names the visit of a new connection. The journal must be flushed before the client is told. */
+  /** Starts the visit of a new connection. Flush the journal before sending the result. */
   begin(): { visit: string; server: string } {
     const { gossip, random, head: [, , floor] } = this
     if (this.server === null) this.#setHead([gossip.own.life, hexOf(12, random), floor])

@@ -1,5 +1,5 @@
 /**
- * Implements the public face of a client: its options, handles, events and waits.
+ * Implements the public API of a client: its options, handles, events and waits.
  */
 import { Emitter, type Events } from '../emitter.js'
 import { GossipError, misuse, shown, wrongOption } from '../errors.js'
@@ -114,7 +114,7 @@ export class Client extends Emitter<ClientEvents> {
     this.status = new Value('status', null, replicator, { coherent: false, pending: 0 }, () => ({
       coherent: this.coherent, pending: replicator.outbox.size
     }))
-    // Outside of a page, the first use dials. Rendering on a server only reads, which is no use.
+    // Outside of a page, the first write, subscription or wait dials. Server rendering only reads.
     if (scope.location === undefined) return
     if (keep !== undefined && !canKeep) time.soon(() => replicator.reportDisk('IndexedDB and Web Locks need HTTPS or localhost'))
     replicator.start()

@@ -59,7 +59,7 @@ export class Replicator implements ValueContext {
   #keep: Keep | null = null
   /** The closed `keep` of a page that is being left. It stores what the page's listeners write. */
   #leftKeep: Keep | null = null
-  /** Whether the outbox has changed since `keep` was last told. */
+  /** Whether the outbox has changed since the last save. */
   #isUnsaved = false
   #isSaving = false
   /** The numbers of writes that `keep` has stored. */
@@ -292,12 +292,14 @@ export class Replicator implements ValueContext {
     const { server } = hello
     this.#cancelRetry = this.#options.time.after(ms, () => {
       this.#retryAfter(Math.min(2 * ms, retryMsMax), hello)
-      // The first retries give an old write its chance, as after a day offline.
-      const overAt = ms < retryMsMax ? 0 : this.#serverNow - unsureMs
-      const over = this.pending.flatMap(({ sent }) => (sent && sent.server !== server && sent.at < overAt ? sent.visit : []))
+      // An old write is first retried a few times, because the page may have been offline for a day.
+      const unsureBefore = ms < retryMsMax ? 0 : this.#serverNow - unsureMs
+      const unsure = this.pending.flatMap(({ sent }) => (
+        sent && sent.server !== server && sent.at < unsureBefore ? sent.visit : []
+      ))
       this.outbox.retry(hello.visit)
       this.#adopt()
-      this.#onAnswer({ did: [...new Set(over)].map((visit) => [visit, null]) })
+      this.#onAnswer({ did: [...new Set(unsure)].map((visit) => [visit, null]) })
       this.#flush()
     })
   }
@@ -310,8 +312,11 @@ export class Replicator implements ValueContext {
       if (value === undefined) continue
       if (isWhole) value.rows.clear()
       value.isCurrent ||= isWhole
-      for (const row of rows) if (row.length > 2 || topic[2] === 0) value.rows.set(row[0], row)
+      for (const row of rows) {
+        // A row without a value removes its name from a list.
+        if (row.length > 2 || topic[2] === 0) value.rows.set(row[0], row)
         else value.rows.delete(row[0])
+      }
       updated.add(value)
     }
     const outcomes = did.map((one) => [this.outbox.answer(one), one] as const)

@@ -1,6 +1,6 @@
 /**
  * Implements the handles of expiring counters and registers. They are like `INCR` with `PEXPIRE`,
- * and `SET … PX` of Redis: after the end, the next write begins anew.
+ * and `SET … PX` of Redis: after the end, the next write starts a new value.
  */
 import { checkOptions, type Rule } from '../core/options.js'
 import { GossipError, shown } from '../errors.js'

@@ -12,7 +12,7 @@ import { Child, type ChildCallbacks } from './child.js'
 export const names = ['α', 'β', 'γ', 'δ', 'ε'] as const
 export type Name = (typeof names)[number]
 
-/** The only host whose address the others are told. */
+/** The other hosts start with only this host's address. */
 export const seed: Name = 'γ'
 
 /** The links that the mesh makes: one for each pair of hosts. */

@@ -36,7 +36,7 @@ async function countAndCompare(network: Network, screen: Screen, corpus: string)
 
   await network.open()
   await Promise.all(network.running.map((host) => host.until(({ coherent }) => coherent)))
-  screen.say(`the mesh is complete: each host was told only the address of ${seed}, and found all others`)
+  screen.say(`the mesh is complete: the hosts knew only ${seed}'s address, and found each other`)
   for (const [name, share] of shares) network.child(name)?.send({ type: 'count', folder: corpus, files: share, forever: false })
   await injectFaults(network, screen, corpus, shares)
 
