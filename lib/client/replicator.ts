@@ -7,7 +7,6 @@
  */
 import { GossipError } from '../errors.js'
 import type { Json } from '../json.js'
-import { stampsPerMs } from '../log/stamp.js'
 import type { Time } from '../stream/time.js'
 import { Keep } from './keep.js'
 import { Link, type Backoff } from './link.js'
@@ -39,6 +38,9 @@ const retryMsMax = 30_000
 
 /** A write is unsure if its server cannot be reached this long after the write was sent. */
 const unsureMs = 86_400_000
+
+/** As in log/stamp.ts. The client imports nothing of the store. */
+const stampsPerMs = 1_024
 
 export class Replicator implements ValueContext {
   version = 0
