@@ -83,33 +83,33 @@ const suffixBytes = 32
 export class Client extends Emitter<ClientEvents> {
   /** The connection's state and the number of unanswered writes, for "offline" and "saving…". */
   readonly status: Value<Status>
-  readonly #replicator: Replicator
+  private readonly replicator: Replicator
   /** The handles by topic. Only subscriptions and users keep a handle alive. */
-  readonly #handles = new Map<string, WeakRef<Value<unknown>>>()
-  readonly #collected = new FinalizationRegistry<string>((key) => {
-    if (this.#handles.get(key)?.deref() === undefined) this.#handles.delete(key)
+  private readonly handles = new Map<string, WeakRef<Value<unknown>>>()
+  private readonly collected = new FinalizationRegistry<string>((key) => {
+    if (this.handles.get(key)?.deref() === undefined) this.handles.delete(key)
   })
   /** The checks of the pending calls of `ready` and `settled`. */
-  readonly #waits = new Set<() => void>()
-  readonly #time: Time
-  #closing: Promise<void> | undefined
+  private readonly waits = new Set<() => void>()
+  private readonly time: Time
+  private closing: Promise<void> | undefined
 
   /** @internal */
   constructor(options: ClientOptions, scope: Scope, time: Time) {
     super()
-    this.#time = time
+    this.time = time
     checkKeys(options, ['connect', 'keep', 'WebSocket'], 'createClient')
     const { connect = '/gossip', keep, WebSocket: Socket = scope.WebSocket } = options
     if (keep !== undefined) checkName('keep', keep)
     if (Socket !== undefined && typeof Socket !== 'function') throw wrongOption('WebSocket', 'a class', Socket)
     const canKeep = scope.indexedDB !== undefined && scope.navigator?.locks !== undefined
     const url = urlOf(connect, scope)
-    const replicator = this.#replicator = new Replicator({ url, Socket, keep: canKeep ? keep : undefined, scope, time }, {
+    const replicator = this.replicator = new Replicator({ url, Socket, keep: canKeep ? keep : undefined, scope, time }, {
       refused: (write, code) => this.emit('refused', write, code),
       unsure: (writes) => this.emit('unsure', writes),
       backoff: (backoff) => this.emit('backoff', connect, backoff),
       error: (error) => this.reportError(error),
-      review: () => this.#review()
+      review: () => this.review()
     })
     this.status = new Value('status', null, replicator, { coherent: false, pending: 0 }, () => ({
       coherent: this.coherent, pending: replicator.outbox.size
@@ -122,7 +122,7 @@ export class Client extends Emitter<ClientEvents> {
 
   /** Whether the client is connected, and the server has sent the subscribed values. */
   get coherent(): boolean {
-    return this.#replicator.isCoherent
+    return this.replicator.isCoherent
   }
 
   /** The value that `JSON.stringify` and `console.log` show. */
@@ -136,22 +136,22 @@ export class Client extends Emitter<ClientEvents> {
    * @throws GossipError `ERR_OPTION` unless `name` is a string of 1–256 bytes.
    */
   counter(name: string): Counter {
-    return this.#handle(Counter, 'counter', name, 0) as Counter
+    return this.handle(Counter, 'counter', name, 0) as Counter
   }
 
   /** Returns the handle on a register. `T` is not checked at run time. Throws like `counter`. */
   register<T = Json>(name: string): Register<T> {
-    return this.#handle(Register, 'register', name, undefined) as Register<T>
+    return this.handle(Register, 'register', name, undefined) as Register<T>
   }
 
   /** Returns the elements of a set, to read only. Throws like `counter`. */
   set(name: string): Value<string[]> {
-    return this.#handle(Value, 'set', name, []) as Value<string[]>
+    return this.handle(Value, 'set', name, []) as Value<string[]>
   }
 
   /** Returns a budget, to read only. `available` is the server's share. Throws like `counter`. */
   budget(name: string): Value<{ available: number; left: number }> {
-    return this.#handle(Value, 'budget', name, { available: 0, left: 0 }) as Value<{ available: number; left: number }>
+    return this.handle(Value, 'budget', name, { available: 0, left: 0 }) as Value<{ available: number; left: number }>
   }
 
   /**
@@ -167,7 +167,7 @@ export class Client extends Emitter<ClientEvents> {
     const { kind = 'register', last = lastMax } = options
     if (kind !== 'register' && kind !== 'counter') throw wrongOption('kind', '"register" or "counter"', kind)
     if (!Number.isInteger(last) || last < 1 || last > lastMax) throw wrongOption('last', `an integer from 1 to ${lastMax}`, last)
-    return this.#handle(Value, kind, prefix, [], last)
+    return this.handle(Value, kind, prefix, [], last)
   }
 
   /**
@@ -178,7 +178,7 @@ export class Client extends Emitter<ClientEvents> {
    * @throws GossipError `ERR_OPTION`, `ERR_FULL` beyond 100 places, `ERR_CLOSED`.
    */
   here(place: string, who: Json): () => void {
-    const replicator = this.#replicator
+    const { replicator } = this
     const { places } = replicator
     checkName('a place', place, 1, topicBytesMax - suffixBytes)
     const presence = { who: copyOf(who) }
@@ -198,7 +198,7 @@ export class Client extends Emitter<ClientEvents> {
    * Rejects with `ERR_TIMEOUT` or `ERR_CLOSED`, and with `ERR_OPTION` if the client cannot dial.
    */
   ready(options: WaitOptions = {}): Promise<void> {
-    return this.#wait('ready', options, () => this.#replicator.isAnswered)
+    return this.wait('ready', options, () => this.replicator.isAnswered)
   }
 
   /**
@@ -206,8 +206,8 @@ export class Client extends Emitter<ClientEvents> {
    * confirms a write when the journal has it. Rejects like `ready`; the writes are not undone.
    */
   settled(options: WaitOptions = {}): Promise<void> {
-    const { added } = this.#replicator.outbox
-    return this.#wait('settled', options, () => this.#replicator.isSettled(added))
+    const { added } = this.replicator.outbox
+    return this.wait('settled', options, () => this.replicator.isSettled(added))
   }
 
   /**
@@ -215,34 +215,34 @@ export class Client extends Emitter<ClientEvents> {
    * client sends the rest. Otherwise the rest is emitted as `unsure`. Values stay readable.
    */
   close(): Promise<void> {
-    const replicator = this.#replicator
+    const { replicator } = this
     const isDone = (): boolean => replicator.isSettled() || replicator.link?.isActive !== true
     const end = async (): Promise<void> => {
       await replicator.close()
-      this.#review()
+      this.review()
     }
-    return (this.#closing ??= isDone() ? end() : this.#wait('closed', { timeoutMs: closeMs }, isDone).then(end, end))
+    return (this.closing ??= isDone() ? end() : this.wait('closed', { timeoutMs: closeMs }, isDone).then(end, end))
   }
 
   /** Returns the handle on a name, or with `last` on a list. `empty` is its value without rows. */
-  #handle(Class: HandleClass, kind: Kind, name: string, empty: Json | undefined, last = 0): Value<unknown> {
+  private handle(Class: HandleClass, kind: Kind, name: string, empty: Json | undefined, last = 0): Value<unknown> {
     checkName(last > 0 ? 'a prefix' : 'a name', name, last > 0 ? 0 : 1)
     const topic: Topic = [kind, name, last]
     const key = JSON.stringify(topic)
-    const known = this.#handles.get(key)?.deref()
+    const known = this.handles.get(key)?.deref()
     if (known !== undefined) return known
     const compute = (rows: Row[]): unknown => {
       if (last > 0) return rows.slice(-last).map((row) => [row[0], row[2]])
       return rows[0] === undefined ? empty : rows[0][2]
     }
-    const made = new Class(name, topic, this.#replicator, empty as never, compute)
-    this.#handles.set(key, new WeakRef(made))
-    this.#collected.register(made, key)
+    const made = new Class(name, topic, this.replicator, empty as never, compute)
+    this.handles.set(key, new WeakRef(made))
+    this.collected.register(made, key)
     return made
   }
 
-  async #wait(what: string, options: WaitOptions, isDone: () => boolean): Promise<void> {
-    const [replicator, waits] = [this.#replicator, this.#waits]
+  private async wait(what: string, options: WaitOptions, isDone: () => boolean): Promise<void> {
+    const { replicator, waits } = this
     checkKeys(options, ['timeoutMs'], what)
     const { timeoutMs } = options
     if (timeoutMs !== undefined && !(Number.isFinite(timeoutMs) && timeoutMs >= 0)) {
@@ -262,7 +262,7 @@ export class Client extends Emitter<ClientEvents> {
         if (replicator.isClosed) fail('ERR_CLOSED', 'before it was closed')
         else if (isDone()) resolve()
       }
-      if (timeoutMs !== undefined) cancel = this.#time.after(timeoutMs, () => fail('ERR_TIMEOUT', `within ${timeoutMs} ms`))
+      if (timeoutMs !== undefined) cancel = this.time.after(timeoutMs, () => fail('ERR_TIMEOUT', `within ${timeoutMs} ms`))
       waits.add(check)
       check()
     }).finally(() => {
@@ -271,13 +271,13 @@ export class Client extends Emitter<ClientEvents> {
     })
   }
 
-  #review(): void {
+  private review(): void {
     const { status, coherent } = this
     const hasTurned = status.isCurrent !== coherent
     status.isCurrent = coherent
     status.notify()
     if (hasTurned) this.emit(coherent ? 'coherent' : 'incoherent')
-    for (const check of this.#waits) check()
+    for (const check of this.waits) check()
   }
 }
 

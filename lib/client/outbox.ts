@@ -147,6 +147,11 @@ export class Outbox {
   }
 }
 
+/** Returns the writes without the placeholders of moved ones. */
+export function writesOf(pending: readonly Pending[]): Write[] {
+  return pending.flatMap(({ write }) => write ?? [])
+}
+
 /** The writes of a closed page are older than this page's own, but may get higher numbers. */
 function byNumber(a: Pending, b: Pending): number {
   return (a as Sent).sent.number - (b as Sent).sent.number

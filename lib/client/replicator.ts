@@ -10,7 +10,7 @@ import type { Json } from '../json.js'
 import type { Time } from '../stream/time.js'
 import { Keep } from './keep.js'
 import { Link, type Backoff } from './link.js'
-import { Outbox, type Pending, type Write } from './outbox.js'
+import { Outbox, writesOf, type Pending, type Write } from './outbox.js'
 import { listsMax, topicsMax, type Answer, type Hello, type Request, type Topic } from './protocol.js'
 import { uniqueName, type ClientSocketClass, type Scope } from './scope.js'
 import type { Value, ValueContext } from './values.js'
@@ -123,7 +123,7 @@ export class Replicator implements ValueContext {
   async close(): Promise<void> {
     for (const [type, listener] of this.#pageListeners) this.#options.scope.removeEventListener?.(type, listener)
     await this.#pause('closed')
-    this.#report(this.outbox.remove(() => true), true)
+    this.#reportUnsure(this.outbox.remove(() => true))
   }
 
   watch(value: Value<unknown>, isWatched: boolean): void {
@@ -331,7 +331,7 @@ export class Replicator implements ValueContext {
     for (const [writes, [, last, code]] of outcomes) {
       const refused = writes.at(-1)?.write
       if (code !== undefined && refused) this.#events.refused(refused, code)
-      this.#report(writes, last === null)
+      if (last === null) this.#reportUnsure(writes)
     }
     for (const [name, code] of no) this.#events.refused({ kind: 'register', name, value: this.#announced.get(name)?.who }, code)
     this.#changed(answered, updated)
@@ -361,8 +361,9 @@ export class Replicator implements ValueContext {
     this.#events.review()
   }
 
-  #report(writes: readonly Pending[], isUnsure: boolean): void {
-    if (isUnsure && writesOf(writes).length > 0) this.#events.unsure(writesOf(writes))
+  #reportUnsure(pending: readonly Pending[]): void {
+    const writes = writesOf(pending)
+    if (writes.length > 0) this.#events.unsure(writes)
   }
 
   reportDisk(cause: unknown): void {
@@ -376,10 +377,6 @@ export class Replicator implements ValueContext {
   #nextStamp(above: number): number {
     return (this.#lastStamp = Math.max(Math.floor(this.#serverNow) * stampsPerMs, this.#lastStamp + 1, above + 1))
   }
-}
-
-function writesOf(pending: readonly Pending[]): Write[] {
-  return pending.flatMap(({ write }) => write ?? [])
 }
 
 export function fullError(what: string): GossipError {

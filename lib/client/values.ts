@@ -37,10 +37,10 @@ export class Value<T> extends Shown {
   readonly rows = new Map<string, Row>()
   /** @internal Whether the server has answered the subscription on the current connection. */
   isCurrent = false
-  readonly #listeners = new Set<() => void>()
-  #cached: { version: number; text: string | undefined; value: T } | undefined
+  private readonly listeners = new Set<() => void>()
+  private cached: { version: number; text: string | undefined; value: T } | undefined
   /** The JSON of the value for which the listeners were last called. */
-  #toldText: string | undefined
+  private toldText: string | undefined
 
   /** @internal `topic` is null for the client's status, which `compute` then provides. */
   constructor(
@@ -62,12 +62,12 @@ export class Value<T> extends Shown {
    * sends values only while there is a subscription.
    */
   get value(): T {
-    const [cached, { version }] = [this.#cached, this.context]
+    const { cached, context: { version } } = this
     if (cached?.version === version) return cached.value
-    const fresh = this.compute(this.#merged()) as T
+    const fresh = this.compute(this.merged()) as T
     const text = JSON.stringify(fresh) as string | undefined
-    this.#cached = { version, text, value: cached && cached.text === text ? cached.value : fresh }
-    return this.#cached.value
+    this.cached = { version, text, value: cached && cached.text === text ? cached.value : fresh }
+    return this.cached.value
   }
 
   /** Returns the value, and whether the server keeps it current. */
@@ -88,12 +88,12 @@ export class Value<T> extends Shown {
    */
   readonly subscribe = (listener: () => void): (() => void) => {
     if (typeof listener !== 'function') throw wrongOption('a listener', 'a function', listener)
-    const [listeners, { context }] = [this.#listeners, this]
+    const { listeners, context } = this
     // The wrapper lets one function be subscribed twice.
     const own = (): void => listener()
     if (listeners.size === 0) {
       context.watch(this, true)
-      this.#toldText = this.#text
+      this.toldText = this.text
     }
     listeners.add(own)
     return () => {
@@ -109,19 +109,19 @@ export class Value<T> extends Shown {
 
   /** @internal Calls the listeners if the value has changed. */
   notify(): void {
-    const listeners = this.#listeners
-    if (listeners.size === 0 || this.#text === this.#toldText) return
-    this.#toldText = this.#text
+    const { listeners } = this
+    if (listeners.size === 0 || this.text === this.toldText) return
+    this.toldText = this.text
     for (const listener of [...listeners]) if (listeners.has(listener)) this.context.call(listener)
   }
 
-  get #text(): string | undefined {
+  private get text(): string | undefined {
     void this.value
-    return this.#cached?.text
+    return this.cached?.text
   }
 
   /** Returns the server's rows with the unanswered writes applied, sorted by name. */
-  #merged(): Row[] {
+  private merged(): Row[] {
     const rows = new Map(this.rows)
     for (const { write, stamp } of this.context.pending) {
       if (write === null || !this.covers(write)) continue
@@ -142,15 +142,15 @@ export class Counter extends Value<number> {
    * @throws GossipError `ERR_OPTION` if `n` is not a safe integer; `ERR_FULL`, `ERR_CLOSED`.
    */
   increment(n = 1): Reading<number> {
-    return this.#add(n, 1)
+    return this.add(n, 1)
   }
 
   /** Subtracts `n` (default 1). Throws like `increment`. */
   decrement(n = 1): Reading<number> {
-    return this.#add(n, -1)
+    return this.add(n, -1)
   }
 
-  #add(n: number, sign: number): Reading<number> {
+  private add(n: number, sign: number): Reading<number> {
     if (!Number.isSafeInteger(n)) throw misuse(`counter "${this.name}" cannot count ${shown(n)}: use a safe integer`)
     if (n !== 0) this.context.write({ kind: 'counter', name: this.name, amount: sign * n }, 0)
     return this.read()
@@ -166,15 +166,15 @@ export class Register<T = Json> extends Value<T | undefined> {
    * @throws GossipError `ERR_OPTION` if the value is not JSON; `ERR_FULL`, `ERR_CLOSED`.
    */
   write(value: T): Reading<T | undefined> {
-    return this.#put(copyOf(value))
+    return this.put(copyOf(value))
   }
 
   /** Removes the value, and so the entry in lists. Throws like `write`. */
   clear(): Reading<T | undefined> {
-    return this.#put(undefined)
+    return this.put(undefined)
   }
 
-  #put(value: Json | undefined): Reading<T | undefined> {
+  private put(value: Json | undefined): Reading<T | undefined> {
     this.context.write({ kind: 'register', name: this.name, value }, this.rows.get(this.name)?.[1] ?? 0)
     return this.read()
   }

@@ -229,3 +229,13 @@ test('loads at most 8 kB, and nothing of the store', async (t) => {
   t.ok(bytes <= 8_000, `${bytes} bytes`)
   t.deepEqual(Object.keys(metafile.inputs).filter((path) => !/^lib\/(client\/.*|\w+\.ts|stream\/time\.ts)$/.test(path)), [])
 })
+
+test('works when the user wraps a client and its handles in proxies', async (t) => {
+  const behind = <T extends object>(target: T): T => new Proxy(target, {})
+  const { world, server, page } = await sceneOf()
+  const client = behind(page.client)
+  const [counter, register] = [behind(client.counter('n')), behind(client.register('r'))]
+  t.deepEqual([counter.increment(2).value, register.write('x').value, behind(client.status).value.pending], [2, 'x', 2])
+  await world.run(500)
+  t.deepEqual([server.counter('n'), client.coherent], [2, true])
+})
