@@ -51,7 +51,7 @@ export type Have = {
    *
    * The name `e` is taken: 0.2.0 sends seqs in it, and holds back at any number, even 0.
    */
-  h?: Record<AuthorKey, number>
+  j?: Record<AuthorKey, number>
 }
 
 /** Changes of one author and kind, as columns, ordered by sequence number. */

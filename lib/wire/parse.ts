@@ -116,12 +116,12 @@ function parseHello({ v, h, i, net, x, f = [], nonce }: Fields): Parsed {
   return { type: 'hello', version: v, host: h, life: i, net: net ?? null, digest: x, features: new Set(f), nonce: nonce ?? null }
 }
 
-function parseHave({ a, d, u = 0, r, y, p, o, h = {} }: Fields): Parsed {
+function parseHave({ a, d, u = 0, r, y, p, o, j = {} }: Fields): Parsed {
   must(isCount(u), 'a.u')
   must(y === undefined || y === true || y === 'these', 'a.y')
   return {
     type: 'have', stated: parseStated(a, d), sent: u, refused: r === undefined ? null : parseRefused(r),
-    claim: y === true ? 'all' : y ?? null, partial: p === true && y === undefined, more: o === true, distances: parseStated(h)
+    claim: y === true ? 'all' : y ?? null, partial: p === true && y === undefined, more: o === true, distances: parseStated(j)
   }
 }
 

@@ -19,7 +19,7 @@ function relay(): Relay {
   const [feeder, reader] = [greet('feeder'), greet('reader')]
   feeder.say(made([1, 'held~1'], [1], ['first']), made([2, 'sent~1'], [1], ['first'])).hear()
   reader.hear()
-  reader.say({ a: { 'held~1': 1, 'sent~1': 1 }, h: { 'held~1': 5_000 } })
+  reader.say({ a: { 'held~1': 1, 'sent~1': 1 }, j: { 'held~1': 5_000 } })
   world.run(100)
   reader.hear()
   world.run(100)

@@ -33,7 +33,7 @@ const ask: Fields = { w: { 1: 5 } }
 
 /** A message, one of its fields, whether that is optional, and invalid values for it. */
 const fields: [message: Fields, field: string, optional: boolean, wrong: unknown[], code?: string][] = [
-  [have, 'h', true, [null, 1, [], { 'a~1': -1 }]],
+  [have, 'j', true, [null, 1, [], { 'a~1': -1 }]],
   [hello, 'v', false, [...notCounts, 0], 'ERR_VERSION'],
   [hello, 'h', false, notHosts],
   [hello, 'i', false, [...notTexts, '', 'A', 'é', '-', ' ', '1~', 'z'.repeat(33)]],

@@ -253,11 +253,11 @@ export class AckSender {
     const { counts, refusals } = this.session
     const have: Have = this.#vector(entries)
     if (counts.changesOut > 0) have.u = this.#sent = counts.changesOut
-    // `h` lists only authors that are in the vector `a`. Released versions ignore `h`, so they
+    // `j` lists only authors that are in the vector `a`. Released versions ignore `j`, so they
     // would miss an author's id that is sent only there.
     for (const { author } of entries) {
       const distance = this.distances.get(author)
-      if (distance !== undefined) (have.h ??= {})[author.number] = distance
+      if (distance !== undefined) (have.j ??= {})[author.number] = distance
       this.distances.delete(author)
     }
     if (refusals.moves > this.#refused) {

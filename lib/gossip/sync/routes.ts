@@ -5,7 +5,7 @@
  * Plumtree, with one tree for each author. Plumtree keeps the link that was first once. Here a
  * distance vector finds the shortest route, so jitter does not make the tree deep.
  *
- * A host tells each peer one number for each author, in the field `h` of a `have`:
+ * A host tells each peer one number for each author, in the field `j` of a `have`:
  *
  * | number | request | offer |
  * |---|---|---|

@@ -84,7 +84,7 @@ test('introduces no author in a request to hold back, which released versions ig
   for (let author = 1; author <= 300; author += 1) write(author)
   clock.run(1_000)
   const haves = second.heard.filter((frame) => 'a' in frame)
-  t.ok(haves.some(({ h }) => h !== undefined), 'the peer is asked to hold back')
+  t.ok(haves.some(({ j }) => j !== undefined), 'the peer is asked to hold back')
   const introduced = new Set<string>()
   const unknown = haves.flatMap(({ a }) => Object.keys(a).filter((key) => {
     const [number = '', ...id] = key.split('~')
