@@ -2,13 +2,12 @@
  * Tests the message `members` frame by frame: what a host sends, and what it does with wrong or
  * hostile messages. No socket is opened; dials are only recorded.
  */
-import type { Test } from 'tape'
+import test, { type Test } from 'tape'
 import { createStore, link, type Frame, type Source } from '../../index.js'
 import { createNode, type Connection, type NodeOptions, type Transport } from '../../lib/node/index.js'
 import { VirtualClock } from '../../lib/sim/clock.js'
 import { joined } from '../../lib/transport/pipe.js'
 import { doubleline } from '../../lib/wire/codec.js'
-import { testOnce as test } from '../sim/seeds.js'
 import { codeOf, FakePeer } from '../stores.js'
 
 const hello = { v: 1, h: 'b', i: '1', x: 'nothing', f: ['members'] }

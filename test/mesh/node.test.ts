@@ -1,9 +1,9 @@
 /**
  * Tests the calls, options and events of a node in a mesh, in virtual time.
  */
+import test from 'tape'
 import { createNode as createPageNode } from '../../lib/node/browser.js'
 import { createNode, type NodeOptions } from '../../lib/node/index.js'
-import { testOnce as test } from '../sim/seeds.js'
 import { thrown } from '../thrown.js'
 import { Fleet, uriOf, type HostOptions } from './fleet.js'
 import { doubtsOf, line, membersOf } from './stories.js'

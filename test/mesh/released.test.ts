@@ -2,9 +2,9 @@
  * Tests networks with cycles in which some hosts run a released version, in virtual time.
  */
 import { pathToFileURL } from 'node:url'
+import test from 'tape'
 import type * as Today from '../../lib/node/index.js'
 import { forEachRelease } from '../released.js'
-import { testOnce as test } from '../sim/seeds.js'
 import { Fleet, uriOf } from './fleet.js'
 
 forEachRelease('routes beside hosts', (project, version) => {

@@ -2,8 +2,8 @@
  * Plays the stories of the mesh. Then plants bugs, each of which its story must find.
  */
 import { isDeepStrictEqual } from 'node:util'
+import test from 'tape'
 import { plant, replace, type Patch } from '../sim/plant.js'
-import { testOnce } from '../sim/seeds.js'
 import { Fleet } from './fleet.js'
 import { stories } from './stories.js'
 
@@ -41,7 +41,7 @@ const mutations: [name: string, story: keyof typeof stories, patch: Patch][] = [
 ]
 
 for (const [name, { play, sees }] of Object.entries(stories)) {
-  testOnce(name, async (t) => {
+  test(name, async (t) => {
     const fleet = new Fleet(1)
     t.deepEqual(await play(fleet), sees)
     t.deepEqual(fleet.errors, [])
@@ -49,7 +49,7 @@ for (const [name, { play, sees }] of Object.entries(stories)) {
 }
 
 for (const [name, story, patch] of mutations) {
-  testOnce(`finds the planted bug: ${name}`, async (t) => {
+  test(`finds the planted bug: ${name}`, async (t) => {
     t.teardown(plant([patch]))
     t.notOk(isDeepStrictEqual(await stories[story].play(new Fleet(1)), stories[story].sees))
   })
