@@ -38,7 +38,7 @@ const groupsMax = 4
  */
 const firstFiles = [
   'visits', 'page', 'lists', 'screens', 'page/client', 'client-site', 'released-pages', 'socket-io-cluster', 'without-redis', 'client/installed', 'mesh/sockets',
-  'reconnects', 'http-streams', 'browser-journal', 'cli-bus', 'network', 'thirty', 'day', 'pods', 'cli/words', 'leaks', 'cli', 'docs', 'cli-journal', 'released', 'released-data',
+  'reconnects', 'http-streams', 'browser-journal', 'cli-bus', 'network', 'day', 'pods', 'cli/words', 'leaks', 'cli', 'docs', 'cli-journal', 'released', 'released-data',
   'upgrade', 'repository/installed', 'program-doc', 'browser', 'browser-level', 'browser-node', 'carriers', 'cables', 'program-carriers', 'networks', 'cut', 'recipes', 'heap', 'journal',
   'cli/http'
 ].map(pathOf)
@@ -50,6 +50,8 @@ const computingFiles = [
   'sim/sim', 'mortal', 'foe', 'mutations', 'simulation', 'journaled', 'model', 'budgets', 'sim-kinds', 'forged', 'set', 'distinct', 'checks', 'sync/fuzz', 'attack/sybils', 'attack/honest',
   'mesh/scenarios', 'mesh/stories', 'client/histories', 'sync/copies', 'count-rotation', 'conformance', 'bodies'
 ].map(pathOf)
+/** Files that start more processes than a small machine can serve beside other work. They run last, when all else has ended. */
+const crowdedFiles = ['thirty'].map(pathOf)
 /** Files that count the heap bytes, timers or sockets of their process, and so cannot share it. */
 const aloneFiles = ['attack/memory', 'blue-rings', 'transport'].map(pathOf)
 const env = { ...cleanEnv }
@@ -228,9 +230,10 @@ async function main(args) {
   const files = all.filter(wanted)
   if (steps.length + files.length === 0) throw new Error('nothing to run: no step and no file under test/ has such a name.')
   await build()
-  const jobs = [...steps.map(step), ...jobsOf(files)]
+  const jobs = [...steps.map(step), ...jobsOf(files.filter((name) => !crowdedFiles.includes(name)))]
   const [waiting, computing] = [jobs.filter((job) => !job.computes), jobs.filter((job) => job.computes)]
   await Promise.all([...Array.from({ length: waitingMax }, () => worker(waiting, computing)), worker(computing, waiting)])
+  await worker(crowdedFiles.filter((name) => files.includes(name)).map(file), [])
 
   console.log(`\n${summary()}`)
   process.exitCode = sum.failed > 0 ? 1 : 0

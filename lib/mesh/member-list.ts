@@ -17,8 +17,13 @@ export type MemberStatus = { host: string; state: EntryState; sinceAt: number; u
 /** A change of state or addresses. `wasListed`: the member was on the list, and had not left. */
 export type MemberChange = MemberStatus & { wasListed: boolean }
 
-/** Regular counts are collected for this long, so that one frame carries many. */
-const batchMs = 250
+/**
+ * Regular counts are collected for this long, so that one frame carries many. A host with many
+ * links collects longer: each link costs a frame, and counts need fewer hops in such a network.
+ */
+const batchMsMin = 250
+const batchMsMax = 1_000
+const batchMsPerLink = 60
 
 /** Other news leave at once, but not more often than this. Many hosts may come or go together. */
 const burstMs = 25
@@ -204,6 +209,7 @@ export class MemberList {
 
   #tell(entry: Entry, before: Entry | undefined, now: number): void {
     const isRegular = before?.state === entry.state && entry.count === before.count + 1
+    const batchMs = Math.min(Math.max(batchMsMin, batchMsPerLink * this.#linked.size), batchMsMax)
     this.#news.set(entry.host, entry)
     this.#newsAt = Math.min(this.#newsAt, isRegular ? now + batchMs : Math.max(now, this.#toldAt + burstMs))
   }

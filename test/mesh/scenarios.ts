@@ -7,6 +7,9 @@ export type Outcome = { faults: string[]; figures: Record<string, number> }
 
 export type Scenario = (size: number, seed: number) => Promise<Outcome>
 
+/** At most this many hosts write, or are replaced. Each costs a frame on every link of the network. */
+const activeMax = 30
+
 /** Collects the outcome of one scenario. */
 class Trial implements Outcome {
   readonly faults: string[] = []
@@ -30,11 +33,12 @@ class Trial implements Outcome {
 
   readonly isCoherent = (): boolean => this.fleet.running.every(({ node }) => node.store.coherent)
 
-  /** Each running host adds 1 to a counter, and all must get the sum. */
+  /** Running hosts add 1 to a counter, and all must get the sum. */
   async countTogether(name: string): Promise<void> {
     const { running } = this.fleet
-    for (const { node } of running) node.store.counter(name).increment(1)
-    await this.within(`all hold all ${name}`, 2_000, () => running.every(({ node }) => node.store.counter(name).value === running.length))
+    const writers = running.slice(-activeMax)
+    for (const { node } of writers) node.store.counter(name).increment(1)
+    await this.within(`all hold all ${name}`, 2_000, () => running.every(({ node }) => node.store.counter(name).value === writers.length))
   }
 }
 
@@ -70,7 +74,8 @@ function rollingUpdate({ leave, isRenamed }: { leave: boolean; isRenamed: boolea
   return scenario(async (trial, fleet, size) => {
     let written = 0
     let previous = size
-    for (let i = 1; i <= size; i += 1) {
+    const replaced = Math.min(size, activeMax)
+    for (let i = 1; i <= replaced; i += 1) {
       fleet.node(`h${i}`).store.counter('calls').increment(1)
       written += 1
       await fleet.close(`h${i}`, leave)
@@ -85,7 +90,7 @@ function rollingUpdate({ leave, isRenamed }: { leave: boolean; isRenamed: boolea
       trial.must(hasJoined, `${name} does not become coherent`)
     }
     await trial.within('exactly the new members', 20_000, () => fleet.isWhole() && trial.isCoherent())
-    const closed = isRenamed && !leave ? size : 0
+    const closed = isRenamed && !leave ? replaced : 0
     trial.must(fleet.running.every(({ node }) => node.members().length === size + closed), 'old members are on a list')
     trial.must(fleet.running.every(({ name }) => fleet.named(name, 'closed').length === closed), 'old members are not closed')
     await trial.countTogether('writes')
@@ -169,7 +174,7 @@ export const scenarios = {
   }),
 
   'ends a rolling update behind the name of a service': scenario(async (trial, fleet, size) => {
-    for (let i = 1; i <= size; i += 1) {
+    for (let i = 1; i <= Math.min(size, activeMax); i += 1) {
       const node = fleet.start(`new${i}`, { connect: service })
       trial.must(await fleet.until(() => node.store.coherent, 10_000) < Infinity, `new${i} does not become coherent`)
       await fleet.close(`h${i}`)

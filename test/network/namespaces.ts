@@ -68,7 +68,8 @@ export class Namespaces {
 
   private inside(command: string[]): [string, ...string[]] {
     const flags = ['--net', '--mount', ...(user ? ['--user', '--preserve-credentials'] : [])]
-    return ['nsenter', `--target=${this.keeper.pid}`, ...flags, ...command]
+    // `--wd` keeps the working directory, where tsx looks for tsconfig.json.
+    return ['nsenter', `--target=${this.keeper.pid}`, '--wd', ...flags, ...command]
   }
 
   private run(command: string[], input: string): void {

@@ -5,7 +5,7 @@
  * ROUNDS=20 repeats the faults; SEED chooses the hosts that they hit.
  */
 import type { ChildProcess } from 'node:child_process'
-import { once } from 'node:events'
+import { once, setMaxListeners } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import test from 'tape'
@@ -28,18 +28,21 @@ test('stays one network and counts exactly when hosts that know one address are 
   const chance = new Chance(seed)
   const network = await Network.open(new Map(hosts.map((host) => [host, null])), 'none')
   const running = new Map<string, ChildProcess>()
+  const crash = new AbortController()
+  setMaxListeners(hosts.length, crash.signal)
   t.teardown(async () => {
     for (const child of running.values()) child.kill('SIGKILL')
     await network.close()
   })
   const start = (host: string, known: string): void => {
     const connect = host === known ? [] : `tcp://${network.addressOf(known)}:4000`
-    running.set(host, network.start(host, 'member', { host, key, listen: 'tcp://0.0.0.0:4000', connect }))
+    const child = network.start(host, 'member', { host, key, listen: 'tcp://0.0.0.0:4000', connect })
+    running.set(host, child.on('exit', (code) => { if (code !== null) crash.abort(`${host} exited with ${code}`) }))
   }
   const order = async (host: string, what: MemberOrder = {}): Promise<MemberState> => {
     const child = running.get(host) as ChildProcess
     child.send(what)
-    return (await once(child, 'message') as [MemberState])[0]
+    return (await once(child, 'message', crash) as [MemberState])[0]
   }
   const add = (some: readonly string[]): Promise<unknown> => Promise.all(some.map((host) => order(host, { add: 1 })))
   /** Waits until each of these hosts hears exactly these hosts, doubts exactly `missing`, and holds `total`. */
