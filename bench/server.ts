@@ -17,10 +17,14 @@ type Command = {
   args: (port: number) => string[]
   /** What a client says to get an answer; some servers speak first. */
   say: string
+  env?: NodeJS.ProcessEnv
 }
 
+const ours: Command = { args: (port) => [program, 'host', '--host', 'bench', '--listen', `tcp://127.0.0.1:${port}`], say: '' }
+
 const commands = {
-  'ours': { args: (port) => [program, 'host', '--host', 'bench', '--listen', `tcp://127.0.0.1:${port}`], say: '' },
+  ours,
+  'ours without its code cache': { ...ours, env: { NODE_DISABLE_COMPILE_CACHE: '1' } },
   'NATS': { program: 'nats-server', args: (port) => ['--addr', '127.0.0.1', '--port', String(port)], say: '' },
   'Redis': { program: 'redis-server', args: (port) => ['--bind', '127.0.0.1', '--port', String(port), '--save', ''], say: 'PING\r\n' },
   'node:http alone': { args: (port) => ['-e', `require('http').createServer((_, answer) => answer.end()).listen(${port}, '127.0.0.1')`], say: 'GET / HTTP/1.0\r\n\r\n' }
@@ -50,10 +54,11 @@ export class Server {
 
   /** Starts one, and waits until it answers. */
   static async start(name: ServerName, more: string[] = []): Promise<Server> {
-    const { program: needed, args, say }: Command = commands[name]
+    const { program: needed, args, say, env }: Command = commands[name]
     const port = await freePort()
     const startedAt = performance.now()
-    const child = spawn(needed === undefined ? process.execPath : programAt(needed) ?? needed, [...args(port), ...more], { stdio: 'ignore' })
+    const file = needed === undefined ? process.execPath : programAt(needed) ?? needed
+    const child = spawn(file, [...args(port), ...more], { stdio: 'ignore', env: { ...process.env, ...env } })
     running.add(child.once('exit', () => running.delete(child)))
     while (!await answers(port, say)) {
       if (child.exitCode !== null) throw new Error(`${name} ended with exit code ${child.exitCode}`)

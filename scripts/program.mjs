@@ -1,9 +1,10 @@
 /**
- * Builds the program: lib/cli in chunks that load on demand, the page, and the licences.
+ * Builds the program: its starter, main.js with all commands, the page, and the licences.
  * Libraries are bundled, so the package has no run-time dependencies.
  *
  *     node scripts/program.mjs [folder]        default: dist/cli
  */
+import { createHash } from 'node:crypto'
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,20 +13,19 @@ import { buildSync } from 'esbuild'
 const root = fileURLToPath(new URL('..', import.meta.url))
 const page = 'lib/cli/page'
 const common = { absWorkingDir: root, bundle: true, format: 'esm', metafile: true, legalComments: 'none', logLevel: 'warning' }
+// Names are kept, so that stack traces stay readable. A module that is imported on demand is evaluated on demand.
+const forNode = { ...common, format: 'cjs', platform: 'node', target: 'node20.19', supported: { 'dynamic-import': false }, minifyWhitespace: true, minifySyntax: true }
 
 /** Builds into a folder, and returns the path of the executable. */
 export function buildProgram(folder = join(root, 'dist/cli')) {
   const file = join(folder, 'pull-gossip.js')
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(join(folder, 'page'), { recursive: true })
-  const program = buildSync({
-    ...common, entryPoints: { 'pull-gossip': 'lib/cli/start.ts' }, outdir: folder, splitting: true, chunkNames: 'part-[hash]', platform: 'node', target: 'node20.19',
-    // Names are kept, so that stack traces stay readable. Bundled CommonJS needs `require`.
-    minifyWhitespace: true, minifySyntax: true,
-    banner: { js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);" }
-  })
-  writeFileSync(file, `#!/usr/bin/env node\n${readFileSync(file, 'utf8')}`)
+  writeFileSync(join(folder, 'package.json'), '{"type":"commonjs"}\n')
+  buildSync({ ...forNode, entryPoints: ['lib/cli/start.ts'], outfile: file, banner: { js: '#!/usr/bin/env node' } })
   chmodSync(file, 0o755)
+  const program = buildSync({ ...forNode, entryPoints: ['lib/cli/main.ts'], write: false, define: { 'import.meta.url': 'mainUrl' } })
+  writeFileSync(join(folder, 'main.js'), scriptOf(program.outputFiles[0].text))
   const script = buildSync({
     ...common, entryPoints: [`${page}/page.tsx`], outfile: join(folder, 'page/page.js'), platform: 'browser', target: 'es2022', minify: true,
     jsx: 'automatic', jsxImportSource: 'preact', tsconfig: `${page}/tsconfig.json`
@@ -34,6 +34,12 @@ export function buildProgram(folder = join(root, 'dist/cli')) {
   for (const name of ['index.html', 'icon.svg']) copyFileSync(join(root, page, name), join(folder, 'page', name))
   writeFileSync(join(folder, 'LICENSES.txt'), licences([program, script]))
   return file
+}
+
+/** Wraps the bundle in the function that lib/cli/start.ts calls. The first line is its hash, for the code cache. */
+function scriptOf(code) {
+  const hash = createHash('sha256').update(code).digest('hex')
+  return `// ${hash}\n(function (require, __filename) { 'use strict'; const mainUrl = require('node:url').pathToFileURL(__filename).href\n${code}})\n`
 }
 
 /** The licences of the packages that are in the bundles. */

@@ -33,7 +33,7 @@ function filesOf(folder) {
 }
 
 function checkFiles(files) {
-  const allowed = /^(dist\/(esm|cjs)\/(lib\/(?!cli\/)|index\.|package\.json$)|dist\/node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|part-[0-9A-Z]+\.js|LICENSES\.txt|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md)$)/
+  const allowed = /^(dist\/(esm|cjs)\/(lib\/(?!cli\/)|index\.|package\.json$)|dist\/node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md)$)/
   assert.deepEqual(files.filter((path) => !allowed.test(path) || path.includes('.test.')), [], 'the tarball holds what it should not')
   for (const path of ['LICENSE', 'dist/esm/package.json', 'dist/cjs/package.json']) {
     assert.ok(files.includes(path), `the tarball lacks ${path}`)

@@ -20,8 +20,9 @@ export function shortage(): Error | null {
 
 /** Returns a message with advice if an error was caused by too few descriptors, otherwise null. */
 export function tooFewFiles(error: unknown): string | null {
-  if (!(error instanceof Error) || (error as NodeJS.ErrnoException).code !== 'EMFILE') return null
-  return `too few file descriptors: ${error.message}; the program ended. Raise the limit (ulimit -n, ` +
+  // An error of the journal quotes that of the system.
+  if (!(error instanceof Error) || !error.message.includes('EMFILE: too many open files')) return null
+  return `too few file descriptors: ${error.message.replace(/\.$/, '')}; the program ended. Raise the limit (ulimit -n, ` +
     `LimitNOFILE= of systemd), and start it again.`
 }
 

@@ -14,7 +14,6 @@ import { kindPaths } from './kinds.js'
 import { markedSockets } from './places.js'
 import { unlessAborted, type Route } from './server/answer.js'
 import { isAsset } from './server/assets.js'
-import { loadClient } from './server/metrics.js'
 import { isProbe } from './server/probes.js'
 import { routesOf } from './server/routes.js'
 import { HttpServer } from './server/server.js'
@@ -72,10 +71,7 @@ export class Host {
     const more = log === null ? {} : { onError: (error: unknown, during: string) => log.fault(`${during} failed`, error) }
     const late = this.waitForPeers(routes)
     await this.openSockets(socket ?? [], () => new HttpServer({ routes: late, writer: true, guard: null, ...more }), log)
-    if (http === null) return
-    // Load it before an upgrade can replace the files. If loading fails, a scrape reports that.
-    await loadClient().catch(() => {})
-    if (this.closing) return
+    if (http === null || this.closing) return
     const server = new HttpServer({ routes, writer: http.write, guard: http, open: isAsset, ...more })
     const port = await server.listen(http.address, http.port).catch((error: unknown) => {
       throw new Failure(`cannot serve HTTP at ${http.address}:${http.port}: ${messageOf(error)}.`)

@@ -4,6 +4,7 @@
 import { subscribe } from 'node:diagnostics_channel'
 import { fstatSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { isGossipError } from '../errors.js'
 import type { Durable } from '../gossip/persistence/journal.js'
@@ -46,7 +47,9 @@ export type HostFlags = EndpointFlags & {
 /** Runs a host until a signal arrives. `notes` are warnings about the flags, for the log. */
 export async function runHost(flags: HostFlags, notes: readonly string[] = []): Promise<void> {
   const { json = false, quiet = false, keyFile } = flags
-  // This comes first, because PID 1 of a container ignores signals that it has no listener for.
+  // Node delivers signals between two turns. One that came during the load ends the process here.
+  await nextTurn()
+  await nextTurn()
   const stopped = stopOf()
   closeLostTerminals()
   const lines = new Log((dropped) => (json

@@ -25,12 +25,12 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 process.stderr.on('error', () => {})
 process.on('uncaughtException', (error) => process.exit(report(error)))
 
-try {
+run().catch((error: unknown) => { process.exitCode = report(error) })
+
+async function run(): Promise<void> {
   const program = programOf()
   checkEnvironment(program, process.env)
   await program.parseAsync()
-} catch (error) {
-  process.exitCode = report(error)
 }
 
 /** Prints an error, and returns the exit code. */

@@ -8,11 +8,11 @@
  * Any process that can open a socket can write to its host. So a folder must belong to this user,
  * and be closed to all others.
  */
-import { createHash } from 'node:crypto'
 import { accessSync, constants, lstatSync, mkdirSync, readdirSync, type Stats } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { makeAll } from '../journal/folder.js'
+import { crypto } from '../transport/builtin.js'
 
 const suffix = '.sock'
 const uid = process.getuid?.() ?? -1
@@ -155,7 +155,7 @@ function markOf(folder: string): string {
 }
 
 function hashOf(text: string, digits: number): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, digits)
+  return crypto().createHash('sha256').update(text).digest('hex').slice(0, digits)
 }
 
 /** Returns `lstat` of a path, or null if it is missing or inaccessible. */

@@ -1,23 +1,25 @@
 /**
- * Loads the program (main.ts). Explains a Node that is too old, and too few file descriptors.
+ * Loads the program (main.ts), or explains that Node is too old.
  */
-import { tooFewFiles } from './descriptors.js'
+import { join } from 'node:path'
+import { evaluate } from './code-cache.js'
 
-// A host that is still loading has nothing to close. `runHost` replaces these listeners.
-if (process.argv[2] === 'host') for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(0))
+/** What scripts/program.mjs makes of main.ts. */
+type Main = (require: NodeJS.Require, filename: string) => void
 
-// This is the newest part of Node that the program uses. Node 21 and Node 22 before 22.3 lack it, too.
+const isHost = process.argv[2] === 'host'
+
+// A host that is still loading has nothing to close. `runHost` replaces these listeners. They come
+// first, because PID 1 of a container ignores signals that it has no listener for.
+if (isHost) for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(0))
+
+// This is the newest part of Node that the program uses. Node 21 and 22.0 to 22.2 lack it, too.
 if (typeof process.getBuiltinModule !== 'function') {
-  fail(`this is Node ${process.versions.node}, but the program needs Node 20.19, or 22.12 or later. Install a newer Node.`)
-} else {
-  await import('./main.js').catch((error: unknown) => {
-    const text = tooFewFiles(error)
-    if (text === null) throw error
-    fail(text)
-  })
-}
-
-function fail(text: string): void {
-  process.stderr.write(`pull-gossip: ${text}\n`)
+  const needed = 'the program needs Node 20.19, or 22.12 or later. Install a newer Node.'
+  process.stderr.write(`pull-gossip: this is Node ${process.versions.node}, but ${needed}\n`)
   process.exitCode = 1
+} else {
+  const filename = join(__dirname, 'main.js')
+  const main = evaluate(filename, isHost ? 'host' : 'command') as Main
+  main(require, filename)
 }

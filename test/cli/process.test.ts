@@ -181,7 +181,12 @@ test('a host that can open no more files still takes writes into its journal', a
 })
 
 test('a program that may open too few files to start says so in one line, and what to do', async (t) => {
-  const few = new Process(t, ['sh', '-c', 'ulimit -n 24; exec "$@"', 'sh', ...host, 'fewest'], env)
+  // Node's own need differs between versions, so the limit is lowered until the start fails.
+  const startWith = async (limit: number): Promise<Process> => {
+    const one = new Process(t, ['sh', '-c', `ulimit -n ${limit}; exec "$@"`, 'sh', ...host, 'fewest', '--no-socket', '--journal', folderOf(t)], env)
+    return await one.says(/its journal is/).then(() => startWith(limit - 1), () => one)
+  }
+  const few = await startWith(26)
   t.deepEqual(await few.end(), { code: 1, signal: null })
   t.match(few.text, /^pull-gossip: too few file descriptors: .*EMFILE.*; the program ended\. .*ulimit -n.*LimitNOFILE.*\n$/)
 })

@@ -29,14 +29,9 @@ export function metricsRoute(watch: Watch): Route {
   })
 }
 
-/** Loads prom-client, which only hosts need. As bundled CommonJS it has only a default export. */
-export async function loadClient(): Promise<typeof import('prom-client')> {
-  return (await import('prom-client')).default
-}
-
 /** Creates the registry with all metrics. */
 async function metricsOf(watch: Watch): Promise<Registry> {
-  const { collectDefaultMetrics, Gauge, Registry } = await loadClient()
+  const { collectDefaultMetrics, Gauge, Registry } = await import('prom-client')
   const registry = new Registry()
   const add = adder(registry, Gauge)
   registry.setDefaultLabels({ host: watch.node.host })
