@@ -33,7 +33,7 @@ try {
     const [before, now] = i % 2 === 0 ? times : times.toReversed() as [Times, Times]
     runs.push({ before, now })
   }
-  for (const names of ['new names', 'hot names'] as const) for (const end of ['writes', 'reads'] as const) console.log(told(runs, names, end))
+  for (const names of ['new names', 'hot names'] as const) for (const end of ['writes', 'relays', 'reads'] as const) console.log(told(runs, names, end))
 } finally {
   rmSync(folder, { recursive: true })
 }

@@ -1,5 +1,5 @@
 /**
- * Two builds in one process, by turns of some milliseconds: what a change takes the host that writes it, and the one that reads it. `bench/compare.ts` starts
+ * Two builds in one process, by turns of some milliseconds: what a change takes the hosts that write, relay and read it. `bench/compare.ts` starts
  * this, with the folders of the builds.
  */
 import { setImmediate } from 'node:timers/promises'
@@ -8,7 +8,9 @@ import type { Source } from '../lib/pull.js'
 import type * as Codec from '../lib/wire/codec.js'
 import { median } from './figures.js'
 
-export type End = 'writes' | 'reads'
+const ends = ['writes', 'relays', 'reads'] as const
+
+export type End = typeof ends[number]
 
 /** Microseconds a change that each end of each build takes, of new names and of hot ones. */
 export type Times = Record<'new names' | 'hot names', Record<End, number>>
@@ -18,22 +20,26 @@ const hot = 1_000
 /** The first turns only warm up. */
 const [warm, turns] = [15, 40]
 
-/** A writer and a reader of one build, joined in memory by its codec. */
-class Pair {
+/** A writer, a relay and a reader of one build, joined in memory by its codec. */
+class Line {
   private readonly writer = this.build.createStore({ host: 'alpha', audit: false })
-  private ms: Record<End, number> = { writes: 0, reads: 0 }
+  private readonly relay = this.build.createStore({ host: 'beta', audit: false })
+  private readonly reader = this.build.createStore({ host: 'gamma', audit: false })
+  private ms = byEnd(() => 0)
   private made = 0
 
   constructor(private readonly build: typeof Main & typeof Codec) {
-    const { doubleline, createStore } = build
-    const [writes, reads] = [this.writer.createStream(), createStore({ host: 'beta', audit: false }).createStream()]
-    reads.sink(doubleline.parse()(this.carried('writes', 'reads', doubleline.stringify()(writes.source))))
-    writes.sink(doubleline.parse()(this.carried('reads', 'writes', doubleline.stringify()(reads.source))))
+    const { doubleline } = build
+    for (const [end, store] of [['writes', this.writer], ['reads', this.reader]] as const) {
+      const [outer, inner] = [store.createStream(), this.relay.createStream()]
+      inner.sink(doubleline.parse()(this.carried(end, 'relays', doubleline.stringify()(outer.source))))
+      outer.sink(doubleline.parse()(this.carried('relays', end, doubleline.stringify()(inner.source))))
+    }
   }
 
   /** How many microseconds each end took for each of so many changes. */
   async turn(names: keyof Times): Promise<Record<End, number>> {
-    this.ms = { writes: 0, reads: 0 }
+    this.ms = byEnd(() => 0)
     this.timed('writes', () => {
       for (let i = 0; i < size; i += 1) {
         const number = names === 'new names' ? this.made++ : i % hot
@@ -41,7 +47,8 @@ class Pair {
       }
     })
     await this.writer.settled()
-    return { writes: (this.ms.writes * 1_000) / size, reads: (this.ms.reads * 1_000) / size }
+    while (this.reader.statistics().recvChanges < this.relay.statistics().recvChanges) await setImmediate()
+    return byEnd((end) => (this.ms[end] * 1_000) / size)
   }
 
   /** Carries chunks from one end to the other in turns of their own, as a socket does, so that each end can be timed. */
@@ -53,29 +60,33 @@ class Pair {
 
   private timed(end: End, run: () => void): void {
     const { ms } = this
-    const [other, at] = [ms.writes + ms.reads, performance.now()]
+    const [other, at] = [ms.writes + ms.relays + ms.reads, performance.now()]
     run()
-    // What the other end did meanwhile is its own.
-    ms[end] += performance.now() - at - (ms.writes + ms.reads - other)
+    // What the other ends did meanwhile is their own.
+    ms[end] += performance.now() - at - (ms.writes + ms.relays + ms.reads - other)
   }
 }
 
-const pairs: Pair[] = []
+function byEnd<Value>(valueOf: (end: End) => Value): Record<End, Value> {
+  return { writes: valueOf('writes'), relays: valueOf('relays'), reads: valueOf('reads') }
+}
+
+const lines: Line[] = []
 for (const folder of process.argv.slice(2)) {
   const [main, codec] = await Promise.all(['index.js', 'lib/wire/codec.js'].map((file) => import(`${folder}/dist/esm/${file}`))) as [typeof Main, typeof Codec]
-  pairs.push(new Pair({ ...main, ...codec }))
+  lines.push(new Line({ ...main, ...codec }))
 }
-const times = pairs.map((): Record<keyof Times, Record<End, number[]>> => ({ 'new names': { writes: [], reads: [] }, 'hot names': { writes: [], reads: [] } }))
+const times = lines.map(() => ({ 'new names': byEnd((): number[] => []), 'hot names': byEnd((): number[] => []) }))
 for (const names of ['new names', 'hot names'] as const) {
   for (let turn = -warm; turn < turns; turn += 1) {
-    for (const [i, pair] of pairs.entries()) {
-      const took = await pair.turn(names)
-      if (turn >= 0) for (const end of ['writes', 'reads'] as const) times[i]?.[names][end].push(took[end])
+    for (const [i, line] of lines.entries()) {
+      const took = await line.turn(names)
+      if (turn >= 0) for (const end of ends) times[i]?.[names][end].push(took[end])
     }
   }
 }
 process.send?.(times.map((of): Times => ({
-  'new names': { writes: median(of['new names'].writes), reads: median(of['new names'].reads) },
-  'hot names': { writes: median(of['hot names'].writes), reads: median(of['hot names'].reads) }
+  'new names': byEnd((end) => median(of['new names'][end])),
+  'hot names': byEnd((end) => median(of['hot names'][end]))
 })))
 process.exit()

@@ -6,5 +6,6 @@
 export const serverPrefix = '_server/'
 
 export function isServerName(name: string): boolean {
-  return name.startsWith(serverPrefix)
+  // Every new name is checked, and the first comparison is much faster than `startsWith`.
+  return name[0] === '_' && name.startsWith(serverPrefix)
 }
