@@ -8,7 +8,7 @@ export type MeshOptions = {
   hosts: number
   seed?: number
   /** Returns the latency of one frame. The default is 1 ms, plus a jitter of 0.1 ms on average. */
-  latencyMs?: (network: Network) => number
+  latencyMs?: (network: Network, link: number) => number
 }
 
 export type Load = {
@@ -32,7 +32,8 @@ export function mesh({ hosts, seed = 1, latencyMs = ({ chance }) => 1 + chance.s
   for (const name of names) {
     const others = names.filter((other) => other !== name).map((other) => ({ other, rank: network.chance.next() }))
     for (const { other } of others.sort((a, b) => a.rank - b.rank).slice(0, 8)) {
-      if (network.between(name, other).length === 0) network.link(name, other)['pipeOptions'].latencyMs = () => latencyMs(network)
+      const link = network.links.length
+      if (network.between(name, other).length === 0) network.link(name, other)['pipeOptions'].latencyMs = () => latencyMs(network, link)
     }
   }
   network.run(6_000)

@@ -110,11 +110,15 @@ export function claimsAllUnderWrites(): boolean {
 export function checkpointsWhileHolding(acknowledges: boolean): number {
   const { world, reader, reader: { session }, feed } = relay()
   let count = 0
+  reader.say(made([9, 'reader~1'], [1], ['own'])).hear()
+  world.run(50)
   for (let seq = 2; seq < 8; seq += 1) {
     feed(made(1, [seq], [`name ${seq}`]))
+    // A link that carries changes is acknowledged after `haveMs`.
+    reader.say(made(9, [seq], [`own ${seq}`]))
     const frame = session.pull(world.now)
     if (typeof frame === 'object' && frame !== null && 'a' in frame && session.sender.ackSender.isCheckpoint(frame)) count += 1
-    if (acknowledges) reader.say({ a: { 'held~1': seq } })
+    if (acknowledges) reader.say({ a: { 'held~1': seq }, u: seq })
     world.run(50)
   }
   return count
@@ -164,6 +168,17 @@ export function eventsLostBehindSilence(): number {
 export function delayBehindSilence(): number {
   const network = ring(5)
   network.between('h1', 'h2')[0]?.silence(true, true)
+  measure(network, { rate: 20, turns: 1, writers: 1, what: 'changes' })
+  return measure(network, { rate: 20, turns: 60, writers: 1, what: 'changes' }).maxMs
+}
+
+/**
+ * The route to one host in a ring of five begins to take a second. Returns the longest delay of the
+ * changes after the first.
+ */
+export function delayBehindLateSource(): number {
+  const network = ring(5)
+  for (const link of network.between('h1', 'h2')) link['pipeOptions'].latencyMs = () => 1_000
   measure(network, { rate: 20, turns: 1, writers: 1, what: 'changes' })
   return measure(network, { rate: 20, turns: 60, writers: 1, what: 'changes' }).maxMs
 }

@@ -114,6 +114,7 @@ export const places = {
   'which authors are claimed while changes are held back': method(AckSender, (it) => it['canClaim']),
   'whether a have message is a checkpoint': method(AckSender, (it) => it.isCheckpoint),
   'what follows for routes when a session ends': method(Routes, (it) => it.remove),
+  'what follows for routes when a change comes twice': method(Routes, (it) => it.duplicated),
   'how the offer of a route is handled': method(Routes, (it) => it.offered),
   'how a repaired change is resent': method(Backlog, (it) => it.repeat),
   'what is sent together with a change': method(Backlog, (it) => it['put']),

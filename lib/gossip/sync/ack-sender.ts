@@ -16,6 +16,7 @@
  */
 import type { Author } from '../../log/author.js'
 import type { Ask, Have } from '../../wire/message.js'
+import { heldMs } from './held-back.js'
 import type { Session } from './session.js'
 
 /** A snapshot of one author's vector entry, or a part of it. */
@@ -61,8 +62,9 @@ export class AckSender {
   #refused = 0
   /** When the last `have` was sent; `Infinity` until both hellos are known. */
   #reportedAt = Infinity
-  /** How many changes had been sent at the last `have`. */
+  /** How many changes had been sent, and received, at the last `have`. */
   #sent = 0
+  #received = 0
   /** The end of the log at the last checkpoint (`isCheckpoint`). */
   #checkpoint = 0
   /** For each `have` that was built while changes were held back: whether it is a checkpoint. */
@@ -104,19 +106,28 @@ export class AckSender {
    * Returns when the next `have` is due. `drained` means that all changes were sent, and `alone`
    * that no changes are ready to go with the `have`.
    *
-   * Acknowledgements are collected for `haveMs`. The first vector, a claim after a full pass and a
-   * claim before a question do not wait. While many changes are being sent, the wait is 1.5 times
-   * as long, or twice as long if `alone`. The `have` then usually leaves with the next changes, and
-   * does not wake the peer's process separately.
+   * The first vector, a claim after a full pass and a claim before a question do not wait.
    */
   nextAt(drained: boolean, alone = false): number {
-    const { counts, refusals, sender, replica: { log, limits } } = this.session
-    const haves = counts.changesOut > this.#sent + changesMany ? alone ? 2 : 1.5 : 1
+    const { refusals, sender, replica: { log } } = this.session
     if (this.isUrgent || (drained && this.isClaimDue)) return -Infinity
     const moved = log.moves > this.#reportedMoves || refusals.moves > this.#refused || this.distances.size > 0
     const isUnclaimed = this.#reportedMoves > (drained ? this.#claimedMoves : this.#claimedSomeMoves)
     const isDue = moved || (isUnclaimed && (drained || sender.isServed))
-    return isDue ? this.#reportedAt + (this.askedAt < Infinity ? haves * limits.haveMs : 0) : Infinity
+    if (!isDue) return Infinity
+    return this.askedAt < Infinity ? this.#collectUntil(alone) : this.#reportedAt
+  }
+
+  /** Returns until when acknowledgements are collected: usually for `haveMs`. */
+  #collectUntil(alone: boolean): number {
+    const { counts: { changesIn, changesOut }, sender: { backlog }, replica: { limits: { haveMs } } } = this.session
+    // The `have` then usually leaves with the next changes, and does not wake the peer separately.
+    if (changesOut > this.#sent + changesMany) return this.#reportedAt + (alone ? 2 : 1.5) * haveMs
+    // Most links of a mesh carry no changes, and their acknowledgements would cost as much as the
+    // copies that they save. So all of these leave together, twice in `heldMs`.
+    const isSpare = changesOut === this.#sent && changesIn === this.#received && backlog.heldBack.authors.size > 0
+    const dueAt = this.#reportedAt + haveMs
+    return isSpare ? Math.ceil(dueAt / (heldMs / 2)) * (heldMs / 2) : dueAt
   }
 
   /**
@@ -252,6 +263,7 @@ export class AckSender {
   #have(entries: Entry[]): Have {
     const { counts, refusals } = this.session
     const have: Have = this.#vector(entries)
+    this.#received = counts.changesIn
     if (counts.changesOut > 0) have.u = this.#sent = counts.changesOut
     // `j` lists only authors that are in the vector `a`. Released versions ignore `j`, so they
     // would miss an author's id that is sent only there.

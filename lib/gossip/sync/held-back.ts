@@ -17,21 +17,13 @@ import type { Session } from './session.js'
 type Generation = { from: number; seqs: Map<Author, Seq>; supersedesOthers: boolean }
 
 /** How long the peer has to acknowledge a generation, in addition to a round trip. */
-const heldMs = 400
+export const heldMs = 350
 
 /**
  * Waiting changes prevent a full claim. Under constant writes they are released this often, because
  * events behind a refused change are delivered only after a full claim.
  */
 const claimMs = 5_000
-
-/**
- * How long requests to hold back are ignored after the peer's source has failed to deliver. The
- * time doubles while failures follow each other, so a source that is always late delays few
- * changes.
- */
-const distrustMsMin = 10_000
-const distrustMsMax = 300_000
 
 export class HeldBack {
   /** The authors whose changes the peer has asked to hold back. */
@@ -42,9 +34,6 @@ export class HeldBack {
   #dueAt = Infinity
   /** When a full claim is overdue; `Infinity` if nothing was held back since the last one. */
   claimAt = Infinity
-  /** Requests to hold back are ignored until this time. */
-  private trustedAt = -Infinity
-  #distrustMs = 0
 
   constructor(private readonly session: Session) {}
 
@@ -74,9 +63,8 @@ export class HeldBack {
 
   /** Handles the peer's request to hold back an author's changes, or to send them at once. */
   request(author: Author, shouldHold: boolean): void {
-    const { heartbeat, sender } = this.session
-    if (shouldHold && heartbeat.heardAt >= this.trustedAt) this.authors.add(author)
-    else if (this.authors.delete(author) && this.has(author)) sender.backlog.release()
+    if (shouldHold) this.authors.add(author)
+    else if (this.authors.delete(author) && this.has(author)) this.session.sender.backlog.release()
   }
 
   /** Holds a change back if the peer has asked for that, and waits for no claim. */
@@ -114,12 +102,7 @@ export class HeldBack {
     if (now < this.#dueAt) return
     for (const [author, seq] of this.generations[0]?.seqs ?? []) {
       // The source has delivered if only its claim is missing.
-      if ((this.session.peer?.held(author)?.top ?? 0) >= seq) continue
-      this.authors.delete(author)
-      if (now < this.trustedAt) continue
-      const isAgain = now < this.trustedAt + this.#distrustMs
-      this.#distrustMs = isAgain ? Math.min(2 * this.#distrustMs, distrustMsMax) : distrustMsMin
-      this.trustedAt = now + this.#distrustMs
+      if ((this.session.peer?.held(author)?.top ?? 0) < seq) this.authors.delete(author)
     }
   }
 

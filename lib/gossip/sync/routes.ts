@@ -12,7 +12,7 @@
  * | above 0 | hold back this author's changes | the author is this far from this host |
  * | 0 | send them at once | none: the peer is the source, or there is no route |
  *
- * A route only ever gets shorter. If its source fails or offers a longer one, the route is dropped,
+ * A route never gets longer. If its source fails or offers a longer one, the route is dropped,
  * and all peers send at once again. The author's next change starts a new route. So loops end, and
  * an author that is gone causes no traffic.
  *
@@ -27,8 +27,7 @@ type Route = { source: Session; offer: number; distance: number }
 /** The last numbers that a peer has told this host (`offers`), and that this host has told it. */
 type Exchange = { offers: Map<Author, number>; told: Map<Author, number> }
 
-/** A link adds 1 to a distance, and 1 more for each `stepMs` of its round trip, up to `farMs`. */
-const stepMs = 10
+/** A link adds 1 to a distance, and its shortest round trip in milliseconds, up to `farMs`. */
 const farMs = 1_000
 
 /** The offer that is assumed of a peer that brings a change and offers nothing, as old hosts do. */
@@ -59,9 +58,10 @@ export class Routes {
     this.#exchangeOf(first)
     this.arrived(author, first)
     this.#consider(author, session)
-    // The source delivers. The other peer may have stopped holding back when the source was late.
-    const source = this.#routes.get(author)?.source
-    if (source === first || source === session) this.#askAgain(author, source === first ? session : first)
+    // Of two routes of equal length, the faster one wins.
+    if (this.#routes.get(author)?.source === session) this.#consider(author, first, undefined, true)
+    // The other peer may have stopped holding back when the source was late.
+    if (this.#routes.get(author)?.source === first) this.#askAgain(author, session)
   }
 
   /** Call when a peer has told its number for an author. */
@@ -112,9 +112,10 @@ export class Routes {
   }
 
   /** Makes a session the author's source, if that gives a shorter route. */
-  #consider(author: Author, source: Session, offer = this.#offerOf(author, source) ?? Infinity): void {
-    const distance = offer + 1 + Math.floor(Math.min(source.heartbeat.rttMinMs, farMs) / stepMs)
-    if (distance >= (this.#routes.get(author)?.distance ?? Infinity) || !isUsable(source) || author === source.replica.own) return
+  #consider(author: Author, source: Session, offer = this.#offerOf(author, source) ?? Infinity, winsTie = false): void {
+    const distance = offer + 1 + Math.floor(Math.min(source.heartbeat.rttMinMs, farMs))
+    const known = this.#routes.get(author)?.distance ?? Infinity
+    if ((winsTie ? distance > known : distance >= known) || !isUsable(source) || author === source.replica.own) return
     this.#routes.set(author, { source, offer, distance })
     this.#tellAll(author)
   }
@@ -146,10 +147,12 @@ export class Routes {
   /** Tells a peer its number, if that has changed. An author always sends its changes at once. */
   #tell(author: Author, session: Session, { told }: Exchange): void {
     const route = this.#routes.get(author)
-    const { ackSender, delayMs } = session.sender
-    const number = route === undefined || route.source === session ? 0 : route.distance + Math.floor(delayMs / stepMs)
+    const { ackSender, backlog, delayMs } = session.sender
+    // The author needs no copy of a change that came by a faster route than its own link.
+    if (isAuthor(session, author)) return backlog.heldBack.request(author, route !== undefined && route.source !== session)
+    const number = route === undefined || route.source === session ? 0 : route.distance + Math.floor(delayMs)
     const before = told.get(author)
-    if (number === before || isAuthor(session, author)) return
+    if (number === before) return
     told.set(author, number)
     ackSender.tell(author, number, number === 0 && before !== undefined)
   }

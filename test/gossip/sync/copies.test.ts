@@ -7,8 +7,8 @@ import type { Network } from '../../../lib/sim/network.js'
 import { Fleet, uriOf } from '../../mesh/fleet.js'
 import { measure, mesh, warmUp, type Load } from '../../sim/copies.js'
 import {
-  checkpointsWhileHolding, claimedByPass, claimedWhileHolding, claimsAllUnderWrites, delayAfterCut, delayBehindSilence,
-  eventsLostBehindSilence, sendsHeldInPass, sentAfterAck
+  checkpointsWhileHolding, claimedByPass, claimedWhileHolding, claimsAllUnderWrites, delayAfterCut,
+  delayBehindLateSource, delayBehindSilence, eventsLostBehindSilence, sendsHeldInPass, sentAfterAck
 } from '../../sim/copy-stories.js'
 
 // A frame takes 1 ms and 0.1 ms of jitter. A route has one link among 8 hosts, and two among 30.
@@ -63,6 +63,48 @@ for (const [failure, maxMs, cause] of failures) {
   })
 }
 
+for (const hosts of [8, 30]) {
+  test(`is as fast as flooding with at most two copies when the links of ${hosts} hosts take 1 to 10 ms`, (t) => {
+    const network = mesh({ hosts, latencyMs: (_, link) => 1 + link * 7 % 10 })
+    const load: Load = { what: 'changes', rate: 20, turns: hosts, writers: hosts }
+    // The first change of each author is flooded.
+    const flooded = measure(network, load)
+    const { copies, p99Ms } = measure(network, load)
+    t.ok(flooded.copies > 4 && copies <= 2, `${flooded.copies.toFixed(2)} copies, then ${copies.toFixed(2)}`)
+    t.ok(p99Ms <= flooded.p99Ms + 0.01, `99 % within ${flooded.p99Ms.toFixed(2)} ms, then ${p99Ms.toFixed(2)}`)
+    t.end()
+  })
+}
+
+test('returns to one copy within seconds when all links were slow for a moment', (t) => {
+  let slowMs = 0
+  const network = mesh({ hosts: 16, latencyMs: ({ chance }) => 1 + chance.span(0.1) + slowMs })
+  const load: Load = { what: 'changes', rate: 20, turns: 16, writers: 16 }
+  warmUp(network, load)
+  slowMs = 500
+  const during = measure(network, load).copies
+  slowMs = 0
+  for (let i = 0; i < 2; i += 1) warmUp(network, load)
+  const { copies } = measure(network, load)
+  t.ok(during > 2 && copies <= 1.2, `${during.toFixed(2)} copies, then ${copies.toFixed(2)}`)
+  t.end()
+})
+
+test('acknowledges at most six times a second on a link that carries no changes', (t) => {
+  const network = mesh({ hosts: 8 })
+  const load: Load = { what: 'changes', rate: 100, turns: 200, writers: 1 }
+  const frames = (): number => {
+    const { recv, recvChanges } = network.host('h1').store.statistics()
+    return recv - recvChanges
+  }
+  warmUp(network, load)
+  const [before, startedAt] = [frames(), network.clock.now()]
+  measure(network, load)
+  const rate = (frames() - before) / (network.clock.now() - startedAt) * 1_000
+  t.ok(rate <= 20 + 6 * 6, `${rate.toFixed(1)} frames a second from the writer and six other peers`)
+  t.end()
+})
+
 test('takes the route with more links when it is faster', (t) => {
   const network = mesh({ hosts: 0 })
   for (const name of ['writer', 'far', 'near', 'nearer', 'reader']) network.add(name)
@@ -83,6 +125,11 @@ test('takes another route at once when a link ends', (t) => {
 
 test('delays only the first changes when a route falls silent', (t) => {
   t.ok(delayBehindSilence() <= 20)
+  t.end()
+})
+
+test('delays only the first changes when a route becomes slow', (t) => {
+  t.ok(delayBehindLateSource() <= 20)
   t.end()
 })
 

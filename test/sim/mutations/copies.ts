@@ -2,8 +2,8 @@
  * Defines planted bugs of routes, and of changes that are held back.
  */
 import {
-  checkpointsWhileHolding, claimedWhileHolding, claimsAllUnderWrites, delayAfterCut, delayBehindSilence,
-  eventsLostBehindSilence, sendsHeldInPass, sentAfterAck
+  checkpointsWhileHolding, claimedWhileHolding, claimsAllUnderWrites, delayAfterCut, delayBehindLateSource,
+  delayBehindSilence, eventsLostBehindSilence, sendsHeldInPass, sentAfterAck
 } from '../copy-stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
@@ -20,6 +20,14 @@ export const copyMutations: readonly Mutation[] = [
     name: 'changes are held back again, although their source has failed',
     story: () => delayBehindSilence() > 100,
     patches: [replace('what follows when held-back changes are overdue', () => () => undefined)]
+  },
+  {
+    name: 'the faster peer is asked to hold back again, although the source is late',
+    story: () => delayBehindLateSource() > 100,
+    patches: [replace('what follows for routes when a change comes twice', (real) => function (author, session, first) {
+      real.call(this, author, session, first)
+      first?.sender.ackSender.tell(author, 1_000)
+    })]
   },
   {
     name: 'a claim is made while changes are held back',
