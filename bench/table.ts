@@ -23,15 +23,21 @@ export function tableOf({ row, title, figures, verdicts, notes }: Outcome): stri
 /** What has an aim, as a table in Markdown: the latest median, and the range over all recorded runs. */
 export function ratiosOf(outcomes: readonly Outcome[]): string {
   const runs = readRuns()
-  const lines = outcomes.flatMap(({ row, title, verdicts }) => verdicts.filter(({ target }) => target !== null).map((one, i) => {
-    const medians = mediansOf(runs, row, one.what)
-    const aim = `${one.target?.sense === '>=' ? '≥' : '≤'} ${shown(one.target?.at ?? NaN)}${holds(one) === true ? '' : ', missed'}`
-    const measured = medians.length > 1 ? rangeOf(medians, 3) : shown(one.median)
-    return `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${one.what} | ${measured} | ${aim} |`
-  }))
+  const lines = outcomes.flatMap(({ row, title, verdicts }) => {
+    const cells = verdicts.filter(({ target }) => target !== null).map((one) => {
+      const medians = mediansOf(runs, row, one.what)
+      const aim = `${one.target?.sense === '>=' ? '≥' : '≤'} ${shown(one.target?.at ?? NaN)}${holds(one) === true ? '' : ', missed'}`
+      return { what: one.what, measured: medians.length > 1 ? rangeOf(medians, 3) : shown(one.median), aim }
+    })
+    // The rivals that only have to be beaten, and are, share a line.
+    const beaten = cells.filter(({ what, aim }) => what.startsWith('ours / ') && aim === '≥ 1')
+    const shared = { what: 'ours / others', measured: beaten.map(({ what, measured }) => `${what.slice(7)} ${measured}`).join(', '), aim: '≥ 1' }
+    const all = beaten.length > 1 ? [...cells.filter((one) => !beaten.includes(one)), shared] : cells
+    return all.map(({ what, measured, aim }, i) => `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${what} | ${measured} | ${aim} |`)
+  })
   const machines = runs.map(({ machine, day }) => `- ${day}: ${machine}`)
   const head = ['| row | what | measured | aim |', '|---|---|---|---|']
-  return [...head, ...lines, '', 'The recorded runs:', '', ...machines].join('\n')
+  return [...head, ...lines, '', 'Recorded runs:', '', ...machines].join('\n')
 }
 
 /** The main figures as a list in Markdown. Each is the range over all recorded runs. */
@@ -46,10 +52,10 @@ export function headlineOf(): string {
   ].join('\n')
 }
 
-/** "2.1 to 2.9", or one number if all values are equal in so many digits. */
+/** "2.1–2.9", or one number if all values are equal in so many digits. */
 function rangeOf(values: readonly number[], digits: number): string {
   const ends = [Math.min(...values), Math.max(...values)].map((value) => shown(Number(value.toPrecision(digits))))
-  return [...new Set(ends)].join(' to ')
+  return [...new Set(ends)].join('–')
 }
 
 export function shown(value: number): string {

@@ -55,7 +55,7 @@ export async function growth(bench: Bench): Promise<Outcome> {
     const [earlier, last] = [-3, -1].map((step) => measured.figures.get(subjects.at(step) ?? ''))
     if (earlier === undefined || last === undefined) continue
     const factors = last.runs.map((value, run) => Math.sqrt(value / (earlier.runs[run] ?? NaN)))
-    verdicts.push(verdict(`cost when ${what} double, times`, factors, atMost(2.5)))
+    verdicts.push(verdict(what, factors, atMost(2.5)))
   }
-  return { row: 'growth', title: 'what doubling costs', figures, verdicts, notes }
+  return { row: 'growth', title: 'factor of the cost when these double', figures, verdicts, notes }
 }
