@@ -3,6 +3,7 @@
  *
  * Nothing here sleeps: what is waited for is an event, and a deadline ends the wait.
  */
+import { randomInt } from 'node:crypto'
 import net from 'node:net'
 import { once } from 'node:events'
 import type { Duplex } from 'node:stream'
@@ -34,13 +35,20 @@ export async function connected(t: test.Test): Promise<{ peer: net.Socket; socke
   return { ...both, ours: duplexOf(both.socket) }
 }
 
-/** A port where nobody listens; also for programs in the docs, whose own port may be taken on this machine. */
+const givenPorts = new Set<number>()
+
+/**
+ * A port where nobody listens; also for programs in the docs, whose own port may be taken on this machine.
+ *
+ * It lies below the ports that systems give to connections and to port 0, so other tests do not take it meanwhile.
+ */
 export async function freePort(): Promise<number> {
-  const server = net.createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const { port } = server.address() as net.AddressInfo
-  server.close()
-  await once(server, 'close')
+  const port = randomInt(12_000, 32_000)
+  if (givenPorts.has(port)) return freePort()
+  givenPorts.add(port)
+  const server = net.createServer().listen(port, '127.0.0.1')
+  if (!await once(server, 'listening').then(() => true, () => false)) return freePort()
+  await once(server.close(), 'close')
   return port
 }
 
