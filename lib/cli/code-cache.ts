@@ -4,12 +4,12 @@
  * Node's own `enableCompileCache` needs Node 22.8. The cache is optional: a start that cannot read
  * or write it only takes longer. The cache is executed, so its folder must be private.
  */
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { Script } from 'node:vm'
 import { makeFolder, ownFolder } from './places.js'
 
-/** The cache is written after this time, or at the exit. It has the functions that ran until then. */
+/** The cache is written after this time, or at the exit, with all functions that have run. */
 const writeAfterMs = 1_000
 
 /**
@@ -22,7 +22,9 @@ export function evaluate(filename: string, name: string): unknown {
   const build = Buffer.from(source.slice(0, source.indexOf('\n')))
   const folder = `${ownFolder()}-code`
   const path = join(folder, name)
-  const isUsable = process.env.NODE_DISABLE_COMPILE_CACHE === undefined && makeFolder(folder) === null
+  // A logout removes the parent folder, which a cache must not bring back.
+  const isUsable = process.env.NODE_DISABLE_COMPILE_CACHE === undefined && existsSync(dirname(folder)) &&
+    makeFolder(folder) === null
   const cachedData = isUsable ? read(path, build) : undefined
   const script = new Script(source, { filename, cachedData })
   if (isUsable && script.cachedDataRejected !== false) {

@@ -145,7 +145,7 @@ test('detects such mutual waiting after one wait of at most half a second', (t) 
   t.end()
 })
 
-test('relies on another route again within minutes after it failed once', (t) => {
+test('relies on one route again within seconds after it failed once', (t) => {
   const network = new Network({ seed: 1 })
   for (const name of ['writer', 'left', 'right', 'reader']) network.add(name)
   const [, , left] = [['writer', 'left'], ['writer', 'right'], ['left', 'reader'], ['right', 'reader']].map(([one = '', other = '']) => network.link(one, other, { latencyMs: 1 }))
@@ -165,7 +165,6 @@ test('relies on another route again within minutes after it failed once', (t) =>
   left?.silence(true, true)
   copies(2)
   left?.silence(false, false)
-  const [soon] = [copies(10), copies(600)]
-  t.deepEqual([usual, soon, copies(10)], [1, 2, 1])
+  t.deepEqual([usual, copies(10)], [1, 1])
   t.end()
 })
