@@ -37,7 +37,7 @@ export class Watch {
   readonly refusals = new Map<RefusalReason, number>([...bounds, ...mismatches].map((why) => [why, 0]))
   /** Why the last dial of a host or an address failed. An entry is removed when the link is up. */
   readonly failures = new Map<string, string>()
-  /** Hosts whose last session ended because their journal failed. They stay here until synced. */
+  /** Hosts that ended a session because their journal failed. They stay here until synced. */
   readonly journalless = new Set<string>()
   readonly traffic: Traffic
   readonly departed: DepartedAuthors
@@ -67,8 +67,8 @@ export class Watch {
     }
     node.store.on('disconnect', ({ host }, error) => {
       if (isGossipError(error) && error.cause === 'disk') this.journalless.add(host)
-      else this.journalless.delete(host)
     })
+    node.store.on('sync', ({ host }) => { this.journalless.delete(host) })
     // An event with an error is a mismatch. It is not emitted each time, so `refusal` counts those.
     node.on('refused', (why, _, error) => { if (error === undefined) refused(why) })
   }
