@@ -45,7 +45,7 @@ export const rows: readonly Row[] = [
   { name: 'relay', measure: relay, seconds: 10 },
   { name: 'reconnect', measure: reconnect, seconds: 40, canOverlap: true },
   { name: 'first', measure: first, seconds: 30 },
-  { name: 'idle', measure: idle, seconds: 100, canOverlap: true },
+  { name: 'idle', measure: idle, seconds: 100 },
   { name: 'heap', measure: heap, seconds: 30, canOverlap: true },
   { name: 'stalled', measure: stalled, seconds: 70, canOverlap: true },
   { name: 'fan', measure: fan, seconds: 15 },
