@@ -32,6 +32,9 @@ const rangesMax = 32
 /** If more changes than this were sent since the last `have`, more will soon follow. */
 const changesMany = 4
 
+/** A peer keeps the events that it holds back until they are acknowledged. So many do not wait. */
+const eventsMany = 500
+
 export class AckSender {
   /** Whether a first claim was made. */
   hasClaimed = false
@@ -120,12 +123,14 @@ export class AckSender {
 
   /** Returns until when acknowledgements are collected: usually for `haveMs`. */
   #collectUntil(alone: boolean): number {
-    const { counts: { changesIn, changesOut }, sender: { backlog }, replica: { limits: { haveMs } } } = this.session
+    const { counts: { changesIn, changesOut }, sender: { backlog }, replica: { events, log, limits: { haveMs } } } = this.session
+    const isHolding = backlog.heldBack.authors.size > 0
+    if (isHolding && events !== null && log.moves > this.#reportedMoves + eventsMany) return this.#reportedAt
     // The `have` then usually leaves with the next changes, and does not wake the peer separately.
     if (changesOut > this.#sent + changesMany) return this.#reportedAt + (alone ? 2 : 1.5) * haveMs
     // Most links of a mesh carry no changes, and their acknowledgements would cost as much as the
     // copies that they save. So all of these leave together, twice in `heldMs`.
-    const isSpare = changesOut === this.#sent && changesIn === this.#received && backlog.heldBack.authors.size > 0
+    const isSpare = isHolding && changesOut === this.#sent && changesIn === this.#received
     const dueAt = this.#reportedAt + haveMs
     return isSpare ? Math.ceil(dueAt / (heldMs / 2)) * (heldMs / 2) : dueAt
   }
