@@ -38,9 +38,9 @@ export async function connected(t: test.Test): Promise<{ peer: net.Socket; socke
 const givenPorts = new Set<number>()
 
 /**
- * A port where nobody listens; also for programs in the docs, whose own port may be taken on this machine.
+ * Returns a port that is free now.
  *
- * It lies below the ports that systems give to connections and to port 0, so other tests do not take it meanwhile.
+ * The port lies below the ephemeral range, so the system gives it to no other test meanwhile.
  */
 export async function freePort(): Promise<number> {
   const port = randomInt(12_000, 32_000)

@@ -10,7 +10,7 @@ export type Scenario = (size: number, seed: number) => Promise<Outcome>
 /** At most this many hosts write, or are replaced. Each costs a frame on every link of the network. */
 const activeMax = 30
 
-/** Behind the name of a service, all pairs of hosts are linked. More do not fit into one process. */
+/** Behind the name of a service, all pairs are linked. So that scenario plays at most this many hosts. */
 const pairwiseMax = 100
 
 /** Collects the outcome of one scenario. */

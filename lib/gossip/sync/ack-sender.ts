@@ -32,7 +32,7 @@ const rangesMax = 32
 /** If more changes than this were sent since the last `have`, more will soon follow. */
 const changesMany = 4
 
-/** A peer keeps the events that it holds back until they are acknowledged. So many do not wait. */
+/** After this many events a `have` leaves at once, because peers keep held-back events until then. */
 const eventsMany = 500
 
 export class AckSender {
@@ -126,10 +126,10 @@ export class AckSender {
     const { counts: { changesIn, changesOut }, sender: { backlog }, replica: { events, log, limits: { haveMs } } } = this.session
     const isHolding = backlog.heldBack.authors.size > 0
     if (isHolding && events !== null && log.moves > this.#reportedMoves + eventsMany) return this.#reportedAt
-    // The `have` then usually leaves with the next changes, and does not wake the peer separately.
+    // On a busy link, a later `have` usually shares its system call with the next changes.
     if (changesOut > this.#sent + changesMany) return this.#reportedAt + (alone ? 2 : 1.5) * haveMs
-    // Most links of a mesh carry no changes, and their acknowledgements would cost as much as the
-    // copies that they save. So all of these leave together, twice in `heldMs`.
+    // Most links of a mesh carry no changes. Prompt acknowledgements there would cost as much as
+    // flooding. So a host acknowledges on all such links together, twice in `heldMs`.
     const isSpare = isHolding && changesOut === this.#sent && changesIn === this.#received
     const dueAt = this.#reportedAt + haveMs
     return isSpare ? Math.ceil(dueAt / (heldMs / 2)) * (heldMs / 2) : dueAt
