@@ -168,3 +168,25 @@ test('sends only the unacknowledged held-back changes when their time is up', (t
   t.deepEqual(sentAfterAck(), ['three'])
   t.end()
 })
+
+test('returns to one copy when the source stays slower than an equal route after an outage', (t) => {
+  const network = mesh({ hosts: 0 })
+  for (const name of ['writer', 'left', 'right', 'reader']) network.add(name)
+  const pairs = [['writer', 'left'], ['writer', 'right'], ['left', 'reader'], ['right', 'reader']] as const
+  const links = pairs.map(([a, b]) => network.link(a, b, { latencyMs: 1 }))
+  const load: Load = { what: 'changes', rate: 20, turns: 20, writers: 1 }
+  network.run(6_000)
+  measure(network, load)
+  const copies = links.slice(2).map((link) => {
+    link.silence(true, true)
+    measure(network, load)
+    link.silence(false, false)
+    link['pipeOptions'].latencyMs = () => 3
+    measure(network, load)
+    const figures = measure(network, load)
+    link['pipeOptions'].latencyMs = () => 1
+    return figures.copies
+  })
+  t.deepEqual(copies, [1, 1])
+  t.end()
+})
