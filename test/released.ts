@@ -102,18 +102,26 @@ function obstacle(commit: string): string | null {
   }
 }
 
+/** Creates the folder of an empty project. */
+function createFolder(prefix: string): string {
+  mkdirSync(cache, { recursive: true })
+  const folder = mkdtempSync(join(cache, prefix))
+  mkdirSync(join(folder, 'node_modules'))
+  // Without this file, esbuild takes `pull-gossip` for the checkout around the project.
+  writeFileSync(join(folder, 'package.json'), '{}')
+  return folder
+}
+
 /** Builds and packs the released commit with the tools that are installed here, and unpacks that as npm would install it. */
 function build(commit: string, target: string): void {
   const sources = mkdtempSync(join(tmpdir(), 'pull-gossip-released-'))
-  mkdirSync(cache, { recursive: true })
-  const project = mkdtempSync(join(cache, 'pull-gossip-released-'))
+  const project = createFolder('pull-gossip-released-')
   try {
     run(root, 'git', 'archive', '--output', join(sources, 'sources.tar'), commit)
     run(sources, 'tar', '-xf', 'sources.tar')
     symlinkSync(join(root, 'node_modules'), join(sources, 'node_modules'), 'junction')
     run(sources, process.execPath, 'scripts/build.mjs')
     const [packed] = JSON.parse(run(sources, 'npm', 'pack', '--ignore-scripts', '--json')) as [{ filename: string }]
-    mkdirSync(join(project, 'node_modules'))
     run(sources, 'tar', '-xf', packed.filename)
     cpSync(join(sources, 'package'), join(project, 'node_modules/pull-gossip'), { recursive: true })
     // Another process may have built it meanwhile: then that one stays.
@@ -126,7 +134,7 @@ function build(commit: string, target: string): void {
 /** Gives a released version, and builds it first if it is not cached. */
 export function openRelease(version: Version): Release {
   const commit = commits[version]
-  const target = join(cache, `released-${commit}`)
+  const target = join(cache, `release-${commit}`)
   const why = existsSync(target) ? null : obstacle(commit)
   if (why !== null) return { version, project: null, why }
   buildOnce(commit, target)
@@ -174,11 +182,9 @@ export const released = openRelease('0.1.0')
 
 /** Today's package: the one that `npm test` installed, or for a file that runs alone one of its own, without the program. */
 export function openToday(): Project {
-  mkdirSync(cache, { recursive: true })
-  const project = new Project(mkdtempSync(join(cache, 'pull-gossip-today-')))
+  const project = new Project(createFolder('pull-gossip-today-'))
   test.onFinish(() => rmSync(project.folder, { recursive: true, force: true }))
   const { PROGRAM: program } = process.env
-  mkdirSync(join(project.folder, 'node_modules'))
   if (program === undefined) buildInto(project)
   // A copy finds the optional packages of the checkout, such as ws. A link would not.
   else cpSync(join(dirname(program), '../..'), project.path(''), { recursive: true })

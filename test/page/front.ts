@@ -3,11 +3,9 @@
  * sessions. Tests make it drop data.
  */
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { join } from 'node:path'
 import { build } from 'esbuild'
 import type { Test } from 'tape'
 import { host } from '../chromium.js'
@@ -15,8 +13,6 @@ import type { Project } from '../released.js'
 
 /** Bundles a script with the package that is installed in a project. Rejects on a warning. */
 export async function bundled(contents: string, { folder }: Project, alias: Record<string, string> = {}): Promise<string> {
-  // Without this file, esbuild takes `pull-gossip` for the checkout around the project.
-  writeFileSync(join(folder, 'package.json'), '{}')
   const { outputFiles, warnings } = await build({
     stdin: { contents, resolveDir: folder }, alias, bundle: true, minify: true, format: 'esm', write: false, logLevel: 'silent'
   })
