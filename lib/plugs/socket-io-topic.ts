@@ -75,7 +75,7 @@ export class MessageTopic<Message> {
     this.#chunks.delete(author)
     if (chunks?.length !== index) return
     if (chunks.push(text) < count) this.#chunks.set(author, chunks)
-    else this.onMessage(JSON.parse(chunks.join(''), decode) as Message, author.host)
+    else this.onMessage(parse(chunks.join('')) as Message, author.host)
   }
 }
 
@@ -86,6 +86,11 @@ function encode(this: Record<string, unknown>, key: string, value: unknown): unk
   if (ArrayBuffer.isView(given)) return `~b${Buffer.from(given.buffer, given.byteOffset, given.byteLength).toString('base64')}`
   if (given instanceof ArrayBuffer) return `~b${Buffer.from(given).toString('base64')}`
   return typeof value === 'string' && value.startsWith('~') ? `~s${value}` : value
+}
+
+function parse(text: string): unknown {
+  // A reviver makes parsing several times slower, and most messages need none.
+  return JSON.parse(text, text.includes('"~') ? decode : undefined)
 }
 
 function decode(_key: string, value: unknown): unknown {

@@ -302,6 +302,7 @@ const text = fc.string({ unit: fc.constantFrom('a', 'ß', '€', '😀', '\ud83d
 
 test('measures a text in UTF-8 bytes', (t) => {
   holds(t, 'as Buffer counts them', fc.property(text, (string) => bytesOf(string) === Buffer.byteLength(string)))
+  t.deepEqual([1_365, 1_366].map((count) => bytesOf('€'.repeat(count))), [4_095, 4_098], 'also around 4 kB')
   holds(t, 'and exceeds looks at bytes, not characters', fc.property(text, fc.nat(130), (string, max) => {
     return exceeds(string, max) === Buffer.byteLength(string) > max
   }))
