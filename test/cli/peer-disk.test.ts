@@ -1,22 +1,28 @@
 /**
- * Tests how long a host remembers that the disk of a peer is full.
+ * Tests how long `/health` tells that the disk of a peer is full.
  */
 import test from 'tape'
+import { routesOf } from '../../lib/cli/server/routes.js'
+import { HttpServer } from '../../lib/cli/server/server.js'
 import { Watch } from '../../lib/cli/server/watch.js'
-import { createNode } from '../../lib/node/create.js'
-import { until } from '../nodes.js'
+import { nodeOf, until } from '../nodes.js'
+import { read } from '../requests.js'
 import { FakePeer } from '../stores.js'
 
-test('knows of the full disk of a peer until it is in sync, also when a duplicate link ends', async (t) => {
-  const node = createNode({ host: 'beside' })
-  t.teardown(() => node.close())
-  const { journalless } = new Watch(node)
+test('tells of the full disk of a peer until it is in sync, also when a duplicate link ends', async (t) => {
+  const node = nodeOf(t, 'beside', { expect: ['tight'] })
+  const server = new HttpServer({ routes: routesOf(new Watch(node)), writer: false, guard: null })
+  t.teardown(() => server.close())
+  const port = await server.listen('127.0.0.1', 0)
+  const causes = async (): Promise<unknown[]> => (await read<{ doubts: { cause?: string }[] }>(port, '/health')).doubts.map(({ cause }) => cause)
   const connect = (): FakePeer => new FakePeer(node.store.createStream()).hello('tight')
   connect().say({ b: 'disk' })
   const kept = connect()
   connect().say({ b: 'duplicate' })
-  t.deepEqual([...journalless], ['tight'])
+  t.deepEqual(await causes(), ['its journal cannot be written; see its own log'])
   kept.say({ a: {}, y: true })
   await until('the peer is in sync', () => node.store.peers().some(({ synced }) => synced))
-  t.deepEqual([...journalless], [])
+  kept.say({ b: 'close' })
+  connect()
+  t.deepEqual(await causes(), [undefined], 'a later first sync has no such cause')
 })
