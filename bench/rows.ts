@@ -36,7 +36,7 @@ export type Row = {
 }
 
 export const rows: readonly Row[] = [
-  { name: 'store', measure: store, seconds: 125 },
+  { name: 'store', measure: store, seconds: 300 },
   { name: 'hot', measure: hot, seconds: 15 },
   { name: 'increments', measure: increments, seconds: 30 },
   { name: 'latency', measure: latency, seconds: 50 },
@@ -47,7 +47,7 @@ export const rows: readonly Row[] = [
   { name: 'first', measure: first, seconds: 30 },
   { name: 'idle', measure: idle, seconds: 100 },
   { name: 'heap', measure: heap, seconds: 30, canOverlap: true },
-  { name: 'stalled', measure: stalled, seconds: 70, canOverlap: true },
+  { name: 'stalled', measure: stalled, seconds: 70 },
   { name: 'fan', measure: fan, seconds: 15 },
   { name: 'audit', measure: audit, seconds: 15 },
   { name: 'mesh', measure: mesh, seconds: 50 },

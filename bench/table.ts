@@ -4,6 +4,9 @@
 import { holds, median, type Outcome } from './figures.js'
 import { mediansOf, readRuns } from './runs.js'
 
+/** The beginning of a ratio of ours to a rival. */
+const ours = 'ours / '
+
 /** All figures and verdicts of one row, for a terminal. */
 export function tableOf({ row, title, figures, verdicts, notes }: Outcome): string {
   const lines = [`${row}: ${title}`]
@@ -27,11 +30,12 @@ export function ratiosOf(outcomes: readonly Outcome[]): string {
     const cells = verdicts.filter(({ target }) => target !== null).map((one) => {
       const medians = mediansOf(runs, row, one.what)
       const aim = `${one.target?.sense === '>=' ? '≥' : '≤'} ${shown(one.target?.at ?? NaN)}${holds(one) === true ? '' : ', missed'}`
-      return { what: one.what, measured: medians.length > 1 ? rangeOf(medians, 3) : shown(one.median), aim }
+      const isBeatenRival = one.what.startsWith(ours) && one.target?.sense === '>=' && one.target.at === 1 && holds(one) === true
+      return { isBeatenRival, what: one.what, measured: medians.length > 1 ? rangeOf(medians, 3) : shown(one.median), aim }
     })
     // The rivals that only have to be beaten, and are, share a line.
-    const beaten = cells.filter(({ what, aim }) => what.startsWith('ours / ') && aim === '≥ 1')
-    const shared = { what: 'ours / others', measured: beaten.map(({ what, measured }) => `${what.slice(7)} ${measured}`).join(', '), aim: '≥ 1' }
+    const beaten = cells.filter(({ isBeatenRival }) => isBeatenRival)
+    const shared = { what: `${ours}others`, measured: beaten.map(({ what, measured }) => `${what.slice(ours.length)} ${measured}`).join(', '), aim: '≥ 1' }
     const all = beaten.length > 1 ? [...cells.filter((one) => !beaten.includes(one)), shared] : cells
     return all.map(({ what, measured, aim }, i) => `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${what} | ${measured} | ${aim} |`)
   })

@@ -22,8 +22,9 @@ const ceilings: SystemName[] = [ceiling, 'msgpackr', 'cbor-x']
 /** Rivals that keep state are to be left further behind. */
 const targets: Partial<Record<SystemName, number>> = { yjs: 3, Loro: 3, TinyBase: 3 }
 
-/** The README quotes these, so they are measured at least three times. */
-const headline: SystemName[] = ['ours', least, 'scuttlebutt', 'yjs']
+/** The README quotes these. One run is often a fifth off, so each has at least `headlineRunsMin`. */
+const headline: SystemName[] = ['ours', least, 'scuttlebutt', 'yjs', 'Loro', 'TinyBase']
+const headlineRunsMin = 9
 
 const busier = 'CPU a change of the busier end, µs'
 
@@ -43,7 +44,7 @@ export async function store(bench: Bench): Promise<Outcome> {
     const { perSecond, busierUs } = await weighed(await pair(bench, system, { count: warm, names: warm }), { count: some, names: some })
     return { '': perSecond, [busier]: busierUs }
   }
-  const main = await bench.interleaved(subjects.filter((name) => headline.includes(name)), 'changes/s', measure, 3)
+  const main = await bench.interleaved(subjects.filter((name) => headline.includes(name)), 'changes/s', measure, headlineRunsMin)
   const rest = await bench.interleaved(subjects.filter((name) => !headline.includes(name)), 'changes/s', measure)
   const [figures, notes] = [new Map([...main.figures, ...rest.figures]), [...main.notes, ...rest.notes]]
   const ours = figures.get('ours')
