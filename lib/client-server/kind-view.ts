@@ -5,7 +5,7 @@
  */
 import type { Kind } from '../client/protocol.js'
 import type { Store } from '../store/store.js'
-import { SortedNames } from './sorted-names.js'
+import { SortedStrings } from './sorted-strings.js'
 import { registersOf, stampOf } from './writes.js'
 
 /** A changed name. `added` is 1 if it had no value before, and -1 if it has none now. */
@@ -20,7 +20,7 @@ export interface Subscriber {
 /** A name's value as JSON, or null if it has none. */
 type State = { stamp: number; text: string | null }
 
-type Index = { names: SortedNames; states: Map<string, State> }
+type Index = { names: SortedStrings; states: Map<string, State> }
 
 export class KindView {
   readonly byName = new Subscribers()
@@ -35,7 +35,7 @@ export class KindView {
   constructor(private readonly store: Store, readonly kind: Kind) {}
 
   /** The names that have a value, as of this round. */
-  get names(): SortedNames {
+  get names(): SortedStrings {
     return (this.#index ??= this.#buildIndex()).names
   }
 
@@ -108,7 +108,7 @@ export class KindView {
       // `text` may be a slice of a long string (log/texts.ts), which V8 compares slowly.
       if (state?.text != null) states.set(text.charAt(0) + text.slice(1), state)
     }
-    return { names: new SortedNames(states.keys()), states }
+    return { names: new SortedStrings(states.keys()), states }
   }
 }
 

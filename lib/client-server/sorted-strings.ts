@@ -8,7 +8,7 @@ const chunkMax = 1_024
 /** Must be true for all names up to some point in the order, and false for all later ones. */
 type IsBefore = (name: string) => boolean
 
-export class SortedNames {
+export class SortedStrings {
   /** No chunk is empty. */
   readonly #chunks: string[][] = []
 
