@@ -50,11 +50,11 @@ function readResults(): Result[] {
   return (JSON.parse(readFileSync(fileAt('bench.json'), 'utf8')) as { outcomes: Result[] }).outcomes
 }
 
-/** All rows of one machine and day are one run, so a row that is repeated replaces itself. */
+/** The rows of one machine and day are one run. A repeated row begins another, so that no bad figure is lost. */
 function addToRuns({ row, verdicts, machine }: Result): void {
   const runs = readRuns()
   const day = new Date().toISOString().slice(0, 10)
-  let run = runs.find((one) => one.machine === machine && one.day === day)
+  let run = runs.find((one) => one.machine === machine && one.day === day && !(row in one.medians))
   if (run === undefined) runs.push(run = { machine, day, medians: {} })
   run.medians[row] = Object.fromEntries(verdicts.map(({ what, median }) => [what, Number(median.toPrecision(3))]))
   writeJson(runsFile, runs)

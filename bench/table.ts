@@ -39,9 +39,9 @@ export function ratiosOf(outcomes: readonly Outcome[]): string {
     const all = beaten.length > 1 ? [...cells.filter((one) => !beaten.includes(one)), shared] : cells
     return all.map(({ what, measured, aim }, i) => `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${what} | ${measured} | ${aim} |`)
   })
-  const machines = runs.map(({ machine, day }) => `- ${day}: ${machine}`)
+  const machines = new Set(runs.map(({ machine }) => `- ${machine}`))
   const head = ['| row | what | measured | aim |', '|---|---|---|---|']
-  return [...head, ...lines, '', 'Recorded runs:', '', ...machines].join('\n')
+  return [...head, ...lines, '', 'Machines:', '', ...machines].join('\n')
 }
 
 /** The main figures as a list in Markdown. Each is the range over all recorded runs. */
