@@ -47,7 +47,12 @@ export async function freePort(): Promise<number> {
   if (givenPorts.has(port)) return freePort()
   givenPorts.add(port)
   const server = net.createServer().listen(port, '127.0.0.1')
-  if (!await once(server, 'listening').then(() => true, () => false)) return freePort()
+  try {
+    await once(server, 'listening')
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return freePort()
+    throw error
+  }
   await once(server.close(), 'close')
   return port
 }
