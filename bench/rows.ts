@@ -36,7 +36,7 @@ export type Row = {
 }
 
 export const rows: readonly Row[] = [
-  { name: 'store', measure: store, seconds: 300 },
+  { name: 'store', measure: store, seconds: 190 },
   { name: 'hot', measure: hot, seconds: 15 },
   { name: 'increments', measure: increments, seconds: 30 },
   { name: 'latency', measure: latency, seconds: 50 },

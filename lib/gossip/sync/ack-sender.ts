@@ -32,7 +32,10 @@ const rangesMax = 32
 /** If more changes than this were sent since the last `have`, more will soon follow. */
 const changesMany = 4
 
-/** After this many events a `have` leaves at once, because peers keep held-back events until then. */
+/**
+ * A host with events acknowledges at once after this many changes of any kind. Its peers must keep
+ * held-back events until that acknowledgement.
+ */
 const eventsMany = 500
 
 export class AckSender {
