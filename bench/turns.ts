@@ -2,10 +2,11 @@
  * Two builds in one process, by turns of some milliseconds: what a change takes the hosts that write, relay and read it. `bench/compare.ts` starts
  * this, with the folders of the builds.
  */
+import { readFileSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import type * as Main from '../index.js'
-import type { Source } from '../lib/pull.js'
-import type * as Codec from '../lib/wire/codec.js'
+import type { Source } from '../lib/base/pull.js'
+import type * as Codec from '../lib/protocol/wire/codec.js'
 import { median } from './figures.js'
 
 const ends = ['writes', 'relays', 'reads'] as const
@@ -71,9 +72,16 @@ function byEnd<Value>(valueOf: (end: End) => Value): Record<End, Value> {
   return { writes: valueOf('writes'), relays: valueOf('relays'), reads: valueOf('reads') }
 }
 
+/** The file of an entry. It differs between versions. */
+function fileOf(folder: string, entry: string): string {
+  const manifest = readFileSync(`${folder}/package.json`, 'utf8')
+  const { exports } = JSON.parse(manifest) as { exports: Record<string, { import: { default: string } }> }
+  return `${folder}/${exports[entry]?.import.default}`
+}
+
 const lines: Line[] = []
 for (const folder of process.argv.slice(2)) {
-  const [main, codec] = await Promise.all(['index.js', 'lib/wire/codec.js'].map((file) => import(`${folder}/dist/esm/${file}`))) as [typeof Main, typeof Codec]
+  const [main, codec] = await Promise.all(['.', './codec'].map((entry) => import(fileOf(folder, entry)))) as [typeof Main, typeof Codec]
   lines.push(new Line({ ...main, ...codec }))
 }
 const times = lines.map(() => ({ 'new names': byEnd((): number[] => []), 'hot names': byEnd((): number[] => []) }))

@@ -9,7 +9,7 @@ import { extname } from 'node:path'
 import pull from 'pull-stream'
 import { createStore } from '../index.js'
 import { connect } from '../lib/transport/tcp.js'
-import { doubleline } from '../lib/wire/codec.js'
+import { doubleline } from '../lib/protocol/wire/codec.js'
 
 const store = createStore({ host: `client ${process.pid}`, expect: ['server'] })
 const visits = store.counter('visits')

@@ -8,7 +8,7 @@
  */
 import { createStore } from '../index.js'
 import { createServer } from '../lib/transport/tcp.js'
-import { doubleline } from '../lib/wire/codec.js'
+import { doubleline } from '../lib/protocol/wire/codec.js'
 
 const store = createStore({ host: 'server' })
 const visits = store.counter('visits')

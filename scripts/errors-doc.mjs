@@ -1,5 +1,5 @@
 /**
- * Writes docs/errors.md: the errors from the table in lib/errors.ts, the refusals from that in docs/protocol.md with what to do about
+ * Writes docs/errors.md: the errors from the table in lib/base/errors.ts, the refusals from that in docs/protocol.md with what to do about
  * each from here. It fails where a code of either union has no row.
  *
  *     node scripts/errors-doc.mjs                  writes it
@@ -55,18 +55,18 @@ function rowsOf(table, codes, where) {
 
 /** The doc comment over the codes of errors, without its stars: a table, and what is said below it. */
 function errors() {
-  const source = read('lib/errors.ts')
+  const source = read('lib/base/errors.ts')
   const starred = found(source, /\/\*\*\n((?: \*.*\n)+?) \*\/\nexport type GossipErrorCode/, 'comment over GossipErrorCode')
   const comment = starred.replace(/^ \* ?/gm, '')
-  const head = found(comment, /^(\| code .*\|\n\|[-|]+\|)$/m, 'head of the table in lib/errors.ts')
-  const rows = rowsOf(comment, codesOf(source, 'GossipErrorCode'), 'the table in lib/errors.ts')
-  const below = found(comment, /\|\n\n(.*)$/s, 'paragraph below the table in lib/errors.ts').trim()
+  const head = found(comment, /^(\| code .*\|\n\|[-|]+\|)$/m, 'head of the table in lib/base/errors.ts')
+  const rows = rowsOf(comment, codesOf(source, 'GossipErrorCode'), 'the table in lib/base/errors.ts')
+  const below = found(comment, /\|\n\n(.*)$/s, 'paragraph below the table in lib/base/errors.ts').trim()
   return { rows: [head, ...rows], below }
 }
 
 function refusals() {
   const section = found(read('docs/protocol.md'), /^## What is refused\n(.*?)^## /ms, 'section "What is refused" in docs/protocol.md')
-  const codes = codesOf(read('lib/gossip/replica/acceptance.ts'), 'RefusalCode')
+  const codes = codesOf(read('lib/protocol/replica/acceptance.ts'), 'RefusalCode')
   return rowsOf(section, codes, 'the table of refusals in docs/protocol.md').map((row, i) => {
     const remedy = remedies[codes[i]]
     if (remedy === undefined) throw new Error(`scripts/errors-doc.mjs does not say what to do about \`${codes[i]}\`.`)
@@ -107,7 +107,7 @@ function main([mode, file = `${root}docs/errors.md`]) {
   if (mode === undefined) return writeFileSync(file, page())
   if (mode !== '--check') throw new Error(`there is no option ${mode}; there is --check.`)
   if (readFileSync(file, 'utf8') === page()) return
-  console.error(`${file} is not what lib/errors.ts and docs/protocol.md say; run: node scripts/errors-doc.mjs`)
+  console.error(`${file} is not what lib/base/errors.ts and docs/protocol.md say; run: node scripts/errors-doc.mjs`)
   process.exitCode = 1
 }
 

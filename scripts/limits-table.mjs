@@ -1,5 +1,5 @@
 /**
- * Writes the table of limits into docs/limits.md, between its two markers, from lib/limits.ts: names and reasons from the comments of
+ * Writes the table of limits into docs/limits.md, between its two markers, from lib/base/limits.ts: names and reasons from the comments of
  * `Limits`, defaults from the object that the store uses.
  *
  *     node --import tsx scripts/limits-table.mjs                  writes it
@@ -7,14 +7,14 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { limits } from '../lib/limits.ts'
+import { limits } from '../lib/base/limits.ts'
 import { renewed } from './page.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** The comment above each bound of the interface, on one line. */
 function reasons() {
-  const source = readFileSync(`${root}lib/limits.ts`, 'utf8')
+  const source = readFileSync(`${root}lib/base/limits.ts`, 'utf8')
   const body = /export interface Limits \{\n(.*?)\n\}/s.exec(source)?.[1] ?? ''
   return new Map([...body.matchAll(/\/\*\*(.*?)\*\/\s*(\w+): number/gs)].map(([, text, name]) => [name, oneLine(text)]))
 }
@@ -27,7 +27,7 @@ function table() {
   const known = reasons()
   const rows = Object.entries(limits).map(([name, value]) => {
     const reason = known.get(name)
-    if (reason === undefined) throw new Error(`lib/limits.ts says nothing about ${name}.`)
+    if (reason === undefined) throw new Error(`lib/base/limits.ts says nothing about ${name}.`)
     return `| \`${name}\` | ${value.toLocaleString('en-US')} | ${reason.replaceAll('|', '\\|')} |`
   })
   return ['| limit | default | |', '|---|---:|---|', ...rows].join('\n')
@@ -41,6 +41,6 @@ if (mode === undefined) {
 } else if (mode !== '--check') {
   throw new Error(`there is no option ${mode}; there is --check.`)
 } else if (page !== right) {
-  console.error(`the table of limits in ${file} is not that of lib/limits.ts; run: node --import tsx scripts/limits-table.mjs`)
+  console.error(`the table of limits in ${file} is not that of lib/base/limits.ts; run: node --import tsx scripts/limits-table.mjs`)
   process.exitCode = 1
 }

@@ -16,11 +16,11 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const tolerance = 0.1
 
 /** The sources of the names that do not come from `pull-gossip/browser`. */
-const sources = { register: 'store/kinds', set: 'store/kinds', createClient: 'client/index' }
+const sources = { register: 'host/store/handles/index', set: 'host/store/handles/index', createClient: 'client/index' }
 
 /** The size of a bundle that exports these names, in bytes. */
 async function sizeOf(names) {
-  const contents = names.map((name) => `export { ${name} } from './lib/${sources[name] ?? 'node/browser'}.js'\n`).join('')
+  const contents = names.map((name) => `export { ${name} } from './lib/${sources[name] ?? 'node/browser/index'}.js'\n`).join('')
   const { outputFiles: [page] } = await build({
     stdin: { contents, resolveDir: root, loader: 'ts' }, absWorkingDir: root, platform: 'browser', format: 'esm', target: 'es2022',
     bundle: true, minify: true, write: false

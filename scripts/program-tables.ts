@@ -2,8 +2,8 @@
  * Lists the flags and metrics of the program, and formats them as tables for the docs.
  */
 import type { Command } from 'commander'
-import { Host } from '../lib/cli/host-endpoints.js'
-import { programOf } from '../lib/cli/program.js'
+import { Host } from '../program/host/endpoints.js'
+import { programOf } from '../program/program.js'
 import { createNode } from '../lib/node/index.js'
 
 type Flag = { usage: string; text: string; commands: Set<string> }

@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const page = 'lib/cli/page'
+const page = 'program/page'
 const common = { absWorkingDir: root, bundle: true, format: 'esm', metafile: true, legalComments: 'none', logLevel: 'warning' }
 // Names are kept, so that stack traces stay readable. A module that is imported on demand is evaluated on demand.
 const forNode = { ...common, format: 'cjs', platform: 'node', target: 'node20.19', supported: { 'dynamic-import': false }, minifyWhitespace: true, minifySyntax: true }
@@ -22,9 +22,9 @@ export function buildProgram(folder = join(root, 'dist/cli')) {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(join(folder, 'page'), { recursive: true })
   writeFileSync(join(folder, 'package.json'), '{"type":"commonjs"}\n')
-  buildSync({ ...forNode, entryPoints: ['lib/cli/start.ts'], outfile: file, banner: { js: '#!/usr/bin/env node' } })
+  buildSync({ ...forNode, entryPoints: ['program/start.ts'], outfile: file, banner: { js: '#!/usr/bin/env node' } })
   chmodSync(file, 0o755)
-  const program = buildSync({ ...forNode, entryPoints: ['lib/cli/main.ts'], write: false, define: { 'import.meta.url': 'mainUrl' } })
+  const program = buildSync({ ...forNode, entryPoints: ['program/main.ts'], write: false, define: { 'import.meta.url': 'mainUrl' } })
   writeFileSync(join(folder, 'main.js'), scriptOf(program.outputFiles[0].text))
   const script = buildSync({
     ...common, entryPoints: [`${page}/page.tsx`], outfile: join(folder, 'page/page.js'), platform: 'browser', target: 'es2022', minify: true,
@@ -36,7 +36,7 @@ export function buildProgram(folder = join(root, 'dist/cli')) {
   return file
 }
 
-/** Wraps the bundle in the function that lib/cli/start.ts calls. The first line is its hash, for the code cache. */
+/** Wraps the bundle in the function that program/start.ts calls. The first line is its hash, for the code cache. */
 function scriptOf(code) {
   const hash = createHash('sha256').update(code).digest('hex')
   return `// ${hash}\n(function (require, __filename) { 'use strict'; const mainUrl = require('node:url').pathToFileURL(__filename).href\n${code}})\n`

@@ -10,7 +10,7 @@
 import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { simulate, VirtualClock } from '../lib/sim/index.js'
-import { behaviours, siegeOf, type Behaviour } from './attack/sybils.js'
+import { behaviours, siegeOf, type Behaviour } from './host/attack/sybils.js'
 import { checkedNetwork } from './sim/checked.js'
 import { mortalHistory } from './sim/mortal.js'
 import { runSchedule } from './sim/schedule.js'
@@ -69,7 +69,7 @@ function sybils(seed: number): string[] {
 const million = { FUZZ: '1000000' }
 
 const sorts: readonly Sort[] = [
-  { name: 'frames gone wrong, a million each', share: 1, faults: (seed) => file('test/gossip/sync/fuzz.test.ts', { ...million, SEED: String(seed) }), replay: (seed) => `FUZZ=1000000 SEED=${seed} node --import tsx test/gossip/sync/fuzz.test.ts` },
+  { name: 'frames gone wrong, a million each', share: 1, faults: (seed) => file('test/protocol/sync/fuzz.test.ts', { ...million, SEED: String(seed) }), replay: (seed) => `FUZZ=1000000 SEED=${seed} node --import tsx test/protocol/sync/fuzz.test.ts` },
   { name: 'histories', share: 1, faults: (seed) => runSchedule(seed).faults, replay: (seed) => `npm run sim -- --seed ${seed}` },
   { name: 'histories of all kinds', share: 2, faults: (seed) => runSchedule(seed, { kinds: true }).faults, replay: (seed) => `npm run sim -- --kinds --seed ${seed}` },
   { name: 'histories with three ranges', share: 1, faults: (seed) => runSchedule(seed, { rangesMax: 3 }).faults, replay: (seed) => `npm run sim -- --ranges 3 --seed ${seed}` },
@@ -77,11 +77,11 @@ const sorts: readonly Sort[] = [
   { name: 'histories with thieves', share: 1, faults: theftHistory, replay: (seed) => `npm run sim -- --history theft --seed ${seed}` },
   { name: 'networks in which everything fails', share: 4, faults: (seed) => checkedNetwork(seed), replay: (seed) => `npm run sim -- --history network --seed ${seed}` },
   { name: 'sieges by every kind of foe', share: 2, faults: (seed) => file('test/sim/foe.test.ts', { SEED: String(seed) }), replay: (seed) => `SEED=${seed} node --import tsx test/sim/foe.test.ts` },
-  { name: 'sessions gone wrong over sockets, five thousand each', share: 1, faults: (seed) => file('test/attack/fuzz.test.ts', { FUZZ: '5000', SEED: String(seed) }), replay: (seed) => `FUZZ=5000 SEED=${seed} node --import tsx test/attack/fuzz.test.ts` },
+  { name: 'sessions gone wrong over sockets, five thousand each', share: 1, faults: (seed) => file('test/host/attack/fuzz.test.ts', { FUZZ: '5000', SEED: String(seed) }), replay: (seed) => `FUZZ=5000 SEED=${seed} node --import tsx test/host/attack/fuzz.test.ts` },
   { name: '4,000 sybils around 200 hosts', share: 1, faults: sybils, replay: (seed) => `npm run sybils -- --seed ${seed}` },
-  { name: 'three hosts with journals, killed a hundred times', share: 1, faults: (seed) => file('test/kill/kill.test.ts', { KILLS: '100', SEED: String(seed) }), replay: (seed) => `KILLS=100 SEED=${seed} node --import tsx test/kill/kill.test.ts` },
-  { name: 'hosts with journals in virtual time', share: 1, faults: (seed) => file('test/gossip/persistence/journaled.test.ts', { HISTORIES: '300', SEED: String(seed) }), replay: (seed) => `HISTORIES=300 SEED=${seed} node --import tsx test/gossip/persistence/journaled.test.ts` },
-  { name: 'models of the kinds', share: 1, faults: (seed) => file('test/kinds/model.test.ts', { SEED: String(seed) }), replay: (seed) => `SEED=${seed} node --import tsx test/kinds/model.test.ts` },
+  { name: 'three hosts with journals, killed a hundred times', share: 1, faults: (seed) => file('test/journal/kill/kill.test.ts', { KILLS: '100', SEED: String(seed) }), replay: (seed) => `KILLS=100 SEED=${seed} node --import tsx test/journal/kill/kill.test.ts` },
+  { name: 'hosts with journals in virtual time', share: 1, faults: (seed) => file('test/protocol/persistence/journaled.test.ts', { HISTORIES: '300', SEED: String(seed) }), replay: (seed) => `HISTORIES=300 SEED=${seed} node --import tsx test/protocol/persistence/journaled.test.ts` },
+  { name: 'models of the kinds', share: 1, faults: (seed) => file('test/protocol/kinds/model.test.ts', { SEED: String(seed) }), replay: (seed) => `SEED=${seed} node --import tsx test/protocol/kinds/model.test.ts` },
   { name: 'networks of a thousand hosts', share: 1, faults: thousand, replay: (seed) => `npm run sim -- --hosts 1000 --seconds 2 --seed ${seed}` }
 ]
 

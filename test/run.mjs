@@ -11,7 +11,7 @@
  *     npm run test:seeds            only the files that play random histories, and all of those
  *
  * The package is built, packed and installed once; tests of the program run what was installed. Output is shown only where something failed
- * (test/tap.mjs says what a failure is). The last lines sum up, and name what this machine could not try.
+ * (test/runner/tap.mjs says what a failure is). The last lines sum up, and name what this machine could not try.
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -19,9 +19,9 @@ import { constants, setPriority, tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { engine } from '../scripts/engine.mjs'
-import { compile, remove, traced } from './compiled.mjs'
-import { cleanEnv, install, pack } from './package.mjs'
-import { begins, readAlone, readTogether, reason } from './tap.mjs'
+import { compile, remove, traced } from './runner/compiled.mjs'
+import { cleanEnv, install, pack } from './support/package.mjs'
+import { begins, readAlone, readTogether, reason } from './runner/tap.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 /** Time limit of each file and step. */
@@ -57,7 +57,7 @@ const aloneFiles = ['attack/memory', 'blue-rings', 'transport'].map(pathOf)
 const env = { ...cleanEnv }
 // The Go compilers end before their heap is large, so they can collect garbage less often.
 env.GOGC = '400'
-// Node 20 reads these certificates at each start, which makes the start 50 % slower. Only npm needs them (test/package.mjs).
+// Node 20 reads these certificates at each start, which makes the start 50 % slower. Only npm needs them (test/support/package.mjs).
 env.NPM_CERTIFICATES = env.NODE_EXTRA_CA_CERTS ?? ''
 delete env.NODE_EXTRA_CA_CERTS
 const options = ['--only-tests', '--all-seeds', '--other-seeds']
@@ -79,7 +79,7 @@ function file(name) {
 
 /** Files that share a process. */
 function together(names) {
-  return { names, command: process.execPath, args: [...engine, 'test/together.mjs', ...names], shell: false, read: readTogether }
+  return { names, command: process.execPath, args: [...engine, 'test/runner/together.mjs', ...names], shell: false, read: readTogether }
 }
 
 /** Finds a test file by the end of its path. */

@@ -12,8 +12,8 @@ const folder = fileURLToPath(new URL('..', import.meta.url))
 /** The code of each page. It keeps what it imports, so that nothing of that is left out. */
 const pages = {
   'ours, a client': "import { createClient } from '../dist/esm/lib/client/index.js'; globalThis.kept = [createClient]",
-  'ours, a store of counters': "import { createSmallStore } from '../dist/esm/lib/store/small.js'; globalThis.kept = [createSmallStore]",
-  'ours, a node': "import { createNode } from '../dist/esm/lib/node/browser.js'; globalThis.kept = [createNode]",
+  'ours, a store of counters': "import { createSmallStore } from '../dist/esm/lib/host/store/create-small.js'; globalThis.kept = [createSmallStore]",
+  'ours, a node': "import { createNode } from '../dist/esm/lib/node/browser/index.js'; globalThis.kept = [createNode]",
   'ours, a store with everything': "import { createStore } from '../dist/esm/index.js'; globalThis.kept = [createStore]",
   'yjs with y-websocket': "import { Doc } from 'yjs'; import { WebsocketProvider } from 'y-websocket'; globalThis.kept = [Doc, WebsocketProvider]",
   'socket.io-client': "import { io } from 'socket.io-client'; globalThis.kept = [io]"

@@ -5,7 +5,7 @@
  * in, as for all rivals.
  */
 import type * as Main from '../../index.js'
-import type * as Codec from '../../lib/wire/codec.js'
+import type * as Codec from '../../lib/protocol/wire/codec.js'
 import type * as Tcp from '../../lib/transport/tcp.js'
 import { built } from '../built.js'
 import { nowNs, type System } from '../system.js'

@@ -18,7 +18,7 @@ const users = new Set([...writers, 'cid'])
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 // In a project of yours the package is installed, and needs no alias.
-const alias = { 'pull-gossip/browser': here('../../lib/node/browser.ts'), 'pull-gossip/kinds': here('../../lib/store/kinds.ts') }
+const alias = { 'pull-gossip/browser': here('../../lib/node/browser/index.ts'), 'pull-gossip/kinds': here('../../lib/host/store/handles/index.ts') }
 const { outputFiles } = await build({
   entryPoints: ['page.js', 'worker.js', 'offline.js'].map(here), outdir: here('.'), alias, bundle: true, minify: true, format: 'esm', target: 'es2022', write: false
 })

@@ -10,7 +10,7 @@ const pull = require('pull-stream')
 const toPull = require('stream-to-pull-stream')
 // As installed: require('pull-gossip') and require('pull-gossip/codec').
 const { createStore } = require('../../index.ts')
-const { doubleline } = require('../../lib/stream/codec.ts')
+const { doubleline } = require('../../lib/protocol/wire/index.ts')
 
 const topic = Buffer.alloc(32, 'calls')
 

@@ -8,7 +8,7 @@ import { createRequire } from 'node:module'
 import pull from 'pull-stream'
 // As installed: 'pull-gossip' and 'pull-gossip/codec'.
 import { createStore } from '../../index.ts'
-import { doubleline } from '../../lib/stream/codec.ts'
+import { doubleline } from '../../lib/protocol/wire/index.ts'
 
 const require = createRequire(import.meta.url)
 const MultiServer = require('multiserver')

@@ -1,12 +1,12 @@
 /**
  * Public API of pull-gossip/client.
  */
-import { realTime } from '../stream/time.js'
-import { Client, type ClientOptions } from './client.js'
+import { realTime } from '../base/time.js'
+import { Client, type ClientOptions } from './page/client.js'
 
-export type { Client, ClientEvents, ClientOptions, ListOptions, Status, WaitOptions } from './client.js'
-export type { Write } from './outbox.js'
-export type { Counter, Reading, Register, Value } from './values.js'
+export type { Client, ClientEvents, ClientOptions, ListOptions, Status, WaitOptions } from './page/client.js'
+export type { Write } from './page/outbox.js'
+export type { Counter, Reading, Register, Value } from './page/values.js'
 
 /**
  * Creates a client, which has no store: its server reads and writes for it.

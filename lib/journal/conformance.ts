@@ -1,8 +1,8 @@
 /**
  * Conformance suite for journals. Run it on a journal of your own: it describes each broken rule.
  */
-import { isGossipError } from '../errors.js'
-import type { Entry, Journal } from '../gossip/persistence/journal.js'
+import { isGossipError } from '../base/errors.js'
+import type { Entry, Journal } from '../protocol/persistence/journal.js'
 
 /** A storage location, empty at first. The suite closes each journal before the next `open`. */
 export type JournalSubject = { open(): Promise<Journal> }

@@ -2,23 +2,23 @@
  * Public API of `pull-gossip/journal`: journals in files.
  */
 import { resolve } from 'node:path'
-import { GossipError, isGossipError, shown, wrongOption } from '../errors.js'
-import type { Durable, Journal } from '../gossip/persistence/journal.js'
-import { withLimits } from '../limits.js'
-import type { GivenLimits } from '../limits.js'
-import { checkKeys } from '../core/options.js'
-import { realTime } from '../stream/time.js'
-import { FileJournal } from './file.js'
-import { Folder, makeFolder } from './folder.js'
-import { Lock } from './lock.js'
-import { bootOf } from './owner.js'
+import { GossipError, isGossipError, shown, wrongOption } from '../base/errors.js'
+import type { Durable, Journal } from '../protocol/persistence/journal.js'
+import { withLimits } from '../base/limits.js'
+import type { GivenLimits } from '../base/limits.js'
+import { checkKeys } from '../host/core/options.js'
+import { realTime } from '../base/time.js'
+import { FileJournal } from './file/file.js'
+import { Folder, makeFolder } from './file/folder.js'
+import { Lock } from './file/lock.js'
+import { bootOf } from './file/owner.js'
 import { remedyOf } from './remedy.js'
 
-export { check } from './check.js'
-export type { Checked } from './check.js'
+export { check } from './file/check.js'
+export type { Checked } from './file/check.js'
 export { journalFaults } from './conformance.js'
 export type { JournalSubject } from './conformance.js'
-export type { Done, Durable, Entry, Journal, Source } from '../gossip/persistence/journal.js'
+export type { Done, Durable, Entry, Journal, Source } from '../protocol/persistence/journal.js'
 
 export type JournalOptions = {
   /**

@@ -2,8 +2,8 @@
  * Code that file and Level journals share: a queue that runs one operation at a time, and two
  * checks at the start.
  */
-import { GossipError } from '../errors.js'
-import type { Done, Durable, Journal } from '../gossip/persistence/journal.js'
+import { GossipError } from '../base/errors.js'
+import type { Done, Durable, Journal } from '../protocol/persistence/journal.js'
 
 export class SerialQueue {
   isClosed = false

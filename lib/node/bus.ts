@@ -2,22 +2,22 @@
  * Implements a bus that listens and dials: a `Bus` that uses the links of its own node. The API
  * follows the npm package `verbose`.
  */
-import { Bus } from '../bus/bus.js'
-import type { AnyEvents, EventMap } from '../bus/bus.js'
-import { busFactory, coreOptions } from '../bus/options.js'
-import type { BusOptions, HearOptions } from '../bus/options.js'
-import { checkOptions, hostOf, type Rules } from '../core/options.js'
-import { GossipError, misuse, shown } from '../errors.js'
-import { isObject } from '../json.js'
-import { limits as defaults } from '../limits.js'
+import { Bus } from '../host/bus/bus.js'
+import type { AnyEvents, EventMap } from '../host/bus/bus.js'
+import { busFactory, coreOptions } from '../host/bus/options.js'
+import type { BusOptions, HearOptions } from '../host/bus/options.js'
+import { checkOptions, hostOf, type Rules } from '../host/core/options.js'
+import { GossipError, misuse, shown } from '../base/errors.js'
+import { isObject } from '../base/json.js'
+import { limits as defaults } from '../base/limits.js'
 import { tcp } from '../transport/tcp.js'
 import type { OwnTransport, Transport } from '../transport/transport.js'
 import { writeIp } from '../transport/uri.js'
 import { nodePlatform } from './create.js'
-import { LinkWarnings } from './link-warnings.js'
+import { LinkWarnings } from './links/link-warnings.js'
 import { GossipNode } from './node.js'
 import type { NodeOptions } from './options.js'
-import type { NodePeer } from './peers.js'
+import type { NodePeer } from './links/peers.js'
 
 /** The options of `createBus` from `pull-gossip/node`: those of a bus, and its transport. */
 export type NodeBusOptions = Omit<BusOptions, 'journal'> & Pick<NodeOptions, 'journal'> & {

@@ -1,12 +1,12 @@
 /**
  * Lets a node serve clients: connects a `ClientServer` with the node's links and events.
  */
-import { ClientServer } from '../client-server/server.js'
-import { passingChannel } from '../client/protocol.js'
-import { isGossipError } from '../errors.js'
-import type { Store } from '../store/store.js'
-import { mismatchOf } from './link-refusals.js'
-import type { Messenger } from './messenger.js'
+import { ClientServer } from '../client/server/server.js'
+import { passingChannel } from '../protocol/wire/client-messages.js'
+import { isGossipError } from '../base/errors.js'
+import type { Store } from '../host/store/store.js'
+import { mismatchOf } from './links/link-refusals.js'
+import type { Messenger } from './packets/messenger.js'
 import type { Platform } from './options.js'
 
 export function clientServerOf(node: Messenger, store: Store, platform: Platform, random?: () => number): ClientServer {

@@ -1,15 +1,15 @@
 /**
  * Creates nodes in Node.js, with TCP, Unix sockets, WebSockets and journals in folders.
  */
-import type { AnyEvents, EventMap } from '../bus/bus.js'
-import { misuse } from '../errors.js'
+import type { AnyEvents, EventMap } from '../host/bus/bus.js'
+import { misuse } from '../base/errors.js'
 import { journalIn } from '../journal/index.js'
 import { tcp } from '../transport/tcp.js'
 import type { Transport } from '../transport/transport.js'
 import { unix } from '../transport/unix.js'
 import { readAddress } from '../transport/uri.js'
 import { ws } from '../transport/ws.js'
-import { Mesh } from './mesh.js'
+import { Mesh } from './mesh/mesh.js'
 import type { GossipNode } from './node.js'
 import type { NodeOptions, Platform } from './options.js'
 import { ProcessNode } from './process-node.js'

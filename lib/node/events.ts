@@ -3,11 +3,11 @@
  *
  * A host is "kept" if the node stays connected to it, after `connect` or `keep`.
  */
-import type { Events } from '../emitter.js'
-import type { GossipError } from '../errors.js'
-import type { Json } from '../json.js'
-import type { Mismatch, RefusalReason } from './link-refusals.js'
-import type { MemberUpdate, MeshProblem } from './members.js'
+import type { Events } from '../base/emitter.js'
+import type { GossipError } from '../base/errors.js'
+import type { Json } from '../base/json.js'
+import type { Mismatch, RefusalReason } from './links/link-refusals.js'
+import type { MemberUpdate, MeshProblem } from './mesh/members.js'
 
 /** The events of a node. In a listener, `this` is the node. */
 export type NodeEvents = Events & {

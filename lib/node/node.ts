@@ -1,27 +1,27 @@
 /**
  * Implements a node: a store that listens, dials, reconnects and carries packets.
  *
- * `lib/dial` decides about links without IO, and `links.ts` performs its actions. The API follows
+ * `protocol/dial` decides about links without IO, and `links.ts` performs its actions. The API follows
  * the npm package `masterless`.
  *
  * To "keep" a host means to stay connected to it: the node dials it whenever it has no link.
  */
-import { Bus, type AnyEvents, type EventMap } from '../bus/bus.js'
-import type { Core } from '../core/core.js'
-import { check, checkOptions, flag, hostName, leaves, span, text } from '../core/options.js'
-import { Waiters } from '../core/wait.js'
-import { closedError, GossipError, misuse } from '../errors.js'
-import { skewedRegisters } from '../store/skewed-registers.js'
-import { createStore, type Store } from '../store/store.js'
-import { Links } from './links.js'
-import { Listening } from './listening.js'
-import type { Member, NodeMesh } from './members.js'
-import { Messenger } from './messenger.js'
+import { Bus, type AnyEvents, type EventMap } from '../host/bus/bus.js'
+import type { Core } from '../host/core/core.js'
+import { check, checkOptions, flag, hostName, leaves, span, text } from '../host/core/options.js'
+import { Waiters } from '../base/wait.js'
+import { closedError, GossipError, misuse } from '../base/errors.js'
+import { skewedRegisters } from '../host/store/handles/skewed-registers.js'
+import { createStore, type Store } from '../host/store/store.js'
+import { Links } from './links/links.js'
+import { Listening } from './links/listening.js'
+import type { Member, NodeMesh } from './mesh/members.js'
+import { Messenger } from './packets/messenger.js'
 import { nodeOptions, openCore, tooManyKept, type NodeOptions, type Platform } from './options.js'
-import { PacketQueues } from './packet-queues.js'
-import { peersOf, type NodePeer } from './peers.js'
-import { Questions } from './questions.js'
-import type { Transports } from './transports.js'
+import { PacketQueues } from './packets/packet-queues.js'
+import { peersOf, type NodePeer } from './links/peers.js'
+import { Questions } from './packets/questions.js'
+import type { Transports } from './links/transports.js'
 
 export type { NodePeer }
 
@@ -213,7 +213,7 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
     this.cancelOnWake?.()
     const cancelTimeout = this.core.time.after(this.core.limits.closeMs, () => this.links.open.destroy())
     // `end` needs the kept hosts and their version vectors, which `links.close` discards.
-    const [hosts, { absent }] = [this.core.everyone(), this.core.gossip.sessions]
+    const [hosts, { absent }] = [this.core.everyone(), this.core.replica.sessions]
     this.links.close()
     try {
       await this.core.end(leave, hosts, absent)

@@ -1,21 +1,21 @@
 /**
  * Defines and validates the options of a node, and opens its core.
  */
-import type { Core } from '../core/core.js'
-import { createCore } from '../core/create.js'
-import type { Membership } from '../core/membership.js'
-import { checkOptions, flag, type CoreOptions, type Rule, type Rules } from '../core/options.js'
-import { GossipError, misuse } from '../errors.js'
-import type { Journal } from '../gossip/persistence/journal.js'
-import { isObject } from '../json.js'
-import { uriBytesMax, urisMax, withLimits, type GivenLimits, type Limits } from '../limits.js'
-import { exceeds } from '../log/text.js'
-import { storeFactory, type NameOptions } from '../store/options.js'
+import type { Core } from '../host/core/core.js'
+import { createCore } from '../host/core/create.js'
+import type { Membership } from '../host/members/membership.js'
+import { checkOptions, flag, type CoreOptions, type Rule, type Rules } from '../host/core/options.js'
+import { GossipError, misuse } from '../base/errors.js'
+import type { Journal } from '../protocol/persistence/journal.js'
+import { isObject } from '../base/json.js'
+import { uriBytesMax, urisMax, withLimits, type GivenLimits, type Limits } from '../base/limits.js'
+import { exceeds } from '../base/utf8.js'
+import { storeFactory, type NameOptions } from '../host/store/options.js'
 import { withoutSecrets } from '../transport/secrets.js'
 import type { OwnTransport, Transport } from '../transport/transport.js'
-import type { Links } from './links.js'
-import type { NodeMesh } from './members.js'
-import { Transports } from './transports.js'
+import type { Links } from './links/links.js'
+import type { NodeMesh } from './mesh/members.js'
+import { Transports } from './links/transports.js'
 
 /** The options of `createNode`: those of `createStore`, and where to listen and to dial. */
 export type NodeOptions = Omit<CoreOptions, 'journal'> & NameOptions & {

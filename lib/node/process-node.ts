@@ -2,12 +2,12 @@
  * Extends a node for Node.js, so that it says why a host cannot be reached. The reasons appear in
  * the timeout error of `ready`, and in process warnings.
  */
-import type { AnyEvents, EventMap } from '../bus/bus.js'
-import { GossipError, isGossipError } from '../errors.js'
-import { BoundedMap } from '../limits/bounded-map.js'
+import type { AnyEvents, EventMap } from '../host/bus/bus.js'
+import { GossipError, isGossipError } from '../base/errors.js'
+import { BoundedMap } from '../base/bounded-map.js'
 import { clientServerOf } from './clients.js'
 import type { NodeEvents } from './events.js'
-import { LinkWarnings } from './link-warnings.js'
+import { LinkWarnings } from './links/link-warnings.js'
 import { GossipNode } from './node.js'
 import type { NodeOptions, Platform } from './options.js'
 

@@ -2,7 +2,7 @@
  * Validates the simulator's numeric options. A wrong value could otherwise produce a run that looks
  * correct.
  */
-import { GossipError, shown } from '../errors.js'
+import { GossipError, shown } from '../base/errors.js'
 
 /** @throws GossipError `ERR_OPTION` unless `value` is a number from `low` to `high`. */
 export function checkNumber(name: string, value: unknown, low: number, high: number, whole = false): number {

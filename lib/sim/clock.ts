@@ -4,9 +4,9 @@
  * Callbacks passed to `soon` run before time advances. Timers run in the order of their deadlines,
  * and in the order of creation if deadlines are equal. So a program always runs the same way.
  */
-import { Deadlines } from '../log/deadlines.js'
-import type { Due } from '../log/deadlines.js'
-import type { Time } from '../stream/time.js'
+import { Deadlines } from '../base/deadline-heap.js'
+import type { Due } from '../base/deadline-heap.js'
+import type { Time } from '../base/time.js'
 import { checkNumber } from './check-number.js'
 
 type Timer = Due & { order: number; run: () => void }

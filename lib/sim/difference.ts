@@ -1,10 +1,10 @@
 /**
  * Finds and describes the cells in which the hosts of a network differ.
  */
-import { eventKind } from '../kinds/event.js'
-import type { Change } from '../log/change.js'
-import { latest, momentOf } from '../log/expire.js'
-import type { Expire } from '../log/expire.js'
+import { eventKind } from '../protocol/kinds/event.js'
+import type { Change } from '../protocol/log/change.js'
+import { latest, momentOf } from '../protocol/log/expire-time.js'
+import type { Expire } from '../protocol/log/expire-time.js'
 import { replicaOf } from './checks/check.js'
 import type { SimHost } from './host.js'
 import type { Network } from './network.js'

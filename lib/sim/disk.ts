@@ -6,7 +6,7 @@
  * file has its synced data and a part of the later writes. Whole blocks of that part may be
  * missing.
  */
-import type { Disk, DiskFile, DiskReader } from '../journal/disk.js'
+import type { Disk, DiskFile, DiskReader } from '../journal/file/disk.js'
 import type { Chance } from './chance.js'
 
 const blockBytes = 512

@@ -5,9 +5,9 @@
  * same holds after a failed write, until the next write succeeds. After a power loss, only synced
  * data is guaranteed.
  */
-import { GossipError } from '../errors.js'
-import type { Done, Durable, Entry, Journal, Source } from '../gossip/persistence/journal.js'
-import type { Time } from '../stream/time.js'
+import { GossipError } from '../base/errors.js'
+import type { Done, Durable, Entry, Journal, Source } from '../protocol/persistence/journal.js'
+import type { Time } from '../base/time.js'
 import type { Chance } from './chance.js'
 
 /** Options of a simulated journal. */

@@ -1,11 +1,11 @@
 /**
  * A simulated link between two hosts. It reconnects after a lost connection, unless it was cut.
  */
-import { GossipError } from '../errors.js'
-import type { Source } from '../pull.js'
-import { checkKeys, type StreamOptions } from '../core/options.js'
-import { doubleline } from '../wire/codec.js'
-import type { Frame } from '../wire/message.js'
+import { GossipError } from '../base/errors.js'
+import type { Source } from '../base/pull.js'
+import { checkKeys, type StreamOptions } from '../host/core/options.js'
+import { doubleline } from '../protocol/wire/codec.js'
+import type { Frame } from '../protocol/wire/message.js'
 import type { Chance } from './chance.js'
 import { checkNumber } from './check-number.js'
 import type { VirtualClock } from './clock.js'

@@ -4,13 +4,13 @@
  * Connections have latency and can fail. The same seed and the same calls produce the same run, and
  * `trace` is its hash. `watch` observes all events.
  */
-import type { Gap } from '../gossip/events/readers.js'
-import { GossipError, shown } from '../errors.js'
-import type { Json } from '../json.js'
-import { checkKeys } from '../core/options.js'
-import { sha256 } from '../log/sha256.js'
-import type { ChangeView } from '../store/reader.js'
-import type { Store } from '../store/store.js'
+import type { Gap } from '../protocol/events/topic-readers.js'
+import { GossipError, shown } from '../base/errors.js'
+import type { Json } from '../base/json.js'
+import { checkKeys } from '../host/core/options.js'
+import { sha256 } from '../base/sha256.js'
+import type { ChangeView } from '../host/store/changes.js'
+import type { Store } from '../host/store/store.js'
 import { Chance } from './chance.js'
 import { checkNumber } from './check-number.js'
 import { VirtualClock } from './clock.js'

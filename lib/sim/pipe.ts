@@ -3,8 +3,8 @@
  *
  * When the connection breaks, all bytes in transit are lost.
  */
-import { secondRead } from '../errors.js'
-import type { Abort, Source, SourceCallback } from '../pull.js'
+import { secondRead } from '../base/errors.js'
+import type { Abort, Source, SourceCallback } from '../base/pull.js'
 import type { VirtualClock } from './clock.js'
 
 /** The latency, bandwidth and window of a pipe. */

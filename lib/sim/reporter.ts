@@ -3,9 +3,9 @@
  *
  * A reporter has no effect on the run.
  */
-import { isGossipError } from '../errors.js'
-import type { Store } from '../store/store.js'
-import type { Statistics } from '../core/view.js'
+import { isGossipError } from '../base/errors.js'
+import type { Store } from '../host/store/store.js'
+import type { Statistics } from '../host/core/peer-view.js'
 import { replicaOf } from './checks/check.js'
 import { differ, differencesOf, describeDifference } from './difference.js'
 import { Spreads } from './drawing.js'

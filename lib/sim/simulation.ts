@@ -6,10 +6,10 @@
  * Faults come in periods. After each period all faults are repaired, and writes pause until the
  * hosts agree. So no host is disconnected for longer than `graceMs`, which expiring names require.
  */
-import { GossipError, shown } from '../errors.js'
-import { limits as usual, withLimits } from '../limits.js'
-import type { GivenLimits, Limits } from '../limits.js'
-import { checkKeys } from '../core/options.js'
+import { GossipError, shown } from '../base/errors.js'
+import { limits as usual, withLimits } from '../base/limits.js'
+import type { GivenLimits, Limits } from '../base/limits.js'
+import { checkKeys } from '../host/core/options.js'
 import { checkNumber } from './check-number.js'
 import type { SimHost } from './host.js'
 import type { LinkOptions, Notice, SimLink } from './link.js'

@@ -8,9 +8,9 @@
  *     wait(500)
  *     expect('β', (store) => store.counter('calls').value, 2)
  */
-import { GossipError, shown } from '../errors.js'
-import type { Json } from '../json.js'
-import type { Store } from '../store/store.js'
+import { GossipError, shown } from '../base/errors.js'
+import type { Json } from '../base/json.js'
+import type { Store } from '../host/store/store.js'
 import type { HostOptions, SimHost } from './host.js'
 import type { LinkOptions, Notice, SimLink } from './link.js'
 import { Network } from './network.js'

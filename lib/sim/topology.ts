@@ -1,7 +1,7 @@
 /**
  * Builds common network topologies, as pairs of linked hosts.
  */
-import { GossipError, shown } from '../errors.js'
+import { GossipError, shown } from '../base/errors.js'
 import type { Chance } from './chance.js'
 
 /** The indexes of two linked hosts. */

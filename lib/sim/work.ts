@@ -6,12 +6,12 @@
  * - Names that expire, are extended near their expiry, and are created again.
  * - Names that expire and are never used again.
  */
-import { isGossipError } from '../errors.js'
-import { limits } from '../limits.js'
-import type { Until, WriteOptions } from '../store/handle.js'
-import { budget, distinct, slidingWindow } from '../store/kinds.js'
-import type { AddedKind } from '../core/kinds.js'
-import { checkKeys } from '../core/options.js'
+import { isGossipError } from '../base/errors.js'
+import { limits } from '../base/limits.js'
+import type { Until, WriteOptions } from '../host/store/handles/handle.js'
+import { budget, distinct, slidingWindow } from '../host/store/handles/index.js'
+import type { AddedKind } from '../host/core/known-kinds.js'
+import { checkKeys } from '../host/core/options.js'
 import { Accounts } from './accounts.js'
 import { checkNumber } from './check-number.js'
 import { replicaOf } from './checks/check.js'

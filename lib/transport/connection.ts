@@ -1,8 +1,8 @@
 /**
  * Defines the connection that all transports provide, and its errors.
  */
-import { GossipError } from '../errors.js'
-import type { Duplex } from '../pull.js'
+import { GossipError } from '../base/errors.js'
+import type { Duplex } from '../base/pull.js'
 
 /** An open connection: a duplex stream of bytes, and the identity of the peer. */
 export interface Connection extends Duplex<Uint8Array, Uint8Array | string> {

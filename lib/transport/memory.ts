@@ -3,7 +3,7 @@
  *
  * Each call of `memory()` creates a separate network. Nodes that should connect must share one.
  */
-import { misuse } from '../errors.js'
+import { misuse } from '../base/errors.js'
 import { joined } from './pipe.js'
 import { unreached, type Connection } from './connection.js'
 import type { Transport } from './transport.js'

@@ -3,7 +3,7 @@
  *
  * Such a client never sends a frame delimiter, so the host would wait and report nothing.
  */
-import { GossipError } from '../errors.js'
+import { GossipError } from '../base/errors.js'
 import type { Connection } from './connection.js'
 
 const http = /^(GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|CONNECT|PRI) /

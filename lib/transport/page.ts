@@ -1,7 +1,7 @@
 /**
  * Dials with the browser's WebSocket. A page can dial, but cannot listen.
  */
-import { GossipError, misuse, shown } from '../errors.js'
+import { GossipError, misuse, shown } from '../base/errors.js'
 import type { Connection } from './connection.js'
 import type { Transport } from './transport.js'
 import { opened } from './websocket.js'

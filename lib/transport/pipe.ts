@@ -1,9 +1,9 @@
 /**
  * Joins two in-memory connections. Each reads what the other writes, one chunk at a time.
  */
-import { secondRead, secondSource } from '../errors.js'
-import { encoder } from '../json.js'
-import type { Abort, Sink, Source, SourceCallback } from '../pull.js'
+import { secondRead, secondSource } from '../base/errors.js'
+import { encoder } from '../base/json.js'
+import type { Abort, Sink, Source, SourceCallback } from '../base/pull.js'
 import { broken, type Connection } from './connection.js'
 
 type Bytes = Uint8Array | string

@@ -8,7 +8,7 @@ import type { Agent, IncomingMessage } from 'node:http'
 import { BlockList, isIP } from 'node:net'
 import { unescape } from 'node:querystring'
 import type { Duplex } from 'node:stream'
-import { misuse } from '../errors.js'
+import { misuse } from '../base/errors.js'
 import { http, https, tls } from './builtin.js'
 import { withoutBrackets } from './ip.js'
 

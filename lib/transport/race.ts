@@ -4,7 +4,7 @@
  * Each attempt starts `staggerMs` after the previous one, or as soon as that one fails. No attempt
  * is cancelled until another succeeds, so a slow address is still reached.
  */
-import { isGossipError } from '../errors.js'
+import { isGossipError } from '../base/errors.js'
 import { unreached, type Connection } from './connection.js'
 
 /** The "Connection Attempt Delay" that RFC 8305 recommends. */

@@ -12,9 +12,9 @@
  */
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { GossipError, secondRead, secondSource } from '../errors.js'
-import { limits } from '../limits.js'
-import type { Abort, Sink, Source, SourceCallback } from '../pull.js'
+import { GossipError, secondRead, secondSource } from '../base/errors.js'
+import { limits } from '../base/limits.js'
+import type { Abort, Sink, Source, SourceCallback } from '../base/pull.js'
 import { broken, type Connection } from './connection.js'
 
 /** A duplex stream of bytes. Only a socket has the peer's address. */
@@ -31,7 +31,7 @@ export function duplexOf(socket: Stream): Connection {
       linger ??= setTimeout(() => socket.destroy(), limits.closeMs)
     }
   }
-  const reader = new Reader(socket, done)
+  const reader = new SocketReader(socket, done)
   const writer = new Writer(socket, done)
   const connection: Connection = {
     source: reader.source,
@@ -63,7 +63,7 @@ export function duplexOf(socket: Stream): Connection {
 }
 
 /** Reads incoming bytes on demand. Discards them after an abort. */
-class Reader {
+class SocketReader {
   isOver = false
   /** Whether the source was aborted with an error. The sink then has `closeMs` to finish. */
   hasFailed = false

@@ -6,7 +6,7 @@
  * such as a TLS socket.
  */
 import net, { type AddressInfo } from 'node:net'
-import { GossipError, isGossipError } from '../errors.js'
+import { GossipError, isGossipError } from '../base/errors.js'
 import { opened, overIp, type Lookup } from './ip.js'
 import { unreached, type Connection } from './connection.js'
 import { duplexOf } from './socket.js'

@@ -7,8 +7,8 @@
  */
 import type { X509Certificate } from 'node:crypto'
 import type { Server, TLSSocket } from 'node:tls'
-import { GossipError, misuse, shown } from '../errors.js'
-import { limits } from '../limits.js'
+import { GossipError, misuse, shown } from '../base/errors.js'
+import { limits } from '../base/limits.js'
 import { crypto, tls as tlsOf } from './builtin.js'
 import { boundHandshakes, opened, overIp, type Lookup } from './ip.js'
 import { type Connection } from './connection.js'

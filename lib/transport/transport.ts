@@ -4,7 +4,7 @@
  * A custom transport needs only `listen` and `connect`. `createNode({ transports: { quic: mine }
  * })` uses it for `quic://…`.
  */
-import type { GossipError } from '../errors.js'
+import type { GossipError } from '../base/errors.js'
 import type { Carrier, Connection } from './connection.js'
 
 /** Called with the address of a client that the transport refused, and the reason. */

@@ -1,7 +1,7 @@
 /**
  * Refuses a connection without starting a session.
  */
-import type { Source } from '../pull.js'
+import type { Source } from '../base/pull.js'
 import type { Connection } from './connection.js'
 
 /** Sends only a bye with the reason, and closes the connection. */

@@ -5,7 +5,7 @@
  */
 import { lstatSync, renameSync, rmSync, type Stats } from 'node:fs'
 import net from 'node:net'
-import { misuse, shown } from '../errors.js'
+import { misuse, shown } from '../base/errors.js'
 import { listen, opened, reached } from './ip.js'
 import { duplexOf } from './socket.js'
 import type { Transport } from './transport.js'

@@ -5,7 +5,7 @@
  * short forms that are unambiguous.
  */
 import { isIPv4, isIPv6 } from 'node:net'
-import { GossipError, misuse, shown } from '../errors.js'
+import { GossipError, misuse, shown } from '../base/errors.js'
 
 /** The port of an address that has none. */
 export const portDefault = 4_000

@@ -7,10 +7,10 @@
  * Sending pauses while `bufferedAmount` is high. Receiving pauses only with `ws`. Browsers cannot
  * pause a WebSocket, so incoming messages are queued there until they are read.
  */
-import { GossipError, secondRead, secondSource, sessionError, untold } from '../errors.js'
-import { encoder } from '../json.js'
-import { limits } from '../limits.js'
-import type { Abort, Source, SourceCallback } from '../pull.js'
+import { GossipError, secondRead, secondSource, sessionError, untold } from '../base/errors.js'
+import { encoder } from '../base/json.js'
+import { limits } from '../base/limits.js'
+import type { Abort, Source, SourceCallback } from '../base/pull.js'
 import type { Connection } from './connection.js'
 
 type Bytes = Uint8Array | string
@@ -50,7 +50,7 @@ const messageBytesMax = limits.batchBytes
 export function duplexOf(socket: WebSocketLike): Connection {
   let linger: ReturnType<typeof setTimeout> | undefined
   const writer = new Writer(socket)
-  const reader = new Reader(socket, (reason) => {
+  const reader = new MessageReader(socket, (reason) => {
     // The delay lets the sink send a bye.
     linger = setTimeout(() => {
       // `ws` would wait 30 seconds for a peer that does not answer a close.
@@ -120,7 +120,7 @@ function closeOf(code: number, reason: string): Error {
 }
 
 /** Queues incoming messages until they are read. Discards them after an abort. */
-class Reader {
+class MessageReader {
   readonly #queue: Uint8Array[] = []
   #ended: Abort = null
   #pendingRead: SourceCallback<Uint8Array> | null = null

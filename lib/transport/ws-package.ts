@@ -1,5 +1,5 @@
 /** Loads the package `ws`, which users install themselves. */
-import { GossipError } from '../errors.js'
+import { GossipError } from '../base/errors.js'
 
 /** Defined only in code that webpack has bundled. */
 declare const __webpack_require__: unknown

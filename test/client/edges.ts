@@ -1,8 +1,8 @@
 /**
- * Tests each limit for clients at its value and one above. test/core/edges.test.ts runs these.
+ * Tests each limit for clients at its value and one above. test/host/core/edges.test.ts runs these.
  */
 import type { Test } from 'tape'
-import { told } from '../nodes.js'
+import { told } from '../support/nodes.js'
 import { World } from './world.js'
 
 export const clientEdges: [limit: string, sentence: string, run: (t: Test) => Promise<void>][] = [

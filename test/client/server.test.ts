@@ -2,9 +2,9 @@
  * Tests what a server allows its clients, and how it treats slow and broken ones, in virtual time.
  */
 import test from 'tape'
-import { passingChannel } from '../../lib/client/protocol.js'
-import type { Authorize } from '../../lib/core/authority.js'
-import { told } from '../nodes.js'
+import { passingChannel } from '../../lib/protocol/wire/client-messages.js'
+import type { Authorize } from '../../lib/host/core/authority.js'
+import { told } from '../support/nodes.js'
 import { fakeOf } from './fake-client.js'
 import { sceneOf } from './stories.js'
 import { World, type Server } from './world.js'

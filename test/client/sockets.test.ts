@@ -9,8 +9,8 @@ import { createClient, type Client } from '../../lib/client/index.js'
 import { ws, type GossipNode, type NodeOptions, type WebSocketOptions } from '../../lib/node/index.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Shelf } from '../../lib/sim/journal.js'
-import { realTime } from '../../lib/stream/time.js'
-import { nodeOf, until } from '../nodes.js'
+import { realTime } from '../../lib/base/time.js'
+import { nodeOf, until } from '../support/nodes.js'
 
 const key = 'a key that nobody can guess'
 

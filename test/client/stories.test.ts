@@ -3,11 +3,11 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import test from 'tape'
-import { Rounds } from '../../lib/client-server/rounds.js'
-import { Visits } from '../../lib/client-server/visits.js'
-import { Writes } from '../../lib/client-server/writes.js'
-import { Outbox } from '../../lib/client/outbox.js'
-import { Transactions } from '../../lib/gossip/persistence/transactions.js'
+import { Rounds } from '../../lib/client/server/rounds.js'
+import { Visits } from '../../lib/client/server/visits.js'
+import { Writes } from '../../lib/client/server/writes.js'
+import { WriteOutbox } from '../../lib/client/page/outbox.js'
+import { Transactions } from '../../lib/protocol/persistence/transactions.js'
 import { stories, type Story } from './stories.js'
 
 /** Replaces a method until the returned function is called. */
@@ -16,7 +16,7 @@ function replace<Method>(owner: { prototype: object }, name: string, real: Metho
   return () => void Reflect.set(owner.prototype, name, real)
 }
 
-const [visits, outbox] = [Visits.prototype, Outbox.prototype]
+const [visits, outbox] = [Visits.prototype, WriteOutbox.prototype]
 const noRedo = (): (() => void) => replace(Transactions, 'record', Transactions.prototype.record, () => () => null)
 
 const bugs: [name: string, story: keyof typeof stories, plant: () => () => void][] = [
@@ -31,12 +31,12 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
   ['clients are told before the journal has it', 'keeps a write that it has confirmed when the server is killed at that moment',
     () => replace(Rounds, 'afterJournal', Rounds.prototype['afterJournal'], () => (run) => run(null))],
   ['writes are sent anew to another server', 'counts a write once when a load balancer leads the page to another server',
-    () => replace(Outbox, 'begin', outbox.begin, (real) => function (this: Outbox) {
+    () => replace(WriteOutbox, 'begin', outbox.begin, (real) => function (this: WriteOutbox) {
       for (const one of this.all) delete one.sent
       real.call(this)
     })],
   ['a number is stored after it is sent', 'counts a write once when the page crashes just after it was sent',
-    () => replace(Outbox, 'take', outbox.take, (real) => function (this: Outbox) { return real.call(this, () => true) })],
+    () => replace(WriteOutbox, 'take', outbox.take, (real) => function (this: WriteOutbox) { return real.call(this, () => true) })],
   ['a register is stamped on arrival', 'lets a later value win when a register write of an offline page arrives after it',
     () => replace(Writes, 'apply', Writes.prototype.apply, () => function (this: Writes, write) {
       if (Array.isArray(write)) this['store'].register(write[1]).write(write[3] ?? null)

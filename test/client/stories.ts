@@ -94,7 +94,7 @@ export const stories = {
       const { world, server, page } = scene
       page.client.counter('x').increment()
       await world.run(300)
-      const entries = server.node.core.gossip.writer?.entries() as Generator<readonly [string, string], void>
+      const entries = server.node.core.replica.writer?.entries() as Generator<readonly [string, string], void>
       const early = Array.from({ length: before }, () => entries.next().value).filter((entry) => entry !== undefined)
       page.end.isHeld = true
       page.client.counter('x').increment()

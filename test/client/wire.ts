@@ -1,10 +1,10 @@
 /**
  * Simulates connections in virtual time, as sockets for clients and as connections for servers.
  */
-import { encoder } from '../../lib/json.js'
-import type { Abort, SourceCallback } from '../../lib/pull.js'
-import { pump } from '../../lib/stream/pump.js'
-import type { Time } from '../../lib/stream/time.js'
+import { encoder } from '../../lib/base/json.js'
+import type { Abort, SourceCallback } from '../../lib/base/pull.js'
+import { pump } from '../../lib/base/pump.js'
+import type { Time } from '../../lib/base/time.js'
 import type { Connection } from '../../lib/transport/connection.js'
 
 /** One end of a wire. It receives null when the other end has closed. */

@@ -1,15 +1,15 @@
 /**
  * Runs real clients and real nodes in virtual time. Only sockets, disks and browsers are simulated.
  */
-import { Client, type ClientOptions } from '../../lib/client/client.js'
-import type { ClientSocket, Scope } from '../../lib/client/scope.js'
+import { Client, type ClientOptions } from '../../lib/client/page/client.js'
+import type { ClientSocket, Scope } from '../../lib/client/page/scope.js'
 import { nodePlatform } from '../../lib/node/create.js'
 import type { GossipNode, NodeOptions, Transport } from '../../lib/node/index.js'
 import { ProcessNode } from '../../lib/node/process-node.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { VirtualClock } from '../../lib/sim/clock.js'
 import { Shelf } from '../../lib/sim/journal.js'
-import type { Time } from '../../lib/stream/time.js'
+import type { Time } from '../../lib/base/time.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import { Storage, type User } from './storage.js'
 import { connectionOf, wire, type End, type SimConnection } from './wire.js'

@@ -12,10 +12,10 @@ import {
 } from '../../index.js'
 import { createNode } from '../../lib/node/index.js'
 import { connect, createServer, type Server } from '../../lib/transport/tcp.js'
-import { doubleline } from '../../lib/wire/codec.js'
-import { Clock } from '../clock.js'
-import { deferred, soon } from '../loopback.js'
-import { codeOf, FakePeer, join, storeAt, storesAt } from '../stores.js'
+import { doubleline } from '../../lib/protocol/wire/codec.js'
+import { Clock } from '../support/clock.js'
+import { deferred, soon } from '../support/loopback.js'
+import { codeOf, FakePeer, join, storeAt, storesAt } from '../support/stores.js'
 
 type Run = (t: Test) => void | Promise<void>
 

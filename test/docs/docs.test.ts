@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
 import test from 'tape'
-import { deadlineMs } from '../deadline.js'
-import { freePort } from '../loopback.js'
-import { inThread } from '../thread.js'
+import { deadlineMs } from '../support/deadline.js'
+import { freePort } from '../support/loopback.js'
+import { inThread } from '../support/thread.js'
 import { entries, manifest, pageOf, pages, readme, root } from './pages.js'
 
 type End = { code: number; stdout: string; stderr: string }
@@ -23,14 +23,14 @@ const languages = ['ts', 'sh', 'text']
 
 /** The further languages of each page, and the tests that check them. */
 const checkedElsewhere: Record<string, string[]> = {
-  'docs/browsers.md': ['js', 'html'], // test/page/browser-node.test.ts
+  'docs/browsers.md': ['js', 'html'], // test/system/page/browser-node.test.ts
   'docs/budgets.md': ['js'], // the same
-  'docs/frameworks.md': ['js'], // test/runtimes, React only: the other frameworks take minutes to build
-  'docs/http.md': ['html'], // test/page/reconnects.test.ts
-  'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/cli/operations.test.ts
+  'docs/frameworks.md': ['js'], // test/system/runtimes, React only: the other frameworks take minutes to build
+  'docs/http.md': ['html'], // test/system/page/reconnects.test.ts
+  'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
   'docs/recipes.md': ['python'], // python.test.ts
   'docs/sharing.md': ['js'], // sharing.test.ts
-  'docs/without-redis.md': ['js', 'jsx'] // test/plugs/without-redis.test.ts, test/runtimes
+  'docs/without-redis.md': ['js', 'jsx'] // test/system/adapters/without-redis.test.ts, test/system/runtimes
 }
 
 /** One wrong line for each entry: the compiler must find the entry's types. */
@@ -105,13 +105,13 @@ programs.forEach(({ text, heading }, i) => {
 
 test('the README names the commands to start and to test', (t) => {
   const commands = readme.blocks.filter(({ language }) => language === 'sh').flatMap(({ text }) => text.trim().split('\n'))
-  // Those of the program are run by test/docs/program-doc.test.ts, and the package is installed by test/repository/installed.test.ts.
+  // Those of the program are run by test/docs/program-doc.test.ts, and the package is installed by test/release/installed.test.ts.
   t.deepEqual(commands.filter((command) => !/^(pull-gossip|npm install) /.test(command)), ['npm ci && npm start', 'npm ci && npm test'])
   t.ok(manifest.scripts['start'] !== undefined && manifest.scripts['test'] !== undefined, 'and are there')
   t.end()
 })
 
-test('the table of limits matches lib/limits.ts, and the check fails when it does not', async (t) => {
+test('the table of limits matches lib/base/limits.ts, and the check fails when it does not', async (t) => {
   const check = (file: string): Promise<End> => node(root, '--import', 'tsx', 'scripts/limits-table.mjs', '--check', file)
   t.deepEqual(await check(`${root}docs/limits.md`), { code: 0, stdout: '', stderr: '' })
   const other = join(folder, 'limits.md')

@@ -2,7 +2,7 @@
  * Tests that each example runs on its own, prints the expected output, and exits by itself.
  */
 import test, { type Test } from 'tape'
-import { Program } from '../program.js'
+import { Program } from '../support/program.js'
 
 /** Runs to the end, and gives what was written, if all went well. */
 async function output(t: Test, program: Program): Promise<string> {

@@ -4,7 +4,7 @@
  */
 import test from 'tape'
 import { createNode, type GossipNode } from '../../lib/node/index.js'
-import { loopback, next, nodeOf, told, until } from '../nodes.js'
+import { loopback, next, nodeOf, told, until } from '../support/nodes.js'
 
 type Counter = { type: string; total: number }
 

@@ -5,9 +5,9 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import test from 'tape'
-import { lack } from '../lack.js'
-import { freePort } from '../loopback.js'
-import { Program } from '../program.js'
+import { lack } from '../support/lack.js'
+import { freePort } from '../support/loopback.js'
+import { Program } from '../support/program.js'
 
 const folder = 'example/networks'
 const installed = existsSync(new URL(`../../${folder}/node_modules`, import.meta.url)) ? null : `the packages of ${folder} are not installed: npm ci --prefix ${folder}`

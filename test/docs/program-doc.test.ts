@@ -6,11 +6,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'tape'
-import { env, program } from '../built.js'
-import { programOf } from '../../lib/cli/program.js'
-import { lack } from '../lack.js'
-import { freePort } from '../loopback.js'
-import { ask, served } from '../requests.js'
+import { env, program } from '../support/built.js'
+import { programOf } from '../../program/program.js'
+import { lack } from '../support/lack.js'
+import { freePort } from '../support/loopback.js'
+import { ask, served } from '../support/requests.js'
 
 const bin = mkdtempSync(join(tmpdir(), 'pg-bin-'))
 test.onFinish(() => rmSync(bin, { recursive: true, force: true }))
@@ -58,7 +58,7 @@ test('docs/http.md names every parameter and status, and only existing routes', 
   for (const [, method = '', path = ''] of routes) {
     t.notEqual((await ask(port, path.replace(/NAME|EVENT/, 'x'), { method: method === 'GET' ? 'HEAD' : 'POST' })).status, 404, `${method} ${path}`)
   }
-  const sources = readdirSync(new URL('lib/cli/server', root)).map((name) => text(`lib/cli/server/${name}`)).join('\n')
+  const sources = readdirSync(new URL('program/http/routes', root)).map((name) => text(`program/http/routes/${name}`)).join('\n')
   const parameters = [...sources.matchAll(/new Query\([^[]*\[(.*?)\]/g)].flatMap(([, names = '']) => names.match(/\w+/g) ?? [])
   for (const name of new Set(parameters)) t.ok(new RegExp(`[\`?&]${name}[\`=]`).test(page), `the parameter ${name}`)
   const statuses = (given: string): string[] => [...new Set(given.match(/\b(?:4\d\d|50\d)\b/g))].sort()

@@ -3,8 +3,8 @@
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import ts from 'typescript-5'
-import { programOf } from '../../lib/cli/program.js'
-import { limits } from '../../lib/limits.js'
+import { programOf } from '../../program/program.js'
+import { limits } from '../../lib/base/limits.js'
 import { flagsOf, metrics } from '../../scripts/program-tables.js'
 import { entries, root } from './pages.js'
 
@@ -17,7 +17,7 @@ function caught(pattern: RegExp, text: string): string[] {
 
 /** Returns the first segment of each path that the HTTP server compares. */
 function routes(): string[] {
-  const folder = `${root}lib/cli/server/`
+  const folder = `${root}program/http/routes/`
   const sources = readdirSync(folder).map((name) => readFileSync(folder + name, 'utf8')).join('\n')
   return caught(/(?:\b(?:atPath|named|nameIn)\((?:request, )?|path\[0\] === )'(\w+)'/g, sources).map((name) => `/${name}`)
 }
@@ -61,7 +61,7 @@ export async function publicNames(): Promise<Record<string, string[]>> {
     routes: routes(),
     flags: flagsOf(programOf().commands).flatMap(({ usage }) => usage.match(/--[\w-]+/) ?? []),
     limits: Object.keys(limits),
-    errors: caught(/\| '(ERR_\w+)'/g, readFileSync(`${root}lib/errors.ts`, 'utf8')),
+    errors: caught(/\| '(ERR_\w+)'/g, readFileSync(`${root}lib/base/errors.ts`, 'utf8')),
     metrics: (await metrics()).map(({ name }) => name)
   }
   return Object.fromEntries(Object.entries(names).map(([sort, all]) => [sort, [...new Set(all)]]))

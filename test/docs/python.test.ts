@@ -7,9 +7,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
-import { hosted } from '../built.js'
-import { lack } from '../lack.js'
-import { served } from '../requests.js'
+import { hosted } from '../support/built.js'
+import { lack } from '../support/lack.js'
+import { served } from '../support/requests.js'
 
 const page = readFileSync(new URL('../../docs/recipes.md', import.meta.url), 'utf8')
 const skip = lack(spawnSync('python3', ['--version']).status === 0 ? null : 'there is no python3')

@@ -12,15 +12,15 @@ import test from 'tape'
 import { createStore, link } from '../../index.js'
 import { openJournal } from '../../lib/journal/index.js'
 import { createNode } from '../../lib/node/index.js'
-import { budget, slidingWindow } from '../../lib/store/kinds.js'
-import { Clock } from '../clock.js'
-import { addUp, admit, assign } from '../recipes/recipes.js'
-import { join as joined, storeAt } from '../stores.js'
+import { budget, slidingWindow } from '../../lib/host/store/handles/index.js'
+import { Clock } from '../support/clock.js'
+import { addUp, admit, assign } from './recipes/recipes.js'
+import { join as joined, storeAt } from '../support/stores.js'
 
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-recipes-'))
 const program = join(root, 'child.mjs')
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
-buildSync({ entryPoints: [here('../recipes/child.ts')], outfile: program, bundle: true, format: 'esm', platform: 'node' })
+buildSync({ entryPoints: [here('./recipes/child.ts')], outfile: program, bundle: true, format: 'esm', platform: 'node' })
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))
 
 /** Where a recipe keeps its data, and what it tells. */
@@ -39,7 +39,7 @@ function run(recipe: string, { folder, told }: { folder: string; told: string },
 
 test('the pages show the same functions that these tests run', (t) => {
   const page = ['recipes', 'budgets'].map((name) => readFileSync(here(`../../docs/${name}.md`), 'utf8')).join('')
-  const functions = readFileSync(here('../recipes/recipes.ts'), 'utf8').split(/^(?=\/\*\* )/m).slice(1)
+  const functions = readFileSync(here('./recipes/recipes.ts'), 'utf8').split(/^(?=\/\*\* )/m).slice(1)
   t.equal(functions.length, 8)
   for (const one of functions) t.ok(page.includes(one.replace('export ', '').trim()), one.split('\n')[1])
   t.end()

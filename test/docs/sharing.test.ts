@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { buildSync } from 'esbuild'
 import test from 'tape'
 import { createNode } from '../../lib/node/index.js'
-import { freePort } from '../loopback.js'
-import { Program } from '../program.js'
-import { ask, until } from '../requests.js'
+import { freePort } from '../support/loopback.js'
+import { Program } from '../support/program.js'
+import { ask, until } from '../support/requests.js'
 import { entries, pageOf } from './pages.js'
 
 const { blocks } = pageOf('docs/sharing.md')

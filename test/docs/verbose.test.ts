@@ -5,7 +5,7 @@
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
 import { createBus, memory, type NodeBus, type NodeBusOptions } from '../../lib/node/index.js'
-import { deadlineMs } from '../deadline.js'
+import { deadlineMs } from '../support/deadline.js'
 
 /** Runs a test with buses that are ended behind it. */
 function buses(sentence: string, run: (t: Test, make: (options?: NodeBusOptions) => NodeBus) => Promise<void>): void {

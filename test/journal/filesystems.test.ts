@@ -7,7 +7,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import test from 'tape'
-import { isSameFile } from '../../lib/journal/identity.js'
+import { isSameFile } from '../../lib/journal/file/identity.js'
 import { all, close, rejected, write } from './places.js'
 
 const root = fs.mkdtempSync(join(tmpdir(), 'pull-gossip-filesystems-'))

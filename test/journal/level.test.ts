@@ -11,10 +11,10 @@ import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import { createStore, link } from '../../index.js'
 import { journalFaults, openJournal } from '../../lib/journal/index.js'
-import { openLevel, type LevelDatabase } from '../../lib/journal/level.js'
+import { openLevel, type LevelDatabase } from '../../lib/journal/level/index.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { all, close, rejected, write } from './places.js'
-import { until } from '../nodes.js'
+import { until } from '../support/nodes.js'
 
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-level-'))
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))
@@ -188,7 +188,7 @@ test('closes without a callback, and keeps working after a callback threw', asyn
 
 test('bundles for browsers without modules of Node', async (t) => {
   const { metafile, errors, warnings } = await build({
-    entryPoints: [fileURLToPath(new URL('../../lib/journal/level.ts', import.meta.url))], platform: 'browser', format: 'esm', bundle: true, metafile: true, write: false
+    entryPoints: [fileURLToPath(new URL('../../lib/journal/level/index.ts', import.meta.url))], platform: 'browser', format: 'esm', bundle: true, metafile: true, write: false
   })
   t.deepEqual([errors, warnings, Object.values(metafile.outputs).flatMap(({ imports }) => imports)], [[], [], []])
 })

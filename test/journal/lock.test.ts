@@ -11,12 +11,12 @@ import { Worker } from 'node:worker_threads'
 import test from 'tape'
 import { createStore, type Store } from '../../index.js'
 import { check, openJournal } from '../../lib/journal/index.js'
-import { Lock } from '../../lib/journal/lock.js'
-import { nameOwner } from '../../lib/journal/owner.js'
+import { Lock } from '../../lib/journal/file/lock.js'
+import { nameOwner } from '../../lib/journal/file/owner.js'
 import { createNode } from '../../lib/node/index.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { close, rejected, write } from './places.js'
-import { thrown } from '../thrown.js'
+import { thrown } from '../support/thrown.js'
 
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-lock-'))
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))

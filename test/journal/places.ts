@@ -1,10 +1,10 @@
 /**
  * Test helpers for journals on simulated disks.
  */
-import type { Durable, Entry, Journal } from '../../lib/gossip/persistence/journal.js'
+import type { Durable, Entry, Journal } from '../../lib/protocol/persistence/journal.js'
 import { all, close, write } from '../../lib/journal/conformance.js'
-import { FileJournal } from '../../lib/journal/file.js'
-import { withLimits, type Limits } from '../../lib/limits.js'
+import { FileJournal } from '../../lib/journal/file/file.js'
+import { withLimits, type Limits } from '../../lib/base/limits.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { FaultyDisk } from '../../lib/sim/disk.js'
 

@@ -4,9 +4,9 @@
 import test from 'tape'
 import { memory, type GossipNode } from '../../lib/node/index.js'
 import type { Json } from '../../index.js'
-import type { Limits } from '../../lib/limits.js'
-import { codeOf } from '../stores.js'
-import { listening, memberOf, until } from '../nodes.js'
+import type { Limits } from '../../lib/base/limits.js'
+import { codeOf } from '../support/stores.js'
+import { listening, memberOf, until } from '../support/nodes.js'
 import type { Test } from 'tape'
 
 async function pair(t: Test, limits: Partial<Limits> = {}): Promise<[GossipNode, GossipNode]> {

@@ -6,7 +6,7 @@
  */
 import test, { type Test } from 'tape'
 import type { GossipNode } from '../../lib/node/index.js'
-import { loopback, next, nodeOf, until } from '../nodes.js'
+import { loopback, next, nodeOf, until } from '../support/nodes.js'
 
 const pairs = 8
 const rounds = Math.ceil(Number(process.env.ROUNDS ?? 1_000) / pairs)

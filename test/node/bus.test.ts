@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { createBus, createNode, memory, tcp, tls, unix, ws, type GossipNode, type NodeBus, type Transport } from '../../lib/node/index.js'
-import { Authority, skip } from '../certificates.js'
-import { until } from '../nodes.js'
+import { Authority, skip } from '../support/certificates.js'
+import { until } from '../support/nodes.js'
 
 const authority = new Authority()
 

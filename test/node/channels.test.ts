@@ -4,8 +4,8 @@
 import net from 'node:net'
 import test, { type Test } from 'tape'
 import { memory, type Channel, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
-import { listening, loopback, memberOf, next, nodeOf, told, until } from '../nodes.js'
-import { codeOf } from '../stores.js'
+import { listening, loopback, memberOf, next, nodeOf, told, until } from '../support/nodes.js'
+import { codeOf } from '../support/stores.js'
 
 async function pairOf(t: Test, options: Partial<NodeOptions> = {}): Promise<[GossipNode, GossipNode]> {
   const network = memory()

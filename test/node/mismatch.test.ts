@@ -5,9 +5,9 @@
 import { connect } from 'node:net'
 import test from 'tape'
 import { createBus, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
-import { RepeatFilter } from '../../lib/node/link-refusals.js'
-import { codeOf } from '../stores.js'
-import { listening, loopback, next, nodeOf, until } from '../nodes.js'
+import { RepeatFilter } from '../../lib/node/links/link-refusals.js'
+import { codeOf } from '../support/stores.js'
+import { listening, loopback, next, nodeOf, until } from '../support/nodes.js'
 
 const key = '0123456789abcdef'
 

@@ -11,9 +11,9 @@ import test from 'tape'
 import { createStore, isGossipError } from '../../index.js'
 import { memory } from '../../lib/node/index.js'
 import { duplexOf, connect } from '../../lib/transport/tcp.js'
-import { doubleline } from '../../lib/wire/codec.js'
-import { frozen, hasIPv6, listening, loopback, memberOf, next, nodeOf, peerOf, told, until } from '../nodes.js'
-import { codeOf } from '../stores.js'
+import { doubleline } from '../../lib/protocol/wire/codec.js'
+import { frozen, hasIPv6, listening, loopback, memberOf, next, nodeOf, peerOf, told, until } from '../support/nodes.js'
+import { codeOf } from '../support/stores.js'
 
 test('links two nodes, replicates and becomes coherent when one has the address of the other', async (t) => {
   const left = nodeOf(t, 'left', { listen: loopback })

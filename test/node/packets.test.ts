@@ -4,9 +4,9 @@
 import test, { type Test } from 'tape'
 import { createStore } from '../../index.js'
 import { memory, type GossipNode, type Transport } from '../../lib/node/index.js'
-import { doubleline } from '../../lib/wire/codec.js'
-import { frozen, listening, loopback, memberOf, next, nodeOf, peerOf, told, until } from '../nodes.js'
-import { codeOf } from '../stores.js'
+import { doubleline } from '../../lib/protocol/wire/codec.js'
+import { frozen, listening, loopback, memberOf, next, nodeOf, peerOf, told, until } from '../support/nodes.js'
+import { codeOf } from '../support/stores.js'
 
 test('delivers packets to connected hosts in order, as they were when sent', async (t) => {
   const network = memory()

@@ -8,8 +8,8 @@ import { createStore, link, type Rights } from '../../index.js'
 import { memory, ws, type GossipNode, type NodeOptions, type Transport } from '../../lib/node/index.js'
 import { unreached } from '../../lib/transport/connection.js'
 import { opened } from '../../lib/transport/websocket.js'
-import { listening, loopback, memberOf, next, nodeOf, told, until } from '../nodes.js'
-import { codeOf } from '../stores.js'
+import { listening, loopback, memberOf, next, nodeOf, told, until } from '../support/nodes.js'
+import { codeOf } from '../support/stores.js'
 
 type Site = { site: GossipNode; server: GossipNode; page: GossipNode; frames: string[] }
 

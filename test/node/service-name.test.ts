@@ -4,8 +4,8 @@
  */
 import test, { type Test } from 'tape'
 import { memory, tcp, type GossipNode, type Lookup, type Transport } from '../../lib/node/index.js'
-import { codeOf } from '../stores.js'
-import { next, nodeOf, until } from '../nodes.js'
+import { codeOf } from '../support/stores.js'
+import { next, nodeOf, until } from '../support/nodes.js'
 
 /** Creates a network in memory in which `memory://service` resolves to the current `hosts`. */
 function service(): Transport & { hosts: string[] } {

@@ -2,15 +2,15 @@
  * Tests the small nodes of pages against full nodes, over connections in memory that can be frozen.
  */
 import test, { type Test } from 'tape'
-import { bounds } from '../../lib/core/parts.js'
-import { createFullNode, createNode, createStore, createTab } from '../../lib/node/browser.js'
-import type { Dial } from '../../lib/node/redial.js'
-import { SmallNode, type SmallNodeEvents } from '../../lib/node/small.js'
-import { createSmallStore } from '../../lib/store/small.js'
-import type { Limits } from '../../lib/limits.js'
+import { bounds } from '../../lib/host/core/parts.js'
+import { createFullNode, createNode, createStore, createTab } from '../../lib/node/browser/index.js'
+import type { Dial } from '../../lib/node/browser/redial.js'
+import { SmallNode, type SmallNodeEvents } from '../../lib/node/browser/small-node.js'
+import { createSmallStore } from '../../lib/host/store/create-small.js'
+import type { Limits } from '../../lib/base/limits.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import type { Transport } from '../../lib/transport/transport.js'
-import { frozen, listening, memberOf, next, until } from '../nodes.js'
+import { frozen, listening, memberOf, next, until } from '../support/nodes.js'
 
 const quick = { backoffMsMin: 10, backoffMsMax: 20, closeMs: 200 }
 

@@ -4,9 +4,9 @@
  */
 import { MessageChannel } from 'node:worker_threads'
 import test, { type Test } from 'tape'
-import { bounds, createStore, createTab, joinTab, type BasicStore, type BrowserStoreOptions, type Port, type SmallNode } from '../../lib/node/browser.js'
-import { register } from '../../lib/store/kinds.js'
-import { until } from '../nodes.js'
+import { bounds, createStore, createTab, joinTab, type BasicStore, type BrowserStoreOptions, type Port, type SmallNode } from '../../lib/node/browser/index.js'
+import { register } from '../../lib/host/store/handles/index.js'
+import { until } from '../support/nodes.js'
 
 const quick: BrowserStoreOptions = { parts: { bounds }, limits: { pingMs: 20, timeoutMs: 200, helloMs: 100, backoffMsMin: 10, backoffMsMax: 20, closeMs: 200 } }
 

@@ -8,7 +8,7 @@ import test, { type Test } from 'tape'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { faults, type Rule } from '../layers.js'
+import { faults, type Rule } from './layers.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -50,7 +50,7 @@ test('reports every form of import from a higher layer', (t) => {
     'for side effects': up("import '../gossip/session.js'"),
     'dynamic': up("export const a = () => import('../gossip/session.js')"),
     'by require': up("import a = require('../gossip/session.js')\na"),
-    'the main entry': { 'lib/cli/page.ts': "import '../../index.js'", 'index.ts': 'export {}' }
+    'the main entry': { 'program/page.ts': "import '../../index.js'", 'index.ts': 'export {}' }
   })
   t.end()
 })

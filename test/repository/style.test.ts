@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const folders = ['lib', 'test', 'example', 'bench', 'scripts']
+const folders = ['lib', 'program', 'test', 'example', 'bench', 'scripts']
 
 /** The lines of code that end in a semicolon, but for loops without a body, each as `file:line`. */
 function endings(file: string, text: string): string[] {

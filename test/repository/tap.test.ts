@@ -4,7 +4,7 @@
 import test from 'tape'
 
 // By its address: what is compiled elsewhere does not have it beside itself.
-const { begins, readAlone, readTogether } = await import(new URL('../tap.mjs', import.meta.url).href) as typeof import('../tap.mjs')
+const { begins, readAlone, readTogether } = await import(new URL('../runner/tap.mjs', import.meta.url).href) as typeof import('../runner/tap.mjs')
 
 const ended = { err: '', ms: 900, code: 0, late: false }
 const summary = (tests: number, fail = 0): string => `\n1..${tests}\n# tests ${tests}\n# pass  ${tests - fail}\n${fail > 0 ? `# fail  ${fail}\n` : '\n# ok\n'}`

@@ -1,8 +1,8 @@
 /**
  * Histories of audits made on purpose, for cases that random ones meet too rarely.
  */
-import { digitsOf } from '../../lib/log/digits.js'
-import { shortened } from '../../lib/log/lanes.js'
+import { digitsOf } from '../../lib/base/base64-digits.js'
+import { shortened } from '../../lib/protocol/log/hash-lanes.js'
 import { story } from '../../lib/sim/story.js'
 import { fast, hello, made, met, World } from './world.js'
 
@@ -13,7 +13,7 @@ export function mended(loser: 'left' | 'right'): boolean {
   for (let i = 0; i < 20; i += 1) left.increment(`n${i}`, 1)
   world.link(left, right, fast)
   world.run(10_000)
-  const { log } = (loser === 'left' ? left : right).gossip
+  const { log } = (loser === 'left' ? left : right).replica
   for (const change of [...log.cells()]) if (change.name.text === 'n7') log.drop(change)
   world.run(30_000)
   return left.cells().size === 20 && right.cells().size === 20
@@ -41,7 +41,7 @@ export function doubtsLiars(): boolean {
   host('β')
   link('α', 'β')
   wait(1_000)
-  for (const session of network.host('β').core.gossip.sessions) {
+  for (const session of network.host('β').core.replica.sessions) {
     const real = session.audit.checksum.bind(session.audit)
     session.audit.checksum = (...args) => {
       const [from] = real(...args) ?? []
@@ -75,7 +75,7 @@ export function foundAtEnds(): number {
   left.increment('lease', 1, world.now + 2_000)
   world.link(left, right, fast)
   world.run(20_000)
-  return left.gossip.audits.differences + right.gossip.audits.differences
+  return left.replica.audits.differences + right.replica.audits.differences
 }
 
 /** A host does not know until when a name lives, though it holds all its cells: whether it is told. */
@@ -86,7 +86,7 @@ export function unknownEnd(): boolean {
   left.increment('lease', 1, until)
   world.link(left, right, fast)
   world.run(10_000)
-  const { log } = right.gossip
+  const { log } = right.replica
   const name = log.names.find('counter', 'lease')
   if (name?.expiry == null) return false
   name.expiry.expire = null

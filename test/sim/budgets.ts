@@ -4,12 +4,12 @@
  *
  * A host without a journal delivers at once. One with a journal delivers when that has the spending: what is lost with a crash was then not delivered.
  */
-import { BudgetKind } from '../../lib/kinds/budget.js'
+import { BudgetKind } from '../../lib/protocol/kinds/budget.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { Network, type SimHost } from '../../lib/sim/index.js'
 import type { Shelf } from '../../lib/sim/journal.js'
-import { budget, type Budget } from '../../lib/store/kinds.js'
-import type { Store } from '../../lib/store/store.js'
+import { budget, type Budget } from '../../lib/host/store/handles/index.js'
+import type { Store } from '../../lib/host/store/store.js'
 
 export type BudgetOptions = {
   /** Whether an old copy of a journal is put back in a way that the journal cannot tell. Hosts then spend once they are coherent, and deliver what a peer confirmed. */

@@ -1,9 +1,9 @@
 /**
  * Checks the hosts of a random history after they were all linked and given time.
  */
-import { addedOf, clearPart } from '../../lib/kinds/set.js'
+import { addedOf, clearPart } from '../../lib/protocol/kinds/set.js'
 import { recount } from '../../lib/sim/checks/bounds.js'
-import type { Name } from '../../lib/log/names.js'
+import type { Name } from '../../lib/protocol/log/names.js'
 import type { Cell, Host } from './host.js'
 import type { Schedule } from './schedule.js'
 
@@ -49,8 +49,8 @@ function disagreements(held: Cells): string[] {
   return faults
 }
 
-function namesOf({ gossip }: Host, kind: string): Name[] {
-  return [...gossip.log.names].filter((name) => name.kind === kind)
+function namesOf({ replica }: Host, kind: string): Name[] {
+  return [...replica.log.names].filter((name) => name.kind === kind)
 }
 
 /** What the present life of every survivor counted is held in full. */
@@ -114,11 +114,11 @@ function excessSends({ needless: { echoes, known }, options }: Schedule): string
 /** Ranges stay bounded, what is counted is what is there, and a host never claims of itself more than it wrote. */
 function excesses({ living }: Schedule): string[] {
   const faults: string[] = []
-  for (const { name, gossip } of living) {
-    const { counted, held } = recount(gossip)
+  for (const { name, replica } of living) {
+    const { counted, held } = recount(replica)
     if (counted !== held) faults.push(`${name} counts ${counted} bytes and holds ${held}`)
-    for (const { id, held } of gossip.log.everyAuthor()) {
-      if (held.ranges().length > gossip.limits.rangesMax) faults.push(`${name} holds ${held.ranges().length} ranges of ${id}`)
+    for (const { id, held } of replica.log.everyAuthor()) {
+      if (held.ranges().length > replica.limits.rangesMax) faults.push(`${name} holds ${held.ranges().length} ranges of ${id}`)
     }
   }
   return faults

@@ -4,8 +4,8 @@
  * To replay a failing seed: `npm run sim -- --history network --seed N`.
  */
 import test from 'tape'
-import type { Session } from '../../lib/gossip/sync/session.js'
-import { Log } from '../../lib/log/log.js'
+import type { Session } from '../../lib/protocol/sync/session.js'
+import { Log } from '../../lib/protocol/log/log.js'
 import { entriesIn } from '../../lib/sim/checks/bounds.js'
 import { checks, Network } from '../../lib/sim/index.js'
 import { mutations, faultsAt } from './mutations.js'

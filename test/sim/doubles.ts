@@ -5,16 +5,16 @@
  * and go, and hosts are lost. In the end all hosts must hold the same, and what living hosts wrote must stand. No cell may go back. Where nothing was forged, audits may
  * find nothing.
  */
-import { compared } from '../../lib/kinds/body.js'
-import type { Json } from '../../lib/json.js'
-import type { Limits } from '../../lib/limits.js'
-import { copyOf, type Change } from '../../lib/log/change.js'
-import type { Replica } from '../../lib/gossip/replica/replica.js'
-import type { Session } from '../../lib/gossip/sync/session.js'
+import { compared } from '../../lib/protocol/kinds/content-hash.js'
+import type { Json } from '../../lib/base/json.js'
+import type { Limits } from '../../lib/base/limits.js'
+import { copyOf, type Change } from '../../lib/protocol/log/change.js'
+import type { Replica } from '../../lib/protocol/replica/replica.js'
+import type { Session } from '../../lib/protocol/sync/session.js'
 import { keyOf, type Host } from './host.js'
 import { History } from './history.js'
 import { hello } from './world.js'
-import { flip } from '../flip.js'
+import { flip } from '../support/flip.js'
 
 const pingMs = 400
 const graceMs = 4_000
@@ -89,8 +89,8 @@ class Town extends History {
   /** Nobody is to be in doubt where nothing was forged. */
   look(): void {
     if (!this.peaceful) return
-    for (const { name, gossip } of this.hosts) {
-      for (const { audit, name: peer } of gossip.sessions) if (audit.doubt === 'differs') this.faults.push(`${name} thinks that ${peer} holds something else at ${this.clock.now()}`)
+    for (const { name, replica } of this.hosts) {
+      for (const { audit, name: peer } of replica.sessions) if (audit.doubt === 'differs') this.faults.push(`${name} thinks that ${peer} holds something else at ${this.clock.now()}`)
     }
   }
 
@@ -124,7 +124,7 @@ class Town extends History {
 
   /** Tells a host of something that another holds, but with another body. */
   private alter(victim: Host, holder: Host): void {
-    const cells = [...holder.gossip.log.cells()]
+    const cells = [...holder.replica.log.cells()]
     if (cells.length === 0) return
     const { author, seq, name, part, expire } = this.chance.pick(cells)
     this.tell(victim, author.id, { k: name.kind, q: [seq], n: [name.text], p: [part], e: [expire], c: [this.other(name.kind, seq)] })
@@ -132,21 +132,21 @@ class Town extends History {
 
   /** Tells a host of what another is about to write, but with another body. */
   private foresee(victim: Host, by: Host): void {
-    const [n, seq] = [this.chance.whole(0, 3), by.gossip.nextSeq]
+    const [n, seq] = [this.chance.whole(0, 3), by.replica.nextSeq]
     if (victim !== by) this.tell(victim, by.id, { k: 'counter', q: [seq], n: [`n${n}`], c: [this.other('counter', seq)] })
     by.increment(`n${n}`, 1)
   }
 
   /** Memory fails: a cell says what it did not. Its own cells nobody can know better than their author. */
-  private flip({ gossip }: Host): void {
-    const cells = [...gossip.log.cells()].filter(({ author }) => author !== gossip.own)
+  private flip({ replica }: Host): void {
+    const cells = [...replica.log.cells()].filter(({ author }) => author !== replica.own)
     if (cells.length === 0) return
     const change = this.chance.pick(cells)
     const before = change.body
-    flip(change, gossip.kind(change.name.kind).decode(this.other(change.name.kind, change.seq), change.part))
+    flip(change, replica.kind(change.name.kind).decode(this.other(change.name.kind, change.seq), change.part))
     // What cells take is counted with each change: it is to be as if this had come.
-    gossip.quota.count(gossip.kind(change.name.kind), change.author, change.name.text, change.part, before, change.body)
-    this.seen.get(gossip)?.set(cellOf(change), copyOf(change))
+    replica.quota.count(replica.kind(change.name.kind), change.author, change.name.text, change.part, before, change.body)
+    this.seen.get(replica)?.set(cellOf(change), copyOf(change))
     this.failed = true
   }
 
@@ -163,15 +163,15 @@ class Town extends History {
 
   /** Sees that no cell of a life of a host goes back. */
   private attend(host: Host): void {
-    const { gossip } = host
+    const { replica } = host
     const seen = new Map<string, Change>()
-    this.seen.set(gossip, seen)
-    const { listener } = gossip as unknown as { listener: { change: (change: Change) => void; differ: (session: Session, count: number) => void } }
+    this.seen.set(replica, seen)
+    const { listener } = replica as unknown as { listener: { change: (change: Change) => void; differ: (session: Session, count: number) => void } }
     listener.change = (change) => {
       const before = seen.get(cellOf(change))
       seen.set(cellOf(change), copyOf(change))
       if (before === undefined || change.seq > before.seq) return
-      const isGreater = change.seq === before.seq && compared(gossip.kind(change.name.kind), change.part, change, before) > 0
+      const isGreater = change.seq === before.seq && compared(replica.kind(change.name.kind), change.part, change, before) > 0
       if (!isGreater) this.faults.push(`${host.name} held seq ${before.seq} at ${keyOf(change)}, then seq ${change.seq}`)
     }
     listener.differ = (session, count) => {
@@ -197,7 +197,7 @@ class Town extends History {
 
   /** Who has not counted all that is said in cells. */
   uncounted(): string[] {
-    return this.hosts.flatMap(({ name, gossip: { checksums } }) => (checksums?.embodiesAll === true ? [] : [`${name} has not counted all that is said in cells`]))
+    return this.hosts.flatMap(({ name, replica: { checksums } }) => (checksums?.embodiesAll === true ? [] : [`${name} has not counted all that is said in cells`]))
   }
 
   /** Whose count of that is another than what is said. */
@@ -205,7 +205,7 @@ class Town extends History {
     const { failed } = this
     this.failed = false
     if (failed) return []
-    return this.hosts.flatMap(({ name, gossip: { log, checksums } }) => {
+    return this.hosts.flatMap(({ name, replica: { log, checksums } }) => {
       if (checksums?.embodiesAll !== true) return []
       // What is counted, less what is said: in all, and in each span of those that end.
       const sums = new Map<unknown, number>()

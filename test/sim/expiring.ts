@@ -6,9 +6,9 @@
  */
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { Network, type SimHost } from '../../lib/sim/index.js'
-import { expiringCounter, expiringRegister, slidingWindow } from '../../lib/store/kinds.js'
-import type { ExpiringCounter, ExpiringRegister, SlidingWindow } from '../../lib/store/kinds.js'
-import { codeOf } from '../thrown.js'
+import { expiringCounter, expiringRegister, slidingWindow } from '../../lib/host/store/handles/index.js'
+import type { ExpiringCounter, ExpiringRegister, SlidingWindow } from '../../lib/host/store/handles/index.js'
+import { codeOf } from '../support/thrown.js'
 
 export type ExpiringOptions = {
   /** With audits, cuts may outlast the entries. Without, they are shorter than `skewMsMax`. */

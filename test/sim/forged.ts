@@ -2,7 +2,7 @@
  * Histories made on purpose, in which a peer sends contradictory changes, or disconnects halfway.
  */
 import { replicaOf } from '../../lib/sim/checks/check.js'
-import { foes } from '../../lib/sim/foe.js'
+import { foes } from '../../lib/sim/adversaries/foes.js'
 import { Network } from '../../lib/sim/network.js'
 import type { Host } from './host.js'
 import { fast, hello, World } from './world.js'
@@ -57,7 +57,7 @@ export function endsLost(): number {
     between.cut([0, 0])
     world.link(neighbour, other, fast)
     world.run(1_000)
-    const [here, there] = [neighbour, other].map(({ gossip: { log } }) => [...log.cells()].map(({ name }) => `${name.text} ${name.expiry?.expire ?? null}`))
+    const [here, there] = [neighbour, other].map(({ replica: { log } }) => [...log.cells()].map(({ name }) => `${name.text} ${name.expiry?.expire ?? null}`))
     if (here?.some((end) => there?.includes(end) !== true)) lost += 1
   }
   return lost

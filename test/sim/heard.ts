@@ -4,7 +4,7 @@
  * An event that a journal acknowledged, or that any host heard, is heard by all, in order. It is heard again only after a crash, and only if the reader's position was not
  * kept. No gap is told of an event that was heard. Events carry their host and their number.
  */
-import type { Json } from '../../lib/json.js'
+import type { Json } from '../../lib/base/json.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import type { Network, SimHost } from '../../lib/sim/index.js'
 
@@ -33,7 +33,7 @@ export class Heards {
       bus.emit('work', host.name, next)
       this.emitted.set(host, next)
       const { own, writer } = replicaOf(store)
-      const number = store.core.gossip.eventBuffer?.topicNamed('bus').number
+      const number = store.core.replica.eventBuffer?.topicNamed('bus').number
       this.numbers.set(`${own.id} ${number}`, next)
       this.lives.set(`${host.name} ${next}`, own.id)
       writer?.flush((error) => {

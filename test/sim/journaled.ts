@@ -3,12 +3,12 @@
  *
  * What a journal acknowledged must be there after every crash.
  */
-import { agreement, echoes, groupsOf } from '../../lib/sim/checks.js'
+import { agreement, echoes, groupsOf } from '../../lib/sim/checks/all.js'
 import { cellsOf, replicaOf, keyOf, type Cell } from '../../lib/sim/checks/check.js'
 import { Network } from '../../lib/sim/index.js'
 import type { SimHost } from '../../lib/sim/index.js'
-import { isGossipError } from '../../lib/errors.js'
-import { heldKey } from '../../lib/gossip/persistence/entries.js'
+import { isGossipError } from '../../lib/base/errors.js'
+import { heldKey } from '../../lib/protocol/persistence/entries.js'
 import { Heards } from './heard.js'
 
 export type JournaledOptions = {

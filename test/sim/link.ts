@@ -3,9 +3,9 @@
  *
  * A cut loses all frames under way. Each end may notice the cut much later than the other. Its session stays open until then.
  */
-import { Session, type SessionOptions } from '../../lib/gossip/sync/session.js'
+import { Session, type SessionOptions } from '../../lib/protocol/sync/session.js'
 import type { VirtualClock } from '../../lib/sim/clock.js'
-import type { Frame } from '../../lib/wire/message.js'
+import type { Frame } from '../../lib/protocol/wire/message.js'
 import type { Host } from './host.js'
 import { sent } from './sent.js'
 
@@ -42,7 +42,7 @@ export class Link {
 
   constructor(private readonly clock: VirtualClock, left: Host, right: Host, private readonly options: LinkOptions = {}) {
     const endOf = (host: Host, more?: Partial<SessionOptions>): End => {
-      return { host, session: new Session(host.gossip, { ...plain, ...more }, clock.now()), due: false, busy: false, alarmAt: Infinity }
+      return { host, session: new Session(host.replica, { ...plain, ...more }, clock.now()), due: false, busy: false, alarmAt: Infinity }
     }
     this.ends = [endOf(left, options.left), endOf(right, options.right)]
     for (const end of this.ends) {

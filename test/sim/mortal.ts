@@ -5,9 +5,9 @@
  * At all times hosts must agree on every name that is not about to end or to be dropped. After longer cuts and hastier writes they may differ on a name until it
  * has ended. With `rests`, they are compared only after that.
  */
-import type { Limits } from '../../lib/limits.js'
-import { latest, momentOf } from '../../lib/log/expire.js'
-import type { Expire } from '../../lib/log/expire.js'
+import type { Limits } from '../../lib/base/limits.js'
+import { latest, momentOf } from '../../lib/protocol/log/expire-time.js'
+import type { Expire } from '../../lib/protocol/log/expire-time.js'
 import type { Host } from './host.js'
 import { History } from './history.js'
 
@@ -117,7 +117,7 @@ class Mortals extends History {
   /** As the handles of a store do. */
   private write(host: Host, text: string): void {
     const { chance } = this
-    const { lifetimes } = host.gossip
+    const { lifetimes } = host.replica
     const name = host.find('counter', text)
     const phase = lifetimes.phase(name)
     const ends = momentOf(name?.expiry?.expire ?? null)

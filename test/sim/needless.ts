@@ -4,8 +4,8 @@
  *
  * Once an end asked to be served again, everything may come twice.
  */
-import type { SeqSet } from '../../lib/log/seq-set.js'
-import type { Changes, Frame, Message } from '../../lib/wire/message.js'
+import type { SeqSet } from '../../lib/protocol/log/seq-set.js'
+import type { Changes, Frame, Message } from '../../lib/protocol/wire/message.js'
 import type { End, Link } from './link.js'
 
 /** What was seen of one end. */

@@ -9,7 +9,7 @@
  */
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { isGossipError } from '../../lib/errors.js'
+import { isGossipError } from '../../lib/base/errors.js'
 import { drawing, Simulation, text, topologyOf } from '../../lib/sim/index.js'
 import type { SimulationOptions } from '../../lib/sim/index.js'
 import { mutations, histories } from './mutations.js'

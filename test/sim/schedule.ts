@@ -4,7 +4,7 @@
  *
  * In the end the surviving hosts are linked, and must agree after some time.
  */
-import type { Limits } from '../../lib/limits.js'
+import type { Limits } from '../../lib/base/limits.js'
 import { verdict } from './check.js'
 import type { Verdict } from './check.js'
 import { keyOf, type Host } from './host.js'
@@ -134,7 +134,7 @@ export class Schedule extends History {
 
   /** Notes which cells of a life that ends now had been acknowledged, and by whom. */
   private remember(host: Host): void {
-    const { own, sessions } = host.gossip
+    const { own, sessions } = host.replica
     for (const { peer } of sessions) {
       const held = peer?.vector.get(own)
       if (peer == null || held === undefined) continue

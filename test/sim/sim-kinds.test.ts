@@ -3,7 +3,7 @@
  * every fault, and planted bugs are found.
  */
 import test from 'tape'
-import { isSame } from '../../lib/log/change.js'
+import { isSame } from '../../lib/protocol/log/change.js'
 import { checks, faultsOf, Simulation } from '../../lib/sim/index.js'
 import { find, type Mutation } from './mutations.js'
 import { replace } from './plant.js'

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import fc from 'fast-check'
 import test, { type Test } from 'tape'
-import { character, holds } from '../property.js'
+import { character, holds } from '../support/property.js'
 import { flood, frame, reconnect } from './cost.js'
 import { plant, replace } from './plant.js'
 import { uncapped } from './mutations/sync.js'

@@ -9,9 +9,9 @@ import fc from 'fast-check'
 import test, { type Test } from 'tape'
 import { Chance, drawing, Network, pairsOf, Reporter, simulate, Simulation, text, topologyOf, Work } from '../../lib/sim/index.js'
 import type { LinkOptions, Pair, Report, SimHost, SimulationOptions, Topology } from '../../lib/sim/index.js'
-import { argsOf } from '../program.js'
-import { holds } from '../property.js'
-import { thrown } from '../thrown.js'
+import { argsOf } from '../support/program.js'
+import { holds } from '../support/property.js'
+import { thrown } from '../support/thrown.js'
 import { brisk, shapes } from './checked.js'
 
 /** Builds a network with one host per character of `names`, and links such as `a-b`. */
@@ -232,10 +232,10 @@ test('counts received changes of crashed lives too', (t) => {
 
 /** Makes a host drop every third incoming change as if it were a duplicate. */
 function dropping({ store }: SimHost): void {
-  const gossip = store['gossip']
-  const learn = gossip.learn.bind(gossip)
+  const replica = store['replica']
+  const learn = replica.learn.bind(replica)
   let count = 0
-  gossip.learn = (...change) => {
+  replica.learn = (...change) => {
     count += 1
     return count % 3 === 0 ? 'duplicate' : learn(...change)
   }

@@ -1,10 +1,10 @@
 /**
  * Histories made on purpose, for cases that random ones meet too rarely.
  */
-import type { Json } from '../../lib/json.js'
-import type { Author } from '../../lib/log/author.js'
-import { SeqSet } from '../../lib/log/seq-set.js'
-import { stamps } from '../../lib/sim/checks.js'
+import type { Json } from '../../lib/base/json.js'
+import type { Author } from '../../lib/protocol/log/author.js'
+import { SeqSet } from '../../lib/protocol/log/seq-set.js'
+import { stamps } from '../../lib/sim/checks/all.js'
 import type { HostOptions } from '../../lib/sim/host.js'
 import type { SimLink } from '../../lib/sim/link.js'
 import { Network } from '../../lib/sim/network.js'
@@ -205,7 +205,7 @@ export function lackedAfterTwoRefusals(): number {
   for (let i = 0; i < 1_000; i += 1) {
     author.increment('w')
     world.run(20)
-    if (i === 100) full.gossip.askAgain()
+    if (i === 100) full.replica.askAgain()
   }
   full.makeRoom()
   world.run(20_000)
@@ -216,14 +216,14 @@ export function lackedAfterTwoRefusals(): number {
 export function heardOnceThereIsRoom(): boolean {
   const world = new World({ hosts: { audit: false } })
   const full = world.host('full', { limits: { authorsMax: 2 } })
-  const gone = full.gossip.log.meet('gone~1') as Author
+  const gone = full.replica.log.meet('gone~1') as Author
   const late = world.host('late')
   late.increment('x')
   world.link(late, full)
   world.run(200)
   const wasRefused = full.read('x') === 0 && full.doubts.length === 1
-  full.gossip.forget(gone)
-  world.run(full.gossip.limits.askMs)
+  full.replica.forget(gone)
+  world.run(full.replica.limits.askMs)
   return wasRefused && full.read('x') === 1 && late.doubts.length + full.doubts.length === 0
 }
 
@@ -297,11 +297,11 @@ export function keptAgain(): number {
   link('β', 'γ')
   link('γ', 'α')
   wait(3_000)
-  const { log } = network.host('α').core.gossip
+  const { log } = network.host('α').core.replica
   const before = log.end
-  for (const session of network.host('γ').core.gossip.sessions) {
+  for (const session of network.host('γ').core.replica.sessions) {
     if (session.peer?.host !== 'α') continue
-    for (const author of log.everyAuthor()) if (author.host === 'β') session.sender.backlog.ask(network.host('γ').core.gossip.log.author(author.id) as Author, new SeqSet())
+    for (const author of log.everyAuthor()) if (author.host === 'β') session.sender.backlog.ask(network.host('γ').core.replica.log.author(author.id) as Author, new SeqSet())
     session.wake()
   }
   wait(3_000)

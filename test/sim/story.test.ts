@@ -5,7 +5,7 @@ import test from 'tape'
 import { story } from '../../lib/sim/index.js'
 import type { NetworkOptions, Story } from '../../lib/sim/index.js'
 import type { Store } from '../../index.js'
-import { codeOf } from '../stores.js'
+import { codeOf } from '../support/stores.js'
 
 /** Short limits, so that hosts notice faults within seconds. */
 const brisk = { pingMs: 500, timeoutMs: 4_000, helloMs: 2_000, graceMs: 4_000, skewMsMax: 400 }

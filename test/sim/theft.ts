@@ -56,7 +56,7 @@ class Town extends History {
   /** Tells a host of something that another never wrote, and claims that this was all. */
   private steal(victim: Host, host: Host): void {
     const { chance } = this
-    const { own } = host.gossip
+    const { own } = host.replica
     const seq = Math.max(1, own.held.have + chance.pick([-2, 0, 1, 1, 2, 7, 1_000, 2 ** 40]))
     const names = Array.from({ length: chance.pick([1, 1, 40]) }, (_, i) => `junk${i}`)
     const changes = names.map((name) => made([1, own.id], [seq], [name], [[0, 0]]))

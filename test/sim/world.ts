@@ -10,7 +10,7 @@
  *
  * The simulator of users, `Network` in lib/sim, has the same clock and chance. It runs whole stores, whose links carry bytes.
  */
-import { Session, type SessionOptions } from '../../lib/gossip/sync/session.js'
+import { Session, type SessionOptions } from '../../lib/protocol/sync/session.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { VirtualClock } from '../../lib/sim/clock.js'
 import { Host, type HostOptions } from './host.js'
@@ -55,7 +55,7 @@ export class World {
 
   /** A session whose other end is the test. */
   probe(host: Host, options: Partial<SessionOptions> = {}): Probe {
-    return new Probe(this.clock, new Session(host.gossip, { ...plain, ...options }, this.now))
+    return new Probe(this.clock, new Session(host.replica, { ...plain, ...options }, this.now))
   }
 
   /** A peer that is made up connects, says some frames, and is gone. */

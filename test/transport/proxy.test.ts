@@ -8,11 +8,11 @@ import type { Duplex } from 'node:stream'
 import test, { type Test } from 'tape'
 import { ws } from '../../lib/node/index.js'
 import { proxyFor } from '../../lib/transport/proxy.js'
-import { carriers } from '../carriers.js'
-import { inTime } from '../chromium.js'
-import { deadlineMs } from '../deadline.js'
-import { deferred } from '../loopback.js'
-import { next, nodeOf } from '../nodes.js'
+import { carriers } from '../support/carriers.js'
+import { inTime } from '../support/chromium.js'
+import { deadlineMs } from '../support/deadline.js'
+import { deferred } from '../support/loopback.js'
+import { next, nodeOf } from '../support/nodes.js'
 
 /** Starts a proxy, and names it in the environment until the test ends. */
 async function useProxy(t: Test, onConnect: (request: IncomingMessage, socket: Duplex) => void): Promise<void> {

@@ -9,10 +9,10 @@ import test from 'tape'
 import pull from 'pull-stream'
 import toPull from 'stream-to-pull-stream'
 import checker from 'pull-stream-protocol-checker'
-import type { Abort, Source } from '../../lib/pull.js'
+import type { Abort, Source } from '../../lib/base/pull.js'
 import { duplexOf } from '../../lib/transport/socket.js'
-import { ask, closed, connected, deferred, freePort, Manual, pair, readAll, soon } from '../loopback.js'
-import { codeOf } from '../thrown.js'
+import { ask, closed, connected, deferred, freePort, Manual, pair, readAll, soon } from '../support/loopback.js'
+import { codeOf } from '../support/thrown.js'
 
 test('carries bytes both ways, and closes both ends', async (t) => {
   const { peer, socket, ours } = await connected(t)

@@ -7,10 +7,10 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import test from 'tape'
 import pull from 'pull-stream'
-import type { GossipError } from '../../lib/errors.js'
+import type { GossipError } from '../../lib/base/errors.js'
 import { connect, createServer, type Connection, type Server } from '../../lib/transport/tcp.js'
-import { ask, deferred, freePort, Manual, readAll, soon } from '../loopback.js'
-import { codeOf } from '../thrown.js'
+import { ask, deferred, freePort, Manual, readAll, soon } from '../support/loopback.js'
+import { codeOf } from '../support/thrown.js'
 
 const host = '127.0.0.1'
 const root = new URL('../..', import.meta.url)

@@ -4,10 +4,10 @@
 import { connect } from 'node:tls'
 import test, { type Test } from 'tape'
 import { tls, type TlsOptions } from '../../lib/node/index.js'
-import { authority } from '../carriers.js'
-import { skip } from '../certificates.js'
-import { deadlineMs } from '../deadline.js'
-import { deferred } from '../loopback.js'
+import { authority } from '../support/carriers.js'
+import { skip } from '../support/certificates.js'
+import { deadlineMs } from '../support/deadline.js'
+import { deferred } from '../support/loopback.js'
 
 /** Connects a plain TLS client. Returns the listener's error, or the host that it accepted. */
 async function verdict(t: Test, own: TlsOptions, client: Partial<TlsOptions>): Promise<string> {

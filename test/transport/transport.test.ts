@@ -7,15 +7,15 @@ import { runInNewContext } from 'node:vm'
 import test from 'tape'
 import pull from 'pull-stream'
 import { memory, tcp, unix, ws, type Connection, type Lookup } from '../../lib/node/index.js'
-import type { Abort } from '../../lib/pull.js'
+import type { Abort } from '../../lib/base/pull.js'
 import { duplexFaults, type DuplexSubject } from '../../lib/sim/index.js'
 import { broken } from '../../lib/transport/connection.js'
 import { pageSocket } from '../../lib/transport/page.js'
 import { joined } from '../../lib/transport/pipe.js'
 import { race } from '../../lib/transport/race.js'
 import { readAddress, readIp, writeIp } from '../../lib/transport/uri.js'
-import { hasIPv6, loopback, next, nodeOf } from '../nodes.js'
-import { codeOf } from '../stores.js'
+import { hasIPv6, loopback, next, nodeOf } from '../support/nodes.js'
+import { codeOf } from '../support/stores.js'
 
 test('parses and formats TCP addresses, with the default port 4000', (t) => {
   t.deepEqual(readIp('tcp://10.0.0.7:4001', 'tcp'), { host: '10.0.0.7', port: 4_001 })

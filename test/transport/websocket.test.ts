@@ -10,9 +10,9 @@ import type { Connection } from '../../lib/transport/connection.js'
 import { pageAddress } from '../../lib/transport/page.js'
 import { duplexOf } from '../../lib/transport/websocket.js'
 import { checkWs, remedyOf } from '../../lib/transport/ws-package.js'
-import { host, inTime, served } from '../chromium.js'
-import { ask, deferred, Manual, readAll } from '../loopback.js'
-import { codeOf } from '../thrown.js'
+import { host, inTime, served } from '../support/chromium.js'
+import { ask, deferred, Manual, readAll } from '../support/loopback.js'
+import { codeOf } from '../support/thrown.js'
 
 /** Opens a WebSocket, and returns both ends. */
 async function pair(t: Test): Promise<{ near: WebSocket; far: WebSocket }> {

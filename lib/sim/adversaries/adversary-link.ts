@@ -3,10 +3,10 @@
  *
  * The connection uses the host's ordinary streams, but the adversary can send any bytes.
  */
-import { GossipError } from '../../errors.js'
-import type { Duplex, Source, SourceCallback } from '../../pull.js'
-import { doubleline } from '../../wire/codec.js'
-import type { Frame, Message } from '../../wire/message.js'
+import { GossipError } from '../../base/errors.js'
+import type { Duplex, Source, SourceCallback } from '../../base/pull.js'
+import { doubleline } from '../../protocol/wire/codec.js'
+import type { Frame, Message } from '../../protocol/wire/message.js'
 import type { Chance } from '../chance.js'
 import { MessageReader, messagesIn } from '../checks/frames.js'
 import type { VirtualClock } from '../clock.js'

@@ -3,8 +3,8 @@
  *
  * The state is its name, its random numbers and its knowledge of the network.
  */
-import type { Json } from '../../json.js'
-import type { Message } from '../../wire/message.js'
+import type { Json } from '../../base/json.js'
+import type { Message } from '../../protocol/wire/message.js'
 import type { Chance } from '../chance.js'
 import type { Network } from '../network.js'
 import type { TrafficRecord } from './traffic-record.js'

@@ -2,7 +2,7 @@
  * Adversaries that forge no changes. They make false claims, withhold or replay changes, and use
  * other hosts' names.
  */
-import type { Message } from '../../wire/message.js'
+import type { Message } from '../../protocol/wire/message.js'
 import type { WireChange } from '../checks/frames.js'
 import type { AdversaryLink } from './adversary-link.js'
 import type { Behaviour, AdversaryContext } from './context.js'

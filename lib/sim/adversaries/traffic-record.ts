@@ -4,7 +4,7 @@
  * Adversaries use the record to build believable lies. Checks use it to skip forged data. A change
  * that no host ever sent counts as forged, and so does the expiry that it carries.
  */
-import type { Message } from '../../wire/message.js'
+import type { Message } from '../../protocol/wire/message.js'
 import type { MessageReader } from '../checks/frames.js'
 import type { WireChange } from '../checks/frames.js'
 import type { Place } from '../checks/check.js'

@@ -4,10 +4,10 @@
  * The check skips names that are about to expire or to be dropped. Hosts with different clocks
  * disagree on such names for a short time.
  */
-import { bigint } from '../../kinds/bigint.js'
-import type { Json } from '../../json.js'
-import { budget, distinct } from '../../store/kinds.js'
-import type { Store } from '../../store/store.js'
+import { bigint } from '../../protocol/kinds/bigint.js'
+import type { Json } from '../../base/json.js'
+import { budget, distinct } from '../../host/store/handles/index.js'
+import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { cellsOf, GroupExpiries, shortened, groupsOf, keyOf, none } from './check.js'

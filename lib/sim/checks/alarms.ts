@@ -4,7 +4,7 @@
  * Changes in transit, expiring names and refused changes must not count as differences. No store
  * may doubt a peer as `differs` or `unproven`.
  */
-import type { Store } from '../../store/store.js'
+import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { shortened } from './check.js'

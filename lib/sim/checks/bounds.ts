@@ -4,16 +4,16 @@
  * A session's memory may grow with the number of authors, but not with the number of updates. The
  * check inspects every chunk that arrives, and all sessions periodically.
  */
-import { Replica } from '../../gossip/replica/replica.js'
-import { blockedBytesOf, weightOf } from '../../gossip/replica/quota.js'
-import type { Session } from '../../gossip/sync/session.js'
-import { spareFor } from '../../limits.js'
-import { Author } from '../../log/author.js'
-import { Cell } from '../../log/cells.js'
-import { CellChecksums } from '../../gossip/antientropy/cell-checksums.js'
-import type { SeqSet } from '../../log/seq-set.js'
-import { Log } from '../../log/log.js'
-import { Name, Names } from '../../log/names.js'
+import { Replica } from '../../protocol/replica/replica.js'
+import { blockedBytesOf, weightOf } from '../../protocol/replica/quota.js'
+import type { Session } from '../../protocol/sync/session.js'
+import { spareFor } from '../../base/limits.js'
+import { Author } from '../../protocol/log/author.js'
+import { Cell } from '../../protocol/log/cells.js'
+import { CellChecksums } from '../../protocol/audit/cell-checksums.js'
+import type { SeqSet } from '../../protocol/log/seq-set.js'
+import { Log } from '../../protocol/log/log.js'
+import { Name, Names } from '../../protocol/log/names.js'
 import type { SimHost } from '../host.js'
 import type { SimLink } from '../link.js'
 import type { Network } from '../network.js'
@@ -61,19 +61,19 @@ export function bounds(network: Network, { windowBytes = 1 << 18, authorsMax }: 
 }
 
 function excesses({ name, store }: SimHost, authorsMax: number | undefined): string[] {
-  const gossip = replicaOf(store)
-  const { limits, log, sessions } = gossip
+  const replica = replicaOf(store)
+  const { limits, log, sessions } = replica
   const faults: string[] = []
   const look = (what: string, count: number, max: number): void => {
     if (count > max) faults.push(`${name} holds more than ${max} ${what}`)
   }
   look('cells', log.size, limits.cellsMax + spareFor(limits.cellsMax))
-  const { quota } = gossip
+  const { quota } = replica
   look('bytes', quota.bytes, limits.bytesMax + spareFor(limits.bytesMax))
   for (const author of log.everyAuthor()) {
     look(`bytes of ${author.id}`, author.bytes, limits.authorBytesMax + spareFor(limits.authorBytesMax))
   }
-  const { counted, held } = recount(gossip)
+  const { counted, held } = recount(replica)
   if (counted !== held) faults.push(`${name} counts ${counted} bytes and holds ${held}`)
   look('authors', log.authorsSize, limits.authorsMax)
   const rangesOf = (held: SeqSet, more = 0): void => look('ranges of an author', held.ranges().length, limits.rangesMax + more)
@@ -87,10 +87,10 @@ function excesses({ name, store }: SimHost, authorsMax: number | undefined): str
 }
 
 /** Returns the quota's running total of bytes (`counted`) and a fresh count of the log (`held`). */
-export function recount(gossip: Replica): { counted: number; held: number } {
-  const { log, quota } = gossip
+export function recount(replica: Replica): { counted: number; held: number } {
+  const { log, quota } = replica
   let held = 0
-  for (const change of log.cells()) held += weightOf(gossip.kind(change.name.kind), change)
+  for (const change of log.cells()) held += weightOf(replica.kind(change.name.kind), change)
   for (const name of log.names) if (quota.isBlocked(name)) held += blockedBytesOf(name.text)
   return { counted: quota.bytes, held }
 }

@@ -3,13 +3,13 @@
  *
  * The queries find the connected hosts, the cells of a host, and names near their expiry.
  */
-import type { Replica } from '../../gossip/replica/replica.js'
-import { eventKind } from '../../kinds/event.js'
-import type { Json } from '../../json.js'
-import type { Change } from '../../log/change.js'
-import { latest, momentOf } from '../../log/expire.js'
-import type { Expire } from '../../log/expire.js'
-import type { Store } from '../../store/store.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import { eventKind } from '../../protocol/kinds/event.js'
+import type { Json } from '../../base/json.js'
+import type { Change } from '../../protocol/log/change.js'
+import { latest, momentOf } from '../../protocol/log/expire-time.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
+import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 
@@ -41,7 +41,7 @@ export const none: Sparing = () => false
  * Checks need state that the public API hides: ranges, sessions and the peers' version vectors.
  */
 export function replicaOf(store: Store): Replica {
-  return store['gossip']
+  return store['replica']
 }
 
 /** Returns a key that identifies a cell within a store. */
@@ -51,18 +51,18 @@ export function keyOf({ author, kind, name, part }: Place & { part: string }): s
 
 /** Returns a store's cells by key. Omits events, because each host drops them at its own time. */
 export function cellsOf(store: Store): Map<string, Cell> {
-  const gossip = replicaOf(store)
+  const replica = replicaOf(store)
   const cells = new Map<string, Cell>()
-  for (const change of gossip.log.cells()) {
+  for (const change of replica.log.cells()) {
     if (change.name.kind === eventKind) continue
-    const cell = cellOf(gossip, change)
+    const cell = cellOf(replica, change)
     cells.set(keyOf(cell), cell)
   }
   return cells
 }
 
-function cellOf(gossip: Replica, { author, name, part, seq, body, expire }: Change): Cell {
-  const [until, encoded] = [name.expiry?.expire ?? null, gossip.kind(name.kind).encode(body, part)]
+function cellOf(replica: Replica, { author, name, part, seq, body, expire }: Change): Cell {
+  const [until, encoded] = [name.expiry?.expire ?? null, replica.kind(name.kind).encode(body, part)]
   return { author: author.id, kind: name.kind, name: name.text, part, seq, expire, until, body: encoded }
 }
 

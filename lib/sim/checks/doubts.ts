@@ -9,9 +9,9 @@
  * A host counts as expected once a store has doubted it. The `incoherent` event names only the
  * first doubted hosts, so the check also calls `doubts()`.
  */
-import { silentPings } from '../../limits.js'
-import type { Doubt } from '../../core/coherence.js'
-import type { Store } from '../../store/store.js'
+import { silentPings } from '../../base/limits.js'
+import type { Doubt } from '../../host/core/coherence.js'
+import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { SimLink } from '../link.js'
 import type { Network } from '../network.js'

@@ -3,10 +3,10 @@
  *
  * A request is an `ask` or an audit message. Each request allows each matching change once.
  */
-import { latest, momentOf } from '../../log/expire.js'
-import type { Expire } from '../../log/expire.js'
-import { placesOf } from '../../gossip/antientropy/hash-tree.js'
-import type { Ask, Audit } from '../../wire/message.js'
+import { latest, momentOf } from '../../protocol/log/expire-time.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
+import { placesOf } from '../../protocol/audit/hash-tree.js'
+import type { Ask, Audit } from '../../protocol/wire/message.js'
 import type { WireChange } from './frames.js'
 
 /** If an audit reports this many differences without naming them, the host sends all changes. */

@@ -9,10 +9,10 @@
  * - Once for each request or audit message that asks for it (echo-requests.ts).
  * - With a later expiry of its name, because the peer may have dropped the name meanwhile.
  */
-import { latest, momentOf } from '../../log/expire.js'
-import type { Expire } from '../../log/expire.js'
-import type { ChangeView } from '../../store/reader.js'
-import type { Store } from '../../store/store.js'
+import { latest, momentOf } from '../../protocol/log/expire-time.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
+import type { ChangeView } from '../../host/store/changes.js'
+import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { SimLink } from '../link.js'
 import type { Network } from '../network.js'

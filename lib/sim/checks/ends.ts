@@ -7,10 +7,10 @@
  *
  * The check watches every change, and inspects all names periodically.
  */
-import { latest, momentOf } from '../../log/expire.js'
-import type { Expire } from '../../log/expire.js'
-import type { ChangeView } from '../../store/reader.js'
-import type { Store } from '../../store/store.js'
+import { latest, momentOf } from '../../protocol/log/expire-time.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
+import type { ChangeView } from '../../host/store/changes.js'
+import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { shortened, replicaOf, none } from './check.js'

@@ -6,10 +6,10 @@
  *
  * The check covers the events that `Work` emits, which carry their author and number.
  */
-import type { Bus } from '../../bus/bus.js'
-import type { Gap } from '../../gossip/events/readers.js'
-import { startOf } from '../../log/age.js'
-import type { Json } from '../../json.js'
+import type { Bus } from '../../host/bus/bus.js'
+import type { Gap } from '../../protocol/events/topic-readers.js'
+import { startOf } from '../../protocol/log/author-age.js'
+import type { Json } from '../../base/json.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { shortened, replicaOf, groupsOf } from './check.js'
@@ -46,7 +46,7 @@ class DeliveryCheck {
   checkAtRest(group: readonly SimHost[]): void {
     for (const author of group) {
       const { own } = replicaOf(author.store)
-      const last = author.store.core.gossip.eventBuffer?.open('bus', 1).number ?? 0
+      const last = author.store.core.replica.eventBuffer?.open('bus', 1).number ?? 0
       for (const host of group) {
         const known = this.positionsOf(host).get(own.id) ?? (this.isOlder(host, own.id) ? last : 0)
         if (host !== author && known !== last) {
@@ -58,7 +58,7 @@ class DeliveryCheck {
 
   /** Checks the size of a host's event buffer. The number of events is checked only at rest. */
   checkBuffer(host: SimHost, isAtRest: boolean): void {
-    const { eventBuffer, limits } = host.store.core.gossip
+    const { eventBuffer, limits } = host.store.core.replica
     if (eventBuffer === null) return
     const { counted, max } = eventBuffer.open('bus', 1)
     if (isAtRest && counted > max) {

@@ -1,8 +1,8 @@
 /**
  * Decodes the frames of one direction of a connection, for checks that inspect the traffic.
  */
-import type { Json } from '../../json.js'
-import type { Changes, Frame, Message } from '../../wire/message.js'
+import type { Json } from '../../base/json.js'
+import type { Changes, Frame, Message } from '../../protocol/wire/message.js'
 
 /** A change as it appears on the wire. */
 export type WireChange = {

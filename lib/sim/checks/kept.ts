@@ -10,7 +10,7 @@ import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { cellsOf, GroupExpiries, shortened, replicaOf, groupsOf, keyOf, none } from './check.js'
 import type { Cell, Check, Sparing } from './check.js'
-import type { Entry, Ledger } from './ledger.js'
+import type { LedgerEntry, Ledger } from './ledger.js'
 
 /** Kinds in which a change can supersede other cells. */
 const supersedingKinds: ReadonlySet<string> = new Set(['set', 'distinct'])
@@ -41,6 +41,6 @@ function lost(group: readonly SimHost[], ledger: Ledger, spares: Sparing): strin
 }
 
 /** Whether all hosts have dropped a cell. */
-function isGone(entry: Entry, held: Map<SimHost, Map<string, Cell>>): boolean {
+function isGone(entry: LedgerEntry, held: Map<SimHost, Map<string, Cell>>): boolean {
   return [...held.values()].every((cells) => !cells.has(keyOf(entry)))
 }

@@ -3,22 +3,22 @@
  *
  * Create the ledger before the first write.
  */
-import type { Json } from '../../json.js'
-import type { Expire } from '../../log/expire.js'
+import type { Json } from '../../base/json.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { replicaOf, keyOf } from './check.js'
 import type { Place } from './check.js'
 
 /** One write of one author to one of its cells. */
-export type Entry = Place & { part: string; seq: number; body: Json; expire: Expire }
+export type LedgerEntry = Place & { part: string; seq: number; body: Json; expire: Expire }
 
 /** A write that the peer `by` had acknowledged before its author crashed. */
-export type Receipt = { entry: Entry; by: string }
+export type Receipt = { entry: LedgerEntry; by: string }
 
 export class Ledger {
   /** All writes in order, by author and cell. */
-  readonly written = new Map<string, Map<string, Entry[]>>()
+  readonly written = new Map<string, Map<string, LedgerEntry[]>>()
   readonly receipts: Receipt[] = []
   private readonly mortal = new Set<string>()
 
@@ -32,7 +32,7 @@ export class Ledger {
   }
 
   /** Returns the writes of an author to one cell. */
-  entries({ author, ...place }: Place & { part: string }): readonly Entry[] {
+  entries({ author, ...place }: Place & { part: string }): readonly LedgerEntry[] {
     return this.written.get(author)?.get(keyOf({ author, ...place })) ?? []
   }
 
@@ -42,12 +42,12 @@ export class Ledger {
   }
 
   /** Returns the last write to each cell of an author. */
-  latest(author: string): Entry[] {
-    return [...(this.written.get(author)?.values() ?? [])].map((entries) => entries.at(-1) as Entry)
+  latest(author: string): LedgerEntry[] {
+    return [...(this.written.get(author)?.values() ?? [])].map((entries) => entries.at(-1) as LedgerEntry)
   }
 
-  private write(entry: Entry): void {
-    const cells = this.written.get(entry.author) ?? new Map<string, Entry[]>()
+  private write(entry: LedgerEntry): void {
+    const cells = this.written.get(entry.author) ?? new Map<string, LedgerEntry[]>()
     this.written.set(entry.author, cells)
     if (entry.expire !== null) this.mortal.add(JSON.stringify([entry.kind, entry.name]))
     const key = keyOf(entry)

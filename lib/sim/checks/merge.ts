@@ -4,10 +4,10 @@
  * The agreement check alone does not show this: all hosts might lack a change that only one ever
  * had. If two changes share a sequence number, the merge picks the same one as an audit.
  */
-import { canonical } from '../../kinds/body.js'
-import { Conflicts } from '../../gossip/replica/conflict.js'
-import { createStore } from '../../store/store.js'
-import type { Store } from '../../store/store.js'
+import { canonical } from '../../protocol/kinds/content-hash.js'
+import { Conflicts } from '../../protocol/replica/conflict.js'
+import { createStore } from '../../host/store/store.js'
+import type { Store } from '../../host/store/store.js'
 import { VirtualClock } from '../clock.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
@@ -53,13 +53,13 @@ function mergedOf(group: readonly SimHost[], cells: readonly Cell[]): Store {
     host: 'merge', time: new VirtualClock(), now: () => now, random: () => 0.5,
     limits, net: net ?? undefined, kinds: (group[0] as SimHost).core.kinds.added
   })
-  const gossip = replicaOf(store)
-  const repairs = new Conflicts(gossip)
+  const replica = replicaOf(store)
+  const repairs = new Conflicts(replica)
   for (const { author, seq, kind, name, part, expire, until, body } of cells) {
-    const known = gossip.log.meet(author)
+    const known = replica.log.meet(author)
     if (known === null) continue
-    gossip.learn({
-      author: known, seq, kind: gossip.kind(kind), text: name, part, expire, known: until, body, from: 0, repairs, permit: null
+    replica.learn({
+      author: known, seq, kind: replica.kind(kind), text: name, part, expire, known: until, body, from: 0, repairs, permit: null
     })
   }
   return store

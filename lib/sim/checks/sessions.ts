@@ -4,9 +4,9 @@
  *
  * Broken connections and timeouts are allowed, because the simulated network causes them.
  */
-import { isGossipError } from '../../errors.js'
-import type { GossipErrorCode } from '../../errors.js'
-import type { Store } from '../../store/store.js'
+import { isGossipError } from '../../base/errors.js'
+import type { GossipErrorCode } from '../../base/errors.js'
+import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { shortened } from './check.js'

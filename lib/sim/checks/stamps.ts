@@ -3,8 +3,8 @@
  *
  * Such a register would win over all later writes until that time.
  */
-import { stampsPerMs } from '../../log/stamp.js'
-import type { ChangeView } from '../../store/reader.js'
+import { stampsPerMs } from '../../protocol/kinds/hybrid-clock.js'
+import type { ChangeView } from '../../host/store/changes.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { shortened, replicaOf, keyOf } from './check.js'

@@ -6,7 +6,7 @@
  *
  * Names with an expiry are skipped; ends.ts checks them.
  */
-import type { Json } from '../../json.js'
+import type { Json } from '../../base/json.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { valueOf } from './agreement.js'

@@ -1,7 +1,7 @@
 /**
  * Feeds a through or a sink with enough items to overflow the stack if it reads recursively.
  */
-import type { Source } from '../../pull.js'
+import type { Source } from '../../base/pull.js'
 import { isEnd } from './source-probe.js'
 import type { SourceProbe } from './source-probe.js'
 

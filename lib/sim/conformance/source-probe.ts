@@ -1,7 +1,7 @@
 /**
  * Reads the source under test, and records the rules that it breaks.
  */
-import type { Abort, Source } from '../../pull.js'
+import type { Abort, Source } from '../../base/pull.js'
 
 export type End = Exclude<Abort, null | false>
 

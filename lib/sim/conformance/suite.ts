@@ -1,7 +1,7 @@
 /**
  * Runs the tests for one type of stream, each with a new stream.
  */
-import type { Source } from '../../pull.js'
+import type { Source } from '../../base/pull.js'
 import { SourceProbe, Ended } from './source-probe.js'
 
 /** Optional callbacks of a stream under test. */

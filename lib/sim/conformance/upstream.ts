@@ -1,7 +1,7 @@
 /**
  * The source that a through or a sink reads during a test.
  */
-import type { Abort, Source, SourceCallback } from '../../pull.js'
+import type { Abort, Source, SourceCallback } from '../../base/pull.js'
 import { isEnd } from './source-probe.js'
 import type { SourceProbe, End } from './source-probe.js'
 

@@ -1,7 +1,7 @@
 /**
  * Defines planted bugs of audits.
  */
-import { momentOf } from '../../../lib/log/expire.js'
+import { momentOf } from '../../../lib/protocol/log/expire-time.js'
 import { doubtsAfterSilence } from '../stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'

@@ -1,12 +1,12 @@
 /**
  * Defines planted bugs of budgets.
  */
-import { givenTo, takenFrom, type BudgetKind } from '../../../lib/kinds/budget.js'
-import type { Name } from '../../../lib/log/names.js'
+import { givenTo, takenFrom, type BudgetKind } from '../../../lib/protocol/kinds/budget.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
 import { link, type Store } from '../../../index.js'
-import { budget } from '../../../lib/store/kinds.js'
-import { Clock } from '../../clock.js'
-import { storeAt } from '../../stores.js'
+import { budget } from '../../../lib/host/store/handles/index.js'
+import { Clock } from '../../support/clock.js'
+import { storeAt } from '../../support/stores.js'
 import type { BudgetOptions } from '../budgets.js'
 import type { Mutation } from '../mutations.js'
 import { replace, type Patch } from '../plant.js'
@@ -80,7 +80,7 @@ export const budgetMutations: (Mutation & { budget: BudgetOptions })[] = [
     name: 'a transfer replaces the previous transfer', budget: {}, seed: 10,
     patches: [replace('how rights are transferred', (real) => function (name, asker, gift) {
       const core = this['core']
-      const before = (name.find(core.gossip.own, givenTo(asker))?.body as number | undefined) ?? 0
+      const before = (name.find(core.replica.own, givenTo(asker))?.body as number | undefined) ?? 0
       return real.call(this, name, asker, gift - before)
     })]
   },

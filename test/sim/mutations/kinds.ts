@@ -1,9 +1,9 @@
 /**
  * Defines planted bugs of counters, registers and sets.
  */
-import type { Written } from '../../../lib/kinds/register.js'
-import { clearPart, Removal } from '../../../lib/kinds/set.js'
-import type { Change } from '../../../lib/log/change.js'
+import type { Written } from '../../../lib/protocol/kinds/register.js'
+import { clearPart, Removal } from '../../../lib/protocol/kinds/set.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
 import { tooFarAhead } from '../stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'

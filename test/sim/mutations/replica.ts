@@ -1,9 +1,9 @@
 /**
  * Defines planted bugs of the replica: in which changes it accepts, and in when names expire.
  */
-import { addedOf, clearPart, SetKind } from '../../../lib/kinds/set.js'
-import { momentOf } from '../../../lib/log/expire.js'
-import { madeAnew } from '../../gossip/replica/ending.js'
+import { addedOf, clearPart, SetKind } from '../../../lib/protocol/kinds/set.js'
+import { momentOf } from '../../../lib/protocol/log/expire-time.js'
+import { madeAnew } from '../../protocol/replica/ending.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 

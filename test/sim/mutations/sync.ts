@@ -1,10 +1,10 @@
 /**
  * Defines planted bugs of sessions: in what they send, believe and claim.
  */
-import { digestOf } from '../../../lib/gossip/sync/vector-digest.js'
-import type { Peers } from '../../../lib/gossip/sync/peers.js'
-import type { Session } from '../../../lib/gossip/sync/session.js'
-import type { Author } from '../../../lib/log/author.js'
+import { digestOf } from '../../../lib/protocol/sync/vector-digest.js'
+import type { Sessions } from '../../../lib/protocol/sync/sessions.js'
+import type { Session } from '../../../lib/protocol/sync/session.js'
+import type { Author } from '../../../lib/protocol/log/author.js'
 import { claimedByPass } from '../copy-stories.js'
 import { heardAfterForgery } from '../forged.js'
 import {
@@ -14,7 +14,7 @@ import {
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 
-const sessions = new WeakMap<Peers, Map<number, Session>>()
+const sessions = new WeakMap<Sessions, Map<number, Session>>()
 
 const introduced = new WeakSet<Author>()
 

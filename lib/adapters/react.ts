@@ -1,0 +1,57 @@
+/**
+ * Provides `useValue`, a React hook for the handles of stores and clients. It needs React 18 or
+ * later, and no provider.
+ */
+import { useRef, useSyncExternalStore } from 'react'
+import { wrongOption } from '../base/errors.js'
+
+/** A handle of a store or a client, as far as `useValue` needs it. */
+export type Subscribable<T> = {
+  /** The same object until it changes. */
+  readonly value: T
+  /** The value before any write. */
+  readonly initial: T
+  /** Adds a listener, and returns a function that removes it. */
+  readonly subscribe: (listener: () => void) => () => void
+}
+
+const subscribeToNothing = () => (): void => {}
+
+/**
+ * Returns the value of a handle, and renders the component again when it changes. The result is the
+ * same object until then, even if each render makes a new handle. Do not modify it.
+ *
+ * A server renders `serverValue`, and the page hydrates with it, so both must pass the same. The
+ * default is the handle's `initial`, such as 0 for a counter. Without a handle, the hook returns
+ * `serverValue`.
+ *
+ * @throws GossipError `ERR_OPTION` if `handle` is not a handle, null or undefined.
+ */
+export function useValue<T>(handle: Subscribable<T>, serverValue?: T): T
+export function useValue<T>(handle: Subscribable<T> | null | undefined, serverValue: T): T
+export function useValue<T>(handle: Subscribable<T> | null | undefined): T | undefined
+export function useValue<T>(handle: Subscribable<T> | null | undefined, serverValue?: T): T | undefined {
+  const subscribe = handle == null ? subscribeToNothing : handle.subscribe
+  if (typeof subscribe !== 'function') throw wrongOption('the first argument of useValue', 'a handle', handle)
+  // A new handle has new copies. They would run effects again, which may render again without end.
+  const last = useRef<{ read?: T | undefined; kept?: T | undefined }>({}).current
+  const keep = (value: T | undefined): T | undefined => {
+    if (value !== last.read && !isEqual(value, last.kept)) last.kept = value
+    last.read = value
+    return last.kept
+  }
+  const onServer = (): T | undefined => keep(serverValue === undefined ? handle?.initial : serverValue)
+  return useSyncExternalStore(subscribe, handle == null ? onServer : () => keep(handle.value), onServer)
+}
+
+/** Compares arrays and plain objects by content and order, and all else by identity. */
+function isEqual(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true
+  if (!isPlain(a) || !isPlain(b) || Array.isArray(a) !== Array.isArray(b)) return false
+  const [keys, others] = [Object.keys(a), Object.keys(b)]
+  return keys.length === others.length && keys.every((key, i) => key === others[i] && isEqual(a[key], b[key]))
+}
+
+function isPlain(value: unknown): value is Record<string, unknown> {
+  return Array.isArray(value) || (value != null && Object.getPrototypeOf(value) === Object.prototype)
+}

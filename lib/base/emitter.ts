@@ -1,0 +1,149 @@
+/**
+ * Implements a typed event emitter for Node and browsers.
+ *
+ * If a listener throws, the error is emitted as `error`. Without an `error` listener, it is
+ * rethrown in a microtask. So it is never lost, and never interrupts the emitting code.
+ */
+import { wrongOption } from './errors.js'
+import { Shown } from './inspectable.js'
+
+/** Maps event names to the arguments of their listeners. */
+export type Events = { error: [error: unknown] }
+
+export type Listener<Self, Arguments extends unknown[]> = (this: Self, ...args: Arguments) => void
+
+/** One registration of a listener. */
+export type Subscription = {
+  listener: (...args: never[]) => void
+  /** Whether it is removed before its first call. */
+  isOnce?: boolean
+  /** If set, the listener receives this object's current value instead of the event's arguments. */
+  source?: { readonly value: unknown }
+  /** Called when the store closes. */
+  stop?: (() => void) | undefined
+}
+
+/** The subscriptions of an emitter by event, or of a store's handles by name. */
+export class Listeners {
+  readonly all = new Map<PropertyKey, Set<Subscription>>()
+
+  /** @throws GossipError `ERR_OPTION` if the listener is not a function. */
+  add(event: PropertyKey, listener: unknown, options: Omit<Subscription, 'listener'> = {}): void {
+    if (typeof listener !== 'function') throw wrongOption('a listener', 'a function', listener)
+    const subscription = { ...options, listener: listener as Subscription['listener'] }
+    this.all.set(event, (this.all.get(event) ?? new Set()).add(subscription))
+  }
+
+  /** Removes all subscriptions of a listener, or one subscription. */
+  remove(event: PropertyKey, target: unknown): void {
+    const subscriptions = this.all.get(event) ?? new Set()
+    for (const one of subscriptions) if (one === target || one.listener === target) subscriptions.delete(one)
+    if (subscriptions.size === 0) this.all.delete(event)
+  }
+
+  /**
+   * Calls the listeners of an event with `self` as `this`, and passes their errors to
+   * `reportError`. Skips listeners that are added or removed in the meantime.
+   */
+  notify(self: unknown, event: PropertyKey, args: readonly unknown[], reportError: (error: unknown) => void): void {
+    const subscriptions = this.all.get(event)
+    if (subscriptions === undefined) return
+    for (const subscription of [...subscriptions]) {
+      if (!subscriptions.has(subscription)) continue
+      const { listener, isOnce, source } = subscription
+      if (isOnce) this.remove(event, subscription)
+      try {
+        listener.apply(self, (source === undefined ? args : [source.value]) as never[])
+      } catch (error) {
+        reportError(error)
+      }
+    }
+  }
+}
+
+export class Emitter<E extends Events & { [K in keyof E]: unknown[] }> extends Shown {
+  private readonly listeners = new Listeners()
+
+  /** The value that `JSON.stringify` and `console.log` show, instead of the internal state. */
+  toJSON(): unknown {
+    return { host: (this as { host?: string }).host }
+  }
+
+  /** Calls `listener` for every `event`, with this object as `this`. */
+  on<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
+    this.listeners.add(event, listener)
+    return this
+  }
+
+  /** Calls `listener` for the next `event` only. */
+  once<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
+    this.listeners.add(event, listener, { isOnce: true })
+    return this
+  }
+
+  /** Removes a listener of `event`. */
+  off<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
+    this.listeners.remove(event, listener)
+    return this
+  }
+
+  /** An alias of `off`. The functions `once` and `on` of `node:events` need it. */
+  removeListener<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
+    return this.off(event, listener)
+  }
+
+  /**
+   * Whether `event` has listeners.
+   *
+   * @internal
+   */
+  hasListeners(event: keyof E): boolean {
+    return this.listeners.all.has(event)
+  }
+
+  /** @internal */
+  emit<K extends keyof E>(event: K, ...args: E[K]): void {
+    this.listeners.notify(this, event, args, (error) => (event === 'error' ? throwLater(error) : this.reportError(error)))
+  }
+
+  /**
+   * Runs a user's callback, and reports its error like a listener's error.
+   *
+   * @internal
+   */
+  call(run: () => void): void {
+    try {
+      run()
+    } catch (error) {
+      this.reportError(error)
+    }
+  }
+
+  /**
+   * Emits `error` if it has listeners. Returns whether it has.
+   *
+   * @internal
+   */
+  emitError(error: unknown): boolean {
+    const hasListener = this.hasListeners('error')
+    if (hasListener) this.emit('error', ...([error] as E['error']))
+    return hasListener
+  }
+
+  /**
+   * Reports an error that no caller can catch: emits it, or else throws it in a microtask.
+   *
+   * @internal
+   */
+  reportError(error: unknown): void {
+    if (!this.emitError(error)) throwLater(error)
+  }
+}
+
+/**
+ * Throws in a microtask, except for `ERR_CLOSED`: a listener's write to a closing host should not
+ * crash the program.
+ */
+function throwLater(error: unknown): void {
+  if ((error as { code?: unknown } | null)?.code !== 'ERR_CLOSED') queueMicrotask(() => { throw error })
+}

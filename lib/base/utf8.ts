@@ -1,0 +1,47 @@
+/**
+ * Measures, validates and compares strings as UTF-8, because messages and limits count bytes.
+ */
+
+import { encoder, exceeds } from './json.js'
+
+export { exceeds }
+
+/** Short texts are measured in this buffer, which takes an eighth of the time of a new one. */
+const scratch = /* @__PURE__ */ new Uint8Array(4_096)
+
+/** The length of a string in UTF-8 bytes. */
+export function bytesOf(text: string): number {
+  return text.length * 3 <= scratch.length ? encoder.encodeInto(text, scratch).written : encoder.encode(text).length
+}
+
+/** Whether a value is a well-formed string of at most `bytesMax` UTF-8 bytes. */
+export function isText(value: unknown, bytesMax: number): value is string {
+  return typeof value === 'string' && !exceeds(value, bytesMax) && isWellFormed(value)
+}
+
+/** Whether a string has no lone surrogate, so that it survives a round trip through UTF-8. */
+export function isWellFormed(text: string): boolean {
+  const known = (text as { isWellFormed?: () => boolean }).isWellFormed?.()
+  // Older platforms lack `isWellFormed`. With the flag `u`, a complete surrogate pair is one
+  // character and does not match.
+  return known ?? !/\p{Surrogate}/u.test(text)
+}
+
+/**
+ * Compares two strings by their UTF-8 bytes, which is code point order.
+ *
+ * `<` would differ: UTF-16 sorts surrogate pairs before some lower code points.
+ */
+export function byBytes(a: string, b: string): number {
+  const length = Math.min(a.length, b.length)
+  for (let i = 0; i < length; i += 1) {
+    const x = a.charCodeAt(i)
+    const y = b.charCodeAt(i)
+    if (x !== y) return codePointRank(x) - codePointRank(y)
+  }
+  return a.length - b.length
+}
+
+function codePointRank(unit: number): number {
+  return unit >= 0xe000 ? unit - 0x800 : unit >= 0xd800 ? unit + 0x2000 : unit
+}

@@ -1,0 +1,130 @@
+/**
+ * Waits until a condition holds, with an optional timeout and AbortSignal.
+ *
+ * A wait that has ended leaves no timer and no listener behind.
+ */
+import type { Time } from './time.js'
+
+export type WaitOptions<Result> = {
+  /** Default: no timeout. */
+  timeoutMs?: number | undefined
+  /** Decides the outcome after `timeoutMs`: it returns the result, or throws the error. */
+  onTimeout: () => Result
+  /** Rejects the wait with the signal's reason. */
+  signal?: AbortSignal | undefined
+  /** Checks the condition at this interval too. Default: only in `review`. */
+  pollMs?: number | undefined
+}
+
+type Wait = { check(): void; reject(reason: unknown): void }
+
+/** The pending waits of one owner. The owner calls `review` when a condition may have changed. */
+export class Waiters {
+  readonly #waits = new Set<Wait>()
+
+  constructor(private readonly time: Time) {}
+
+  /** The number of pending waits. */
+  get size(): number {
+    return this.#waits.size
+  }
+
+  /**
+   * Calls `condition` now and in every `review`. Resolves with its first result other than `false`,
+   * or rejects with the error that it throws.
+   *
+   * The condition may have side effects, such as spending from a budget, and the caller must learn
+   * of them. So a condition that succeeds resolves the wait, even if the wait was aborted while it
+   * ran.
+   */
+  waitUntil<Result>(condition: () => Result | false, options: WaitOptions<Result>): Promise<Result> {
+    const { timeoutMs, onTimeout, signal, pollMs } = options
+    return new Promise((resolve, reject) => {
+      signal?.throwIfAborted()
+      let isRunning = false
+      let settle: (() => void) | undefined
+      let cancelTimeout: (() => void) | undefined
+      let cancelPoll: (() => void) | undefined
+      const finish = (): void => {
+        if (isRunning || settle === undefined) return
+        this.#waits.delete(wait)
+        cancelTimeout?.()
+        cancelPoll?.()
+        cancelAbort()
+        settle()
+      }
+      const run = (step: () => Result | false, isLast = false): void => {
+        if (isRunning) return
+        isRunning = true
+        try {
+          const result = step()
+          if (isLast || result !== false) settle = () => resolve(result as Result)
+        } catch (error) {
+          settle = () => reject(error)
+        }
+        isRunning = false
+        finish()
+      }
+      const poll = (ms: number): void => {
+        cancelPoll = this.time.after(ms, () => {
+          poll(ms)
+          run(condition)
+        })
+      }
+      const wait: Wait = {
+        check: () => run(condition),
+        reject: (reason) => {
+          settle = () => reject(reason)
+          finish()
+        }
+      }
+      const cancelAbort = onAbort(signal, () => wait.reject(signal?.reason))
+      this.#waits.add(wait)
+      wait.check()
+      if (!this.#waits.has(wait)) return
+      if (timeoutMs !== undefined) cancelTimeout = this.time.after(timeoutMs, () => run(onTimeout, true))
+      if (pollMs !== undefined) poll(pollMs)
+    })
+  }
+
+  /** Checks the condition of each pending wait, oldest first. */
+  review(): void {
+    if (this.#waits.size === 0) return
+    // A condition may end other waits, or start new ones.
+    for (const wait of [...this.#waits]) if (this.#waits.has(wait)) wait.check()
+  }
+
+  /** Rejects all pending waits. */
+  rejectAll(reason: unknown): void {
+    for (const wait of [...this.#waits]) wait.reject(reason)
+  }
+}
+
+type Shared = { callbacks: Set<() => void>; listener: () => void }
+
+const signals = /* @__PURE__ */ new WeakMap<AbortSignal, Shared>()
+
+/**
+ * Calls `callback` when the signal is aborted. Returns a function that cancels this.
+ *
+ * All callbacks of a signal share one listener, because Node 20 warns of a leak if a signal has
+ * more than ten listeners.
+ */
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
+  if (signal === undefined) return () => {}
+  const { callbacks, listener } = signals.get(signal) ?? share(signal)
+  callbacks.add(callback)
+  // Adding the same listener again has no effect.
+  signal.addEventListener('abort', listener)
+  return () => {
+    callbacks.delete(callback)
+    if (callbacks.size === 0) signal.removeEventListener('abort', listener)
+  }
+}
+
+function share(signal: AbortSignal): Shared {
+  const callbacks = new Set<() => void>()
+  const shared = { callbacks, listener: () => callbacks.forEach((callback) => callback()) }
+  signals.set(signal, shared)
+  return shared
+}

@@ -1,0 +1,310 @@
+/**
+ * Implements the public API of a client: its options, handles, events and waits.
+ */
+import { Emitter, type Events } from '../../base/emitter.js'
+import { GossipError, misuse, shown, wrongOption } from '../../base/errors.js'
+import { exceeds, isObject, type Json } from '../../base/json.js'
+import type { Time } from '../../base/time.js'
+import type { Backoff } from './server-link.js'
+import type { Write } from './outbox.js'
+import { lastMax, placesMax, topicBytesMax, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
+import { fullError, Replicator } from './replicator.js'
+import type { ClientSocketClass, Scope } from './scope.js'
+import { copyOf, Counter, Register, Value } from './values.js'
+
+/** The options of `createClient`. */
+export type ClientOptions = {
+  /**
+   * The server's address: `wss://example.org/gossip`, or in a page a path like `/gossip`, which is
+   * the default. Outside of a page, a client with a path dials nothing.
+   */
+  connect?: string | undefined
+  /**
+   * Stores unanswered writes in IndexedDB under this name, so that a later page sends them. Use one
+   * name for each user. Needs HTTPS or `localhost`. Default: writes are in memory only.
+   */
+  keep?: string | undefined
+  /** The WebSocket class. Default: the global one, which Node 20 lacks; pass that of `ws` there. */
+  WebSocket?: ClientSocketClass | undefined
+}
+
+/** The options of `list`. */
+export type ListOptions = {
+  /** The kind of the names. Default `'register'`. */
+  kind?: 'register' | 'counter' | undefined
+  /** How many names the list shows, from the end of the sorted names: 1 to 1,000. Default 1,000. */
+  last?: number | undefined
+}
+
+/** The options of `ready` and `settled`. */
+export type WaitOptions = {
+  /** Milliseconds until the call rejects with `ERR_TIMEOUT`. Default: no timeout. */
+  timeoutMs?: number | undefined
+}
+
+/** The value of `client.status`. */
+export type Status = {
+  /** Whether the client hears its server. */
+  coherent: boolean
+  /** The number of writes that no server has answered yet. */
+  pending: number
+}
+
+/** The events of a client. In every listener, `this` is the client. */
+export type ClientEvents = Events & {
+  /** A listener threw, or `keep` cannot use IndexedDB (`ERR_DISK`). */
+  error: [error: unknown]
+  /** The client is connected, and the server has sent the subscribed values. */
+  coherent: []
+  /** The connection is lost. Values stay readable, and writes wait. */
+  incoherent: []
+  /** The server has refused a write or a presence. `code` is an error code, such as `ERR_RIGHT`. */
+  refused: [write: Write, code: string]
+  /**
+   * These writes may or may not count, and are not sent again. Their server has lost its memory, or
+   * was unreachable for a day, or the client was closed without `keep`.
+   */
+  unsure: [writes: Write[]]
+  /** A dial failed, or the connection was lost. `error` says why. The next dial is in `waitMs`. */
+  backoff: [address: string, wait: Backoff]
+}
+
+type HandleClass = new (
+  name: string, topic: Topic, context: Replicator, initial: never, compute: (rows: Row[]) => unknown
+) => Value<unknown>
+
+/** How long `close` waits for answers. */
+const closeMs = 1_000
+
+/** The characters that `here` may append to a place. */
+const suffixBytes = 32
+
+/** A client of a server. Create it with `createClient`. */
+export class Client extends Emitter<ClientEvents> {
+  /** The connection's state and the number of unanswered writes, for "offline" and "saving…". */
+  readonly status: Value<Status>
+  private readonly replicator: Replicator
+  /** The handles by topic. Only subscriptions and users keep a handle alive. */
+  private readonly handles = new Map<string, WeakRef<Value<unknown>>>()
+  private readonly collected = new FinalizationRegistry<string>((key) => {
+    if (this.handles.get(key)?.deref() === undefined) this.handles.delete(key)
+  })
+  /** The checks of the pending calls of `ready` and `settled`. */
+  private readonly waits = new Set<() => void>()
+  private readonly time: Time
+  private closing: Promise<void> | undefined
+
+  /** @internal */
+  constructor(options: ClientOptions, scope: Scope, time: Time) {
+    super()
+    this.time = time
+    checkKeys(options, ['connect', 'keep', 'WebSocket'], 'createClient')
+    const { connect = '/gossip', keep, WebSocket: Socket = scope.WebSocket } = options
+    if (keep !== undefined) checkName('keep', keep)
+    if (Socket !== undefined && typeof Socket !== 'function') throw wrongOption('WebSocket', 'a class', Socket)
+    const canKeep = scope.indexedDB !== undefined && scope.navigator?.locks !== undefined
+    const url = urlOf(connect, scope)
+    const replicator = this.replicator = new Replicator({ url, Socket, keep: canKeep ? keep : undefined, scope, time }, {
+      refused: (write, code) => this.emit('refused', write, code),
+      unsure: (writes) => this.emit('unsure', writes),
+      backoff: (backoff) => this.emit('backoff', connect, backoff),
+      error: (error) => this.reportError(error),
+      review: () => this.review()
+    })
+    this.status = new Value('status', null, replicator, { coherent: false, pending: 0 }, () => ({
+      coherent: this.coherent, pending: replicator.outbox.size
+    }))
+    // Outside of a page, the first write, subscription or wait dials. Server rendering only reads.
+    if (scope.location === undefined) return
+    if (keep !== undefined && !canKeep) time.soon(() => replicator.reportDisk('IndexedDB and Web Locks need HTTPS or localhost'))
+    replicator.start()
+  }
+
+  /** Whether the client is connected, and the server has sent the subscribed values. */
+  get coherent(): boolean {
+    return this.replicator.isCoherent
+  }
+
+  /** The value that `JSON.stringify` and `console.log` show. */
+  override toJSON(): Status {
+    return this.status.value
+  }
+
+  /**
+   * Returns the handle on a counter. Each call with one name returns the same handle.
+   *
+   * @throws GossipError `ERR_OPTION` unless `name` is a string of 1–256 bytes.
+   */
+  counter(name: string): Counter {
+    return this.handle(Counter, 'counter', name, 0) as Counter
+  }
+
+  /** Returns the handle on a register. `T` is not checked at run time. Throws like `counter`. */
+  register<T = Json>(name: string): Register<T> {
+    return this.handle(Register, 'register', name, undefined) as Register<T>
+  }
+
+  /** Returns the elements of a set, to read only. Throws like `counter`. */
+  set(name: string): Value<string[]> {
+    return this.handle(Value, 'set', name, []) as Value<string[]>
+  }
+
+  /** Returns a budget, to read only. `available` is the server's share. Throws like `counter`. */
+  budget(name: string): Value<{ available: number; left: number }> {
+    return this.handle(Value, 'budget', name, { available: 0, left: 0 }) as Value<{ available: number; left: number }>
+  }
+
+  /**
+   * Returns the registers or counters whose names begin with `prefix`, as pairs of name and value,
+   * sorted by name. To add an entry, write its register; to remove it, clear the register.
+   *
+   * @throws GossipError `ERR_OPTION`
+   */
+  list(prefix: string, options: ListOptions & { kind: 'counter' }): Value<[name: string, value: number][]>
+  list<T = Json>(prefix: string, options?: ListOptions): Value<[name: string, value: T][]>
+  list(prefix: string, options: ListOptions = {}): Value<unknown> {
+    checkKeys(options, ['kind', 'last'], 'list')
+    const { kind = 'register', last = lastMax } = options
+    if (kind !== 'register' && kind !== 'counter') throw wrongOption('kind', '"register" or "counter"', kind)
+    if (!Number.isInteger(last) || last < 1 || last > lastMax) throw wrongOption('last', `an integer from 1 to ${lastMax}`, last)
+    return this.handle(Value, kind, prefix, [], last)
+  }
+
+  /**
+   * Shows `who` in `list(place)` while this client is connected. The server writes a register whose
+   * name is the place plus a random suffix, so end the place with a slash. A second call for one
+   * place replaces `who`. Returns a function that leaves the place.
+   *
+   * @throws GossipError `ERR_OPTION`, `ERR_FULL` beyond 100 places, `ERR_CLOSED`.
+   */
+  here(place: string, who: Json): () => void {
+    const { replicator } = this
+    const { places } = replicator
+    checkName('a place', place, 1, topicBytesMax - suffixBytes)
+    const presence = { who: copyOf(who) }
+    replicator.checkOpen()
+    if (!places.has(place) && places.size >= placesMax) throw fullError(`is at no more than ${placesMax} places`)
+    places.set(place, presence)
+    replicator.flushSoon()
+    return () => {
+      if (places.get(place) === presence) places.delete(place)
+      replicator.flushSoon()
+    }
+  }
+
+  /**
+   * Resolves once the client is connected, and the server has sent all subscribed values.
+   *
+   * Rejects with `ERR_TIMEOUT` or `ERR_CLOSED`, and with `ERR_OPTION` if the client cannot dial.
+   */
+  ready(options: WaitOptions = {}): Promise<void> {
+    return this.wait('ready', options, () => this.replicator.isAnswered)
+  }
+
+  /**
+   * Resolves once every write so far is confirmed, refused or unsure. A server with a journal
+   * confirms a write when the journal has it. Rejects like `ready`; the writes are not undone.
+   */
+  settled(options: WaitOptions = {}): Promise<void> {
+    const { added } = this.replicator.outbox
+    return this.wait('settled', options, () => this.replicator.isSettled(added))
+  }
+
+  /**
+   * Waits up to a second for the answers to writes, and ends the connection. With `keep`, the next
+   * client sends the rest. Otherwise the rest is emitted as `unsure`. Values stay readable.
+   */
+  close(): Promise<void> {
+    const { replicator } = this
+    const isDone = (): boolean => replicator.isSettled() || replicator.link?.isActive !== true
+    const end = async (): Promise<void> => {
+      await replicator.close()
+      this.review()
+    }
+    return (this.closing ??= isDone() ? end() : this.wait('closed', { timeoutMs: closeMs }, isDone).then(end, end))
+  }
+
+  /** Returns the handle on a name, or with `last` on a list. `empty` is its value without rows. */
+  private handle(Class: HandleClass, kind: Kind, name: string, empty: Json | undefined, last = 0): Value<unknown> {
+    checkName(last > 0 ? 'a prefix' : 'a name', name, last > 0 ? 0 : 1)
+    const topic: Topic = [kind, name, last]
+    const key = JSON.stringify(topic)
+    const known = this.handles.get(key)?.deref()
+    if (known !== undefined) return known
+    const compute = (rows: Row[]): unknown => {
+      if (last > 0) return rows.slice(-last).map((row) => [row[0], row[2]])
+      return rows[0] === undefined ? empty : rows[0][2]
+    }
+    const made = new Class(name, topic, this.replicator, empty as never, compute)
+    this.handles.set(key, new WeakRef(made))
+    this.collected.register(made, key)
+    return made
+  }
+
+  private async wait(what: string, options: WaitOptions, isDone: () => boolean): Promise<void> {
+    const { replicator, waits } = this
+    checkKeys(options, ['timeoutMs'], what)
+    const { timeoutMs } = options
+    if (timeoutMs !== undefined && !(Number.isFinite(timeoutMs) && timeoutMs >= 0)) {
+      throw wrongOption('timeoutMs', 'a number of milliseconds', timeoutMs)
+    }
+    if (replicator.link === null) {
+      throw misuse('outside of a page, a client needs connect: "wss://…", and in Node 20 the option WebSocket')
+    }
+    replicator.start()
+    let check = (): void => {}
+    let cancel = check
+    await new Promise<void>((resolve, reject) => {
+      const fail = (code: 'ERR_CLOSED' | 'ERR_TIMEOUT', why: string): void => {
+        reject(new GossipError(code, `the client was not ${what} ${why}; nothing was undone.`))
+      }
+      check = () => {
+        if (replicator.isClosed) fail('ERR_CLOSED', 'before it was closed')
+        else if (isDone()) resolve()
+      }
+      if (timeoutMs !== undefined) cancel = this.time.after(timeoutMs, () => fail('ERR_TIMEOUT', `within ${timeoutMs} ms`))
+      waits.add(check)
+      check()
+    }).finally(() => {
+      waits.delete(check)
+      cancel()
+    })
+  }
+
+  private review(): void {
+    const { status, coherent } = this
+    const hasTurned = status.isCurrent !== coherent
+    status.isCurrent = coherent
+    status.notify()
+    if (hasTurned) this.emit(coherent ? 'coherent' : 'incoherent')
+    for (const check of this.waits) check()
+  }
+}
+
+/** Returns the WebSocket URL of an address; undefined for a path outside of a page. */
+function urlOf(connect: unknown, { location }: Scope): string | undefined {
+  try {
+    // Without this check, a host name without a scheme would be read as a path.
+    if (typeof connect === 'string' && /^[/.]|:\/\//.test(connect)) {
+      if (location === undefined && /^[/.]/.test(connect)) return undefined
+      // `location.href` begins with `blob:` in a worker that was created from a string.
+      const url = new URL(connect, location?.href.replace(/^blob:/, ''))
+      url.protocol = url.protocol.replace(/^http/, 'ws')
+      if (/^wss?:$/.test(url.protocol) && url.hash === '') return url.href
+    }
+  } catch {} // Safari 16 has no `URL.canParse`.
+  throw wrongOption('connect', 'an address like "wss://example.org/gossip", or in a page "/gossip"', connect)
+}
+
+function checkKeys(options: unknown, known: readonly string[], callee: string): void {
+  if (!isObject(options)) throw misuse(`${callee} takes an object of options, not ${shown(options)}`)
+  for (const key of Object.keys(options)) {
+    if (!known.includes(key)) throw misuse(`${callee} has no option ${shown(key)}; it has ${known.join(', ')}`)
+  }
+}
+
+/** `\p{Cs}` matches half of a surrogate pair, which is not UTF-8. */
+function checkName(what: string, name: unknown, min = 1, max = topicBytesMax): void {
+  if (typeof name === 'string' && name.length >= min && !exceeds(name, max) && !/\p{Cs}/u.test(name)) return
+  throw wrongOption(what, `a string of ${min}–${max} bytes of UTF-8`, name)
+}

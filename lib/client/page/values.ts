@@ -1,0 +1,188 @@
+/**
+ * Implements the handles of a client. A handle shows the server's last value, with the client's
+ * unanswered writes on top.
+ */
+import { misuse, shown, wrongOption } from '../../base/errors.js'
+import { textOf, type Json } from '../../base/json.js'
+import { Shown } from '../../base/inspectable.js'
+import type { Pending, Write } from './outbox.js'
+import type { Row, Topic } from '../../protocol/wire/client-messages.js'
+
+/** The result of a read. */
+export type Reading<T> = {
+  /** Whether the server keeps this value current: it is subscribed, answered and connected. */
+  coherent: boolean
+  value: T
+}
+
+/** What a handle needs of its client. */
+export interface ValueContext {
+  /** Rises whenever a value may have changed. */
+  readonly version: number
+  readonly pending: readonly Pending[]
+  /** Called before the first subscription of a handle, and after its last. */
+  watch(value: Value<unknown>, isWatched: boolean): void
+  /** `above` is the stamp that a register write must exceed. */
+  write(write: Write, above: number): void
+  call(listener: () => void): void
+}
+
+/** The most that a client sends as one value. The server applies its own, usually lower, limits. */
+const valueBytesMax = 1 << 18
+const depthMax = 64
+
+/** A value that can be read and subscribed to. `useValue` of `pull-gossip/react` takes it. */
+export class Value<T> extends Shown {
+  /** @internal The server's last rows, by name. */
+  readonly rows = new Map<string, Row>()
+  /** @internal Whether the server has answered the subscription on the current connection. */
+  isCurrent = false
+  private readonly listeners = new Set<() => void>()
+  private cached: { version: number; text: string | undefined; value: T } | undefined
+  /** The JSON of the value for which the listeners were last called. */
+  private toldText: string | undefined
+
+  /** @internal `topic` is null for the client's status, which `compute` then provides. */
+  constructor(
+    /** The name, or the prefix of a list. */
+    readonly name: string,
+    /** @internal */
+    readonly topic: Topic | null,
+    /** @internal */
+    protected readonly context: ValueContext,
+    /** The value before any answer or write. A server renders it, and the page hydrates with it. */
+    readonly initial: T,
+    private readonly compute: (rows: Row[]) => unknown
+  ) {
+    super()
+  }
+
+  /**
+   * The current value. It is the same object until it changes, so do not modify it. The server
+   * sends values only while there is a subscription.
+   */
+  get value(): T {
+    const { cached, context: { version } } = this
+    if (cached?.version === version) return cached.value
+    const fresh = this.compute(this.merged()) as T
+    const text = JSON.stringify(fresh) as string | undefined
+    this.cached = { version, text, value: cached && cached.text === text ? cached.value : fresh }
+    return this.cached.value
+  }
+
+  /** Returns the value, and whether the server keeps it current. */
+  read(): Reading<T> {
+    return { coherent: this.isCurrent, value: this.value }
+  }
+
+  /** The value that `JSON.stringify` shows: the name and the result of `read`. */
+  toJSON(): Reading<T> & { name: string } {
+    return { name: this.name, ...this.read() }
+  }
+
+  /**
+   * Calls `listener` after each change of `value`, and at once after the client's own writes.
+   * Returns a function that ends the subscription. Works without `this`.
+   *
+   * @throws GossipError `ERR_FULL` beyond 2,000 subscribed names or 100 lists; `ERR_OPTION`.
+   */
+  readonly subscribe = (listener: () => void): (() => void) => {
+    if (typeof listener !== 'function') throw wrongOption('a listener', 'a function', listener)
+    const { listeners, context } = this
+    // The wrapper lets one function be subscribed twice.
+    const own = (): void => listener()
+    if (listeners.size === 0) {
+      context.watch(this, true)
+      this.toldText = this.text
+    }
+    listeners.add(own)
+    return () => {
+      if (listeners.delete(own) && listeners.size === 0) context.watch(this, false)
+    }
+  }
+
+  /** @internal Whether a write changes this value. */
+  covers({ kind, name }: Write): boolean {
+    const { topic } = this
+    return topic?.[0] === kind && (topic[2] > 0 ? name.startsWith(topic[1]) : name === topic[1])
+  }
+
+  /** @internal Calls the listeners if the value has changed. */
+  notify(): void {
+    const { listeners } = this
+    if (listeners.size === 0 || this.text === this.toldText) return
+    this.toldText = this.text
+    for (const listener of [...listeners]) if (listeners.has(listener)) this.context.call(listener)
+  }
+
+  private get text(): string | undefined {
+    void this.value
+    return this.cached?.text
+  }
+
+  /** Returns the server's rows with the unanswered writes applied, sorted by name. */
+  private merged(): Row[] {
+    const rows = new Map(this.rows)
+    for (const { write, stamp } of this.context.pending) {
+      if (write === null || !this.covers(write)) continue
+      const [, before = 0, value = 0] = rows.get(write.name) ?? []
+      if (write.kind === 'counter') rows.set(write.name, [write.name, 0, (value as number) + write.amount])
+      else if (stamp === 0 || stamp > before) rows.set(write.name, [write.name, stamp, write.value] as Row)
+    }
+    return [...rows.values()].filter((row) => row[2] !== undefined).sort((a, b) => (a[0] < b[0] ? -1 : 1))
+  }
+}
+
+/** A client's handle on a counter of safe integers. */
+export class Counter extends Value<number> {
+  /**
+   * Adds `n` (default 1), which may be negative. The value shows it at once. If the server refuses
+   * it, the client takes it back and emits `refused`.
+   *
+   * @throws GossipError `ERR_OPTION` if `n` is not a safe integer; `ERR_FULL`, `ERR_CLOSED`.
+   */
+  increment(n = 1): Reading<number> {
+    return this.add(n, 1)
+  }
+
+  /** Subtracts `n` (default 1). Throws like `increment`. */
+  decrement(n = 1): Reading<number> {
+    return this.add(n, -1)
+  }
+
+  private add(n: number, sign: number): Reading<number> {
+    if (!Number.isSafeInteger(n)) throw misuse(`counter "${this.name}" cannot count ${shown(n)}: use a safe integer`)
+    if (n !== 0) this.context.write({ kind: 'counter', name: this.name, amount: sign * n }, 0)
+    return this.read()
+  }
+}
+
+/** A client's handle on a register: one JSON value, where the last write wins. */
+export class Register<T = Json> extends Value<T | undefined> {
+  /**
+   * Writes a JSON value. The value shows it at once. If the server refuses it, the client takes it
+   * back and emits `refused`.
+   *
+   * @throws GossipError `ERR_OPTION` if the value is not JSON; `ERR_FULL`, `ERR_CLOSED`.
+   */
+  write(value: T): Reading<T | undefined> {
+    return this.put(copyOf(value))
+  }
+
+  /** Removes the value, and so the entry in lists. Throws like `write`. */
+  clear(): Reading<T | undefined> {
+    return this.put(undefined)
+  }
+
+  private put(value: Json | undefined): Reading<T | undefined> {
+    this.context.write({ kind: 'register', name: this.name, value }, this.rows.get(this.name)?.[1] ?? 0)
+    return this.read()
+  }
+}
+
+/** Returns a copy of a JSON value. Throws `ERR_OPTION` for any other value. */
+export function copyOf(value: unknown): Json {
+  const text = textOf(value, valueBytesMax, depthMax)
+  if (text !== undefined) return JSON.parse(text) as Json
+  throw wrongOption('a value', `plain JSON (no undefined, Date or NaN in it) of at most ${valueBytesMax} bytes`, value)
+}

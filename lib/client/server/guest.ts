@@ -1,0 +1,205 @@
+/**
+ * Holds the server's state of one connected client, handles its requests, and builds its messages.
+ */
+import { lastMax, listsMax, topicsMax, type Did, type Do, type Hello, type Kind, type Request, type Topic } from '../../protocol/wire/client-messages.js'
+import type { Link } from '../../protocol/dial/link.js'
+import { isGossipError, sessionError } from '../../base/errors.js'
+import type { Store } from '../../host/store/store.js'
+import type { Connection } from '../../transport/connection.js'
+import type { KindView } from './kind-view.js'
+import { Presence } from './presence.js'
+import { parseRequest } from './requests.js'
+import { ClientSocket } from './socket.js'
+import { Subscription, type RowReader } from './subscription.js'
+import type { Writes } from './writes.js'
+
+/** What a guest needs of its server. */
+export interface GuestContext {
+  readonly store: Store
+  view(kind: Kind): KindView
+  /** Makes writes, or passes them to their server. The answer goes to `guest.answer`. */
+  write(guest: Guest, writes: Do): void
+  /** The client has sent its first message. */
+  greeted(guest: Guest): void
+  /** Includes the guest in the next round. `isAwaited`: the client waits for an answer. */
+  schedule(guest: Guest, isAwaited: boolean): void
+  /** Ends the guest's connection. `error` is null after a normal end. */
+  fail(guest: Guest, error: unknown): void
+}
+
+const heartbeat = '{}\n\n'
+const ping = '{"ping":true}\n\n'
+
+/**
+ * The steps after which a message takes no more subscriptions. Only a search among names that the
+ * client may not read takes so many.
+ */
+const stepsMax = 2 * listsMax * lastMax
+
+export class Guest implements RowReader {
+  readonly socket: ClientSocket
+  readonly presence: Presence
+  /** When the last message arrived, or the connection was accepted. */
+  heardAt: number
+  hasSpoken = false
+  /** Whether a round has built a message that waits for the journal. */
+  isInRound = false
+  /** Whether a round has skipped this guest, because its connection was full. */
+  isSkipped = false
+  /** The number of names that the last `build` looked at. */
+  steps = 0
+  #hasHello = false
+  /** Whether a message was sent since the last `beat`. */
+  #wasSent = false
+  readonly #subscriptions = new Map<string, Subscription>()
+  #lists = 0
+  readonly #due = new Set<Subscription>()
+  readonly #did = new Map<string, Did>()
+  #no: [name: string, code: string][] = []
+
+  /** `link` counts this connection against the limits. `writes` has the client's rights. */
+  constructor(
+    private readonly server: GuestContext,
+    readonly connection: Connection,
+    readonly link: Link,
+    readonly hello: Pick<Hello, 'visit' | 'server'>,
+    public writes: Writes
+  ) {
+    this.heardAt = server.store.core.time.now()
+    this.presence = new Presence(server.store)
+    this.socket = new ClientSocket(connection, server.store.core, {
+      frame: (frame) => this.#onFrame(frame),
+      drain: () => { if (this.isSkipped) server.schedule(this, this.#did.size > 0) },
+      pause: () => server.schedule(this, true),
+      end: (error) => server.fail(this, error)
+    })
+  }
+
+  canRead(kind: string, name: string): boolean {
+    this.steps += 1
+    return this.writes.permit?.allows('read', kind, name) !== false
+  }
+
+  markDue(subscription: Subscription): void {
+    this.#due.add(subscription)
+    this.server.schedule(this, false)
+  }
+
+  /** Queues the answer to writes. */
+  answer(did: Did): void {
+    this.#did.set(did[0], did)
+    this.server.schedule(this, true)
+  }
+
+  /** Applies new rights to the subscriptions and to the presence. */
+  reauthorize(writes: Writes): void {
+    this.writes = writes
+    for (const subscription of this.#subscriptions.values()) subscription.resend()
+    this.#no.push(...this.presence.review(writes))
+    this.server.schedule(this, false)
+  }
+
+  /** Returns the pieces of the next message, from the current values; none if nothing is new. */
+  build(): string[] {
+    this.steps = 0
+    if (!this.#hasHello) {
+      const { replica } = this.server.store
+      this.#hasHello = true
+      // A client sends nothing before the hello. If it has, the next round answers that.
+      if (this.hasSpoken) this.server.schedule(this, true)
+      return [`${JSON.stringify({ ...this.hello, now: Math.floor(replica.clock()), pingMs: replica.limits.pingMs })}\n\n`]
+    }
+    const pieces = this.#values()
+    const [did, no] = [[...this.#did.values()], this.#no]
+    if (did.length > 0) pieces.push(`${pieces.length === 0 ? '{' : ','}"did":${JSON.stringify(did)}`)
+    if (no.length > 0) pieces.push(`${pieces.length === 0 ? '{' : ','}"no":${JSON.stringify(no)}`)
+    if (pieces.length > 0) pieces.push('}\n\n')
+    this.#did.clear()
+    this.#no = []
+    return pieces
+  }
+
+  /** Sends a message of `build`. */
+  send(pieces: string[]): void {
+    if (pieces.length === 0) return
+    this.#wasSent = true
+    this.socket.send(pieces)
+  }
+
+  /** Sends a heartbeat, unless a message was sent since the last call. Call it every `pingMs`. */
+  beat(isReplyDue: boolean): void {
+    const canSend = this.#hasHello && !this.isInRound && this.socket.isReady
+    if (canSend && (isReplyDue || !this.#wasSent)) this.socket.send([isReplyDue ? ping : heartbeat])
+    this.#wasSent = false
+  }
+
+  /** Ends the subscriptions and the presence. */
+  leave(): void {
+    for (const subscription of this.#subscriptions.values()) subscription.end()
+    this.#subscriptions.clear()
+    this.presence.leaveAll()
+  }
+
+  #values(): string[] {
+    const pieces: string[] = []
+    for (const subscription of this.#due) {
+      if (this.steps >= stepsMax) break
+      this.#due.delete(subscription)
+      const { isWhole, rows } = subscription.take()
+      if (!isWhole && rows.length === 0) continue
+      pieces.push(`${pieces.length === 0 ? '{"is":[' : ','}[${subscription.key},${isWhole},[`)
+      for (const row of rows) pieces.push(row, ',')
+      if (rows.length > 0) pieces.pop()
+      pieces.push(']]')
+    }
+    if (pieces.length > 0) pieces.push(']')
+    if (this.#due.size > 0) this.server.schedule(this, false)
+    return pieces
+  }
+
+  #onFrame(frame: unknown): number {
+    const { server } = this
+    this.heardAt = server.store.core.time.now()
+    if (!this.hasSpoken) server.greeted(this)
+    this.hasSpoken = true
+    try {
+      const request = parseRequest(frame)
+      this.#take(request)
+      return request.do?.[4].length ?? 0
+    } catch (error) {
+      server.fail(this, error)
+      if (!isGossipError(error)) server.store.core.reportError(error)
+      return 0
+    }
+  }
+
+  #take({ do: writes, want, drop, here }: Request): void {
+    if (drop !== undefined) this.#drop(JSON.stringify(drop))
+    if (want !== undefined) this.#want(want)
+    if (here !== undefined) {
+      const code = this.presence.set(here[0], here[1], this.writes)
+      if (code !== null) this.#no.push([here[0], code])
+    }
+    if (writes !== undefined) this.server.write(this, writes)
+    if (want !== undefined || this.#no.length > 0) this.server.schedule(this, true)
+  }
+
+  #want(topic: Topic): void {
+    const key = JSON.stringify(topic)
+    this.#drop(key)
+    if (topic[2] > 0) this.#lists += 1
+    if (this.#subscriptions.size >= topicsMax || this.#lists > listsMax) {
+      throw sessionError('ERR_SIZE', `a client subscribed to more than ${topicsMax} names or ${listsMax} lists`)
+    }
+    this.#subscriptions.set(key, new Subscription(key, topic, this.server.view(topic[0]), this))
+  }
+
+  #drop(key: string): void {
+    const subscription = this.#subscriptions.get(key)
+    if (subscription === undefined) return
+    subscription.end()
+    if (subscription.isList) this.#lists -= 1
+    this.#due.delete(subscription)
+    this.#subscriptions.delete(key)
+  }
+}

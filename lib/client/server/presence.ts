@@ -1,0 +1,80 @@
+/**
+ * Keeps the registers that show where one client is present (`client.here`).
+ *
+ * Each register expires after `timeoutMs` unless it is renewed. So the clients of a server that has
+ * crashed disappear, too.
+ */
+import { placesMax } from '../../protocol/wire/client-messages.js'
+import { isGossipError } from '../../base/errors.js'
+import type { Json } from '../../base/json.js'
+import type { Store } from '../../host/store/store.js'
+import type { Writes } from './writes.js'
+
+export class Presence {
+  readonly #names = new Map<string, Json>()
+  #renewAt = 0
+
+  constructor(private readonly store: Store) {}
+
+  /** Writes `who` to a register, or without `who` clears it. Returns a refusal's code, or null. */
+  set(name: string, who: Json | undefined, writes: Writes): string | null {
+    const wasHere = this.#names.delete(name)
+    const code = this.#names.size >= placesMax ? 'ERR_FULL' : refusalOf(name, who, writes) ?? this.#refusalOfName(name)
+    if (code === null && who !== undefined) {
+      const failure = attempt(() => this.store.register(name).write(who, { expire: this.#expire }))
+      if (failure === null) this.#names.set(name, who)
+      return failure
+    }
+    if (wasHere || code === null) attempt(() => this.store.register(name).clear())
+    return who === undefined ? null : code
+  }
+
+  /** Leaves the places for which the client has lost its right. Returns their names and codes. */
+  review(writes: Writes): [name: string, code: string][] {
+    return [...this.#names].flatMap(([name, who]) => {
+      const code = refusalOf(name, who, writes)
+      if (code === null) return []
+      this.set(name, undefined, writes)
+      return [[name, code]]
+    })
+  }
+
+  /** Extends the expiries, if a third of their time has passed. */
+  renew(now: number): void {
+    if (now < this.#renewAt) return
+    this.#renewAt = now + this.store.replica.limits.timeoutMs / 3
+    for (const name of this.#names.keys()) attempt(() => this.store.register(name).extend(this.#expire))
+  }
+
+  leaveAll(): void {
+    for (const name of this.#names.keys()) attempt(() => this.store.register(name).clear())
+    this.#names.clear()
+  }
+
+  /** Presence must not give an expiry to a register that has none: later writes would keep it. */
+  #refusalOfName(name: string): string | null {
+    const register = this.store.register(name)
+    return register.expire === null && register.value !== undefined ? 'ERR_RIGHT' : null
+  }
+
+  get #expire(): number {
+    const { replica } = this.store
+    return replica.clock() + replica.limits.timeoutMs
+  }
+}
+
+/** Presence ends by clearing the register, so the client needs the right to that, too. */
+function refusalOf(name: string, who: Json | undefined, writes: Writes): string | null {
+  return writes.refusalOf(['register', name, 0]) ?? (who === undefined ? null : writes.refusalOf(['register', name, 0, who]))
+}
+
+/** Returns the code with which the store refuses a write, or null. The register then expires. */
+function attempt(write: () => unknown): string | null {
+  try {
+    write()
+    return null
+  } catch (error) {
+    if (isGossipError(error)) return error.code
+    throw error
+  }
+}

@@ -1,0 +1,216 @@
+/**
+ * Serves the clients of one node (`pull-gossip/client`): admits them, makes their writes, and ends
+ * their connections.
+ *
+ * A client is not a peer and not an author. It has the rights that `authorize` gives to a page. The
+ * state of one connected client is a `Guest`.
+ */
+import { kinds, type Do, type Kind } from '../../protocol/wire/client-messages.js'
+import { InboundLimits, type InboundLimit } from '../../protocol/dial/inbound-limits.js'
+import { Link } from '../../protocol/dial/link.js'
+import { isGossipError, sessionError, untold, type GossipError } from '../../base/errors.js'
+import type { Store } from '../../host/store/store.js'
+import { alarmOf, type Alarm } from '../../base/time.js'
+import type { Connection } from '../../transport/connection.js'
+import { isLoopback } from '../../transport/ip.js'
+import { turnAway } from '../../transport/turn-away.js'
+import { Guest, type GuestContext } from './guest.js'
+import { KindView } from './kind-view.js'
+import { Passing, type ServerLinks } from './passing.js'
+import { Rounds } from './rounds.js'
+import { Visits } from './visits.js'
+import { Writes } from './writes.js'
+
+/** What the server needs of its node. */
+export interface ServerContext extends ServerLinks {
+  /** A client was refused because of a limit. */
+  full(limit: InboundLimit | 'clientsMax', address: string | null): void
+  /** A client was refused, or its connection was ended, because of this error. */
+  mismatch(error: GossipError, address: string | null): void
+  warn(message: string): void
+}
+
+/** The host name that `authorize` gets for every client. */
+const clientHost = 'client'
+
+export class ClientServer implements GuestContext {
+  readonly passing: Passing
+  /** The connected clients, with their addresses. */
+  readonly #guests = new Map<Guest, string | null>()
+  readonly #views: ReadonlyMap<string, KindView>
+  readonly #visits: Visits
+  readonly #rounds: Rounds
+  readonly #limits: InboundLimits
+  readonly #beatAlarm: Alarm
+  #isWatching = false
+  #isClosed = false
+  /** The warnings that were given. Each is given once. */
+  readonly #warned = new Set<'journal' | 'authorize'>()
+
+  constructor(readonly store: Store, private readonly node: ServerContext, random: (() => number) | undefined) {
+    const { core, replica } = store
+    this.#views = new Map(kinds.map((kind) => [kind, new KindView(store, kind)]))
+    this.#visits = new Visits(replica, random)
+    this.#rounds = new Rounds(core, this.#views, (guest, reason) => this.#end(guest, reason))
+    this.#limits = new InboundLimits({ ...core.limits, inboundMax: core.limits.clientsMax })
+    this.#beatAlarm = alarmOf(core.time, () => this.#beat())
+    this.passing = new Passing(store, this.#visits, node)
+  }
+
+  /** The number of connected clients. */
+  get size(): number {
+    return this.#guests.size
+  }
+
+  /** Takes the connection of a client. */
+  accept(connection: Connection, address: string | null): void {
+    const { core: { time, limits }, replica } = this.store
+    // A proxy on this machine that does not name its clients would make them share one address.
+    const link = new Link(0, null, address === null || isLoopback(address) ? null : address)
+    const limit = this.#limits.exceededBy(link.address, time.now())
+    if (limit !== null) this.node.full(limit === 'inboundMax' ? 'clientsMax' : limit, address)
+    if (limit !== null || this.#isClosed) return turnAway(connection, 'full')
+    if (!replica.isWritable) return turnAway(connection, 'disk')
+    let writes: Writes
+    try {
+      writes = this.#authorize(connection, address)
+    } catch (error) {
+      if (!isGossipError(error)) throw error
+      this.node.mismatch(error, address)
+      return turnAway(connection, error.code === 'ERR_KEY' ? 'key' : 'right')
+    }
+    this.#watchStore()
+    const guest = new Guest(this, connection, link, this.#visits.begin(), writes)
+    this.#guests.set(guest, address)
+    this.#limits.add(link)
+    this.#beatAlarm(time.now() + limits.pingMs)
+    this.#rounds.add(guest, true)
+    guest.socket.start()
+  }
+
+  /** Answers the writes that were made, and then ends all connections. */
+  close(): void {
+    this.#isClosed = true
+    this.passing.close()
+    for (const guest of this.#guests.keys()) {
+      guest.socket.stopReading()
+      guest.presence.leaveAll()
+    }
+    this.#rounds.close(() => this.#endAll('close'))
+  }
+
+  view(kind: Kind): KindView {
+    return this.#views.get(kind) as KindView
+  }
+
+  write(guest: Guest, writes: Do): void {
+    const { host, replica } = this.store
+    const [target = ''] = writes[1].split('~')
+    if (target !== host) return this.passing.pass(target, writes, guest)
+    if (replica.writer === null) {
+      this.#warnOnce('journal', `${host} confirms the writes of clients without a journal, so a crash can lose them. Give it one.`)
+    }
+    guest.answer(this.#visits.take(writes, guest.writes))
+  }
+
+  greeted({ link }: Guest): void {
+    this.#limits.countHello(link)
+    link.peer = { host: clientHost, life: '', isNode: false }
+  }
+
+  schedule(guest: Guest, isAwaited: boolean): void {
+    if (this.#guests.has(guest)) this.#rounds.add(guest, isAwaited)
+  }
+
+  fail(guest: Guest, error: unknown): void {
+    const address = this.#guests.get(guest)
+    if (address === undefined) return
+    const code = isGossipError(error) ? error.code : null
+    this.#end(guest, code === null ? null : code.slice(4).toLowerCase())
+    if (code !== 'ERR_FRAME' && code !== 'ERR_SIZE' && code !== 'ERR_HELLO') return
+    this.#limits.countFault(guest.link.address, this.store.core.time.now())
+    this.node.mismatch(error as GossipError, address)
+  }
+
+  /** @throws GossipError `ERR_KEY`, `ERR_RIGHT` */
+  #authorize({ user, client }: Connection, address: string | null): Writes {
+    const { store, store: { replica: { keyCheck } } } = this
+    if (keyCheck.handshake !== null && client !== 'keyless') {
+      const problem = 'a client has no key, and this host has one: let clients in by ws({ clients: true }) or --http-clients'
+      throw sessionError('ERR_KEY', problem, untold)
+    }
+    const access = { id: user ?? address, host: null, isPublic: true, onError: this.#onAuthorizeError }
+    return new Writes(store, keyCheck.authorize(access, { host: clientHost, life: '' }))
+  }
+
+  /** A client chooses the value that `write` gets, and must not end the process by an odd one. */
+  readonly #onAuthorizeError = (error: unknown): void => {
+    if (this.store.core.emitError(error)) return
+    this.#warnOnce('authorize', `authorize threw, so a client was refused: ${String(error)}`)
+  }
+
+  #warnOnce(topic: 'journal' | 'authorize', message: string): void {
+    if (!this.#warned.has(topic)) this.node.warn(message)
+    this.#warned.add(topic)
+  }
+
+  /** Follows the store from the first client on. A host without clients pays nothing for them. */
+  #watchStore(): void {
+    if (this.#isWatching) return
+    this.#isWatching = true
+    const note = (name: { kind: string; text: string }): void => {
+      if (this.#views.get(name.kind)?.note(name) === true) this.#rounds.request()
+    }
+    this.store.core.attach({
+      change: ({ name }) => note(name),
+      expire: note,
+      reauthorize: () => this.#reauthorize(),
+      notify: (event: string, ..._: unknown[]) => {
+        // In a new life, the table of visits has another id.
+        if (event === 'life') this.store.core.time.soon(() => this.#endAll('life'))
+        if (event === 'unwritable') this.#endAll('disk')
+      }
+    })
+  }
+
+  #reauthorize(): void {
+    for (const [guest, address] of this.#guests) {
+      try {
+        guest.reauthorize(this.#authorize(guest.connection, address))
+      } catch (error) {
+        this.fail(guest, error)
+      }
+    }
+  }
+
+  /** Sends heartbeats, renews presence, and ends silent connections. */
+  #beat(): void {
+    const { time, limits: { helloMs, pingMs, timeoutMs } } = this.store.core
+    const now = time.now()
+    for (const guest of this.#guests.keys()) {
+      const silentMs = now - guest.heardAt
+      if (!guest.hasSpoken && silentMs >= helloMs) {
+        this.fail(guest, sessionError('ERR_HELLO', `a client sent nothing for ${helloMs} ms`))
+      } else if (silentMs >= timeoutMs) this.#end(guest, 'timeout')
+      else {
+        guest.beat(silentMs >= timeoutMs / 3)
+        guest.presence.renew(now)
+      }
+    }
+    if (this.size > 0) this.#beatAlarm(now + pingMs)
+  }
+
+  #endAll(reason: string): void {
+    for (const guest of this.#guests.keys()) this.#end(guest, reason)
+  }
+
+  #end(guest: Guest, reason: string | null): void {
+    if (!this.#guests.delete(guest)) return
+    this.#limits.delete(guest.link)
+    this.#visits.end(guest.hello.visit)
+    this.#rounds.remove(guest)
+    if (this.size === 0) this.#beatAlarm(Infinity)
+    guest.socket.close(reason)
+    guest.leave()
+  }
+}

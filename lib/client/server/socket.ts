@@ -1,0 +1,138 @@
+/**
+ * Reads the frames of one client's connection, and writes messages to it at the client's pace.
+ */
+import type { Core } from '../../host/core/core.js'
+import { encoder, isObject } from '../../base/json.js'
+import { limits } from '../../base/limits.js'
+import type { Abort, Source, SourceCallback } from '../../base/pull.js'
+import { pump } from '../../base/pump.js'
+import type { Connection } from '../../transport/connection.js'
+import { doubleline } from '../../protocol/wire/codec.js'
+import { sizeOf } from '../../protocol/wire/size.js'
+
+export interface SocketCallbacks {
+  /** Handles a frame. Returns the number of its writes. */
+  frame(frame: unknown): number
+  /** The connection can take the next message. */
+  drain(): void
+  /** Reading pauses until `resume`. */
+  pause(): void
+  /** The connection has ended. `error` is null after a normal end. */
+  end(error: unknown): void
+}
+
+/** The frames, writes and kilobytes that are read from a client between two answers. */
+const costMax = 1_000
+
+const parse = /* @__PURE__ */ doubleline.parse()
+
+/** The last chunk, so that clients that get the same text share its bytes. */
+let shared = { text: '', bytes: new Uint8Array(0) }
+
+export class ClientSocket {
+  /** The length of the text that the connection has not taken yet. */
+  unsentLength = 0
+  /** That text, in pieces that other clients share. The first piece is last. */
+  #pieces: string[] = []
+  #openRead: SourceCallback<Uint8Array> | null = null
+  #read: Source<unknown>
+  #next: (() => void) | null = null
+  #cost = 0
+  /** When the client's messages so far would have been read at `changesPerSecondMax`. */
+  #dueAt = -Infinity
+  #cancelWait = (): void => {}
+  #isReading = true
+  #ended: Abort = null
+
+  constructor(private readonly connection: Connection, private readonly core: Core, private readonly callbacks: SocketCallbacks) {
+    this.#read = parse(connection.source)
+  }
+
+  /** Whether the connection has taken all earlier messages, and asks for the next. */
+  get isReady(): boolean {
+    return this.#openRead !== null
+  }
+
+  start(): void {
+    this.connection.sink(this.#source)
+    pump(this.#read, () => !this.#isReading, (frame, next) => {
+      const count = 1 + this.callbacks.frame(frame)
+      this.#cost += count + ((isObject(frame) ? sizeOf(frame) ?? 0 : 0) >> 10)
+      const waitMs = this.#throttle(count)
+      if (waitMs > 0 && this.#isReading) this.#cancelWait = this.core.time.after(waitMs, () => this.#readOn(next))
+      else this.#readOn(next)
+    }, (end) => this.callbacks.end(end === true ? null : end))
+  }
+
+  /** Lets the client send more, because it has been answered. */
+  resume(): void {
+    const next = this.#next
+    this.#next = null
+    this.#cost = 0
+    next?.()
+  }
+
+  stopReading(): void {
+    if (!this.#isReading) return
+    this.#isReading = false
+    this.#cancelWait()
+    this.#read(true, () => {})
+  }
+
+  /** Sends the concatenation of these pieces. The socket must be ready. */
+  send(pieces: string[]): void {
+    for (const piece of pieces) this.unsentLength += piece.length
+    this.#pieces = pieces.reverse()
+    this.#serve()
+  }
+
+  /** Sends a bye, if there is a reason and the client reads, and closes the connection. */
+  close(reason: string | null): void {
+    this.stopReading()
+    if (reason !== null && this.isReady) this.send([`{"b":"${reason}"}\n\n`])
+    const isStalled = !this.isReady
+    this.#ended ??= true
+    this.#pieces = []
+    this.unsentLength = 0
+    this.#serve()
+    if (isStalled) this.connection.destroy()
+  }
+
+  /** Counts messages and writes, and returns how long the next read must wait. */
+  #throttle(count: number): number {
+    const { time, limits: { changesPerSecondMax, changesBurstMax, pingMs } } = this.core
+    const [now, eachMs] = [time.now(), 1_000 / changesPerSecondMax]
+    this.#dueAt = Math.max(this.#dueAt, now) + count * eachMs
+    return Math.min(pingMs, this.#dueAt - now - changesBurstMax * eachMs)
+  }
+
+  #readOn(next: () => void): void {
+    if (this.#cost < costMax) return next()
+    this.#next = next
+    this.callbacks.pause()
+  }
+
+  readonly #source: Source<Uint8Array> = (abort, cb) => {
+    if (abort) {
+      this.#ended ??= abort
+      this.#serve()
+      cb(abort)
+      return this.callbacks.end(abort === true ? null : abort)
+    }
+    this.#openRead = cb
+    this.#serve()
+    if (this.isReady) this.callbacks.drain()
+  }
+
+  #serve(): void {
+    const cb = this.#openRead
+    if (cb === null || (this.#ended === null && this.#pieces.length === 0)) return
+    this.#openRead = null
+    if (this.#ended !== null) return cb(this.#ended)
+    let text = ''
+    while (text.length < limits.batchBytes && this.#pieces.length > 0) text += this.#pieces.pop() as string
+    this.unsentLength -= text.length
+    if (text !== shared.text) shared = { text, bytes: encoder.encode(text) }
+    cb(null, shared.bytes)
+  }
+}

@@ -1,0 +1,245 @@
+/**
+ * Implements the bus, an event emitter across hosts. All other hosts receive a host's events once,
+ * in the order in which it emitted them. The API follows the package verbose.
+ *
+ * A bus is one of the log's readers. Each event is a change, so it uses the same acknowledgements
+ * (`have`) and the same catch-up as a store. Any topology of streams works.
+ */
+import type { Core } from '../core/core.js'
+import type { SettledOptions } from '../core/ack-waiter.js'
+import { call, check, leaves, text } from '../core/options.js'
+import type { CloseOptions, StreamOptions } from '../core/options.js'
+import type { CoreSubscriber, PeerListeners } from '../core/subscriber.js'
+import { TopicChannel } from './topic-channel.js'
+import type { PeerView } from '../core/peer-view.js'
+import { Listeners } from '../../base/emitter.js'
+import type { Doubt } from '../core/coherence.js'
+import type { Json } from '../../base/json.js'
+import { argsOf } from '../../protocol/kinds/event.js'
+import type { Duplex } from '../../base/pull.js'
+import type { Frame } from '../../protocol/wire/message.js'
+import { Shown } from '../../base/inspectable.js'
+import type { HearOptions } from './options.js'
+import { matches } from '../../base/glob.js'
+import { BusStream } from './stream.js'
+import type { Emitted } from './stream.js'
+
+/** Maps event names to the arguments of their listeners: `{ call: [from: string, ms: number] }`. */
+export type EventMap<E> = { [K in keyof E]: readonly unknown[] }
+
+/** Events with any name and any JSON arguments. */
+export type AnyEvents = Record<string, Json[]>
+
+/** A listener for `onAny`, which receives the event name before the arguments. */
+export type AnyListener<Self> = (this: Self, event: string, ...args: Json[]) => void
+
+/** An event emitter across hosts. Create it with `createBus`. */
+export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
+  /** This host's name. */
+  readonly host: string
+  /** Emits connection events, and is the bus as a duplex pull-stream of `[event, ...args]`. */
+  readonly stream: BusStream
+  private readonly channel: TopicChannel
+  private readonly listeners = new Listeners()
+  /** The listeners of `onAny`. A null pattern matches all events. */
+  private patterns: { call: (...args: never[]) => void; pattern: string | null }[] = []
+  private readonly detach: () => void
+
+  constructor(
+    /** @internal */
+    protected readonly core: Core,
+    options: HearOptions,
+    /** Whether this bus owns the core, and closes it in `end`. */
+    private readonly ownsCore = false
+  ) {
+    super()
+    const { host, limits } = core
+    this.host = host
+    const { bufferMax: max = limits.bufferMax, bufferTimeout: lifeMs = limits.bufferMs, replay = false, echo = false } = options
+    this.stream = new BusStream(host, this as unknown as Bus, max)
+    this.channel = new TopicChannel(core, 'bus', { max, lifeMs, replay, echo }, {
+      hear: ({ author, body }) => this.receive(argsOf(body), author.host),
+      gap: (gap) => this.stream.emit('gap', gap),
+      drop: ({ author, body }, isLost) => { if (isLost) this.stream.emit('drop', argsOf(body) as Emitted, author.host) }
+    })
+    this.detach = core.attach(this.reader())
+  }
+
+  /**
+   * Emits an event to all other hosts, and with `echo` to this host too.
+   *
+   * Returns false if the caller should wait for `drained()`. This happens once `bufferMax` events
+   * are unsent, because a connected host is behind or no host is connected.
+   *
+   * @throws GossipError `ERR_OPTION` if an argument is not JSON, with the path to the bad value;
+   * `ERR_FULL` at `bufferBytesMax`; `ERR_DISK` while the journal cannot be written; `ERR_CLOSED`.
+   * The event is then not emitted.
+   */
+  emit<K extends keyof E & string>(event: K, ...args: E[K] extends readonly [...infer A] ? A : never): boolean {
+    return this.send(event, args)
+  }
+
+  /** Calls `listener` for every `event`, with this bus as `this`. */
+  on<K extends keyof E & string>(event: K, listener: (this: this, ...args: [...E[K]]) => void): this {
+    return this.add(event, listener, false)
+  }
+
+  /** Calls `listener` for the next `event` only. */
+  once<K extends keyof E & string>(event: K, listener: (this: this, ...args: [...E[K]]) => void): this {
+    return this.add(event, listener, true)
+  }
+
+  /** Removes a listener of `event`. */
+  off<K extends keyof E & string>(event: K, listener: (this: this, ...args: [...E[K]]) => void): this {
+    this.listeners.remove(event, listener)
+    return this
+  }
+
+  /** An alias of `off`. The functions `once` and `on` of `node:events` need it. */
+  removeListener<K extends keyof E & string>(event: K, listener: (this: this, ...args: [...E[K]]) => void): this {
+    return this.off(event, listener)
+  }
+
+  /**
+   * Calls `listener` for every event, or for events whose name matches `pattern`. In a pattern, `*`
+   * matches any text and `?` matches one character. The listener receives the name first.
+   */
+  onAny(listener: AnyListener<this>): this
+  onAny(pattern: string, listener: AnyListener<this>): this
+  onAny(first: string | AnyListener<this>, second?: AnyListener<this>): this {
+    const [pattern, listener] = typeof first === 'string' ? [first, second] : [null, first]
+    check('a listener', call, listener)
+    this.patterns.push({ call: listener as AnyListener<this>, pattern })
+    return this
+  }
+
+  /**
+   * Removes all `onAny` registrations of `listener`; with `pattern`, only those for that pattern.
+   */
+  offAny(listener: AnyListener<this>): this
+  offAny(pattern: string, listener: AnyListener<this>): this
+  offAny(first: unknown, second: unknown = first): this {
+    this.patterns = this.patterns.filter(({ call, pattern }) => call !== second || (first !== second && first !== pattern))
+    return this
+  }
+
+  /**
+   * Resolves once `emit` would return true, or the bus has ended. If no host is connected, this can
+   * take as long as `bufferTimeout`.
+   */
+  drained(): Promise<void> {
+    return this.channel.drained()
+  }
+
+  /**
+   * Waits until `peers` peers have acknowledged all events emitted here so far, and resolves with
+   * their host names. The default, `'all'`, means all expected and connected peers, and at least
+   * one. With `disk: true` it waits for the journal, and for peers only if `peers` is set too.
+   *
+   * Rejects with `ERR_TIMEOUT` after `timeoutMs` (default: never), with `ERR_DISK`, or with
+   * `ERR_CLOSED`.
+   */
+  settled(options: SettledOptions = {}): Promise<string[]> {
+    return this.core.settled(options)
+  }
+
+  /** Whether every expected host is connected, responsive and in sync. */
+  get coherent(): boolean {
+    return this.core.coherent
+  }
+
+  /** The expected hosts that keep `coherent` false, each with the reason and its start time. */
+  doubts(): Doubt[] {
+    return this.core.doubts()
+  }
+
+  /** The connected peers, and the expected peers that are not connected. */
+  peers(): PeerView[] {
+    return this.core.peers()
+  }
+
+  /**
+   * Creates one end of a session with another host. Pipe it to the other end through any codec and
+   * any connection.
+   *
+   * @throws GossipError `ERR_CLOSED`, `ERR_PEERS`, `ERR_OPTION`.
+   */
+  createStream(options: StreamOptions | string = {}): Duplex<Frame, unknown> {
+    return this.core.createStream(options)
+  }
+
+  /**
+   * Ends this bus. If its core is not shared, it sends the remaining events and then a bye to its
+   * peers. It resolves once the peers have received them, or after `closeMs`. `stream` emits
+   * `undelivered` with the hosts that have not acknowledged all local events.
+   */
+  end(options: CloseOptions = {}): Promise<void> {
+    const leave = leaves(options)
+    this.finish()
+    if (this.ownsCore) return this.core.close({ leave })
+    this.detach()
+    return Promise.resolve()
+  }
+
+  /** The value that `JSON.stringify` and `console.log` show. */
+  toJSON(): unknown {
+    return { host: this.host }
+  }
+
+  /** @internal */
+  send(event: unknown, args: readonly unknown[]): boolean {
+    check('the name of an event', text, event)
+    return this.channel.emit([event, ...args], args, 'args')
+  }
+
+  private receive(args: Json[], host: string): void {
+    const [event, ...rest] = args
+    if (typeof event !== 'string') return
+    this.stream.hear([event, ...rest])
+    this.stream.emit('hear', [event, ...rest], host)
+    this.listeners.notify(this, event, rest, (error) => this.stream.reportError(error))
+    for (const { call, pattern } of [...this.patterns]) {
+      if (pattern === null || matches(pattern, event)) this.stream.call(() => call.apply(this, args as never[]))
+    }
+  }
+
+  private add(event: string, listener: unknown, isOnce: boolean): this {
+    check('the name of an event', text, event)
+    this.listeners.add(event, listener, { isOnce })
+    return this
+  }
+
+  private reader(): CoreSubscriber {
+    const { stream, core } = this
+    /** Expected hosts that were connected and have disconnected. */
+    const away = new Set<string>()
+    const streamsTo = (host: string): number => [...core.replica.sessions].filter(({ peer }) => peer?.host === host).length
+    const listeners: PeerListeners = {
+      connect: ({ host }) => {
+        if (streamsTo(host) > 1) return
+        stream.emit(away.delete(host) ? 'reconnect' : 'connect', host)
+        stream.emit('peerid', host)
+      },
+      disconnect: ({ host }, error) => {
+        if (streamsTo(host) > 0) return
+        if (core.expects(host)) away.add(host)
+        stream.emit('disconnect', host, error)
+      },
+      sync: ({ host }) => stream.emit('initialized', host),
+      undelivered: (hosts) => stream.emit('undelivered', hosts),
+      error: (error) => stream.emit('error', error)
+    }
+    return {
+      notify: (event, ...args) => listeners[event]?.(...args),
+      acknowledge: ({ peer }) => stream.emit('acknowledge', peer?.host ?? ''),
+      emitError: (error) => stream.emitError(error),
+      close: () => this.finish()
+    }
+  }
+
+  /** Stops emitting and receiving events. */
+  protected finish(): void {
+    this.channel.close()
+    this.stream.end()
+  }
+}

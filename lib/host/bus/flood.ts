@@ -1,0 +1,139 @@
+/**
+ * Implements the flood, which delivers each message once to every host. The API follows pull-flood.
+ * Messages that were missed while a link was down arrive when it is back.
+ *
+ * A flood is one of the log's readers. Each message is a change, so it uses the same streams and
+ * sessions as a store.
+ */
+import { Attached } from '../core/attached.js'
+import type { Core } from '../core/core.js'
+import { createCore } from '../core/create.js'
+import { hostOf } from '../core/options.js'
+import type { PeerListeners } from '../core/subscriber.js'
+import { TopicChannel } from './topic-channel.js'
+import type { Events } from '../../base/emitter.js'
+import type { Json } from '../../base/json.js'
+import { argsOf } from '../../protocol/kinds/event.js'
+import type { Change } from '../../protocol/log/change.js'
+import { KeptMessages } from './kept-messages.js'
+import { floodFactory } from './flood-options.js'
+import type { AnyFloodOptions, FloodOptions, MessageOptions } from './flood-options.js'
+
+/**
+ * Creates a flood. With the option `gossip`, it shares a log and streams with other readers.
+ *
+ * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
+ */
+export function createFlood<Message = Json>(options: AnyFloodOptions<Message> = {}): Flood<Message> {
+  return new Flood<Message>(options)
+}
+
+/** Creates the core for a flood without the option `gossip`. */
+function coreOf(options: FloodOptions): Core {
+  return createCore({ ...options, host: hostOf(options) })
+}
+
+/** The events of a flood. Messages go to `onMessage` instead. */
+export type FloodEvents = Events & {
+  /**
+   * The flood is closing, and these hosts have not acknowledged all local messages. They were
+   * disconnected, or did not answer in time.
+   */
+  undelivered: [hosts: string[]]
+}
+
+/**
+ * Sends messages to all hosts. Create it with `createFlood`, whose type argument is the message
+ * type. Messages from other hosts are not checked against that type.
+ */
+export class Flood<Message = Json> extends Attached<FloodEvents> {
+  private readonly channel: TopicChannel
+  private readonly kept: KeptMessages
+  private readonly messageOptions: Pick<MessageOptions, 'onMessage' | 'onDrop' | 'id' | 'echo'>
+
+  constructor(options: AnyFloodOptions<Message>) {
+    super(options, floodFactory, () => coreOf(options as FloodOptions))
+    const { onMessage, onDrop, onConnect, onDisconnect, onGap, id } = options as FloodOptions
+    const { capacity, timeout, replay = false, echo = true } = options as FloodOptions
+    this.messageOptions = { onMessage, onDrop, id, echo }
+    const { clock, limits } = this.core
+    this.kept = new KeptMessages(clock)
+    const channelOptions = { max: capacity ?? limits.capacity, lifeMs: timeout ?? limits.bufferMs, replay, echo: true }
+    this.channel = new TopicChannel(this.core, 'flood', channelOptions, {
+      hear: (event) => this.receive(argsOf(event.body), event),
+      gap: (gap) => this.call(() => onGap?.(gap)),
+      recall: (event) => this.keep(argsOf(event.body), event),
+      move: (event, now) => this.kept.move(event, now),
+      drop: (event) => this.drop(event)
+    })
+    const listeners: PeerListeners = {
+      connect: (peer) => this.call(() => onConnect?.(peer.id ?? peer.host)),
+      disconnect: (peer) => this.call(() => onDisconnect?.(peer.id ?? peer.host)),
+      undelivered: (hosts) => this.emit('undelivered', hosts),
+      error: (error) => this.emit('error', error)
+    }
+    this.attach({ notify: (event, ...args) => listeners[event]?.(...args) })
+  }
+
+  /**
+   * A live, read-only view of the kept messages. The keys are the times of receipt, and are unique
+   * and ascending.
+   */
+  get data(): Readonly<Record<string, Message>> {
+    return this.kept.data as Readonly<Record<string, Message>>
+  }
+
+  /**
+   * Sends a message, which can be any JSON, to all hosts. Does nothing if a message with the same
+   * `id` is kept.
+   *
+   * Returns false if the caller should wait for `drained()`. This happens once `capacity` messages
+   * are unsent, because a connected host is behind or no host is connected.
+   *
+   * @throws GossipError `ERR_OPTION` if the message is not JSON, with the path to the bad value;
+   * `ERR_FULL` at `bufferBytesMax`; `ERR_DISK` while the journal cannot be written; `ERR_CLOSED`.
+   * The message is then not sent.
+   */
+  append(message: Message): boolean {
+    return this.kept.has(this.idOf(message as Json)) || this.channel.emit([message], message, 'message')
+  }
+
+  /**
+   * Resolves once `append` would return true, or the flood is closed. If no host is connected, this
+   * can take as long as the option `timeout`.
+   */
+  drained(): Promise<void> {
+    return this.channel.drained()
+  }
+
+  protected end(): void {
+    this.channel.close()
+  }
+
+  private receive(args: Json[], event: Change): void {
+    const { onMessage, echo } = this.messageOptions
+    if (this.keep(args, event) && (echo || event.author !== this.core.replica.own)) this.call(() => onMessage?.(args[0] as Json))
+  }
+
+  /** Keeps a message unless one with the same id is kept; returns whether it was added. */
+  private keep([message, ...more]: Json[], event: Change): boolean {
+    if (message === undefined || more.length > 0) return false
+    const id = this.idOf(message)
+    if (this.kept.has(id)) return false
+    this.kept.add(event, message, id)
+    return true
+  }
+
+  private drop(event: Change): void {
+    if (!this.kept.remove(event)) return
+    this.call(() => this.messageOptions.onDrop?.(argsOf(event.body)[0] as Json))
+  }
+
+  /** The id for deduplication; null if the option `id` is not set, or its function throws. */
+  private idOf(message: Json): string | null {
+    const { id } = this.messageOptions
+    let text: string | null = null
+    if (id !== undefined) this.call(() => { text = String(id(message)) })
+    return text
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Defines and validates the options of a bus. Names and defaults follow the package verbose.
+ */
+import type { Core } from '../core/core.js'
+import { coreRules, flag, hostOf, whole, without } from '../core/options.js'
+import type { CoreOptions } from '../core/options.js'
+import type { Factory } from '../core/shared-core.js'
+import { limits as defaults } from '../../base/limits.js'
+
+/** The options for a bus's events. */
+export type HearOptions = {
+  /** How many events are kept for disconnected hosts. Default 1,000. */
+  bufferMax?: number | undefined
+  /**
+   * The time until an event expires, in milliseconds. A host that is disconnected for longer misses
+   * events. Default 15 minutes.
+   */
+  bufferTimeout?: number | undefined
+  /**
+   * Whether to receive events from before this bus started, if other hosts still keep them. Default
+   * false.
+   */
+  replay?: boolean | undefined
+  /** Whether this bus receives its own events. Default false. */
+  echo?: boolean | undefined
+}
+
+/** The options of `createBus` for a bus with its own core. */
+export type BusOptions = HearOptions & Omit<CoreOptions, 'host' | 'net' | 'numbers' | 'kinds'> & {
+  /** This host's name, unique in the network. Required with a journal. Default: a random UUID. */
+  host?: string | undefined
+  /**
+   * The name of the bus's network. Peers with another channel are refused. Default: no name, which
+   * matches only peers without a channel.
+   */
+  channel?: string | undefined
+  /** A peer is disconnected after this many milliseconds of silence. Default 60 s. */
+  timeout?: number | undefined
+  /** Milliseconds between acknowledgements of received events. Default 1 s. */
+  acknowledgeInterval?: number | undefined
+  /** The maximum number of peers. Default 1,000. */
+  maxPeers?: number | undefined
+  /** The maximum bytes of all kept events; above it, `emit` throws. Default 64 MiB. */
+  bufferBytesMax?: number | undefined
+}
+
+/** The options of `createBus` for a bus on a shared core. */
+export type SharedBusOptions = HearOptions & {
+  /** The shared core, created by `createGossip`. */
+  gossip: Core
+}
+
+const hearRules = { bufferMax: whole, bufferTimeout: whole, replay: flag, echo: flag }
+
+const hostRules = /* @__PURE__ */ without(coreRules, 'net', 'numbers', 'kinds')
+
+/** The options of a bus beyond those of every host. */
+const busRules = {
+  ...hearRules, channel: coreRules.net, timeout: whole, acknowledgeInterval: whole, maxPeers: whole, bufferBytesMax: whole
+}
+
+/** The tables of options of `createBus`. */
+export const busFactory: Factory<BusOptions, SharedBusOptions> = {
+  name: 'createBus', own: { ...busRules, ...hostRules }, shared: hearRules
+}
+
+/** The default of `acknowledgeInterval`. */
+const acknowledgeMs = 1_000
+
+/** Converts the options of a bus to the options of its own core. */
+export function coreOptions(options: Omit<BusOptions, keyof HearOptions>): CoreOptions {
+  const { channel, timeout, acknowledgeInterval, maxPeers, bufferBytesMax, limits, ...core } = options
+  return {
+    ...core, host: hostOf(options), net: channel,
+    limits: {
+      ...limits,
+      timeoutMs: timeout ?? limits?.timeoutMs ?? defaults.timeoutMs,
+      peersMax: maxPeers ?? limits?.peersMax ?? defaults.peersMax,
+      haveMs: acknowledgeInterval ?? limits?.haveMs ?? acknowledgeMs,
+      bufferBytesMax: bufferBytesMax ?? limits?.bufferBytesMax ?? defaults.bufferBytesMax
+    }
+  }
+}

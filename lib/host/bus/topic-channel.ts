@@ -1,0 +1,75 @@
+/**
+ * Publishes and subscribes to the events of one topic, for floods and buses.
+ */
+import { closedError, misuse } from '../../base/errors.js'
+import { Delivery } from '../../protocol/events/delivery.js'
+import { emit } from '../../protocol/events/emit.js'
+import type { DeliveryOptions, TopicReader } from '../../protocol/events/topic-readers.js'
+import type { EventBuffer } from '../../protocol/events/event-buffer.js'
+import type { Topic } from '../../protocol/events/topic.js'
+import { flawIn, textOf } from '../../base/json.js'
+import { eventKind } from '../../protocol/kinds/event.js'
+import type { Core } from '../core/core.js'
+import { missingPart } from '../core/parts.js'
+
+export type ChannelOptions = DeliveryOptions & {
+  /** How many events are kept for disconnected hosts. */
+  max: number
+  /** The time until an event expires. */
+  lifeMs: number
+}
+
+export class TopicChannel {
+  private readonly events: EventBuffer
+  private readonly topic: Topic
+  private readonly delivery: Delivery
+  private isClosed = false
+
+  constructor(
+    private readonly core: Core,
+    name: string,
+    private readonly options: ChannelOptions,
+    private readonly reader: TopicReader
+  ) {
+    const { eventBuffer } = core.replica
+    if (eventBuffer === null) throw missingPart('events', 'a bus or a flood')
+    this.events = eventBuffer
+    this.topic = eventBuffer.open(name, options.max)
+    this.delivery = eventBuffer.deliveries.get(this.topic) ?? new Delivery(eventBuffer, this.topic, options.replay)
+    this.delivery.add(reader, options)
+  }
+
+  /**
+   * Emits an event. Returns false if the caller should wait for `drained`.
+   *
+   * `payload` and `name` are only for error messages. `payload` is the value inside `args` that the
+   * user passed, and `name` is what the message calls it.
+   *
+   * @throws GossipError `ERR_OPTION` if `args` is not JSON, `ERR_FULL`, `ERR_DISK` while the
+   * journal cannot be written, `ERR_CLOSED`.
+   */
+  emit(args: readonly unknown[], payload: unknown, name: string): boolean {
+    const { core: { replica }, events } = this
+    const { bodyBytesMax, depthMax } = replica.limits
+    if (this.isClosed) throw closedError(this.core.host, 'nothing was emitted')
+    replica.checkWritable()
+    const text = textOf(args, bodyBytesMax, depthMax)
+    if (text === undefined) {
+      const flaw = flawIn(payload, name, bodyBytesMax, depthMax - 1)
+      throw misuse(`${flaw}, and events carry JSON of at most ${bodyBytesMax} bytes and ${depthMax} levels`)
+    }
+    return emit(events, this.topic, replica.kind(eventKind), text, this.options.lifeMs)
+  }
+
+  /** Resolves once `emit` would return true, or this channel is closed. */
+  drained(): Promise<void> {
+    return this.events.drained(this.topic, () => this.isClosed)
+  }
+
+  close(): void {
+    if (this.isClosed) return
+    this.isClosed = true
+    this.delivery.remove(this.reader)
+    this.events.review()
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Implements `settled`: waits until peers have acknowledged this host's writes.
+ *
+ * A peer acknowledges by sending its version vector, which lists the changes that it holds.
+ */
+import { closedError, GossipError } from '../../base/errors.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import type { Seq } from '../../protocol/log/seq-set.js'
+import type { Time } from '../../base/time.js'
+import { areEnough } from './coherence.js'
+import { peerCount, type Rule } from './options.js'
+import { Waiters } from '../../base/wait.js'
+
+/** The options of `settled`. */
+export type SettledOptions = {
+  /**
+   * How many peers must acknowledge. Default: `'all'`. With `disk: true`, the default is no peer.
+   *
+   * `'connected'` means the peers that are connected at the call, for as long as they stay
+   * connected. Without any, the call resolves immediately.
+   */
+  peers?: number | 'all' | 'connected' | undefined
+  /** Milliseconds until the call rejects with `ERR_TIMEOUT`. Default: no timeout. */
+  timeoutMs?: number | undefined
+  /** Whether to wait for the journal. Default false. */
+  disk?: boolean | undefined
+}
+
+/** The rule for the option `peers`. */
+export const settledPeers: Rule = [
+  "'all', 'connected' or a whole number above zero", (value) => value === 'connected' || peerCount[1](value)
+]
+
+/** The maximum number of hosts in one list of an error. */
+const namedMax = 5
+
+function listOf(title: string, hosts: readonly string[]): string {
+  return hosts.length === 0 ? '' : ` (${title}: ${hosts.slice(0, namedMax).join(', ')})`
+}
+
+export class AckWaiter {
+  readonly #waiters: Waiters
+
+  constructor(
+    private readonly replica: Replica,
+    time: Time,
+    /** Returns the hosts that `'all'` currently means. */
+    private readonly everyone: () => Iterable<string>
+  ) {
+    this.#waiters = new Waiters(time)
+  }
+
+  /**
+   * Waits until `peers` hosts have acknowledged all local writes so far. Resolves with their names.
+   */
+  wait(peers: number | 'all' | 'connected', timeoutMs: number | undefined): Promise<string[]> {
+    const seq = this.replica.own.held.have
+    const confirmed = new Set<string>()
+    const atCall = peers === 'connected' ? new Set(this.#connected()) : null
+    const unconfirmed = (): string[] => {
+      const hosts = atCall === null ? [...this.everyone()] : this.#connected().filter((host) => atCall.has(host))
+      return [...new Set(hosts)].filter((host) => !confirmed.has(host))
+    }
+    const onTimeout = (): never => {
+      const restricted = [...this.replica.sessions].flatMap(({ peer, withholds }) => (withholds ? peer?.host ?? [] : []))
+      const named = listOf('missing', unconfirmed()) + listOf('may not read all names, and so cannot confirm', restricted)
+      const what = `${confirmed.size} of ${peers} peers confirmed within ${timeoutMs} ms${named}`
+      throw new GossipError('ERR_TIMEOUT', `${what}; what was written stays written.`)
+    }
+    const sizeBefore = this.#waiters.size
+    const hosts = this.#waiters.waitUntil(() => {
+      this.#addHolders(seq, confirmed)
+      if (seq === 0) return [...confirmed]
+      return (peers === 'connected' ? unconfirmed().length === 0 : areEnough(confirmed, peers, this.everyone())) && [...confirmed]
+    }, { timeoutMs, onTimeout })
+    // Peers delay their acknowledgements unless they are asked.
+    if (this.#waiters.size > sizeBefore) for (const { sender, sends } of this.replica.sessions) if (sends) sender.confirm()
+    return hosts
+  }
+
+  /** Checks the waits again, after a peer's version vector or the expected hosts have changed. */
+  review(): void {
+    this.#waiters.review()
+  }
+
+  close(): void {
+    if (this.#waiters.size > 0) this.#waiters.rejectAll(closedError(this.replica.own.host, 'what it wrote stays written here'))
+  }
+
+  /** The connected hosts to which this host sends all its changes. */
+  #connected(): string[] {
+    const served = [...this.replica.sessions].filter(({ sends, withholds }) => sends && !withholds)
+    return served.flatMap(({ peer }) => peer?.host ?? [])
+  }
+
+  /** Adds the connected hosts that hold all local changes up to `seq`. */
+  #addHolders(seq: Seq, hosts: Set<string>): void {
+    const { own } = this.replica
+    // A peer's version vector does not list an author's last changes if they have expired. So the
+    // peer need only acknowledge up to `own.told`, the highest seq that a vector lists.
+    const needed = Math.min(seq, own.told)
+    for (const { peer, synced } of this.replica.sessions) {
+      if (peer === null || (needed === 0 && !synced)) continue
+      if ((peer.vector.get(own)?.have ?? 0) >= needed) hosts.add(peer.host)
+    }
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * Defines the base class of stores and floods, which forwards the calls about peers to a core.
+ *
+ * The core (`core.ts`) holds the log and the streams of a host. A store or flood is a "reader" of
+ * that log. It creates its own core, or shares one that the user passed as the option `gossip`.
+ */
+import { Emitter, type Events } from '../../base/emitter.js'
+import type { Duplex } from '../../base/pull.js'
+import type { Frame } from '../../protocol/wire/message.js'
+import type { Core } from './core.js'
+import type { Doubt } from './coherence.js'
+import { leaves, type CloseOptions, type StreamOptions } from './options.js'
+import type { CoreSubscriber } from './subscriber.js'
+import type { SettledOptions } from './ack-waiter.js'
+import { sharedCoreOf, type Factory } from './shared-core.js'
+import type { PeerView } from './peer-view.js'
+
+export abstract class Attached<E extends Events & { [K in keyof E]: unknown[] }> extends Emitter<E> {
+  /** This host's name. */
+  readonly host: string
+  /** @internal */
+  readonly core: Core
+  /** Whether this reader owns the core, and closes it in `close`. */
+  private readonly ownsCore: boolean
+  private detach: readonly (() => void)[] = []
+
+  /**
+   * Validates `options` by the rules in `factory`. Uses the core in `options.gossip`, or else calls
+   * `create`.
+   */
+  constructor(options: object, factory: Factory<object, object>, create: () => Core) {
+    super()
+    const shared = sharedCoreOf(options, factory)
+    this.ownsCore = shared === undefined
+    this.core = shared ?? create()
+    this.host = this.core.host
+  }
+
+  /** Whether every expected host is connected, responsive and in sync. */
+  get coherent(): boolean {
+    return this.core.coherent
+  }
+
+  /** The expected hosts that keep `coherent` false, each with the reason and its start time. */
+  doubts(): Doubt[] {
+    return this.core.doubts()
+  }
+
+  /**
+   * Creates one end of a session with another host. Pipe it to the other end through any codec and
+   * any connection.
+   *
+   * @throws GossipError `ERR_CLOSED`, `ERR_PEERS` if `peersMax` streams are open, `ERR_OPTION`.
+   */
+  createStream(options: StreamOptions | string = {}): Duplex<Frame, unknown> {
+    return this.core.createStream(options)
+  }
+
+  /**
+   * Waits until `peers` peers have acknowledged all local writes so far, and resolves with their
+   * host names. The default, `'all'`, means all expected and connected peers, and at least one.
+   * `'connected'` means the connected peers, which may be none. Only directly connected hosts
+   * acknowledge. If nothing was ever written, it resolves immediately.
+   *
+   * With `disk: true` it waits until the journal has all changes held so far. It then waits for
+   * peers only if `peers` is set too.
+   *
+   * Rejects with `ERR_TIMEOUT` after `timeoutMs` (default: never), with `ERR_DISK`, or with
+   * `ERR_CLOSED`. The writes are not undone.
+   */
+  settled(options: SettledOptions = {}): Promise<string[]> {
+    return this.core.settled(options)
+  }
+
+  /** The connected peers, and the expected peers that are not connected. */
+  peers(): PeerView[] {
+    return this.core.peers()
+  }
+
+  /**
+   * Sends every peer what it lacks, and then a bye. Resolves once the peers have received that, or
+   * after `closeMs`. Emits `undelivered` with the hosts that have not acknowledged all local
+   * writes. With `leave`, peers stop expecting this host. A shared core (the option `gossip`) stays
+   * open.
+   *
+   * Afterwards, reads still work; writes and new streams throw `ERR_CLOSED`. Further calls have no
+   * effect.
+   */
+  close(options: CloseOptions = {}): Promise<void> {
+    const leave = leaves(options)
+    this.end()
+    if (this.ownsCore) return this.core.close({ leave })
+    for (const detach of this.detach) detach()
+    return Promise.resolve()
+  }
+
+  /**
+   * Registers callbacks with the core. `reader` has this object's own callbacks; `emitError` and
+   * `close` are added to them here. `others` are registered unchanged.
+   */
+  protected attach(reader: CoreSubscriber, others: readonly CoreSubscriber[] = []): void {
+    const own: CoreSubscriber = { ...reader, emitError: (error) => this.emitError(error), close: () => this.end() }
+    this.detach = [own, ...others].map((one) => this.core.attach(one))
+  }
+
+  /** Stops writes and listeners. */
+  protected abstract end(): void
+}

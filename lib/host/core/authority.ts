@@ -1,0 +1,78 @@
+/**
+ * Calls the user's `authorize`, and turns its result into a peer's permissions.
+ */
+import { sessionError, untold } from '../../base/errors.js'
+import type { KeyCheck } from '../../protocol/sync/access.js'
+import { Permit } from '../../protocol/sync/access.js'
+import type { Rights } from '../../protocol/sync/access.js'
+import { check, checkOptions, flag, type Rule, type Rules } from './options.js'
+
+/** A peer that asks for access. */
+export type Stranger = {
+  /** The host name that the peer claims. */
+  host: string
+  life: string
+  /** The label of its stream. In a node, this is the address. */
+  id: string | null
+  /**
+   * Whether the transport has verified the host name: the stream was created with
+   * `createStream({ host })`.
+   */
+  proven: boolean
+}
+
+/**
+ * Returns a peer's rights. `true` is the same as `{}`: all rights, and the default of `server`.
+ * `false` grants none, and ends the session.
+ */
+export type Authorize = (peer: Stranger) => Rights | boolean
+
+const isRight = (value: unknown): boolean => typeof value === 'boolean' || typeof value === 'function'
+const right: Rule = ['true, false or a function', isRight]
+const rights = {
+  read: right, write: right, relay: [`${right[0]}, or an array of hosts`, (value) => isRight(value) || Array.isArray(value)],
+  packets: right, server: flag
+} as const satisfies Rules<Rights>
+// Refuse a promise (from an async function) and a Map. They have no properties `read`, `write` and
+// `relay`, and a missing right counts as granted. So they would grant everything.
+const answer: Rule = [
+  'true, false or an object of read, write, relay, packets, server (no promise)',
+  (value) => typeof value === 'boolean' || ({}).toString.call(value) === '[object Object]'
+]
+
+/**
+ * Wraps `authorize`. If a user's function throws, the error goes to `emitError` and access is
+ * denied.
+ */
+export function authorityOf(authorize: Authorize, emitError: (error: unknown) => void): KeyCheck['authorize'] {
+  return (stream, { host, life }) => {
+    const { isPublic = false, onServerName, onError = emitError } = stream
+    const ask = <Answer>(user: () => Answer): Answer | false => {
+      try {
+        return user()
+      } catch (error) {
+        onError(error)
+        return false
+      }
+    }
+    const guarded = <What, Right>(given: Right | ((what: What) => boolean)): Right | ((what: What) => boolean) =>
+      typeof given === 'function' ? (what) => ask(() => (given as (what: What) => boolean)(what) === true) : given
+    const given = ask(() => checked(authorize({ host, life, id: stream.id, proven: stream.host !== null })))
+    if (given === false) throw sessionError('ERR_RIGHT', `${host} is allowed nothing here (authorize)`, untold)
+    if (given === true && !isPublic) return null
+    const { read, write, relay, packets, server }: Rights = given === true ? {} : given
+    return new Permit(host, {
+      read: guarded(read), write: guarded(write), relay: guarded(relay), packets: guarded(packets), server: server ?? !isPublic
+    }, server === undefined ? onServerName : undefined)
+  }
+}
+
+/**
+ * Validates the result of `authorize`. A misspelt right would count as missing, and so as granted.
+ */
+function checked(given: Rights | boolean): Rights | boolean {
+  const what = 'the result of authorize'
+  check(what, answer, given)
+  if (typeof given === 'object') checkOptions(given, rights, what)
+  return given
+}

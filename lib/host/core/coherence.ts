@@ -1,0 +1,147 @@
+/**
+ * Tracks whether this host is in sync with every expected host. Users see the result as `coherent`.
+ *
+ * A host is "expected" if the user named it, or if it connected on a stream with `expected`. An
+ * expected host is "in doubt" while this host cannot be sure that the two are in sync.
+ * `DoubtReason` lists the reasons.
+ */
+import { isDoubtful } from '../../protocol/replica/acceptance.js'
+import type { Peer } from '../../protocol/sync/peer.js'
+import type { Sessions } from '../../protocol/sync/sessions.js'
+import type { Session } from '../../protocol/sync/session.js'
+
+/**
+ * Why a host is in doubt. ONLY APPEND TO THIS LIST.
+ *
+ * `silent`: the host is connected, but no frames arrive. `unclaimed`: the first sync since it
+ * connected is not complete. `refused`: one side refused changes of the other. `differs`: an audit
+ * (a comparison of checksums) found different contents. `unproven`: both sides audit and are idle,
+ * but no audit has shown equal contents yet.
+ *
+ * Two reasons need `expect: 'all'`. `missing`: a member is heard neither directly nor through
+ * others. `unlisted`: a connected host tells no member list, so unknown hosts may be behind it.
+ */
+export type DoubtReason = 'disconnected' | 'silent' | 'unclaimed' | 'refused' | 'differs' | 'unproven' | 'missing' | 'unlisted'
+
+/** A host in doubt. */
+export type Doubt = {
+  /** The expected host. A node reports the address until it knows the host. */
+  host: string
+  why: DoubtReason
+  /** When this reason began, in milliseconds since 1970. */
+  since: number
+  /** For `differs`, about how many names or cells differ; 0 while that is not known. */
+  count?: number
+}
+
+/** What a review finds about one host. `since` is set if the reason began before the review. */
+export type Finding = { why: DoubtReason | null; count: number; since?: number }
+
+/** The member list's part in a review. */
+export interface MemberDoubts {
+  /** Adds members to the findings about the expected hosts, and clears doubts that the list ends. */
+  amend(findings: Map<string, Finding>): void
+}
+
+/** The reasons of a session, most serious first. Null means no doubt. */
+const order: readonly (DoubtReason | null)[] = ['disconnected', 'silent', 'unclaimed', 'refused', 'differs', 'unproven', null]
+
+export class Coherence {
+  /** The hosts on which `coherent` depends. */
+  readonly expected = new Set<string>()
+  /**
+   * The hosts that the user expects by name. If one leaves, it is expected again when it returns.
+   */
+  readonly named = new Set<string>()
+  members: MemberDoubts | null = null
+  #doubts = new Map<string, Doubt>()
+
+  /** Whether no expected host is in doubt. */
+  get coherent(): boolean {
+    return this.#doubts.size === 0
+  }
+
+  /**
+   * Stops expecting a host that closed with `leave`.
+   *
+   * Does nothing while another responsive session with that host is open. The `leave` may then come
+   * from a peer that only pretends to be that host.
+   */
+  leave(host: string, sessions: Iterable<Session>): void {
+    for (const { peer, heartbeat } of sessions) if (peer?.host === host && !heartbeat.silent) return
+    this.expected.delete(host)
+  }
+
+  /**
+   * The hosts that could acknowledge local writes: the expected and the connected ones. Excludes
+   * peers to which this host does not send all its changes.
+   */
+  confirmers(sessions: Iterable<Session>): Set<string> {
+    const hosts = new Set(this.expected)
+    for (const { peer } of sessions) if (peer !== null) hosts.delete(peer.host)
+    for (const { peer, sends, withholds } of sessions) if (peer !== null && sends && !withholds) hosts.add(peer.host)
+    return hosts
+  }
+
+  list(): Doubt[] {
+    return [...this.#doubts.values()].map((doubt) => ({ ...doubt }))
+  }
+
+  /**
+   * Recomputes the doubts from all sessions. Returns whether `coherent` has changed.
+   *
+   * Also updates `sessions.absent`, which holds the last known state of each disconnected host.
+   * That state shows which events the host had not received when they were dropped. Pass a session
+   * that has just ended as `ended`, so that the state of its peer is saved.
+   */
+  review(sessions: Sessions, now: number, ended: Session | null = null): boolean {
+    /** For each host, the least serious doubt among its sessions. */
+    const best = new Map<string, Finding>()
+    for (const host of this.expected) best.set(host, { why: 'disconnected', count: 0 })
+    for (const session of sessions) {
+      const known = best.get(session.peer?.host ?? '')
+      if (known === undefined) continue
+      const why = doubtOf(session)
+      if (order.indexOf(why) > order.indexOf(known.why)) Object.assign(known, { why, count: session.audit.open })
+    }
+    sessions.absent = absentOf(best, sessions, ended?.peer)
+    this.members?.amend(best)
+    const doubts = new Map<string, Doubt>()
+    for (const [host, { why, count, since: began = now }] of best) {
+      if (why === null) continue
+      const before = this.#doubts.get(host)
+      const since = before?.why === why ? before.since : began
+      doubts.set(host, why === 'differs' ? { host, why, since, count } : { host, why, since })
+    }
+    const was = this.coherent
+    this.#doubts = doubts
+    return was !== this.coherent
+  }
+}
+
+/**
+ * Whether `confirmed` has at least `peers` hosts. `'all'` needs all of `everyone`, and at least
+ * one.
+ */
+export function areEnough(confirmed: ReadonlySet<string>, peers: number | 'all', everyone: Iterable<string>): boolean {
+  return peers === 'all' ? confirmed.size > 0 && [...everyone].every((host) => confirmed.has(host)) : confirmed.size >= peers
+}
+
+/** Returns the last known state of each disconnected host. `ended` has just disconnected. */
+function absentOf(findings: ReadonlyMap<string, Finding>, sessions: Sessions, ended?: Peer | null): Map<string, Peer | null> {
+  const absent = new Map<string, Peer | null>()
+  for (const [host, { why }] of findings) {
+    if (why === 'disconnected') absent.set(host, ended?.host === host ? ended : sessions.absent.get(host) ?? null)
+  }
+  return absent
+}
+
+/** Returns why a session's peer is in doubt; null if it is in sync. */
+export function doubtOf(session: Session): DoubtReason | null {
+  if (session.heartbeat.silent) return 'silent'
+  if (!session.synced) return 'unclaimed'
+  const { refusals, refusedByPeer, audit } = session
+  if (isDoubtful(refusedByPeer) || isDoubtful(refusals.standing(), 'right')) return 'refused'
+  if (!refusals.empty || refusedByPeer.size > 0) return null
+  return audit.open > 0 || audit.doubt === 'differs' ? 'differs' : audit.doubt
+}

@@ -1,0 +1,417 @@
+/**
+ * Implements the core of a host. It holds the log of changes and the streams to peers, and tracks
+ * whether the host is in sync with them (`coherent`).
+ *
+ * Stores, floods and buses are called "readers", because they read the core's log. A reader creates
+ * its own core, or shares one from `createGossip`. With a shared core, one stream to a peer carries
+ * the changes of all readers.
+ */
+import { Emitter } from '../../base/emitter.js'
+import { closedError, misuse } from '../../base/errors.js'
+import { Replica } from '../../protocol/replica/replica.js'
+import type { Sessions } from '../../protocol/sync/sessions.js'
+import type { GossipListener, Session, SessionOptions } from '../../protocol/sync/session.js'
+import type { Limits } from '../../base/limits.js'
+import type { Duplex } from '../../base/pull.js'
+import type { SessionStream } from './session-stream.js'
+import { realTime, type Time } from '../../base/time.js'
+import type { Frame } from '../../protocol/wire/message.js'
+import { AckWaiter, settledPeers, type SettledOptions } from './ack-waiter.js'
+import { Coherence, type Doubt } from './coherence.js'
+import type { PeerEvents } from './events.js'
+import { GracefulClose } from './graceful-close.js'
+import { JournalCloser } from './journal-closer.js'
+import type { Key } from './key.js'
+import type { Kinds } from './known-kinds.js'
+import { lifeOf, unforeseenKey } from './random-ids.js'
+import type { Membership } from '../members/membership.js'
+import { checkCore, checkExpected, checkOptions, flag, leaves, sessionOptions, span } from './options.js'
+import type { CloseOptions, CoreOptions, StreamOptions } from './options.js'
+import { keyCheckOf, kindsOf, limitsOf, membersFor, parserOf, partFor, type Parts } from './parts.js'
+import type { ConfirmOptions, Proof, Proofs } from './proofs.js'
+import type { CoreSubscriber } from './subscriber.js'
+import { Streams, type StreamEnds } from './streams.js'
+import { sweepBy } from './sweeper.js'
+import { absent, type PeerView, type Statistics } from './peer-view.js'
+
+/**
+ * The core of a host, which its stores, floods and buses can share. Create it with `createGossip`.
+ */
+export class Core extends Emitter<PeerEvents> {
+  /** This host's name. */
+  readonly host: string
+  /** @internal */
+  readonly replica: Replica
+  /** @internal */
+  readonly time: Time
+  /** @internal */
+  readonly clock: () => number
+  /** @internal */
+  readonly kinds: Kinds
+  /** @internal Undefined if this host keeps no member list. */
+  readonly membership: Membership | undefined
+  /** Replaced, never modified, so that a reader can detach while the list is iterated. */
+  private readers: readonly CoreSubscriber[] = []
+  private readonly coherence = new Coherence()
+  /** Null until the first call of `settled`. */
+  private ackWaiter: AckWaiter | null = null
+  private readonly streams: Streams
+  private readonly stopSweeping: () => void
+  private readonly journalCloser: JournalCloser
+  private readonly random: (() => number) | undefined
+  private closing: Promise<void> | null = null
+  /** @internal */
+  gracefulClose: GracefulClose | null = null
+
+  constructor(options: CoreOptions, private readonly parts: Parts, isMember?: boolean) {
+    super()
+    checkCore(options)
+    const { host, expect, net = null, pingMs, numbers = [], kinds = [], journal, limits, debug = null } = options
+    const { now = Date.now, random, time = realTime, audit = parts.audits !== undefined } = options
+    const bounds = limitsOf(parts, pingMs === undefined ? limits : { ...limits, pingMs })
+    const members = membersFor(parts, expect, isMember)
+    this.host = host
+    this.time = time
+    this.clock = steady(now)
+    this.random = random
+    this.kinds = kindsOf(parts, bounds, numbers, kinds)
+    this.replica = new Replica({
+      host, life: () => lifeOf(now(), random), net, limits: bounds, kinds: this.kinds.all,
+      keyCheck: keyCheckOf(parts, options, (error) => this.reportError(error)),
+      listener: this.observer(), clock: this.clock, hashKey: unforeseenKey(), soon: (wake) => time.soon(wake),
+      digest: parts.journals?.digest,
+      parseOther: parserOf({ ...parts, members }),
+      audit: audit ? partFor(parts, 'audits', 'audit').Audits : undefined, events: parts.events?.keep
+    })
+    this.streams = new Streams(this, debug)
+    this.stopSweeping = sweepBy(time, this.clock, this.replica)
+    this.journalCloser = new JournalCloser(this.replica)
+    if (journal !== undefined) {
+      partFor(parts, 'journals', 'journal').begin(this.replica, journal, time, (failure) => {
+        if (failure === null) this.notify('writable')
+        else this.notify('unwritable', failure)
+      })
+    }
+    this.membership = members && new members.Membership(this, this.coherence, expect === 'all', () => this.review())
+    for (const other of typeof expect === 'object' ? expect : []) {
+      this.coherence.named.add(other)
+      this.coherence.expected.add(other)
+    }
+    this.coherence.review(this.replica.sessions, now())
+  }
+
+  /** Whether every expected host is connected, responsive and in sync. */
+  get coherent(): boolean {
+    return this.coherence.coherent
+  }
+
+  /** The expected hosts that keep `coherent` false, each with the reason and its start time. */
+  doubts(): Doubt[] {
+    return this.coherence.list()
+  }
+
+  /**
+   * Creates one end of a session with another host. Pipe it to the other end through any codec and
+   * any connection.
+   *
+   * @throws GossipError `ERR_CLOSED`, `ERR_PEERS` if `peersMax` streams are open, `ERR_OPTION`.
+   */
+  createStream(options: StreamOptions | string = {}): Duplex<Frame, unknown> {
+    return this.open(sessionOptions(options), { onEnd: (options as StreamOptions).onEnd }).stream
+  }
+
+  /**
+   * Creates a session and its stream.
+   *
+   * @internal
+   */
+  open(options: SessionOptions, ends: StreamEnds): { session: Session; stream: SessionStream } {
+    this.checkOpen('no stream was made')
+    const opened = this.streams.begin(options, ends)
+    // This comes last, because it may emit `incoherent`, and a listener may then close the host.
+    // The new stream must exist by then, so that it is closed too.
+    if (options.expected && options.host !== null) this.expectPeer(options.host)
+    return opened
+  }
+
+  /**
+   * Waits until `peers` peers have acknowledged all local writes so far, and resolves with their
+   * host names. The default, `'all'`, means all expected and connected peers, and at least one.
+   * `'connected'` means the connected peers, which may be none. Only directly connected hosts
+   * acknowledge. If nothing was ever written, it resolves immediately.
+   *
+   * With `disk: true` it waits until the journal has all changes held so far. It then waits for
+   * peers only if `peers` is set too.
+   *
+   * Rejects with `ERR_TIMEOUT` after `timeoutMs` (default: never), with `ERR_DISK`, or with
+   * `ERR_CLOSED`. The writes are not undone.
+   */
+  async settled(options: SettledOptions = {}): Promise<string[]> {
+    checkOptions(options, { peers: settledPeers, timeoutMs: span, disk: flag }, 'settled')
+    const { disk = false, peers = disk ? undefined : 'all', timeoutMs } = options
+    this.checkOpen('nothing can be settled')
+    this.ackWaiter ??= new AckWaiter(this.replica, this.time, () => this.everyone())
+    const acknowledged = peers === undefined ? [] : this.ackWaiter.wait(peers, timeoutMs)
+    const [hosts] = await Promise.all([acknowledged, disk ? this.journalCloser.kept() : null])
+    return hosts
+  }
+
+  /**
+   * Waits until enough peers hold the same changes of a name, and resolves with their host names.
+   *
+   * @internal
+   */
+  async confirm(name: string, kind: string, options: ConfirmOptions): Promise<string[]> {
+    this.checkOpen('nothing can be confirmed')
+    return this.prover.confirm(name, kind, options)
+  }
+
+  private get prover(): Proofs {
+    return new (partFor(this.parts, 'audits', 'prove or a read that peers confirm').Proofs)(this)
+  }
+
+  /**
+   * Checks whether peers hold the same changes of a name as this host, including their bodies. Asks
+   * each connected peer that has `audit` on, and covers all kinds that both hosts know. Resolves
+   * with one `Proof` for each peer that answers within `timeoutMs` (default: the limit
+   * `timeoutMs`).
+   *
+   * Rejects with `ERR_CLOSED`.
+   */
+  async prove(name: string, options: { timeoutMs?: number | undefined } = {}): Promise<Proof[]> {
+    checkOptions(options, { timeoutMs: span }, 'prove')
+    this.checkOpen('nothing can be proven')
+    return this.prover.prove(name, null, options.timeoutMs ?? this.replica.limits.timeoutMs)
+  }
+
+  /** The traffic of all streams since the core was created, and the size of its data. */
+  statistics(): Statistics {
+    const { log, sessions, audits, quota } = this.replica
+    return {
+      ...this.streams.traffic(), ...audits,
+      misled: sessions.misled, cells: log.size, bytes: quota.bytes, authors: log.authorsSize, peers: sessions.size
+    }
+  }
+
+  /**
+   * Calls `authorize` again for every peer. Sends the changes that a peer may now read, and
+   * requests those that it may now write. Other changes are withheld or refused. If a peer has no
+   * rights left, its session ends.
+   */
+  reauthorize(): void {
+    for (const session of [...this.replica.sessions]) session.reauthorize()
+    for (const reader of this.readers) reader.reauthorize?.()
+  }
+
+  /**
+   * Sets one or two keys for new streams. Open streams continue.
+   *
+   * @throws GossipError `ERR_OPTION` if a key is not valid, or the host was created without a key.
+   */
+  rekey(key: Key | readonly [Key, Key]): void {
+    const { keyCheck } = this.replica
+    if (keyCheck.handshake === null) throw misuse(`"${this.host}" was created without a key, so it has no key to change`)
+    keyCheck.handshake = partFor(this.parts, 'access', 'key').handshakesOf(key, this.random)
+  }
+
+  /** The connected peers, and the expected peers that are not connected. */
+  peers(): PeerView[] {
+    const views = this.streams.peers()
+    const there = new Set(views.map(({ host }) => host))
+    return [...views, ...[...this.coherence.expected].filter((host) => !there.has(host)).map(absent)]
+  }
+
+  /**
+   * Expects a host from now on, like the option `expect`.
+   *
+   * @throws GossipError `ERR_OPTION` if the name is not valid, or is this host's name.
+   */
+  expect(host: string): void {
+    checkExpected([host], this.host)
+    this.coherence.named.add(host)
+    this.expectPeer(host)
+  }
+
+  /**
+   * Makes `coherent` depend on a peer. `whom` is a host name, or the address that a node dials
+   * while no host has answered there yet.
+   *
+   * @internal
+   */
+  expectPeer(whom: string): void {
+    this.coherence.expected.add(whom)
+    this.review()
+  }
+
+  /** Stops expecting a host: `coherent` no longer depends on it. Its stream stays open. */
+  forget(host: string): void {
+    this.coherence.named.delete(host)
+    this.forgetPeer(host)
+  }
+
+  /**
+   * Undoes `expectPeer`, unless the user expects that host by name.
+   *
+   * @internal
+   */
+  forgetPeer(whom: string): void {
+    if (this.coherence.named.has(whom) || !this.coherence.expected.delete(whom)) return
+    this.review()
+    this.ackWaiter?.review()
+  }
+
+  /**
+   * Sends every peer what it lacks, and then a bye. Resolves once the peers have received that, or
+   * after `closeMs`. Emits `undelivered` with the hosts that have not acknowledged all local
+   * writes. With `leave`, peers stop expecting this host. Closes all readers of this core.
+   *
+   * Afterwards, reads still work; writes and new streams throw `ERR_CLOSED`. Further calls return
+   * the same promise.
+   */
+  close(options: CloseOptions = {}): Promise<void> {
+    return this.end(leaves(options), this.everyone(), this.replica.sessions.absent)
+  }
+
+  /**
+   * Implements `close`. Each of `hosts` that does not acknowledge all local writes is reported in
+   * `undelivered`. `absent` has the last known state of disconnected hosts.
+   *
+   * @internal
+   */
+  end(leave: boolean, hosts: Iterable<string>, absent: Sessions['absent']): Promise<void> {
+    if (this.closing !== null) return this.closing
+    this.closing = this.journalCloser.end(this.streams.idle, (error) => this.emitError(error))
+    this.stopSweeping()
+    this.membership?.close(leave)
+    this.streams.cutAt(this.time.now() + this.replica.limits.closeMs)
+    this.gracefulClose = new GracefulClose(this.replica, this.time, leave, (missing) => {
+      this.ackWaiter?.close()
+      if (missing.length > 0) this.notify('undelivered', missing)
+      this.streams.close()
+    })
+    for (const reader of this.readers) reader.close?.(leave)
+    this.gracefulClose.begin(hosts, absent)
+    return this.closing
+  }
+
+  /**
+   * Whether a host is expected.
+   *
+   * @internal
+   */
+  expects(host: string): boolean {
+    return this.coherence.expected.has(host)
+  }
+
+  /** @internal */
+  get limits(): Limits {
+    return this.replica.limits
+  }
+
+  /** @internal */
+  peer(session: Session): PeerView {
+    return this.streams.peer(session)
+  }
+
+  /** @internal */
+  checkOpen(outcome: string): void {
+    if (this.closing !== null) throw closedError(this.host, outcome)
+  }
+
+  /**
+   * Attaches a reader. Returns a function that detaches it.
+   *
+   * @internal
+   */
+  attach(reader: CoreSubscriber): () => void {
+    this.readers = [...this.readers, reader]
+    return () => {
+      this.readers = this.readers.filter((one) => one !== reader)
+    }
+  }
+
+  /**
+   * Emits an error on the first reader that has an `error` listener, or else on this core.
+   *
+   * @internal
+   */
+  override emitError(error: unknown): boolean {
+    return this.readers.some((reader) => reader.emitError?.(error) === true) || super.emitError(error)
+  }
+
+  /** Emits an event on this core, and passes it to all readers. */
+  private notify<K extends keyof PeerEvents>(event: K, ...args: PeerEvents[K]): void {
+    this.emit(event, ...args)
+    for (const reader of this.readers) reader.notify?.(event, ...args)
+  }
+
+  private observer(): GossipListener {
+    return {
+      change: (change) => {
+        for (const reader of this.readers) reader.change?.(change)
+      },
+      expire: (name) => {
+        for (const reader of this.readers) reader.expire?.(name)
+      },
+      life: (lives) => this.notify('life', lives),
+      connect: (session) => {
+        const { host } = session.peer as { host: string }
+        if (session.options.expected || this.coherence.named.has(host)) this.expectPeer(host)
+        this.notify('connect', this.peer(session))
+        this.gracefulClose?.review()
+      },
+      sync: (session) => {
+        this.ackWaiter?.review()
+        this.notify('sync', this.peer(session))
+      },
+      disconnect: (session, error) => {
+        const host = session.peer?.host
+        if (host !== undefined && session.left) this.coherence.leave(host, this.replica.sessions)
+        this.review(session)
+        this.ackWaiter?.review()
+        this.gracefulClose?.review()
+        if (host !== undefined) this.notify('disconnect', this.peer(session), error)
+        else if (error !== null) this.notify('error', error)
+        this.streams.ended(session, error)
+      },
+      refused: (session, code, count, by) => this.notify('refused', { peer: this.peer(session), code, count, by }),
+      differ: (session, count) => this.notify('differs', { peer: this.peer(session), count }),
+      impostor: (session, author, seq) => this.notify('impostor', { author, seq, peer: this.peer(session) }),
+      acknowledge: (session) => {
+        this.ackWaiter?.review()
+        for (const reader of this.readers) reader.acknowledge?.(session)
+        this.gracefulClose?.review()
+      },
+      review: () => this.review(),
+      fault: (error) => this.reportError(error)
+    }
+  }
+
+  private review(ended: Session | null = null): void {
+    if (!this.coherence.review(this.replica.sessions, this.clock(), ended)) return
+    if (this.coherent) this.notify('coherent')
+    else this.notify('incoherent', this.doubts())
+  }
+
+  /**
+   * The hosts that could acknowledge local writes.
+   *
+   * @internal
+   */
+  everyone(): Set<string> {
+    return this.coherence.confirmers(this.replica.sessions)
+  }
+}
+
+/**
+ * Wraps the user's clock: if `now()` returns a non-finite number, the last valid time is used.
+ * Otherwise one bad value would corrupt all later timestamps.
+ */
+function steady(now: () => number): () => number {
+  let last = 0
+  return () => {
+    const time = now()
+    if (Number.isFinite(time)) last = time
+    return last
+  }
+}

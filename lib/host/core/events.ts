@@ -1,0 +1,48 @@
+/**
+ * Defines the events about peers and the journal, which a core and its stores and floods emit.
+ */
+import type { Events } from '../../base/emitter.js'
+import type { Doubt } from './coherence.js'
+import type { PeerView } from './peer-view.js'
+
+/** The events about peers and the journal. In every listener, `this` is the emitter. */
+export type PeerEvents = Events & {
+  /** A listener threw, or a stream failed before its peer identified itself. */
+  error: [error: unknown]
+  /** A peer has identified itself. */
+  connect: [peer: PeerView]
+  /**
+   * An identified peer has disconnected. `error` is null if the peer was closed, or its connection
+   * just ended.
+   */
+  disconnect: [peer: PeerView, error: Error | null]
+  /** A peer is in sync: each side has received the changes that the other side held. */
+  sync: [peer: PeerView]
+  /** Every expected host is connected and in sync. */
+  coherent: []
+  /** An expected host is no longer connected and in sync. `doubts` says which, and why. */
+  incoherent: [doubts: Doubt[]]
+  /** This host or the peer refused changes, and has not stored them. */
+  refused: [refusal: { peer: PeerView; code: string; count: number; by: 'us' | 'peer' }]
+  /** An audit found that about `count` names or cells differ at a peer. They are being repaired. */
+  differs: [difference: { peer: PeerView; count: number }]
+  /** The journal cannot be written. Local writes are refused until `writable`. */
+  unwritable: [error: Error]
+  /** The journal can be written again. */
+  writable: []
+  /**
+   * This host continues as a new author. Either its journal was an old copy, or its clock was ahead
+   * and names that it had written expired too early.
+   */
+  life: [life: { author: string; before: string }]
+  /**
+   * This host is closing, and these hosts have not acknowledged all local writes. They were
+   * disconnected, or did not answer in time.
+   */
+  undelivered: [hosts: string[]]
+  /**
+   * A peer sent a change that has this host as its author, but that this host never wrote. So
+   * another process uses the same host name.
+   */
+  impostor: [claim: { author: string; seq: number; peer: PeerView }]
+}

@@ -1,0 +1,99 @@
+/**
+ * Closes all sessions of a host. It sends each peer what it lacks, requests an acknowledgement, and
+ * sends a bye after the answer or a timeout.
+ *
+ * At the end, it reports the hosts that have not acknowledged all local writes.
+ */
+import type { Replica } from '../../protocol/replica/replica.js'
+import type { Peer } from '../../protocol/sync/peer.js'
+import type { Sessions } from '../../protocol/sync/sessions.js'
+import type { Session } from '../../protocol/sync/session.js'
+import type { Time } from '../../base/time.js'
+
+/** The share of `closeMs` that is reserved for the bye. */
+const byeShare = 1 / 4
+
+export class GracefulClose {
+  /**
+   * If true, no session closes until all can close. Meanwhile this host still relays changes
+   * between its peers. Budgets set this when the host leaves, or has no journal.
+   */
+  together?: boolean
+  /** The sessions that are still open; null before `begin`, and after the last has closed. */
+  private waiting: Session[] | null = null
+  /**
+   * The peers that should receive all local writes, by host. Null or undefined if a peer's state is
+   * unknown.
+   */
+  private readonly peers = new Map<string, Peer | null | undefined>()
+  #cancel = (): void => {}
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly time: Time,
+    private readonly leave: boolean,
+    /**
+     * Called once after the last session has closed, with the hosts that have not acknowledged all
+     * local writes.
+     */
+    private readonly onDone: (missing: string[]) => void
+  ) {}
+
+  /**
+   * Closes the sessions whose peers lack nothing, and the others once they have answered. Each of
+   * `hosts` that does not acknowledge all local writes is passed to `onDone`. `absent` has the last
+   * known state of disconnected hosts.
+   */
+  begin(hosts: Iterable<string>, absent: Sessions['absent']): void {
+    const { replica, time } = this
+    for (const host of hosts) this.peers.set(host, absent.get(host))
+    this.waiting = [...replica.sessions]
+    this.#cancel = time.after(replica.limits.closeMs * (1 - byeShare), () => this.#closeSessions(() => true))
+    for (const session of this.waiting) session.sender.finish()
+    this.#closeSessions()
+  }
+
+  /**
+   * Checks the sessions again after a peer has connected, acknowledged or disconnected. The check
+   * runs after this turn, so that `settled()` resolves first.
+   */
+  review(): void {
+    this.time.soon(() => this.#closeSessions())
+  }
+
+  /** Closes the sessions that may close, and calls `onDone` after the last one. */
+  #closeSessions(canClose = (session: Session): boolean => this.isDone(session)): void {
+    const { waiting, peers } = this
+    if (waiting === null || (this.together && !waiting.every(canClose))) return
+    this.waiting = waiting.filter((session) => {
+      if (!canClose(session)) return true
+      const { peer } = session
+      if (peer !== null && session.sends && !session.withholds && !this.#holds(peers.get(peer.host))) peers.set(peer.host, peer)
+      session.close('close', this.leave)
+      return false
+    })
+    if (this.waiting.length > 0) return
+    this.waiting = null
+    this.#cancel()
+    this.onDone([...peers].filter(([, peer]) => !this.#holds(peer)).map(([host]) => host))
+  }
+
+  /**
+   * Whether a session may close: it has ended, or its peer lacks nothing.
+   *
+   * Less is enough once the peer has answered the request for an acknowledgement. The peer then
+   * only needs this host's own writes. If it refuses changes, or may not read all, waiting is
+   * useless.
+   */
+  private isDone({ peer, sends, withholds, refusedByPeer, state, options, sender }: Session): boolean {
+    if (state !== 'open') return true
+    if (peer === null) return this.#holds(peer) || !options.send
+    const isAnswered = peer.echoedTo >= sender.ackSender.askedAt
+    return !sends || peer.lag === 0 || (isAnswered && (withholds || refusedByPeer.size > 0 || this.#holds(peer)))
+  }
+
+  #holds(peer: Peer | null | undefined): boolean {
+    const { own } = this.replica
+    return (peer?.held(own)?.have ?? 0) >= own.told
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Answers the questions of the program and the adapters about a host. Nothing here changes it.
+ */
+import type { Author } from '../../protocol/log/author.js'
+import type { Change } from '../../protocol/log/change.js'
+import type { Name, Names } from '../../protocol/log/names.js'
+import type { Core } from './core.js'
+
+/** Null without a journal. `failure` is set while it cannot be written. */
+export function journalOf(core: Core): { failure: Error | null } | null {
+  return core.replica.writer
+}
+
+/** All names in the log, also expired ones. */
+export function namesOf(core: Core): Names {
+  return core.replica.log.names
+}
+
+export function isLive(core: Core, name: Name): boolean {
+  return core.replica.lifetimes.isLive(name)
+}
+
+export function authorsOf(core: Core): { own: Author; all: Iterable<Author>; moves: number } {
+  const { log, own } = core.replica
+  return { own, all: log.everyAuthor(), moves: log.moves }
+}
+
+/** The position of the newest change. */
+export function endOf(core: Core): number {
+  return core.replica.log.end
+}
+
+/** Visits the changes that arrived after a position, until `each` returns false. */
+export function changesAfter(core: Core, position: number, each: (change: Change) => boolean): void {
+  core.replica.log.arrivals.after(position, each)
+}
+
+export function isConnected(core: Core, host: string): boolean {
+  return [...core.replica.sessions].some(({ peer }) => peer?.host === host)
+}
+
+/** Why the journal made this host start as a new author; null if it did not. Call it before any link. */
+export function whyNewAuthor(core: Core): string | null {
+  const { writer, unconfirmed, own, log } = core.replica
+  // A host that keeps its author holds `unconfirmed` in reserve until a peer confirms the journal.
+  if (writer === null || unconfirmed !== null) return null
+  const { doubt, damaged } = writer.journal
+  if (!damaged && [...log.everyAuthor()].every((author) => author === own)) return null
+  return doubt ?? 'the journal lacks changes of this host, or the clock was set back'
+}
+
+/** Whether a life ended because its clock was ahead. */
+export function hasEndedByClock(core: Core, author: string): boolean {
+  const { clock, clockSetback, log } = core.replica
+  return clockSetback.isEarly(clock(), log.author(author)?.lostAt)
+}

@@ -1,0 +1,43 @@
+/**
+ * Flushes and closes a host's journal, with promises.
+ */
+import { misuse } from '../../base/errors.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import type { JournalWriter } from '../../protocol/persistence/writer.js'
+
+export class JournalCloser {
+  constructor(private readonly replica: Replica) {}
+
+  /** Resolves when the journal has everything that the host holds now. */
+  kept(): Promise<void> {
+    const { writer, own: { host } } = this.replica
+    if (writer === null) throw misuse(`"${host}" has no journal: give it one, createStore({ journal })`)
+    return promiseOf((done) => writer.flush(done))
+  }
+
+  /**
+   * Closes the journal once `idle` resolves. Rejects if that fails; the next start then assumes
+   * that the host crashed.
+   *
+   * The error also goes to `emitError`. If that returns true, a listener has received the error.
+   * The rejection is then marked as handled, so that it does not end the process.
+   */
+  end(idle: Promise<void>, emitError: (error: unknown) => boolean): Promise<void> {
+    const { writer } = this.replica
+    if (writer === null) return idle
+    const ended = idle.then(() => this.close(writer)).catch((error: unknown) => {
+      if (emitError(error)) ended.catch(() => {})
+      throw error
+    })
+    return ended
+  }
+
+  private close(writer: JournalWriter): Promise<void> {
+    return promiseOf((done) => writer.close(done))
+  }
+}
+
+/** Turns a function with an error-first callback into a promise. */
+export function promiseOf(run: (done: (error?: Error | null) => void) => void): Promise<void> {
+  return new Promise((resolve, reject) => run((error) => (error == null ? resolve() : reject(error))))
+}

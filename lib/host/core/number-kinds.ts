@@ -1,0 +1,48 @@
+/**
+ * Creates the counter kinds for `bigint` and for user-defined numbers.
+ */
+import { misuse } from '../../base/errors.js'
+import { textOf } from '../../base/json.js'
+import { CounterKind } from '../../protocol/kinds/counter.js'
+import { OwnCounterKind } from '../../protocol/kinds/own-counter.js'
+import { bigintOf } from '../../protocol/kinds/bigint.js'
+import type { Numbers } from '../../protocol/kinds/numbers.js'
+import { limits } from '../../base/limits.js'
+import type { Limits } from '../../base/limits.js'
+import { plainCounters, type Counters } from './known-kinds.js'
+import { call, check, type Rule } from './options.js'
+
+/** Creates a host's counter kinds: `integer`, `bigint`, and one for each entry of `numbers`. */
+export function countersOf(bounds: Limits, numbers: readonly Numbers<unknown>[]): Counters {
+  const counters = [...plainCounters(), new CounterKind<unknown>(bigintOf(bounds.digitsMax))]
+  for (const one of numbers) {
+    checkNumbers(one)
+    if (counters.some(({ numbers: { name } }) => name === one.name)) throw misuse(`two numbers are called "${one.name}"`)
+    counters.push(new OwnCounterKind(one, bounds))
+  }
+  return counters
+}
+
+const name: Rule = [
+  '1–32 of a–z, 0–9, ".", "_" and "-"', (value) => typeof value === 'string' && /^[a-z0-9][a-z0-9._-]{0,31}$/.test(value)
+]
+
+/** Validates user-defined numbers: they must have all methods, and encode their zero correctly. */
+function checkNumbers(numbers: Numbers<unknown>): void {
+  check('the name of numbers', name, (numbers as Partial<Numbers<unknown>> | null)?.name)
+  const of = `of the numbers "${numbers.name}"`
+  for (const one of ['add', 'subtract', 'compare', 'encode', 'decode'] as const) check(`${one} ${of}`, call, numbers[one])
+  for (const one of ['accepts', 'fits', 'sum'] as const) if (numbers[one] !== undefined) check(`${one} ${of}`, call, numbers[one])
+  if (!hasValidZero(numbers)) throw misuse(`the zero ${of} does not survive encode, JSON and decode`)
+}
+
+/** Whether zero survives `encode`, JSON and `decode`. */
+function hasValidZero({ zero, compare, encode, decode }: Numbers<unknown>): boolean {
+  try {
+    const text = textOf(encode(zero), limits.bodyBytesMax, limits.depthMax)
+    const back = text === undefined ? undefined : decode(JSON.parse(text))
+    return back !== undefined && compare(back, zero) === 0
+  } catch {
+    return false
+  }
+}

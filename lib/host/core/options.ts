@@ -1,0 +1,246 @@
+/**
+ * Defines the options of cores and streams, and the functions that validate all options.
+ */
+import { misuse, shown, wrongOption } from '../../base/errors.js'
+import type { Journal } from '../../protocol/persistence/journal.js'
+import type { SessionOptions } from '../../protocol/sync/session.js'
+import { isObject } from '../../base/json.js'
+import type { Numbers } from '../../protocol/kinds/numbers.js'
+import { isWhole, tokenBytesMax } from '../../base/limits.js'
+import type { GivenLimits } from '../../base/limits.js'
+import { isHost } from '../../protocol/log/author.js'
+import type { Time } from '../../base/time.js'
+import { isToken } from '../../protocol/wire/checks.js'
+import type { Authorize } from './authority.js'
+import type { Key } from './key.js'
+import type { AddedKind } from './known-kinds.js'
+import { uuidOf } from './random-ids.js'
+
+/** A logging function like those of the `debug` package: `debug('pull-gossip')`. */
+export type Debug = ((format: string, ...args: unknown[]) => void) & { readonly enabled?: boolean }
+
+/**
+ * The options of `createGossip`. `createStore`, `createFlood` and `createBus` accept them too,
+ * unless they share a core.
+ */
+export type CoreOptions = {
+  /**
+   * This host's name, unique in the network: 1–64 bytes of UTF-8, no `~`, no control characters.
+   */
+  host: string
+  /**
+   * The hosts on which `coherent` depends. With `'all'`, it depends on all members of the network,
+   * also on those that are connected only through others. Each host then needs this option, or the
+   * option `mesh` of a node.
+   */
+  expect?: readonly string[] | 'all' | undefined
+  /** The network's name, 1–64 bytes. Streams from another network are refused. Default: none. */
+  net?: string | undefined
+  /**
+   * The network's key, at least 16 bytes. No data is exchanged with a peer that does not know it.
+   * To rotate keys, pass two: a peer may then know either. Default: none, so every peer is
+   * accepted.
+   */
+  key?: Key | readonly [Key, Key] | undefined
+  /**
+   * Returns a peer's rights. Called when the peer identifies itself, and in `reauthorize()`.
+   * Default: all rights.
+   */
+  authorize?: Authorize | undefined
+  /** Milliseconds between pings. Overrides `limits.pingMs`. */
+  pingMs?: number | undefined
+  /** User-defined numbers for counters, in addition to `integer` and `bigint`. */
+  numbers?: readonly Numbers<unknown>[] | undefined
+  /**
+   * Additional kinds from `pull-gossip/kinds`: `[budget]`. Hosts without a kind still relay its
+   * changes. Default: none.
+   */
+  kinds?: readonly AddedKind[] | undefined
+  /**
+   * Persists this host: `await openJournal('./data')` of `pull-gossip/journal`. Default: memory
+   * only.
+   */
+  journal?: Journal | undefined
+  /** Whether to compare contents with peers, and repair differences. Default true. */
+  audit?: boolean | undefined
+  /** Logs each frame. It costs nothing while its `enabled` is false. */
+  debug?: Debug | undefined
+  /** The system's clock, in milliseconds since 1970. */
+  now?: (() => number) | undefined
+  /**
+   * Returns a random number from 0 up to, but excluding, 1. Used for the host's life, the
+   * identifier of this start. With a `key`, it must be unpredictable.
+   */
+  random?: (() => number) | undefined
+  /** Overrides of the default `limits`. */
+  limits?: GivenLimits | undefined
+  /** Timers, for simulations. */
+  time?: Time | undefined
+}
+
+/** The options of `createStream`. */
+export type StreamOptions = {
+  /** A label for this stream, only for display. */
+  id?: string | undefined
+  /** The host at the other end, if known. Any other host is refused. */
+  host?: string | undefined
+  /**
+   * Whether `coherent` depends on that host from now on. Default: true if `id` or `host` is set.
+   */
+  expected?: boolean | undefined
+  /**
+   * Whether to send changes. Default true. If false, this host only receives. It also sends no
+   * claims, which tell a peer that it has been sent everything.
+   */
+  send?: boolean | undefined
+  /** Whether to accept the peer's changes. Default true. If false, this host only sends. */
+  receive?: boolean | undefined
+  /**
+   * Delay before changes are sent. A change that is superseded in that time is not sent. Default 0.
+   */
+  delayMs?: number | undefined
+  /**
+   * Called once when the session ends. `error` is null if it was closed, or its connection just
+   * ended.
+   */
+  onEnd?: ((error: Error | null) => void) | undefined
+}
+
+/** The options of `close`. */
+export type CloseOptions = {
+  /** Whether peers should stop expecting this host. Default false. */
+  leave?: boolean | undefined
+}
+
+/** A validation rule: its description for error messages, and its test. */
+export type Rule = readonly [must: string, fits: (value: unknown) => boolean]
+
+/**
+ * The table of a call's options: one rule for each field of the options type, or null if the value
+ * is validated where it is used. The compiler rejects a table that lacks a field.
+ */
+export type Rules<Options> = Readonly<Record<keyof Options, Rule | null>>
+
+type AnyRules = Readonly<Record<string, Rule | null>>
+
+export const call: Rule = ['a function', (value) => typeof value === 'function']
+export const text: Rule = ['a string', (value) => typeof value === 'string']
+export const flag: Rule = ['true or false', (value) => typeof value === 'boolean']
+export const span: Rule = ['a number of milliseconds', (value) => Number.isFinite(value) && (value as number) >= 0]
+export const whole: Rule = ['a whole number above zero', isWhole]
+/** The number of peers to wait for. */
+export const peerCount: Rule = ["'all' or a whole number above zero", (value) => value === 'all' || isWhole(value)]
+const list: Rule = ['an array', Array.isArray]
+export const hostName: Rule = ['1–64 bytes of UTF-8 without "~" and control characters', isHost]
+
+/** The options of `createGossip`. The tables of the other factories build on this one. */
+export const coreRules = {
+  host: null,
+  expect: ["an array or 'all'", (value) => value === 'all' || Array.isArray(value)],
+  net: [`a string of 1–${tokenBytesMax} bytes`, isToken],
+  key: null,
+  authorize: call,
+  pingMs: null,
+  numbers: list,
+  kinds: list,
+  journal: ['a journal: await openJournal(folder)', (value) => hasCalls(value, ['load', 'write', 'rewrite', 'close'])],
+  audit: flag,
+  debug: call,
+  now: [
+    'a function that returns milliseconds', (value) => typeof value === 'function' && Number.isFinite((value as () => unknown)())
+  ],
+  random: call,
+  limits: ['an object of limits', isObject],
+  time: ['an object with the functions now, soon and after', (value) => hasCalls(value, ['now', 'soon', 'after'])]
+} as const satisfies Rules<CoreOptions>
+
+/** Returns a table of options without some names. */
+export function without<Table extends AnyRules, Name extends keyof Table>(rules: Table, ...names: Name[]): Omit<Table, Name> {
+  return Object.fromEntries(Object.entries(rules).filter(([name]) => !names.includes(name as Name))) as Omit<Table, Name>
+}
+
+const streamRules = {
+  id: ['a string', (value) => typeof value === 'string' || typeof value === 'number'],
+  host: hostName, expected: flag, send: flag, receive: flag, delayMs: span, onEnd: call
+} as const satisfies Rules<StreamOptions>
+
+/** Whether a value has methods with these names. */
+export function hasCalls(value: unknown, calls: readonly string[]): boolean {
+  return isObject(value) && calls.every((name) => typeof value[name] === 'function')
+}
+
+/** Validates one value. `name` is used in the error message. */
+export function check(name: string, [must, fits]: Rule, value: unknown): void {
+  if (!fits(value)) throw wrongOption(name, must, value)
+}
+
+/** Refuses unknown option names. A misspelt option would otherwise be ignored silently. */
+export function checkKeys(given: unknown, known: readonly string[], callee: string): void {
+  if (!isObject(given)) throw misuse(`${callee} takes an object of options, not ${shown(given)}`)
+  for (const key of Object.keys(given)) {
+    if (!known.includes(key)) throw misuse(`${callee} has no option ${shown(key)}; it has ${known.join(', ')}`)
+  }
+}
+
+/**
+ * Validates the options of a call: each name must be in the table, and each value must fit its rule
+ * or be undefined.
+ *
+ * @throws GossipError `ERR_OPTION`
+ */
+export function checkOptions<Options extends object>(given: Options, rules: Rules<Options>, callee: string): void {
+  checkKeys(given, Object.keys(rules), callee)
+  checkValues(given, rules)
+}
+
+function checkValues(given: object, rules: AnyRules): void {
+  for (const [name, rule] of Object.entries(rules)) {
+    const value = (given as Record<string, unknown>)[name]
+    if (value !== undefined && rule !== null) check(name, rule, value)
+  }
+}
+
+/** Validates the values of a core's options, but not their names. */
+export function checkCore(options: CoreOptions): void {
+  checkValues(options, coreRules)
+  check('host', hostName, options.host)
+  if (options.expect !== 'all') checkExpected(options.expect ?? [], options.host)
+}
+
+/** Validates the names of expected hosts. */
+export function checkExpected(expect: readonly unknown[], self: string): void {
+  for (const host of expect) {
+    if (host === self) throw misuse(`"${self}" cannot expect itself`)
+    check('an expected host', hostName, host)
+  }
+}
+
+/**
+ * The host name of a bus or a flood. The default is a random name, which cannot be used with a
+ * journal.
+ */
+export function hostOf(options: { host?: string | undefined; journal?: unknown } & Pick<CoreOptions, 'random'>): string {
+  const { host, journal, random } = options
+  if (host === undefined && journal !== undefined) throw misuse('a journal needs a fixed host name: pass { host, journal }')
+  if (random !== undefined) check('random', call, random)
+  return host ?? uuidOf(random)
+}
+
+/**
+ * Reads the option `leave`. Ignores an argument that is not a plain object: `close` may be used as
+ * an event listener, and then receives an event.
+ */
+export function leaves(options: unknown): boolean {
+  if (!isObject(options) || Object.getPrototypeOf(options) !== Object.prototype) return false
+  const given: CloseOptions = options
+  checkOptions(given, { leave: flag }, 'close')
+  return given.leave ?? false
+}
+
+/** Converts the argument of `createStream`, an id or options, to the options of a session. */
+export function sessionOptions(given: StreamOptions | string): SessionOptions {
+  const options: StreamOptions = typeof given === 'string' ? { id: given } : given
+  checkOptions(options, streamRules, 'createStream')
+  const { id = null, host = null, expected = id !== null || host !== null, send = true, receive = true, delayMs = 0 } = options
+  return { id, host, expected, send, receive, delayMs }
+}

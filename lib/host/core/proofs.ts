@@ -1,0 +1,101 @@
+/**
+ * Asks peers whether they hold the same changes of one name, for `prove` and `read({ peers })`.
+ */
+import { GossipError } from '../../base/errors.js'
+import { nameHash } from '../../protocol/audit/name-hash.js'
+import type { Session } from '../../protocol/sync/session.js'
+import { areEnough } from './coherence.js'
+import type { Core } from './core.js'
+import { check, checkOptions, peerCount, span } from './options.js'
+
+/** The result of comparing one name with one peer. */
+export type Proof = {
+  host: string
+  /** Whether the peer held the same as this host. */
+  equal: boolean
+  /** The time of the comparison, in milliseconds since 1970. */
+  at: number
+}
+
+/** The options of a read that peers confirm. */
+export type ConfirmOptions = {
+  /** How many peers must hold the same. `'all'` means all expected and connected peers. */
+  peers: number | 'all'
+  /** Milliseconds until the read rejects with `ERR_TIMEOUT`. Default: no timeout. */
+  timeoutMs?: number | undefined
+}
+
+export class Proofs {
+  constructor(private readonly home: Core) {}
+
+  /**
+   * Sends one question to each peer that has `audit` on. Resolves with the answers when all have
+   * come, or after `timeoutMs`.
+   */
+  prove(text: string, kinds: readonly string[] | null, timeoutMs: number): Promise<Proof[]> {
+    const { replica, time } = this.home
+    const proofs: Proof[] = []
+    const answers = [...this.#auditors()].map(([host, { audit }]) => new Promise<void>((resolve) => {
+      audit.ask(text, kinds ?? audit.kinds, (equal) => {
+        if (equal !== null) proofs.push({ host, equal, at: replica.clock() })
+        resolve()
+      })
+    }))
+    return new Promise((resolve) => {
+      const cancel = time.after(timeoutMs, () => resolve(proofs))
+      void Promise.all(answers).then(() => {
+        cancel()
+        resolve(proofs)
+      })
+    })
+  }
+
+  /**
+   * Waits until enough peers hold the same changes of a name, and resolves with their host names. A
+   * peer whose changes differ is asked again until they match. A peer that does not answer does not
+   * delay the others.
+   */
+  async confirm(text: string, kind: string, options: ConfirmOptions): Promise<string[]> {
+    checkOptions(options, { peers: peerCount, timeoutMs: span }, 'read')
+    const { peers, timeoutMs } = options
+    check('peers', peerCount, peers)
+    const { home, home: { replica, time } } = this
+    const until = timeoutMs === undefined ? Infinity : time.now() + timeoutMs
+    const asked = new Set<Session>()
+    /** For each host, the name's hash at the time when it matched. */
+    const equal = new Map<string, string>()
+    for (;;) {
+      const held = nameHash(replica, text, [kind])
+      const hosts = new Set([...equal].filter(([, hash]) => hash === held).map(([host]) => host))
+      if (areEnough(hosts, peers, home.everyone())) return [...hosts]
+      home.checkOpen('too few peers confirmed what was read')
+      if (time.now() >= until) {
+        const what = `${hosts.size} peers confirmed within ${timeoutMs} ms`
+        throw new GossipError('ERR_TIMEOUT', `${what}; read without peers to get the local value.`)
+      }
+      await new Promise<void>((resolve) => {
+        const cancel = time.after(Math.min(replica.limits.haveMs, until - time.now()), resolve)
+        for (const [host, session] of this.#auditors()) {
+          if (asked.has(session) || hosts.has(host)) continue
+          asked.add(session)
+          session.audit.ask(text, [kind], (isEqual) => {
+            asked.delete(session)
+            if (isEqual !== true) return
+            equal.set(host, nameHash(replica, text, [kind]))
+            cancel()
+            resolve()
+          })
+        }
+      })
+    }
+  }
+
+  /** One session for each connected host that is in sync and has `audit` on. */
+  #auditors(): Map<string, Session> {
+    const sessions = new Map<string, Session>()
+    for (const session of this.home.replica.sessions) {
+      if (session.peer !== null && session.synced && session.audit.active) sessions.set(session.peer.host, session)
+    }
+    return sessions
+  }
+}

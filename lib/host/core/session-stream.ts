@@ -1,0 +1,240 @@
+/**
+ * Wraps a session as a duplex pull-stream: the source sends its frames, the sink receives frames.
+ *
+ * The streams piped to it may break the pull-stream rules. A second read before the first is
+ * answered gets an error, and has no other effect. A second answer to one read is ignored.
+ *
+ * When the sink ends, the source ends too. After a bye, the peer has `closeMs` to end its stream.
+ * Then the stream is "cut": both directions are aborted.
+ */
+import { GossipError, isGossipError, secondRead, secondSource } from '../../base/errors.js'
+import type { Session } from '../../protocol/sync/session.js'
+import { isObject } from '../../base/json.js'
+import type { Abort, Duplex, Source, SourceCallback } from '../../base/pull.js'
+import { sizeOf } from '../../protocol/wire/size.js'
+import type { Frame } from '../../protocol/wire/message.js'
+import { pump, type End } from '../../base/pump.js'
+import { alarmOf, spanMsMin, type Alarm, type Time } from '../../base/time.js'
+
+/** Debugging callback for each frame: `<` is incoming, `>` is outgoing. */
+export type Trace = (way: '<' | '>', frame: unknown) => void
+
+/**
+ * After the session ends, this many frames are discarded at full speed, because they may have been
+ * in flight. Later frames are read slowly.
+ */
+const discardedMax = 99
+
+export class SessionStream implements Duplex<Frame, unknown> {
+  /** Bytes of the received frames. Stays 0 unless this package's codec decoded them. */
+  bytesIn = 0
+  /** How often a read was delayed because the peer exceeded `changesPerSecondMax`. */
+  paced = 0
+  /** Latest time at which the stream is cut, once its session is closing. */
+  cutAt = Infinity
+  /** Bytes of all sent frames but `#lastOut`, whose size is known only after it is encoded. */
+  #earlierBytesOut = 0
+  #lastOut: Frame | null = null
+  #openRead: SourceCallback<Frame> | null = null
+  #ended: Abort = null
+  #read: Source<unknown> | null = null
+  #isReadEnded = false
+  readonly #alarm: Alarm
+  #cancelCut: (() => void) | null = null
+  #isWoken = false
+  #isFinished = false
+  /** Frames received after the session ended. */
+  #discarded = 0
+  /** Starts the delayed read at once. Null if no read is delayed. */
+  #resume: (() => void) | null = null
+  /**
+   * The leaky bucket for `changesPerSecondMax`: its level (messages and changes) at `#bucketAt`.
+   */
+  #bucket = 0
+  #bucketAt = 0
+
+  constructor(
+    readonly session: Session,
+    private readonly time: Time,
+    private readonly onDone: () => void,
+    private readonly trace: Trace | null = null
+  ) {
+    this.#alarm = alarmOf(time, () => this.#tick())
+    session.wake = () => this.#wake()
+    this.#arm()
+  }
+
+  get bytesOut(): number {
+    return this.#earlierBytesOut + (this.#lastOut === null ? 0 : sizeOf(this.#lastOut) ?? 0)
+  }
+
+  readonly source: Source<Frame> = (abort, cb) => {
+    if (abort) return this.#abort(abort, cb)
+    if (this.#openRead !== null) return cb(secondRead())
+    this.#openRead = cb
+    this.#serve()
+  }
+
+  readonly sink = (read: Source<unknown>): void => {
+    if (this.#read !== null) throw secondSource()
+    this.#read = read
+    if (this.#ended !== null) return this.#abortRead()
+    pump(read, () => this.#isReadEnded, (frame, next) => this.#onFrame(frame, next), (end) => this.#onReadEnd(end))
+  }
+
+  /** Ends both directions at once. */
+  #cut(): void {
+    this.#ended ??= true
+    this.session.end(null)
+    this.#abortRead(new GossipError('ERR_TIMEOUT', 'the peer did not end its stream in time; the connection was cut.'))
+    this.#serve()
+    this.#finish()
+  }
+
+  #wake(): void {
+    if (this.#isWoken) return
+    this.#isWoken = true
+    this.time.soon(this.#onWake)
+  }
+
+  readonly #onWake = (): void => {
+    this.#isWoken = false
+    this.#serve()
+    if (this.session.state !== 'open') this.#scheduleCut()
+  }
+
+  /** Answers the open read, if the session has a frame or has ended. */
+  #serve(): void {
+    const cb = this.#openRead
+    // A frame may just have arrived and moved the peer's timeout, so the alarm is set again.
+    if (cb === null) return this.#arm()
+    const frame = this.#ended === null ? this.session.pull(this.time.now()) : 'ended'
+    if (frame !== null && frame !== 'ended') this.trace?.('>', frame)
+    // A listener may have aborted the stream meanwhile, which has answered the read.
+    if (this.#openRead !== cb) return
+    if (frame === null) return this.#arm()
+    this.#openRead = null
+    if (frame === 'ended') {
+      this.#ended ??= true
+      cb(this.#ended)
+      this.#finish()
+    } else {
+      // This frame has an acknowledgement (`a`). The alarm may have been set to send it. Set the
+      // alarm again, so that it does not wake the process for nothing.
+      if ('a' in frame) {
+        this.#alarm(Infinity)
+        this.#arm()
+      }
+      this.#earlierBytesOut = this.bytesOut
+      this.#lastOut = frame
+      cb(null, frame)
+    }
+  }
+
+  #abort(abort: End, cb: SourceCallback<Frame>): void {
+    this.#ended ??= abort
+    this.session.end(abort === true ? null : abort)
+    this.#abortRead()
+    const waiting = this.#openRead
+    this.#openRead = null
+    waiting?.(abort)
+    cb(abort)
+    this.#finish()
+  }
+
+  /**
+   * Passes a frame to the session, then reads the next one as soon as the rate limit allows.
+   * After the session ended, frames are discarded: at first without delay, then slowly.
+   */
+  #onFrame(frame: unknown, next: () => void): void {
+    if (isObject(frame)) this.bytesIn += sizeOf(frame) ?? 0
+    this.trace?.('<', frame)
+    const now = this.time.now()
+    const count = this.session.receive(frame, now)
+    if (this.session.state !== 'open') return this.#discarded++ < discardedMax ? next() : void this.time.after(spanMsMin, next)
+    const waitMs = this.#pace(count, now)
+    if (waitMs === 0) return next()
+    const go = (): void => {
+      this.#resume = null
+      next()
+    }
+    const cancel = this.time.after(waitMs, go)
+    this.#resume = () => {
+      cancel()
+      go()
+    }
+  }
+
+  /**
+   * Returns how long the next read must wait after `count` messages and changes.
+   *
+   * Nothing is refused: a peer that sends too fast is read more slowly, and then need not send the
+   * changes that newer ones replace meanwhile. The wait is at most `pingMs`, so the peer does not
+   * time out.
+   */
+  #pace(count: number, now: number): number {
+    const { changesPerSecondMax, changesBurstMax, pingMs } = this.session.replica.limits
+    this.#bucket = Math.max(0, this.#bucket - (now - this.#bucketAt) * changesPerSecondMax / 1_000) + count
+    this.#bucketAt = now
+    if (this.#bucket <= changesBurstMax) return 0
+    this.paced += 1
+    return Math.min(pingMs, Math.ceil((this.#bucket - changesBurstMax) * 1_000 / changesPerSecondMax))
+  }
+
+  #onReadEnd(end: End): void {
+    this.#isReadEnded = true
+    // On a bad frame, the codec ends the input with one of these errors. The output still works, so
+    // `fail` can send the peer a bye with the reason.
+    if (isGossipError(end) && (end.code === 'ERR_FRAME' || end.code === 'ERR_SIZE')) this.session.fail(end)
+    else this.session.end(end === true ? null : end)
+    this.#wake()
+    this.#finish()
+  }
+
+  #abortRead(reason: End = true): void {
+    if (this.#isReadEnded || this.#read === null) return
+    this.#isReadEnded = true
+    this.#read(reason, () => {})
+  }
+
+  /** Gives the ended session time to send its bye, then cuts the stream. */
+  #scheduleCut(): void {
+    this.#cancelWaits()
+    if (this.#cancelCut !== null || this.#isFinished) return
+    const leftMs = Math.min(this.session.replica.limits.closeMs, this.cutAt - this.time.now())
+    this.#cancelCut = this.time.after(Math.max(spanMsMin, leftMs), () => this.#cut())
+  }
+
+  #finish(): void {
+    const isEnded = this.#ended !== null
+    const isDone = this.#isReadEnded ? isEnded || this.session.state === 'closed' : isEnded && this.#read === null
+    if (this.#isFinished || !isDone) return
+    this.#isFinished = true
+    this.#cancelWaits()
+    this.#cancelCut?.()
+    this.onDone()
+  }
+
+  /** Cancels the read delay and the alarm. */
+  #cancelWaits(): void {
+    this.#resume?.()
+    this.#alarm(Infinity)
+  }
+
+  #arm(): void {
+    this.#alarm(Math.min(this.session.deadlineAt, this.#openRead === null ? Infinity : this.session.nextAt))
+  }
+
+  /**
+   * Checks the session's timeouts, but lets the event loop read the sockets first. Frames may have
+   * arrived while the process was busy or suspended, and their sender must not time out.
+   */
+  #tick(): void {
+    const now = this.time.now()
+    this.time.soon(() => {
+      this.session.tick(now)
+      this.#serve()
+      this.#arm()
+    })
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Creates and tracks the open streams of a host.
+ */
+import { GossipError } from '../../base/errors.js'
+import { Session } from '../../protocol/sync/session.js'
+import type { SessionOptions } from '../../protocol/sync/session.js'
+import { SessionStream, type Trace } from './session-stream.js'
+import type { Core } from './core.js'
+import type { Debug } from './options.js'
+import { addTraffic, peerOf, traffic, type PeerView, type Traffic } from './peer-view.js'
+
+/**
+ * `onEnd` is called when the session ends. `onDone` is called later, when its stream has ended too.
+ */
+export type StreamEnds = { onEnd?: ((error: Error | null) => void) | undefined; onDone?: (() => void) | undefined }
+
+export class Streams {
+  private readonly open = new Map<Session, StreamEnds & { stream: SessionStream }>()
+  /** Resolves once `close` was called and no stream is left. */
+  readonly idle: Promise<void>
+  /** The traffic of streams that have ended. */
+  readonly #past = traffic()
+  #isClosed = false
+  #onIdle = (): void => {}
+
+  constructor(private readonly core: Core, private readonly debug: Debug | null) {
+    this.idle = new Promise((resolve) => {
+      this.#onIdle = resolve
+    })
+  }
+
+  /** @throws GossipError `ERR_PEERS` */
+  begin(options: SessionOptions, ends: StreamEnds): { session: Session; stream: SessionStream } {
+    const { core: { replica, time }, debug, open } = this
+    if (open.size >= replica.limits.peersMax) {
+      throw new GossipError('ERR_PEERS', `${open.size} streams are open, which is the limit peersMax; no stream was made.`)
+    }
+    const session = new Session(replica, options, time.now())
+    this.core.membership?.attach(session)
+    const trace: Trace | null = debug && ((way, frame) => this.core.call(() => {
+      if (debug.enabled !== false) debug('%s %s %s %j', replica.own.host, way, session.name, frame)
+    }))
+    const stream = new SessionStream(session, time, () => {
+      addTraffic(this.#past, session, stream)
+      open.delete(session)
+      ends.onDone?.()
+      if (this.#isClosed && open.size === 0) this.#onIdle()
+    }, trace)
+    open.set(session, { ...ends, stream })
+    return { session, stream }
+  }
+
+  /** Reports that a session has ended. Its stream may still be read. */
+  ended(session: Session, error: Error | null): void {
+    const onEnd = this.open.get(session)?.onEnd
+    this.core.call(() => onEnd?.(error))
+  }
+
+  /** Sets the deadline at which the open streams are aborted. */
+  cutAt(at: number): void {
+    for (const { stream } of this.open.values()) stream.cutAt = at
+  }
+
+  /** Records that no more streams will be created. */
+  close(): void {
+    this.#isClosed = true
+    if (this.open.size === 0) this.#onIdle()
+  }
+
+  /** The public view of a session's peer. */
+  peer(session: Session): PeerView {
+    return peerOf(session, this.open.get(session)?.stream ?? null)
+  }
+
+  /** The connected peers that have identified themselves. */
+  peers(): PeerView[] {
+    const sessions = [...this.open.keys()].filter(({ peer, state }) => peer !== null && state === 'open')
+    return sessions.map((session) => this.peer(session))
+  }
+
+  /** The total traffic of all streams, ended and open. */
+  traffic(): Traffic {
+    const sum = { ...this.#past }
+    for (const [session, { stream }] of this.open) addTraffic(sum, session, stream)
+    return sum
+  }
+}

@@ -1,0 +1,35 @@
+/**
+ * Defines the callbacks by which a core notifies its "readers": the stores, floods, buses and nodes
+ * that use its log.
+ */
+import type { Ended } from '../../protocol/replica/incoming.js'
+import type { Session } from '../../protocol/sync/session.js'
+import type { Change } from '../../protocol/log/change.js'
+import type { PeerEvents } from './events.js'
+
+/** A reader's handlers for the core's events. */
+export type PeerListeners = { [Event in keyof PeerEvents]?: (...args: PeerEvents[Event]) => void }
+
+/** The callbacks of a reader. They must not throw. */
+export interface CoreSubscriber {
+  /** A change was stored. `change.from` is 0 for a local write. */
+  change?(change: Change): void
+  /** A name has expired. */
+  expire?(name: Ended): void
+  /** The core has emitted an event. */
+  notify?<K extends keyof PeerEvents>(event: K, ...args: PeerEvents[K]): void
+  /** The user has called `reauthorize`. */
+  reauthorize?(): void
+  /** A peer has acknowledged more changes. */
+  acknowledge?(session: Session): void
+  /**
+   * Emits the error of a user's callback, if the reader has an `error` listener. Returns whether
+   * the error was emitted.
+   */
+  emitError?(error: unknown): boolean
+  /**
+   * The core is closing. `leave` is true if peers should stop expecting this host. Writes that are
+   * made in this callback are still sent.
+   */
+  close?(leave: boolean): void
+}

@@ -1,0 +1,259 @@
+/**
+ * Implements the part of a store that every bundle loads: counters, `use`, listing, streams and
+ * peers.
+ *
+ * `Store` adds the calls that are large: registers, sets, `explain`, export and import.
+ */
+import { Attached } from '../core/attached.js'
+import type { Core } from '../core/core.js'
+import type { PeerEvents } from '../core/events.js'
+import type { Key } from '../core/key.js'
+import { isNumbers, type AddedKind } from '../core/known-kinds.js'
+import { check, checkOptions, flag, text, type CoreOptions } from '../core/options.js'
+import type { Proof } from '../core/proofs.js'
+import type { CoreSubscriber } from '../core/subscriber.js'
+import type { Statistics } from '../core/peer-view.js'
+import { closedError, misuse, shown, wrongOption } from '../../base/errors.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import type { Json } from '../../base/json.js'
+import { CounterKind } from '../../protocol/kinds/counter.js'
+import { eventKind } from '../../protocol/kinds/event.js'
+import type { Numbers } from '../../protocol/kinds/numbers.js'
+import { isText } from '../../base/utf8.js'
+import type { Source } from '../../base/pull.js'
+import { openKinds, type StoreKind } from './added-kinds.js'
+import { Counter } from './handles/counter.js'
+import type { WriteOptions } from './handles/handle.js'
+import { keyOf, ValueListeners } from './listeners.js'
+import { entriesOf, namesOf, type Entry } from './names.js'
+import { storeFactory, type AnyStoreOptions, type StoreOptions } from './options.js'
+import { ChangeSource, viewOf, type ChangeView } from './changes.js'
+import type { Check, Register, RegisterOptions } from './handles/register.js'
+import type { Trial } from './dry-run.js'
+
+/** The events of a store. In every listener, `this` is the store. */
+export type StoreEvents = PeerEvents & {
+  /** A change was stored. `from` is the peer that sent it, or null for a local write. */
+  change: [change: ChangeView, from: string | null]
+  /** A name has expired. It reads as absent until a later `expire` revives it. */
+  expire: [name: { kind: string; name: string }]
+}
+
+export class BasicStore extends Attached<StoreEvents> {
+  /** @internal */
+  readonly replica: Replica
+  /** @internal */
+  readonly expireDefault: number | null
+  /** @internal */
+  readonly valueListeners: ValueListeners
+  /** @internal */
+  trial?: Trial | undefined
+  /** @internal */
+  readonly opened: ReturnType<typeof openKinds>
+  /** @internal */
+  isClosed = false
+
+  /**
+   * `create` is called to create the core, unless the option `gossip` passes a shared one. `own`
+   * lists the built-in kinds other than counters.
+   */
+  constructor(options: AnyStoreOptions, create: (options: CoreOptions) => Core, own: readonly AddedKind[] = []) {
+    super(options, storeFactory, () => create(options as StoreOptions))
+    this.expireDefault = options.expireDefault ?? null
+    this.replica = this.core.replica
+    this.valueListeners = new ValueListeners(this)
+    this.opened = openKinds(this, own)
+    this.attach(this.reader(), [...this.opened.values()].map(({ reader = {} }) => reader))
+  }
+
+  /**
+   * Returns a handle on a counter, without writing anything. It counts in safe integers by default.
+   * `numbers` selects another number type: `bigint`, or one that was passed to
+   * `createStore({ numbers })`. The same name with another number type is a different counter.
+   *
+   * @throws GossipError `ERR_OPTION` if `name` is empty, longer than `nameBytesMax` or not valid
+   * Unicode, or if the store does not have that number type.
+   */
+  counter(name: string, options?: WriteOptions): Counter<number>
+  counter<N>(name: string, numbers: Numbers<N>, options?: WriteOptions): Counter<N>
+  counter(name: string, numbers?: Numbers<unknown> | WriteOptions, options?: WriteOptions): Counter<unknown> {
+    this.checkName(name)
+    const { kinds } = this.core
+    if (numbers !== undefined && isNumbers(numbers)) return new Counter(name, kinds.counter(numbers), this, options)
+    return new Counter(name, kinds.counters[0] as CounterKind<unknown>, this, numbers ?? options)
+  }
+
+  /**
+   * Returns a handle on a name of a kind from `pull-gossip/kinds`, without writing anything:
+   * `store.use(budget, 'calls')`. For a register, the type guard `check` sets the type of its
+   * values.
+   *
+   * @throws GossipError `ERR_OPTION` like `counter`, or if the kind is not in the option `kinds`.
+   */
+  use<T>(kind: StoreKind<Register, RegisterOptions<Json>>, name: string, options: WriteOptions & { check: Check<T> }): Register<T>
+  use<Handle, Options = WriteOptions>(kind: StoreKind<Handle, Options>, name: string, options?: Options): Handle
+  use<Handle, Options = WriteOptions>(kind: StoreKind<Handle, Options>, name: string, options?: Options): Handle {
+    this.checkName(name)
+    const kindName = (kind as Partial<AddedKind> | null)?.kind ?? ''
+    const opened = this.opened.get(kindName)
+    if (opened !== undefined) return opened.handle(name, options) as Handle
+    const given = [...this.opened.keys()].join(', ') || 'none'
+    const problem = `this host was not given the kind ${shown(kindName || kind)}, but ${given}`
+    throw misuse(`${problem}: pass it in createStore({ kinds: [...] })`)
+  }
+
+  /**
+   * The time by this store's clock (the option `now`), in milliseconds since 1970. Expiries are
+   * judged by it: `{ expire: store.now() + 60_000 }`.
+   */
+  now(): number {
+    return this.replica.clock()
+  }
+
+  /**
+   * Adds a host to the option `expect`: the store is `coherent` only while it is in sync with that
+   * host.
+   *
+   * @throws GossipError `ERR_OPTION` if the name is not valid, or is this host's name.
+   */
+  expect(host: string): void {
+    this.core.expect(host)
+  }
+
+  /** Stops expecting a host: `coherent` no longer depends on it. Its stream stays open. */
+  forget(host: string): void {
+    this.core.forget(host)
+  }
+
+  /** Lists the unexpired names that start with `prefix`, sorted by name and then by kind. */
+  names(prefix = ''): { kind: string; name: string }[] {
+    check('the prefix of names', text, prefix)
+    return namesOf(this, prefix)
+  }
+
+  /**
+   * Iterates over the names that start with `prefix`, with their kinds and values, in the order of
+   * `names`. It works in batches, so names that are created or expire in the meantime may be
+   * included.
+   *
+   * @throws GossipError `ERR_OPTION`
+   */
+  entries(prefix = ''): AsyncGenerator<Entry, void, undefined> {
+    check('the prefix of entries', text, prefix)
+    return entriesOf(this, prefix, (name) => this.plainOf(name))
+  }
+
+  /**
+   * Returns a pull-stream source of changes: the stored ones in order of arrival (`old`, default
+   * true), then future ones (`live`, default false).
+   */
+  changes(options: { old?: boolean | undefined; live?: boolean | undefined } = {}): Source<ChangeView> {
+    checkOptions(options, { old: flag, live: flag }, 'changes')
+    const { old = true, live = false } = options
+    return new ChangeSource(this, old ? 0 : this.replica.log.end, () => live && !this.isClosed).source
+  }
+
+  /**
+   * Checks whether connected peers hold the same changes of a name, including their values. It
+   * covers all kinds with that name, and asks only peers that audit. Resolves with one `Proof` for
+   * each peer that answers within `timeoutMs` (default: the limit `timeoutMs`).
+   *
+   * @throws GossipError `ERR_OPTION`. Rejects with `ERR_CLOSED`.
+   */
+  async prove(name: string, options?: { timeoutMs?: number | undefined }): Promise<Proof[]> {
+    this.checkName(name)
+    return this.core.prove(name, options)
+  }
+
+  /** The traffic of all streams since the store was created, and the size of its data. */
+  statistics(): Statistics {
+    return this.core.statistics()
+  }
+
+  /**
+   * Calls `authorize` again for every peer. Sends the changes that a peer may now read, and
+   * requests those that it may now write. Other changes are withheld or refused. If a peer has no
+   * rights left, its session ends.
+   */
+  reauthorize(): void {
+    this.core.reauthorize()
+  }
+
+  /**
+   * Sets the key for new streams, or two keys during a rotation. Open streams continue.
+   *
+   * @throws GossipError `ERR_OPTION` if a key is not valid, or the store was created without a key.
+   */
+  rekey(key: Key | readonly [Key, Key]): void {
+    this.core.rekey(key)
+  }
+
+  /** The plain value of a name. */
+  private plainOf({ kind, name }: { kind: string; name: string }): unknown {
+    const known = this.replica.kind(kind)
+    if (known instanceof CounterKind) return new Counter(name, known, this).value
+    return this.opened.get(kind)?.handle(name).value
+  }
+
+  private reader(): CoreSubscriber {
+    return {
+      change: (change) => {
+        const { name } = change
+        if (name.kind === eventKind) return
+        this.opened.get(name.kind)?.take?.(change)
+        const key = this.markChanged(name)
+        const isLocal = key !== null && change.from === 0 && change.author === this.replica.own
+        if (this.hasListeners('change')) {
+          this.emit('change', viewOf(this.replica, change), this.replica.sessions.of(change.from)?.peer?.host ?? null)
+        }
+        // This comes last, because a subscriber may write, and events must keep their order.
+        if (isLocal) this.valueListeners.callSubscribers(key)
+      },
+      expire: (name) => {
+        if (name.kind === eventKind) return
+        this.markChanged(name)
+        this.emit('expire', { kind: name.kind, name: name.text })
+      },
+      notify: (event, ...args) => this.emit(event, ...(args as never))
+    }
+  }
+
+  /**
+   * Schedules the value listeners of a name that has changed or expired, and returns their key.
+   * Returns null if the store has no value listeners.
+   */
+  private markChanged(name: { kind: string; text: string }): string | null {
+    const { valueListeners } = this
+    if (valueListeners.isIdle) return null
+    const key = keyOf(name.kind, this.titleOf(name.kind, name.text))
+    valueListeners.markChanged(key)
+    return key
+  }
+
+  /** Stops writes and listeners. */
+  protected end(): void {
+    this.isClosed = true
+    this.valueListeners.close()
+  }
+
+  protected checkName(name: unknown): void {
+    const { nameBytesMax } = this.replica.limits
+    if (name !== '' && isText(name, nameBytesMax)) return
+    throw wrongOption('a name', `a string of 1–${nameBytesMax} bytes of UTF-8`, name)
+  }
+
+  /**
+   * Converts a name in the log to the user's name.
+   *
+   * @internal
+   */
+  titleOf(kind: string, text: string): string {
+    return this.opened.get(kind)?.titleOf?.(text) ?? text
+  }
+
+  /** @internal */
+  checkOpen(): void {
+    if (this.isClosed) throw closedError(this.host, 'nothing was written')
+    this.replica.checkWritable()
+  }
+}

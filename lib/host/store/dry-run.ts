@@ -1,0 +1,83 @@
+/**
+ * Makes several writes all-or-nothing by a dry run. Each write is checked against the limits as if
+ * the earlier ones had been made.
+ */
+import { growth, weightOf, type Ahead } from '../../protocol/replica/quota.js'
+import type { Kind } from '../../protocol/kinds/kind.js'
+import type { Author } from '../../protocol/log/author.js'
+import { planned, type Change } from '../../protocol/log/change.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
+import type { Name } from '../../protocol/log/names.js'
+import type { BasicStore } from './basic-store.js'
+import { keyOf } from './listeners.js'
+
+/**
+ * Makes all writes of a function, or none if one throws. The function runs twice, first as a dry
+ * run. It must not write to one counter more than once.
+ *
+ * Close to a limit, writes that would fit may be refused: the dry run counts freed cells only when
+ * a set is cleared.
+ */
+export function together<T>(store: BasicStore, write: () => T): T {
+  store.trial = new Trial()
+  try {
+    write()
+  } finally {
+    store.trial = undefined
+  }
+  return write()
+}
+
+export class Trial implements Ahead {
+  /** The cells and bytes that the writes would add; negative if they free more than they add. */
+  cells = 0
+  bytes = 0
+  /** The cells that each name would gain, by its key. */
+  private readonly added = new Map<string, number>()
+  /** The ids of names that would be cleared. */
+  private readonly cleared = new Set<number>()
+  /** The parts that would be removed from each name, by its key. */
+  private readonly removed = new Map<string, Set<string>>()
+
+  /** Records a write of `body` that would replace `old`, or create a cell. */
+  take(kind: Kind, { name, key }: { name: string; key: string }, part: string, body: unknown, old: Change | undefined): void {
+    this.bytes += growth(kind, name, part, old?.body, body)
+    if (kind.removes?.(body) === true) this.removed.set(key, (this.removed.get(key) ?? new Set()).add(part))
+    if (old !== undefined) return
+    this.cells += 1
+    this.added.set(key, this.addedTo(key) + 1)
+  }
+
+  /** Records that a name would be cleared, which drops the cells that the clear supersedes. */
+  clear(kind: Kind, name: Name, own: Author, part: string, body: unknown, expire: Expire): void {
+    const change = planned(own, name, part, expire, body)
+    for (const cell of kind.superseded?.(change) ?? []) {
+      if (cell.author === own && cell.part === part) continue
+      this.cells -= 1
+      this.bytes -= weightOf(kind, cell)
+    }
+    this.added.delete(keyOf(kind.kind, name.text))
+    this.cleared.add(name.id)
+  }
+
+  /**
+   * Returns a view of a name as the writes so far would leave it; undefined if they clear it.
+   *
+   * The view hides the cells of removed parts, because the real removal may drop them. So adding
+   * such a part again counts as a new cell.
+   */
+  left(name: Name | undefined): Name | undefined {
+    if (name === undefined || this.cleared.has(name.id)) return undefined
+    const removed = this.removed.get(keyOf(name.kind, name.text))
+    if (removed === undefined) return name
+    return Object.create(name, {
+      size: { value: name.size },
+      find: { value: (author: Author, part: string) => (removed.has(part) ? undefined : name.find(author, part)) },
+      cells: { value: (part?: string) => name.cells(part).filter((cell) => !removed.has(cell.part)) }
+    }) as Name
+  }
+
+  addedTo(key: string): number {
+    return this.added.get(key) ?? 0
+  }
+}

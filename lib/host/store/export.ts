@@ -1,0 +1,186 @@
+/**
+ * Exports a store's changes as NDJSON: a header line, and then one change a line.
+ *
+ * It writes each cell's newest change, in order of arrival. So an export can be resumed or updated
+ * from a position. A cell that has changed since then is written again, and the newer change wins.
+ */
+import { hasCalls } from '../core/options.js'
+import { promiseOf } from '../core/journal-closer.js'
+import { GossipError, wrongOption } from '../../base/errors.js'
+import { UnconfirmedWrites } from '../../protocol/replica/unconfirmed-writes.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import { eventKind } from '../../protocol/kinds/event.js'
+import type { Change } from '../../protocol/log/change.js'
+import { hashOf } from '../../base/siphash.js'
+import type { Sink } from '../../base/pull.js'
+
+/** The version of the format. */
+export const exportVersion = 1
+
+/** An upper bound for the changes that arrive at a host between two starts. */
+const arrivalsMax = 2 ** 36
+
+/** The characters in one chunk of output. Producing a chunk takes about a millisecond. */
+const chunkChars = 1 << 16
+
+/**
+ * The target of an export: a pull-stream sink, or an object with `write` and `end` like Node's
+ * writable streams.
+ */
+export type TextSink = Sink<string> | {
+  write(text: string, cb: (error?: Error | null) => void): unknown
+  end(cb: () => void): unknown
+  on?(event: string, listener: (error?: unknown) => void): unknown
+}
+
+/** The progress of an export. */
+export type Exported = {
+  /** The number of exported changes. */
+  changes: number
+  /**
+   * Pass this as `after` to continue. After a restart of this host, such an export starts from the
+   * beginning.
+   */
+  position: number
+}
+
+/** The options of `exportTo`. */
+export type ExportOptions = {
+  /** The `position` of an earlier export. Changes that had arrived by then are skipped. */
+  after?: number | undefined
+  /** Called after each chunk of about 64 KB. */
+  onProgress?: ((exported: Exported) => void) | undefined
+}
+
+export class Export {
+  readonly #exported: Exported
+  /** The header line, until it is written. */
+  #head: string
+  /**
+   * A `position` is this offset plus the arrival number of a change. Arrivals restart at 1 when the
+   * host starts, so each start has a random offset. A position from an earlier start is then
+   * recognized, except in 1 of 65,536 cases.
+   */
+  private readonly from: number
+  /**
+   * The arrival number after which this export began, and the log's latest arrival at that time.
+   */
+  private readonly after: number
+  private readonly end: number
+  /**
+   * The names that `exportedBefore` has handled. A key is the name's id and the arrival up to which
+   * changes count as exported.
+   */
+  readonly #handled = new Set<string>()
+
+  constructor(private readonly replica: Replica, private readonly options: ExportOptions) {
+    // The hash key is new with each start, and the hash does not reveal it.
+    this.from = (hashOf('export', replica.log.hashKey) >>> 16) * arrivalsMax
+    const { after = 0 } = options
+    this.after = after >= this.from && after < this.from + arrivalsMax ? after - this.from : 0
+    this.end = replica.log.end
+    this.#exported = { changes: 0, position: this.from + this.after }
+    this.#head = `${JSON.stringify({ pullGossip: 'changes', version: exportVersion, host: replica.own.host })}\n`
+  }
+
+  /** Resolves when the sink has accepted all lines. Rejects with the sink's error. */
+  async to(sink: TextSink): Promise<Exported> {
+    await this.publish()
+    if (typeof sink === 'function' || hasCalls(sink, ['write', 'end'])) await this.#writeTo(sink)
+    else throw wrongOption('the sink of an export', 'a pull-stream sink or a writable stream', sink)
+    // Changes that arrived in the meantime were exported too.
+    await this.publish()
+    return this.#exported
+  }
+
+  /**
+   * Treats this host's own changes as published, and waits until the journal has them, if it is
+   * writable. This host must not forget its own changes once others may hold them.
+   */
+  private publish(): Promise<void> {
+    const { replica } = this
+    const { have } = replica.own.held
+    // Normally, if a peer holds changes of this host that were never sent, the journal is outdated.
+    // But any host may import this export, so these changes now count as sent.
+    if (have > replica.reportableUpto(replica.own)) replica.confirm(new UnconfirmedWrites(have))
+    return promiseOf((done) => (replica.writer === null ? done() : replica.writer.flush(() => done())))
+  }
+
+  #writeTo(sink: TextSink): Promise<void> {
+    return promiseOf((done) => {
+      const fail = (error: unknown): void => {
+        if (error && error !== true) return done(error as Error)
+        const { changes } = this.#exported
+        done(new GossipError('ERR_CUT', `the sink ended before the export was complete; ${changes} changes were written.`))
+      }
+      if (typeof sink === 'function') {
+        return sink((abort, cb) => {
+          const text = !abort && this.next()
+          if (text) return cb(null, text)
+          cb(abort || true)
+          if (abort) fail(abort)
+          else done()
+        })
+      }
+      // A broken Node stream may never call back, and an unhandled `error` event ends the process.
+      sink.on?.('error', fail)
+      sink.on?.('close', fail)
+      const write = (): void => {
+        const text = this.next()
+        if (text === null) sink.end(done)
+        else promiseOf((next) => sink.write(text, next)).then(write).catch(fail)
+      }
+      write()
+    })
+  }
+
+  /** Returns the next chunk of lines, or null at the end. */
+  private next(): string | null {
+    const { replica, from } = this
+    const exported = this.#exported
+    let text = this.#head
+    this.#head = ''
+    replica.log.arrivals.after(exported.position - from, (change) => {
+      exported.position = from + change.arrival
+      if (change.name.kind === eventKind) return true
+      for (const one of [change, ...this.#exportedBefore(change)]) {
+        text += `${lineOf(replica, one)}\n`
+        exported.changes += 1
+      }
+      return text.length < chunkChars
+    })
+    if (text === '') return null
+    this.options.onProgress?.({ ...exported })
+    return text
+  }
+
+  /**
+   * Returns the already exported changes of a name that must be exported again, because its expiry
+   * was extended since.
+   *
+   * Their lines, in this export or an earlier one, have the old expiry. So an import could drop
+   * them as expired. If one of these changes set the current expiry, the lines already have it, and
+   * the result is empty.
+   */
+  #exportedBefore({ name: { id, expiry }, name, arrival }: Change): Change[] {
+    const upTo = arrival > this.end ? this.end : this.after
+    if (upTo === 0 || expiry === null) return []
+    const key = `${id} ${upTo}`
+    if (this.#handled.has(key)) return []
+    this.#handled.add(key)
+    const exported = name.cells().filter((change) => change.arrival <= upTo)
+    return exported.some(({ expire }) => expire === expiry.expire) ? [] : exported
+  }
+}
+
+/**
+ * Serializes a change. `known` is the name's current expiry, if it differs from the change's own.
+ * Fields with their default value are omitted.
+ */
+function lineOf(replica: Replica, { author, seq, name, part, expire, body }: Change): string {
+  const known = name.expiry?.expire ?? null
+  return JSON.stringify({
+    author: author.id, seq, kind: name.kind, name: name.text, part: part === '' ? undefined : part, expire: expire ?? undefined,
+    known: known === expire ? undefined : known, body: replica.kind(name.kind).encode(body, part)
+  })
+}

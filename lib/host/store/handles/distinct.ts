@@ -1,0 +1,48 @@
+/**
+ * Implements the handle of a distinct count, which estimates how many different strings all hosts
+ * have added.
+ */
+import { shown } from '../../../base/errors.js'
+import { DistinctKind, estimateOf, markOf } from '../../../protocol/kinds/distinct.js'
+import type { StoreKind } from '../added-kinds.js'
+import { Handle } from './handle.js'
+import type { WriteOptions } from './handle.js'
+
+/**
+ * A handle on one distinct count. Creating it writes nothing.
+ *
+ * The strings are not stored. The estimate takes about 4 kB for any count, and has a standard error
+ * of 1.6 %.
+ */
+export class Distinct extends Handle<DistinctKind, number> {
+  get initial(): number {
+    return 0
+  }
+
+  /** The estimated number of different strings, as known to this host. */
+  get value(): number {
+    const name = this.found()
+    return name === undefined ? 0 : Math.round(estimateOf(this.kind.merged(name)))
+  }
+
+  /**
+   * Counts a string, unless any host has counted it before. Only strings that change the estimate
+   * cause a write.
+   *
+   * @throws GossipError `ERR_OPTION` if `text` is not a string; `ERR_FULL`, `ERR_EXPIRED`,
+   * `ERR_CLOSED`.
+   */
+  add(text: string, options?: WriteOptions): void {
+    if (typeof text !== 'string') throw this.misuse(`counts strings, not ${shown(text)}`)
+    const [until, mark] = [this.beginWrite(options), markOf(text)]
+    if (this.kind.lacks(this.found(), mark)) this.put('', this.kind.with(this.known(), mark), until)
+    else this.extendTo(until)
+  }
+}
+
+/** Distinct counts, for `createStore({ kinds: [distinct] })` and `store.use(distinct, name)`. */
+export const distinct: StoreKind<Distinct> = {
+  kind: 'distinct',
+  create: () => new DistinctKind(),
+  open: (store, kind) => ({ handle: (name, options) => new Distinct(name, kind as DistinctKind, store, options) })
+}

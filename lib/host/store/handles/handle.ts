@@ -1,0 +1,206 @@
+/**
+ * Defines the base class of most handles. A handle is the object through which users read and write
+ * one name, such as the result of `store.counter(name)`. This class looks up the name, writes to
+ * it, and manages its expiry.
+ *
+ * A handle holds no data. Creating one writes nothing, and a name may have any number of handles.
+ */
+import { checkOptions } from '../../core/options.js'
+import type { ConfirmOptions } from '../../core/proofs.js'
+import { GossipError, shown } from '../../../base/errors.js'
+import type { Kind } from '../../../protocol/kinds/kind.js'
+import type { Change } from '../../../protocol/log/change.js'
+import { latest, shownExpire } from '../../../protocol/log/expire-time.js'
+import type { Expire } from '../../../protocol/log/expire-time.js'
+import type { Name } from '../../../protocol/log/names.js'
+import type { BasicStore } from '../basic-store.js'
+import { Listenable } from './listenable.js'
+import type { Reading } from './listenable.js'
+import { isUntil } from '../options.js'
+
+/** The result of a read that peers confirmed. */
+export type ConfirmedReading<Value> = Reading<Value> & {
+  /** The hosts that held the same changes of the name. */
+  confirmed: string[]
+}
+
+/** An expiry: milliseconds since 1970, or `'never'`. */
+export type Until = number | 'never'
+
+/** The options of one write, or of all writes of a handle. */
+export type WriteOptions = {
+  /**
+   * Extends the name's expiry to this time, in milliseconds since 1970, or to `'never'`. By
+   * default, a write keeps the expiry.
+   */
+  expire?: Until | undefined
+}
+
+/** A handle on one name of any kind. Creating it writes nothing. */
+export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Listenable<K, Value> {
+  /** The expiry for writes without the option `expire`. */
+  private readonly defaultExpiry: Expire
+
+  constructor(name: string, kind: K, store: BasicStore, options?: WriteOptions) {
+    super(name, kind, store)
+    this.defaultExpiry = options === undefined ? null : this.expiryIn(options)
+  }
+
+  /**
+   * The name's current expiry, in milliseconds since 1970. Null if none was set, or this host does
+   * not hold the name.
+   */
+  get expire(): Until | null {
+    const { end } = this
+    return shownExpire(end === null || end === 0 ? end : Math.min(end, this.horizonAt))
+  }
+
+  /**
+   * Returns the value and the store's coherence. With `peers`, it first waits until that many peers
+   * hold the same changes of this name. It then rejects with `ERR_TIMEOUT` after `timeoutMs`.
+   */
+  override read(options: ConfirmOptions): Promise<ConfirmedReading<Value>>
+  override read(): Reading<Value>
+  override read(options?: ConfirmOptions): Reading<Value> | Promise<ConfirmedReading<Value>> {
+    if (options === undefined) return super.read()
+    return this.store.core.confirm(this.name, this.kind.kind, options).then((confirmed) => ({ ...this.read(), confirmed }))
+  }
+
+  /**
+   * Extends the name's expiry to `at`; it never shortens it. Creates the name if it does not exist.
+   *
+   * @throws GossipError `ERR_EXPIRED` if `at` is in the past, or the name expired more than
+   * `graceMs` ago; `ERR_OPTION`, `ERR_FULL`, `ERR_CLOSED`.
+   */
+  extend(at: Until): void {
+    const until = this.untilOf(at)
+    if (until !== 0) this.checkAhead(until)
+    this.store.checkOpen()
+    this.extendTo(until)
+  }
+
+  /**
+   * Returns the expiry of a write, and checks that the store is writable. Call it before reading
+   * the state on which the write depends.
+   */
+  protected beginWrite(options: WriteOptions | undefined): Expire {
+    const until = options === undefined ? null : this.expiryIn(options)
+    this.store.checkOpen()
+    return until ?? this.defaultExpiry
+  }
+
+  /**
+   * Extends the expiry to `until`, if that is later, by writing this host's unchanged cell again.
+   */
+  protected extendTo(until: Expire): void {
+    if (this.isLaterThanExpiry(until)) this.put('', this.mine('')?.body ?? this.kind.empty, until)
+  }
+
+  /** Whether `until` is later than the name's expiry. */
+  protected isLaterThanExpiry(until: Expire): boolean {
+    const { end } = this
+    return latest(end, until) !== end
+  }
+
+  /** The name's current expiry (the maximum over all changes). */
+  protected get end(): Expire {
+    return this.found()?.expiry?.expire ?? null
+  }
+
+  /** The name, unless it was never written or has expired. */
+  protected found(): Name | undefined {
+    const name = this.held()
+    return this.store.replica.lifetimes.isLive(name) ? name : undefined
+  }
+
+  /** The name, even if it has expired. */
+  protected known(): Name | undefined {
+    const name = this.held()
+    return this.store.replica.lifetimes.phase(name) === 'new' ? undefined : name
+  }
+
+  /**
+   * The name in the log. During a dry run (trial.ts), the name as the writes so far would leave it.
+   */
+  private held(): Name | undefined {
+    const { replica, trial } = this.store
+    const name = replica.log.names.find(this.kind.kind, this.name)
+    return trial === undefined ? name : trial.left(name)
+  }
+
+  /** The change in this host's cell, even if the name has expired but can be revived. */
+  protected mine(part: string): Change | undefined {
+    return this.known()?.find(this.store.replica.own, part)
+  }
+
+  /** Writes this host's cell. If it throws, nothing is changed. */
+  protected put(part: string, body: unknown, until: Expire): void {
+    // If one call writes several times, a listener may have closed the store in between.
+    this.store.checkOpen()
+    this.putIn(this.known(), part, body, until)
+  }
+
+  /**
+   * Like `put`, for callers that have already looked up the name and this host's cell. Returns the
+   * name after the write.
+   */
+  protected putIn(
+    name: Name | undefined, part: string, body: unknown, until: Expire, mine = name?.find(this.store.replica.own, part)
+  ): Name | undefined {
+    const { kind, store: { replica, trial } } = this
+    const { limits, own } = replica
+    const expire = this.expireOf(until, name)
+    const passed = replica.quota.exceeded(kind, own, this.name, part, body, mine, trial)
+    if (passed !== null) throw this.full(`this store would hold more than ${passed} ${limits[passed]}`)
+    if (mine === undefined && kind.exceedsLimit?.((name?.size ?? 0) + (trial?.addedTo(this.key) ?? 0), part, body) === true) {
+      throw this.full(`it holds elementsMax ${limits.elementsMax} cells, including those of removed elements`)
+    }
+    if (trial === undefined) return replica.write(kind, this.name, part, expire, body, mine)
+    trial.take(kind, this, part, body, mine)
+    return name
+  }
+
+  protected full(what: string): GossipError {
+    return new GossipError('ERR_FULL', `${what}; nothing was written to ${this.title}.`)
+  }
+
+  protected get horizonAt(): number {
+    return this.store.replica.clock() + this.store.replica.limits.horizonMs
+  }
+
+  /** The expiry to store in a change. Throws if the name cannot be written any more. */
+  protected expireOf(until: Expire, name: Name | undefined): Expire {
+    const { replica, expireDefault } = this.store
+    const phase = replica.lifetimes.phase(name)
+    if (phase === 'dying' || phase === 'resting') {
+      throw this.expired(`has ended and can be made anew from ${new Date(replica.lifetimes.newAt(name as Name)).toISOString()} on`)
+    }
+    if (until !== null) return until === 0 ? 0 : this.checkAhead(until)
+    if (phase === 'live') return null
+    if (expireDefault !== null) return Math.floor(Math.min(replica.clock() + expireDefault, this.horizonAt))
+    if (phase === 'absent') throw this.expired('has ended; say a later expire, or extend it, to revive it')
+    return null
+  }
+
+  private checkAhead(until: number): Expire {
+    const whole = Math.floor(Math.min(until, this.horizonAt))
+    if (whole <= this.store.replica.clock()) throw this.expired(`would have ended at ${new Date(until).toISOString()}`)
+    return whole
+  }
+
+  private expired(what: string): GossipError {
+    return new GossipError('ERR_EXPIRED', `${this.title} ${what}; nothing was changed.`)
+  }
+
+  /** Validates the options of a write, and returns their expiry. */
+  private expiryIn(options: WriteOptions): Expire {
+    checkOptions(options, { expire: null }, this.title)
+    return options.expire === undefined ? null : this.untilOf(options.expire)
+  }
+
+  private untilOf(until: unknown): number {
+    if (until === 'never') return 0
+    if (isUntil(until)) return until
+    throw this.misuse(`needs an expiry in milliseconds since 1970 or 'never', not ${shown(until)}`)
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * Caches the elements of each set that was read, and updates them with every change. It also
+ * decides when a set is compacted, which frees the cells of removed elements.
+ */
+import type { Ended } from '../../../protocol/replica/incoming.js'
+import type { SetKind } from '../../../protocol/kinds/set.js'
+import { clearPart } from '../../../protocol/kinds/set.js'
+import type { Change } from '../../../protocol/log/change.js'
+import type { Name } from '../../../protocol/log/names.js'
+
+const none: ReadonlySet<string> = new Set()
+
+/** Even a small set may have this many cells of removed elements before it is compacted. */
+const removedMin = 32
+
+export class Members {
+  /** The elements of each set, by the id of its name. */
+  readonly #known = new Map<number, Set<string>>()
+  /**
+   * For each set, the number of spare cells at which it is compacted. A set needs one cell for each
+   * element; all others are spare.
+   */
+  readonly #sweepsAt = new Map<number, number>()
+
+  constructor(private readonly kind: SetKind) {}
+
+  /** The elements of a set. The caller must not modify the result. */
+  of(name: Name | undefined): ReadonlySet<string> {
+    if (name === undefined) return none
+    const known = this.#known.get(name.id)
+    if (known !== undefined) return known
+    const elements = new Set(this.kind.elements(name))
+    this.#known.set(name.id, elements)
+    return elements
+  }
+
+  /**
+   * The number of spare cells at which a set is compacted. A larger set gets a higher threshold,
+   * because compacting it costs more. Near `elementsMax`, compaction happens sooner again.
+   */
+  sweepAt(name: Name): number {
+    return this.#sweepsAt.get(name.id) ?? this.of(name).size + removedMin
+  }
+
+  /**
+   * Sets the next threshold after a compaction that left `spare` cells. Once these take half of
+   * `elementsMax`, `Elements` compacts more aggressively.
+   */
+  swept({ id, size }: Name, spare: number, elementsMax: number): void {
+    const next = spare + Math.max(removedMin, size >> 4, Math.min(size, (elementsMax - size) >> 1))
+    this.#sweepsAt.set(id, 2 * spare < elementsMax ? Math.min(next, elementsMax >> 1) : next)
+  }
+
+  /** Updates the cache after a change was stored. */
+  take({ name, part }: Change): void {
+    if (part === clearPart) this.#known.delete(name.id)
+    const elements = this.#known.get(name.id)
+    if (elements === undefined) return
+    const element = part.slice(1)
+    if (this.kind.has(name, element)) elements.add(element)
+    else elements.delete(element)
+  }
+
+  /** Drops the cache of an expired set. */
+  forget({ id }: Ended): void {
+    this.#known.delete(id)
+    this.#sweepsAt.delete(id)
+  }
+}

@@ -1,0 +1,188 @@
+/**
+ * Implements the handle of a set of strings.
+ */
+import { isGossipError, shown, type GossipError } from '../../../base/errors.js'
+import { clearPart, partOf, sets, type SetKind } from '../../../protocol/kinds/set.js'
+import { planned } from '../../../protocol/log/change.js'
+import { latest } from '../../../protocol/log/expire-time.js'
+import type { Expire } from '../../../protocol/log/expire-time.js'
+import type { Seq } from '../../../protocol/log/seq-set.js'
+import type { Log } from '../../../protocol/log/log.js'
+import type { Name } from '../../../protocol/log/names.js'
+import { isText } from '../../../base/utf8.js'
+import type { StoreKind } from '../added-kinds.js'
+import { Handle } from './handle.js'
+import type { WriteOptions } from './handle.js'
+import type { BasicStore } from '../basic-store.js'
+import { Members } from './set-cache.js'
+
+/**
+ * A handle on one set of strings. Creating it writes nothing.
+ *
+ * If an add and a removal are concurrent, the add wins. A removed element can be added again.
+ */
+export class Elements extends Handle<SetKind, string[]> {
+  constructor(name: string, kind: SetKind, store: BasicStore, private readonly members: Members, options?: WriteOptions) {
+    super(name, kind, store, options)
+  }
+
+  /** The number of elements. */
+  get size(): number {
+    return this.elements.size
+  }
+
+  /** Whether the set contains an element. */
+  has(element: string): boolean {
+    return this.elements.has(element)
+  }
+
+  /** The elements, in the order in which they arrived at this host. */
+  values(): string[] {
+    return [...this.elements]
+  }
+
+  get initial(): string[] {
+    return []
+  }
+
+  /** Like `values()`. Once `subscribe` was used, it is the same array until the set changes. */
+  get value(): string[] {
+    return this.stable(this.values())
+  }
+
+  /**
+   * Adds an element. Returns whether it is new.
+   *
+   * If only other hosts added it, this writes another add, which survives a concurrent removal. If
+   * this host's own add is still in the set, nothing is written, so a concurrent removal wins.
+   *
+   * @throws GossipError `ERR_OPTION` unless `element` is a string of at most `partBytesMax` - 1
+   * bytes of UTF-8; `ERR_FULL`, `ERR_EXPIRED`, `ERR_CLOSED`.
+   */
+  add(element: string, options?: WriteOptions): boolean {
+    const part = this.checked(element)
+    const until = this.beginWrite(options)
+    const name = this.found()
+    const { own, nextSeq } = this.store.replica
+    const mine = this.mine(part)?.body
+    const adds = name === undefined ? [] : this.kind.standing(name, part)
+    if (!adds.some(({ author }) => author === own)) this.put(part, this.kind.add(mine, nextSeq), until)
+    else if (this.isLaterThanExpiry(until)) this.put(part, mine, until)
+    return adds.length === 0
+  }
+
+  /**
+   * Removes an element: all its adds that this host has seen. Returns whether it was in the set.
+   * Throws like `add`.
+   *
+   * Removing the last element compacts the set like `clear`.
+   */
+  delete(element: string, options?: WriteOptions): boolean {
+    const part = this.checked(element)
+    const until = this.beginWrite(options)
+    const name = this.found()
+    if (name === undefined || !this.has(element)) return false
+    if (this.size === 1 && this.tryClear(name, until)) return true
+    this.take(part, this.removal(name, part), until)
+    this.sweep(name)
+    return true
+  }
+
+  /** Removes all elements that this host has seen, in one change. Throws like `add`. */
+  clear(options?: WriteOptions): void {
+    const until = this.beginWrite(options)
+    const name = this.found()
+    if (name === undefined || (name.size === 1 && this.mine(clearPart) !== undefined)) return
+    if (!this.tryClear(name, until)) throw this.tooManyAuthors()
+  }
+
+  private get elements(): ReadonlySet<string> {
+    return this.members.of(this.found())
+  }
+
+  /** Clears the set if that fits into one change. Returns whether it did. */
+  private tryClear(name: Name, until: Expire): boolean {
+    const { replica, trial } = this.store
+    const body = this.kind.clear(name, haveIn(replica.log))
+    if (!this.kind.fits(body)) return false
+    this.take(clearPart, body, until)
+    trial?.clear(this.kind, name, replica.own, clearPart, body, name.expiry?.expire ?? null)
+    return true
+  }
+
+  /** The body of this host's cell after removing all known adds of an element. */
+  private removal(name: Name, part: string): unknown {
+    return this.kind.remove(this.mine(part)?.body, this.kind.standing(name, part), this.store.replica.own.id)
+  }
+
+  /**
+   * Compacts a set once it has enough spare cells (see `Members.sweepAt`), mostly those of removed
+   * elements. One change replaces them: it says, for each author, up to which seq all its adds are
+   * removed.
+   *
+   * That seq must stay below the author's oldest add that is still in the set. So one old element
+   * can prevent compaction. If spare cells take half of `elementsMax`, the old elements are first
+   * added again, with new seqs. A concurrent removal of such an element then has no effect.
+   */
+  private sweep(name: Name): void {
+    const { members, store: { replica, trial } } = this
+    const { elementsMax } = replica.limits
+    const spare = (): number => name.size - this.size
+    if (trial !== undefined || spare() < members.sweepAt(name)) return
+    if (2 * spare() >= elementsMax) {
+      for (const part of this.kind.early(name)) this.attempt(part, this.kind.add(this.removal(name, part), replica.nextSeq))
+    }
+    const body = this.kind.sweep(name, haveIn(replica.log))
+    const change = planned(replica.own, name, clearPart, name.expiry?.expire ?? null, body)
+    // The compaction takes a cell too, so it must free at least two.
+    if (this.kind.superseded(change).length > 1) this.attempt(clearPart, body)
+    members.swept(name, spare(), elementsMax)
+  }
+
+  /** Writes a change for compaction, and ignores a refusal. */
+  private attempt(part: string, body: unknown): void {
+    try {
+      this.take(part, body, null)
+    } catch (error) {
+      if (!isGossipError(error)) throw error
+    }
+  }
+
+  /**
+   * Writes a removal, and repeats the name's expiry in it. The cells that set this expiry may be
+   * dropped because of the removal.
+   */
+  private take(part: string, body: unknown, until: Expire): void {
+    if (!this.kind.fits(body)) throw this.tooManyAuthors()
+    this.put(part, body, latest(this.end, until))
+  }
+
+  private tooManyAuthors(): GossipError {
+    const { removedBytesMax } = this.store.replica.limits
+    return this.full(`a removal would list more authors than fit into removedBytesMax ${removedBytesMax}`)
+  }
+
+  private checked(element: string): string {
+    const { partBytesMax } = this.store.replica.limits
+    if (isText(element, partBytesMax - 1)) return partOf(element)
+    throw this.misuse(`takes strings of at most ${partBytesMax - 1} bytes of UTF-8, not ${shown(element)}`)
+  }
+}
+
+/** Sets of strings. Stores of the main entry have them built in: `store.set(name)`. */
+export const set: StoreKind<Elements> = {
+  ...sets,
+  open: (store, kind) => {
+    const members = new Members(kind as SetKind)
+    return {
+      handle: (name, options) => new Elements(name, kind as SetKind, store, members, options),
+      take: (change) => members.take(change),
+      reader: { expire: (name) => members.forget(name) }
+    }
+  }
+}
+
+/** Returns a lookup for the seq up to which the log holds all changes of an author. */
+function haveIn(log: Log): (author: string) => Seq {
+  return (author) => log.author(author)?.held.have ?? 0
+}

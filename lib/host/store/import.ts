@@ -1,0 +1,217 @@
+/**
+ * Imports the lines of one or more exports.
+ *
+ * Each change is checked like a change from a peer: a superseded one is a duplicate, and one beyond
+ * a limit is refused. A missing, repeated or damaged line does not affect other lines. So an import
+ * can be repeated or resumed.
+ */
+import { GossipError, shown, wrongOption } from '../../base/errors.js'
+import { authorOf, isRefusal, type Outcome, type RefusalCode } from '../../protocol/replica/acceptance.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import { encoder, isBytes } from '../../base/json.js'
+import { eventKind } from '../../protocol/kinds/event.js'
+import { isWhole } from '../../base/limits.js'
+import { readAuthor } from '../../protocol/log/author.js'
+import type { Source } from '../../base/pull.js'
+import { isDeeper } from '../../protocol/wire/depth.js'
+import { isExpire, isToken } from '../../protocol/wire/checks.js'
+import { exportVersion } from './export.js'
+
+/**
+ * The input of an import: text or bytes, whole or in chunks of any size. Chunks come from a
+ * pull-stream source, or an iterable such as Node's readable streams.
+ */
+export type TextSource =
+  | string | Uint8Array | Source<string | Uint8Array> | AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>
+
+/** Why a line was refused: a refusal code, or `'line'` if it is not a change. */
+export type LineCode = RefusalCode | 'line'
+
+/** The progress of an import. */
+export type Imported = {
+  /** Lines read, including empty ones. Pass this as `after` to resume. */
+  lines: number
+  /** Changes that were new. */
+  kept: number
+  /** Changes that were superseded or already held. */
+  duplicates: number
+  /** Changes of names that had expired. */
+  past: number
+  /** How many lines were refused, by code. */
+  refused: Partial<Record<LineCode, number>>
+}
+
+/** The options of `importFrom`. */
+export type ImportOptions = {
+  /** The `lines` of an interrupted import. These lines are skipped, except for headers. */
+  after?: number | undefined
+  /** Called after every thousand lines, and at the end. */
+  onProgress?: ((imported: Imported) => void) | undefined
+  /** Called for each refused line. */
+  onRefused?: ((refused: { line: number; code: LineCode }) => void) | undefined
+}
+
+/** The import pauses after this many lines, so that other work can run. */
+const linesMax = 1_000
+
+/** The byte of a newline. */
+const newline = 10
+
+export class Import {
+  readonly #imported: Imported = { lines: 0, kept: 0, duplicates: 0, past: 0, refused: {} }
+  readonly #decoder = new TextDecoder('utf-8', { fatal: true })
+  /** The incomplete current line. */
+  private rest = ''
+  /** Whether the header line was read. */
+  #hasHeader = false
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly options: ImportOptions,
+    private readonly pause: () => Promise<void>
+  ) {}
+
+  /** Resolves when the whole source is read. */
+  async from(source: TextSource): Promise<Imported> {
+    for await (const piece of pieces(source)) {
+      if (typeof piece !== 'string' && !isBytes(piece)) throw broken(`an import is text or bytes, not ${shown(piece)}`)
+      await this.take(piece)
+    }
+    if (this.rest !== '') await this.take(Uint8Array.of(newline))
+    this.options.onProgress?.(this.#report())
+    return this.#report()
+  }
+
+  private async take(piece: string | Uint8Array): Promise<void> {
+    for (const line of this.#linesOf(piece)) {
+      this.line(line)
+      if (this.#imported.lines % linesMax > 0) continue
+      this.options.onProgress?.(this.#report())
+      await this.pause()
+    }
+  }
+
+  #report(): Imported {
+    return { ...this.#imported, refused: { ...this.#imported.refused } }
+  }
+
+  /**
+   * Yields the lines that end in a chunk. Bytes are decoded line by line, so that an error can name
+   * the line that is not UTF-8.
+   */
+  *#linesOf(piece: string | Uint8Array): Generator<string, void, undefined> {
+    for (let from = 0; from < piece.length; ) {
+      const end = typeof piece === 'string' ? piece.indexOf('\n', from) : piece.indexOf(newline, from)
+      const part = piece.slice(from, end < 0 ? undefined : end + 1)
+      // Truncate a long line, but keep enough to detect that it is too long.
+      this.rest = (this.rest + (typeof part === 'string' ? part : this.#decode(part))).slice(0, this.#charsMax + 1)
+      from += part.length
+      if (end < 0) return
+      yield this.rest
+      this.rest = ''
+    }
+  }
+
+  #decode(bytes: Uint8Array): string {
+    try {
+      return this.#decoder.decode(bytes, { stream: true })
+    } catch {
+      throw broken(`line ${this.#imported.lines + 1} is not text in UTF-8: unpack the export, or save it in that encoding`)
+    }
+  }
+
+  get #charsMax(): number {
+    return 2 * this.replica.limits.frameBytesMax
+  }
+
+  private line(text: string): void {
+    const imported = this.#imported
+    imported.lines += 1
+    // Editors add empty lines and a byte order mark, which can be on any line of joined files.
+    // `trim` removes the mark too.
+    const line = text.trim()
+    if (line === '') return
+    const value = this.read(line)
+    if (!this.#hasHeader || 'pullGossip' in value) return this.head(value)
+    if (imported.lines <= (this.options.after ?? 0)) return
+    const outcome = this.#learn(value)
+    if (isRefusal(outcome)) {
+      imported.refused[outcome] = (imported.refused[outcome] ?? 0) + 1
+      this.options.onRefused?.({ line: imported.lines, code: outcome })
+    } else if (outcome === 'past') imported.past += 1
+    else if (outcome === 'duplicate') imported.duplicates += 1
+    else imported.kept += 1
+  }
+
+  /**
+   * Parses a line. Returns an empty object if it is not JSON, too long, or too deep: parsing takes
+   * memory for every level.
+   */
+  private read(line: string): Record<string, unknown> {
+    const { frameDepthMax } = this.replica.limits
+    if (line.length > this.#charsMax || isDeeper(encoder.encode(line), frameDepthMax)) return {}
+    try {
+      return Object(JSON.parse(line)) as Record<string, unknown>
+    } catch {
+      return {}
+    }
+  }
+
+  private head({ pullGossip, version }: Record<string, unknown>): void {
+    this.#hasHeader = pullGossip === 'changes' && version === exportVersion
+    if (this.#hasHeader) return
+    const what = pullGossip === 'changes'
+      ? `an export of version ${shown(version)}, and this version reads ${exportVersion}`
+      : 'no export of a store'
+    throw broken(`line ${this.#imported.lines} says that this is ${what}`)
+  }
+
+  /** Validates the fields of a line, and stores its change. */
+  #learn(fields: Record<string, unknown>): Outcome | 'line' {
+    const { author: id, seq, kind, name: text, part = '', expire = null, known = expire, body } = fields
+    if (typeof id !== 'string' || readAuthor(id) === null || !isWhole(seq) || !isToken(kind) || kind === eventKind) return 'line'
+    if (typeof text !== 'string' || typeof part !== 'string' || body === undefined) return 'line'
+    if (!isExpire(expire) || !isExpire(known)) return 'line'
+    const { replica } = this
+    const { log, limits } = replica
+    const author = authorOf(id, log, limits)
+    if (author === null) return 'authors'
+    const outcome = replica.learn({
+      author, seq, kind: replica.kind(kind), text, part, expire, known, body, from: 0, repairs: null, permit: null
+    })
+    // Forget an author of which nothing was stored, as sessions do. Otherwise refused lines could
+    // fill the table of authors.
+    if (author.series.size === 0 && author.movedAt === 0 && author !== replica.own) log.forget(author)
+    return outcome
+  }
+}
+
+/** The error that ends an import. */
+function broken(what: string): GossipError {
+  return new GossipError('ERR_IMPORT', `${what}; the lines before were imported.`)
+}
+
+/** Converts any source to an iterable of chunks. */
+function pieces(source: TextSource): AsyncIterable<unknown> | Iterable<unknown> {
+  if (typeof source === 'string' || isBytes(source)) return [source]
+  if (typeof source === 'function') return pulled(source)
+  if (Symbol.asyncIterator in Object(source) || Symbol.iterator in Object(source)) return source
+  throw wrongOption('the source of an import', 'a pull-stream source or an iterable', source)
+}
+
+async function* pulled(source: Source<unknown>): AsyncGenerator<unknown, void, undefined> {
+  let isOver: unknown
+  try {
+    for (;;) {
+      const piece = await new Promise((resolve, reject) => source(null, (end, given) => {
+        isOver = end
+        if (end && end !== true) reject(end)
+        else resolve(given)
+      }))
+      if (isOver) return
+      yield piece
+    }
+  } finally {
+    if (!isOver) source(true, () => {})
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Notifies the subscribers of single names: the listeners of `handle.on('change')`, and the
+ * iterators of `handle.changes()`. Each gets the new value, once for all changes in one turn of the
+ * event loop. The listeners of `handle.subscribe` are called at once after a local write.
+ */
+import { onAbort } from '../../base/wait.js'
+import { Listeners } from '../../base/emitter.js'
+import type { BasicStore } from './basic-store.js'
+
+/** Called with a name's value after it has changed. */
+export type ValueListener<Value> = (value: Value) => void
+
+/** The options of a handle's `changes`. */
+export type Ending = {
+  /** The iterator ends when this is aborted. */
+  signal?: AbortSignal | undefined
+}
+
+/** The part of a handle that a subscription needs. */
+type Named<Value> = { readonly key: string; readonly value: Value }
+
+/** The key for listeners of all names. */
+export const anyName = ''
+
+/** An event emitter whose event names are the keys of store names (see `keyOf`). */
+export class ValueListeners extends Listeners {
+  /** The keys of names that have changed since the listeners were last called. */
+  readonly #changed = new Set<string>()
+  #isFlushDue = false
+  #isClosed = false
+
+  constructor(private readonly store: BasicStore) {
+    super()
+  }
+
+  /** Whether there are no listeners. */
+  get isIdle(): boolean {
+    return this.all.size === 0
+  }
+
+  /** Records that a name has changed or expired. Its listeners are called after this turn. */
+  markChanged(key: string): void {
+    this.#schedule(anyName)
+    this.#schedule(key)
+    this.#schedule(subscribersOf(key))
+  }
+
+  /** Calls the listeners of `handle.subscribe` now, instead of after this turn. */
+  callSubscribers(key: string): void {
+    if (this.#changed.delete(subscribersOf(key))) this.#call(subscribersOf(key))
+  }
+
+  /** Adds a listener of `handle.subscribe`, and returns a function that removes it. */
+  subscribe(key: string, listener: () => void): () => void {
+    // The wrapper keeps two subscriptions of one listener apart.
+    const own = (): void => listener()
+    this.add(subscribersOf(key), own)
+    return () => this.remove(subscribersOf(key), own)
+  }
+
+  /**
+   * Iterates over a name's future values. It always yields the newest, so a slow reader skips
+   * values.
+   */
+  changes<Value>(named: Named<Value>, { signal }: Ending): AsyncGenerator<Value, void, undefined> {
+    let isNew = false
+    let isOver = false
+    let wake = (): void => {}
+    const listener = (): void => {
+      isNew = true
+      wake()
+    }
+    const stop = (): void => {
+      isOver = true
+      this.remove(named.key, listener)
+      cancelAbort()
+      wake()
+    }
+    // If the reader stops, a pending value is discarded.
+    const leave = (): void => {
+      isNew = false
+      stop()
+    }
+    async function *generate(): AsyncGenerator<Value, void, undefined> {
+      for (;;) {
+        if (isNew) {
+          isNew = false
+          yield named.value
+        } else if (isOver) break
+        else await new Promise<void>((resolve) => { wake = resolve })
+      }
+    }
+    const cancelAbort = onAbort(signal, leave)
+    this.add(named.key, listener, { source: named, stop })
+    if (this.#isClosed || signal?.aborted === true) stop()
+    const values = generate()
+    // A generator that waits handles `return` only at its next `yield`. If the name never changes
+    // again, the subscription would leak. So `return` unsubscribes at once.
+    values.return = () => {
+      leave()
+      return values.next()
+    }
+    return values
+  }
+
+  /** Delivers the pending changes, and ends all iterators. */
+  close(): void {
+    this.#isClosed = true
+    this.#flush()
+    for (const subscriptions of this.all.values()) for (const { stop } of subscriptions) stop?.()
+  }
+
+  #flush(): void {
+    const keys = [...this.#changed]
+    this.#changed.clear()
+    this.#isFlushDue = false
+    for (const key of keys) this.#call(key)
+  }
+
+  #schedule(key: string): void {
+    if (!this.all.has(key)) return
+    if (!this.#isFlushDue) this.store.core.time.soon(() => this.#flush())
+    this.#isFlushDue = true
+    this.#changed.add(key)
+  }
+
+  #call(key: string): void {
+    this.notify(undefined, key, [], (error) => this.store.reportError(error))
+  }
+}
+
+/** The key of the listeners that `subscribe` has added to the name with that key. */
+function subscribersOf(key: string): string {
+  return `\u0000${key}`
+}
+
+/** The key of a name's listeners. */
+export function keyOf(kind: string, name: string): string {
+  return `${kind}\u0000${name}`
+}

@@ -1,0 +1,104 @@
+/**
+ * Implements the store of the main entry: named values that each host writes locally, and
+ * replicates through duplex pull-streams.
+ *
+ * Most calls are in `BasicStore`. This class adds those that are too large for every page to load.
+ */
+import { createCore } from '../core/create.js'
+import { call, checkOptions } from '../core/options.js'
+import { closedError } from '../../base/errors.js'
+import { isCount } from '../../base/limits.js'
+import type { Json } from '../../base/json.js'
+import { BasicStore } from './basic-store.js'
+import { set } from './handles/set.js'
+import type { Elements } from './handles/set.js'
+import { explain } from './explanation.js'
+import type { Explanation } from './explanation.js'
+import { Export } from './export.js'
+import type { Exported, ExportOptions, TextSink } from './export.js'
+import { Import } from './import.js'
+import type { Imported, ImportOptions, TextSource } from './import.js'
+import type { WriteOptions } from './handles/handle.js'
+import { turnOf } from './names.js'
+import type { AnyStoreOptions } from './options.js'
+import { register } from './handles/register.js'
+import type { Register, RegisterOptions } from './handles/register.js'
+
+/**
+ * Creates a store. With the option `gossip`, it shares its data and streams with the other stores,
+ * floods and buses on that core.
+ *
+ * Without a `journal`, every start is a new life: the host starts empty, and writes as a new
+ * author. Peers send back the changes of earlier lives, and new writes add to them.
+ *
+ * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
+ */
+export function createStore(options: AnyStoreOptions): Store {
+  return new Store(options)
+}
+
+/** A replicated store. Create it with `createStore`. */
+export class Store extends BasicStore {
+  constructor(options: AnyStoreOptions) {
+    super(options, createCore, [register, set])
+  }
+
+  /**
+   * Returns a handle on a register, which holds one JSON value, without writing anything. The type
+   * guard `check` sets the type of its values; other values read as undefined.
+   *
+   * @throws GossipError `ERR_OPTION` like `counter`.
+   */
+  register(name: string, options?: WriteOptions): Register
+  register<T = Json>(name: string, options: RegisterOptions<T>): Register<T>
+  register(name: string, options: RegisterOptions<Json> = {}): Register {
+    return this.use(register, name, options)
+  }
+
+  /**
+   * Returns a handle on a set of strings, without writing anything.
+   *
+   * @throws GossipError `ERR_OPTION` like `counter`.
+   */
+  set(name: string, options?: WriteOptions): Elements {
+    return this.use(set, name, options)
+  }
+
+  /**
+   * Explains a name: its cells and their authors, its expiry, and which peers hold it. Returns one
+   * entry for each kind that is held or was refused.
+   */
+  explain(name: string): Explanation[] {
+    this.checkName(name)
+    return explain(this.replica, name)
+  }
+
+  /**
+   * Exports the stored changes as lines of JSON, to a pull-stream sink or a writable stream, which
+   * it ends. Includes changes that arrive in the meantime, but no events. Resolves when the sink
+   * has accepted all lines.
+   *
+   * Rejects with the sink's error, with `ERR_CUT` if the sink ends early, or with `ERR_OPTION`.
+   */
+  async exportTo(sink: TextSink, options: ExportOptions = {}): Promise<Exported> {
+    checkOptions(options, { after: ['the position of an export', isCount], onProgress: call }, 'exportTo')
+    return new Export(this.replica, options).to(sink)
+  }
+
+  /**
+   * Imports the output of any host's `exportTo`, from a pull-stream source or an iterable. Known
+   * changes have no effect. Invalid lines are refused and counted. Resolves when the whole source
+   * is read.
+   *
+   * Rejects with `ERR_IMPORT` if the input is not an export, or has a newer format; with the
+   * source's error; or with `ERR_CLOSED`, `ERR_DISK` or `ERR_OPTION`.
+   */
+  async importFrom(source: TextSource, options: ImportOptions = {}): Promise<Imported> {
+    checkOptions(options, { after: ['a number of lines', isCount], onProgress: call, onRefused: call }, 'importFrom')
+    this.checkOpen()
+    return new Import(this.replica, options, async () => {
+      await turnOf(this.core.time)
+      if (this.isClosed) throw closedError(this.host, 'the lines read so far were imported')
+    }).from(source)
+  }
+}

@@ -1,0 +1,342 @@
+/**
+ * A journal in an append-only file, which is compacted when most of its records are superseded.
+ *
+ * The design is that of Bitcask (Sheehy, Smith 2010), but the host's memory serves as the index.
+ * Compaction copies the live entries from there to a new file, a chunk at a time. Meanwhile batches
+ * go to both files. The new file replaces the old one only when it is complete and on the disk.
+ */
+import type { Done, Durable, Entry, Journal, Source } from '../../protocol/persistence/journal.js'
+import type { Limits } from '../../base/limits.js'
+import { Appender } from './appender.js'
+import type { Disk, DiskReader } from './disk.js'
+import type { Lock } from './lock.js'
+import { checkFormat, judge, scanFile, version, watched, type Broken, type FileState } from './reading.js'
+import { Records, type Each } from './records.js'
+import { Replacement, replacementName } from './replacement.js'
+import { RewriteBackoff } from './rewrite-backoff.js'
+import { checkUnused, SerialQueue } from '../serial-queue.js'
+
+const [fileName, damagedName] = ['journal', 'journal.damaged']
+
+/** After a failed compaction, the file must grow by this factor before the next try. */
+const growth = 1.25
+
+export type FileJournalOptions = {
+  durable: Durable
+  /** The system's boot id; null if it has none. */
+  boot: string | null
+  limits: Pick<Limits, 'syncMs' | 'journalRatio' | 'journalBytesMin'>
+  /** Runs a function after `ms`. Returns a function that cancels the timer. */
+  after: (ms: number, run: () => void, idle?: boolean) => () => void
+  /** Reserves the folder for this process. Default: no lock. */
+  lock?: Lock
+}
+
+export class FileJournal implements Journal {
+  readonly durable: Durable
+  source: Source | null = null
+  onFault: ((error: Error) => void) | null = null
+  /** The existing file, until `load` has read it; null if there was none. */
+  private unread: DiskReader | null
+  /** The state of the existing file; null until the file was read. */
+  private state: FileState | null = null
+  private file: Appender | null = null
+  /** The new file that replaces `file` when it has all live entries. */
+  private next: Replacement | null = null
+  /** The background work that fills a new file, even if that file was abandoned. */
+  private filling: Promise<void> | null = null
+  private broken: Broken = null
+  /** Whether the file has the start record of this process. */
+  private isStarted = false
+  private readonly queue = new SerialQueue('the journal')
+  private cancelSync: (() => void) | null = null
+  /** Called when all files are closed. */
+  onClose: (() => void) | null = null
+  /** Called with the reason when compaction fails. The file grows until compaction succeeds. */
+  onCompactionError: ((error: Error) => void) | null = null
+  private readonly backoff: RewriteBackoff
+  /** After a failed compaction: the size at which the next one may start. */
+  private bytesMin = 0
+
+  /** @throws GossipError `ERR_JOURNAL` for a newer format. System errors pass through. */
+  constructor(private readonly disk: Disk, private readonly options: FileJournalOptions) {
+    this.durable = options.durable
+    this.backoff = new RewriteBackoff(disk)
+    disk.remove(replacementName)
+    this.unread = disk.reader(fileName)
+    if (this.unread === null) return
+    checkFormat(this.unread)
+    this.file = new Appender(disk.open(fileName, false))
+  }
+
+  get doubt(): string | null {
+    return this.readState().doubt
+  }
+
+  get damaged(): boolean {
+    return this.readState().damaged
+  }
+
+  load(each: Each): void {
+    checkUnused(this)
+    const { unread } = this
+    if (unread === null) return
+    this.readState(each)
+    unread.close()
+    this.unread = null
+  }
+
+  /**
+   * Reads the existing file and returns its state, which decides how the file is written.
+   *
+   * The file is read only once if `load` comes before `doubt` and `damaged`.
+   */
+  private readState(each: Each | null = null): FileState {
+    const { unread, file, state: known, options: { lock, boot } } = this
+    if (known !== null && each === null) return known
+    // Reading a large file can outlast the lock, and no timer runs meanwhile.
+    const found = unread === null ? null : scanFile(watched(unread, () => lock?.renewDue()), each)
+    if (known !== null) return known
+    const state = this.state = judge(found, file?.identity ?? '', lock?.seized === true, boot)
+    if (found !== null && state.isWritable) file?.begin(found)
+    else {
+      file?.close()
+      this.file = null
+    }
+    this.broken = state.broken
+    return state
+  }
+
+  write(entries: readonly Entry[], done: Done): void {
+    const records = new Records()
+    for (const [key, value] of entries) records.entry(key, value)
+    // A replacement that starts later gets these entries from the source.
+    const { next } = this
+    this.enqueue(async () => {
+      if (!await this.repair(records) && records.size > 0) await this.append(records, next)
+    }, done)
+  }
+
+  rewrite(done: Done): void {
+    this.enqueue(() => this.rewriteFile(this.source), done)
+  }
+
+  close(done: Done = () => {}): void {
+    if (this.queue.isClosed) return queueMicrotask(() => done(null))
+    this.queue.add(async () => {
+      this.queue.isClosed = true
+      this.cancelSync?.()
+      this.abandon(this.next)
+      await this.filling
+      const { file } = this
+      try {
+        if (file !== null && (this.broken === null || this.broken === 'file')) await this.whileLocked(() => this.end(file))
+      } finally {
+        this.file?.close()
+        this.unread?.close()
+        this.onClose?.()
+      }
+    }, done)
+  }
+
+  /** Queues an operation that writes. */
+  private enqueue(run: () => Promise<void>, done: Done): void {
+    this.queue.add(() => {
+      this.readState()
+      return this.whileLocked(run)
+    }, done)
+  }
+
+  /**
+   * Runs a write, which counts only if this process still has the lock afterwards. The error of a
+   * lost lock replaces any error of the write.
+   */
+  private async whileLocked(run: () => Promise<void>): Promise<void> {
+    const { lock } = this.options
+    if (lock === undefined) return run()
+    if (lock.lost !== null) throw lock.lost
+    try {
+      await run()
+    } finally {
+      await lock.check()
+    }
+  }
+
+  /**
+   * Repairs or creates the file before a write. Returns true if that also wrote `records`. They
+   * then precede the source's entries, which are newer.
+   */
+  private async repair(records: Records): Promise<boolean> {
+    const { source } = this
+    if (this.broken === 'file' || (this.broken === 'head' && source !== null)) {
+      await this.rewriteFile(source, records)
+      return source !== null
+    }
+    // A new journal starts empty: all entries come with the batches.
+    if (this.file === null) await this.rewriteFile(null)
+    else if (this.broken !== null) this.file.truncate()
+    this.broken = null
+    return false
+  }
+
+  /**
+   * Writes the record of a clean end. If the file is missing or broken, the live entries go to a
+   * new file.
+   */
+  private async end(file: Appender): Promise<void> {
+    if (this.broken === null) {
+      if (this.isStarted) await file.append(new Records().add('e', ''))
+      try {
+        return await this.sync(file)
+      } catch (error) {
+        // No file may be created in a folder that another process owns.
+        if (this.source === null || (this.options.lock?.lost ?? null) !== null) throw error
+      }
+    }
+    if (this.source === null) return
+    await this.rewriteFile(this.source)
+    await this.file?.append(new Records().add('e', ''))
+    await this.file?.sync()
+  }
+
+  /** @param next the replacement that was being filled when `write` was called */
+  private async append(records: Records, next: Replacement | null): Promise<void> {
+    const file = this.file as Appender
+    // The start record ends the doubt. So it follows the first batch, which may begin a new life.
+    if (!this.isStarted) this.start(records)
+    const copy = next === null || next !== this.next ? null : new Records().addAll(records)
+    await this.put(file, records)
+    this.isStarted = true
+    if (this.durable === 'sync') await this.sync(file)
+    else this.syncSoon()
+    if (copy !== null) await next?.add(copy)
+    if (this.source !== null && this.next === null && file.bytes > this.bytesMax(this.source, file)) this.compact(this.source)
+  }
+
+  private async put(file: Appender, records: Records): Promise<void> {
+    try {
+      await file.append(records)
+    } catch (error) {
+      this.broken = 'end'
+      throw error
+    }
+  }
+
+  /**
+   * Syncs the file. After a failure only a new file can be trusted: the data may be lost even if a
+   * second sync succeeds.
+   */
+  private async sync(file: Appender): Promise<void> {
+    try {
+      await file.sync()
+    } catch (error) {
+      this.broken = 'file'
+      // If the whole folder was removed, report the lost lock, not a disk error.
+      await this.options.lock?.check()
+      throw error
+    }
+  }
+
+  private syncSoon(): void {
+    this.cancelSync ??= this.options.after(this.options.limits.syncMs, () => {
+      this.cancelSync = null
+      this.queue.add(async () => {
+        if (this.file !== null && this.broken === null && this.file.unsynced > 0) await this.sync(this.file)
+      }, (error) => this.reportFault(error))
+    }, true)
+  }
+
+  /** The size above which the file is compacted. */
+  private bytesMax({ size }: Source, file: Appender): number {
+    const { journalRatio, journalBytesMin } = this.options.limits
+    return Math.max(journalBytesMin, journalRatio * size * file.entryBytes, this.bytesMin)
+  }
+
+  /**
+   * Writes the live entries to a new file while batches continue. If that fails, the old file
+   * stays, and the next try comes when it has grown.
+   */
+  private compact(source: Source): void {
+    this.bytesMin = growth * (this.file as Appender).bytes
+    let next: Replacement
+    try {
+      next = this.begin()
+    } catch (error) {
+      return this.onCompactionError?.(error as Error)
+    }
+    const adopt = (): void => this.queue.add(() => this.replace(next), (error) => this.reportFault(error))
+    this.filling = next.fill(this.head(next), source, true).then(adopt, (error: Error) => {
+      // An abandoned replacement reports no error: a newer file has replaced it.
+      if (this.next === next) this.onCompactionError?.(error)
+      this.abandon(next)
+    })
+  }
+
+  private async replace(next: Replacement): Promise<void> {
+    if (this.next !== next) return
+    try {
+      await this.adopt(next)
+    } catch (error) {
+      this.abandon(next)
+      if (this.broken !== null) throw error
+    }
+  }
+
+  private reportFault(error: Error | null): void {
+    if (error !== null && !this.queue.isClosed) this.onFault?.(error)
+  }
+
+  /** Writes the live entries to a new file. All other writes wait. */
+  private async rewriteFile(source: Source | null, records = new Records()): Promise<void> {
+    if (source === null && this.broken === 'file' && !this.damaged) {
+      throw new Error('its file cannot be trusted, and no store can supply its entries')
+    }
+    this.backoff.check()
+    const next = this.begin()
+    try {
+      await next.fill(this.head(next).addAll(records), source)
+      await this.adopt(next)
+      this.backoff.note(null, next.file.bytes)
+    } catch (error) {
+      this.backoff.note(error as Error, next.file.bytes)
+      this.abandon(next)
+      throw error
+    }
+  }
+
+  private begin(): Replacement {
+    this.abandon(this.next)
+    return (this.next = new Replacement(this.disk))
+  }
+
+  /** The first records of a new file. */
+  private head({ file }: Replacement): Records {
+    return this.start(new Records().add('h', JSON.stringify({ version, file: file.identity })))
+  }
+
+  private start(records: Records): Records {
+    return records.add('s', JSON.stringify({ boot: this.options.boot, durable: this.durable }))
+  }
+
+  /** Replaces the old file with a new one. */
+  private async adopt({ file }: Replacement): Promise<void> {
+    if (file.unsynced > 0) await file.sync()
+    await this.options.lock?.check()
+    if (this.damaged && this.file === null) this.disk.link(fileName, damagedName)
+    this.disk.rename(replacementName, fileName)
+    this.file?.close()
+    this.file = file
+    this.next = null
+    this.isStarted = true
+    this.bytesMin = 0
+    this.broken = 'file'
+    await this.disk.sync()
+    this.broken = null
+  }
+
+  private abandon(next: Replacement | null): void {
+    if (next === null || next.file === this.file) return
+    if (this.next === next) this.next = null
+    next.abandon()
+  }
+}

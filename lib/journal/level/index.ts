@@ -1,0 +1,56 @@
+/**
+ * Public API of `pull-gossip/level`: journals in abstract-level databases, such as classic-level on
+ * Node and browser-level in browsers.
+ */
+import { checkKeys } from '../../host/core/options.js'
+import { GossipError, shown } from '../../base/errors.js'
+import type { Durable, Journal } from '../../protocol/persistence/journal.js'
+import { withLimits } from '../../base/limits.js'
+import type { GivenLimits } from '../../base/limits.js'
+import { openLevelJournal, type LevelDatabase } from './level-journal.js'
+import { doubtAfter } from '../serial-queue.js'
+
+export { journalFaults } from '../conformance.js'
+export type { JournalSubject } from '../conformance.js'
+export type { LevelDatabase, LevelEncodings, LevelOperation } from './level-journal.js'
+export type { Done, Durable, Entry, Journal, Source } from '../../protocol/persistence/journal.js'
+
+export type LevelOptions = {
+  /**
+   * When a write counts as done.
+   * - `batch` (default): when the database has it.
+   * - `sync`: when it is on the disk, if the database honours its option `sync`. classic-level
+   *   does; browser-level leaves that to the browser.
+   */
+  durable?: Durable | undefined
+  /** The system's boot id, such as /proc/sys/kernel/random/boot_id on Linux. Default: unknown. */
+  boot?: string | undefined
+  /** The journal uses `syncMs`. */
+  limits?: GivenLimits | undefined
+}
+
+/**
+ * Opens the journal in a database or sublevel that nothing else writes to. Pass the journal to
+ * `createStore({ journal })`; the store's `close()` closes it. The caller closes the database after
+ * that.
+ *
+ * Only one process or page at a time may use the database. classic-level enforces that. With
+ * browser-level, take a Web Lock.
+ *
+ * Rejects with `ERR_LOCKED` if a journal of this process uses the database, `ERR_JOURNAL` for a
+ * newer or unknown format, `ERR_DISK` if the database cannot be read, or `ERR_OPTION`.
+ */
+export async function openLevel(db: LevelDatabase, options: LevelOptions = {}): Promise<Journal> {
+  checkKeys(options, ['durable', 'boot', 'limits'], 'openLevel')
+  const { durable = 'batch', boot = null, limits } = options
+  const calls: (keyof LevelDatabase)[] = ['open', 'batch', 'iterator', 'clear']
+  if (typeof db !== 'object' || db === null || !calls.every((call) => typeof db[call] === 'function')) {
+    throw new GossipError('ERR_OPTION', `a journal needs a database of abstract-level 2 or later, not ${shown(db)}.`)
+  }
+  if (durable !== 'batch' && durable !== 'sync') {
+    throw new GossipError('ERR_OPTION', `durable must be 'batch' or 'sync', not ${shown(durable)}.`)
+  }
+  // A page can lose the Web Lock that its caller took, and the journal does not learn of that.
+  const verify = 'indexedDB' in globalThis ? 'before write' : undefined
+  return openLevelJournal(db, { durable, boot, syncMs: withLimits(limits).syncMs, doubtAfter, verify })
+}

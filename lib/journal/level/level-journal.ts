@@ -1,0 +1,276 @@
+/**
+ * A journal in an abstract-level database.
+ *
+ * The database provides order, checksums and atomic batches. A rewrite writes all entries under the
+ * keys of a new generation. Its last batch switches the head record to that generation.
+ *
+ * The journal cannot detect that the database is a copy or a restored backup: only peers reveal
+ * that. Without a boot id it cannot detect a reboot either. With `batch`, each stop without `close`
+ * then begins a new life.
+ */
+import { hexOf } from '../../host/core/random-ids.js'
+import { GossipError, shown } from '../../base/errors.js'
+import type { Done, Durable, Entry, Journal, Source } from '../../protocol/persistence/journal.js'
+import { realTime } from '../../base/time.js'
+import { checkUnused, SerialQueue, type doubtAfter } from '../serial-queue.js'
+
+/** The methods that a journal needs of an abstract-level database or sublevel. */
+export type LevelDatabase = {
+  open(): Promise<unknown>
+  batch(operations: LevelOperation[], options: LevelEncodings & { sync: boolean }): Promise<unknown>
+  iterator(options: LevelEncodings & { gte: string; lt: string }): {
+    nextv(size: number): Promise<[string, string][]>
+    close(): Promise<unknown>
+  }
+  clear(options: LevelEncodings & { gte: string; lt: string }): Promise<unknown>
+}
+
+export type LevelOperation = { type: 'put'; key: string; value: string } | { type: 'del'; key: string }
+
+export type LevelEncodings = { keyEncoding: 'utf8'; valueEncoding: 'utf8' }
+
+/** The storage format. */
+const version = 1
+
+const encodings: LevelEncodings = { keyEncoding: 'utf8', valueEncoding: 'utf8' }
+
+/** The key of the head record. An entry's key is `prefix`, the generation, `!` and its own key. */
+const headKey = 'journal'
+const prefix = 'journal!'
+
+/** Entries in one read, or in one batch of a rewrite. */
+const chunkEntries = 1_000
+
+/** Databases that a journal of this process uses. */
+const openDatabases = new WeakSet<object>()
+
+type Head = {
+  version: number
+  generation: string
+  boot: string | null
+  durable: Durable
+  clean: boolean
+  /** Only with `verify`: identifies the last writer and its last batch. */
+  stamp?: string | undefined
+}
+
+export type LevelJournalOptions = {
+  durable: Durable
+  boot: string | null
+  syncMs: number
+  /** Omitted if every acknowledged write is on the disk. */
+  doubtAfter?: typeof doubtAfter
+  /**
+   * When to check that no other page wrote to the database. `after failure` is for a database whose
+   * writes fail once it has lost its lock. Default: never.
+   */
+  verify?: 'before write' | 'after failure' | undefined
+  /** Called when the journal no longer uses the database. */
+  onEnd?: () => void
+}
+
+/** Opens the journal in a database. The caller has checked the arguments. */
+export async function openLevelJournal(db: LevelDatabase, options: LevelJournalOptions): Promise<Journal> {
+  if (openDatabases.has(db)) {
+    throw new GossipError('ERR_LOCKED', 'a journal of this process uses the database; nothing was changed. Close it first.')
+  }
+  openDatabases.add(db)
+  try {
+    await db.open()
+    const headText = await readHead(db)
+    const head = parseHead(headText)
+    const entries = head === null ? [] : await readAll(db, `${prefix}${head.generation}!`, `${prefix}${head.generation}"`)
+    return new LevelJournal(db, options, head, headText, entries)
+  } catch (cause) {
+    openDatabases.delete(db)
+    if (cause instanceof GossipError) throw cause
+    throw new GossipError('ERR_DISK', `the database cannot be read: ${(cause as Error).message}; nothing was changed.`, { cause })
+  }
+}
+
+class LevelJournal implements Journal {
+  readonly durable: Durable
+  readonly doubt: string | null
+  readonly damaged = false
+  source: Source | null = null
+  onFault: ((error: Error) => void) | null = null
+  #generation: string
+  #isStarted = false
+  readonly #queue = new SerialQueue('the database')
+  #cancelSync: (() => void) | null = null
+  /** The stamps of this journal are this random prefix and a counter. */
+  readonly #stampPrefix = `${hexOf(16)} `
+  #stampCount = 0
+  /** Set for good when another page has written to the database. */
+  #lost: GossipError | null = null
+
+  constructor(
+    private readonly db: LevelDatabase,
+    private readonly options: LevelJournalOptions,
+    head: Head | null,
+    private readonly headTextAtOpen: string | undefined,
+    private entries: [key: string, value: string][]
+  ) {
+    this.durable = options.durable
+    this.doubt = head === null ? 'there was no journal' : options.doubtAfter?.(head, head.clean, options.boot) ?? null
+    this.#generation = head?.generation ?? numbered(0)
+  }
+
+  load(each: (key: string, value: string | null) => void): void {
+    checkUnused(this)
+    const skip = this.#keyOf('').length
+    for (const [key, value] of this.entries) each(key.slice(skip), value)
+    this.entries = []
+  }
+
+  write(entries: readonly Entry[], done: Done): void {
+    if (entries.length === 0) return this.#queue.add(() => this.#verify(), done)
+    const batch = [...entries]
+    this.#queue.add(() => this.#guarded(async () => {
+      const operations = batch.map(([key, value]): LevelOperation => {
+        return value === null ? { type: 'del', key: this.#keyOf(key) } : { type: 'put', key: this.#keyOf(key), value }
+      })
+      if (!this.#isStarted || this.options.verify !== undefined) operations.push(this.#head(false))
+      await this.#put(operations, this.durable === 'sync')
+      this.#isStarted = true
+      if (this.durable === 'batch') this.#syncSoon()
+    }), done)
+  }
+
+  rewrite(done: Done): void {
+    this.#queue.add(() => this.#guarded(() => this.#rewrite()), done)
+  }
+
+  close(done: Done = () => {}): void {
+    if (this.#queue.isClosed) return queueMicrotask(() => done(null))
+    this.#queue.add(async () => {
+      this.#queue.isClosed = true
+      this.#cancelSync?.()
+      openDatabases.delete(this.db)
+      try {
+        if (this.#isStarted) await this.#syncHead(true)
+      } finally {
+        this.options.onEnd?.()
+      }
+    }, done)
+  }
+
+  /** Runs a write, unless another page has written to the database. */
+  async #guarded(write: () => Promise<unknown>): Promise<unknown> {
+    if (this.options.verify === 'after failure') {
+      try {
+        return await write()
+      } catch {
+        // The check reconnects. A lasting failure is thrown by the check or by the second try.
+      }
+    }
+    await this.#verify()
+    return write()
+  }
+
+  /**
+   * Checks that the database is as this journal left it. Writes all entries again if the browser
+   * has deleted them.
+   *
+   * @throws GossipError `ERR_LOCKED` once another page has written. That page continued as the same
+   * author, so a write from here would replace its changes.
+   */
+  async #verify(): Promise<void> {
+    if (this.options.verify === undefined) return
+    if (this.#lost !== null) throw this.#lost
+    const headText = await readHead(this.db)
+    if (!this.#isStarted && headText === this.headTextAtOpen) return
+    if (headText === undefined) return this.#rewrite()
+    if (headText.includes(this.#stampPrefix)) return
+    this.options.onEnd?.()
+    this.#lost = new GossipError('ERR_LOCKED', 'another page wrote to this journal, so this page stores nothing more. Reload it.')
+    throw this.#lost
+  }
+
+  async #rewrite(): Promise<void> {
+    const [before, next] = [this.#generation, numbered(parseInt(this.#generation, 36) + 1)]
+    // An aborted rewrite may have left entries.
+    await this.#clear(next)
+    let operations: LevelOperation[] = []
+    for (const [key, value] of this.source?.entries() ?? []) {
+      if (operations.push({ type: 'put', key: this.#keyOf(key, next), value }) < chunkEntries) continue
+      await this.#put(operations, false)
+      operations = []
+    }
+    await this.#put([...operations, this.#head(false, next)], true)
+    this.#generation = next
+    this.#isStarted = true
+    await this.#clear(before)
+  }
+
+  #syncSoon(): void {
+    this.#cancelSync ??= realTime.after(this.options.syncMs, () => {
+      this.#cancelSync = null
+      if (!this.#queue.isClosed) this.#queue.add(() => this.#syncHead(false), (error) => {
+        if (error !== null && !this.#queue.isClosed) this.onFault?.(error)
+      })
+    }, true)
+  }
+
+  /** Writes the head with `sync`, which also puts all earlier batches on the disk. */
+  #syncHead(isClosing: boolean): Promise<unknown> {
+    return this.#guarded(() => this.#put([this.#head(isClosing)], true))
+  }
+
+  #put(operations: LevelOperation[], sync: boolean): Promise<unknown> {
+    return this.db.batch(operations, { ...encodings, sync })
+  }
+
+  #clear(generation: string): Promise<unknown> {
+    return this.db.clear({ ...encodings, gte: this.#keyOf('', generation), lt: `${prefix}${generation}"` })
+  }
+
+  #head(clean: boolean, generation = this.#generation): LevelOperation {
+    const { boot, durable, verify } = this.options
+    const stamp = verify && `${this.#stampPrefix}${this.#stampCount += 1}`
+    const head: Head = { version, generation, boot, durable, clean, stamp }
+    return { type: 'put', key: headKey, value: JSON.stringify(head) }
+  }
+
+  #keyOf(key: string, generation = this.#generation): string {
+    return `${prefix}${generation}!${key}`
+  }
+}
+
+/** Formats a generation so that the text order equals the numeric order. */
+function numbered(generation: number): string {
+  return generation.toString(36).padStart(8, '0')
+}
+
+async function readAll(db: LevelDatabase, gte: string, lt: string): Promise<[key: string, value: string][]> {
+  const iterator = db.iterator({ ...encodings, gte, lt })
+  const all: [string, string][] = []
+  try {
+    for (let some = await iterator.nextv(chunkEntries); some.length > 0; some = await iterator.nextv(chunkEntries)) {
+      all.push(...some)
+    }
+  } finally {
+    await iterator.close()
+  }
+  return all
+}
+
+async function readHead(db: LevelDatabase): Promise<string | undefined> {
+  return (await readAll(db, headKey, prefix))[0]?.[1]
+}
+
+/**
+ * @throws GossipError `ERR_JOURNAL` for a newer format, or for a value that is not a head record.
+ */
+function parseHead(text: string | undefined): Head | null {
+  if (text === undefined) return null
+  let head: Partial<Head> | null = null
+  try {
+    head = JSON.parse(text) as Partial<Head> | null
+  } catch {
+    // The error is thrown below.
+  }
+  if (head?.version === version && typeof head.generation === 'string' && typeof head.clean === 'boolean') return head as Head
+  const problem = `the database has a journal of format ${shown(head?.version)}, and this version knows ${version}`
+  throw new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. Use the version that wrote it or a newer one.`)
+}

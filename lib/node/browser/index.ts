@@ -1,0 +1,165 @@
+/**
+ * Public API of `pull-gossip/browser`: stores and nodes for browsers. A bundle contains only the
+ * exports that it uses.
+ */
+import type { Parts } from '../../host/core/parts.js'
+import { checkOptions, coreRules } from '../../host/core/options.js'
+import type { CoreOptions, Rules } from '../../host/core/options.js'
+import { misuse } from '../../base/errors.js'
+import type { Journal } from '../../protocol/persistence/journal.js'
+import { newHost, type PageJournal } from '../../journal/level/indexed-db.js'
+import type { BasicStore } from '../../host/store/basic-store.js'
+import { nameRules, type NameOptions } from '../../host/store/options.js'
+import { createSmallStore } from '../../host/store/create-small.js'
+import type { Connection } from '../../transport/connection.js'
+import { dialSocket, pageAddress, pageSocket } from '../../transport/page.js'
+import { GossipNode } from '../node.js'
+import type { NodeOptions, Platform } from '../options.js'
+import { SmallNode } from './small-node.js'
+import { portConnection, type Port } from './tab.js'
+
+export { access, audits, bounds, journals, values } from '../../host/core/parts.js'
+export type { Parts } from '../../host/core/parts.js'
+export { openJournal } from '../../journal/level/indexed-db.js'
+export type { PageJournal } from '../../journal/level/indexed-db.js'
+export type { Journal }
+export type { Connection }
+export type { Listener, OwnTransport, Refuse, Transport } from '../../transport/transport.js'
+export type { Channel, ChannelEvents, SendResult } from '../packets/channel.js'
+export type { NodeEvents } from '../events.js'
+export type { GossipNode } from '../node.js'
+export type { NodePeer } from '../links/peers.js'
+export type { SmallNode, SmallNodeEvents } from './small-node.js'
+export { joinTab } from './tab.js'
+export type { BasicStore, Port }
+
+/** The option `journal`. Only a journal from the browser's `openJournal` has `host` and `parts`. */
+type GivenJournal = Partial<PageJournal> | undefined
+
+/** Options that differ between pages and Node. */
+type PageOptions = {
+  /** Default: the journal's host. Without a journal, a new name at every load. */
+  host?: string | undefined
+  /** The result of `openJournal(name)`. Default: the store is in memory only. */
+  journal?: PageJournal | Journal | undefined
+}
+
+/**
+ * Options of `createStore` in a browser: those of Node, and `parts`. Some options work only with a
+ * part; for example, `key` needs `parts: { access }`.
+ */
+export type BrowserStoreOptions = Omit<CoreOptions, keyof PageOptions> & NameOptions & PageOptions & {
+  /** Optional features, such as `{ audits, access }`. Default: none. */
+  parts?: Parts | undefined
+}
+
+/** Options of `createNode` in a browser: those of its store, and the addresses to dial. */
+export type BrowserNodeOptions = BrowserStoreOptions & {
+  /** One or more addresses of hosts to stay connected to. */
+  connect?: string | readonly string[] | undefined
+}
+
+/** Options of `createFullNode`: as in Node, but without `listen`, and with an opened journal. */
+export type FullNodeOptions = Omit<NodeOptions, 'listen' | keyof PageOptions> & PageOptions
+
+/** The table of options of `createStore` in a browser. */
+function storeRules(): Rules<BrowserStoreOptions> {
+  return { ...coreRules, ...nameRules, parts: null }
+}
+
+/** All is optional: a worker has no `document`, and server-side rendering has no global events. */
+declare const globalThis: Partial<EventTarget> & { document?: EventTarget }
+
+/**
+ * Calls `wake` whenever the network may be back. Returns a function that stops the calls.
+ *
+ * Timers are not enough, because browsers slow them down in hidden pages.
+ */
+function onWake(wake: () => void): () => void {
+  // The controller is passed as the options `{ signal }`, so `abort` removes both listeners.
+  const listening = new AbortController()
+  globalThis.addEventListener?.('online', wake, listening)
+  globalThis.document?.addEventListener('visibilitychange', wake, listening)
+  return () => listening.abort()
+}
+
+/**
+ * Creates a store without links. Use `createStream` to connect it.
+ *
+ * @throws GossipError `ERR_OPTION` if an option is unknown, invalid, or needs a missing part.
+ */
+export function createStore(options: BrowserStoreOptions = {}): BasicStore {
+  checkOptions(options, storeRules(), 'createStore')
+  const { parts, ...own } = options
+  const given: Parts = Object.fromEntries(Object.entries(parts ?? {}).filter(([, part]) => part !== undefined))
+  return createSmallStore({ ...own, host: hostOf(own) }, { ...(own.journal as GivenJournal)?.parts, ...given })
+}
+
+/**
+ * Creates a node that dials immediately, and redials whenever a link is lost.
+ *
+ * @throws GossipError `ERR_OPTION` as `createStore` does, or for an invalid address.
+ */
+export function createNode(options: BrowserNodeOptions = {}): SmallNode {
+  checkOptions(options, { ...storeRules(), connect: null }, 'createNode')
+  const { connect = [], ...own } = options
+  // Async, so that a missing WebSocket, as in Node 20, fails the dial and not the page.
+  const node = new SmallNode(createStore(own), pageAddress, async (uri, signal) => dialSocket(uri, signal), onWake)
+  node.connect(connect)
+  return node
+}
+
+/**
+ * Creates a tab's node, which connects through a shared worker: `createTab(() => new
+ * SharedWorker(…).port)`. The node calls `worker` again whenever the link is lost.
+ *
+ * The worker passes the port to `joinTab`. The tab uses the worker's clock, unless `now` is given.
+ *
+ * @throws GossipError `ERR_OPTION` as `createStore` does.
+ */
+export function createTab(worker: () => Port, options: BrowserStoreOptions = {}): SmallNode {
+  const address = (given: unknown): string => {
+    if (given === 'worker') return given
+    throw misuse('a tab connects only to its "worker"')
+  }
+  let aheadMs = 0
+  const store = createStore({ ...options, now: options.now ?? (() => Date.now() + aheadMs) })
+  let wakeWorker = (): void => {}
+  const dial = async (): Promise<Connection> => {
+    const port = worker()
+    wakeWorker = () => port.postMessage(0)
+    wakeWorker()
+    return portConnection(port, (ms) => { aheadMs = ms })
+  }
+  const node = new SmallNode(store, address, dial, (wake) => onWake(() => {
+    wakeWorker()
+    wake()
+  }))
+  node.connect('worker')
+  return node
+}
+
+/**
+ * Creates a node with all features of a Node process except listening: packets, requests, a bus,
+ * and custom transports.
+ *
+ * @throws GossipError `ERR_OPTION` if an option is unknown or invalid; `ERR_PEERS` if `connect` has
+ * more addresses than `outboundMax`.
+ */
+export function createFullNode(options: FullNodeOptions): GossipNode {
+  const platform: Platform = {
+    transports: () => ({ ws: pageSocket(), wss: pageSocket() }), onWake,
+    // Addresses of custom transports stay unchanged.
+    address: (given) => (/^(?!(http|ws)s?:)[\w+.-]+:\/\//i.test(given as string) ? `${given as string}` : pageAddress(given)),
+    // The browser logs an unhandled rejection, and the page keeps running.
+    warn: (error) => { void Promise.reject(error) },
+    journal: () => {
+      throw misuse('open a journal first: await openJournal(name)')
+    }
+  }
+  return new GossipNode({ ...options, host: hostOf(options) }, platform)
+}
+
+function hostOf(options: PageOptions): string {
+  return options.host ?? (options.journal as GivenJournal)?.host ?? newHost()
+}

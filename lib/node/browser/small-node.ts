@@ -1,0 +1,153 @@
+/**
+ * Implements the small node for web pages, which only dials. It keeps one link to each address, and
+ * redials when that link is lost.
+ *
+ * `GossipNode` also listens, detects addresses that lead to the same host, and carries packets and
+ * questions.
+ */
+import type { Core } from '../../host/core/core.js'
+import type { PeerEvents } from '../../host/core/events.js'
+import { checkOptions, span, type CloseOptions } from '../../host/core/options.js'
+import type { PeerView } from '../../host/core/peer-view.js'
+import { Waiters } from '../../base/wait.js'
+import { Emitter } from '../../base/emitter.js'
+import type { Events } from '../../base/emitter.js'
+import { closedError, GossipError } from '../../base/errors.js'
+import type { BasicStore } from '../../host/store/basic-store.js'
+import { Redial, type Dial } from './redial.js'
+
+/** The events of a small node. In every listener, `this` is the node. */
+export type SmallNodeEvents = Events & {
+  /** A link to a host is open at this address. */
+  connect: [host: string, uri: string]
+  /**
+   * A link was lost, and its address will be redialled. `error` is null if the host closed the
+   * link, or its connection just ended.
+   */
+  disconnect: [host: string, error: Error | null]
+  /** An address did not answer, or its link was lost. It is redialled in `waitMs`. */
+  backoff: [uri: string, wait: { waitMs: number; failures: number; error: Error | null }]
+}
+
+/** The end of the message of this node's `ERR_CLOSED` errors. */
+const unchanged = 'nothing was changed'
+
+/** A node that only dials. Create it with `createNode` of `pull-gossip/browser`. */
+export class SmallNode extends Emitter<SmallNodeEvents> {
+  readonly host: string
+  /** @internal */
+  readonly core: Core
+  /** The addresses to stay connected to. */
+  private readonly kept = new Map<string, Redial>()
+  /** The pending calls of `ready`. */
+  private readonly waiters: Waiters
+
+  /**
+   * `address` validates and completes an address. `onWake` subscribes to hints that the network is
+   * back.
+   *
+   * @internal
+   */
+  constructor(
+    /** The store that this node replicates. */
+    readonly store: BasicStore,
+    private readonly address: (given: unknown) => string,
+    private readonly dial: Dial,
+    onWake: (wake: () => void) => () => void
+  ) {
+    super()
+    this.core = store.core
+    this.host = store.host
+    this.waiters = new Waiters(this.core.time)
+    const stopWaking = onWake(() => { for (const redial of this.kept.values()) redial.hurry() })
+    this.core.attach({
+      notify: (event, ...args) => {
+        if (event === 'connect') this.onConnect(...args as PeerEvents['connect'])
+        this.waiters.review()
+      },
+      close: () => {
+        stopWaking()
+        for (const redial of this.kept.values()) redial.stop()
+        this.waiters.rejectAll(closedError(this.host, unchanged))
+      }
+    })
+  }
+
+  /**
+   * Stays connected to the host at each address.
+   *
+   * @throws GossipError `ERR_OPTION` for an invalid address, `ERR_CLOSED`.
+   */
+  connect(address: string | readonly string[]): void {
+    const uris = [address].flat().map((one) => this.address(one))
+    this.core.checkOpen(unchanged)
+    for (const uri of uris) {
+      if (this.kept.has(uri)) continue
+      const redial = new Redial(this.core, uri, this.dial, {
+        parted: (host, error) => this.emit('disconnect', host, error), wait: (wait) => this.emit('backoff', uri, wait)
+      })
+      this.kept.set(uri, redial)
+      this.core.expectPeer(uri)
+      redial.begin()
+    }
+  }
+
+  /**
+   * Closes the link to an address, and stops dialling it.
+   *
+   * @throws GossipError `ERR_OPTION` for an invalid address.
+   */
+  disconnect(address: string): void {
+    const uri = this.address(address)
+    const redial = this.kept.get(uri)
+    if (redial === undefined) return
+    this.kept.delete(uri)
+    redial.stop()
+    redial.session?.close()
+    this.forget(redial.whom)
+  }
+
+  /**
+   * Resolves once the node is in sync with all dialled and expected hosts. Rejects with
+   * `ERR_TIMEOUT` after `timeoutMs` (default: never), or with `ERR_CLOSED` if the node closes
+   * first.
+   */
+  async ready(options: { timeoutMs?: number | undefined } = {}): Promise<void> {
+    checkOptions(options, { timeoutMs: span }, 'ready')
+    const { core } = this
+    const { timeoutMs } = options
+    core.checkOpen(unchanged)
+    const onTimeout = (): never => {
+      throw new GossipError('ERR_TIMEOUT', `the node was not ready within ${timeoutMs} ms; it goes on.`)
+    }
+    await this.waiters.waitUntil(() => core.coherent, { timeoutMs, onTimeout })
+  }
+
+  /**
+   * Stops dialling, and sends the remaining writes and a bye on every link. Resolves when that is
+   * done, or after `closeMs`. With `leave`, peers stop expecting this host. The store can still be
+   * read.
+   */
+  close(options: CloseOptions = {}): Promise<void> {
+    return this.core.close(options)
+  }
+
+  /** Once a host has identified itself, makes `coherent` depend on it instead of its address. */
+  private onConnect({ id, host }: PeerView): void {
+    const redial = this.kept.get(id ?? '')
+    if (redial === undefined) return
+    const before = redial.whom
+    redial.whom = host
+    this.core.expectPeer(host)
+    this.forget(before)
+    this.emit('connect', host, redial.uri)
+  }
+
+  /**
+   * Stops expecting a host or an address, unless the user expects it or another address leads to
+   * it.
+   */
+  private forget(whom: string): void {
+    if (![...this.kept.values()].some((redial) => redial.whom === whom)) this.core.forgetPeer(whom)
+  }
+}

@@ -1,0 +1,175 @@
+/**
+ * Connects `Dial` with the network: passes inputs to it, and performs the actions that it returns.
+ *
+ * `#perform` is the one place where actions happen. Calls from the user's listeners wait in a
+ * queue until the current actions are done.
+ */
+import type { Core } from '../../host/core/core.js'
+import { ActionQueue } from './action-queue.js'
+import type { DialAction, DialInput } from '../../protocol/dial/actions.js'
+import { Dial, type DialOptions } from '../../protocol/dial/dial.js'
+import type { CloseReason, Link, LinkEnd, LinkMessage } from '../../protocol/dial/link.js'
+import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
+import type { GossipError } from '../../base/errors.js'
+import { alarmOf, type Alarm } from '../../base/time.js'
+import type { Connection } from '../../transport/connection.js'
+import { turnAway } from '../../transport/turn-away.js'
+import { DialAttempts } from './dial-attempts.js'
+import { explainBye, mismatchOf, nameTaken, RepeatFilter, type Mismatch } from './link-refusals.js'
+import type { NodeMesh } from '../mesh/members.js'
+import type { Messenger } from '../packets/messenger.js'
+import { OpenLinks } from './open-links.js'
+import type { Transports } from './transports.js'
+import { uriOf } from './peers.js'
+
+/** The actions of `Dial`, and two for packet events. One queue keeps all events in order. */
+type Action = DialAction<Connection> | { type: 'drain'; host: string } | { type: 'reportLost'; host: string }
+
+export class Links {
+  readonly dial: Dial<Connection>
+  readonly open: OpenLinks
+  /** Null if the node keeps no member list. */
+  mesh: NodeMesh | null = null
+  readonly #queue = new ActionQueue<Action>((action) => this.#perform(action))
+  readonly #attempts: DialAttempts
+  readonly #refusals = new RepeatFilter()
+  readonly #alarm: Alarm
+  #isClosed = false
+
+  constructor(
+    readonly node: Messenger,
+    private readonly core: Core,
+    private readonly transports: Transports,
+    { random, advertise }: Pick<DialOptions, 'random' | 'advertise'>
+  ) {
+    this.#alarm = alarmOf(core.time, () => this.handle({ type: 'tick' }))
+    this.dial = new Dial({ host: core.host, limits: core.limits, random, advertise })
+    this.#attempts = new DialAttempts(transports, this)
+    this.open = new OpenLinks(core, this)
+  }
+
+  /** Passes an input to `Dial`, and performs the resulting actions. */
+  handle(input: DialInput<Connection>): void {
+    this.#run(() => {
+      const actions = this.dial.handle(input, this.core.time.now())
+      this.mesh?.observe(input)
+      return actions
+    })
+  }
+
+  /** Emits `drain`, after the actions in progress. */
+  emitDrain(host: string): void {
+    this.#run(() => [{ type: 'drain', host }])
+  }
+
+  /** Handles a link message. Its addresses are filtered and rewritten for dialling from here. */
+  receive(link: Link, message: LinkMessage): void {
+    const uris = this.transports.reachable(message.uris, this.open.get(link)?.connection)
+    this.handle({ type: 'message', link, message: { ...message, uris } })
+  }
+
+  /** Handles the end of a link's session. */
+  ended(link: Link, end: LinkEnd): void {
+    const error = explainBye(end.error, this.open.get(link)?.session.name ?? 'the peer')
+    const isInbound = link.uri === null
+    const mismatch = isInbound && link.peer === null && !end.mirrored ? mismatchOf(error) : null
+    if (mismatch !== null) this.reportRefusal(mismatch.why, link.address, mismatch.error)
+    // An inbound link keeps the plain `ERR_BYE`. `Dial` would count the explained error, such as
+    // `ERR_KEY`, as the peer's fault, and might ban its address.
+    this.handle({ type: 'ended', link, end: isInbound ? end : { ...end, error } })
+  }
+
+  /**
+   * Returns the packet queue for a link's host. Null unless the link is the one in use for that
+   * host, or is sending its last packets before it closes.
+   */
+  outbox(link: Link): PacketOutbox | null {
+    const { peer } = link
+    if (peer?.isNode !== true) return null
+    const canCarry = this.dial.link(peer.host) === link || this.open.get(link)?.isDraining === true
+    return canCarry ? this.node.packets.outbox(peer.host) : null
+  }
+
+  /** Emits `refused`, unless the same reason was recently emitted for that address. */
+  reportRefusal(why: Mismatch, from: string | null, error: GossipError): void {
+    this.node.emit('refusal', why)
+    if (this.#refusals.take(why, from, this.core.time.now())) this.node.emit('refused', why, from, error)
+  }
+
+  /**
+   * Reports the `unconfirmed` packets as lost. If the host has no link and will not be dialled
+   * again, also reports its unsent packets.
+   */
+  reportLost(host: string, unconfirmed: readonly PendingPacket[] = []): void {
+    for (const pending of unconfirmed) this.node.reportLost(host, pending, true)
+    if (!this.dial.keeps(host) && this.dial.link(host) === null && !this.open.hasHost(host)) this.node.dropUnsent(host)
+  }
+
+  /** Stops dialling and accepting. Open links still send their queued packets. */
+  close(): void {
+    this.#isClosed = true
+    this.open.drain()
+    this.handle({ type: 'close' })
+  }
+
+  #run(step: () => Action[]): void {
+    this.#queue.run(step)
+    this.#alarm(this.#isClosed ? Infinity : this.dial.deadlineAt)
+  }
+
+  #perform(action: Action): void {
+    const { node, core } = this
+    switch (action.type) {
+      case 'dial': return this.#attempts.start(action.attempt)
+      case 'abortDial': return this.#attempts.abort(action.attempt)
+      case 'open': return this.#openLink(action.link, action.connection)
+      case 'refuse':
+        turnAway(action.connection, 'full')
+        return node.emit('refused', action.limit, action.address)
+      case 'destroy': return action.connection.destroy()
+      case 'send': return this.open.get(action.link)?.port.send(action.message)
+      case 'probe': return this.open.get(action.link)?.port.probe()
+      case 'close': return this.#closeLink(action.link, action.reason)
+      case 'expect': return core.expectPeer(action.hostOrUri)
+      case 'forget':
+        core.forgetPeer(action.hostOrUri)
+        // The host's `disconnect` event must come before its `lost` events.
+        return this.#queue.append({ type: 'reportLost', host: action.hostOrUri })
+      case 'connected': return this.#connected(action)
+      case 'disconnected':
+        node.emit('disconnect', action.host, action.error)
+        return this.reportLost(action.host)
+      case 'backoff': {
+        const { hostOrUri, waitMs, failures, error } = action
+        return node.emit('backoff', hostOrUri, { waitMs, failures, error })
+      }
+      case 'drain': return node.emit('drain', action.host)
+      case 'reportLost': return this.reportLost(action.host)
+    }
+  }
+
+  #connected({ host, link, how }: Extract<Action, { type: 'connected' }>): void {
+    if (how !== 'moved') this.node.emit(how === 'new' ? 'connect' : 'reconnect', host, uriOf(link))
+    // Packets may be waiting for this link.
+    this.open.get(link)?.session.wake()
+  }
+
+  #openLink(link: Link, connection: Connection): void {
+    try {
+      this.open.start(link, connection)
+    } catch (error) {
+      turnAway(connection, 'full')
+      if (link.uri === null) this.node.emit('refused', 'peersMax', link.address)
+      this.ended(link, { error: error as Error, left: false, mirrored: false })
+    }
+  }
+
+  /** Closes a link. If no other link takes over, it first sends the queued packets. */
+  #closeLink(link: Link, reason: CloseReason): void {
+    const open = this.open.get(link)
+    if (open === undefined) return
+    open.isDraining = reason === 'close' || reason === 'unkept'
+    open.session.close(reason)
+    if (reason === 'name') this.reportRefusal(reason, link.address ?? link.uri, nameTaken(link.peer?.host ?? ''))
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * Holds the open links of a node. Each joins a connection, the codec and a session.
+ */
+import type { Core } from '../../host/core/core.js'
+import type { Link } from '../../protocol/dial/link.js'
+import { GossipError } from '../../base/errors.js'
+import type { Access } from '../../protocol/sync/access.js'
+import type { Session } from '../../protocol/sync/session.js'
+import type { Connection } from '../../transport/connection.js'
+import { pipeFrames } from '../../protocol/wire/pipe.js'
+import type { Links } from './links.js'
+import { LinkPort } from './session-extension.js'
+
+/** A draining link still sends the packets that are queued for its host, and then closes. */
+export type OpenLink = { link: Link; connection: Connection; port: LinkPort; session: Session; isDraining: boolean }
+
+export class OpenLinks {
+  readonly #all = new Map<Link, OpenLink>()
+
+  constructor(
+    private readonly core: Core,
+    private readonly links: Links
+  ) {}
+
+  get(link: Link): OpenLink | undefined {
+    return this.#all.get(link)
+  }
+
+  /** Returns the links whose peer has sent its hello, by host. */
+  byHost(): Map<string, OpenLink> {
+    const byHost = new Map<string, OpenLink>()
+    for (const open of this.#all.values()) {
+      const { peer, state } = open.session
+      if (peer !== null && state === 'open') byHost.set(peer.host, open)
+    }
+    return byHost
+  }
+
+  /** Whether a link to a host is open or still closing. */
+  hasHost(host: string): boolean {
+    return [...this.#all.values()].some(({ session }) => session.peer?.host === host)
+  }
+
+  /**
+   * Starts a session on a connection.
+   *
+   * @throws GossipError as `createStream` does. The connection is then untouched.
+   */
+  start(link: Link, connection: Connection): void {
+    link.proven = connection.host !== undefined
+    const port = new LinkPort(link, this.links)
+    const options = {
+      id: connection.user ?? link.uri ?? link.address, host: connection.host ?? null, ...this.#accessOf(link, connection),
+      expected: false, send: true, receive: true, delayMs: 0, extension: port
+    }
+    const { session, stream } = this.core.open(options, {
+      onEnd: (error) => this.links.ended(link, { error, left: session.left, mirrored: session.mirrored }),
+      onDone: () => this.#remove(link)
+    })
+    port.session = session
+    this.#all.set(link, { link, connection, port, session, isDraining: false })
+    pipeFrames(stream, connection, this.core.limits)
+  }
+
+  /** Marks all links as draining. */
+  drain(): void {
+    for (const open of this.#all.values()) open.isDraining = true
+  }
+
+  /** Destroys all connections immediately. */
+  destroy(): void {
+    for (const { connection } of this.#all.values()) connection.destroy()
+  }
+
+  /**
+   * Decides whether a peer may be a web page. If it may as well be a server, the first name that is
+   * kept from it is reported.
+   */
+  #accessOf(link: Link, { isPublic = false, origin }: Connection): Pick<Access, 'isPublic' | 'onServerName'> {
+    if (origin !== undefined) return { isPublic: true }
+    if (!isPublic || this.core.replica.keyCheck.handshake !== null) return {}
+    let isReported = false
+    const report = (): void => {
+      const problem = 'a WebSocket without a key may lead to a web page, so it carries no names that begin with _server/'
+      const remedy = 'Rate limits and Socket.IO need them: give all servers a key, or set the right server in authorize.'
+      this.links.reportRefusal('right', link.address ?? link.uri, new GossipError('ERR_RIGHT', `${problem}. ${remedy}`))
+    }
+    return { isPublic, onServerName: () => {
+      if (!isReported) this.core.time.soon(report)
+      isReported = true
+    } }
+  }
+
+  #remove(link: Link): void {
+    const open = this.#all.get(link)
+    if (open === undefined) return
+    this.#all.delete(link)
+    if (link.peer !== null) this.links.reportLost(link.peer.host, open.port.takeUnconfirmed())
+  }
+}

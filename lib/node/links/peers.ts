@@ -1,0 +1,47 @@
+/**
+ * Builds the result of `node.peers()`.
+ *
+ * A host is "kept" if the node stays connected to it, after `connect` or `keep`.
+ */
+import type { Core } from '../../host/core/core.js'
+import { absent, type PeerView } from '../../host/core/peer-view.js'
+import type { Link } from '../../protocol/dial/link.js'
+import type { Links } from './links.js'
+
+/** A snapshot of a host that is connected or kept. */
+export type NodePeer = PeerView & {
+  /** The address that this node dialled, or else the one that the host advertises. */
+  uri: string | null
+  /** Whether this node keeps the host. */
+  kept: boolean
+  /** Whether the host keeps this node; null if that is not known. */
+  keptThere: boolean | null
+  /** The number of packets for the host that are unsent or unconfirmed. */
+  packets: number
+}
+
+/**
+ * Lists the connected or kept hosts. A host is listed as soon as its hello arrives, even if `Dial`
+ * has not chosen its link yet.
+ */
+export function peersOf(core: Core, links: Links): NodePeer[] {
+  const { dial } = links
+  const openByHost = links.open.byHost()
+  const peers = [...new Set([...dial.hosts(), ...openByHost.keys()])].map((host) => {
+    const link = dial.link(host)
+    const open = link === null ? openByHost.get(host) : links.open.get(link)
+    return {
+      ...(open === undefined ? absent(host) : core.peer(open.session)),
+      uri: uriOf(open?.link) ?? dial.addresses(host)[0] ?? null,
+      kept: dial.keeps(host),
+      keptThere: link?.isKeptByPeer ?? null,
+      packets: links.node.packets.outbox(host)?.size ?? 0
+    }
+  })
+  return peers.filter(({ connected, kept }) => connected || kept)
+}
+
+/** Returns the address at which a link was dialled, or else the one that its peer advertises. */
+export function uriOf(link: Link | null | undefined): string | null {
+  return link?.uri ?? link?.message?.uris[0] ?? null
+}

@@ -1,0 +1,104 @@
+/**
+ * Finds the transport for an address, and validates addresses and connections.
+ */
+import { hasCalls } from '../../host/core/options.js'
+import { misuse, shown } from '../../base/errors.js'
+import type { Connection } from '../../transport/connection.js'
+import { race } from '../../transport/race.js'
+import type { OwnTransport, Transport } from '../../transport/transport.js'
+import type { AddressUse, Platform } from '../options.js'
+
+export class Transports {
+  private readonly byScheme: Map<string, Transport>
+
+  /** @throws GossipError `ERR_OPTION` for an invalid transport, or another host's certificate. */
+  constructor(private readonly platform: Platform, given: Readonly<Record<string, OwnTransport>>, host: string) {
+    this.byScheme = new Map(Object.entries({ ...platform.transports(), ...given as Record<string, Transport> }))
+    for (const [scheme, transport] of this.byScheme) {
+      if (!hasCalls(transport, ['listen', 'connect'])) throw misuse(`the transport for "${scheme}" must have listen and connect`)
+      if (transport.host !== undefined && transport.host !== host) {
+        throw misuse(`the certificate for ${scheme}:// is of the host ${shown(transport.host)}, not of ${shown(host)}`)
+      }
+    }
+  }
+
+  /**
+   * Returns the transport for an address.
+   *
+   * @throws GossipError `ERR_OPTION` if there is none, or if the address is invalid.
+   */
+  of(uri: string): Transport {
+    const transport = this.byScheme.get(/^([a-z][a-z0-9+.-]*):\/\//.exec(uri)?.[1] ?? '')
+    if (transport === undefined) {
+      const schemes = [...this.byScheme.keys()].map((one) => `${one}://`).join(', ')
+      throw misuse(`an address must begin with one of ${schemes}, not ${shown(uri)}`)
+    }
+    transport.check?.(uri)
+    return transport
+  }
+
+  /**
+   * Returns the full form of an address that the user gave.
+   *
+   * @throws GossipError `ERR_OPTION` if the address is invalid, or has no transport.
+   */
+  read(given: unknown, use: AddressUse): string {
+    const uri = this.platform.address(given, use)
+    this.of(uri)
+    return uri
+  }
+
+  /** Like `read`, for one address or an array that is not empty. */
+  readAll(given: unknown, use: AddressUse): string[] {
+    const all: unknown[] = Array.isArray(given) ? given : [given]
+    if (all.length === 0) throw misuse('the array of addresses is empty: give one like "tcp://10.0.0.7:4000"')
+    return all.map((one) => this.read(one, use))
+  }
+
+  /** Like `read`, but returns an invalid address unchanged. */
+  normalize(text: string): string {
+    try {
+      return this.read(text, 'dial')
+    } catch {
+      return text
+    }
+  }
+
+  /**
+   * Rewrites the addresses that a peer advertised, so that this node can dial them. For example,
+   * `0.0.0.0` becomes the IP address of the peer's connection.
+   */
+  reachable(advertised: readonly string[], connection: Connection | undefined): string[] {
+    return advertised.flatMap((uri) => {
+      try {
+        return [connection === undefined ? uri : this.of(uri).reach?.(uri, connection) ?? uri]
+      } catch {
+        // The peer may have transports that this node lacks.
+        return []
+      }
+    })
+  }
+
+  /** Dials an address. `choose` picks among its places; if it picks none, the result is null. */
+  async dial(
+    uri: string, signal: AbortSignal, choose: (places: readonly string[]) => readonly string[]
+  ): Promise<{ connection: Connection; place: string | null } | null> {
+    const transport = this.of(uri)
+    const connect = async (place: string, stop: AbortSignal): Promise<Connection> => connectionOf(await transport.connect(place, stop))
+    const resolved = await transport.places?.(uri, signal)
+    if (resolved === undefined) return { connection: await connect(uri, signal), place: null }
+    const places = choose(resolved)
+    return places.length === 0 ? null : race(places, connect, signal)
+  }
+}
+
+/**
+ * Validates a connection from a transport. A plain duplex gets a `destroy` that aborts its source.
+ *
+ * @throws GossipError `ERR_OPTION`
+ */
+export function connectionOf(made: Connection): Connection {
+  if (!hasCalls(made, ['source', 'sink'])) throw misuse('a connection of a transport has a source and a sink')
+  if (hasCalls(made, ['destroy'])) return made
+  return Object.assign(made, { destroy: (error?: Error) => made.source(error ?? true, () => {}) })
+}

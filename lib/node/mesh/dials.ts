@@ -1,0 +1,102 @@
+/**
+ * Performs the dials that `Neighbours` decides on, and hands their connections to the node's links.
+ *
+ * These dials cause no `backoff`, warning or doubt: a member that does not answer is normal.
+ */
+import type { Core } from '../../host/core/core.js'
+import type { DialInput } from '../../protocol/dial/actions.js'
+import type { MemberStatus } from '../../host/members/member-list.js'
+import { Neighbours, type MemberDial } from './neighbours.js'
+import { alarmOf, type Alarm } from '../../base/time.js'
+import type { Connection } from '../../transport/connection.js'
+import type { Links } from '../links/links.js'
+import { DialPolicy } from './addresses.js'
+import type { Transports } from '../links/transports.js'
+
+export class MeshDials {
+  readonly #policy = new DialPolicy()
+  readonly #neighbours: Neighbours
+  /** The dials by member, until the hello. Calling the value aborts one. */
+  readonly #running = new Map<string, () => void>()
+  readonly #alarm: Alarm
+  #isClosed = false
+
+  constructor(
+    private readonly core: Core,
+    private readonly links: Links,
+    private readonly transports: Transports,
+    private readonly members: () => readonly MemberStatus[]
+  ) {
+    this.#neighbours = new Neighbours(core.host, links.dial.random, core.time.now())
+    this.#alarm = alarmOf(core.time, () => this.#dialDue(), true)
+  }
+
+  /** Records changed members. */
+  update(members: readonly MemberStatus[]): void {
+    for (const member of members) {
+      if (member.host === this.core.host) continue
+      this.#neighbours.update({ ...member, uris: member.uris.filter((uri) => this.#policy.allows(uri)) }, this.core.time.now())
+    }
+    this.#arm()
+  }
+
+  /** Follows the inputs of the node's `Dial`. */
+  observe(input: DialInput<Connection>): void {
+    const now = this.core.time.now()
+    if (input.type === 'connect' || input.type === 'listening') {
+      this.#policy.allowLike(input.uris, input.type === 'connect' ? 'dial' : 'listen')
+      this.update(this.members())
+    } else if (input.type === 'hello' || input.type === 'ended' || input.type === 'silence') {
+      const { link, link: { member, peer } } = input
+      if (member !== null && (input.type === 'hello' || peer === null)) this.#running.delete(member)
+      // The member has restarted without a list, as after a downgrade. It would end every link.
+      if (input.type === 'hello' && member === input.peer.host && !link.isLasting) this.#neighbours.forget(member)
+      const isParting = input.type === 'ended' && link.message !== null && this.links.open.get(link)?.session.byeCode === 'close'
+      if (isParting && peer !== null) this.#neighbours.part(peer.host, now)
+      this.#neighbours.reviewSoon(now)
+      this.#arm()
+    } else if (input.type === 'close') {
+      this.#isClosed = true
+      for (const abort of this.#running.values()) abort()
+      this.#arm()
+    }
+  }
+
+  #arm(): void {
+    this.#alarm(this.#isClosed ? Infinity : this.#neighbours.deadlineAt)
+  }
+
+  #dialDue(): void {
+    const { links: { dial }, core: { limits, time, replica } } = this
+    const room = Math.min(limits.dialsMax, limits.outboundMax - dial.outboundLinks, dial.room, limits.peersMax - replica.sessions.size)
+    const isBusy = (host: string): boolean => this.#running.has(host) || !dial.needsLink(host)
+    for (const one of this.#neighbours.due(isBusy, room - this.#running.size, time.now())) this.#start(one)
+    this.#arm()
+  }
+
+  #start({ host, uri }: MemberDial): void {
+    const { time, limits } = this.core
+    const controller = new AbortController()
+    const { signal } = controller
+    const fail = (): void => {
+      if (signal.aborted) return
+      cancelTimeout()
+      controller.abort()
+      this.#running.delete(host)
+      this.#neighbours.reviewSoon(time.now())
+      this.#arm()
+    }
+    const cancelTimeout = time.after(limits.dialMs, fail, true)
+    this.#running.set(host, fail)
+    // The policy also applies to the IP addresses of a name.
+    const allowed = (places: readonly string[]): string[] => places.filter((place) => this.#policy.allows(place))
+    this.transports.dial(uri, signal, allowed).then((found) => {
+      if (found === null) return fail()
+      const { connection } = found
+      if (signal.aborted) return connection.destroy()
+      cancelTimeout()
+      this.#running.set(host, () => {})
+      this.links.handle({ type: 'memberDialled', host, uri, connection })
+    }, fail)
+  }
+}

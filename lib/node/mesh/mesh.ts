@@ -1,0 +1,150 @@
+/**
+ * Joins a node with the member list of its core: tells its addresses, decides which peers are
+ * trusted with the list, and starts the dials of the mesh.
+ */
+import type { MemberNode } from '../../host/members/membership.js'
+import type { DialInput } from '../../protocol/dial/actions.js'
+import { misuse } from '../../base/errors.js'
+import type { Session } from '../../protocol/sync/session.js'
+import { urisMax } from '../../base/limits.js'
+import { byBytes } from '../../base/utf8.js'
+import { freshMs } from '../../host/members/entry.js'
+import type { MemberChange, MemberStatus } from '../../host/members/member-list.js'
+import type { Connection } from '../../transport/connection.js'
+import { isToken } from '../../protocol/wire/checks.js'
+import type { Member, MemberUpdate, MeshProblem, NodeMesh } from './members.js'
+import { isLocal, isOwnAddress, isWildcard, scopeOf } from './addresses.js'
+import { MeshDials } from './dials.js'
+import type { MeshContext } from '../options.js'
+import { LinkPort } from '../links/session-extension.js'
+
+export class Mesh implements MemberNode, NodeMesh {
+  readonly #dials: MeshDials | null
+  /** The addresses of this machine from which peers have seen this node. */
+  readonly #seen = new Set<string>()
+  readonly #reported = new Set<MeshProblem>()
+  #cancelAddressCheck: (() => void) | null = null
+
+  constructor(private readonly context: MeshContext) {
+    const { core, membership, links, transports, isActive } = context
+    this.#dials = isActive ? new MeshDials(core, links, transports, () => membership.list.statuses()) : null
+    membership.node = this
+    this.#advertise()
+  }
+
+  members(): Member[] {
+    const all = this.context.membership.list.statuses().map((status) => this.#viewOf(status))
+    return all.filter((one): one is Member => one.state !== 'left').sort((a, b) => byBytes(a.host, b.host))
+  }
+
+  remove(host: string): boolean {
+    const { core, membership, membership: { list } } = this.context
+    const state = host === core.host ? 'there' : list.stateOf(host)
+    if (state === 'there') throw misuse(`"${host}" is running, so it cannot be removed: close it with leave`)
+    if (state === undefined || state === 'left') return false
+    list.remove(host, core.time.now())
+    membership.updateSoon()
+    return true
+  }
+
+  observe(input: DialInput<Connection>): void {
+    const { links, isActive } = this.context
+    if (input.type === 'hello' && isActive) {
+      input.link.isLasting = links.open.get(input.link)?.session.peer?.greeting.features.has('members') === true
+    }
+    if (input.type === 'listening') this.#advertise()
+    if (input.type === 'close') this.#cancelAddressCheck?.()
+    this.#dials?.observe(input)
+  }
+
+  trusts(session: Session): boolean {
+    const isProven = session.handshake !== null || session.options.host !== null
+    const address = this.addressOf(session)
+    const isServer = session.permit?.isServer !== false
+    if (isServer && (isProven || address === null || scopeOf(address) !== 'public')) return true
+    if (isProven) return false
+    const why = !isServer ? 'is connected by WebSocket, and may be a web page' : `has the public address ${address}`
+    this.#report('untrusted', `${session.name} is no member, because it ${why}. Give all hosts a key, or certificates.`)
+    return false
+  }
+
+  addressOf({ extension }: Session): string | null {
+    if (!(extension instanceof LinkPort)) return null
+    const address = this.context.links.open.get(extension.link)?.connection.remoteAddress ?? extension.link.address
+    return address === null ? null : isToken(address) ? address.replace(/^::ffff:(?=.*\.)/, '') : 'unknown'
+  }
+
+  onSeen(address: string): void {
+    const { core, membership, isActive } = this.context
+    if (!isActive || this.#seen.has(address) || !this.#given.some(isWildcard)) return
+    if (this.#seen.size < urisMax && isOwnAddress(address)) {
+      this.#seen.add(address)
+      return this.#advertise()
+    }
+    // Another peer may yet see this node at an address of its own.
+    this.#cancelAddressCheck ??= core.time.after(freshMs, () => {
+      if (membership.list.own.uris.length > 0) return
+      this.#report('address', `peers see it at ${address}, which is not its own address, so no member dials it. Set advertise.`)
+    }, true)
+  }
+
+  onFull(): void {
+    const { membersMax } = this.context.core.limits
+    this.#report('membersMax', `its list is full at ${membersMax} members, and lacks others. Raise the limit membersMax.`)
+  }
+
+  onRemoved(host: string, uris: readonly string[]): void {
+    // A successor may have taken over an address.
+    this.context.links.handle({ type: 'memberLeft', host, uris: uris.filter((uri) => this.#membersAt(uri).length === 0) })
+  }
+
+  isThereAt(uri: string): boolean {
+    return this.#membersAt(uri).some(({ state }) => state === 'there') && !isLocal(uri)
+  }
+
+  onChanges(changes: readonly MemberChange[]): void {
+    const { links } = this.context
+    this.#dials?.update(changes)
+    for (const change of changes) if (change.state !== 'left' || change.wasListed) links.node.emit('member', this.#viewOf(change))
+  }
+
+  onReview(): void {
+    this.context.onReview()
+  }
+
+  /** The addresses that the user gave for this node. */
+  get #given(): readonly string[] {
+    const { advertise, uris } = this.context.links.dial
+    return advertise ?? uris
+  }
+
+  /** Returns the other members that tell an address. */
+  #membersAt(uri: string): MemberStatus[] {
+    const { core, membership: { list } } = this.context
+    return list.statuses().filter(({ host, state, uris }) => state !== 'left' && host !== core.host && uris.includes(uri))
+  }
+
+  /** Tells the addresses of this node. `0.0.0.0` becomes each address at which peers see it. */
+  #advertise(): void {
+    const { core, membership, transports, isActive } = this.context
+    if (!isActive) return
+    const wildcards = this.#given.filter(isWildcard)
+    const seen = [...this.#seen].flatMap((remoteAddress) => transports.reachable(wildcards, { remoteAddress } as Connection))
+    const uris = [...this.#given, ...seen].filter((uri) => !isWildcard(uri))
+    membership.list.advertise([...new Set(uris)].slice(0, urisMax), core.time.now())
+    membership.updateSoon()
+  }
+
+  #viewOf({ host, state, sinceAt, uris }: MemberStatus): MemberUpdate {
+    return { host, state, since: this.context.membership.dateOf(sinceAt), uris: [...uris] }
+  }
+
+  /** Reports each problem once, because strangers can cause some. */
+  #report(problem: MeshProblem, what: string): void {
+    const { core, links: { node }, warn } = this.context
+    if (this.#reported.has(problem)) return
+    this.#reported.add(problem)
+    const message = `The mesh of ${core.host}: ${what}`
+    core.time.soon(() => (node.hasListeners('meshProblem') ? node.emit('meshProblem', problem, message) : warn(message)))
+  }
+}

@@ -1,0 +1,323 @@
+/**
+ * Runs the audit of one session: checks that both hosts hold the same content, and repairs
+ * differences.
+ *
+ * A version vector can be wrong, so the audit compares the content itself. Each ping carries one
+ * checksum of all changes and one of their values (`checksum`, `hear`). If a checksum differs, the
+ * host whose name sorts first starts to compare smaller and smaller subtrees. Finally each host
+ * sends the changes that are missing or different at the other.
+ *
+ * Audit messages are sent only after all changes, so a change in transit does not count as a
+ * difference. A change that an audit resends is a *repair*. It is checked against its cell, not
+ * against a version vector. If the hosts hold the same change with different values, `Conflicts`
+ * picks the value that stays.
+ *
+ * A *place* is the hash that locates a cell in the tree (hash-tree.ts). To *count* a change means
+ * to add its hash to the checksums (checksums.ts).
+ */
+import { depthOf } from '../../base/base64-digits.js'
+import { momentOf } from '../log/expire-time.js'
+import { SeqSet } from '../log/seq-set.js'
+import { byBytes } from '../../base/utf8.js'
+import type { Audit as Message, Ping } from '../wire/message.js'
+import type { ParsedAudit } from '../wire/parse-audit.js'
+import { Conflicts } from '../replica/conflict.js'
+import type { Session } from '../sync/session.js'
+import { Checksums } from './checksums.js'
+import { HashTree, type Item, type RootChecksum } from './hash-tree.js'
+import { nameHash, NameQuestions } from './name-hash.js'
+import { cut, opening, Reply, scanRestMs, type Kept } from './reply.js'
+import { ChecksumComparison } from './checksum-comparison.js'
+
+/** While this many messages are queued, further questions about names get no answer. */
+const messagesMax = 256
+
+export class Audit {
+  /** Number of places that are known to differ at the peer. */
+  open = 0
+  /** Resolves conflicts in the repairs that the peer sends; null while no repair is expected. */
+  repairs: Conflicts | null = null
+  /** The hash tree that is compared; null if the two hosts do not audit each other. */
+  private tree: HashTree | null = null
+  private readonly verdict: ChecksumComparison
+  /** The reply that is being computed (null if there is none), and the time of its next step. */
+  #replying: ReturnType<Reply['compare']> | null = null
+  #scanAt = -Infinity
+  /** State of the last reply, kept while the two hosts differ. */
+  private kept: Kept | null = null
+  private readonly questions: NameQuestions
+  /** Queued messages. Each is built at the time when it is sent. */
+  private readonly messages: ((now: number) => Message)[] = []
+  /**
+   * Whether an extra ping with a checksum is due. That is so after repairs were sent or requested.
+   * It is also so after a ping lacked its checksum because counting was not finished.
+   */
+  #isPingDue = false
+  #resentAt = -Infinity
+  /**
+   * Number of differing places found by the audit that this host started; null if none is running.
+   */
+  #found: number | null = null
+  /** Whether the peer was asked to resend all expiring names. */
+  private asked = false
+
+  constructor(private readonly session: Session, private readonly checksums: Checksums) {
+    this.verdict = new ChecksumComparison(session)
+    this.questions = new NameQuestions(session.replica)
+  }
+
+  /** Handles the features in the peer's hello. Hosts audit only if changes flow both ways. */
+  greet(features: ReadonlySet<string>): void {
+    const { sends, receives } = this.session
+    const common = [...this.checksums.byFeature].filter(([feature]) => features.has(feature))
+    if (sends && receives && common.length > 0) this.tree = new HashTree(common.map(([, checksums]) => checksums))
+  }
+
+  /**
+   * Whether both hosts audit and the peer may read everything. With a read filter the checksums
+   * would always differ, and would reveal hidden changes.
+   */
+  get active(): boolean {
+    return this.tree !== null && !this.session.withholds
+  }
+
+  /** Why the checksums suggest that the peer holds other content; null if they do not. */
+  get doubt(): ChecksumComparison['doubt'] {
+    return this.active && !this.session.peerWithholds ? this.verdict.doubt : null
+  }
+
+  /** The kinds that both hosts audit and of which this host holds names. */
+  get kinds(): string[] {
+    const { tree, checksums, session: { replica: { log } } } = this
+    return [...log.names.groups.keys()].filter((kind) => tree?.checksums.some((one) => one === checksums.of(kind)))
+  }
+
+  /**
+   * Returns the checksum for the ping that is sent at `sentAt`. Returns undefined if some changes
+   * are not sent or not counted yet, or if the journal lacks some of them (`canReveal` is false).
+   */
+  checksum(sentAt: number, canReveal: boolean, now: number): Ping['g'] | undefined {
+    const { session, tree, checksums } = this
+    if (tree === null || !this.active || !session.synced) return undefined
+    const { limits: { graceMs, skewMsMax }, clock } = session.replica
+    const canSend = canReveal && session.sender.drained
+    if (!canSend || !checksums.mark(now)) {
+      this.#isPingDue ||= canSend
+      return void this.verdict.change(now)
+    }
+    const from = Math.ceil(Math.max(0, clock() + graceMs + skewMsMax) / tree.spanMs) * tree.spanMs
+    const root = tree.root(from, checksums.embodiesAll)
+    this.verdict.ping(sentAt, root)
+    return root.bodies === null ? [from, root.text] : [from, root.text, root.bodies]
+  }
+
+  /**
+   * Handles a ping of the peer that echoes this host's ping `echo`. `theirs` is null if the ping
+   * has no checksum.
+   */
+  hear(theirs: RootChecksum | null, echo: number, now: number): void {
+    const { session, session: { replica: { audits, limits, own } }, tree, checksums, verdict: comparison } = this
+    if (tree === null || !this.active || !session.synced) return
+    const sent = comparison.echoed(echo)
+    if (theirs === null) return comparison.miss('unproven', echo, now)
+    const { from } = theirs
+    if (from % tree.spanMs !== 0 || !checksums.count(now)) return
+    const ours = tree.root(from, checksums.embodiesAll)
+    audits.rounds += 1
+    if (comparison.receive(theirs, echo, ours, sent, now)) {
+      this.kept = this.repairs = null
+      return this.differ(0)
+    }
+    const isInitiator = byBytes(own.host, session.peer?.host ?? '') < 0
+    const bodies = isInitiator && session.sender.drained ? comparison.begin(ours, theirs, now) : null
+    if (bodies === null) return
+    audits.audits += 1
+    this.#found = 0
+    this.messages.push((at) => {
+      const compared = new HashTree(tree.checksums, Math.round(at) >>> 0, bodies, checksums.quietMark(at))
+      return opening(compared, from, limits.auditEntriesMax)
+    })
+  }
+
+  /** Handles one audit message. A question is dropped while an earlier one is being answered. */
+  take(message: ParsedAudit, now: number): void {
+    const { session, checksums, tree, verdict: comparison } = this
+    const { found, wanted, serve, asked, held, nodes, lists, spans, salt, from, bodies } = message
+    if (found !== null) {
+      this.differ(found)
+      this.#isPingDue = found > 0
+    }
+    if (wanted.length > 0) this.#expectRepairs()
+    for (const [address, places] of wanted) {
+      resendItems(session, cut(places, 5 - depthOf(address)).flatMap((rest) => this.kept?.listed.get(address + rest) ?? []))
+    }
+    if (serve !== null) this.sendAgain(serve, now)
+    if (asked !== null && this.messages.length < messagesMax) {
+      this.messages.push(() => ({ g: [0, salt], h: nameHash(session.replica, asked.name, asked.kinds) }))
+    }
+    if (held !== null) this.questions.answered(salt, held)
+    if (nodes.length + lists.length === 0 && spans === null) {
+      if (from > 0) this.#end(now)
+    } else if (tree !== null) {
+      const compared = new HashTree(tree.checksums, salt, bodies, checksums.quietMark(now, comparison.receivedAt))
+      this.#replying ??= new Reply(message, compared, session.replica.limits, this.kept).compare(session, checksums)
+    }
+  }
+
+  /** Returns the next message, or null. The sender calls this only after all changes are sent. */
+  next(now: number): Message | null {
+    if (!this.active) return null
+    const waiting = this.messages.shift()?.(now) ?? this.questions.ready.shift()
+    if (waiting !== undefined) return waiting
+    if (!this.checksums.count(now)) return null
+    const step = this.#replying?.next()
+    if (step?.done === true) {
+      this.#replying = null
+      this.kept = step.value.kept
+      return this.send(step.value, now)
+    }
+    if (step !== undefined) this.#scanAt = now + scanRestMs
+    else if (this.#isPingDue) {
+      this.#isPingDue = false
+      this.session.heartbeat.ask(now)
+    }
+    return null
+  }
+
+  /** The time at which `next` should be called again, after it returned null. */
+  get nextAt(): number {
+    const { countAt } = this.checksums
+    if (!this.active) return Infinity
+    if (this.messages.length + this.questions.ready.length > 0) return -Infinity
+    if (this.#replying !== null) return Math.max(countAt, this.#scanAt)
+    return this.#isPingDue ? countAt : Infinity
+  }
+
+  /**
+   * Called when both hosts have sent their first claim. While they were disconnected, one host may
+   * have dropped a name whose expiry the other extended.
+   */
+  begin(): void {
+    if (this.checksums.wasAway(this.session)) this.#askForExpiring()
+  }
+
+  /**
+   * Asks whether the peer holds the same content of a name. `done` receives the answer, or null if
+   * the session ends first.
+   */
+  ask(text: string, kinds: readonly string[], done: (isEqual: boolean | null) => void): void {
+    this.questions.ask(text, kinds, done)
+    this.session.wake()
+  }
+
+  close(): void {
+    this.checksums.leave(this.session)
+    this.tree = null
+    this.questions.close()
+  }
+
+  /** Asks the peer to resend all expiring names, at most once per session. */
+  #askForExpiring(): void {
+    if (!this.active || this.asked) return
+    this.asked = true
+    this.#expectRepairs()
+    this.messages.push(() => ({ g: [0, 0], x: 'ends' }))
+  }
+
+  /** Allows the peer to repeat changes, and treats its next changes as possible repairs. */
+  #expectRepairs(): void {
+    this.session.repeats.allowResend()
+    this.repairs ??= new Conflicts(this.session.replica)
+  }
+
+  /** Records that `count` places differ at the peer. */
+  private differ(count: number): void {
+    const { open, session, session: { replica: { audits, listener } } } = this
+    if (this.#found !== null) this.#found += count
+    if (count > 0) this.#expectRepairs()
+    if (count === open) return
+    this.open = count
+    if (open === 0) {
+      audits.differences += count
+      listener.differ(session, count)
+    }
+    session.review()
+  }
+
+  /**
+   * Ends an audit that this host started. If it found no difference, the differences of earlier
+   * audits count as repaired.
+   */
+  #end(now: number): void {
+    if (this.#found === null) return
+    this.verdict.end(now)
+    if (this.#found === 0) {
+      if (this.open > 0) this.messages.push(() => ({ g: [0, 0], d: 0 }))
+      this.differ(0)
+    }
+    this.#found = null
+  }
+
+  /** Returns the message to send for a reply, and queues the changes that the peer lacks. */
+  private send({ message, items, sendsAll }: Reply, now: number): Message | null {
+    const { session } = this
+    const { n, p, q, d = 0 } = message
+    if (d > 0) this.differ(d)
+    if (sendsAll === 'we') resendAll(session)
+    resendItems(session, items)
+    if (q !== undefined || items.length > 0) this.#expectRepairs()
+    if (n !== undefined || p !== undefined) return message
+    // After a request for repairs (`q`), the peer sends them and then the ping that verifies them.
+    if (this.open > 0 && q === undefined) this.#isPingDue = true
+    const isLast = this.#found !== null
+    this.#end(now)
+    return isLast && q === undefined && d === 0 ? this.next(now) : message
+  }
+
+  /** Handles the peer's request to resend everything, or all expiring names. */
+  private sendAgain(what: 'all' | 'ends', now: number): void {
+    const { session, session: { replica: { limits, log }, sender: { backlog } } } = this
+    this.#expectRepairs()
+    this.#isPingDue = true
+    if (now < this.#resentAt + limits.pingMs) return
+    this.#resentAt = now
+    if (what === 'all') return resendAll(session)
+    // Ask for the peer's expiring names too. After a restart, this host does not know how long the
+    // two were disconnected.
+    this.#askForExpiring()
+    for (const name of log.names) {
+      const isExpiring = momentOf(name.expiry?.expire ?? null) < Infinity
+      if (isExpiring && this.checksums.of(name.kind) !== undefined) backlog.repeatName(name)
+    }
+  }
+}
+
+/**
+ * The part that the option `audit` adds to a host. Sessions and replicas import only its type, so a
+ * bundler can leave it out.
+ */
+export class Audits extends Checksums {
+  /** Creates the audit for a new session. */
+  open(session: Session): Audit {
+    return new Audit(session, this)
+  }
+}
+
+/** Queues the items that an audit found missing at the peer: parts of names, or whole names. */
+function resendItems({ replica: { log }, sender: { backlog } }: Session, items: readonly Item[]): void {
+  for (const { name: { kind, text }, part } of items) {
+    const name = log.names.find(kind, text)
+    if (name === undefined) continue
+    if (part === null) backlog.repeatName(name)
+    else {
+      const changes = name.cells(part)
+      // If the part has no cells, the peer lacks only the name's expiry. Any cell carries that.
+      for (const change of changes.length > 0 ? changes : name.cells().slice(0, 1)) backlog.repeat(change)
+    }
+  }
+}
+
+/** Queues all changes of all authors. */
+function resendAll({ replica: { log }, sender: { backlog } }: Session): void {
+  for (const author of log.everyAuthor()) backlog.ask(author, new SeqSet())
+}

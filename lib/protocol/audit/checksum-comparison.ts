@@ -1,0 +1,141 @@
+/**
+ * Compares the checksums in pings, to decide whether the peer holds the same content and when to
+ * start an audit.
+ *
+ * Equal checksums prove equal content. Different checksums prove nothing while changes are in
+ * transit. So they count only after both hosts were idle for a while and the peer has acknowledged
+ * everything. The result is a *doubt*: `differs`, or `unproven` if the peer sends no checksum at
+ * all. A store under constant writes thus stays `coherent`, unless an audit finds a difference.
+ *
+ * An audit compares the cells' sequence numbers, or their values if the sequence numbers are equal.
+ * Audits that repair nothing are retried with exponential backoff. After three such audits, both
+ * are compared. The reason: a wrong value can make one host drop cells that the other keeps, and
+ * only a repair of that value helps.
+ */
+import { silentPings } from '../../base/limits.js'
+import type { Session } from '../sync/session.js'
+import type { RootChecksum } from './hash-tree.js'
+
+/** Number of sent pings that are remembered, to match the peer's echoes. */
+const pingsMax = 8
+
+/**
+ * Backoff starts when more than `fruitlessMax` audits in a row repaired nothing. The delay starts
+ * at two ping intervals and doubles each time, up to `2 ** doublingsMax` intervals.
+ */
+const fruitlessMax = 2
+const doublingsMax = 4
+
+export class ChecksumComparison {
+  /** Why the peer is in doubt; null if it is not. */
+  doubt: 'differs' | 'unproven' | null = null
+  /** The start of the current period in which nothing changed and no equal checksum arrived. */
+  #unprovenAt = -Infinity
+  /** The timestamp of the last ping that was answered without an equal checksum. */
+  private missedAt = 0
+  /** The last checksum that the peer sent. */
+  private theirs: RootChecksum | null = null
+  /**
+   * Number of changes stored and received at the last check, including kinds without a checksum.
+   */
+  #traffic = 0
+  /** The last pings with a checksum that this host sent. */
+  private readonly pings: { sentAt: number; root: RootChecksum }[] = []
+  /**
+   * The peer has received all local changes made before this time. Later changes may still be in
+   * transit on a slow link.
+   *
+   * Frames arrive in order, and a checksum is sent only after all changes. So the echo of that ping
+   * confirms the changes.
+   */
+  receivedAt = -Infinity
+  /** Earliest start of the next audit, even if the peer has not answered the last one. */
+  #auditAt = -Infinity
+  /** Number of audits in a row that repaired nothing, and both checksums at the last start. */
+  #fruitless = 0
+  #pair = ''
+
+  constructor(private readonly session: Session) {}
+
+  /** Records a ping that is sent with a checksum. */
+  ping(sentAt: number, root: RootChecksum): void {
+    this.pings.push({ sentAt, root })
+    if (this.pings.length > pingsMax) this.pings.shift()
+  }
+
+  /** Clears the doubt: something changed, a change is still unsent, or the checksums are equal. */
+  change(now: number): void {
+    this.#unprovenAt = now
+    this.decide(null)
+  }
+
+  /** Handles the echo of a ping. Returns the last checksum that the peer had received by then. */
+  echoed(echo: number): RootChecksum | undefined {
+    const ping = this.pings.filter(({ sentAt }) => sentAt <= echo).at(-1)
+    this.receivedAt = Math.max(this.receivedAt, ping?.sentAt ?? -Infinity)
+    return ping?.root
+  }
+
+  /**
+   * Handles the checksum in the peer's answer to a ping. Returns whether it equals the current
+   * local checksum, or the one in that ping (`sent`).
+   */
+  receive(theirs: RootChecksum, echo: number, ours: RootChecksum, sent: RootChecksum | undefined, now: number): boolean {
+    const isEqual = areEqual(ours, theirs) || (sent?.from === theirs.from && areEqual(sent, theirs))
+    if (isEqual || this.theirs === null || !areEqual(this.theirs, theirs)) this.change(now)
+    this.theirs = theirs
+    if (isEqual) [this.#auditAt, this.#pair] = [-Infinity, '']
+    else this.miss('differs', echo, now)
+    return isEqual
+  }
+
+  /**
+   * Handles an answer to a ping that has no equal checksum.
+   *
+   * One such answer raises no doubt, because one of the hosts may have been suspended. So the
+   * waiting time also restarts after a long gap between answers. A missing checksum can be harmless
+   * too: the peer omits it while it has changes to send, and they follow its ping.
+   */
+  miss(doubt: 'differs' | 'unproven', echo: number, now: number): void {
+    const { counts, peer, replica: { limits, log } } = this.session
+    // One long frame may have kept the peer busy until now.
+    if (this.#traffic !== log.end + counts.changesIn) this.change(now)
+    this.#traffic = log.end + counts.changesIn
+    if (echo === 0) return
+    const patienceMs = silentPings * limits.pingMs
+    if (echo >= this.missedAt + patienceMs) this.#unprovenAt = Math.max(echo, this.#unprovenAt)
+    this.missedAt = echo
+    if (echo >= this.#unprovenAt + patienceMs && peer?.lag === 0) this.decide(doubt)
+  }
+
+  /** Sets the doubt. If it changed, the session re-evaluates coherence. */
+  private decide(doubt: ChecksumComparison['doubt']): void {
+    if (doubt === this.doubt) return
+    this.doubt = doubt
+    this.session.review()
+  }
+
+  /**
+   * Starts an audit for these two checksums if one is due. Returns whether the audit compares
+   * values, or null if no audit starts.
+   */
+  begin(ours: RootChecksum, theirs: RootChecksum, now: number): boolean | null {
+    if (now < this.#auditAt) return null
+    const pair = ours.text === theirs.text ? `${ours.bodies} ${theirs.bodies}` : `${ours.text} ${theirs.text}`
+    this.#auditAt = now + this.session.replica.limits.timeoutMs
+    this.#fruitless = pair === this.#pair ? this.#fruitless + 1 : 0
+    this.#pair = pair
+    return ours.bodies !== null && theirs.bodies !== null && (ours.text === theirs.text || this.#fruitless > fruitlessMax)
+  }
+
+  /** Ends the audit, and sets the backoff for the next one. */
+  end(now: number): void {
+    const doublings = Math.min(this.#fruitless - fruitlessMax, doublingsMax)
+    this.#auditAt = doublings > 0 ? now + this.session.replica.limits.pingMs * 2 ** doublings : -Infinity
+  }
+}
+
+/** Whether two checksums agree. Values are compared only if both hosts have counted them. */
+function areEqual(one: RootChecksum, other: RootChecksum): boolean {
+  return one.text === other.text && (one.bodies === null || other.bodies === null || one.bodies === other.bodies)
+}

@@ -1,0 +1,350 @@
+/**
+ * Decides which addresses a node dials, and which links stay open. Uses no IO, clock or timer.
+ *
+ * A "link" is one connection to a host. A host is "kept" if the user wants to stay connected to it,
+ * by `connect` or `keep`. The node dials a kept host whenever it has no link.
+ *
+ * `handle(input, now)` is the only entry that changes the state. It returns actions for the caller
+ * to perform. `Dialler` schedules the dials, and one `Pair` for each host chooses among its links.
+ */
+import { isGossipError, type GossipErrorCode } from '../../base/errors.js'
+import type { Limits } from '../../base/limits.js'
+import type { DialAction, DialInput } from './actions.js'
+import { Dialler } from './dialler.js'
+import { InboundLimits } from './inbound-limits.js'
+import { Link, type LinkEnd, type LinkMessage, type PeerIdentity } from './link.js'
+import { Pair } from './pair.js'
+import type { DialAttempt } from './target.js'
+
+export type DialOptions = { host: string; limits: Limits; random: () => number; advertise?: readonly string[] | null | undefined }
+
+/**
+ * The errors that only a broken peer, or one from outside the network, causes. They count towards
+ * `faultsMax`.
+ */
+const faults: ReadonlySet<GossipErrorCode> = new Set(['ERR_FRAME', 'ERR_SIZE', 'ERR_HELLO', 'ERR_KEY', 'ERR_REPEAT'])
+
+export class Dial<Connection = unknown> {
+  readonly host: string
+  readonly limits: Limits
+  readonly random: () => number
+  /** The addresses at which this node listens. */
+  uris: readonly string[] = []
+  /** The addresses that this node tells others instead of `uris`, if the user gave any. */
+  readonly advertise: readonly string[] | null
+  readonly #inbound: InboundLimits
+  /** The hosts reported as `connected`, with their link; null for a kept host that has lost it. */
+  readonly #reported = new Map<string, Link | null>()
+  /** The actions of the current input. */
+  readonly #actions: DialAction<Connection>[] = []
+  #linkCount = 0
+  #isClosed = false
+  // These are `private` instead of `#`, because tests replace them to plant bugs.
+  private readonly pairs = new Map<string, Pair>()
+  private readonly dialler: Dialler
+  private choiceCount = 0
+
+  constructor({ host, limits, random, advertise = null }: DialOptions) {
+    this.advertise = advertise
+    this.host = host
+    this.limits = limits
+    this.random = random
+    this.dialler = new Dialler(this)
+    this.#inbound = new InboundLimits(limits)
+  }
+
+  /** Applies an input. Returns the actions to perform, in order, before the next input. */
+  handle(input: DialInput<Connection>, now: number): DialAction<Connection>[] {
+    this.#apply(input, now)
+    this.dialler.dialDue(now)
+    return this.#actions.splice(0)
+  }
+
+  /** When the next `tick` input is due. */
+  get deadlineAt(): number {
+    let at = this.dialler.deadlineAt
+    for (const pair of this.pairs.values()) at = Math.min(at, pair.deadlineAt)
+    return at
+  }
+
+  /** Whether `outboundMax` hosts and addresses are kept. */
+  get isFull(): boolean {
+    return this.dialler.isFull
+  }
+
+  /** The number of hosts whose link this node has dialled. */
+  get outboundLinks(): number {
+    return [...this.pairs.values()].filter(({ chosen }) => chosen !== null && chosen.uri !== null).length
+  }
+
+  /** The number of further links that fit under `peersMax`. Each kept host has a reserved one. */
+  get room(): number {
+    const meshLinks = [...this.pairs.values()].filter(({ host, chosen }) => chosen?.member != null && !this.keeps(host))
+    return this.limits.peersMax - this.#inbound.size - this.dialler.outboundCount - meshLinks.length
+  }
+
+  keeps(host: string): boolean {
+    return this.dialler.targets.kept(host) !== undefined
+  }
+
+  /** Whether one of these addresses is already kept. */
+  keepsAddress(uris: readonly string[]): boolean {
+    return this.dialler.targets.at(uris) !== undefined
+  }
+
+  /** Whether a host is connected or kept, or was kept until it closed with `leave`. */
+  knows(host: string): boolean {
+    return this.#reported.has(host) || this.dialler.targets.of(host) !== undefined
+  }
+
+  /** Returns the hosts that are connected or kept. */
+  hosts(): string[] {
+    return [...new Set([...this.#reported.keys(), ...this.dialler.targets.keptHosts()])]
+  }
+
+  /** Returns the addresses at which a kept host is dialled. */
+  addresses(host: string): string[] {
+    return this.dialler.targets.kept(host)?.addresses ?? []
+  }
+
+  /** Returns the link that is in use for a host. `Pair` chooses it if there are several. */
+  link(host: string): Link | null {
+    return this.pairs.get(host)?.chosen ?? null
+  }
+
+  /** Whether a host has no link, or only a silent one. */
+  needsLink(host: string): boolean {
+    return this.pairs.get(host)?.needsLink ?? true
+  }
+
+  /**
+   * Returns those of `places` that are worth dialling. `places` are the results of resolving the
+   * attempt's address, for example by DNS.
+   *
+   * Returns none if they all lead to other hosts that are connected. The caller then reports
+   * `dialSkipped`.
+   */
+  placesToTry(attempt: DialAttempt, places: readonly string[]): readonly string[] {
+    return this.dialler.placesToTry(attempt, places)
+  }
+
+  /** For the classes in this folder: adds an action to the result of the running `handle`. */
+  request(action: DialAction<Connection>): void {
+    this.#actions.push(action)
+  }
+
+  /**
+   * For `Pair`: returns the next sequence number for choosing a link.
+   *
+   * All pairs share one counter, because the peer may remember a choice after its pair is gone.
+   */
+  nextChoice(): number {
+    return (this.choiceCount += 1)
+  }
+
+  /** For `Dialler`, after a host stops being kept: reports `disconnected` if it has no link. */
+  reportIfAway(host: string): void {
+    if (this.#reported.get(host) === null) this.#reportDisconnected(host, null)
+  }
+
+  #apply(input: DialInput<Connection>, now: number): void {
+    switch (input.type) {
+      case 'connect': return this.dialler.connect(input.uris, now)
+      case 'keep': return this.#keep(input.host, input.isKept, now)
+      case 'disconnect': return this.#disconnect(input.hostOrUri, now)
+      case 'close': return this.#close()
+      case 'listening': return void (this.uris = input.uris)
+      case 'accepted': return this.#accepted(input.connection, input.address, now)
+      case 'dialled': return this.#dialled(input.attempt, input.connection, input.place)
+      case 'dialFailed': return this.dialler.failed(input.attempt, input.error, now)
+      case 'dialSkipped': return this.dialler.skipped(input.attempt, now)
+      case 'memberDialled': return this.#memberDialled(input)
+      case 'memberLeft': return this.#memberLeft(input.host, input.uris)
+      case 'hello': return this.#hello(input.link, input.peer, now)
+      case 'message': return this.receive(input.link, input.message, now)
+      case 'probeAnswered': return this.#pairOf(input.link)?.probeAnswered(input.link, now)
+      case 'silence': return this.#silence(input.link, input.isSilent, now)
+      case 'ended': return this.#ended(input.link, input.end, now)
+      case 'wake': return this.#wake(now)
+      case 'tick': return this.#tick(now)
+    }
+  }
+
+  #keep(host: string, isKept: boolean, now: number): void {
+    const { targets } = this.dialler
+    const known = targets.of(host)
+    if (isKept) {
+      targets.markBack(known)
+      const target = known ?? targets.add(host, [], now)
+      target.isNamed = true
+      const link = this.link(host)
+      // Start with the dialled address. If the host has sent a link message, `#review` replaces it
+      // with the addresses in that message.
+      if (link !== null) target.advertised = link.uri === null ? [] : [link.uri]
+    } else if (known !== undefined) {
+      this.dialler.abandon(known)
+    }
+    const pair = this.pairs.get(host)
+    pair?.resend()
+    if (pair !== undefined) this.#review(pair, null, now)
+  }
+
+  #disconnect(hostOrUri: string, now: number): void {
+    const targets = this.dialler.targets.matching(hostOrUri)
+    for (const target of targets) this.dialler.abandon(target)
+    for (const host of new Set([hostOrUri, ...targets.map((target) => target.host)])) {
+      const pair = host === null ? undefined : this.pairs.get(host)
+      pair?.close('close')
+      if (pair !== undefined) this.#review(pair, null, now)
+    }
+  }
+
+  #close(): void {
+    this.#isClosed = true
+    this.dialler.close()
+  }
+
+  #accepted(connection: Connection, address: string | null, now: number): void {
+    const limit = this.#isClosed ? 'peersMax' : this.#inbound.exceededBy(address, now)
+    if (limit !== null || this.room <= 0) return this.request({ type: 'refuse', connection, address, limit: limit ?? 'peersMax' })
+    const link = this.createLink(null, address, null)
+    this.#inbound.add(link)
+    this.request({ type: 'open', link, connection })
+  }
+
+  #dialled(attempt: DialAttempt, connection: Connection, place: string | null): void {
+    const link = this.createLink(attempt.uri, null, place)
+    this.request(this.dialler.dialled(attempt, link) ? { type: 'open', link, connection } : { type: 'destroy', connection })
+  }
+
+  #memberDialled({ host, uri, connection }: Extract<DialInput<Connection>, { type: 'memberDialled' }>): void {
+    const link = this.createLink(uri, null, null)
+    link.member = host
+    this.request({ type: 'open', link, connection })
+  }
+
+  /** The host may be kept by name, or by an address at which it has never answered this node. */
+  #memberLeft(host: string, uris: readonly string[]): void {
+    const { targets } = this.dialler
+    for (const target of targets.all) {
+      const isHost = target.host === null ? !target.isSeeker && uris.some((uri) => target.uris.has(uri)) : target.host === host
+      if (isHost && !target.hasLeft) targets.markLeft(target)
+    }
+    this.reportIfAway(host)
+  }
+
+  private createLink(uri: string | null, address: string | null, place: string | null): Link {
+    this.#linkCount += 1
+    return new Link(this.#linkCount, uri, address, place)
+  }
+
+  #hello(link: Link, peer: PeerIdentity, now: number): void {
+    this.#inbound.countHello(link)
+    if ((link.member ?? peer.host) !== peer.host) return this.request({ type: 'close', link, reason: 'unkept' })
+    link.peer = peer
+    this.dialler.hello(link, peer, now)
+    const pair = this.pairs.get(peer.host) ?? new Pair(this, peer.host)
+    this.pairs.set(peer.host, pair)
+    pair.add(link, now)
+    this.#review(pair, null, now)
+  }
+
+  private receive(link: Link, message: LinkMessage, now: number): void {
+    const pair = this.#pairOf(link)
+    if (pair?.links.has(link) !== true) return
+    pair.receive(link, message, now)
+    this.#review(pair, null, now)
+  }
+
+  /**
+   * Records whether frames still arrive on a link. A silent host is dialled again: its link may be
+   * dead, or TCP may wait long before it retransmits.
+   */
+  #silence(link: Link, isSilent: boolean, now: number): void {
+    const pair = this.#pairOf(link)
+    if (pair?.chosen !== link) return
+    pair.isSilent = isSilent
+    if (isSilent) this.dialler.seekSoon(now)
+  }
+
+  #ended(link: Link, end: LinkEnd, now: number): void {
+    const { error } = end
+    this.#inbound.delete(link)
+    if (isGossipError(error) && faults.has(error.code)) this.#inbound.countFault(link.address, now)
+    this.dialler.ended(link, end, now)
+    if (link.peer !== null) this.peerLinkEnded(link, link.peer.host, end, now)
+  }
+
+  /** Handles the end of a link whose hello had arrived. */
+  private peerLinkEnded(link: Link, host: string, { left, error }: LinkEnd, now: number): void {
+    const pair = this.pairs.get(host)
+    const target = this.dialler.targets.kept(host)
+    const wasChosen = pair?.chosen === link
+    target?.lowerBackoff(wasChosen ? now - link.chosenAt : null, this.limits.stableMs, error)
+    const hasLeft = left && (pair?.believesLeave(link) ?? true)
+    pair?.remove(link, now)
+    if (hasLeft && target !== undefined) {
+      this.dialler.targets.markLeft(target)
+      target.postpone(now)
+    }
+    if (wasChosen) this.dialler.seekSoon(now)
+    if (pair !== undefined) this.#review(pair, error, now)
+  }
+
+  /**
+   * Dials soon. Also resets all backoffs, because the network may need a few more seconds, and the
+   * first dials may fail.
+   */
+  #wake(now: number): void {
+    for (const target of this.dialler.targets.all) target.backoff.reset()
+    this.dialler.dialSoon(now)
+  }
+
+  #tick(now: number): void {
+    for (const pair of [...this.pairs.values()]) {
+      pair.tick(now)
+      this.#review(pair, null, now)
+    }
+    this.dialler.abortOverdue(now)
+  }
+
+  #pairOf({ peer }: Link): Pair | undefined {
+    return peer === null ? undefined : this.pairs.get(peer.host)
+  }
+
+  /**
+   * Runs after the links to a host have changed. Reports `connected` or `disconnected`, and closes
+   * the link if neither end keeps the other. Schedules a dial if a kept host has no link left.
+   */
+  #review(pair: Pair, error: Error | null, now: number): void {
+    const { host, chosen } = pair
+    const target = this.dialler.targets.kept(host)
+    if (target !== undefined && chosen?.message != null) target.advertised = chosen.message.uris
+    // The report waits for the first link message, which has the host's addresses.
+    if (chosen !== null && chosen.isKeptByPeer !== null) this.#reportConnected(host, chosen, now)
+    if (chosen?.isKeptByPeer === false && target === undefined && !chosen.isLasting) pair.close('unkept')
+    if (pair.chosen === null && this.#reported.has(host)) {
+      if (target === undefined) this.#reportDisconnected(host, error)
+      else this.#reported.set(host, null)
+    }
+    if (pair.links.size > 0) return
+    this.pairs.delete(host)
+    if (target?.canDial === true && target.dialAt <= now) this.dialler.backOff(target, error, now)
+  }
+
+  #reportConnected(host: string, link: Link, now: number): void {
+    const before = this.#reported.get(host)
+    if (before === link) return
+    this.#reported.set(host, link)
+    this.request({ type: 'connected', host, link, how: before === undefined ? 'new' : before === null ? 'again' : 'moved' })
+    // A host that listens has just dialled this node. It may be a host that this node failed to
+    // dial, because it had not started yet. Its advertised addresses cannot be trusted to show
+    // that, so all addresses that wait for a retry are dialled soon.
+    if (before == null && link.uri === null && (link.message?.uris.length ?? 0) > 0) this.dialler.dialSoon(now)
+  }
+
+  #reportDisconnected(host: string, error: Error | null): void {
+    this.#reported.delete(host)
+    this.request({ type: 'disconnected', host, error })
+  }
+}

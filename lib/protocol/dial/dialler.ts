@@ -1,0 +1,292 @@
+/**
+ * Decides which address to dial when. Failed dials are repeated with backoff.
+ *
+ * A "target" (`target.ts`) is a host or an address that the node should stay connected to. An
+ * address may lead to one host, to this node itself, or to several hosts (a service name in DNS).
+ * That can change between two dials.
+ *
+ * A "place" (`places.ts`) is one result of resolving an address. A "seeker" is an extra target that
+ * dials an address again after a host has answered there, to find more hosts.
+ */
+import { GossipError } from '../../base/errors.js'
+import type { Dial } from './dial.js'
+import type { Link, LinkEnd, PeerIdentity } from './link.js'
+import { Places } from './places.js'
+import type { DialAttempt, Target } from './target.js'
+import { Targets } from './targets.js'
+
+/** After this many dials in a row reached this node, `coherent` stops waiting for the address. */
+const selfDialsMax = 4
+
+/** The delay before a seeker looks for more hosts at an address. */
+const seekMs = 1_000
+
+/**
+ * If an address resolves to one place only, a seeker dials that place this many times. A different
+ * host may answer, which shows that the place is a load balancer.
+ */
+const rechecksMax = 3
+
+/** `dialSoon` leaves at least this time between two dials of one target. */
+const soonIntervalMs = 1_000
+
+export class Dialler {
+  readonly targets: Targets
+  /** The dialled links that wait for a hello. */
+  readonly #handshakes = new Map<Link, Target>()
+  readonly #attempts = new Set<DialAttempt>()
+  readonly #places: Places
+
+  constructor(private readonly dial: Dial) {
+    this.targets = new Targets(dial)
+    this.#places = new Places(dial)
+  }
+
+  /** Whether `outboundMax` targets are kept. */
+  get isFull(): boolean {
+    return this.targets.keptCount >= this.dial.limits.outboundMax
+  }
+
+  /** The number of targets that have an outbound link, or need one. */
+  get outboundCount(): number {
+    return [...this.targets.all].filter(({ host, isSeeker, hasLeft, addresses }) => {
+      const hasInboundLink = host !== null && this.dial.link(host)?.uri === null
+      return !isSeeker && !hasLeft && addresses.length > 0 && !hasInboundLink
+    }).length
+  }
+
+  /** When the next dial is due or times out. */
+  get deadlineAt(): number {
+    let at = Infinity
+    for (const attempt of this.#attempts) at = Math.min(at, attempt.timeoutAt)
+    if (this.#attempts.size >= this.dial.limits.dialsMax) return at
+    for (const target of this.targets.all) if (this.#needsDial(target)) at = Math.min(at, target.dialAt)
+    return at
+  }
+
+  /** Keeps the host that answers at one of these addresses. */
+  connect(uris: readonly string[], now: number): void {
+    const known = this.targets.at(uris)
+    if (known === undefined) {
+      this.targets.add(null, uris, now)
+      return
+    }
+    this.targets.markBack(known)
+    for (const uri of uris) known.uris.add(uri)
+    known.backoff.reset()
+    known.dialAt = now
+  }
+
+  /**
+   * Removes a target at the user's request, and the seekers of its addresses. They would find its
+   * host again.
+   */
+  abandon(target: Target): void {
+    for (const uri of target.uris) {
+      const seeker = this.targets.seeker(uri)
+      if (seeker !== undefined) this.#remove(seeker)
+    }
+    this.#remove(target)
+  }
+
+  /** Removes all targets. */
+  close(): void {
+    for (const target of [...this.targets.all]) this.#remove(target)
+  }
+
+  /** See `Dial.placesToTry`. */
+  placesToTry({ target }: DialAttempt, places: readonly string[]): readonly string[] {
+    target.hadSeveralPlaces = places.length > 1
+    const free = places.filter((place) => {
+      const owner = this.#places.owner(place)
+      if (owner === undefined || owner === target.host) return true
+      // Another host answered here before. Skip the place if that is this node, or is still
+      // connected. But an address from `connect` that has no host yet may lead to a connected host.
+      return owner !== this.dial.host && (!this.#places.isOccupied(place) || (target.host === null && !target.isSeeker))
+    })
+    if (free.length > 0 || target.host !== null) return free
+    // Every place leads to a known host, so dial them again. A seeker does that only for a single
+    // place, and only a few times. That place may be a load balancer, where another host answers
+    // next time.
+    return target.isSeeker && (places.length > 1 || target.backoff.failures >= rechecksMax) ? free : places
+  }
+
+  /** Handles a dial whose address leads only to other hosts. */
+  skipped(attempt: DialAttempt, now: number): void {
+    if (!this.#finish(attempt)) return
+    const { target, uri } = attempt
+    if (target.isSeeker) {
+      target.dialAt = now + this.dial.limits.backoffMsMax
+      return
+    }
+    target.removeAddress(uri)
+    this.#retryOrRemove(target, now)
+  }
+
+  /** Handles a successful dial. Returns false if the dial was aborted before. */
+  dialled(attempt: DialAttempt, link: Link): boolean {
+    if (!this.#finish(attempt)) return false
+    attempt.target.link = link
+    this.#handshakes.set(link, attempt.target)
+    return true
+  }
+
+  failed(attempt: DialAttempt, error: Error | null, now: number): void {
+    if (this.#finish(attempt)) this.backOff(attempt.target, error, now)
+  }
+
+  /**
+   * Handles a peer's hello, which names its host. For a dialled link, records which host answered
+   * at the address, and starts a seeker if more hosts may be there.
+   */
+  hello(link: Link, { host, life }: PeerIdentity, now: number): void {
+    const { uri, place } = link
+    this.targets.markBack(this.targets.of(host))
+    const target = this.#endHandshake(link)
+    if (target === null || uri === null) return
+    const { isSeeker } = target
+    this.targets.resetSelfDials(target, uri)
+    const wasThere = place !== null && this.#places.owner(place) === host
+    if (place !== null) this.#places.record(place, host, life)
+    const isShared = place !== null && this.#places.isShared(place)
+    // A seeker backs off if it found a kept host again, at the same place or through a load
+    // balancer. It also backs off if it found a new host, but `outboundMax` is reached.
+    if (isSeeker && (this.dial.keeps(host) ? wasThere || isShared : this.isFull)) return this.backOff(target, null, now)
+    const mayLeadToMore = place !== null && (place !== uri || isShared)
+    if (target.host !== null && target.host !== host) {
+      if (target.uris.has(uri)) this.targets.giveAddress(host, uri, now)
+      // Another host answered, so the target loses this address. Exception: the address leads to
+      // several hosts, and the target's own host has connected during this dial.
+      if (!mayLeadToMore || this.dial.needsLink(target.host)) target.removeAddress(uri)
+      return this.#retryOrRemove(target, now)
+    }
+    if (target.host === null) this.targets.identify(target, host)
+    if (mayLeadToMore) this.targets.addSeeker(uri, isSeeker ? now : now + seekMs)
+  }
+
+  /** Handles the end of a link. Only a dialled link that ends before its hello matters here. */
+  ended(link: Link, { error, mirrored }: LinkEnd, now: number): void {
+    const target = this.#endHandshake(link)
+    if (target === null) return
+    if (!mirrored) return this.backOff(target, error, now)
+    const { uri, place } = link
+    if (place !== null) this.#places.record(place)
+    // The other places of the address must still be tried. They show whether the host is gone.
+    if (target.host !== null && target.hadSeveralPlaces && place !== null) return this.backOff(target, error, now, selfDialsMax)
+    target.countSelfDial(uri ?? '')
+    if (target.host === null && !target.isSeeker && target.selfDials === selfDialsMax) {
+      this.dial.request({ type: 'forget', hostOrUri: target.name })
+    }
+    // The address is still dialled, because a service name may lead to another host next time.
+    if (target.host !== null && target.foreignAddresses.length > 0) target.dialAt = now
+    else this.backOff(target, error, now, selfDialsMax)
+  }
+
+  /** Shortens the wait of all targets that need a link. */
+  dialSoon(now: number): void {
+    for (const target of this.targets.all) {
+      if (target.isSeeker || !this.#needsDial(target)) continue
+      const soon = now + this.dial.random() * this.dial.limits.backoffMsMin
+      target.dialAt = Math.min(target.dialAt, Math.max(soon, target.dialledAt + soonIntervalMs))
+    }
+  }
+
+  /** Resets the backoff of all seekers, because a lost host may come back behind a service name. */
+  seekSoon(now: number): void {
+    for (const target of this.targets.all) {
+      if (!target.isSeeker) continue
+      target.backoff.reset()
+      target.dialAt = now + seekMs
+    }
+  }
+
+  /**
+   * Delays the next dial of a target. Requests the action `backoff`, unless the target is a seeker.
+   */
+  backOff(target: Target, error: Error | null, now: number, tries = 1): void {
+    const waitMs = target.postpone(now, tries)
+    if (target.isSeeker) return
+    this.dial.request({ type: 'backoff', hostOrUri: target.name, waitMs, failures: target.backoff.failures, error })
+  }
+
+  /** Aborts the dials that have taken `dialMs`. */
+  abortOverdue(now: number): void {
+    for (const attempt of [...this.#attempts]) {
+      if (now < attempt.timeoutAt) continue
+      this.dial.request({ type: 'abortDial', attempt })
+      const message = `${attempt.uri} did not answer within ${this.dial.limits.dialMs} ms (dialMs); nothing was changed.`
+      this.failed(attempt, new GossipError('ERR_TIMEOUT', message), now)
+    }
+  }
+
+  /** Starts the dials that are due, up to `dialsMax` at a time. */
+  dialDue(now: number): void {
+    const { dialsMax, dialMs } = this.dial.limits
+    this.#evictLeft()
+    if (this.#attempts.size >= dialsMax) return
+    const due = [...this.targets.all].filter((target) => target.dialAt <= now && this.#needsDial(target))
+    // The most overdue target goes first. Otherwise dead addresses could fill `dialsMax` forever.
+    for (const target of due.sort((a, b) => a.dialAt - b.dialAt)) {
+      if (this.#attempts.size >= dialsMax) return
+      const uri = target.nextAddress()
+      if (uri === undefined) continue
+      const attempt = { target, uri, timeoutAt: now + dialMs }
+      target.dialledAt = now
+      target.attempt = attempt
+      this.#attempts.add(attempt)
+      this.dial.request({ type: 'dial', attempt })
+    }
+  }
+
+  /**
+   * Removes the oldest targets whose hosts closed with `leave`, while there are more than
+   * `outboundMax` targets.
+   */
+  #evictLeft(): void {
+    const left = [...this.targets.all].filter(({ hasLeft }) => hasLeft)
+    const excess = this.targets.keptCount + left.length - this.dial.limits.outboundMax
+    for (const target of left.slice(0, Math.max(0, excess))) this.#remove(target)
+  }
+
+  /** Ends an attempt. Returns false if it had already ended. */
+  #finish(attempt: DialAttempt): boolean {
+    if (!this.#attempts.delete(attempt)) return false
+    attempt.target.attempt = null
+    return true
+  }
+
+  /** Returns the target that dialled a link, if the link was still waiting for its hello. */
+  #endHandshake(link: Link): Target | null {
+    const target = this.#handshakes.get(link) ?? null
+    this.#handshakes.delete(link)
+    if (target !== null) target.link = null
+    return target
+  }
+
+  #remove(target: Target): void {
+    const { host, attempt, link } = target
+    this.targets.delete(target)
+    if (attempt !== null) {
+      this.#attempts.delete(attempt)
+      this.dial.request({ type: 'abortDial', attempt })
+    }
+    if (link !== null) {
+      this.#handshakes.delete(link)
+      this.dial.request({ type: 'close', link, reason: 'close' })
+    }
+    if (host !== null) this.dial.reportIfAway(host)
+  }
+
+  /**
+   * Runs after another host answered at a target's address. Retries later if the user still wants
+   * the target; otherwise removes it.
+   */
+  #retryOrRemove(target: Target, now: number): void {
+    if (target.isWanted) this.backOff(target, null, now)
+    else this.#remove(target)
+  }
+
+  #needsDial(target: Target): boolean {
+    return target.canDial && (target.host === null || this.dial.needsLink(target.host))
+  }
+}

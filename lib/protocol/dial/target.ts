@@ -1,0 +1,141 @@
+/**
+ * Holds the state of one "target": a host that the node keeps, that is, dials whenever it has no
+ * link. A target has the host's addresses and its backoff.
+ *
+ * `connect(address)` creates a target without a host. The host is filled in when one answers.
+ */
+import { isGossipError } from '../../base/errors.js'
+import type { Backoff } from './backoff.js'
+import type { Link } from './link.js'
+
+/** A dial in progress. */
+export type DialAttempt = { target: Target; uri: string; timeoutAt: number }
+
+/** A link that lasted this long, or that was closed without an error, shows that its host works. */
+const workedMs = 1_000
+
+export class Target {
+  /** The addresses that the user gave. */
+  readonly uris: Set<string>
+  /** The addresses that the host advertised in its link message. */
+  advertised: readonly string[] = []
+  /** Whether the user called `keep(host)`. The target then stays even if it has no address. */
+  isNamed = false
+  /**
+   * Whether this target is a "seeker". A seeker dials an address where a host has already answered,
+   * to find more hosts behind the same DNS name. `coherent` does not wait for a seeker, and its
+   * failures are not reported.
+   */
+  isSeeker = false
+  /** Whether the host closed with `leave`. It is still dialled, but neither kept nor expected. */
+  hasLeft = false
+  /** For each address, how many dials in a row have reached this node itself. */
+  readonly #selfDials = new Map<string, number>()
+  /** When to dial next. */
+  dialAt: number
+  /** When the last dial started. */
+  dialledAt = -Infinity
+  /** Whether the address of the last dial resolved to several places. */
+  hadSeveralPlaces = false
+  attempt: DialAttempt | null = null
+  /** A dialled link that waits for the peer's hello. */
+  link: Link | null = null
+  #addressIndex = -1
+
+  constructor(
+    /** Null until a host has answered. */
+    public host: string | null,
+    uris: Iterable<string>,
+    readonly backoff: Backoff,
+    now: number
+  ) {
+    this.uris = new Set(uris)
+    this.dialAt = now
+  }
+
+  /** The host, or the first address while the host is unknown. */
+  get name(): string {
+    return this.host ?? [...this.uris][0] ?? ''
+  }
+
+  /**
+   * The addresses to dial. If the user gave any, an advertised address is used only if it has the
+   * same scheme as one of the user's.
+   *
+   * Otherwise a failed dial of `tls://` could fall back to unencrypted `tcp://`.
+   */
+  get addresses(): string[] {
+    const uris = [...this.uris]
+    const isAllowed = (uri: string): boolean => uris.some((given) => given.split(':')[0] === uri.split(':')[0])
+    return [...new Set([...uris, ...this.advertised.filter((uri) => uris.length === 0 || isAllowed(uri))])]
+  }
+
+  /** The addresses that did not lead to this node itself. */
+  get foreignAddresses(): string[] {
+    return this.addresses.filter((uri) => !this.#selfDials.has(uri))
+  }
+
+  /** Whether the target has an address, and no dial or handshake in progress. */
+  get canDial(): boolean {
+    return this.attempt === null && this.link === null && this.addresses.length > 0
+  }
+
+  /** Whether the user still keeps this target, by an address or by name. */
+  get isWanted(): boolean {
+    return this.uris.size > 0 || this.isNamed
+  }
+
+  /** How many dials in a row reached this node itself: the minimum over the user's addresses. */
+  get selfDials(): number {
+    return Math.min(...[...this.uris].map((uri) => this.#selfDials.get(uri) ?? 0))
+  }
+
+  countSelfDial(uri: string): void {
+    this.#selfDials.set(uri, (this.#selfDials.get(uri) ?? 0) + 1)
+  }
+
+  resetSelfDials(uri: string): void {
+    this.#selfDials.delete(uri)
+  }
+
+  /**
+   * Lowers the count of failures after a link has ended, if the link showed that the host works.
+   *
+   * A stable link resets the count. A short link caps it at 3 or 4 rounds, which means a wait of a
+   * few seconds. A round is one dial of each address. `heldMs` is how long the link was the one in
+   * use for its host; null if it never was.
+   */
+  lowerBackoff(heldMs: number | null, stableMs: number, error: Error | null): void {
+    let rounds: number
+    if (heldMs !== null && heldMs >= stableMs) rounds = 0
+    else if (heldMs !== null && (heldMs >= workedMs || error === null)) rounds = 3
+    // The peer is connected to another process with this node's name. That may be this node's
+    // previous process, which will end soon.
+    else if (isGossipError(error) && error.code === 'ERR_NAME') rounds = 4
+    else return
+    this.backoff.failures = Math.min(this.backoff.failures, rounds * this.addresses.length)
+  }
+
+  removeAddress(uri: string): void {
+    this.advertised = this.advertised.filter((one) => one !== uri)
+    this.uris.delete(uri)
+  }
+
+  /** Returns the addresses in rotation. For a known host, it prefers `foreignAddresses`. */
+  nextAddress(): string | undefined {
+    const foreign = this.foreignAddresses
+    const addresses = this.host !== null && foreign.length > 0 ? foreign : this.addresses
+    this.#addressIndex += 1
+    return addresses[this.#addressIndex % addresses.length]
+  }
+
+  /**
+   * Delays the next dial and returns the wait. The wait grows once each address has failed `tries`
+   * times.
+   */
+  postpone(now: number, tries = 1): number {
+    const waitMs = this.backoff.next(Math.max(1, this.addresses.length * tries))
+    this.dialAt = now + waitMs
+    return waitMs
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * Asks peers for events that this host lacks and that another peer has dropped.
+ *
+ * A request and a ping are sent in one frame, so the peer receives both or neither. The peer's
+ * answer to the ping (its *echo*) shows that it has processed the request. Its next *claim*, the
+ * report that it has sent all it holds, then completes the request, even if no events came. The end
+ * of the session also completes it.
+ */
+import type { Author } from '../log/author.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Frame } from '../wire/message.js'
+import type { Session } from '../sync/session.js'
+
+/** A request for an author's changes between two sequence numbers, both excluded. */
+type GapRequest = {
+  author: Author
+  after: Seq
+  before: Seq
+  done: () => void
+  /** The timestamp of the ping that was sent with the request; `Infinity` until then. */
+  sentAt: number
+}
+
+/** Maximum number of authors in one frame of requests. */
+const requestsMax = 256
+
+/**
+ * Asks these peers for an author's changes between two sequence numbers, both excluded. Returns the
+ * number of peers asked; `done` is called once for each. A peer that has not sent its hello yet is
+ * asked after the hello.
+ */
+export function askPeers(sessions: readonly Session[], author: Author, after: Seq, before: Seq, done: () => void): number {
+  const asked = sessions.filter(({ receives }) => receives)
+  for (const session of asked) {
+    session.gapRequests ??= new GapRequests(session)
+    session.gapRequests.ask(author, after, before, done)
+    session.wake()
+  }
+  return asked.length
+}
+
+/** The open requests of one session. */
+export class GapRequests {
+  private open: GapRequest[] = []
+  /**
+   * When the last two frames of requests were sent. Two are allowed per `askMs`, because filling
+   * one gap often reveals the next one.
+   */
+  #askedAt: [number, number] = [-Infinity, -Infinity]
+
+  constructor(private readonly session: Session) {}
+
+  /** Adds a request. `done` is called when the peer has answered, or is gone. */
+  ask(author: Author, after: Seq, before: Seq, done: () => void): void {
+    this.open.push({ author, after, before, done, sentAt: Infinity })
+  }
+
+  /** The earliest time at which `next` returns a frame; `Infinity` if no request waits. */
+  get nextAt(): number {
+    return this.due().length > 0 ? this.#askedAt[0] + this.session.replica.limits.askMs : Infinity
+  }
+
+  /**
+   * Returns a frame with the requests that are due, or null. Its ping echoes nothing, so the peer
+   * answers immediately.
+   */
+  next(now: number): Frame | null {
+    const { heartbeat, repeats, serving, sender: { ackSender } } = this.session
+    if (!serving || now < this.nextAt) return null
+    this.#askedAt = [this.#askedAt[1], now]
+    const due = this.due()
+    repeats.allowResend()
+    const ask = ackSender.askAbove(due.map(({ author, after, before }) => {
+      return { author, have: after, ranges: [[before, Math.max(before, author.held.seen)]] }
+    }))
+    const ping = heartbeat.ping(now, true)
+    for (const request of due) request.sentAt = ping.t[0]
+    return [ask, ping]
+  }
+
+  /** Returns the next request for each author that has no unanswered request. */
+  private due(): GapRequest[] {
+    const first = new Map<Author, GapRequest>()
+    for (const request of this.open) if (!first.has(request.author)) first.set(request.author, request)
+    return [...first.values()].filter(({ sentAt }) => sentAt === Infinity).slice(0, requestsMax)
+  }
+
+  /**
+   * Completes the requests that were sent up to the ping `echoedTo`. Call it when the peer reports
+   * that it has sent everything.
+   */
+  answered(echoedTo: number): void {
+    const completed = this.open.filter(({ sentAt }) => sentAt <= echoedTo)
+    this.open = this.open.filter(({ sentAt }) => sentAt > echoedTo)
+    for (const { done } of completed) done()
+  }
+
+  /** Call when the session ends. */
+  end(): void {
+    this.answered(Infinity)
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Passes a topic's events to its readers, which are the subscribers at this host. A reader receives
+ * the events that are delivered after it was added. With `replay` it also receives earlier ones.
+ */
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Topic } from './topic.js'
+
+/**
+ * Events that a reader will not receive, because other hosts dropped them before they arrived here.
+ */
+export type Gap = {
+  /** The host that emitted the events. `author` is that host in one of its lives: `host~life`. */
+  host: string
+  author: string
+  /**
+   * The numbers of the first and last missing event. An author numbers its events 1, 2, 3… in each
+   * topic.
+   */
+  from: number
+  to: number
+}
+
+/** Receives the events of a topic. These methods must not throw. */
+export interface TopicReader {
+  hear(event: Change): void
+  gap(gap: Gap): void
+  /** Called for each held event that was delivered before this process started. */
+  recall?(event: Change): void
+  /** Called when this host began a new life, and wrote its `event` again as the change `now`. */
+  move?(event: Change, now: Change): void
+  /**
+   * Called when an event is dropped. `isLost` is true if a peer that is away, silent or stalled
+   * lacks it. It is also true if no peer is known and the event was never sent.
+   */
+  drop(event: Change, isLost: boolean): void
+}
+
+export type DeliveryOptions = {
+  /** Whether to deliver held events that were emitted before the reader started. */
+  replay: boolean
+  /** Whether this host's own events are delivered. */
+  echo: boolean
+}
+
+export class Readers {
+  /**
+   * The settings of each reader. A reader receives only events that entered the log after the
+   * position `after`. With `echo` it also receives this host's events.
+   */
+  private readonly places = new Map<TopicReader, { echo: boolean; after: number }>()
+
+  constructor(private readonly topic: Topic) {}
+
+  get size(): number {
+    return this.places.size
+  }
+
+  [Symbol.iterator](): IterableIterator<TopicReader> {
+    return this.places.keys()
+  }
+
+  /**
+   * Adds a reader. If it resumes from an earlier process (`isResuming`), `recall` is called for the
+   * events that were delivered then.
+   *
+   * A reader that joins other readers receives the events that arrive from now on. With `replay` it
+   * also receives those that are still held. Events that still await delivery go to all readers.
+   */
+  add(reader: TopicReader, { replay, echo }: DeliveryOptions, isResuming: boolean, awaits: (event: Change) => boolean): void {
+    const { places, topic, topic: { replica: { own, log: { end }, soon } } } = this
+    const place = { echo, after: places.size === 0 || isResuming ? 0 : end }
+    places.set(reader, place)
+    if (isResuming) {
+      topic.after(topic.from, (event) => {
+        const { author, part } = event
+        if (author === own ? echo : Number(part) <= (topic.progress.get(author.id)?.number ?? 0)) reader.recall?.(event)
+      })
+    }
+    if (!replay || place.after === 0) return
+    soon(() => {
+      const events: Change[] = []
+      topic.after(0, (event) => { if (event.author !== own && event.arrival <= end && !awaits(event)) events.push(event) })
+      events.sort((a, b) => Number(a.part) - Number(b.part))
+      this.#replay(reader, events)
+      place.after = 0
+    })
+  }
+
+  remove(reader: TopicReader): void {
+    this.places.delete(reader)
+  }
+
+  /** Delivers the next event to the readers. */
+  hear(event: Change): void {
+    const isOwn = event.author === this.topic.replica.own
+    for (const [reader, { echo, after }] of this.places) if (event.arrival > after && (echo || !isOwn)) reader.hear(event)
+  }
+
+  /** Delivers sorted events to one reader, and reports the gaps between them. */
+  #replay(reader: TopicReader, events: readonly Change[]): void {
+    const lastNumbers = new Map<Author, number>()
+    for (const event of events) {
+      if (!this.places.has(reader)) return
+      const { author } = event
+      const [from, number] = [(lastNumbers.get(author) ?? 0) + 1, Number(event.part)]
+      if (number > from) reader.gap({ host: author.host, author: author.id, from, to: number - 1 })
+      reader.hear(event)
+      lastNumbers.set(author, number)
+    }
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Implements counters: each author counts up and down in its own cell, and the value is the sum of
+ * all cells (a PN-counter, Shapiro et al. 2011).
+ *
+ * The body is `[plus, minus]`, the running totals of its author. Most counters only go up. Their
+ * body is stored and sent as a plain number, which halves the time to write and read it.
+ */
+import type { Json } from '../../base/json.js'
+import type { Kind } from './kind.js'
+import type { Numbers } from './numbers.js'
+
+/** The totals of one author. */
+export class Tally<N> {
+  constructor(
+    readonly plus: N,
+    readonly minus: N
+  ) {}
+}
+
+export class CounterKind<N> implements Kind {
+  readonly kind: string
+  readonly empty: unknown
+
+  constructor(readonly numbers: Numbers<N>) {
+    this.kind = numbers.name === '' ? 'counter' : `counter:${numbers.name}`
+    this.empty = numbers.zero
+  }
+
+  decode(body: unknown, part: string): unknown {
+    if (part !== '') return undefined
+    if (!Array.isArray(body)) return this.decodeNumber(body)
+    if (body.length !== 2) return undefined
+    const plus = this.decodeNumber(body[0])
+    const minus = this.decodeNumber(body[1])
+    return plus === undefined || minus === undefined ? undefined : this.keep(plus, minus)
+  }
+
+  encode(kept: unknown): Json {
+    return [this.numbers.encode(this.plusOf(kept)), this.numbers.encode(this.minusOf(kept))]
+  }
+
+  encodeCompact(kept: unknown): Json {
+    return kept instanceof Tally ? this.encode(kept) : this.numbers.encode(kept as N)
+  }
+
+  bytes(kept: unknown): number {
+    return typeof kept === 'number' ? 28 : JSON.stringify(this.encode(kept)).length
+  }
+
+  /**
+   * Safe integers weigh 0, because the fixed weight of a cell already covers two of them. So
+   * counting up and down never needs more quota. Two numbers of another type weigh at least 48
+   * bytes.
+   */
+  weight(kept: unknown): number {
+    if (typeof this.numbers.zero === 'number') return 0
+    return 48 + this.#weightOf(this.plusOf(kept)) + this.#weightOf(this.minusOf(kept))
+  }
+
+  /** The stored form of one author's totals. */
+  keep(plus: N, minus: N): unknown {
+    return this.numbers.compare(minus, this.numbers.zero) === 0 ? plus : new Tally(plus, minus)
+  }
+
+  /** The total that a stored body has added. */
+  plusOf(kept: unknown): N {
+    return kept instanceof Tally ? (kept as Tally<N>).plus : (kept as N)
+  }
+
+  /** The total that a stored body has subtracted. */
+  minusOf(kept: unknown): N {
+    return kept instanceof Tally ? (kept as Tally<N>).minus : this.numbers.zero
+  }
+
+  reissue(kept: unknown, was: unknown): unknown {
+    const { numbers } = this
+    const before = was ?? numbers.zero
+    return this.keep(
+      numbers.subtract(this.plusOf(kept), this.plusOf(before)),
+      numbers.subtract(this.minusOf(kept), this.minusOf(before))
+    )
+  }
+
+  /** One author's contribution to the value: `plus - minus`. */
+  differenceOf(kept: unknown): N {
+    return kept instanceof Tally ? this.numbers.subtract((kept as Tally<N>).plus, (kept as Tally<N>).minus) : (kept as N)
+  }
+
+  sum(differences: Iterable<N>): N {
+    const { numbers } = this
+    return numbers.sum?.(differences) ?? [...differences].reduce((a, b) => numbers.add(a, b), numbers.zero)
+  }
+
+  /** Whether `n` is a valid amount for an increment or decrement. */
+  accepts(n: unknown): n is N {
+    return this.numbers.accepts?.(n) === true
+  }
+
+  /** Whether a total can be encoded, and peers will accept it. */
+  fits(n: N): boolean {
+    return this.numbers.fits?.(n) === true
+  }
+
+  #weightOf(n: N): number {
+    if (typeof n === 'bigint') return BigInt.asUintN(64, n) === n ? 0 : n.toString(16).length >> 1
+    return 2 * JSON.stringify(this.numbers.encode(n)).length
+  }
+
+  /** Decodes a number from untrusted input; returns undefined if it is not valid. */
+  protected decodeNumber(json: unknown): N | undefined {
+    return this.numbers.decode(json)
+  }
+}

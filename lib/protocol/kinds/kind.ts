@@ -1,0 +1,90 @@
+/**
+ * Defines the interface of a kind, which is a replicated data type: counter, register, set… A kind
+ * validates, decodes and encodes the body of a change, that is, the written data.
+ *
+ * A body has a wire form (JSON) and a stored form, which parameters call `kept`. A kind is pure.
+ * Storing, ordering and replicating changes works the same for all kinds.
+ *
+ * To add a kind:
+ * 1. Implement `Kind` in a new file of this folder.
+ * 2. Add a `StoreKind` with its handle, like handles/distinct.ts, and export it from index.ts there.
+ * 3. Describe it in docs/protocol.md and docs/kinds.md, and add a golden transcript.
+ * 4. Add it to test/protocol/kinds/laws.test.ts.
+ *
+ * Users must pass a new kind in `kinds`. A built-in kind would change every hello and transcript.
+ */
+
+import type { Json } from '../../base/json.js'
+import type { Change } from '../log/change.js'
+import { momentOf } from '../log/expire-time.js'
+import type { Expire } from '../log/expire-time.js'
+
+export interface Kind {
+  /** The kind's name on the wire. */
+  readonly kind: string
+  /**
+   * Whether changes may be dropped before their name expires, as events are. A version vector may
+   * then cover changes that are not held.
+   */
+  readonly fleeting?: true
+  /**
+   * How long a name is kept after it expires, as a multiple of `graceMs`, because a later expiry
+   * may still arrive. Default 2; 0 if the kind never extends an expiry.
+   */
+  readonly graces?: number
+  /** A stored body without a value. An author writes it when it only extends a name's expiry. */
+  readonly empty: unknown
+  /**
+   * Converts a body from wire form to stored form; returns undefined if the body or the part is not
+   * valid for this kind.
+   */
+  decode(body: unknown, part: string): unknown
+  /**
+   * Converts a stored body to wire form, which is also the form that is shown, journaled and
+   * compared.
+   */
+  encode(kept: unknown, part: string): Json
+  /** A shorter wire form for sending, which `decode` must accept too. Default: `encode`. */
+  encodeCompact?(kept: unknown): Json
+  /** The hash of the wire form, if it can be computed without encoding; otherwise undefined. */
+  hash?(kept: unknown, part: string): number | undefined
+  /** An upper bound for the size of a body as JSON, in bytes. */
+  bytes(kept: unknown): number
+  /**
+   * The approximate memory of a stored body in bytes, without its cell. It is not called for a
+   * number, which needs no extra memory.
+   */
+  weight(kept: unknown): number
+  /** The milliseconds until a body's stamp can be accepted; 0 if it can be accepted now. */
+  aheadMs?(kept: unknown, now: number): number
+  /** Called after a body was stored, whether it is local or from a peer. */
+  witness?(kept: unknown): void
+  /** Whether a new cell would exceed the limit of a name that has `size` cells. */
+  exceedsLimit?(size: number, part: string, kept: unknown): boolean
+  /** Whether a body only removes data, so that other cells can be dropped. */
+  removes?(kept: unknown): boolean
+  /**
+   * The ids of the authors that a body refers to. They are not forgotten while the body is held.
+   */
+  mentions?(kept: unknown): Iterable<string>
+  /**
+   * The body for redoing a write under a new author. A host that finds its journal outdated undoes
+   * its latest writes, and redoes them in a new life (see author-recovery.ts).
+   *
+   * `kept` is the body that was written, and `was` is the body that the undo restores. The result
+   * must contain only their difference: a counter that went from 5 to 7 returns 2. `seq` is the seq
+   * of the new change. The old author `before.author` keeps its changes up to the seq
+   * `before.upto`. Default: `kept`.
+   */
+  reissue?(kept: unknown, was: unknown, seq: number, before: { author: string; upto: number }): unknown
+  /**
+   * The changes to drop after `change` is stored, because other changes contain all their
+   * information. The result may include `change` itself.
+   */
+  superseded?(change: Change): Change[]
+}
+
+/** Whether a change of a `fleeting` kind, such as an event, lacks the expiry time that it needs. */
+export function isEndless(kind: Kind, expire: Expire): boolean {
+  return kind.fleeting === true && momentOf(expire) === Infinity
+}

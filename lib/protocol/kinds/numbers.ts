@@ -1,0 +1,88 @@
+/**
+ * Defines the number types of counters. The default is safe integers; `bigint.ts` has another type.
+ *
+ * Numbers arrive as JSON from untrusted peers. So `decode` accepts only JSON that `encode` can
+ * produce from a non-negative number.
+ */
+import type { Json } from '../../base/json.js'
+import { isCount } from '../../base/limits.js'
+
+/**
+ * A number type for counters. The functions must be pure, and the same at every host. Pass custom
+ * types to `createStore({ numbers })`.
+ */
+export interface Numbers<N> {
+  /**
+   * Becomes part of the kind, `counter:name`. So counters with different number types are different
+   * counters.
+   */
+  readonly name: string
+  readonly zero: N
+  add(a: N, b: N): N
+  subtract(a: N, b: N): N
+  /** Negative if `a < b`, zero if they are equal, positive if `a > b`. */
+  compare(a: N, b: N): number
+  /** Encodes a non-negative number as JSON. */
+  encode(n: N): Json
+  /** Decodes untrusted JSON; returns undefined if `encode` cannot have produced it. */
+  decode(json: unknown): N | undefined
+  /** The amount that `increment()` adds. If it is missing, the caller must pass an amount. */
+  readonly one?: N
+  /**
+   * Whether a value is a valid argument of `increment`. Default: whether the value survives a round
+   * trip through `encode` and `decode`.
+   */
+  accepts?(n: unknown): n is N
+  /**
+   * Whether a non-negative total can be represented. Default: whether `decode` accepts the result
+   * of `encode`.
+   */
+  fits?(n: N): boolean
+  /** Sums the contributions of all authors. Default: repeated `add`. */
+  sum?(differences: Iterable<N>): N
+  /** Describes the valid amounts in error messages, after the word "use". */
+  readonly hint?: string
+  /** Describes the range in the error message for a total that does not fit. */
+  readonly range?: string
+  /** Advice that is appended to the error message for a total that does not fit. */
+  readonly remedy?: string
+}
+
+/** A number type that has all optional members, as the built-in types do. */
+export type Whole<N> = Required<Numbers<N>>
+
+/** Integers within ±(2⁵³ − 1), the default number type. */
+export const integer: Whole<number> = {
+  name: '',
+  zero: 0,
+  one: 1,
+  hint: 'whole numbers within ±(2^53 - 1)',
+  range: 'the safe integers',
+  remedy: ' Use store.counter(name, bigint).',
+  add: (a, b) => a + b,
+  subtract: (a, b) => a - b,
+  compare: (a, b) => a - b,
+  accepts: (n): n is number => Number.isSafeInteger(n),
+  fits: (n) => Number.isSafeInteger(n),
+  encode: (n) => n,
+  decode: (json) => (isCount(json) ? json + 0 : undefined),
+  sum: sumSafely
+}
+
+/**
+ * Adds safe integers exactly. A partial sum that leaves the safe range is carried in a bigint, and
+ * the result is rounded only once.
+ */
+function sumSafely(differences: Iterable<number>): number {
+  let sum = 0
+  let carried = 0n
+  for (const difference of differences) {
+    const next = sum + difference
+    if (Number.isSafeInteger(next)) sum = next
+    else {
+      carried += BigInt(sum)
+      sum = difference
+    }
+  }
+  return carried === 0n ? sum : Number(carried + BigInt(sum))
+}

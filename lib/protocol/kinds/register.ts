@@ -1,0 +1,99 @@
+/**
+ * Implements registers: the latest write wins, ordered by hybrid logical clocks (a last-writer-wins
+ * register, Shapiro et al. 2011).
+ *
+ * The body is `[stamp, value]`, or `[stamp]` if the value was cleared. The value is stored as JSON
+ * text, so that callers cannot modify it.
+ */
+import { textOf } from '../../base/json.js'
+import type { Json } from '../../base/json.js'
+import { isCount, type Limits } from '../../base/limits.js'
+import type { Author } from '../log/author.js'
+import { byBytes, bytesOf } from '../../base/utf8.js'
+import type { Change } from '../log/change.js'
+import type { Name } from '../log/names.js'
+import { StampClock, stampMax } from './hybrid-clock.js'
+import type { Stamp } from './hybrid-clock.js'
+import type { Kind } from './kind.js'
+
+/** The last write of one author. */
+export class Written {
+  constructor(
+    readonly stamp: Stamp,
+    /** The value as JSON text; null if it was cleared. */
+    readonly text: string | null
+  ) {}
+}
+
+export class RegisterKind implements Kind {
+  readonly kind = 'register'
+  readonly empty = new Written(0, null)
+
+  constructor(
+    readonly stamps: StampClock,
+    private readonly limits: { bodyBytesMax: number; depthMax: number }
+  ) {}
+
+  decode(body: unknown, part: string): unknown {
+    if (part !== '' || !Array.isArray(body) || body.length < 1 || body.length > 2) return undefined
+    const [stamp, value] = body as unknown[]
+    if (!isCount(stamp)) return undefined
+    const text = body.length === 1 ? null : this.textOf(value)
+    return text === undefined ? undefined : new Written(stamp + 0, text)
+  }
+
+  encode(kept: unknown): Json {
+    const { stamp, text } = kept as Written
+    return text === null ? [stamp] : [stamp, JSON.parse(text) as Json]
+  }
+
+  bytes(kept: unknown): number {
+    return 19 + bytesOf((kept as Written).text ?? '')
+  }
+
+  weight(kept: unknown): number {
+    return 64 + 2 * ((kept as Written).text?.length ?? 0)
+  }
+
+  aheadMs(kept: unknown, now: number): number {
+    return this.stamps.aheadMs((kept as Written).stamp, now)
+  }
+
+  witness(kept: unknown): void {
+    this.stamps.witness((kept as Written).stamp)
+  }
+
+  /** The JSON text of a value; undefined if the value is not JSON or is too large. */
+  textOf(value: unknown): string | undefined {
+    return textOf(value, this.limits.bodyBytesMax, this.limits.depthMax)
+  }
+
+  /** The current value as JSON text; null if it was never set, or was cleared. */
+  latest(name: Name | undefined): string | null {
+    let last: Change | undefined
+    for (const change of name?.cells() ?? []) if (last === undefined || isLater(change, last)) last = change
+    return (last?.body as Written | undefined)?.text ?? null
+  }
+
+  /**
+   * A stamp for the next write of `own`, later than the stamps of all other authors of the name.
+   * The old stamp of `own` is ignored, because the write replaces it.
+   */
+  issue(name: Name | undefined, own: Author, now: number): Stamp {
+    let above = 0
+    for (const { author, body } of name?.cells() ?? []) if (author !== own) above = Math.max(above, (body as Written).stamp)
+    return Math.min(this.stamps.issue(now, above), stampMax)
+  }
+}
+
+/** Creates the register kind for a host. */
+export const registers = {
+  kind: 'register',
+  create: (bounds: Limits): RegisterKind => new RegisterKind(new StampClock(bounds), bounds)
+}
+
+/** Compares by stamp. The author's id breaks ties, so that all hosts choose the same write. */
+function isLater(a: Change, b: Change): boolean {
+  const ahead = (a.body as Written).stamp - (b.body as Written).stamp
+  return (ahead || byBytes(a.author.id, b.author.id)) > 0
+}

@@ -1,0 +1,346 @@
+/**
+ * Implements sets of strings, in which an add survives a concurrent remove (an observed-remove set,
+ * Shapiro et al. 2011). A clear needs no tombstones for its elements (after Bieniusa et al. 2012).
+ *
+ * An add is identified by its author and seq. It is live if no cell removes it. An element is in
+ * the set if it has a live add.
+ *
+ * Each author has one cell for an element `e`, at part `=e`, with the body `[added, removed]`.
+ * `added` is the seq of the author's add, or 0 if the author has removed that add. `removed` maps
+ * other authors to seqs: `[0, { "b~1": 7 }]` removes the adds of `e` by `b~1` up to seq 7.
+ *
+ * The empty part is for `clear()`, with the body `[0, have, seen]`. `have` is like `removed`, but
+ * applies to all elements. For each author, it is the seq up to which the clearing host held all
+ * changes. `seen` lists the seqs of later adds that this host held too, and also removes.
+ */
+import { isObject } from '../../base/json.js'
+import type { Json } from '../../base/json.js'
+import { isCount, isWhole, spareFor, type Limits } from '../../base/limits.js'
+import { readAuthor } from '../log/author.js'
+import { isSame, type Change } from '../log/change.js'
+import { latest } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Name } from '../log/names.js'
+import { byBytes, bytesOf } from '../../base/utf8.js'
+import { hashOf, hashOfNumber, hashOfPair } from './content-hash.js'
+import type { Kind } from './kind.js'
+
+/** An inclusive upper seq for each author id. */
+export type Upto = ReadonlyMap<string, Seq>
+
+/** The stored body of a cell that removes adds. A cell that only adds is stored as a plain seq. */
+export class Removal {
+  constructor(
+    readonly added: Seq,
+    readonly removed: Upto,
+    /** Only for a clear: by author, the seqs of single removed adds above the seq in `removed`. */
+    readonly seen: ReadonlyMap<string, readonly Seq[]>
+  ) {}
+}
+
+const nothing = new Map<string, never>()
+
+/** The hash of an empty `removed`. */
+const hashOfNone = /* @__PURE__ */ hashOf({})
+
+/** The part that holds a clear. */
+export const clearPart = ''
+
+export function partOf(element: string): string {
+  return `=${element}`
+}
+
+export class SetKind implements Kind {
+  readonly kind = 'set'
+  readonly empty = 0
+
+  constructor(private readonly limits: { removedBytesMax: number; elementsMax: number }) {}
+
+  decode(body: unknown, part: string): unknown {
+    if (!Array.isArray(body)) return undefined
+    const [added, removed, seen] = body as unknown[]
+    const isClear = part === clearPart
+    if (!isClear && !part.startsWith('=')) return undefined
+    if (body.length !== (isClear ? 3 : 2) || !isCount(added) || (isClear && added !== 0)) return undefined
+    const upto = readEntries(removed, (seq) => (isWhole(seq) ? seq : null))
+    const above = isClear ? readEntries(seen, readRising) : nothing
+    if (upto === null || above === null) return undefined
+    const kept = keep(added, upto, above)
+    return this.fits(kept) ? kept : undefined
+  }
+
+  encode(kept: unknown, part: string): Json {
+    const body = [addedOf(kept), Object.fromEntries(removedOf(kept))]
+    return part === clearPart ? [...body, Object.fromEntries(seenOf(kept))] : body
+  }
+
+  /** A fast path for the most common cell, which only adds. */
+  hash(kept: unknown, part: string): number | undefined {
+    return typeof kept === 'number' && part !== clearPart ? hashOfPair(hashOfNumber(kept), hashOfNone) : undefined
+  }
+
+  bytes(kept: unknown): number {
+    return typeof kept === 'number' ? 26 : bytesOf(JSON.stringify(this.encode(kept, clearPart)))
+  }
+
+  weight(kept: unknown): number {
+    if (!(kept instanceof Removal)) return 0
+    let bytes = 250
+    for (const id of kept.removed.keys()) bytes += 64 + 2 * id.length
+    for (const [id, seqs] of kept.seen) bytes += 128 + 2 * id.length + 16 * seqs.length
+    return bytes
+  }
+
+  fits(kept: unknown): boolean {
+    return typeof kept === 'number' || this.bytes(kept) <= this.limits.removedBytesMax
+  }
+
+  /** Whether a body only removes. Such a body frees space, so a full store accepts it. */
+  removes(kept: unknown): boolean {
+    return addedOf(kept) === 0
+  }
+
+  /**
+   * A redone add gets the new seq. Undoing the write restores `was`, which may have an add of the
+   * old author. If the write had replaced that add, the new body removes it explicitly.
+   */
+  reissue(kept: unknown, was: unknown, seq: Seq, { author, upto }: { author: string; upto: Seq }): unknown {
+    const removed = new Map(removedOf(kept))
+    removed.set(author, Math.min(upto, Math.max(removed.get(author) ?? 0, addedOf(kept) === addedOf(was) ? 0 : addedOf(was))))
+    if (removed.get(author) === 0) removed.delete(author)
+    const seen = new Map([...seenOf(kept)].map(([id, seqs]): [string, readonly Seq[]] => {
+      return [id, id === author ? seqs.filter((one) => one <= upto) : seqs]
+    }))
+    if (seen.get(author)?.length === 0) seen.delete(author)
+    return keep(addedOf(kept) > upto ? seq : 0, removed, seen)
+  }
+
+  /**
+   * The authors whose adds a body removes. This host must remember their held seqs, because a later
+   * clear is built from them (see `clearOf`).
+   */
+  mentions(kept: unknown): Iterable<string> {
+    return removedOf(kept).keys()
+  }
+
+  /**
+   * A remove may exceed the limit by an eighth, because it frees space in a full set. A clear is
+   * always allowed.
+   */
+  exceedsLimit(size: number, part: string, kept: unknown): boolean {
+    const { elementsMax } = this.limits
+    const spare = addedOf(kept) > 0 ? 0 : spareFor(elementsMax)
+    return part !== clearPart && size >= elementsMax + spare
+  }
+
+  /**
+   * Two sorts of cells can be dropped:
+   * - A cell that removes nothing, if another cell removes all its adds.
+   * - A cell whose add and removals are all included in a clear (see `covers`).
+   *
+   * All other cells must stay. If all cells of a removed element were dropped, an old add that
+   * arrives late would bring the element back.
+   */
+  superseded(change: Change): Change[] {
+    const { name, part } = change
+    const same = part === clearPart ? [] : name.cells(part)
+    // The other cells were already compared with each other when they arrived.
+    const superseded = part === clearPart
+      ? name.cells().filter((cell) => covers(change, cell))
+      : same.filter((cell) => removesAll(change, cell))
+    const isSuperseded = same.some((cell) => removesAll(cell, change)) ||
+      name.cells(clearPart).some((clear) => covers(clear, change))
+    return isSuperseded ? [...superseded, change] : superseded
+  }
+
+  has(name: Name, element: string): boolean {
+    return this.standing(name, partOf(element)).length > 0
+  }
+
+  /** The elements of the set, in their order of arrival at this host. */
+  elements(name: Name): string[] {
+    return [...new Set(this.#liveAdds(name).map(({ part }) => part.slice(1)))]
+  }
+
+  /**
+   * The parts of old elements: those still in the set that have a cell in the older half of all
+   * cells, by arrival.
+   */
+  early(name: Name): string[] {
+    const cells = name.cells().sort((a, b) => a.arrival - b.arrival)
+    const parts = new Set(cells.slice(0, cells.length >> 1).map(({ part }) => part))
+    return [...parts].filter((part) => this.standing(name, part).length > 0)
+  }
+
+  /** The cells at a part whose adds are live. */
+  standing(name: Name, part: string): Change[] {
+    return liveAddsOf(name.cells(part), name.cells(clearPart))
+  }
+
+  /** The body for an add at `seq`. `mine` is the current body of the author's cell. */
+  add(mine: unknown, seq: Seq): unknown {
+    return keep(seq, removedOf(mine), nothing)
+  }
+
+  /**
+   * The body with which the author `own` removes `adds`. `mine` is the current body of its cell.
+   */
+  remove(mine: unknown, adds: readonly Change[], own: string): unknown {
+    const removed = new Map(removedOf(mine))
+    for (const { author, body } of adds) if (author.id !== own) raise(removed, author.id, addedOf(body))
+    return keep(0, removed, nothing)
+  }
+
+  /**
+   * The body for a clear of all held adds. `have` returns the seq up to which this host holds all
+   * changes of an author.
+   */
+  clear(name: Name, have: (author: string) => Seq): unknown {
+    const adds = name.cells().filter(({ body }) => addedOf(body) > 0)
+    return clearOf(name, have, adds.map(({ author, body }): Seen => [author.id, addedOf(body)]))
+  }
+
+  /**
+   * The body for compacting a set: a clear that removes no present element. For each author, it
+   * removes only the adds before that author's oldest live add. The cells of those removed adds can
+   * then be dropped. `have` is as in `clear`.
+   */
+  sweep(name: Name, have: (author: string) => Seq): unknown {
+    const oldest = new Map<string, Seq>()
+    for (const { author, body } of this.#liveAdds(name)) {
+      oldest.set(author.id, Math.min(addedOf(body), oldest.get(author.id) ?? Infinity))
+    }
+    return clearOf(name, (author) => Math.min(have(author), (oldest.get(author) ?? Infinity) - 1), [])
+  }
+
+  /** The cells whose adds are live, in order of arrival. */
+  #liveAdds(name: Name): Change[] {
+    const cells = new Map<string, Change[]>()
+    for (const change of name.cells()) {
+      const known = cells.get(change.part)
+      if (known === undefined) cells.set(change.part, [change])
+      else known.push(change)
+    }
+    const clears = cells.get(clearPart) ?? []
+    return [...cells.values()].flatMap((same) => liveAddsOf(same, clears)).sort((a, b) => a.arrival - b.arrival)
+  }
+}
+
+/** Creates the set kind for a host. */
+export const sets = { kind: 'set', create: (bounds: Limits): SetKind => new SetKind(bounds) }
+
+/** An add, identified by author id and seq. */
+type Seen = readonly [author: string, seq: Seq]
+
+/**
+ * The body for a clear. It covers each author's adds up to `upto`, everything that earlier clears
+ * removed, and `adds`.
+ */
+function clearOf(name: Name, upto: (author: string) => Seq, adds: Seen[]): unknown {
+  const removed = new Map<string, Seq>()
+  for (const { author, part, body } of name.cells()) {
+    raise(removed, author.id, upto(author.id))
+    for (const [id, seq] of removedOf(body)) raise(removed, id, part === clearPart ? Math.max(seq, upto(id)) : upto(id))
+    for (const [id, seqs] of seenOf(body)) for (const seq of seqs) adds.push([id, seq])
+  }
+  return keep(0, removed, above(removed, adds))
+}
+
+/** The seqs of the adds above `removed`, by author, ascending and without duplicates. */
+function above(removed: Upto, adds: readonly Seen[]): Map<string, Seq[]> {
+  const seen = new Map<string, Seq[]>()
+  for (const [id, seq] of adds) if (seq > (removed.get(id) ?? 0)) seen.set(id, [...(seen.get(id) ?? []), seq])
+  for (const [id, seqs] of seen) seen.set(id, [...new Set(seqs)].sort((a, b) => a - b))
+  return seen
+}
+
+/** The seq of the add in a body; 0 if it has no add. Another author may have removed that add. */
+export function addedOf(kept: unknown): Seq {
+  return kept instanceof Removal ? kept.added : typeof kept === 'number' ? kept : 0
+}
+
+function removedOf(kept: unknown): Upto {
+  return kept instanceof Removal ? kept.removed : nothing
+}
+
+function seenOf(kept: unknown): Removal['seen'] {
+  return kept instanceof Removal ? kept.seen : nothing
+}
+
+function keep(added: Seq, removed: Upto, seen: Removal['seen']): unknown {
+  return removed.size === 0 && seen.size === 0 ? added : new Removal(added, removed, seen)
+}
+
+/** Filters the cells of one element to those whose adds are live. */
+function liveAddsOf(cells: readonly Change[], clears: readonly Change[]): Change[] {
+  const adds = cells.filter(({ body }) => addedOf(body) > 0)
+  const removers = adds.length === 0 ? [] : [...cells, ...clears].filter(({ body }) => body instanceof Removal)
+  return adds.filter(({ author, body }) => !removers.some((by) => removes(by.body, author.id, addedOf(body))))
+}
+
+/** Whether a body removes an author's add at `seq`. */
+function removes(by: unknown, author: string, seq: Seq): boolean {
+  return (removedOf(by).get(author) ?? 0) >= seq || seenOf(by).get(author)?.includes(seq) === true
+}
+
+/**
+ * Whether `by` can replace `cell`, a cell of the same element. `cell` must remove nothing, and `by`
+ * must remove all its adds and not expire earlier.
+ */
+function removesAll(by: Change, cell: Change): boolean {
+  if (typeof cell.body !== 'number') return false
+  return (removedOf(by.body).get(cell.author.id) ?? 0) >= supersededUpto(cell) && lastsUntil(by, cell.expire)
+}
+
+/**
+ * The seq up to which a cell overwrites its author's adds of the element. Dropping the cell is safe
+ * only if another cell removes all these adds, because one may still arrive late.
+ */
+function supersededUpto({ body, seq }: Change): Seq {
+  return addedOf(body) > 0 ? addedOf(body) : seq
+}
+
+/**
+ * Whether a clear can replace a cell. The clear must remove the cell's add, or all adds that the
+ * cell superseded. It must also include the cell's removals, and must not expire earlier.
+ */
+function covers(clear: Change, cell: Change): boolean {
+  if (isSame(clear, cell) || !lastsUntil(clear, cell.expire) || !includes(clear, cell)) return false
+  // Between two equal clears, the author's id decides, so that all hosts keep the same one.
+  if (cell.part !== clearPart || !includes(cell, clear) || !lastsUntil(cell, clear.expire)) return true
+  return byBytes(clear.author.id, cell.author.id) > 0
+}
+
+function includes(clear: Change, cell: Change): boolean {
+  const { part, body } = cell
+  const upto = removedOf(clear.body)
+  if (part !== clearPart && (upto.get(cell.author.id) ?? 0) < supersededUpto(cell)) return false
+  for (const [id, removed] of removedOf(body)) if ((upto.get(id) ?? 0) < removed) return false
+  for (const [id, seqs] of seenOf(body)) if (!seqs.every((one) => removes(clear.body, id, one))) return false
+  return true
+}
+
+function lastsUntil(by: Change, expire: Change['expire']): boolean {
+  return latest(by.expire, expire) === by.expire
+}
+
+function raise(upto: Map<string, Seq>, id: string, seq: Seq): void {
+  if (seq > (upto.get(id) ?? 0)) upto.set(id, seq)
+}
+
+function readRising(seqs: unknown): readonly Seq[] | null {
+  const areRising = Array.isArray(seqs) && seqs.length > 0 &&
+    seqs.every((seq, i) => isWhole(seq) && (i === 0 || seq > (seqs[i - 1] as Seq)))
+  return areRising ? (seqs as Seq[]).slice() : null
+}
+
+function readEntries<Value>(value: unknown, read: (entry: unknown) => Value | null): Map<string, Value> | null {
+  if (!isObject(value) || Array.isArray(value)) return null
+  const entries = new Map<string, Value>()
+  for (const [id, entry] of Object.entries(value)) {
+    const known = readAuthor(id) === null ? null : read(entry)
+    if (known === null) return null
+    entries.set(id, known)
+  }
+  return entries
+}

@@ -1,0 +1,86 @@
+/**
+ * Implements sliding windows: how often something happened in the last minute, hour or day. That
+ * length is the span.
+ *
+ * Time is cut into periods of one span, which start at multiples of the span. Each period has 60
+ * steps (buckets), and each author counts in its own cell.
+ *
+ * Each period is a separate name in the log, `name:UNTIL`, where UNTIL is its expiry in base 36. It
+ * expires one span after the period ends, when no window reaches back that far. So all hosts drop
+ * it, even hosts that do not know this kind.
+ *
+ * The part is the span in milliseconds. The body is `[step, count, step, count, …]`, with ascending
+ * steps.
+ */
+import type { Json } from '../../base/json.js'
+import { isCount } from '../../base/limits.js'
+import type { Kind } from './kind.js'
+
+/** The number of steps (buckets) in a span. */
+export const steps = 60
+
+/** The shortest and the longest span: about a second, and a year. */
+export const spanMsMin = 1_200
+export const spanMsMax = 366 * 86_400_000
+
+/** The count for each step number. */
+export type Counts = ReadonlyMap<number, number>
+
+export class WindowKind implements Kind {
+  readonly kind = 'window'
+  readonly graces = 0
+  readonly empty: Counts = new Map()
+
+  decode(body: unknown, part: string): unknown {
+    if (!isSpan(Number(part)) || String(Number(part)) !== part) return undefined
+    if (!Array.isArray(body) || body.length % 2 !== 0 || body.length > 2 * steps) return undefined
+    const counts = new Map<number, number>()
+    let last = -1
+    for (let i = 0; i < body.length; i += 2) {
+      const [at, count] = [body[i], body[i + 1]] as [unknown, unknown]
+      if (!isCount(at) || !isCount(count) || at <= last || at >= steps || count === 0) return undefined
+      counts.set(at, count)
+      last = at
+    }
+    return counts
+  }
+
+  encode(kept: unknown): Json {
+    return [...(kept as Counts)].sort(([a], [b]) => a - b).flat()
+  }
+
+  bytes(kept: unknown): number {
+    return 2 + 20 * (kept as Counts).size
+  }
+
+  weight(kept: unknown): number {
+    return 200 + 50 * (kept as Counts).size
+  }
+
+  /** The new author writes only the counts that were added since `was`. */
+  reissue(kept: unknown, was: unknown): unknown {
+    const before = (was as Counts | undefined) ?? this.empty
+    const added = [...(kept as Counts)].map(([at, count]): [number, number] => [at, count - (before.get(at) ?? 0)])
+    return new Map(added.filter(([, count]) => count > 0))
+  }
+}
+
+/** Whether `ms` is a valid span: within the limits, and a multiple of `steps`. */
+export function isSpan(ms: unknown): ms is number {
+  return Number.isSafeInteger(ms) && (ms as number) >= spanMsMin && (ms as number) <= spanMsMax && (ms as number) % steps === 0
+}
+
+/** The name in the log for the period that starts at `fromMs`. */
+export function windowName(name: string, fromMs: number, spanMs: number): string {
+  return `${name}:${untilOf(fromMs, spanMs).toString(36)}`
+}
+
+/** The expiry of the period that starts at `fromMs`. */
+export function untilOf(fromMs: number, spanMs: number): number {
+  return fromMs + 2 * spanMs
+}
+
+/** The user's name of a window: the name in the log without `:UNTIL`. */
+export function titleOf(text: string): string {
+  return text.slice(0, Math.max(0, text.lastIndexOf(':'))) || text
+}

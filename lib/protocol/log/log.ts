@@ -1,0 +1,222 @@
+/**
+ * Stores the changes of all authors at one host, and indexes them by arrival, by author and seq,
+ * and by name.
+ *
+ * A cell is the slot for one author, name and part, and holds that author's latest change there. A
+ * change is live until it is overwritten or dropped. Its arrival is a local number, 1, 2, 3…, in
+ * the order in which changes were stored.
+ *
+ * The log validates nothing (the replica does that) and does not know what bodies mean.
+ */
+import { Author, readAuthor } from './author.js'
+import type { Cell } from './cells.js'
+import type { Change, Origin } from './change.js'
+import type { Expire } from './expire-time.js'
+import type { HashKey } from '../../base/siphash.js'
+import type { Seq } from './seq-set.js'
+import { Names, type Name } from './names.js'
+import { RankIndex } from './rank-index.js'
+import type { Expiry } from './name-expiry.js'
+
+/**
+ * Maintains checksums of a log's contents. The log calls these methods when its contents change.
+ */
+export interface LogChecksums {
+  /** The checksums that cover the names of a kind; undefined if the kind has no checksums. */
+  of(kind: string): object | undefined
+  /** Called before a change is overwritten or dropped. */
+  take(change: Change): void
+  /** Called after the last cell of a name was removed. */
+  empty(name: Name): void
+  /** Called when the expiry of a name has changed. */
+  extend(expiry: Expiry): void
+}
+
+/** At most this many overwrites wait to be indexed. */
+const replacementsMax = 4_096
+
+export class Log {
+  readonly names: Names
+  /** All changes in order of arrival. Sessions and readers keep their position in this order. */
+  readonly arrivals: RankIndex<Change>
+  /** The arrival number of the latest change. */
+  end = 0
+  /** Increases whenever the held seqs of any author change. */
+  moves = 0
+  /** How many changes were dropped. */
+  drops = 0
+  readonly #authors = new Map<string, Author>()
+  /** The head of the list of changed authors: the last one passed to `touch`. */
+  #latest: Author | null = null
+  /** How many authors were ever added. This keeps their numbers unique. */
+  #authorsAdded = 0
+
+  /**
+   * The rows of the latest overwrites that are not indexed yet, and their count.
+   *
+   * `arrivals` and the authors' `series` are updated only when they are read. A counter may be
+   * written a thousand times before that, and its entry moves only once.
+   */
+  readonly #replaced: number[] = []
+  #replacements = 0
+
+  /** Null if this host does not audit, that is, compare its contents with peers. */
+  checksums: LogChecksums | null = null
+
+  /** @param hashKey must be random, and unknown to peers */
+  constructor(readonly hashKey: HashKey) {
+    this.names = new Names(hashKey)
+    const { cells } = this.names
+    this.arrivals = new RankIndex(cells, null, this.complete)
+  }
+
+  /** How many cells are held. */
+  get size(): number {
+    return this.arrivals.size
+  }
+
+  /** How many authors are known. */
+  get authorsSize(): number {
+    return this.#authors.size
+  }
+
+  author(id: string): Author | undefined {
+    return this.#authors.get(id)
+  }
+
+  /** Finds the author with this id, or adds it; returns null if the id is not valid. */
+  meet(id: string): Author | null {
+    const known = this.#authors.get(id)
+    if (known !== undefined) return known
+    const parts = readAuthor(id)
+    if (parts === null) return null
+    this.#authorsAdded += 1
+    const author = new Author(id, parts.host, parts.life, this.#authorsAdded, this.names.cells, this.complete)
+    this.#authors.set(id, author)
+    return author
+  }
+
+  /** Removes an author. The author must have no live changes. */
+  forget(author: Author): void {
+    this.#authors.delete(author.id)
+    this.#unlist(author)
+  }
+
+  everyAuthor(): IterableIterator<Author> {
+    return this.#authors.values()
+  }
+
+  /**
+   * Stores a change in its cell, without validation. `old` must be the result of `name.find`, and
+   * is overwritten.
+   */
+  put(
+    author: Author, seq: Seq, name: Name, part: string, expire: Expire, body: unknown, from: Origin, old: Change | undefined
+  ): Change {
+    // An overwrite may keep the old seq. Then `author.series` already has the right entry.
+    const isReplacement = old !== undefined && old.seq !== seq
+    if (!isReplacement || this.#replacements === replacementsMax) this.complete()
+    this.end += 1
+    const cell = old === undefined ? name.add(author, part) : (old as Cell)
+    if (old !== undefined) this.checksums?.take(old)
+    cell.write(seq, expire, body, this.end, from)
+    if (isReplacement) this.#replaced[this.#replacements++] = cell.row
+    else if (old !== undefined) this.arrivals.move(cell.row, this.end)
+    else {
+      this.arrivals.add(cell.row, this.end)
+      author.series.add(cell.row, seq)
+    }
+    return cell
+  }
+
+  /**
+   * Updates `arrivals` and the authors' `series` with the overwrites in `#replaced`. A cell that
+   * was overwritten several times is indexed once.
+   *
+   * It computes arrival numbers from `end`, so code that sets `end` must call this first. It is a
+   * field because the indexes use it as a callback.
+   */
+  readonly complete = (): void => {
+    if (this.#replacements === 0) return
+    const { cells } = this.names
+    let arrival = this.end - this.#replacements
+    for (const row of this.#replaced.slice(0, this.#replacements)) {
+      arrival += 1
+      if (cells.rankIn(row, null) !== arrival) continue
+      const { author, seq } = cells.at(row)
+      this.arrivals.move(row, arrival)
+      author.series.move(row, seq)
+    }
+    this.#replacements = 0
+  }
+
+  /**
+   * Removes a change from its cell. Its seq still counts as held, and its fields stay readable
+   * until `release`.
+   */
+  drop(change: Change): void {
+    this.complete()
+    const { name, author, row } = change
+    const cell = change as Cell
+    this.checksums?.take(change)
+    name.remove(cell)
+    if (name.isEmpty) this.checksums?.empty(name)
+    cell.drop()
+    this.names.cells.removedRows.push(row)
+    this.drops += 1
+    this.arrivals.drop()
+    author.series.drop()
+  }
+
+  /** Every cell. Overwriting a cell does not change its position in this order. */
+  cells(): Iterator<Change> & Iterable<Change> {
+    return this.names.cells[Symbol.iterator]()
+  }
+
+  /**
+   * The cells of a name, for code that reads them over several turns. Each cell is looked up when
+   * it is read, because it may have been dropped by then.
+   */
+  *cellsOf({ kind, text }: Name): Generator<Change, void, undefined> {
+    for (const [author, part] of this.names.find(kind, text)?.cells().map((cell) => [cell.author, cell.part] as const) ?? []) {
+      const cell = this.names.find(kind, text)?.find(author, part)
+      if (cell !== undefined) yield cell
+    }
+  }
+
+  /** Frees the rows of dropped cells and removed names. */
+  release(): void {
+    for (const rows of [this.names.cells, this.names]) if (rows.removedRows.length > 0) rows.release()
+  }
+
+  /** Records that the held seqs of `author` changed. */
+  touch(author: Author): void {
+    this.moves += 1
+    author.movedAt = this.moves
+    if (this.#latest === author) return
+    this.#unlist(author)
+    author.older = this.#latest
+    if (this.#latest !== null) this.#latest.newer = author
+    this.#latest = author
+  }
+
+  /** Removes an author from the list of changed authors. */
+  #unlist(author: Author): void {
+    if (this.#latest === author) this.#latest = author.older
+    if (author.newer !== null) author.newer.older = author.older
+    if (author.older !== null) author.older.newer = author.newer
+    author.newer = null
+    author.older = null
+  }
+
+  /**
+   * The authors whose held seqs changed since `this.moves` had the value `moves`, latest first.
+   * Without `all`, it skips authors that version vectors omit: those with no live change and no
+   * recently dropped event.
+   */
+  *movedSince(moves: number, all = false): Generator<Author, void, undefined> {
+    for (let author = this.#latest; author !== null && author.movedAt > moves; author = author.older) {
+      if (all || author.series.size > 0 || author.spent > 0) yield author
+    }
+  }
+}

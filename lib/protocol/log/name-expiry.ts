@@ -1,0 +1,49 @@
+/**
+ * Tracks when a name expires. A name has an `Expiry` once one of its changes has set `expire`.
+ *
+ * This is only the record. `Lifetimes` (replica/lifetime.ts) updates it.
+ */
+import type { Cells } from './cells.js'
+import { isLive, noRow, type Change } from './change.js'
+import type { Due } from '../../base/deadline-heap.js'
+import type { Expire } from './expire-time.js'
+import type { Name } from './names.js'
+
+export class Expiry implements Due {
+  /** The name's current expiry (the maximum over all changes). */
+  expire: Expire = null
+  /** When this host first learned of an expiry for the name. */
+  since = 0
+  /**
+   * The row of the cell whose change last set `expire` to its current value; `noRow` if unknown.
+   */
+  bearer = noRow
+  /**
+   * True if the name has expired and needs no `expire` event any more. Either the event was
+   * emitted, or the name had already expired when it arrived. Reviving the name resets this.
+   */
+  ended = false
+  /**
+   * When to check whether the name has expired or can be dropped, and its index in the `Deadlines`
+   * heap.
+   */
+  at = Infinity
+  place = -1
+  /** The name's contribution to the checksums. Only the checksum code reads it. */
+  counted: object | null = null
+
+  constructor(private readonly cells: Cells, private readonly row: number) {}
+
+  get name(): Name {
+    return this.cells.names.at(this.row)
+  }
+
+  /**
+   * The change in row `bearer`, if it still has the current expiry; otherwise null. Sessions send
+   * it together with the name's other changes, so that peers can forward the expiry.
+   */
+  get saying(): Change | null {
+    const cell = this.bearer === noRow ? null : this.cells.at(this.bearer)
+    return cell !== null && isLive(cell) && cell.expire === this.expire && cell.name.row === this.row ? cell : null
+  }
+}

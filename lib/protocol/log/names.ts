@@ -1,0 +1,299 @@
+/**
+ * Stores all names of a host in a column-oriented table, and finds them by kind and text. Each name
+ * also keeps its expiry and the list of its cells.
+ *
+ * A name identifies one replicated value: `store.counter('visits')` has the kind `counter` and the
+ * text `visits`. It has one cell for each author and part that was written.
+ *
+ * No object is stored for a name, to spare the garbage collector. A `Name` only points to a row,
+ * and is created on demand.
+ */
+import type { Author } from './author.js'
+import { CellIndex } from './cell-index.js'
+import { Cells, type Cell } from './cells.js'
+import { noRow } from './change.js'
+import { hashOf } from '../../base/siphash.js'
+import type { HashKey } from '../../base/siphash.js'
+import { Block, blockBits, blockRows, newColumn, placeOf, Rows } from './rows.js'
+import { NameHashTable } from './name-hash-table.js'
+import { Expiry } from './name-expiry.js'
+import { isServerName } from './server-names.js'
+import { Texts } from './name-texts.js'
+
+/** The cells of a name form a linked list up to this length. Above it, the name gets an index. */
+const chainMax = 8
+
+/** The value in `firsts` for a name that was removed. */
+const removed = -2
+
+/** All names of one kind. */
+export type Group = { readonly kind: string; readonly hash: number; size: number }
+
+export class NameBlock extends Block {
+  readonly texts = new Texts()
+  /**
+   * To save memory, `groups` is null while all names belong to `group`. Likewise, `ids` is null
+   * while the name at index `i` has the id `id + i`.
+   */
+  group: Group | null = null
+  groups: Group[] | null = null
+  id = 0
+  ids: number[] | null = null
+  /**
+   * The row of each name's first cell. The type is explicit, because older compilers cannot read
+   * the inferred type.
+   */
+  readonly firsts: Int32Array = new Int32Array(blockRows)
+  /** Each column is null until a name of this block has an expiry, or an index. */
+  expiries: (Expiry | null)[] | null = null
+  indexes: (CellIndex | null)[] | null = null
+}
+
+/** A pointer to one name of one kind. */
+export class Name {
+  constructor(
+    private readonly names: Names,
+    private readonly block: NameBlock,
+    private readonly i: number,
+    readonly kind: string,
+    readonly text: string
+  ) {}
+
+  get row(): number {
+    return this.block.first + this.i
+  }
+
+  /** False once the name was removed. */
+  get isHeld(): boolean {
+    return this.first !== removed
+  }
+
+  /** A number that is unique at this host. A name that is dropped and added again gets a new id. */
+  get id(): number {
+    return this.block.ids?.[this.i] ?? this.block.id + this.i
+  }
+
+  /** Null if no change has ever set an expiry for the name. */
+  get expiry(): Expiry | null {
+    return this.block.expiries?.[this.i] ?? null
+  }
+
+  set expiry(expiry: Expiry | null) {
+    if (expiry !== this.expiry) (this.block.expiries ??= [])[this.i] = expiry
+  }
+
+  /** Returns the name's `Expiry`, and creates it if needed. */
+  end(): Expiry {
+    return this.expiry ??= new Expiry(this.names.cells, this.row)
+  }
+
+  /** Whether the name has no cells. */
+  get isEmpty(): boolean {
+    return this.first < 0 && (this.index?.size ?? 0) === 0
+  }
+
+  /** The number of cells. */
+  get size(): number {
+    return this.index?.size ?? this.cells().length
+  }
+
+  /** The change in the cell of `author` at `part`. */
+  find(author: Author, part: string): Cell | undefined {
+    const { index } = this
+    if (index !== null) return index.find(author, part)
+    for (let row = this.first; row >= 0; ) {
+      const cell = this.names.cells.at(row)
+      if (cell.author === author && cell.part === part) return cell
+      row = cell.next
+    }
+    return undefined
+  }
+
+  /** The name's only cell; null unless it has exactly one. */
+  get sole(): Cell | null {
+    const cell = this.first < 0 ? null : this.names.cells.at(this.first)
+    return cell?.next === noRow ? cell : null
+  }
+
+  /** All cells, or only those at `part`. Overwriting a cell does not change their order. */
+  cells(part?: string): Cell[] {
+    const { index } = this
+    if (index !== null) return index.all(part)
+    const found: Cell[] = []
+    for (let row = this.first; row >= 0; ) {
+      const cell = this.names.cells.at(row)
+      if (part === undefined || cell.part === part) found.push(cell)
+      row = cell.next
+    }
+    return found
+  }
+
+  /** `read(body)` for each cell. */
+  bodies<Read>(read: (body: unknown) => Read): Iterable<Read> {
+    return this.index?.bodies(read) ?? this.cells().map(({ body }) => read(body))
+  }
+
+  /** Adds a cell that holds no change yet. */
+  add(author: Author, part: string): Cell {
+    const { index } = this
+    const cell = this.names.cells.add(author, this, part, this.first)
+    if (index !== null) index.add(cell)
+    else {
+      this.first = cell.row
+      if (cell.next !== noRow && this.size > chainMax) this.#beginIndex()
+    }
+    return cell
+  }
+
+  remove(cell: Cell): void {
+    const { index, names: { cells } } = this
+    if (index !== null) return index.remove(cell)
+    if (this.first === cell.row) {
+      this.first = cell.next
+      return
+    }
+    let before = cells.at(this.first)
+    while (before.next !== cell.row) before = cells.at(before.next)
+    before.next = cell.next
+  }
+
+  private get first(): number {
+    return this.block.firsts[this.i] as number
+  }
+
+  private set first(row: number) {
+    this.block.firsts[this.i] = row
+  }
+
+  private get index(): CellIndex | null {
+    return this.block.indexes?.[this.i] ?? null
+  }
+
+  #beginIndex(): void {
+    const index = new CellIndex(this.names.cells)
+    for (const cell of this.cells()) index.add(cell)
+    ;(this.block.indexes ??= [])[this.i] = index
+    this.first = noRow
+  }
+}
+
+/**
+ * The texts of a block are joined into one string (`Texts.pack`) only if the table has more blocks
+ * than this. In a smaller table, packing costs more time than it saves.
+ */
+const unpackedBlocksMax = 64
+
+export class Names extends Rows<NameBlock, Name> {
+  readonly cells = new Cells(this)
+  readonly hashTable = new NameHashTable(this)
+  /** One group for each kind that has names. */
+  readonly groups = new Map<string, Group>()
+  /** How many names were ever added. */
+  made = 0
+  /** Whether a name was ever added that only servers may read. */
+  hasServerName = false
+  /**
+   * A cache of the last lookup and its row, because one write looks up the same name several times.
+   */
+  #group: Group | undefined = undefined
+  #text = ''
+  #hash = 0
+  #row = noRow
+  #cached: Name | null = null
+  /**
+   * The block to pack when the next block is half full. Packing is delayed because new names are
+   * usually read again soon.
+   */
+  #nextToPack: NameBlock | null = null
+
+  constructor(private readonly key: HashKey) {
+    super(NameBlock)
+  }
+
+  /**
+   * The name in a row. Pass `text` if it is known, to save a lookup. Consecutive calls for the same
+   * row return the same object.
+   */
+  at(row: number, text?: string): Name {
+    if (this.#cached?.row === row) return this.#cached
+    const block = this.blocks[row >> blockBits] as NameBlock
+    const i = placeOf(row)
+    return this.#cached = new Name(this, block, i, groupIn(block, i).kind, text ?? block.texts.at(i))
+  }
+
+  /** The name of that kind and text, if it is held. */
+  find(kind: string, text: string): Name | undefined {
+    if (this.#group?.kind !== kind) {
+      this.#group = this.groups.get(kind)
+      this.#text = ''
+    }
+    const group = this.#group
+    if (group === undefined) return undefined
+    // V8 flattens a concatenated string when a character is read, which hashing needs anyway.
+    // Comparing the string before it is flattened takes ten times as long.
+    const last = text.length - 1
+    if (text.charCodeAt(last) !== this.#text.charCodeAt(last) || text !== this.#text) {
+      this.#text = text
+      this.#hash = hashOf(text, this.key) ^ group.hash
+      this.#row = this.hashTable.find(this.#hash, text, group)
+    }
+    return this.#row === noRow ? undefined : this.at(this.#row, text)
+  }
+
+  /** Adds a name without cells. The name must not exist yet. */
+  add(kind: string, text: string): Name {
+    // Usually `find` was just called for this name, and has computed the hash.
+    if (this.#group?.kind !== kind || text !== this.#text) {
+      if (!this.groups.has(kind)) this.groups.set(kind, { kind, hash: hashOf(kind, this.key), size: 0 })
+      this.find(kind, text)
+    }
+    const group = this.#group as Group
+    const row = this.take()
+    const block = this.blocks[row >> blockBits] as NameBlock
+    const i = placeOf(row)
+    this.made += 1
+    this.hasServerName ||= isServerName(text)
+    if (block.used === 1) {
+      block.group = group
+      block.id = this.made
+    }
+    if (block.groups !== null || group !== block.group) (block.groups ??= newColumn())[i] = group
+    if (block.ids !== null || this.made !== block.id + i) (block.ids ??= newColumn())[i] = this.made
+    ;(block.texts.strings ??= newColumn())[i] = text
+    block.texts.written += 1
+    if (block.texts.written === blockRows >> 1 && this.blocks.length > unpackedBlocksMax) {
+      this.#nextToPack?.texts.pack()
+      this.#nextToPack = block
+    }
+    block.firsts[i] = noRow
+    group.size += 1
+    this.hashTable.add(this.#hash, row)
+    this.#row = row
+    return this.#cached = new Name(this, block, i, kind, text)
+  }
+
+  /** Removes a name that has no cells. */
+  remove({ kind, text, row }: Name): void {
+    if (this.find(kind, text)?.row !== row) return
+    this.hashTable.remove(this.#hash, row)
+    ;(this.blocks[row >> blockBits] as NameBlock).firsts[placeOf(row)] = removed
+    this.#row = noRow
+    this.removedRows.push(row)
+  }
+
+  protected clear(block: NameBlock, i: number): void {
+    this.#cached = null
+    const group = groupIn(block, i)
+    block.texts.remove(i)
+    for (const column of [block.expiries, block.indexes]) if (column !== null) column[i] = null
+    group.size -= 1
+    if (group.size > 0) return
+    this.groups.delete(group.kind)
+    this.#group = undefined
+  }
+}
+
+/** The group of the name at index `i` of a block. */
+export function groupIn({ group, groups }: NameBlock, i: number): Group {
+  return (groups?.[i] ?? group) as Group
+}

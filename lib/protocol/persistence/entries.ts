@@ -1,0 +1,108 @@
+/**
+ * Defines the keys and values of journal entries, format 1.
+ *
+ *     o
+ *         ["host","life",since,from,overAt]: the journal's owner. Peers may know this life up to
+ *         the sequence number `from`. Changes above `since` were written before a peer confirmed
+ *         the life (author-recovery.ts). Both are null after the confirmation. `overAt` is the
+ *         latest time at which a dropped name was due for removal (`ClockSetback`).
+ *     c["kind","name","part","author"]
+ *         [seq, expire, body] of a cell. An event also has its arrival.
+ *     w["kind","name","part","author"]
+ *         [seq, expire, body]: what a cell of this host held before an unconfirmed write.
+ *     n["kind","name"]
+ *         The name's expiry. It is wrapped in an array once listeners know that the name expired.
+ *     h author
+ *         [have, [[from,to]…]]: the author's entry in the version vector. This host's own entry
+ *         also has the count of its cells, except in the middle of a batch.
+ *     t m s
+ *         Entries of topics (`events/topic.ts`).
+ *     v visit
+ *         [last, code]: the last write of a client's visit, and the code if it was refused. Without
+ *         a visit: ["life","id",floor], the head of this table (`client/server/visits.ts`).
+ *     x number
+ *         [[key, value]…]: a redo record (`transactions.ts`).
+ *
+ * The released version and this one must open each other's journals. So new items are only appended
+ * to a list, and a new type of entry gets its own letter. A version that does not know the letter
+ * ignores the entry, and loses it at compaction.
+ */
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Name } from '../log/names.js'
+import type { Replica } from '../replica/replica.js'
+
+type KeyValue = [key: string, value: string]
+
+type NameOf = Pick<Name, 'kind' | 'text'>
+
+/** The key of the entry that identifies the journal's owner. */
+export const lifeKey = 'o'
+
+export function cellKey({ author, part, name: { kind, text } }: Pick<Change, 'author' | 'part'> & { name: NameOf }): string {
+  return `c${JSON.stringify([kind, text, part, author.id])}`
+}
+
+export function wasKey(change: Change): string {
+  return `w${cellKey(change).slice(1)}`
+}
+
+export function nameKey({ kind, text }: NameOf): string {
+  return `n${JSON.stringify([kind, text])}`
+}
+
+export function heldKey(id: string): string {
+  return `h${id}`
+}
+
+export function visitKey(visit: string): string {
+  return `v${visit}`
+}
+
+/** Returns the value for `lifeKey`: the journal's host and its life. */
+export function lifeOf({ own: { host, life }, unconfirmed, clockSetback }: Replica): string {
+  return JSON.stringify([host, life, unconfirmed?.since ?? null, unconfirmed?.from ?? null, clockSetback.overAt])
+}
+
+/** Returns the value for `cellKey` or `wasKey`: the content of a cell. */
+export function contentOf(replica: Replica, { seq, expire, body, part, name, arrival }: Change): string {
+  const kind = replica.kind(name.kind)
+  const value = [seq, expire, kind.encode(body, part)]
+  return JSON.stringify(kind.fleeting === true ? [...value, arrival] : value)
+}
+
+/** Returns the value for `nameKey`: the name's expiry, or null if it has none. */
+export function endOf({ log: { names } }: Replica, { kind, text }: NameOf): string | null {
+  const expiry = names.find(kind, text)?.expiry ?? null
+  return expiry && JSON.stringify(expiry.ended ? [expiry.expire] : expiry.expire)
+}
+
+/**
+ * Returns the journal entry for an author's part of the version vector.
+ *
+ * The other arguments are for this host's author. The journal has all its changes up to
+ * `completeTo`, so later seqs are written as a separate range. `cells` is the number of its cells
+ * in the journal, if known.
+ */
+export function heldEntry({ id, held }: Author, completeTo = Infinity, ...cells: number[]): KeyValue {
+  const ranges = held.ranges()
+  if (completeTo < held.have) ranges.unshift([completeTo + 1, held.have])
+  return [heldKey(id), JSON.stringify([Math.min(completeTo, held.have), ranges, ...cells])]
+}
+
+/**
+ * Yields all entries of a host. A journal reads them over many event-loop turns, and changes that
+ * are dropped meanwhile are omitted.
+ */
+export function *entriesOf(replica: Replica): Generator<KeyValue, void, undefined> {
+  const { log, own, unconfirmed, eventBuffer } = replica
+  yield [lifeKey, lifeOf(replica)]
+  for (const was of unconfirmed?.was ?? []) yield [wasKey(was), contentOf(replica, was)]
+  for (const name of log.names) {
+    for (const change of log.cellsOf(name)) yield [cellKey(change), contentOf(replica, change)]
+    const end = endOf(replica, name)
+    if (end !== null) yield [nameKey(name), end]
+  }
+  for (const author of log.everyAuthor()) if (author.movedAt > 0 || author === own) yield heldEntry(author)
+  if (eventBuffer !== null) yield* eventBuffer.entries()
+}

@@ -1,0 +1,295 @@
+/**
+ * Restores a host from its journal: its cells, its version vector, the expiries of names, and its
+ * life.
+ */
+import { GossipError, shown } from '../../base/errors.js'
+import { eventKind } from '../kinds/event.js'
+import type { Kind } from '../kinds/kind.js'
+import type { Author } from '../log/author.js'
+import { copyOf } from '../log/change.js'
+import type { Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import { endsAt } from '../replica/lifetime.js'
+import { resetHeld } from '../replica/author-recovery.js'
+import { UnconfirmedWrites } from '../replica/unconfirmed-writes.js'
+import type { Replica } from '../replica/replica.js'
+import { heldKey, lifeKey, visitKey } from './entries.js'
+import type { Journal } from './journal.js'
+import { entriesToRedo } from './transactions.js'
+
+/** The prefix of the keys of events. */
+const eventPrefix = `c["${eventKind}"`
+
+type Entries = ReadonlyMap<string, string>
+
+/** The entry that identifies the journal's owner (see `lifeOf`). */
+type Life = [host?: string, life?: string, since?: Seq | null, from?: Seq | null, overAt?: number]
+
+/**
+ * An author's entry in the version vector. Only the journal's own host has `cells`. Even there it
+ * is missing if a batch was incomplete, or an earlier version wrote the entry.
+ */
+type VectorEntry = [have: Seq, ranges: [Seq, Seq][], cells?: number]
+
+/**
+ * Fills an empty replica, and the table `visits`, from a journal. Returns the obsolete keys, or
+ * null if the journal must be rewritten: it lost data, or has a redo record.
+ *
+ * A *life* is one incarnation of the host, with its own author id and seqs. The journal's life
+ * continues if the journal has everything that peers may have received. Otherwise the replica keeps
+ * the new life that it was created with, and the old life counts as another author.
+ *
+ * @throws GossipError `ERR_JOURNAL` if the journal belongs to another host, or contains data that
+ * this store cannot hold.
+ */
+export function restore(replica: Replica, journal: Journal, visits: Map<string, string>): string[] | null {
+  const entries = load(replica, journal, visits)
+  const { log, own, clockSetback } = replica
+  const [, life, since = null, from = since, overAt = 0] = lifeIn(entries, own.host)
+  const before = life === undefined || journal.doubt !== null ? null : log.meet(`${own.host}~${life}`)
+  const now = replica.clock()
+  clockSetback.distrust(now)
+  // Data is lost in two cases: names were dropped by a clock that has since been set back, or some
+  // of this host's cells are missing.
+  const isLost = clockSetback.isEarly(now, overAt) || lacksCells(before, entries)
+  const resumed = isLost ? null : before
+  for (const [key, value] of entriesOfTypes('n', entries)) restoreExpiry(replica, key, value)
+  const stale = replica.eventBuffer?.restoreEntries(entriesOfTypes('tms', entries), (resumed ?? own).life) ?? []
+  for (const [key] of entriesOfTypes('h', entries)) if (log.author(key.slice(1)) === undefined) stale.push(key)
+  for (const author of [...log.everyAuthor()]) {
+    if (author !== own) restoreHeld(replica, author, entries, isLost || journal.damaged)
+  }
+  if (isLost) return null
+  if (resumed !== null) resume(replica, resumed, since, from, entries)
+  // The journal does not record whose changes were dropped, so some may be this host's.
+  clockSetback.note(replica.own, overAt)
+  return keysToRemove(stale, entries)
+}
+
+/**
+ * Drops events that expired while the host was down, and changes that were superseded just before a
+ * crash.
+ */
+export function tidy(replica: Replica): void {
+  const now = replica.clock()
+  const { names } = replica.log
+  const kinds = [...names.groups.keys()]
+    .map((kind) => replica.kind(kind))
+    .filter((kind) => kind.superseded !== undefined || kind.fleeting === true)
+  if (kinds.length === 0) return
+  for (const name of names) {
+    const kind = kinds.find((one) => one.kind === name.kind)
+    if (kind === undefined) continue
+    for (const change of name.cells()) {
+      if (kind.fleeting === true && now >= endsAt(name)) replica.drop(change)
+      else replica.dropSuperseded(kind, change)
+    }
+  }
+}
+
+/**
+ * Reads the journal, puts the cells into the log, and fills `visits`. Returns the other entries,
+ * which can be applied only after all cells.
+ */
+function load(replica: Replica, journal: Journal, visits: Map<string, string>): Entries {
+  const [entries, events] = [new Map<string, string>(), new Map<string, string>()]
+  const cells = new CellLoader(replica)
+  journal.load((key, value) => {
+    const isEvent = key.startsWith(eventPrefix)
+    if (key[0] === 'c' && !isEvent) return cells.load(key, value)
+    const map = isEvent ? events : entries
+    if (value === null) map.delete(key)
+    else map.set(key, value)
+  })
+  redo(replica, cells, entries)
+  for (const [key, value] of entriesOfTypes('v', entries)) visits.set(key, value)
+  // Restore events in order of arrival, so that the oldest is dropped first. New events get higher
+  // arrivals.
+  const arrived = [...events].map(([key, value]) => {
+    return { key, value, arrival: (JSON.parse(value) as [Seq, Expire, unknown, number])[3] }
+  })
+  arrived.sort((a, b) => a.arrival - b.arrival)
+  replica.log.complete()
+  replica.log.end = Math.max(replica.log.end, arrived.at(-1)?.arrival ?? 0)
+  for (const { key, value } of arrived) cells.load(key, value)
+  return entries
+}
+
+/** Returns `stale`, or null after a redo: only a rewrite stores the redone entries for good. */
+function keysToRemove(stale: string[], entries: Entries): string[] | null {
+  return entriesOfTypes('x', entries).next().done === true ? stale : null
+}
+
+/** Applies the redo records that a crash has left (transactions.ts). */
+function redo({ log, own }: Replica, cells: CellLoader, entries: Map<string, string>): void {
+  const records = [...entriesOfTypes('x', entries)]
+  if (records.length === 0) return
+  // A batch removes these records before it writes the count of cells. So an earlier version has
+  // written since, and the table of visits may not match the cells. Without its head it is void.
+  const [, life] = lifeIn(entries, own.host)
+  if (vectorEntryOf(entries, { id: `${own.host}~${life}` })?.[2] !== undefined) return void entries.delete(visitKey(''))
+  for (const [key, value] of entriesToRedo(records)) {
+    if (key[0] !== 'c') {
+      if (value === null) entries.delete(key)
+      else entries.set(key, value)
+    } else if (value !== null) {
+      const [kind, text, part, id] = JSON.parse(key.slice(1)) as [string, string, string, string]
+      const author = log.author(id)
+      const held = author && log.names.find(kind, text)?.find(author, part)
+      if ((held?.seq ?? 0) < readCell(value)[0]) cells.load(key, value)
+    }
+  }
+}
+
+/** Puts cells into the log while their entries are read. */
+class CellLoader {
+  /** The last cell without a part, and the pieces of its key before and after the name. */
+  private last: { before: string; after: string; author: Author; kind: Kind } | null = null
+
+  constructor(private readonly replica: Replica) {}
+
+  load(key: string, value: string | null): void {
+    const { last, replica, replica: { log } } = this
+    // Fast path: most keys differ from the previous key only in the name.
+    if (value !== null && last !== null && key.endsWith(last.after) && key.startsWith(last.before)) {
+      const nameText = JSON.parse(key.slice(last.before.length, -last.after.length)) as string
+      return this.#restore(last.author, last.kind, nameText, '', value)
+    }
+    const [kindName, text, part, id] = JSON.parse(key.slice(1)) as [string, string, string, string]
+    const author = log.meet(id)
+    if (author === null) throw invalidCellError(kindName, text)
+    if (value === null) {
+      const old = log.names.find(kindName, text)?.find(author, part)
+      if (old !== undefined) replica.drop(old)
+      return
+    }
+    const kind = replica.kind(kindName)
+    // A key without escapes has 14 characters in addition to these strings.
+    if (part === '' && key.length === 14 + kindName.length + text.length + id.length) {
+      this.last = { before: `c["${kindName}",`, after: `,"","${id}"]`, author, kind }
+    }
+    this.#restore(author, kind, text, part, value)
+  }
+
+  #restore(author: Author, kind: Kind, text: string, part: string, value: string): void {
+    const [seq, expire, body] = readCell(value)
+    // Events expire soon, so one that exceeds the current limits does not prevent the start.
+    const decoded = kind.decode(body, part) ?? (kind.fleeting && JSON.stringify(body))
+    if (decoded === undefined) throw invalidCellError(kind.kind, text)
+    const { replica } = this
+    // Skip `accept`: the change passed it before it was journaled. `tidy` drops superseded changes
+    // later.
+    const name = replica.nameFor(kind, text, replica.log.names.find(kind.kind, text))
+    const change = replica.put(kind, author, seq, name, part, expire, decoded, 0, name.find(author, part))
+    // If the name has expired since, listeners are notified, unless they already were.
+    replica.lifetimes.extend(name, expire, change)
+    if (kind.fleeting === true) replica.eventBuffer?.restore(change)
+  }
+}
+
+/**
+ * Parses the entry of a cell. The fast path reads `[seq,null,[plus,minus]]`, the form of most
+ * counters. It takes a third of the time of JSON.parse.
+ */
+function readCell(value: string): [Seq, Expire, unknown] {
+  const end = value.indexOf(',null,[')
+  if (end > 0) {
+    const from = end + ',null,['.length
+    const comma = value.indexOf(',', from)
+    const [seq, plus, minus] = [Number(value.slice(1, end)), Number(value.slice(from, comma)), Number(value.slice(comma + 1, -2))]
+    if (!Number.isNaN(seq + plus + minus)) return [seq, null, [plus, minus]]
+  }
+  return JSON.parse(value) as [Seq, Expire, unknown]
+}
+
+function invalidCellError(kind: string, text: string): GossipError {
+  const problem = `the journal holds ${kind} ${shown(text)}, which the option 'limits' or 'numbers' does not allow`
+  return new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. Use the options that it was written with.`)
+}
+
+/**
+ * Returns the journal's life entry, or an empty list for a new journal. Throws if the journal
+ * belongs to another host.
+ */
+function lifeIn(entries: Entries, own: string): Life {
+  const life = JSON.parse(entries.get(lifeKey) ?? '[]') as Life
+  const [host = own] = life
+  if (host === own) return life
+  const problem = `the journal belongs to the host ${shown(host)}, but this host is "${own}"`
+  throw new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. Start as ${shown(host)}, or with another journal.`)
+}
+
+/** Yields the entries whose keys begin with one of these letters. */
+function *entriesOfTypes(letters: string, entries: Entries): Generator<[key: string, value: string], void, undefined> {
+  for (const entry of entries) if (letters.includes(entry[0].charAt(0))) yield entry
+}
+
+function vectorEntryOf(entries: Entries, { id }: Pick<Author, 'id'>): VectorEntry | null {
+  return JSON.parse(entries.get(heldKey(id)) ?? 'null') as VectorEntry | null
+}
+
+/**
+ * Whether the journal lacks some of this host's cells, or the entry that counts them. A journal
+ * with only the life entry is fine: a crash during the first batch can leave that.
+ */
+function lacksCells(own: Author | null, entries: Entries): boolean {
+  if (own === null) return false
+  const { size } = own.series
+  const entry = vectorEntryOf(entries, own)
+  return entry === null ? size + entries.size > 1 : (entry[2] ?? size) !== size
+}
+
+/**
+ * Continues the life in the journal. It is unconfirmed at first: a peer may still show that the
+ * journal lacks some of its changes (author-recovery.ts).
+ */
+function resume(replica: Replica, before: Author, since: Seq | null, from: Seq | null, entries: Entries): void {
+  // This host may have used higher sequence numbers before a crash. It can reuse them, because they
+  // were never sent to a peer.
+  before.held.raise(before.held.seen)
+  replica.resume(before)
+  const { have } = before.held
+  // The journal has all of this host's changes up to here. Later ones may come from an incomplete
+  // batch.
+  const completeTo = vectorEntryOf(entries, before)?.[0] ?? have
+  const newLife = replica.unconfirmed = new UnconfirmedWrites(from ?? Math.min(have, completeTo), since ?? have, have)
+  // Restore the content that this host's cells had when the life was last confirmed.
+  for (const [key, value] of entriesOfTypes('w', entries)) {
+    const [kindName, text, part] = JSON.parse(key.slice(1)) as [string, string, string]
+    const change = replica.log.names.find(kindName, text)?.find(before, part)
+    const [seq, expire, body] = JSON.parse(value) as [Seq, Expire, unknown]
+    const decoded = replica.kind(kindName).decode(body, part)
+    if (change !== undefined && decoded !== undefined) newLife.remember({ ...copyOf(change), seq, expire, body: decoded })
+  }
+}
+
+/**
+ * Restores a name's expiry, and whether listeners were notified of it. A name without cells is
+ * blocked.
+ */
+function restoreExpiry({ log: { names }, lifetimes, quota }: Replica, key: string, value: string): void {
+  const [kind, text] = JSON.parse(key.slice(1)) as [string, string]
+  const end = JSON.parse(value) as Expire | [Expire]
+  const wasReported = Array.isArray(end)
+  const found = names.find(kind, text)
+  const name = found ?? names.add(kind, text)
+  lifetimes.extend(name, wasReported ? end[0] : end, null)
+  if (found === undefined) quota.block(name)
+  if (name.expiry !== null) name.expiry.ended = wasReported || name.isEmpty
+}
+
+/**
+ * Restores an author's entry in the version vector. If the journal lost data, no sequence number
+ * counts as held, not even those of the restored cells.
+ */
+function restoreHeld(replica: Replica, author: Author, entries: Entries, hasLost: boolean): void {
+  const { held } = author
+  if (hasLost) replica.moved(author)
+  else {
+    const [have, ranges] = vectorEntryOf(entries, author) ?? [0, []]
+    resetHeld(replica, author, have)
+    for (const [from, to] of ranges) held.take(from, to, replica.limits.rangesMax)
+    held.seen = Math.max(held.seen, held.top)
+  }
+  if (author.series.size === 0) replica.lifetimes.forgetLater(author)
+}

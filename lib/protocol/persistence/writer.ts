@@ -1,0 +1,359 @@
+/**
+ * Writes new changes from the log to the journal, one batch at a time, and tracks how much is
+ * written.
+ *
+ * Peers receive nothing that the journal does not have (`JournalBarrier`). So after a crash a host
+ * knows at least as much about itself as its peers do. A change that is superseded before its batch
+ * is never written.
+ *
+ * A crash may keep only the first entries of a batch, and those must be valid without the rest. So
+ * the order is: positions of event readers, removals of expired names, the redo record, cells by
+ * arrival, removals of superseded cells, expiries, visits, version vector.
+ *
+ * The journal stores the number of this host's cells, so a wrong count at the next start means that
+ * cells were lost. A batch that changes these cells first removes the count, and records up to
+ * which seq the journal is complete. It updates both at its end. After an incomplete batch, the
+ * next start thus knows which seqs were never sent. If a peer knows one of them, the disk has lost
+ * data.
+ */
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Name } from '../log/names.js'
+import type { UnconfirmedWrites } from '../replica/unconfirmed-writes.js'
+import type { Replica } from '../replica/replica.js'
+import { cellKey, contentOf, endOf, entriesOf, heldEntry, heldKey, lifeKey, lifeOf, nameKey, wasKey } from './entries.js'
+import type { Entry, Journal, Source } from './journal.js'
+import { Transactions, type ValueGetter } from './transactions.js'
+
+const removal: ValueGetter = () => null
+
+/**
+ * A version of the host's state. `end` is the latest arrival in the log. `moves` counts updates of
+ * the version vector, and `turns` all other updates.
+ */
+type State = { readonly end: number; readonly moves: number; readonly turns: number }
+
+type Waiter = { state: State; done: (error: Error | null) => void }
+
+/** Maximum number of cells in one batch, which then takes a few milliseconds. */
+const cellsMax = 2_000
+
+export type JournalWriterOptions = {
+  /** Runs a function after `ms`; returns a function that cancels this. */
+  after: (ms: number, run: () => void) => () => void
+  /** Called with the error when writing starts to fail, and with null when it works again. */
+  onTurn: (failure: Error | null) => void
+}
+
+export class JournalWriter implements Source {
+  /** The current write error, or null. No change is accepted while it is set. */
+  failure: Error | null = null
+  /** The latest state that is completely in the journal. */
+  private written: State
+  /** Entries to write before the new cells. */
+  #early = new Map<string, ValueGetter>()
+  /**
+   * Entries to write after all new cells, because they are valid only together with those cells.
+   */
+  private late = new Map<string, ValueGetter>()
+  /** Counts the updates that are outside the log. */
+  private turns = 0
+  #isWriting = false
+  #isClosed = false
+  /**
+   * This host's changes above this seq are not sent until the journal records that the life is
+   * confirmed (author-recovery.ts). `Infinity` once it does.
+   */
+  #confirmedTo = Infinity
+  /** The journal has all of this host's changes up to this sequence number. */
+  private completeTo: Seq
+  /** Whether the next write replaces the whole journal. */
+  private whole = false
+  /** Whether the journal has the count of this host's cells. */
+  #hasCellCount = false
+  /**
+   * Number of running `entries` iterations. They may yield newer cells than the batches have, so no
+   * cell count is written meanwhile.
+   */
+  #iterations = 0
+  private cancel: (() => void) | null = null
+  #waiters: Waiter[] = []
+  private readonly transactions = new Transactions()
+  readonly #life: ValueGetter = () => lifeOf(this.replica)
+
+  constructor(
+    private readonly replica: Replica,
+    readonly journal: Journal,
+    private readonly options: JournalWriterOptions,
+    /** Keys to remove; null if the whole journal must be rewritten. */
+    stale: readonly string[] | null,
+    /** The entries of the table of visits. Call `commit` after each update. */
+    readonly visits: Map<string, string>
+  ) {
+    this.written = this.state
+    this.completeTo = replica.own.held.have
+    this.#early.set(lifeKey, this.#life)
+    for (const key of stale ?? []) this.note(key, removal)
+    if (stale === null) this.renew()
+    replica.lifetimes.onTurn = (name) => this.turn(name)
+    journal.source = this
+    journal.onFault = (error) => this.fail(error)
+  }
+
+  /** Whether a state is completely in the journal. Without `turns`, only the log is compared. */
+  keeps({ end, moves, turns = 0 }: Omit<State, 'turns'> & Partial<State>): boolean {
+    const { written } = this
+    return written.end >= end && written.moves >= moves && written.turns >= turns
+  }
+
+  /**
+   * Whether the journal has the current change of a cell.
+   *
+   * For a change of this host, the journal must also have all earlier ones, and the confirmation of
+   * the life. Otherwise the host would not know after a crash that it wrote this change.
+   */
+  has({ arrival, author, seq }: Change): boolean {
+    return arrival <= this.written.end && (author !== this.replica.own || seq <= Math.min(this.#confirmedTo, this.completeTo))
+  }
+
+  /** Whether the journal has an author's current vector entry. */
+  hasHeld(author: Author): boolean {
+    return author.movedAt <= this.written.moves
+  }
+
+  /**
+   * Schedules the removal of a change that is about to leave its cell.
+   *
+   * If its name has expired, the name may be created again. So the removal is written before new
+   * cells. Otherwise another change superseded this one, and must be written before the removal.
+   */
+  drop(change: Change): void {
+    const { replica, replica: { lifetimes, own } } = this
+    const { author, part, name, name: { kind, text } } = change
+    if (author === own) this.#hasCellCount = false
+    if (lifetimes.isOver(name)) {
+      this.#early.set(lifeKey, this.#life)
+      this.note(cellKey(change), removal)
+    } else {
+      this.note(cellKey(change), () => {
+        const now = replica.log.names.find(kind, text)?.find(author, part)
+        return now === undefined ? null : contentOf(replica, now)
+      }, this.late)
+    }
+  }
+
+  /**
+   * Saves the content of one of this host's cells before an unconfirmed write replaces it. A new
+   * life needs it to undo that write.
+   */
+  keep(change: Change): void {
+    const content = contentOf(this.replica, change)
+    this.note(wasKey(change), () => content)
+  }
+
+  /** Schedules the entry of a name whose expiry changed, or that was forgotten. */
+  turn({ kind, text }: Name): void {
+    this.note(nameKey({ kind, text }), () => endOf(this.replica, { kind, text }), this.late)
+  }
+
+  /** Schedules the write of a key. Its value is computed at write time; null removes the key. */
+  note(key: string, getValue: ValueGetter, notes = this.#early): void {
+    notes.set(key, getValue)
+    this.#markDirty()
+  }
+
+  /**
+   * Schedules an entry of `visits`, and this host's cell of a counter, if one is named. A crash
+   * keeps all that was committed up to some moment, and nothing later.
+   */
+  commit(key: string, counter: string | null): void {
+    const { replica, replica: { log, own }, transactions } = this
+    const getValue = (): string | null => this.visits.get(key) ?? null
+    transactions.add(key, getValue)
+    this.note(key, getValue, this.late)
+    if (counter === null) return
+    transactions.add(cellKey({ author: own, part: '', name: { kind: 'counter', text: counter } }), () => {
+      const cell = log.names.find('counter', counter)?.find(own, '')
+      return cell === undefined ? null : contentOf(replica, cell)
+    })
+  }
+
+  forget({ id }: Author): void {
+    this.note(heldKey(id), removal, this.late)
+  }
+
+  /** Starts a batch if there is something to write. Updates during a batch go into the next one. */
+  wake(): void {
+    if (!this.#isWriting && this.failure === null && !this.#isClosed && !this.keeps(this.state)) this.write()
+  }
+
+  /**
+   * Records that this host's life is confirmed, and removes the saved earlier content of its cells.
+   */
+  confirm({ was, from }: UnconfirmedWrites): void {
+    this.#confirmedTo = from
+    this.note(lifeKey, this.#life)
+    for (const change of was) this.note(wasKey(change), removal)
+  }
+
+  /** Schedules an atomic rewrite of the whole journal, as a new life of this host requires. */
+  renew(): void {
+    this.whole = true
+    this.completeTo = 0
+    this.#markDirty()
+  }
+
+  /** Calls back once the journal has the current state, or cannot be written. */
+  flush(done: (error: Error | null) => void): void {
+    const { failure, state } = this
+    if (failure !== null || this.keeps(state)) return done(failure)
+    this.#waiters.push({ state, done })
+    this.wake()
+  }
+
+  /**
+   * Writes the remaining updates, and closes the journal. After a failure it retries once: an
+   * operator may have freed disk space just before stopping the host.
+   */
+  close(done: (error: Error | null) => void): void {
+    this.failure = null
+    this.flush((failure) => {
+      this.#isClosed = true
+      this.cancel?.()
+      this.journal.close((error) => done(failure ?? error))
+    })
+  }
+
+  /** The approximate number of entries. */
+  get size(): number {
+    return this.replica.log.size + this.replica.log.authorsSize + this.visits.size
+  }
+
+  /**
+   * Yields all entries for a rewrite. The count of this host's cells is omitted; the next batch
+   * adds it.
+   */
+  *entries(): Generator<readonly [key: string, value: string], void, undefined> {
+    this.#iterations += 1
+    try {
+      yield* entriesOf(this.replica)
+      yield* this.visits
+      yield* this.redoRecord()
+    } finally {
+      this.#iterations -= 1
+      this.#hasCellCount = false
+      this.#markDirty()
+    }
+  }
+
+  private get state(): State {
+    const { log: { end, moves } } = this.replica
+    return { end, moves, turns: this.turns }
+  }
+
+  #markDirty(): void {
+    this.turns += 1
+    this.replica.wake()
+  }
+
+  /** Writes the next batch, or the whole journal. */
+  private write(): void {
+    const [early, late, whole] = [this.#early, this.late, this.whole]
+    const { log, own } = this.replica
+    const arrived: Change[] = []
+    const isAll = whole || log.arrivals.after(this.written.end, (change) => arrived.push(change) < cellsMax)
+    const state = isAll ? this.state : { ...this.written, end: (arrived.at(-1) as Change).arrival }
+    const [{ have }, { added }] = [own.held, this.transactions]
+    const entries = whole ? [] : [...this.batch(arrived, isAll)]
+    this.#early = new Map()
+    if (isAll) this.late = new Map()
+    this.#isWriting = true
+    this.#hasCellCount = isAll && !whole && this.#iterations === 0
+    this.whole = false
+    const done = (error: Error | null): void => {
+      this.#isWriting = false
+      if (error === null) {
+        if (!this.#early.has(lifeKey)) this.#confirmedTo = Infinity
+        if (isAll && own === this.replica.own) this.completeTo = have
+        if (isAll) this.transactions.settle(added)
+        return this.#advance(state)
+      }
+      this.#hasCellCount = false
+      this.whole ||= whole
+      this.#early = new Map([...early, ...this.#early])
+      this.late = new Map([...late, ...this.late])
+      this.fail(error)
+    }
+    if (whole) this.journal.rewrite(done)
+    else this.journal.write(entries, done)
+  }
+
+  /**
+   * Yields the entries of a batch. If `arrived` has only some of the new cells, the entries that
+   * depend on all of them are omitted.
+   */
+  private *batch(arrived: readonly Change[], isAll: boolean): Generator<Entry, void, undefined> {
+    const { replica, replica: { log, own } } = this
+    const redo = this.redoRecord()
+    const touchesOwn = !this.#hasCellCount || redo.length > 0 || own.movedAt > this.written.moves ||
+      arrived.some(({ author }) => author === own)
+    // If this batch confirms the life, peers will receive its changes. The confirmation comes
+    // first, because a crash may keep only the start of the batch.
+    const life = this.#early.get(lifeKey)
+    if (life !== undefined) yield [lifeKey, life()]
+    // After an incomplete batch, a cell may be the only record of its sequence number. This batch
+    // may remove that cell, so the number is written first.
+    if (touchesOwn) yield heldEntry(own, this.completeTo)
+    for (const [key, getValue] of this.#early) if (key !== lifeKey) yield [key, getValue()]
+    yield* redo
+    for (const change of arrived) yield [cellKey(change), contentOf(replica, change)]
+    if (!isAll) return
+    for (const [key, getValue] of this.late) yield [key, getValue()]
+    for (const author of log.movedSince(this.written.moves, true)) if (author !== own) yield heldEntry(author)
+    if (touchesOwn) yield heldEntry(own, Infinity, ...(this.#iterations === 0 ? [own.series.size] : []))
+  }
+
+  /** Returns the redo record, if one is needed. The end of the next complete batch removes it. */
+  private redoRecord(): [key: string, value: string][] {
+    const record = this.transactions.record()
+    if (record === null) return []
+    this.late.set(record[0], removal)
+    return [record]
+  }
+
+  /** Records that a state is written, and calls the callbacks that waited for it. */
+  #advance(state: State): void {
+    this.written = state
+    if (this.failure === null) this.replica.sessions.wake()
+    else {
+      this.failure = null
+      this.#reportStatus()
+      this.replica.askAgain()
+    }
+    while (this.#waiters[0] !== undefined && this.keeps(this.#waiters[0].state)) this.#waiters.shift()?.done(null)
+    this.wake()
+  }
+
+  /** Handles a write error, and schedules a retry. No change is accepted until a write succeeds. */
+  private fail(error: Error): void {
+    const previous = this.failure
+    this.failure = error
+    for (const { done } of this.#waiters.splice(0)) done(error)
+    if (this.#isClosed) return
+    this.cancel ??= this.options.after(this.replica.limits.diskRetryMs, () => {
+      this.cancel = null
+      if (!this.#isClosed && !this.#isWriting) this.write()
+    })
+    if (previous === null) this.#reportStatus()
+  }
+
+  /**
+   * Reports that writing failed or recovered, and ends all sessions. Peers reconnect, because this
+   * host may now send them less or more than before.
+   */
+  #reportStatus(): void {
+    this.replica.sessions.close('disk')
+    this.options.onTurn(this.failure)
+  }
+}

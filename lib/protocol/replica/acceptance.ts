@@ -1,0 +1,233 @@
+/**
+ * Decides whether a change from a peer or an import is accepted, and stores it.
+ *
+ * `accept` checks all conditions in order, and the first one that fails decides. Most are in
+ * `checkPlace` and `checkTemporary`. `authorOf` is checked earlier, once for each message.
+ *
+ * A change *counts as held* if this host's version vector covers its seq, so peers do not send it
+ * again. A refused change does not count as held. If the reason is temporary, the session requests
+ * it again.
+ */
+import { isEndless } from '../kinds/kind.js'
+import type { Limits } from '../../base/limits.js'
+import type { Author } from '../log/author.js'
+import { isLive } from '../log/change.js'
+import type { Change } from '../log/change.js'
+import { latest } from '../log/expire-time.js'
+import type { Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Log } from '../log/log.js'
+import type { Name } from '../log/names.js'
+import { isText } from '../../base/utf8.js'
+import type { Incoming } from './incoming.js'
+import type { Replica } from './replica.js'
+
+/**
+ * Why a change was refused. ONLY APPEND TO THIS LIST.
+ *
+ * For a new code, check these places:
+ * - `permanentRefusals` and `isDoubtful` below
+ * - `change` in sync/receiver.ts, which records no invalid name or part
+ * - both tables of refusals in docs/protocol.md
+ * - `advice` in program/common/refusal-advice.ts
+ * - `remedies` in scripts/errors-doc.mjs, which writes docs/errors.md
+ */
+export type RefusalCode =
+  'name' | 'part' | 'body' | 'room' | 'unknown' | 'authors' | 'impostor' | 'skew' | 'elements' | 'disk' | 'right' | 'share'
+
+/** Refusals whose reason does not go away by itself. These changes are not requested again. */
+export const permanentRefusals: ReadonlySet<RefusalCode> = new Set(['name', 'part', 'body', 'impostor', 'right'])
+
+/**
+ * Whether these refusals (counts by code) mean that this host and a peer may hold different
+ * content. The code `impostor` and the code in `except` are ignored.
+ *
+ * For changes that this host refused, pass `'right'` as `except`. This host decides who may write
+ * to it, so such a refusal is intended.
+ */
+export function isDoubtful(refused: ReadonlyMap<string, number>, except?: string): boolean {
+  for (const [code, count] of refused) if (code !== 'impostor' && code !== except && count > 0) return true
+  return false
+}
+
+/** The refusal for each quota that a change can exceed. */
+const codeOf = { cellsMax: 'room', bytesMax: 'room', authorBytesMax: 'share', unknownBytesMax: 'unknown' } as const
+
+/**
+ * The result of `accept`.
+ *
+ * - `kept`: the change was stored.
+ * - `lacked`: it was stored, although the version vector already covered its seq.
+ * - `duplicate`: its cell already held it, or a newer change.
+ * - `repeat`: a duplicate, and the same session had delivered the cell's change.
+ * - `past`: it arrived after its name or event was dropped, and counts as held.
+ */
+export type Outcome = Taken | RefusalCode
+type Taken = 'kept' | 'lacked' | 'duplicate' | 'repeat' | 'past'
+
+/** Whether an outcome is the code of a refusal. */
+export function isRefusal<Code extends string>(outcome: Code): outcome is Exclude<Code, Taken> {
+  return outcome !== 'kept' && outcome !== 'lacked' && outcome !== 'duplicate' && outcome !== 'repeat' && outcome !== 'past'
+}
+
+/** Returns the author with that id, adding it if new; null beyond `authorsMax` (code `authors`). */
+export function authorOf(id: string, log: Log, limits: Pick<Limits, 'authorsMax'>): Author | null {
+  return log.author(id) ?? (log.authorsSize < limits.authorsMax ? log.meet(id) : null)
+}
+
+/** Accepts a change, or returns why it is not stored. */
+export function accept(replica: Replica, change: Incoming): Outcome {
+  const { log, limits } = replica
+  const { author, seq, kind, text, part, repairs } = change
+  const misplaced = checkPlace(change, limits)
+  if (misplaced !== null) return misplaced
+
+  if (author === replica.own && checkOwnChange(replica, change) === 'echo') return 'duplicate'
+  const isHeld = author.held.covers(seq)
+  const found = log.names.find(kind.kind, text)
+  if (isForged(replica, change, found)) return repairs?.answerForged(change) === true ? accept(replica, change) : 'impostor'
+
+  if (isPast(replica, change, found)) return countAsHeld(replica, change)
+  if (found !== undefined && replica.dropPast(found)) {
+    replica.listener.expire(found)
+    // A listener may have created the name again.
+    return accept(replica, change)
+  }
+
+  const old = found?.find(author, part)
+  const replaces = repairs?.wins(kind, old, change) === true
+  if (old !== undefined && old.seq >= seq && !replaces) return repeat(replica, change, old)
+
+  // Refused as `body` if the kind cannot decode it, or if a required expiry is missing.
+  const body = isEndless(kind, change.expire) ? undefined : kind.decode(change.body, part)
+  const refusal = body === undefined ? 'body' : checkTemporary(replica, change, body, found, old)
+  if (refusal !== null) return refusal
+
+  return store(replica, change, body, found, old, isHeld, replaces)
+}
+
+/**
+ * Checks a received change whose author is this host, after a restart and before a peer has
+ * confirmed the journal (see author-recovery.ts).
+ *
+ * Returns `echo` if the journal had the same change. Begins a new life if this host neither sent
+ * the change nor has it in the journal.
+ */
+function checkOwnChange(replica: Replica, change: Incoming): 'echo' | null {
+  const { unconfirmed } = replica
+  if (unconfirmed === null || change.seq <= unconfirmed.from || !replica.isWritable) return null
+  if (unconfirmed.takeEcho(change)) return 'echo'
+  // This host never sent the change, and the journal lacks it: the journal is an old copy.
+  replica.beginNewLife()
+  // So earlier echoes matched the journal only by chance. Store them as changes of the old life.
+  for (const echo of unconfirmed.echoes.values()) accept(replica, echo)
+  return null
+}
+
+/** Refuses an empty name, a name or part that is too long or not UTF-8, and a forbidden write. */
+function checkPlace({ author, kind, text, part, permit }: Incoming, { nameBytesMax, partBytesMax }: Limits): RefusalCode | null {
+  if (text === '' || !isText(text, nameBytesMax)) return 'name'
+  if (!isText(part, partBytesMax)) return 'part'
+  return permit?.canWrite(author, kind.kind, text) === false ? 'right' : null
+}
+
+/**
+ * Whether a received change names this host as its author, although this host did not write it.
+ *
+ * That is certain if this host has not used the seq yet. It is also certain if the cell holds an
+ * older change that was written here.
+ *
+ * An older change that came back from a peer proves nothing. This host does not remember which of
+ * its changes it dropped, and peers may bring back first an old one, then a newer one.
+ */
+function isForged({ own }: Replica, { author, seq, part }: Incoming, name: Name | undefined): boolean {
+  if (author !== own) return false
+  const held = name?.find(own, part)
+  return seq > own.held.have || (held !== undefined && held.from === 0 && held.seq < seq)
+}
+
+/**
+ * Whether a change is too late: its name expired too long ago (see lifetime.ts), or it is an
+ * expired or dropped event.
+ */
+function isPast({ lifetimes, eventBuffer }: Replica, change: Incoming, name: Name | undefined): boolean {
+  if (change.kind.fleeting === true && eventBuffer !== null) return eventBuffer.isPast(change)
+  const end = latest(change.expire, change.known)
+  return lifetimes.isPast(change.kind.kind, name, end) || (name !== undefined && lifetimes.isOlder(name, end))
+}
+
+/** Refuses a change for now: a failed journal, a timestamp too far ahead, or a full quota. */
+function checkTemporary(
+  replica: Replica, { kind, author, text, part }: Incoming, body: unknown, name: Name | undefined, old: Change | undefined
+): RefusalCode | null {
+  const { isWritable, clock, lifetimes, quota } = replica
+  if (!isWritable) return 'disk'
+  const aheadMs = kind.aheadMs?.(body, clock()) ?? 0
+  if (aheadMs > 0) {
+    lifetimes.askAgainAt(clock() + aheadMs)
+    return 'skew'
+  }
+  const bound = quota.exceeded(kind, author, text, part, body, old)
+  if (bound !== null) return codeOf[bound]
+  return old === undefined && kind.exceedsLimit?.(name?.size ?? 0, part, body) === true ? 'elements' : null
+}
+
+/** Stores an accepted change, and notifies the other parts. The order of the steps matters. */
+function store(
+  replica: Replica, incoming: Incoming, body: unknown, found: Name | undefined, old: Change | undefined,
+  wasHeld: boolean, replaces: boolean
+): Outcome {
+  const { author, seq, kind, text, part, expire, known, from, repairs } = incoming
+  const { lifetimes, sessions, eventBuffer, listener } = replica
+  const isNew = found === undefined || found.isEmpty
+  const name = replica.nameFor(kind, text, found)
+  const wasClaimed = wasHeld && kind.fleeting !== true && author !== replica.own
+  const change = replica.put(kind, author, seq, name, part, expire, body, from, old)
+  // Update the version vector and the name's expiry, and drop superseded changes.
+  replica.note(author, seq)
+  lifetimes.extend(name, latest(expire, known), change, isNew)
+  if (kind.superseded !== undefined) replica.dropSuperseded(kind, change)
+  if (isLive(change)) {
+    if (wasClaimed || repairs !== null || author === replica.own) sessions.stored(change, repairs !== null, wasClaimed, replaces)
+    listener.change(change)
+  }
+  if (kind.fleeting === true) eventBuffer?.take(change)
+  if (!wasHeld) return 'kept'
+  // For a change that did not count as held, `note` has woken the sessions.
+  replica.wake()
+  return 'lacked'
+}
+
+/** Handles a change whose cell already holds it, or a newer one. */
+function repeat(replica: Replica, { author, seq, expire, known, from }: Incoming, old: Change): Outcome {
+  replica.note(author, seq)
+  replica.lifetimes.extend(old.name, latest(expire, known), old)
+  return from > 0 && old.from === from ? 'repeat' : 'duplicate'
+}
+
+/**
+ * Adds a late change to the version vector without storing it, so that peers do not resend it. An
+ * author that is not in the vector yet is not added.
+ */
+function countAsHeld(replica: Replica, change: Incoming): Outcome {
+  const { author, seq, kind, expire, known } = change
+  if (author.movedAt > 0) replica.note(author, seq)
+  if (kind.fleeting === true) replica.eventBuffer?.late(change)
+  else replica.clockSetback.note(author, replica.lifetimes.overAt(kind.kind, latest(expire, known)))
+  return 'past'
+}
+
+/** The fields that are recorded of a refused change. */
+export type Refused = Readonly<{ seq: Seq; kind: string; text: string; part: string; until: Expire }>
+
+/**
+ * Whether a refused change is no longer missing: it or a newer one has arrived, or its name expired
+ * too long ago.
+ */
+export function isHeldNow({ log, lifetimes }: Replica, id: string, { seq, kind, text, part, until }: Refused): boolean {
+  const author = log.author(id)
+  if (author?.held.covers(seq) === true) return true
+  const name = log.names.find(kind, text)
+  if (lifetimes.isPast(kind, name, until)) return true
+  return author !== undefined && (name?.find(author, part)?.seq ?? 0) >= seq
+}

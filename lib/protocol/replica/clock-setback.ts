@@ -1,0 +1,69 @@
+/**
+ * Detects that this host dropped names too early, because its clock was ahead and was set back.
+ *
+ * Other hosts still hold these names. Suppose this host added 5 to a counter, dropped it, and now
+ * adds 1. Its new cell would say 1, and replace the 5 at every host. So `Replica.checkClock` begins
+ * a new life if this host had written to a dropped name. It also removes the dropped changes from
+ * the version vector, so that peers resend them.
+ */
+import type { Limits } from '../../base/limits.js'
+import type { Author } from '../log/author.js'
+import type { Replica } from './replica.js'
+
+/**
+ * If the clock advances by more than this between two reads, it was set. That holds because the
+ * clock is read at least once a minute while any name has an expiry.
+ */
+const jumpMs = 150_000
+
+export class ClockSetback {
+  /** The latest `Lifetimes.overAt` of all dropped names, in ms since 1970; 0 if there are none. */
+  overAt = 0
+  /**
+   * The time from which the clock is trusted.
+   *
+   * Many machines start with a wrong clock, which is corrected within seconds. Until this time,
+   * only expired events are dropped. Other changes stay, because the journal may have their only
+   * copy.
+   */
+  steadyAt = -Infinity
+  #readAt: number | null = null
+
+  constructor(private readonly limits: Limits) {}
+
+  /**
+   * Distrusts the clock for a while. Called at a start from a journal, and when the clock of a host
+   * with a journal jumps.
+   */
+  distrust(now: number): void {
+    this.steadyAt = now + this.limits.skewMsMax
+  }
+
+  /**
+   * Records that a change was dropped or ignored, because its name was due for removal at `overAt`.
+   */
+  note(author: Author, overAt: number): void {
+    this.overAt = Math.max(this.overAt, overAt)
+    author.lostAt = Math.max(author.lostAt, overAt)
+  }
+
+  /** Whether `now` is before `overAt` by more than `skewMsMax`, so names were dropped too early. */
+  isEarly(now: number, overAt = this.overAt): boolean {
+    return now < overAt - this.limits.skewMsMax
+  }
+
+  /**
+   * Wraps a clock, and checks at each read whether it was set. If names were dropped too early,
+   * `host.checkClock` recovers them.
+   */
+  watch(clock: () => number, host: Replica): () => number {
+    return () => {
+      const now = clock()
+      const before = this.#readAt ?? now
+      if (host.writer !== null && (this.isEarly(now, before) || now > before + jumpMs)) this.distrust(now)
+      this.#readAt = now
+      if (this.overAt > 0 && this.isEarly(now)) host.soon(() => host.checkClock())
+      return now
+    }
+  }
+}

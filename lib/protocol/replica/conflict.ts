@@ -1,0 +1,65 @@
+/**
+ * Resolves conflicts: two different changes with the same author and seq. Also handles forged
+ * changes, which name this host as their author although it did not write them.
+ *
+ * A conflict comes from a restored copy of a journal, from faulty memory, or from a forging peer.
+ * If the changes are in different cells, both stay. In the same cell, the first one stays until an
+ * audit (a comparison of checksums with a peer) finds the difference. Then every host keeps the one
+ * that sorts higher by `compared` in lib/protocol/kinds/content-hash.ts. Only the author knows which one is real,
+ * and writes that one again with a new seq.
+ */
+import { compared } from '../kinds/content-hash.js'
+import type { Kind } from '../kinds/kind.js'
+import type { Change } from '../log/change.js'
+import type { Incoming } from './incoming.js'
+import type { Replica } from './replica.js'
+
+/**
+ * No real author reaches this seq. Continuing above a forged seq this high would leave too few
+ * seqs, so a new life begins instead.
+ */
+const seqsMax = Number.MAX_SAFE_INTEGER / 2
+
+export class Conflicts {
+  constructor(private readonly replica: Replica) {}
+
+  /** Whether a change that an audit brought replaces the one that its cell holds. */
+  wins(kind: Kind, held: Change | undefined, { seq, expire, body }: Incoming): boolean {
+    const { replica } = this
+    if (held?.seq !== seq || !this.#compares(kind)) return false
+    const { part, name, author } = held
+    const kept = kind.decode(body, part)
+    const order = kept === undefined ? 0 : compared(kind, part, { expire, body: kept }, held)
+    // After a memory fault, the cell may hold a change that all other hosts dropped as superseded.
+    if (order < 0) replica.soon(() => replica.dropSuperseded(kind, held))
+    if (author !== replica.own) return order > 0
+    if (order !== 0 && replica.isWritable) replica.write(kind, name.text, part, null, held.body)
+    return false
+  }
+
+  /**
+   * Handles a forged change that an audit brought: it names this host as its author.
+   *
+   * Other hosts hold the forged change. So this host writes the real content of that cell again,
+   * with a higher seq, which supersedes the forgery everywhere.
+   *
+   * A new life begins instead if the change may be real and lost from the journal, or if few seqs
+   * are left. Returns whether a new life began. The change then belongs to the previous life, which
+   * is another author, and can be accepted.
+   */
+  answerForged({ kind, seq, text, part }: Incoming): boolean {
+    const { replica, replica: { own, log } } = this
+    if (!replica.isWritable || !this.#compares(kind)) return false
+    if (own === replica.resumed || seq >= seqsMax) replica.beginNewLife()
+    else {
+      own.held.raise(seq)
+      replica.write(kind, text, part, null, log.names.find(kind.kind, text)?.find(own, part)?.body ?? kind.empty)
+    }
+    return replica.own !== own
+  }
+
+  /** Whether audits cover a kind. For other kinds, no audit can have found a difference. */
+  #compares({ kind }: Kind): boolean {
+    return this.replica.log.checksums?.of(kind) !== undefined
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * Defines a replica's input and output: incoming changes, and notifications about its content.
+ */
+import type { Kind } from '../kinds/kind.js'
+import type { Author } from '../log/author.js'
+import type { Change, Origin } from '../log/change.js'
+import type { Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Name } from '../log/names.js'
+import type { Permit } from '../sync/access.js'
+import type { Conflicts } from './conflict.js'
+
+/** A change from a peer or an import. */
+export type Incoming = {
+  readonly author: Author
+  readonly seq: Seq
+  readonly kind: Kind
+  readonly text: string
+  readonly part: string
+  /** The name's expiry, as the author set it. */
+  readonly expire: Expire
+  /** The latest expiry of the name that the sender knows. */
+  readonly known: Expire
+  /** The body in its wire format. */
+  readonly body: unknown
+  /** The number of the session that received the change; 0 for an import. */
+  readonly from: Origin
+  /** Resolves a conflict with a change of the same seq. Null unless an audit is repairing. */
+  readonly repairs: Conflicts | null
+  /** The sender's rights; null if it has all rights. */
+  readonly permit: Permit | null
+}
+
+/** A name that has expired. */
+export type Ended = Pick<Name, 'id' | 'kind' | 'text'>
+
+/** Receives notifications about a host's content. None of these methods may throw. */
+export interface ReplicaListener {
+  /** A change was stored. `change.from` is 0 if this host wrote or imported it. */
+  change(change: Change): void
+  /** A name expired. If it was already created again, its first change is reported next. */
+  expire(name: Ended): void
+  /** A new life of this host began. Both fields are ids of authors. */
+  life(lives: { author: string; before: string }): void
+}

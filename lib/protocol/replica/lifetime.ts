@@ -1,0 +1,175 @@
+/**
+ * Tracks when names expire, when they are dropped, and when they can be created again.
+ *
+ * An expired name reads as absent, but its changes are still merged and forwarded. For `graceMs`, a
+ * write with a later `expire` revives it. A name is *over* once no such write can still be in
+ * transit, and its changes are then dropped. This assumes that clocks differ by `skewMsMax` at
+ * most, and that no host is cut off for longer than `graceMs`.
+ *
+ * The version vector still covers the dropped changes, so peers do not resend them. The name stays
+ * *blocked* for another `skewMsMax`: it cannot be written. So no host creates it again while
+ * another host still holds the old one.
+ *
+ *     expire ──────────► + grace ─────────────► + 2 grace + skew ──────────► + 2 grace + 2 skew
+ *     absent: can be     dying: merged, but     resting: dropped, and        new: can be
+ *     revived            not revived here       blocked here                 created again
+ *
+ * Names of some kinds never get a later `expire` (`graces` in kinds/kind.ts). They are dropped
+ * `skewMsMax` after their expiry. sweep.ts does the work that is due.
+ */
+import type { Kind } from '../kinds/kind.js'
+import type { Limits } from '../../base/limits.js'
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import { Deadlines, type Due } from '../../base/deadline-heap.js'
+import { latest, momentOf, type Expire } from '../log/expire-time.js'
+import type { Log } from '../log/log.js'
+import type { Name } from '../log/names.js'
+import type { Expiry } from '../log/name-expiry.js'
+import type { ClockSetback } from './clock-setback.js'
+
+/** The phase of a name: `live` until it expires, then as in the diagram above. */
+export type Phase = 'new' | 'live' | 'absent' | 'dying' | 'resting'
+
+export class Lifetimes {
+  /** Called when the next sweep may be due earlier than before. */
+  onSooner: (() => void) | null = null
+  /**
+   * Called when a name's expiry changes, is reported to listeners, or is cleared. The journal
+   * writer then stores the new state.
+   */
+  onTurn: ((name: Name) => void) | null = null
+  /** The deadlines of names, of authors, and of `#asking`. */
+  readonly deadlines = new Deadlines()
+  /**
+   * The time to request changes again that were refused because their timestamp was in the future.
+   */
+  readonly #asking: Due = { at: Infinity, place: -1 }
+
+  constructor(
+    private readonly log: Log,
+    private readonly limits: Limits,
+    private readonly clock: () => number,
+    /** The kinds that this host knows, by name. */
+    private readonly kinds: ReadonlyMap<string, Kind>,
+    private readonly clockSetback: ClockSetback
+  ) {}
+
+  phase(name: Name | undefined): Phase {
+    if (name === undefined) return 'new'
+    const end = endsAt(name)
+    if (end === Infinity) return 'live'
+    const now = this.clock()
+    if (now < end) return 'live'
+    if (now < this.overAt(name.kind, end)) return now < end + this.limits.graceMs ? 'absent' : 'dying'
+    return now < this.newAt(name) ? 'resting' : 'new'
+  }
+
+  /** Whether a name has cells, and has not expired. */
+  isLive(name: Name | undefined): name is Name {
+    return name?.isEmpty === false && this.phase(name) === 'live'
+  }
+
+  /** When a name that is blocked, or will be, can be created again. */
+  newAt(name: Name): number {
+    const at = this.overAt(name.kind, endsAt(name)) + this.limits.skewMsMax
+    return name.isEmpty ? at : Math.max(at, this.clockSetback.steadyAt)
+  }
+
+  /** When a name of that kind and expiry is over, so that its changes are dropped. */
+  overAt(kind: string, end: Expire): number {
+    return momentOf(end) + (this.kinds.get(kind)?.graces ?? 2) * this.limits.graceMs + this.limits.skewMsMax
+  }
+
+  /** Whether a name is over (`overAt`), by a clock that is `aheadMs` ahead of this host's. */
+  isOver({ kind, expiry }: Name, aheadMs = 0): boolean {
+    return expiry !== null && this.clock() + aheadMs >= this.overAt(kind, expiry.expire)
+  }
+
+  /**
+   * Whether a change arrives after its name is over. `known` is the expiry that its sender knew. A
+   * change without an expiry creates the name again.
+   */
+  isPast(kind: string, name: Name | undefined, known: Expire): boolean {
+    return known !== null && this.clock() >= this.overAt(kind, latest(known, name?.expiry?.expire ?? null))
+  }
+
+  /**
+   * Whether a change belongs to an earlier use of a name, which has been dropped and created again.
+   * `known` is the expiry that the change's sender knew.
+   *
+   * That is so if, by `known`, the name was over before its current use got an expiry. It must also
+   * be over by the present time, because this host's clock may have been ahead then.
+   *
+   * The rule ends `graceMs + skewMsMax` after the name was over, because no change is in transit
+   * that long. A later change comes from a host that was away, and counts if other hosts extended
+   * the name meanwhile. A host that started after that extension cannot tell it from a new use. It
+   * may ignore the change until an audit brings it.
+   */
+  isOlder({ kind, expiry }: Name, known: Expire): boolean {
+    const { graceMs, skewMsMax } = this.limits
+    const [now, overAt] = [this.clock(), this.overAt(kind, known)]
+    return expiry !== null && Math.min(expiry.since, now) >= overAt && now < overAt + graceMs + skewMsMax
+  }
+
+  /** Moves a name's expiry to `until`, if that is later. `change` is the source, if known. */
+  extend(name: Name, until: Expire, change: Change | null, isNew = false): void {
+    if (until === null) return
+    const expiry = name.end()
+    const end = latest(expiry.expire, until)
+    if (end !== expiry.expire) this.#moveEnd(expiry, end, isNew)
+    if (change?.expire === end) expiry.bearer = change.row
+  }
+
+  /**
+   * Sets a later expiry. If a new name arrives already expired, listeners get no `expire` for it.
+   */
+  #moveEnd(expiry: Expiry, end: Expire, isNew: boolean): void {
+    const { name } = expiry
+    if (expiry.expire === null) expiry.since = this.clock()
+    expiry.expire = end
+    this.log.checksums?.extend(expiry)
+    this.onTurn?.(name)
+    const live = this.phase(name) === 'live'
+    if (live || isNew) expiry.ended = !live
+    // If the name has an earlier deadline, the sweep at that time sets the new one.
+    if (expiry.place < 0 || expiry.at > momentOf(end)) this.schedule(expiry, momentOf(end))
+  }
+
+  /** Clears the expiry of a name that is removed or created again. */
+  clear(name: Name): void {
+    if (name.expiry === null) return
+    this.deadlines.remove(name.expiry)
+    name.expiry = null
+    this.onTurn?.(name)
+  }
+
+  /** Schedules the removal of an author of which the log holds no changes any more. */
+  forgetLater(author: Author): void {
+    // Wait as long as for a name of a default kind that expires now.
+    this.schedule(author, Math.max(this.overAt('', this.clock()), author.spentUntil))
+  }
+
+  /** Schedules a request for refused changes that can be accepted at that time. */
+  askAgainAt(at: number): void {
+    if (this.#asking.place < 0 || at < this.#asking.at) this.schedule(this.#asking, at)
+  }
+
+  /** When the next sweep is due; `Infinity` for never. */
+  get nextAt(): number {
+    return this.deadlines.first?.at ?? Infinity
+  }
+
+  /** Sets the deadline of a name or an author; `Infinity` removes it. */
+  schedule(due: Due, at: number): void {
+    if (at === Infinity) return this.deadlines.remove(due)
+    this.deadlines.set(due, at)
+    if (this.deadlines.first === due) this.onSooner?.()
+  }
+
+}
+
+/** When a name expires; `Infinity` for never. */
+export function endsAt({ expiry }: Name): number {
+  return momentOf(expiry?.expire ?? null)
+}

@@ -1,0 +1,129 @@
+/**
+ * Enforces a host's memory quotas: cells, total bytes, bytes per author, and bytes of unknown
+ * kinds.
+ *
+ * Bytes are estimated by fixed formulas, so removing a cell frees exactly what adding it took. The
+ * formulas are upper bounds of the memory measured for the built-in kinds. A counter's cell counts
+ * the same for any value.
+ */
+import type { Kind } from '../kinds/kind.js'
+import { UnknownKind } from '../kinds/json-body.js'
+import { spareFor, type Limits } from '../../base/limits.js'
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Log } from '../log/log.js'
+import type { Name } from '../log/names.js'
+
+/**
+ * Bytes of a cell in the worst case: it is the only cell of its name, and the name has an expiry.
+ * Without an expiry it takes about 100.
+ */
+const cellBytes = 400
+
+/**
+ * Bytes of a blocked name: an expired name whose cells were dropped, and which cannot be created
+ * again yet. Only its expiry is stored.
+ */
+const blockedBytes = 250
+
+/**
+ * Maximum bytes of a character in memory. `unknownBytesMax` assumes one byte per character, so that
+ * limit is multiplied by this factor before it is compared.
+ */
+const charBytes = 2
+
+/** A quota that a change can exceed. */
+export type QuotaBound = 'cellsMax' | 'bytesMax' | 'authorBytesMax' | 'unknownBytesMax'
+
+/** The cells and bytes that planned writes would add. */
+export type Ahead = { readonly cells: number; readonly bytes: number }
+
+const nothing: Ahead = { cells: 0, bytes: 0 }
+
+export class Quota {
+  /** The estimated bytes of everything that the host holds. */
+  bytes = 0
+  /**
+   * A counter that rises whenever refused changes might now be accepted, as when memory is freed.
+   * Sessions watch it, and then request those changes again.
+   */
+  askMoves = 0
+  /** Bytes of cells of unknown kinds. */
+  #unknownBytes = 0
+
+  constructor(private readonly log: Log, private readonly limits: Limits) {}
+
+  /**
+   * Returns the quota that the body `kept` would exceed in place of `old`; null if it fits.
+   *
+   * A body that is no larger than the old one always fits. A body that only removes something may
+   * exceed each quota by an eighth, because it frees memory. `ahead` is added for planned writes.
+   */
+  exceeded(
+    kind: Kind, author: Author, text: string, part: string, kept: unknown, old: Change | undefined, ahead = nothing
+  ): QuotaBound | null {
+    const { log, limits } = this
+    const more = growth(kind, text, part, old?.body, kept)
+    if (more <= 0) return null
+    const removes = kind.removes?.(kept) === true
+    const added = ahead.bytes + more
+    if (old === undefined && log.size + ahead.cells >= effectiveMax(limits.cellsMax, removes)) return 'cellsMax'
+    if (this.bytes + added > effectiveMax(limits.bytesMax, removes)) return 'bytesMax'
+    if (author.bytes + added > effectiveMax(limits.authorBytesMax, removes)) return 'authorBytesMax'
+    if (!(kind instanceof UnknownKind)) return null
+    return this.#unknownBytes + more > charBytes * limits.unknownBytesMax ? 'unknownBytesMax' : null
+  }
+
+  /**
+   * Updates the byte counts when a cell's body changes from `before` to `after`. Undefined means an
+   * empty cell.
+   */
+  count(kind: Kind, author: Author, text: string, part: string, before: unknown, after: unknown): void {
+    const more = growth(kind, text, part, before, after)
+    this.bytes += more
+    author.bytes += more
+    if (kind instanceof UnknownKind) this.#unknownBytes += more
+    if (more < 0) this.askMoves += 1
+  }
+
+  /** Counts a name as blocked, if it has no cells left. */
+  block(name: Name): void {
+    if (this.isBlocked(name)) this.bytes += blockedBytesOf(name.text)
+  }
+
+  /** Frees the bytes of a blocked name, when it may be created again. */
+  unblock(name: Name): void {
+    if (this.isBlocked(name)) this.bytes -= blockedBytesOf(name.text)
+  }
+
+  /** Whether only the expiry of a name is left. */
+  isBlocked({ isEmpty, expiry }: Name): boolean {
+    return isEmpty && expiry !== null
+  }
+}
+
+/** Bytes of a cell. */
+export function weightOf(kind: Kind, { name, part, body }: Change): number {
+  return growth(kind, name.text, part, undefined, body)
+}
+
+/** How many bytes a cell grows if `after` replaces `before`; undefined is an empty cell. */
+export function growth(kind: Kind, text: string, part: string, before: unknown, after: unknown): number {
+  if (before === undefined) return cellBytes + charBytes * (text.length + part.length) + bodyWeight(kind, after)
+  return after === undefined ? -growth(kind, text, part, undefined, before) : bodyWeight(kind, after) - bodyWeight(kind, before)
+}
+
+/** Bytes of a body outside its cell. A number is stored in the cell itself. */
+function bodyWeight(kind: Kind, body: unknown): number {
+  return typeof body === 'number' ? 0 : kind.weight(body)
+}
+
+/** Bytes of a blocked name. */
+export function blockedBytesOf(text: string): number {
+  return blockedBytes + charBytes * text.length
+}
+
+/** Returns the effective quota, which is higher for a change that only removes something. */
+function effectiveMax(max: number, removes: boolean): number {
+  return removes ? max + spareFor(max) : max
+}

@@ -1,0 +1,391 @@
+/**
+ * Holds the state of one host: its log, the expiries and quotas, and its other parts.
+ *
+ * This host's changes enter through `write`, and changes from peers and imports through `learn`. A
+ * journal restores changes through `put`. Nothing here does IO, waits, or sets a timer.
+ *
+ * A *life* is one incarnation of this host, and `own` is the author under which it writes in that
+ * life (see author-recovery.ts). A *turn* is one turn of the event loop.
+ *
+ * The journal, events and audits are imported only as types, so web pages load them only if needed.
+ */
+import { GossipError } from '../../base/errors.js'
+import type { Kind } from '../kinds/kind.js'
+import { UnknownKind } from '../kinds/json-body.js'
+import type { Limits } from '../../base/limits.js'
+import type { Author } from '../log/author.js'
+import { isLive, type Change, type Origin } from '../log/change.js'
+import { latest, type Expire } from '../log/expire-time.js'
+import type { HashKey } from '../../base/siphash.js'
+import type { Seq } from '../log/seq-set.js'
+import { Log } from '../log/log.js'
+import type { Name } from '../log/names.js'
+import { unknown, type ParseOther } from '../wire/parse.js'
+import type { Audits } from '../audit/audit.js'
+import type { EventBuffer } from '../events/event-buffer.js'
+import type { JournalWriter } from '../persistence/writer.js'
+import { openKeyCheck, type KeyCheck } from '../sync/access.js'
+import type { GossipListener } from '../sync/listener.js'
+import { Sessions } from '../sync/sessions.js'
+import { accept, type Outcome } from './acceptance.js'
+import { beginNewLife, recoverDroppedNames } from './author-recovery.js'
+import { ClockSetback } from './clock-setback.js'
+import type { Incoming } from './incoming.js'
+import { endsAt, Lifetimes } from './lifetime.js'
+import { Mentions } from './mentions.js'
+import type { UnconfirmedWrites } from './unconfirmed-writes.js'
+import { Quota } from './quota.js'
+import { sweep } from './sweep.js'
+
+export type ReplicaOptions = {
+  host: string
+  /** Returns a life that this host never had. Called at the start, and for each new life. */
+  life: () => string
+  net: string | null
+  limits: Limits
+  kinds: readonly Kind[]
+  /** The time by this host's clock, in milliseconds since 1970. */
+  clock: () => number
+  /** Random numbers that no peer knows. */
+  hashKey: HashKey
+  /**
+   * Creates the digest of the version vector, by which two hosts see from their hellos that they
+   * hold the same changes. Default: hosts always exchange their vectors.
+   */
+  digest?: ((log: Log) => { readonly text: string }) | undefined
+  /** Runs a function after this turn, so that sessions are woken once a turn, not once a change. */
+  soon: (wake: () => void) => void
+  listener: GossipListener
+  /** Decides which peers are admitted. Default: all. */
+  keyCheck?: KeyCheck
+  /** Parses messages of audits and nodes, and proofs of a key. Default: they count as unknown. */
+  parseOther?: ParseOther
+  /** Keeps the checksums that audits compare. Default: no audits. */
+  audit?: (new (replica: Replica, kinds: readonly Kind[]) => Audits) | undefined
+  /**
+   * Keeps events for peers and readers. Default: events are changes of an unknown kind, which are
+   * forwarded, and held until they expire.
+   */
+  events?: ((replica: Replica) => EventBuffer) | undefined
+}
+
+export class Replica {
+  readonly sessions: Sessions
+  readonly listener: GossipListener
+  readonly keyCheck: KeyCheck
+  /** Parses the messages that not every host supports. */
+  readonly parseOther: ParseOther
+  /** Null if the host neither emits nor reads events. */
+  readonly eventBuffer: EventBuffer | null
+  /** Keeps the checksums of the content, and opens each session's audit; null without audits. */
+  readonly checksums: Audits | null
+  /** Writes the journal; null without one. */
+  writer: JournalWriter | null = null
+  readonly log: Log
+  /** This host's author in its current life. */
+  own: Author
+  /**
+   * This host's writes since a restart. They are redone in a new life if the journal turns out to
+   * be incomplete. Null once a peer has confirmed that it is not. See author-recovery.ts.
+   */
+  unconfirmed: UnconfirmedWrites | null = null
+  /**
+   * The author that this host continued from its journal; else null. The journal may have lost some
+   * of that author's changes.
+   */
+  resumed: Author | null = null
+  /** Returns a life that this host never had. */
+  readonly nextLife: () => string
+  readonly net: string | null
+  readonly limits: Limits
+  readonly clock: () => number
+  /** Runs a function once this turn is over. */
+  readonly soon: (run: () => void) => void
+  readonly lifetimes: Lifetimes
+  readonly quota: Quota
+  readonly mentions = new Mentions()
+  readonly clockSetback: ClockSetback
+  /**
+   * Counts checksum comparisons (`rounds`), audits that this host began, places that differed, and
+   * changes that were repaired here (`mended`).
+   */
+  readonly audits = { rounds: 0, audits: 0, differences: 0, mended: 0 }
+  readonly #kinds: ReadonlyMap<string, Kind>
+  readonly #vectorDigest: { readonly text: string } | null
+  /** Whether `endTurn` is scheduled. */
+  #ending = false
+
+  constructor(options: ReplicaOptions) {
+    const { host, life, net, limits, kinds, clock, hashKey, digest, soon } = options
+    this.log = new Log(hashKey)
+    this.#vectorDigest = digest?.(this.log) ?? null
+    this.nextLife = life
+    this.net = net
+    this.own = this.log.meet(`${host}~${life()}`) as Author
+    this.limits = limits
+    this.soon = soon
+    this.#kinds = new Map(kinds.map((kind) => [kind.kind, kind]))
+    this.quota = new Quota(this.log, limits)
+    this.clockSetback = new ClockSetback(limits)
+    this.clock = this.clockSetback.watch(clock, this)
+    this.lifetimes = new Lifetimes(this.log, limits, this.clock, this.#kinds, this.clockSetback)
+    this.listener = options.listener
+    this.keyCheck = options.keyCheck ?? openKeyCheck
+    this.parseOther = options.parseOther ?? unknown
+    this.sessions = new Sessions(this)
+    this.eventBuffer = options.events?.(this) ?? null
+    this.checksums = options.audit === undefined ? null : new options.audit(this, kinds)
+  }
+
+  /** The event buffer while it holds an event or has a reader; else null. */
+  get events(): EventBuffer | null {
+    return this.eventBuffer?.isIdle === false ? this.eventBuffer : null
+  }
+
+  /** Returns the kind with that name. Changes of an unknown kind are stored without decoding. */
+  kind(name: string): Kind {
+    return this.#kinds.get(name) ?? new UnknownKind(name, this.limits)
+  }
+
+  /** Whether this host knows the kind of that name. */
+  knowsKind(name: string): boolean {
+    return this.#kinds.has(name)
+  }
+
+  /** The digest of the current version vector; null if this host makes no digests. */
+  get digest(): string | null {
+    return this.#vectorDigest?.text ?? null
+  }
+
+  /** The seq of this host's next write. */
+  get nextSeq(): Seq {
+    return this.own.held.have + 1
+  }
+
+  /** Whether changes can be stored: the host has no journal, or its journal works. */
+  get isWritable(): boolean {
+    return this.writer?.failure == null
+  }
+
+  /**
+   * Checks that this host can write. It may begin a new life, in which this host's earlier cells
+   * belong to another author. So call it before reading those cells to compute a write.
+   *
+   * @throws GossipError `ERR_DISK` while the journal cannot be written.
+   */
+  checkWritable(): void {
+    // Reading the clock would add 5 % to each write, so it is done only if names were dropped.
+    if (this.clockSetback.overAt > 0) this.checkClock()
+    const cause = this.writer?.failure ?? null
+    if (cause === null) return
+    const message = `the journal of "${this.own.host}" cannot be written at present; nothing was changed.`
+    throw new GossipError('ERR_DISK', message, { cause })
+  }
+
+  /**
+   * Writes a change of this host, and returns its name. The change is sent to every peer.
+   *
+   * The cell keeps its earlier `expire` if that is later. `mine` is the cell's current change, if
+   * the caller has already looked it up.
+   */
+  write(kind: Kind, text: string, part: string, expire: Expire, body: unknown, mine?: Change): Name {
+    const { own, nextSeq } = this
+    const found = mine?.name ?? this.log.names.find(kind.kind, text)
+    const ended = found !== undefined && this.dropPast(found)
+    const name = this.nameFor(kind, text, found)
+    const old = (name === found && mine) || name.find(own, part)
+    if (old !== undefined && this.unconfirmed?.note(old) === true) this.writer?.keep(old)
+    const change = this.put(kind, own, nextSeq, name, part, latest(old?.expire ?? null, expire), body, 0, old)
+    this.note(own, change.seq)
+    this.lifetimes.extend(name, change.expire, change)
+    if (kind.superseded !== undefined) this.dropSuperseded(kind, change)
+    // Listeners are called last. One may write to the same cell, which would make `body` outdated.
+    if (ended) this.listener.expire(found)
+    this.listener.change(change)
+    if (kind.fleeting === true) this.eventBuffer?.take(change)
+    return name
+  }
+
+  /** Stores a change from a peer or an import, if it is accepted. */
+  learn(change: Incoming): Outcome {
+    return accept(this, change)
+  }
+
+  /**
+   * Returns the highest seq of an author that this host may list in the version vectors it sends.
+   * That is `Infinity`, except for this host itself while its life is unconfirmed.
+   */
+  reportableUpto(author: Author): Seq {
+    return this.unconfirmed !== null && author === this.own ? this.unconfirmed.from : Infinity
+  }
+
+  /**
+   * Confirms the current life: a peer's vector has shown no change of this host that the journal
+   * lacks. An export confirms it too, and passes `next`, so that later writes are unconfirmed
+   * again.
+   */
+  confirm(next: UnconfirmedWrites | null = null): void {
+    const { unconfirmed, own } = this
+    if (unconfirmed === null) return
+    this.writer?.confirm(unconfirmed)
+    this.unconfirmed = next
+    // Later changes are reported to peers once the journal has this confirmation.
+    if (own.held.have > unconfirmed.from) this.moved(own)
+    this.sessions.confirmed()
+  }
+
+  /** Resumes an earlier life of this host, in place of the one that was created at the start. */
+  resume(author: Author): void {
+    this.log.forget(this.own)
+    this.own = this.resumed = author
+  }
+
+  /** Begins a new life of this host. */
+  beginNewLife(): void {
+    beginNewLife(this)
+  }
+
+  /** Recovers from a clock that was set back, if names were dropped too early. */
+  checkClock(): void {
+    recoverDroppedNames(this)
+  }
+
+  /**
+   * Handles some of the names and authors whose deadline has passed (sweep.ts). Call it again at
+   * `lifetimes.nextAt`.
+   */
+  sweep(): void {
+    sweep(this)
+  }
+
+  /** Puts a change into its cell in place of `old`, and counts it against the quotas. */
+  put(
+    kind: Kind, author: Author, seq: Seq, name: Name, part: string, expire: Expire, body: unknown, from: Origin,
+    old: Change | undefined
+  ): Change {
+    const before = old?.body
+    if (old !== undefined && kind.fleeting === true) this.eventBuffer?.remove(old)
+    const change = this.log.put(author, seq, name, part, expire, body, from, old)
+    this.quota.count(kind, author, name.text, part, before, body)
+    if (kind.mentions !== undefined) {
+      this.mentions.count(kind.mentions(body), 1)
+      if (before !== undefined) this.mentions.count(kind.mentions(before), -1)
+    }
+    kind.witness?.(body)
+    return change
+  }
+
+  /** Removes a change from its cell, because its name has expired or other changes supersede it. */
+  drop(change: Change): void {
+    this.writer?.drop(change)
+    if (change.author === this.own) this.unconfirmed?.drop(change)
+    const kind = this.kind(change.name.kind)
+    if (kind.mentions !== undefined) this.mentions.count(kind.mentions(change.body), -1)
+    this.log.drop(change)
+    this.quota.count(kind, change.author, change.name.text, change.part, change.body, undefined)
+    this.quota.block(change.name)
+    if (kind.fleeting === true) {
+      this.eventBuffer?.drop(change)
+      this.removeEmpty(change.name)
+    }
+    if (change.author.series.size === 0 && change.author !== this.own) this.lifetimes.forgetLater(change.author)
+    this.askAgain()
+  }
+
+  /**
+   * Drops the remaining cells of a name that is over (see lifetime.ts), before the name is created
+   * again. Returns true if the caller must still notify listeners of the expiry.
+   */
+  dropPast(name: Name): boolean {
+    if (!this.lifetimes.isOver(name) || name.isEmpty) return false
+    const expiry = name.end()
+    const { ended } = expiry
+    expiry.ended = true
+    this.dropSome(name, Infinity)
+    return !ended
+  }
+
+  /** Drops up to `max` changes of a name that is over; returns how many. */
+  dropSome(name: Name, max: number): number {
+    const isFleeting = this.kind(name.kind).fleeting === true
+    const cells = name.cells()
+    // Readers are notified of events in order of arrival.
+    if (isFleeting) cells.sort((a, b) => a.arrival - b.arrival)
+    const dropped = cells.slice(0, max)
+    for (const change of dropped) {
+      if (!isFleeting) this.clockSetback.note(change.author, this.lifetimes.overAt(name.kind, endsAt(name)))
+      this.drop(change)
+    }
+    return dropped.length
+  }
+
+  /** Drops the changes that are superseded once `change` is stored, perhaps `change` itself. */
+  dropSuperseded(kind: Kind, change: Change): void {
+    if (!isLive(change)) return
+    for (const superseded of kind.superseded?.(change) ?? []) {
+      if (change.author !== this.own && superseded.author === this.own) this.unconfirmed?.rescue(superseded)
+      this.drop(superseded)
+    }
+  }
+
+  /** Returns `found`, or a new name if `found` has no cells. */
+  nameFor({ kind }: Kind, text: string, found: Name | undefined): Name {
+    if (found?.isEmpty === false) return found
+    if (found !== undefined) this.removeEmpty(found)
+    return this.log.names.add(kind, text)
+  }
+
+  /** Removes a name, with its expiry, if it has no cells. The name is no longer blocked. */
+  removeEmpty(name: Name): void {
+    if (!name.isEmpty) return
+    this.quota.unblock(name)
+    this.lifetimes.clear(name)
+    this.log.names.remove(name)
+  }
+
+  /** Adds a change to the version vector. The change must be stored or superseded. */
+  note(author: Author, seq: Seq): void {
+    if (author.held.note(seq, this.limits.rangesMax)) this.moved(author)
+  }
+
+  /** Notes that an author's vector entry changed, and wakes the sessions. */
+  moved(author: Author): void {
+    this.log.touch(author)
+    this.wake()
+  }
+
+  /** Forgets an author of which the log holds no changes, also in the vectors of peers. */
+  forget(author: Author): void {
+    this.writer?.forget(author)
+    this.log.forget(author)
+    this.eventBuffer?.forget(author)
+    this.sessions.forget(author)
+    this.askAgain()
+  }
+
+  /**
+   * Makes sessions request refused changes again. Called when quota is freed, a timestamp is no
+   * longer too far ahead, or the journal works again.
+   */
+  askAgain(): void {
+    this.quota.askMoves += 1
+    this.wake()
+  }
+
+  /** Wakes every session. Sessions send only after this turn, when all its changes are applied. */
+  wake(): void {
+    if (!this.#ending) {
+      this.#ending = true
+      this.soon(this.endTurn)
+    }
+    this.sessions.wake()
+  }
+
+  /** A field, because `wake` runs for each change, and would otherwise allocate a closure. */
+  private readonly endTurn = (): void => {
+    this.#ending = false
+    this.writer?.wake()
+    // Callers may read a dropped change until the end of the turn. Only now is its memory reused.
+    this.log.release()
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * Does the periodic cleanup (a *sweep*): reports expired names, drops their changes later, and
+ * forgets authors that have no changes left.
+ *
+ * `Lifetimes` keeps the deadlines, and lifetime.ts explains them.
+ */
+import { Author } from '../log/author.js'
+import { Expiry } from '../log/name-expiry.js'
+import { endsAt } from './lifetime.js'
+import type { Replica } from './replica.js'
+
+/** Steps in one sweep, which takes 1 to 2 ms. An expiry takes two steps, a dropped change one. */
+const sweepMax = 500
+
+/** Handles names and authors that are due, about `sweepMax` steps at a time. */
+export function sweep(replica: Replica): void {
+  const { lifetimes, lifetimes: { deadlines } } = replica
+  const now = replica.clock()
+  let left = sweepMax
+  for (let due = deadlines.first; due !== undefined && due.at <= now && left > 0; due = deadlines.first) {
+    if (due instanceof Expiry) left -= sweepName(replica, due, left)
+    else {
+      left -= 1
+      lifetimes.schedule(due, Infinity)
+      if (due instanceof Author) sweepAuthor(replica, due)
+      else replica.askAgain()
+    }
+  }
+}
+
+/**
+ * Does the next due action for a name, and returns the number of steps. Events cannot be revived,
+ * so they are dropped at their expiry.
+ */
+function sweepName(replica: Replica, expiry: Expiry, cellsMax: number): number {
+  const { name } = expiry
+  const { lifetimes, clockSetback } = replica
+  const isLive = lifetimes.phase(name) === 'live'
+  const isFleeting = replica.kind(name.kind).fleeting === true
+  if (!isLive && !isFleeting && !expiry.ended) {
+    // A listener may revive the name at once, so the next step checks it again.
+    expiry.ended = true
+    lifetimes.onTurn?.(name)
+    replica.listener.expire(name)
+    return 1
+  }
+  const end = endsAt(name)
+  const overAt = name.isEmpty ? lifetimes.newAt(name) : Math.max(lifetimes.overAt(name.kind, end), clockSetback.steadyAt)
+  const nextAt = isLive || isFleeting ? end : overAt
+  if (replica.clock() < nextAt) lifetimes.schedule(expiry, nextAt)
+  else if (!name.isEmpty) return replica.dropSome(name, cellsMax)
+  else {
+    replica.removeEmpty(name)
+    replica.askAgain()
+  }
+  return 1
+}
+
+/** Forgets an author that has no changes left, unless a stored change refers to it (`Mentions`). */
+function sweepAuthor(replica: Replica, author: Author): void {
+  const { lifetimes } = replica
+  if (author.spent > 0 && replica.clock() >= author.spentUntil) author.spent = 0
+  // This host's own author is never forgotten, even if all its events are dropped.
+  if (author.series.size > 0 || author === replica.own) {
+    if (author.spent > 0) lifetimes.schedule(author, author.spentUntil)
+  } else if (replica.mentions.has(author)) lifetimes.forgetLater(author)
+  else replica.forget(author)
+}

@@ -1,0 +1,136 @@
+/**
+ * Decides which peers are admitted, what they may read and write, and which other hosts' changes
+ * they may pass on (relay).
+ *
+ * If the peer may not read everything, the session never tells it "you hold all that I hold" (a
+ * claim). It only reports that it has sent everything the peer may read.
+ *
+ * A change that its sender may not write is refused. The session requests it again once the sender
+ * has the right.
+ *
+ * Names that begin with `_server/` are for servers only, whatever `read` and `write` allow.
+ */
+import type { Json } from '../../base/json.js'
+import type { Change } from '../log/change.js'
+import type { Author } from '../log/author.js'
+import { isServerName } from '../log/server-names.js'
+import type { Handshake } from './handshake.js'
+import type { Peer } from './peer.js'
+
+/** What is known of a peer's stream, apart from what the peer says. */
+export type Access = {
+  /** The stream's label. */
+  id: string | null
+  /** The host that the stream was made for. */
+  host: string | null
+  /** Whether the peer may be a web page. It then lacks the right `server` by default. */
+  isPublic?: boolean | undefined
+  /** Called whenever that default keeps a name from the peer. */
+  onServerName?: (() => void) | undefined
+  /** Takes the errors of `authorize` and of its rights, instead of the host. */
+  onError?: ((error: unknown) => void) | undefined
+}
+
+export type KeyCheck = {
+  /** Begins the handshake of a new session; null if the network has no key. */
+  handshake: (() => Handshake) | null
+  /**
+   * Returns a peer's rights; null for all rights.
+   *
+   * @throws GossipError if the peer has no rights at all.
+   */
+  authorize(stream: Access, peer: Pick<Peer, 'host' | 'life'>): Permit | null
+}
+
+/** Admits every peer, with all rights. */
+export const openKeyCheck: KeyCheck = { handshake: null, authorize: () => null }
+
+/** The kind and name of a change. */
+export type Place = { kind: string; name: string }
+
+/** What a client wants to write. The change of a host or of a page with a store has neither field. */
+export type Content = {
+  /** What a client adds to a counter; negative for a decrement. */
+  amount?: number | undefined
+  /** What a client writes to a register. The field is there, and undefined, if it clears it. */
+  value?: Json | undefined
+}
+
+/** The rights of a peer. A right that is left out is granted, except for `server`. */
+export type Rights = {
+  /** What the peer may read: everything, nothing, or some names. */
+  read?: boolean | ((place: Place) => boolean) | undefined
+  /** What the peer may write. */
+  write?: boolean | ((place: Place & Content) => boolean) | undefined
+  /** The other hosts whose changes the peer may relay: all, none, or some. */
+  relay?: boolean | readonly string[] | ((host: string) => boolean) | undefined
+  /**
+   * Whether the peer may send packets and questions to this node. A function gets the packet's
+   * channel, or null for `node.send` and `node.ask`. A forbidden packet ends the link with
+   * `ERR_RIGHT`. The peer may always answer this node's questions.
+   */
+  packets?: boolean | ((channel: string | null) => boolean) | undefined
+  /**
+   * Whether the peer may use the names and channels that begin with `_server/`. The other rights
+   * still apply to them. Default: false for web pages, and for every peer on a WebSocket unless
+   * the network has a `key`; true for all others.
+   */
+  server?: boolean | undefined
+}
+
+/** Checks the rights of one peer. None of these methods may throw. */
+export class Permit {
+  /** Whether the right `read` is restricted. */
+  readonly partial: boolean
+  /** Whether the peer may use the names and channels that begin with `_server/`. */
+  readonly isServer: boolean
+
+  constructor(
+    /** The peer's host name. */
+    private readonly host: string,
+    private readonly rights: Rights,
+    private readonly onServerName?: () => void
+  ) {
+    this.partial = (rights.read ?? true) !== true
+    this.isServer = rights.server ?? true
+  }
+
+  /** Whether the peer may read, write and relay without restriction. */
+  get hasAll(): boolean {
+    const { write = true, relay = true } = this.rights
+    return !this.partial && write === true && relay === true
+  }
+
+  /** Whether the peer may read a change. */
+  canRead({ name: { kind, text } }: Change): boolean {
+    return this.allows('read', kind, text)
+  }
+
+  /** Whether the peer may write a change of that author to that name. */
+  canWrite(author: Author, kind: string, text: string): boolean {
+    return (author.host === this.host || this.#relays(author.host)) && this.allows('write', kind, text)
+  }
+
+  /** Whether the peer may read or write a name. */
+  allows(access: 'read' | 'write', kind: string, name: string, content?: Content): boolean {
+    if (!this.isServer && isServerName(name)) {
+      this.onServerName?.()
+      return false
+    }
+    const right = this.rights[access] ?? true
+    return typeof right === 'function' ? right({ kind, name, ...content }) : right
+  }
+
+  /** Whether the peer may send a packet or a question on a channel. */
+  canSend(channel: string | null): boolean {
+    if (!this.isServer && isServerName(channel ?? '')) return false
+    const { packets = true } = this.rights
+    return typeof packets === 'function' ? packets(channel) : packets
+  }
+
+  #relays(host: string): boolean {
+    const { relay = true } = this.rights
+    if (typeof relay === 'boolean') return relay
+    return typeof relay === 'function' ? relay(host) : relay.includes(host)
+  }
+}

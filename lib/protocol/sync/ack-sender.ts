@@ -1,0 +1,309 @@
+/**
+ * Sends this host's version vector to a peer, as acknowledgements and claims.
+ *
+ * Both travel in `have` messages. An *acknowledgement* says "I hold these changes". A *claim*
+ * (field `y`) adds "and I have sent you all of them that you lacked". The two must stay distinct:
+ * if acknowledgements count as claims, half of all simulated histories fail.
+ *
+ * `y: true` covers every vector sent in this session, and requires that all changes were sent.
+ *
+ * `y: 'these'` covers only the vector in the same message. That is the vector at the start of a
+ * full pass (backlog.ts), claimed once the pass is over. While changes are held back
+ * (held-back.ts), it is the entries of the other authors.
+ *
+ * `log.moves` is a counter that rises whenever this host's vector changes. It serves here as the
+ * version of that vector.
+ */
+import type { Author } from '../log/author.js'
+import type { Ask, Have } from '../wire/message.js'
+import { heldMs } from './held-back.js'
+import type { Session } from './session.js'
+
+/** A snapshot of one author's vector entry, or a part of it. */
+type StatedAuthor = { author: Author; have: number; ranges: [number, number][] }
+
+/** The vector and `log.moves` at the start of a full pass, to be claimed at its end. */
+type Noted = { entries: StatedAuthor[]; moves: number; isOver: boolean }
+
+/** Limits on entries in a `have`, and ranges in an entry: usually 10 kB, always under 300 kB. */
+const entriesMax = 256
+const rangesMax = 32
+
+/** If more changes than this were sent since the last `have`, more will soon follow. */
+const changesMany = 4
+
+/**
+ * A host with events acknowledges at once after this many changes of any kind. Its peers must keep
+ * held-back events until that acknowledgement.
+ */
+const eventsMany = 500
+
+export class AckSender {
+  /** Whether a first claim was made. */
+  hasClaimed = false
+  /**
+   * Whether a claim is due even if the vector has not changed: the session's first claim, or the
+   * answer to a request of the peer.
+   */
+  isClaimDue = true
+  /**
+   * When this host last asked for the peer's vector (`question` in sender.ts), as the timestamp of
+   * the ping sent with it. `Infinity` while a caller waits and the question is not sent yet.
+   */
+  askedAt = 0
+  /** Authors whose id was sent in this session. Later messages name them only by number. */
+  readonly introduced = new Set<Author>()
+  /** The numbers that the next `have` tells the peer about routes (routes.ts). */
+  readonly distances = new Map<Author, number>()
+  /** Whether one of these numbers asks the peer to stop holding back. */
+  #isDistanceUrgent = false
+  /** Whether the whole vector has still to be sent. */
+  #isFullVectorDue = false
+  /** `log.moves` at the last `have`, and at the last claim. */
+  #reportedMoves = 0
+  #claimedMoves = 0
+  /** `log.moves` at the last claim, or at the last `have` that claimed as much as it could. */
+  #claimedSomeMoves = 0
+  /** `refusals.moves` at the last report of refusals. */
+  #refused = 0
+  /** When the last `have` was sent; `Infinity` until both hellos are known. */
+  #reportedAt = Infinity
+  /** How many changes had been sent, and received, at the last `have`. */
+  #sent = 0
+  #received = 0
+  /** The end of the log at the last checkpoint (`isCheckpoint`). */
+  #checkpoint = 0
+  /** For each `have` that was built while changes were held back: whether it is a checkpoint. */
+  readonly #checkpoints = new WeakMap<Have, boolean>()
+  private queue: StatedAuthor[] = []
+  private noted: Noted | null = null
+
+  constructor(private readonly session: Session) {}
+
+  /**
+   * Call after both hellos. If their digests were equal, the peer already knows this host's vector
+   * as of `moves`. Otherwise `moves` is null, and the whole vector is sent.
+   */
+  start(moves: number | null): void {
+    this.#reportedAt = -Infinity
+    this.#isFullVectorDue = moves === null
+    this.#reportedMoves = this.#claimedMoves = this.#claimedSomeMoves = moves ?? 0
+  }
+
+  /** Discards the claim of the current full pass, and schedules a claim of the current vector. */
+  reconsider(): void {
+    this.noted = null
+    this.isClaimDue = true
+  }
+
+  /** Schedules a number about an author's route. With `isUrgent` it does not wait for `haveMs`. */
+  tell(author: Author, distance: number, isUrgent = false): void {
+    this.distances.set(author, distance)
+    this.#isDistanceUrgent ||= isUrgent
+    this.session.wake()
+  }
+
+  /** Whether a `have` must be sent before any changes. */
+  get isUrgent(): boolean {
+    return this.#isFullVectorDue || this.#isDistanceUrgent || this.queue.length > 0 || this.noted?.isOver === true
+  }
+
+  /**
+   * Returns when the next `have` is due. `drained` means that all changes were sent, and `alone`
+   * that no changes are ready to go with the `have`.
+   *
+   * The first vector, a claim after a full pass and a claim before a question do not wait.
+   */
+  nextAt(drained: boolean, alone = false): number {
+    const { refusals, sender, replica: { log } } = this.session
+    if (this.isUrgent || (drained && this.isClaimDue)) return -Infinity
+    const moved = log.moves > this.#reportedMoves || refusals.moves > this.#refused || this.distances.size > 0
+    const isUnclaimed = this.#reportedMoves > (drained ? this.#claimedMoves : this.#claimedSomeMoves)
+    const isDue = moved || (isUnclaimed && (drained || sender.isServed))
+    if (!isDue) return Infinity
+    return this.askedAt < Infinity ? this.#collectUntil(alone) : this.#reportedAt
+  }
+
+  /** Returns until when acknowledgements are collected: usually for `haveMs`. */
+  #collectUntil(alone: boolean): number {
+    const { counts: { changesIn, changesOut }, sender: { backlog }, replica: { events, log, limits: { haveMs } } } = this.session
+    const isHolding = backlog.heldBack.authors.size > 0
+    if (isHolding && events !== null && log.moves > this.#reportedMoves + eventsMany) return this.#reportedAt
+    // On a busy link, a later `have` usually shares its system call with the next changes.
+    if (changesOut > this.#sent + changesMany) return this.#reportedAt + (alone ? 2 : 1.5) * haveMs
+    // Most links of a mesh carry no changes. Prompt acknowledgements there would cost as much as
+    // flooding. So a host acknowledges on all such links together, twice in `heldMs`.
+    const isSpare = isHolding && changesOut === this.#sent && changesIn === this.#received
+    const dueAt = this.#reportedAt + haveMs
+    return isSpare ? Math.ceil(dueAt / (heldMs / 2)) * (heldMs / 2) : dueAt
+  }
+
+  /**
+   * Builds the next `have`. A peer that may not read everything gets `p` instead of a claim, which
+   * means that all readable changes were sent.
+   */
+  nextHave(drained: boolean, now: number): Have | Have[] {
+    const { sender } = this.session
+    this.#reportedAt = now
+    // If everything is sent, the full claim below replaces the claim of the pass. The peer needs a
+    // full claim to deliver events that arrived out of order.
+    if (!drained && this.noted?.isOver === true) return this.#claimNoted(this.noted)
+    const claimsSome = !drained && sender.isServed
+    if (this.queue.length === 0) this.#fillQueue(claimsSome ? this.#claimedSomeMoves : this.#reportedMoves)
+    const entries = this.queue.splice(0, entriesMax)
+    if (claimsSome) return this.#claimSome(entries)
+    const have = this.#have(entries)
+    if (this.queue.length > 0) {
+      if (this.#isFullVectorDue) have.o = true
+      return have
+    }
+    this.#isFullVectorDue = false
+    if (!drained) return have
+    // Only a full claim answers the peer's request. A full pass may have begun before the request.
+    this.isClaimDue = false
+    sender.backlog.heldBack.claimAt = Infinity
+    this.claim(this.#reportedMoves)
+    have[this.session.withholds ? 'p' : 'y'] = true
+    return have
+  }
+
+  /**
+   * Whether a `have` is a *checkpoint*: the peer was sent, or has acknowledged, all that this host
+   * held at the checkpoint before. Unlike full claims, these go on while changes are held back.
+   */
+  isCheckpoint(have: Have): boolean {
+    return this.#checkpoints.get(have) ?? (have.y ?? have.p) !== undefined
+  }
+
+  /** Takes a snapshot of the vector, for the claim at the end of the full pass that begins now. */
+  note(): void {
+    const { log } = this.session.replica
+    this.noted = { entries: this.#entries(log.movedSince(this.#claimedMoves)), moves: log.moves, isOver: false }
+  }
+
+  /** Marks the end of the full pass, so that its snapshot can be claimed. */
+  endPass(): void {
+    if (this.noted !== null) this.noted.isOver = true
+  }
+
+  /** Builds a request for the missing changes of some authors, and removes those from `ids`. */
+  ask(ids: string[]): Ask {
+    const { log } = this.session.replica
+    const asked = ids.splice(0, entriesMax)
+    const ask = this.askAbove(this.#entries(asked.flatMap((id) => log.author(id) ?? [])))
+    for (const id of asked) if (log.author(id) === undefined) ask.w[id] = 0
+    return ask
+  }
+
+  introduce(author: Author): number | [number, string] {
+    if (this.introduced.has(author)) return author.number
+    this.introduced.add(author)
+    return [author.number, author.id]
+  }
+
+  /** Queues the entries that have changed since `moves`, and those that a distance belongs to. */
+  #fillQueue(moves: number): void {
+    const { isJournaledOnly, replica: { log, writer } } = this.session
+    const { distances } = this
+    const moved = distances.size === 0 ? log.movedSince(moves) : new Set([...log.movedSince(moves), ...distances.keys()])
+    // While the journal cannot be written, report only what it has.
+    this.queue = this.#entries(isJournaledOnly ? [...moved].filter((author) => writer?.hasHeld(author)) : moved)
+    this.#reportedMoves = log.moves
+    this.#isDistanceUrgent = false
+  }
+
+  /** Returns the current vector entries of these authors. */
+  #entries(authors: Iterable<Author>): StatedAuthor[] {
+    const { replica } = this.session
+    const entries: StatedAuthor[] = []
+    for (const author of authors) {
+      const max = Math.min(author.told, replica.reportableUpto(author))
+      const held = author.held.copy()
+      // Beyond `rangesMax`, `held` forgets its lowest ranges, so rebuild them from the cells.
+      // Otherwise the peer would resend those changes in every session, and over short connections
+      // it would never reach the newer ones.
+      if (this.#isFullVectorDue && held.ranges().length >= replica.limits.rangesMax) author.show(held, Infinity)
+      const ranges = held.ranges(max)
+      do entries.push({ author, have: Math.min(held.have, max), ranges: ranges.splice(0, rangesMax) })
+      while (ranges.length > 0)
+    }
+    return entries
+  }
+
+  /**
+   * Claims the entries that held-back changes do not affect, and acknowledges the others.
+   *
+   * The peer needs these claims to acknowledge superseded changes, for which its other peers wait.
+   */
+  #claimSome(entries: StatedAuthor[]): Have | Have[] {
+    const { sender: { backlog: { heldBack } }, replica: { log } } = this.session
+    const claimed = entries.filter(({ author }) => this.canClaim(author))
+    const others = entries.filter((entry) => !claimed.includes(entry))
+    const have: Have = claimed.length === 0 ? this.#have(others) : { ...this.#have(claimed), y: 'these' }
+    const isCheckpoint = heldBack.from >= this.#checkpoint
+    if (isCheckpoint) this.#checkpoint = log.end
+    this.#checkpoints.set(have, isCheckpoint)
+    this.#claimedSomeMoves = this.#reportedMoves
+    return claimed.length === 0 || others.length === 0 ? have : [have, this.#have(others)]
+  }
+
+  /** Whether a claim about an author is true and of use while other changes are held back. */
+  private canClaim(author: Author): boolean {
+    const { peer, withholds, sender: { backlog: { heldBack } } } = this.session
+    return !withholds && !heldBack.has(author) && !heldBack.supersedesOthers && (peer?.held(author)?.have ?? 0) < author.told
+  }
+
+  #claimNoted({ entries, moves }: Noted): Have {
+    const have = this.#have(entries.splice(0, entriesMax))
+    if (entries.length === 0) this.claim(moves)
+    have.y = 'these'
+    return have
+  }
+
+  private claim(moves: number): void {
+    this.noted = null
+    this.hasClaimed = true
+    this.#checkpoint = this.session.replica.log.end
+    this.#claimedMoves = Math.max(this.#claimedMoves, moves)
+    this.#claimedSomeMoves = Math.max(this.#claimedSomeMoves, moves)
+  }
+
+  #have(entries: StatedAuthor[]): Have {
+    const { counts, refusals } = this.session
+    const have: Have = this.#vector(entries)
+    this.#received = counts.changesIn
+    if (counts.changesOut > 0) have.u = this.#sent = counts.changesOut
+    // `j` lists only authors that are in the vector `a`. Released versions ignore `j`, so they
+    // would miss an author's id that is sent only there.
+    for (const { author } of entries) {
+      const distance = this.distances.get(author)
+      if (distance !== undefined) (have.j ??= {})[author.number] = distance
+      this.distances.delete(author)
+    }
+    if (refusals.moves > this.#refused) {
+      have.r = Object.fromEntries(refusals.standing())
+      this.#refused = refusals.moves
+    }
+    return have
+  }
+
+  /** Asks for all changes of these authors that the entries do not cover. */
+  askAbove(entries: StatedAuthor[]): Ask {
+    const { a: w, ...ranges } = this.#vector(entries)
+    return { w, ...ranges }
+  }
+
+  #vector(entries: StatedAuthor[]): Pick<Have, 'a' | 'd'> {
+    const vector: Pick<Have, 'a' | 'd'> = { a: {} }
+    let [key, last] = ['', 0]
+    for (const { author, have, ranges } of entries) {
+      // The entries of one author are adjacent and share a key. The key is the author's number, or
+      // `3~α~life` the first time.
+      if (author.number !== last) key = String(this.introduce(author)).replace(',', '~')
+      last = author.number
+      vector.a[key] = have
+      if (ranges.length > 0) ((vector.d ??= {})[key] ??= []).push(...ranges)
+    }
+    return vector
+  }
+}

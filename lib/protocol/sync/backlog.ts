@@ -1,0 +1,276 @@
+/**
+ * Finds the changes that a peer lacks, and tracks how far the session has sent them.
+ *
+ * The *catch-up* comes first: for each author, the changes above the peer's version vector. Then
+ * the session is *live*: a cursor follows the log in order of arrival. There is no queue, so a
+ * change that is superseded before it is sent is never sent.
+ *
+ * A session that cannot keep up with the writes makes a *full pass*: it visits every cell once.
+ * Writes do not change the order of that pass, so frequently written cells cannot starve the
+ * others.
+ *
+ * The cursor passes the changes that the peer gets from another host. They wait in `heldBack`.
+ */
+import type { Author } from '../log/author.js'
+import { isSame } from '../log/change.js'
+import type { Change } from '../log/change.js'
+import { SeqSet } from '../log/seq-set.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Name } from '../log/names.js'
+import type { AckSender } from './ack-sender.js'
+import type { Batch } from './batch.js'
+import { HeldBack } from './held-back.js'
+import type { Session } from './session.js'
+import { whySkipped } from './why-not-sent.js'
+
+/**
+ * The catch-up of one author: the changes above `have` that had arrived by `until`.
+ *
+ * `asked` is what the peer held when it requested the author. If it is null, the peer's current
+ * vector decides. `after` and `arrival` identify the last change that was handled. The seq alone is
+ * not enough, because a forged change can have the seq of a real one.
+ */
+type AuthorCatchUp = { have: Seq; until: number; asked: SeqSet | null; after: Seq; arrival: number }
+
+/** A cell to resend, or a whole name if `author` is null. `until` is the log's end at that time. */
+type Repeat = { name: Name; author: Author | null; part: string; until: number }
+
+/** A full pass over all cells. It sends the changes that arrived after `from` and up to `end`. */
+type Pass = { cells: Iterator<Change>; from: number; end: number }
+
+export class Backlog {
+  /** The log position, in order of arrival, up to which changes were sent or skipped. */
+  cursor = 0
+  /** Whether the last `fill` skipped a change. */
+  hasSkipped = false
+  readonly heldBack = new HeldBack(this.session)
+  /**
+   * After a release the cursor passes the log up to `to` a second time. Only the changes of
+   * `authors` were held back there; the others were sent.
+   */
+  #released = { to: 0, authors: new Set<Author>() }
+  private pass: Pass | null = null
+  /**
+   * The authors of the catch-up (`#catchUp`), and those that the peer has requested since it began
+   * (`asked`). They are separate, because a request may cover less than the catch-up still owes.
+   */
+  #catchUp = new Map<Author, AuthorCatchUp>()
+  private asked = new Map<Author, AuthorCatchUp>()
+  /** Cells (by row) and whole names (by negative id) to resend regardless of the peer's vector. */
+  private readonly repeats = new Map<number, Repeat>()
+  /** The resend that is in progress; null if there is none. */
+  #repeating: Generator<Change, void, undefined> | null = null
+
+  private readonly log = this.session.replica.log
+
+  constructor(private readonly session: Session, private readonly ackSender: AckSender) {}
+
+  /**
+   * Starts the catch-up of the changes that `vector` does not cover. The cursor sends the changes
+   * that arrive later.
+   */
+  startFrom(vector: ReadonlyMap<Author, SeqSet>): void {
+    this.cursor = this.log.end
+    this.pass = null
+    this.#catchUp.clear()
+    for (const author of this.log.everyAuthor()) this.#serve(this.#catchUp, author, vector.get(author)?.have ?? 0, null)
+  }
+
+  /** Resends an author's changes that `held` does not cover. Merges with a waiting request. */
+  ask(author: Author, held: SeqSet): void {
+    const waiting = this.asked.get(author)
+    const known = waiting === undefined ? held : new SeqSet()
+    if (waiting !== undefined) known.raise(Math.min(waiting.have, held.have))
+    this.#serve(this.asked, author, known.have, known)
+  }
+
+  /** Resends a change regardless of the peer's vector, unless the peer sends a newer one first. */
+  repeat({ name, author, part, row }: Change): void {
+    this.repeats.set(row, { name, author, part, until: this.log.end })
+  }
+
+  /** Like `repeat`, for all cells of a name. */
+  repeatName(name: Name): void {
+    this.repeats.set(-name.id, { name, author: null, part: '', until: this.log.end })
+  }
+
+  /** Whether everything was sent, except for changes that are held back. */
+  get drained(): boolean {
+    return this.live && this.cursor === this.log.end
+  }
+
+  /** Whether the catch-up is over, and no full pass is under way. */
+  get live(): boolean {
+    return this.caughtUp && this.pass === null
+  }
+
+  /** The log position up to which everything was sent or is held back; 0 during a catch-up. */
+  get servedTo(): number {
+    return this.#catchUp.size === 0 ? this.cursor : 0
+  }
+
+  /** Whether no catch-up, request or resend is left. */
+  get caughtUp(): boolean {
+    return this.#catchUp.size + this.asked.size + this.repeats.size === 0 && this.#repeating === null
+  }
+
+  /**
+   * Begins a full pass. Once `fill` reports its end, the peer has been sent all that this host
+   * holds now.
+   */
+  beginPass(): void {
+    this.release()
+    this.pass = { cells: this.log.cells(), from: this.cursor, end: this.log.end }
+  }
+
+  /** Puts the next changes into `batch`; returns whether that ended a full pass. */
+  fill(batch: Batch): boolean {
+    const isCaughtUp = this.caughtUp || (this.#serveCatchUp(batch) && this.#serveRepeats(batch))
+    if (!isCaughtUp) return false
+    if (this.pass !== null) return this.#walk(batch, this.pass)
+    this.#serveLive(batch)
+    return false
+  }
+
+  /** Sends the held-back changes that the peer still lacks. A claim follows. */
+  release(): void {
+    const { heldBack } = this
+    if (heldBack.isEmpty) return
+    const { from } = heldBack
+    this.#released = { to: this.cursor, authors: heldBack.clear() }
+    this.cursor = from
+    this.ackSender.isClaimDue = true
+    this.session.replica.events?.dropSent()
+    this.session.wake()
+  }
+
+  /** Advances the cursor past changes that need not be sent. */
+  skip(): void {
+    if (this.live) this.#serveLive(null)
+  }
+
+  /** Whether a change is to be sent to the peer. */
+  lacks(change: Change): boolean {
+    return whySkipped(this.session, change) === null
+  }
+
+  /**
+   * Whether a change still waits to be sent. During a full pass, this can be true for a change that
+   * was already sent.
+   */
+  isQueued({ author, seq, arrival, row, name }: Change): boolean {
+    const isAbove = (lack?: AuthorCatchUp): boolean => lack !== undefined && seq > Math.max(lack.have, lack.after)
+    if (arrival > this.cursor || isAbove(this.#catchUp.get(author)) || isAbove(this.asked.get(author))) return true
+    return this.repeats.has(row) || this.repeats.has(-name.id)
+  }
+
+  /**
+   * Adds a change to a frame. If another change gave the name a later expiry, and the peer lacks
+   * that change, adds it too.
+   *
+   * Every change carries its name's latest expiry, but that is not enough. The receiver does not
+   * forward a change that its other peers already hold. If this session ended now, those peers
+   * would never learn the expiry. The receiver does forward the added change.
+   */
+  private put(change: Change, batch: Batch): void {
+    batch.add(change)
+    const { expiry } = change.name
+    const saying = expiry === null || expiry.expire === change.expire ? null : expiry.saying
+    if (saying !== null && !isSame(saying, change) && this.lacks(saying)) batch.add(saying)
+  }
+
+  /** Whether the cursor, which a release has set back, has sent a change before. */
+  #wasSent(change: Change): boolean {
+    const { to, authors } = this.#released
+    return this.cursor < to && change.arrival <= to && !authors.has(change.author)
+  }
+
+  /** Adds new arrivals to `batch`. Without one, stops at the first change that the peer lacks. */
+  #serveLive(batch: Batch | null): void {
+    this.hasSkipped = false
+    const ended = this.log.arrivals.after(this.cursor, (change) => {
+      if (batch?.full === true) return false
+      if (this.#wasSent(change) || !this.lacks(change) || this.heldBack.hold(change)) this.hasSkipped = true
+      else if (batch === null) return false
+      else this.put(change, batch)
+      this.cursor = change.arrival
+      return true
+    })
+    if (ended) this.cursor = this.log.end
+  }
+
+  #serve(lacks: Map<Author, AuthorCatchUp>, author: Author, have: Seq, asked: SeqSet | null): void {
+    if (author.highest > have) lacks.set(author, { have, until: this.log.end, asked, after: 0, arrival: 0 })
+  }
+
+  /** Returns whether the catch-up is over. Changes that arrived after its start are sent live. */
+  #serveCatchUp(batch: Batch): boolean {
+    while (this.#catchUp.size > 0 || this.asked.size > 0) {
+      for (const [author, lack] of this.#catchUp) {
+        if (!this.serveAuthor(author, lack, batch)) return false
+        this.#catchUp.delete(author)
+      }
+      [this.#catchUp, this.asked] = [this.asked, this.#catchUp]
+    }
+    return true
+  }
+
+  private serveAuthor(author: Author, lack: AuthorCatchUp, batch: Batch): boolean {
+    const { have, until, asked } = lack
+    return author.series.after(Math.max(lack.after - 1, have), (change) => {
+      if (change.seq === lack.after && change.arrival <= lack.arrival) return true
+      if (batch.full) return false
+      lack.after = change.seq
+      lack.arrival = change.arrival
+      const lacking = asked === null
+        ? this.lacks(change)
+        : !asked.covers(change.seq) && this.session.permit?.canRead(change) !== false
+      if (lacking && change.arrival <= until) this.put(change, batch)
+      return true
+    })
+  }
+
+  #serveRepeats(batch: Batch): boolean {
+    while (!batch.full) {
+      this.#repeating ??= this.#repeated()
+      const change = this.#repeating.next().value
+      if (change === undefined) {
+        this.#repeating = null
+        return true
+      }
+      this.put(change, batch)
+    }
+    return false
+  }
+
+  /** Empties `repeats`, and yields the current content of those cells. */
+  *#repeated(): Generator<Change, void, undefined> {
+    const { permit, number } = this.session
+    for (const [key, { name, author, part, until }] of this.repeats) {
+      this.repeats.delete(key)
+      const cells = author === null ? this.log.cellsOf(name) : [this.log.names.find(name.kind, name.text)?.find(author, part)]
+      for (const change of cells) {
+        if (change === undefined || permit?.canRead(change) === false) continue
+        if (change.arrival <= until || change.from !== number) yield change
+      }
+    }
+  }
+
+  /**
+   * Continues the full pass, and returns whether it is over. A cell that was written since the pass
+   * began is sent with its newer change, which supersedes the one that will be claimed.
+   */
+  #walk(batch: Batch, pass: Pass): boolean {
+    while (!batch.full) {
+      const next = pass.cells.next()
+      if (next.done === true) {
+        this.cursor = pass.end
+        this.pass = null
+        return true
+      }
+      const change = next.value
+      if (change.arrival > pass.from && this.lacks(change)) this.put(change, batch)
+    }
+    return false
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Packs changes into one frame.
+ *
+ * The frame has one message for each author and kind. A message has one array per field (a
+ * *column*): seqs, names, bodies and so on, in order of seq.
+ */
+import type { Kind } from '../kinds/kind.js'
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Changes } from '../wire/message.js'
+
+/** Returns an author's reference in this session: its number, with its id the first time. */
+export type Introduce = (author: Author) => number | [number, string]
+
+/** Changes of one author and kind. `top` is the last seq; `rises` means that they are sorted. */
+type Group = { author: Author; kind: Kind; changes: Change[]; top: Seq; rises: boolean }
+
+/** The overhead of one change in bytes: the difference of seqs, quotes and commas. */
+const changeOverheadBytes = 12
+
+/** The overhead of one message in bytes. */
+const messageOverheadBytes = 60
+
+export class Batch {
+  /** How many changes are in the batch. */
+  size = 0
+  /**
+   * The frame. It covers the log from position `from` to `to`, so other sessions whose cursor is at
+   * `from` may reuse it.
+   */
+  readonly frame: Changes[] = []
+  to = 0
+  #bytes = 0
+  readonly #groups: Group[] = []
+  private last: Group | null = null
+
+  constructor(
+    private readonly host: { readonly limits: { batchBytes: number; batchMessages: number }; kind(name: string): Kind },
+    readonly from: number
+  ) {}
+
+  /** Whether the frame is large enough to be sent. */
+  get full(): boolean {
+    const { batchBytes, batchMessages } = this.host.limits
+    return this.#bytes >= batchBytes || this.#groups.length >= batchMessages
+  }
+
+  add(change: Change): void {
+    const { author, seq, name: { kind, text }, part, body } = change
+    const { last } = this
+    const group = last?.author === author && last.kind.kind === kind ? last : this.last = this.#groupOf(author, kind)
+    group.changes.push(change)
+    if (seq <= group.top) group.rises = false
+    group.top = seq
+    this.size += 1
+    this.#bytes += changeOverheadBytes + text.length + part.length + group.kind.bytes(body)
+  }
+
+  #groupOf(author: Author, kind: string): Group {
+    const known = this.#groups.find((group) => group.author === author && group.kind.kind === kind)
+    if (known !== undefined) return known
+    const group = { author, kind: this.host.kind(kind), changes: [], top: 0, rises: true }
+    this.#groups.push(group)
+    this.#bytes += messageOverheadBytes + author.id.length + kind.length
+    return group
+  }
+
+  /** Whether `test` holds for all authors of the changes. */
+  everyAuthor(test: (author: Author) => boolean): boolean {
+    return this.#groups.every(({ author }) => test(author))
+  }
+
+  /** Whether `test` holds for all changes. */
+  every(test: (change: Change) => boolean): boolean {
+    return this.#groups.every(({ changes }) => changes.every(test))
+  }
+
+  /** Makes the frame. A change that was added twice is sent once. */
+  close(to: number, introduce: Introduce): void {
+    this.to = to
+    this.size = 0
+    for (const group of this.#groups) {
+      for (const changes of group.rises ? [group.changes] : sorted(group.changes)) {
+        this.frame.push(columns(group, changes, introduce))
+        this.size += changes.length
+      }
+    }
+  }
+}
+
+/**
+ * Builds the message for one group. The arrays grow by `push`, because V8 takes 1.5 times as long
+ * to serialize arrays made by `map`.
+ */
+function columns({ author, kind }: Group, changes: Change[], introduce: Introduce): Changes {
+  const message: Changes = { s: introduce(author), k: kind.kind, q: [], n: [], c: [] }
+  let [i, before] = [0, 0]
+  for (const { seq, name: { text, expiry }, part, expire, body } of changes) {
+    message.q = grown(message.q, seq - before)
+    message.n = grown(message.n, text)
+    message.c = grown(message.c, kind.encodeCompact === undefined ? kind.encode(body, part) : kind.encodeCompact(body))
+    // Send the latest known expiry too, so that the receiver does not expire the name too early.
+    const known = expiry?.expire ?? null
+    const end: Expire | [Expire, number] = known === null || known === expire ? expire : [expire, known]
+    // Most changes need neither of these columns.
+    if (message.p !== undefined || part !== '') (message.p ??= new Array<string>(i).fill('')).push(part)
+    if (message.e !== undefined || end !== null) (message.e ??= new Array<Expire>(i).fill(null)).push(end)
+    before = seq
+    i += 1
+  }
+  return message
+}
+
+/** Appends an item. Most lists have one, and V8 would allocate 17 slots at the first `push`. */
+function grown<T>(list: T[], item: T): T[] {
+  if (list.length === 0) return [item]
+  list.push(item)
+  return list
+}
+
+/**
+ * Sorts changes by seq, and removes duplicates. Returns several lists if a forged change has the
+ * seq of a real one.
+ */
+function sorted(changes: Change[]): Change[][] {
+  const lists: Change[][] = []
+  let [before, alike] = [0, 0]
+  const once = new Map(changes.map((change) => [change.row, change]))
+  for (const change of [...once.values()].sort((a, b) => a.seq - b.seq)) {
+    alike = change.seq === before ? alike + 1 : 0
+    before = change.seq
+    ;(lists[alike] ??= []).push(change)
+  }
+  return lists
+}

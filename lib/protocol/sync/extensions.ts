@@ -1,0 +1,51 @@
+/**
+ * Defines the optional parts of a session: the packets of a node, the member list, and the audit.
+ */
+import type { Frame } from '../wire/message.js'
+import type { Parsed } from '../wire/parse.js'
+import type { ParsedMembers } from '../wire/parse-optional.js'
+import type { Audit } from '../audit/audit.js'
+import type { Peer } from './peer.js'
+
+/**
+ * Lets a node send packets, and messages about the link, through a session.
+ *
+ * The extension's frames alternate with those of the session. The peer receives frames in order, so
+ * its answer to a ping (the echo) acknowledges all packets before that ping.
+ */
+export interface Extension {
+  /** Whether all packets are sent and acknowledged. A closing session sends its bye only then. */
+  readonly idle: boolean
+  /** The next frame; null if there is none. */
+  next(now: number): Frame | null
+  /** The peer has identified itself. */
+  greet(peer: Peer): void
+  take(message: Extract<Parsed, { type: 'packet' | 'link' }>): void
+  /** The peer fell silent. */
+  silence(): void
+  /** A ping with this timestamp is being sent, after all earlier frames. */
+  asked(sentAt: number): void
+  /** The peer has received the ping with this timestamp. */
+  echoed(sentAt: number): void
+}
+
+/** Lets a host exchange its member list through a session. */
+export interface SessionMembers {
+  take(message: ParsedMembers, now: number): void
+  /** The next frame; null if there is none. */
+  next(now: number): Frame | null
+  /** The session has sent this frame of its own. */
+  sent(frame: Frame): void
+  /** The frame to send before the bye; null if there is none. */
+  last(now: number): Frame | null
+}
+
+/** The public members of `Audit`, so that `noAudit` can take its place. */
+export type SessionAudit = Pick<Audit, keyof Audit>
+
+/** The audit of a session whose host has audits turned off. */
+export const noAudit: SessionAudit = {
+  active: false, kinds: [], repairs: null, open: 0, doubt: null, nextAt: Infinity,
+  greet() {}, begin() {}, checksum: () => undefined, hear() {}, take() {}, next: () => null,
+  ask: (_text, _kinds, done) => done(null), close() {}
+}

@@ -1,0 +1,78 @@
+/**
+ * Proves that both ends know the network's key, before any other message is sent or accepted.
+ *
+ * Each hello carries a nonce. A proof is an HMAC of both hellos, with the prover's hello first. So
+ * a proof cannot be replayed in another session, in another network, or against its sender. The key
+ * itself is never sent.
+ *
+ * Later messages are not protected. If an attacker could alter them, the stream needs TLS
+ * (docs/protocol.md, "The network key").
+ */
+import { encoder } from '../../base/json.js'
+import { hmac, isSameCode } from '../../base/hmac.js'
+import { bytesOf } from '../../base/utf8.js'
+import type { KeyProof } from '../wire/message.js'
+
+/** The content of a hello. */
+export type Greeting = {
+  version: number
+  host: string
+  life: string
+  net: string | null
+  digest: string
+  features: ReadonlySet<string>
+  nonce: string | null
+}
+
+/** The key of a network, and the source of nonces. */
+export type Lock = {
+  /** One key, or two during a key rotation. A peer needs only one of them. */
+  keys: readonly Uint8Array[]
+  /** Returns 128 random bits in hexadecimal digits, new at each call. */
+  nonce(): string
+}
+
+/** The prefix of each proof's input, so that no other use of the key yields a valid proof. */
+const purpose = 'pull-gossip key 1'
+
+export class Handshake {
+  readonly nonce = this.lock.nonce()
+  /** The hello of this host and that of the peer; each is null until it exists. */
+  ours: Greeting | null = null
+  theirs: Greeting | null = null
+  /** Whether this host has sent its proof. Only the hello is sent before it. */
+  proved = false
+
+  constructor(private readonly lock: Lock) {}
+
+  /** Returns the message with one proof for each key; null until both hellos are known. */
+  prove(): KeyProof | null {
+    const { ours, theirs } = this
+    if (ours === null || theirs === null) return null
+    this.proved = true
+    return { proof: this.codes(ours, theirs) }
+  }
+
+  /** Whether the peer knows one of the keys. Compares all codes, to prevent timing attacks. */
+  accepts(proofs: readonly string[]): boolean {
+    const { ours, theirs } = this
+    if (ours === null || theirs === null) return false
+    const codes = this.codes(theirs, ours)
+    const matches = codes.flatMap((code) => proofs.map((proof) => isSameCode(proof, code)))
+    return matches.includes(true)
+  }
+
+  private codes(prover: Greeting, verifier: Greeting): string[] {
+    const bytes = encoder.encode(written([purpose, ...fieldsOf(prover), ...fieldsOf(verifier)]))
+    return this.lock.keys.map((key) => hmac(key, bytes))
+  }
+}
+
+function fieldsOf({ version, host, life, net, digest, features, nonce }: Greeting): string[] {
+  return [String(version), host, life, net ?? '', digest, written([...features]), nonce ?? '']
+}
+
+/** Encodes fields as netstrings, so that their boundaries are unambiguous. */
+function written(fields: readonly string[]): string {
+  return fields.map((field) => `${bytesOf(field)}:${field},`).join('')
+}

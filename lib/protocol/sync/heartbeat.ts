@@ -1,0 +1,130 @@
+/**
+ * Decides when to ping, and detects a silent or stalled peer. `Session.tick` acts on the result.
+ *
+ * | the peer has not | for | result |
+ * |---|---|---|
+ * | identified itself | `helloMs` | the session ends with `ERR_HELLO` |
+ * | sent a frame | 2.3 × `pingMs` | it is *silent*: `coherent` is false; a node redials |
+ * | sent a frame | `timeoutMs` | `ERR_TIMEOUT`; the connection is cut after `closeMs` |
+ * | read a waiting frame | 2.3 × `pingMs` | it is *stalled* |
+ *
+ * Events are not kept for a silent or stalled peer. Any received frame ends the silence, and any
+ * read ends the stall. A node keeps dialling until the peer has answered a ping (`isLost`). After
+ * an outage TCP retries each direction separately, so one may recover many seconds later.
+ *
+ * A ping carries its sender's timestamp. It also repeats (*echoes*) the last timestamp received,
+ * and says how long ago that one arrived. So both ends learn the round-trip time. A ping that is
+ * not itself an answer is answered at once. So each side can ping at its own interval.
+ */
+import { silentPings, type Limits } from '../../base/limits.js'
+import type { Ping } from '../wire/message.js'
+import type { Extension } from './extensions.js'
+
+export class Heartbeat {
+  silent = false
+  stalled = false
+  /** The last round trip measured, in milliseconds; null before the first. */
+  rttMs: number | null = null
+  /** The shortest round trip measured; `Infinity` before the first. */
+  rttMinMs = Infinity
+  /** The deadline for the peer to identify itself; `Infinity` once it has. */
+  helloAt: number
+  /** When the last frame arrived, and when the stream last pulled. */
+  heardAt: number
+  pulledAt: number
+  /** When the next regular ping is due. */
+  #pingAt: number
+  /** The timestamp of this host's last ping; 0 before the first. */
+  sentAt = 0
+  /** The timestamps of the first and the last unanswered ping; 0 if there is none. */
+  #asked = 0
+  #askedLast = 0
+  /** The last timestamp that the peer echoed. The peer has received all frames before that ping. */
+  echoedTo = 0
+  /** The timestamp of the last ping before the peer fell silent. */
+  #silentFrom = -1
+  #answerDue = false
+  /**
+   * Whether `ask` requested the ping at `#pingAt`. An answer to the peer does not postpone it then.
+   */
+  #wanted = false
+  #theirs = { sentAt: 0, heardAt: 0 }
+
+  /** @param extension is notified of each ping, each echo, and the peer's silence */
+  constructor(private readonly limits: Limits, private readonly extension: Extension | null, now: number) {
+    this.heardAt = this.pulledAt = now
+    this.helloAt = now + limits.helloMs
+    this.#pingAt = now + limits.pingMs
+  }
+
+  /**
+   * Marks the peer silent or stalled if the time is up, and returns whether it did. `isIdle` means
+   * that no frame waits to be sent.
+   */
+  checkTimeouts(now: number, isIdle: boolean): boolean {
+    if (!this.silent && now >= this.heardAt + this.#silenceMs) {
+      this.silent = true
+      this.#silentFrom = this.sentAt
+      this.extension?.silence()
+    } else if (!this.stalled && !isIdle && now >= this.pulledAt + this.#silenceMs) this.stalled = true
+    else return false
+    return true
+  }
+
+  /** When the next timeout is due, unless a frame arrives before. */
+  get deadlineAt(): number {
+    return Math.min(this.helloAt, this.heardAt + this.limits.timeoutMs, this.silent ? Infinity : this.heardAt + this.#silenceMs)
+  }
+
+  take({ sentAt, echo, held }: { sentAt: number; echo: number; held: number }, now: number): void {
+    this.#theirs = { sentAt, heardAt: now }
+    this.echoedTo = Math.max(this.echoedTo, Math.min(echo, this.sentAt))
+    const answers = this.#asked !== 0 && echo >= this.#asked
+    if (answers || (echo !== 0 && echo === this.sentAt)) this.rttMs = Math.max(0, now - echo - Math.max(0, held))
+    this.rttMinMs = Math.min(this.rttMinMs, this.rttMs ?? Infinity)
+    if (answers) this.#asked = echo >= this.#askedLast ? 0 : echo + 1
+    else this.#answerDue = true
+    this.extension?.echoed(echo)
+  }
+
+  /** Requests a ping at `at`, or earlier. */
+  ask(at: number): void {
+    this.#wanted = true
+    this.#pingAt = Math.min(this.#pingAt, at)
+  }
+
+  /** When a ping or an answer is due. */
+  get dueAt(): number {
+    return this.#answerDue ? -Infinity : this.#pingAt
+  }
+
+  /**
+   * Builds the next ping. With `isQuestion` it echoes nothing, so the peer cannot take it for an
+   * answer, and replies at once.
+   */
+  ping(now: number, isQuestion = false): Ping {
+    const { sentAt: echo, heardAt } = this.#theirs
+    const sentAt = this.sentAt = Math.max(this.sentAt + 1, Math.round(now))
+    this.extension?.asked(sentAt)
+    if (isQuestion || !this.#answerDue) {
+      if (this.#asked === 0) this.#asked = sentAt
+      this.#askedLast = sentAt
+    }
+    if (isQuestion) return { t: [sentAt, 0, 0] }
+    if (!this.#answerDue || !this.#wanted) {
+      this.#wanted = false
+      this.#pingAt = now + this.limits.pingMs
+    }
+    this.#answerDue = false
+    return { t: [sentAt, echo, echo === 0 ? 0 : Math.max(0, Math.round(now - heardAt))] }
+  }
+
+  /** Whether the peer fell silent and has answered no ping since. A new link may then be better. */
+  get isLost(): boolean {
+    return this.echoedTo <= this.#silentFrom
+  }
+
+  get #silenceMs(): number {
+    return silentPings * this.limits.pingMs
+  }
+}

@@ -1,0 +1,27 @@
+/**
+ * Defines the notifications that a host's replica and sessions send to its core.
+ */
+import type { Seq } from '../log/seq-set.js'
+import type { ReplicaListener } from '../replica/incoming.js'
+import type { Session } from './session.js'
+
+/** Receives the notifications of a host. None of these methods may throw. */
+export interface GossipListener extends ReplicaListener {
+  /** The peer has identified itself. */
+  connect(session: Session): void
+  /** Each side has received the changes that it lacked when the session began. */
+  sync(session: Session): void
+  disconnect(session: Session, error: Error | null): void
+  /** This host or the peer refused changes. */
+  refused(session: Session, code: string, count: number, by: 'us' | 'peer'): void
+  /** An audit found places where the peer's content differs. */
+  differ(session: Session, count: number): void
+  /** A peer sent a change that names this host as its author, but this host never wrote it. */
+  impostor(session: Session, author: string, seq: Seq): void
+  /** The peer sent its version vector, or a part of it. */
+  acknowledge(session: Session): void
+  /** Something changed that may decide whether this host is in sync with its peers (`coherent`). */
+  review(): void
+  /** An error of this host, not of the peer, ended a session. It must be reported. */
+  fault(error: unknown): void
+}

@@ -1,0 +1,297 @@
+/**
+ * Tracks which changes a peer holds: its version vector, and the changes that it sent.
+ *
+ * `Backlog` uses this to find what the peer lacks. `lag` counts the unacknowledged changes. The
+ * peer refers to authors by numbers, which it assigns in each session.
+ *
+ * A *claim* is the peer's statement "you now hold all that I hold" (see ack-sender.ts). An author
+ * is *unknown* if the peer mentions it but this host's log does not have it.
+ */
+import { sessionError, type GossipError } from '../../base/errors.js'
+import { strangersEach } from '../../base/limits.js'
+import { readAuthor } from '../log/author.js'
+import type { Author } from '../log/author.js'
+import { SeqSet } from '../log/seq-set.js'
+import type { Seq } from '../log/seq-set.js'
+import { authorOf } from '../replica/acceptance.js'
+import type { Replica } from '../replica/replica.js'
+import type { Stated } from '../wire/parse.js'
+import type { Greeting } from './handshake.js'
+
+/**
+ * Limits how many unknown authors all peers together can make this host remember. Each peer has
+ * `strangersEach` for free, and `taken` counts only those beyond that.
+ */
+export type UnknownAuthorQuota = { taken: number; readonly max: number }
+
+export class Peer {
+  /** The peer's version vector, for the authors that this host knows. */
+  readonly vector = new Map<Author, SeqSet>()
+  /** Caches the last lookup in `vector`: consecutive changes mostly have the same author. */
+  #last: Author | null = null
+  #lastHeld: SeqSet | undefined
+  /** Authors for which the peer has sent a vector entry, but no accepted claim since. */
+  readonly unclaimed = new Set<Author>()
+  /** The vector entries of unknown authors. An author becomes known only through a change. */
+  readonly unknownAuthors = new Map<string, SeqSet>()
+  /**
+   * The peer has acknowledged everything of each author whose `movedAt` is at most this value. So
+   * `lag` need not visit all authors, of which there may be 100,000.
+   */
+  #ackedMoves = 0
+  /** `log.moves` at the last `adoptAll`. */
+  #adoptedAt = 0
+  /**
+   * The ids of authors by their numbers. The keys are strings, because the peer chooses them and
+   * only strings are hashed with a secret seed.
+   */
+  private readonly numbers = new Map<string, string>()
+  /**
+   * Set while the peer's vector lists changes of this host that this host never sent. `stated` is
+   * that vector entry, and `top` its highest seq.
+   */
+  ahead: { stated: Stated; top: Seq } | null = null
+  /** Whether the peer has ever claimed that this host holds all that the peer holds. */
+  claimed = false
+  /**
+   * At the peer's last claim: the end of this host's log, and the last ping that the peer had
+   * answered. A peer that filters what this host may read makes no claims. Its report that it has
+   * sent everything counts instead.
+   */
+  claimedTo = 0
+  echoedTo = 0
+  /**
+   * Whether some of the peer's author numbers did not fit into `numbers`. It is then no error if
+   * the peer uses a number that is not there.
+   */
+  #hasLostNumbers = false
+  /** How many unknown authors count against the peer's quota. */
+  #quotaTaken = 0
+  /** How many author numbers the peer has assigned since `numbers` was last cleaned up. */
+  #given = Infinity
+
+  readonly host = this.greeting.host
+  readonly life = this.greeting.life
+  /**
+   * Whether the peer accepts no changes, and whether it sends none. Cached, because they are read
+   * for each frame.
+   */
+  readonly deaf = this.greeting.features.has('deaf')
+  readonly mute = this.greeting.features.has('mute')
+  private readonly log = this.ours.log
+
+  constructor(
+    readonly greeting: Greeting,
+    /** This host. No peer can hold more of its changes than it wrote. */
+    private readonly ours: Replica,
+    private readonly quota: UnknownAuthorQuota
+  ) {}
+
+  /**
+   * Returns the author that the peer calls `number`; null beyond `authorsMax`. The peer sends `id`
+   * with the first use of a number.
+   */
+  author(number: number, id: string | null): Author | null {
+    const called = this.idOfNumber(number, id)
+    if (called === null) return null
+    const known = authorOf(called, this.log, this.ours.limits)
+    if (known !== null && this.unknownAuthors.size > 0) this.adopt(known)
+    return known
+  }
+
+  /** Records an entry of the peer's vector. Returns its author; null if it does not count. */
+  state(stated: Stated): Author | null {
+    const id = this.#idOf(stated.key)
+    if (id === null) return null
+    const author = this.log.author(id)
+    if (author === undefined) {
+      if (this.unknownAuthors.has(id) || this.#admitUnknown()) this.#raise(entryOf(this.unknownAuthors, id), stated)
+      return null
+    }
+    // If the peer lists changes of this host that this host never sent, they may be forged. Such an
+    // entry does not even prove that the peer holds the real changes.
+    if (author === this.ours.own) {
+      const top = stated.dots.at(-1)?.[1] ?? stated.have
+      if (top > Math.min(author.held.have, this.ours.reportableUpto(author))) {
+        this.ahead = { stated, top }
+        return null
+      }
+    }
+    // The first vector may have one range for each change that this host could send.
+    this.#raise(entryOf(this.vector, author), stated, author.series.size)
+    this.unclaimed.add(author)
+    return author
+  }
+
+  /**
+   * Decodes one entry of a request: the author, and what the peer holds; null for an unknown
+   * author.
+   */
+  asked(stated: Stated): { author: Author; held: SeqSet } | null {
+    const id = this.#idOf(stated.key)
+    const author = id === null ? undefined : this.log.author(id)
+    return author === undefined ? null : { author, held: this.#raise(new SeqSet(), stated) }
+  }
+
+  /** Treats an author as unknown again, because none of its changes could be stored. */
+  markUnknown(author: Author): void {
+    const held = this.vector.get(author)
+    this.forget(author)
+    if (held !== undefined && this.#admitUnknown()) this.unknownAuthors.set(author.id, held)
+  }
+
+  /** Forgets an author's vector entry, because the author was removed or claims were false. */
+  forget(author: Author): void {
+    this.vector.delete(author)
+    this.#lastHeld = undefined
+    this.unclaimed.delete(author)
+  }
+
+  /**
+   * Moves entries from `unknownAuthors` to `vector`, for authors that have become known meanwhile.
+   */
+  adoptAll(): void {
+    if (this.unknownAuthors.size === 0) return
+    for (const author of this.log.movedSince(this.#adoptedAt, true)) this.adopt(author)
+    this.#adoptedAt = this.log.moves
+  }
+
+  /** Records that the peer holds a change, because it sent the change. */
+  show(author: Author, seq: Seq): void {
+    entryOf(this.vector, author).note(seq, this.ours.limits.rangesMax + author.series.size)
+  }
+
+  /** Sets the peer's vector to this host's vector at the time when `log.moves` was `moves`. */
+  assume(moves: number): void {
+    this.#ackedMoves = moves
+    for (const author of this.log.everyAuthor()) {
+      if (author.series.size > 0 && author.movedAt <= moves) this.vector.set(author, author.held.copy())
+    }
+  }
+
+  covers(author: Author, seq: Seq): boolean {
+    return this.held(author)?.covers(seq) === true
+  }
+
+  /** Returns what the peer holds of an author, even if the author has only just become known. */
+  held(author: Author): SeqSet | undefined {
+    if (this.unknownAuthors.size > 0) this.adopt(author)
+    if (author !== this.#last) {
+      this.#last = author
+      this.#lastHeld = undefined
+    }
+    return this.#lastHeld ??= this.vector.get(author)
+  }
+
+  /** How many changes the peer has not acknowledged, including superseded ones. */
+  get lag(): number {
+    const { log } = this
+    let lag = 0
+    let ackedMoves = log.moves
+    for (const author of log.movedSince(this.#ackedMoves)) {
+      const missing = author.held.missing(this.held(author), author.highest)
+      lag += missing
+      // The most recently changed author comes first.
+      if (missing > 0) ackedMoves = author.movedAt - 1
+    }
+    this.#ackedMoves = ackedMoves
+    return lag
+  }
+
+  private adopt(author: Author): void {
+    const held = this.unknownAuthors.get(author.id)
+    if (held === undefined) return
+    this.unknownAuthors.delete(author.id)
+    this.releaseQuota(1)
+    this.#raise(entryOf(this.vector, author), { key: author.id, have: held.have, dots: held.ranges() })
+    this.unclaimed.add(author)
+  }
+
+  #raise(held: SeqSet, { have, dots }: Stated, more = 0): SeqSet {
+    held.raise(have)
+    for (const [from, to] of dots) held.take(from, to, this.ours.limits.rangesMax + more)
+    return held
+  }
+
+  /**
+   * Returns the author id for a vector key; null for a number that could not be stored. A key is an
+   * id, a number with an id, or a number alone.
+   */
+  #idOf(key: string): string | null {
+    const [, digits, id] = /^(\d+)(?:~(.*~.*))?$/s.exec(key) ?? []
+    if (digits === undefined) return this.#checked(key)
+    const number = Number(digits)
+    if (!Number.isSafeInteger(number) || String(number) !== digits) throw frameError('a vector with an invalid author')
+    return this.idOfNumber(number, id ?? null)
+  }
+
+  /** Returns the id of the author with this `number`. A non-null `id` introduces the number. */
+  idOfNumber(number: number, id: string | null): string | null {
+    const known = this.numbers.get(String(number))
+    if (id === null) {
+      if (known === undefined && !this.#hasLostNumbers) throw frameError(`the author number ${number}, which it never introduced`)
+      return known ?? null
+    }
+    if (known !== undefined && known !== id) throw frameError(`the number ${number} for a second author`)
+    const checked = this.#checked(id)
+    if (known === undefined) this.#number(String(number), checked)
+    return checked
+  }
+
+  /** Stores a number. If the table is full, removes the numbers of forgotten authors. */
+  #number(number: string, id: string): void {
+    const { authorsMax } = this.ours.limits
+    this.#given += 1
+    if (this.numbers.size >= authorsMax) {
+      this.#hasLostNumbers = true
+      // Clean up only once per `authorsMax / 8` numbers, so that a peer cannot force a scan for
+      // each one.
+      if (this.#given > authorsMax >> 3) {
+        this.#given = 0
+        for (const [old, forgotten] of this.numbers) if (this.log.author(forgotten) === undefined) this.numbers.delete(old)
+      }
+    }
+    if (this.numbers.size < authorsMax && (this.log.author(id) !== undefined || this.#takeQuota())) this.numbers.set(number, id)
+    else this.#hasLostNumbers = true
+  }
+
+  /** Reserves space for the vector entry of an unknown author. Returns false if there is none. */
+  #admitUnknown(): boolean {
+    return this.unknownAuthors.size < this.ours.limits.authorsMax && this.#takeQuota()
+  }
+
+  /** Reserves quota for one more unknown author. Returns false if the quota is used up. */
+  #takeQuota(): boolean {
+    const { quota } = this
+    if (this.#quotaTaken >= strangersEach) {
+      if (quota.taken >= quota.max) return false
+      quota.taken += 1
+    }
+    this.#quotaTaken += 1
+    return true
+  }
+
+  /** Releases the quota of `count` unknown authors. The default is all, for a peer that is gone. */
+  releaseQuota(count = this.#quotaTaken): void {
+    this.quota.taken -= Math.min(count, Math.max(0, this.#quotaTaken - strangersEach))
+    this.#quotaTaken -= count
+  }
+
+  #checked(id: string): string {
+    const known = this.log.author(id)
+    if (known === undefined && readAuthor(id) === null) throw frameError('an invalid author')
+    return known?.id ?? id
+  }
+}
+
+function entryOf<Key>(vector: Map<Key, SeqSet>, key: Key): SeqSet {
+  const known = vector.get(key)
+  if (known !== undefined) return known
+  const held = new SeqSet()
+  vector.set(key, held)
+  return held
+}
+
+function frameError(what: string): GossipError {
+  return sessionError('ERR_FRAME', `the peer sent ${what}`, 'earlier messages were accepted')
+}

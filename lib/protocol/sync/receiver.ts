@@ -1,0 +1,330 @@
+/**
+ * Handles the messages that a session receives, one by one.
+ *
+ * A `have` message carries the peer's version vector. It may also carry a *claim*: "you now hold
+ * all that I hold". This host then copies the peer's entries into its own vector (`believe`). That
+ * closes the holes left by superseded changes, which are never sent.
+ */
+import { GossipError, sessionError, untold } from '../../base/errors.js'
+import type { Kind } from '../kinds/kind.js'
+import type { Author } from '../log/author.js'
+import { latest } from '../log/expire-time.js'
+import type { Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Parsed, Stated } from '../wire/parse.js'
+import { isRefusal, type Outcome } from '../replica/acceptance.js'
+import type { Greeting } from './handshake.js'
+import { Peer } from './peer.js'
+import type { Session } from './session.js'
+
+/** Bye codes that are not errors: a normal close, a duplicate link, an unneeded link. */
+const normalByeCodes = new Set(['close', 'duplicate', 'unkept'])
+
+type Of<Type extends Parsed['type']> = Extract<Parsed, { type: Type }>
+
+type Range = readonly [Seq, Seq]
+
+export class Receiver {
+  constructor(private readonly session: Session) {}
+
+  take(message: Parsed, now: number): void {
+    const { session, session: { peer, extension, audit } } = this
+    const { type } = message
+    if (type === 'unknown' || this.#lacksPart(type)) session.counts.unknown += 1
+    else if (type === 'bye') this.#bye(message)
+    else if (type === 'hello') this.hello(message)
+    else if (type === 'proof') this.#proof(message)
+    else if (peer === null) throw this.#handshakeError()
+    else if (type === 'change') this.#changes(message, peer)
+    else if (type === 'have') this.have(message, peer)
+    else if (type === 'ask') this.#ask(message, peer)
+    else if (type === 'ping') this.#ping(message, now)
+    else if (type === 'audit') audit.take(message, now)
+    else if (type === 'members') session.members?.take(message, now)
+    else extension?.take(message)
+  }
+
+  /** Whether a message is for an optional part that this session lacks. */
+  #lacksPart(type: Parsed['type']): boolean {
+    const { extension, audit, handshake } = this.session
+    return ((type === 'packet' || type === 'link') && extension === null) || (type === 'audit' && !audit.active) ||
+      (type === 'proof' && handshake === null)
+  }
+
+  #ping(message: Of<'ping'>, now: number): void {
+    const { session, session: { heartbeat, heartbeat: { rttMinMs } } } = this
+    heartbeat.take(message, now)
+    if (session.phase === 'serving') session.review()
+    if (heartbeat.rttMinMs < rttMinMs) session.replica.sessions.routes.measured(session)
+    session.audit.hear(message.sum, message.echo, now)
+  }
+
+  private hello(message: Of<'hello'>): void {
+    const { session } = this
+    const { replica, options, handshake } = session
+    const { host, life, net, nonce } = message
+    if (session.peer !== null || handshake?.theirs != null) throw sessionError('ERR_FRAME', `${host} sent its hello twice`)
+    if (net !== replica.net) {
+      throw sessionError('ERR_NET', `${host} belongs to ${named(net)}, we to ${named(replica.net)}`, untold)
+    }
+    if (host === replica.own.host) {
+      session.mirrored = life === replica.own.life
+      const problem = `the peer has this host's name, "${host}": a stream led back, or two hosts share a name`
+      throw sessionError('ERR_SELF', problem, untold)
+    }
+    if (options.host !== null && host !== options.host) {
+      throw sessionError('ERR_HELLO', `"${options.host}" was expected at the other end, not "${host}"`)
+    }
+    if (handshake === null && nonce !== null) {
+      throw sessionError('ERR_KEY', `${host} asks for the key of its network, and we have none`, untold)
+    }
+    if (handshake === null) return this.greet(message)
+    if (nonce === null) throw sessionError('ERR_KEY', `${host} has no key, and this host has one`, untold)
+    handshake.theirs = message
+  }
+
+  /** Checks the proof of the key. Until then, the other end does not count as a peer. */
+  #proof({ proofs }: Of<'proof'>): void {
+    const { peer, handshake } = this.session
+    const theirs = handshake?.theirs ?? null
+    if (handshake === null || theirs === null) throw this.#handshakeError()
+    if (peer !== null) throw sessionError('ERR_FRAME', `${theirs.host} sent its proof twice`)
+    if (!handshake.accepts(proofs)) throw this.#handshakeError()
+    this.greet(theirs)
+  }
+
+  /** Creates the peer, once its identity is established. */
+  private greet(greeting: Greeting): void {
+    const { session, session: { replica } } = this
+    const peer = new Peer(greeting, replica, replica.sessions.unknownAuthorQuota)
+    session.permit = replica.keyCheck.authorize(session.options, peer)
+    session.peer = peer
+    session.heartbeat.helloAt = Infinity
+    session.audit.greet(greeting.features)
+    replica.listener.connect(session)
+    session.compare()
+    session.extension?.greet(peer)
+  }
+
+  /** Returns the error for a wrong proof, or for a message that came before the hello and proof. */
+  #handshakeError(): GossipError {
+    const theirs = this.session.handshake?.theirs ?? null
+    if (theirs === null) return sessionError('ERR_HELLO', 'the peer did not begin with a hello')
+    return sessionError('ERR_KEY', `${theirs.host} did not prove that it knows the key`, untold)
+  }
+
+  private have({ stated, sent, refused, claim, partial, more, distances }: Of<'have'>, peer: Peer): void {
+    const { session, session: { refusals, sender: { backlog } } } = this
+    if (sent !== session.counts.changesIn) {
+      const problem = `${peer.host} counts ${sent} changes sent, and ${session.counts.changesIn} arrived`
+      throw sessionError('ERR_LOST', problem, 'those are kept')
+    }
+    peer.adoptAll()
+    // A peer that filters what this host may read never claims. It sends `partial` instead, which
+    // also means that it has sent everything it may.
+    const isAnswer = partial || claim === 'all'
+    if (isAnswer && !refusals.empty) refusals.answered(session.heartbeat.echoedTo)
+    const believed = refusals.ignoresAll ? null : claim
+    const { authors } = refusals
+    for (const one of stated) {
+      const author = peer.state(one)
+      if (believed === 'these' && author !== null) this.believe(author, one.have, one.dots, authors)
+    }
+    if (believed === 'all') this.#believeAll(peer, authors)
+    if (isAnswer) this.#answered(partial, peer)
+    if (refused !== null) this.#refused(refused)
+    backlog.heldBack.acknowledge()
+    for (const one of distances) this.#distance(one, peer)
+    if (claim !== null || partial) peer.claimed = true
+    // The peer's first vector is complete, so the catch-up can start.
+    if (!more && !session.serving) {
+      backlog.startFrom(peer.vector)
+      session.serve(peer)
+    }
+    session.replica.listener.acknowledge(session)
+    if (!session.synced || refused !== null || refusals.moved) session.review()
+  }
+
+  /** Handles the peer's number about an author's route (routes.ts). */
+  #distance(stated: Stated, peer: Peer): void {
+    const { session } = this
+    const author = peer.asked(stated)?.author
+    if (author === undefined) return
+    session.sender.backlog.heldBack.request(author, stated.have > 0)
+    session.replica.sessions.routes.offered(author, session, stated.have)
+  }
+
+  /**
+   * Handles the peer's report that it has sent everything it may send. This answers requests for
+   * missing events, and lets waiting events be delivered.
+   */
+  #answered(partial: boolean, peer: Peer): void {
+    const { session, session: { replica, heartbeat: { echoedTo } } } = this
+    session.peerWithholds = partial
+    peer.claimedTo = replica.log.end
+    peer.echoedTo = echoedTo
+    session.gapRequests?.answered(echoedTo)
+    replica.events?.claimed(session)
+    // The peer listed changes that this host never sent, but the journal has them too. So the peer
+    // got them from a copy of the journal, and nothing was lost.
+    if (peer.ahead !== null && replica.unconfirmed?.echoes.has(peer.ahead.top) === true) replica.confirm()
+  }
+
+  #believeAll(peer: Peer, refused: ReadonlySet<string>): void {
+    for (const author of [...peer.unclaimed]) {
+      const held = peer.vector.get(author)
+      if (held !== undefined && this.believe(author, held.have, held.ranges(), refused)) peer.unclaimed.delete(author)
+    }
+  }
+
+  /**
+   * Accepts a claim about one author, up to the highest seq that this host has seen. Returns false
+   * if the claim is ignored, for example because a change of the author was refused.
+   */
+  private believe(author: Author, have: Seq, ranges: readonly Range[], refused: ReadonlySet<string>): boolean {
+    const { receives, replica } = this.session
+    if (!receives || refused.has(author.id)) return false
+    const { held } = author
+    let moved = held.raise(Math.min(have, held.seen))
+    for (const [from, to] of ranges) {
+      const end = Math.min(to, held.seen)
+      if (from <= end && held.take(from, end, replica.limits.rangesMax)) moved = true
+    }
+    if (moved) {
+      replica.moved(author)
+      replica.events?.claimed(this.session, author)
+    }
+    return true
+  }
+
+  #refused(refused: ReadonlyMap<string, number>): void {
+    const { session } = this
+    const before = session.refusedByPeer
+    session.refusedByPeer = refused
+    for (const [code, count] of refused) {
+      const more = count - (before.get(code) ?? 0)
+      if (more > 0) session.replica.listener.refused(session, code, more, 'peer')
+    }
+  }
+
+  #changes(message: Of<'change'>, peer: Peer): void {
+    const { session } = this
+    const { replica, counts, refusals, repeats } = session
+    const { number, id, seqs } = message
+    counts.changesIn += seqs.length
+    if (!session.options.receive) return void peer.idOfNumber(number, id)
+    const author = peer.author(number, id)
+    if (author === null) this.#refuseUnknownAuthor(message, peer)
+    else this.#changesOf(author, message, peer)
+    const { unreported } = refusals
+    if (unreported.size > 0) {
+      refusals.unreported = new Map()
+      for (const [code, count] of unreported) replica.listener.refused(session, code, count, 'us')
+      session.review()
+    }
+    if (repeats.count > 0) repeats.check(session.name, counts.changesIn)
+  }
+
+  #changesOf(author: Author, message: Of<'change'>, peer: Peer): void {
+    const { session } = this
+    const { replica } = session
+    const kind = replica.kind(message.kind)
+    let seq = 0
+    for (let i = 0; i < message.seqs.length && session.state === 'open'; i += 1) {
+      seq += message.seqs[i] as number
+      const outcome = this.change(message, i, author, seq, kind)
+      // The peer sent the change, so it holds this seq. The exception is a change that may be
+      // forged (`impostor`, `lacked`): the peer may then lack the real change with that seq.
+      if (outcome !== 'impostor' && outcome !== 'lacked') peer.show(author, seq)
+      if (outcome === 'duplicate' || outcome === 'repeat' || outcome === 'past') session.counts.duplicates += 1
+      if (outcome === 'repeat') session.repeats.count += 1
+    }
+    // Forget an author of which nothing was stored. Otherwise a peer could fill the table of
+    // authors with changes that are refused.
+    if (author.series.size === 0 && author.movedAt === 0 && author !== replica.own) {
+      replica.eventBuffer?.forget(author)
+      replica.log.forget(author)
+      peer.markUnknown(author)
+    }
+  }
+
+  /**
+   * Handles the change in row `i` of a message. A refusal is recorded, because the peer may later
+   * claim that this host holds the change.
+   */
+  private change(message: Of<'change'>, i: number, author: Author, seq: Seq, kind: Kind): Outcome {
+    const { kind: kindName, names, parts, expires, bodies } = message
+    const { session } = this
+    const { replica, refusals, number, audit, permit } = session
+    const text = names[i] as string
+    const part = parts === null ? '' : (parts[i] as string)
+    const expire = expires === null ? null : (expires.said[i] as Expire)
+    const known = expires?.known == null ? null : (expires.known[i] as Expire)
+    const outcome = replica.learn({
+      author, seq, kind, text, part, expire, known, body: bodies[i], from: number, repairs: audit.repairs, permit
+    })
+    if (i === 0) this.#noteRoute(outcome, author, kindName, text, part)
+    if (!isRefusal(outcome)) return outcome
+    const fits = outcome !== 'name' && outcome !== 'part'
+    // `hides`: whether the change may have made the peer drop other changes. In a set, a body that
+    // decodes to a number removes nothing. A kind that is unknown here may remove anything.
+    const hides = kind.superseded === undefined ? !replica.knowsKind(kindName) : typeof kind.decode(bodies[i], part) !== 'number'
+    const until = latest(expire, known)
+    const refusal = {
+      author: author.id, seq, kind: kindName, text: fits ? text : '', part: fits ? part : '', until, code: outcome, hides
+    }
+    session.repeats.refuse(refusals.add(refusal))
+    if (outcome === 'impostor') replica.listener.impostor(session, author.id, seq)
+    return outcome
+  }
+
+  /** Tells the routes which session brought a change first. One change of a message is enough. */
+  #noteRoute(outcome: Outcome, author: Author, kind: string, text: string, part: string): void {
+    const { session, session: { replica: { log, sessions } } } = this
+    if (outcome === 'kept') sessions.routes.arrived(author, session)
+    if (outcome !== 'duplicate') return
+    sessions.routes.duplicated(author, session, sessions.of(log.names.find(kind, text)?.find(author, part)?.from ?? 0))
+  }
+
+  /** Refuses the changes of an author beyond `authorsMax`. */
+  #refuseUnknownAuthor({ number, id, seqs }: Of<'change'>, peer: Peer): void {
+    const { repeats, refusals } = this.session
+    const author = peer.idOfNumber(number, id) ?? ''
+    let seq = 0
+    for (const step of seqs) {
+      seq += step
+      repeats.refuse(refusals.add({ author, seq, kind: '', text: '', part: '', until: null, code: 'authors', hides: true }))
+    }
+  }
+
+  #ask({ stated, names }: Of<'ask'>, peer: Peer): void {
+    const { session } = this
+    const { replica } = session
+    if (names.length > replica.limits.asksMax) {
+      const problem = `${peer.host} asked for ${names.length} names at once, over asksMax ${replica.limits.asksMax}`
+      throw sessionError('ERR_SIZE', problem)
+    }
+    if (!session.sends || session.isJournaledOnly) return
+    for (const one of stated) {
+      const asked = peer.asked(one)
+      if (asked !== null) session.sender.backlog.ask(asked.author, asked.held)
+    }
+    for (const [kind, text] of names) {
+      const name = replica.log.names.find(kind, text)
+      if (name !== undefined) session.sender.backlog.repeatName(name)
+    }
+    session.sender.backlog.release()
+    session.sender.ackSender.isClaimDue = true
+  }
+
+  #bye({ code: cause, leave }: Of<'bye'>): void {
+    const { session } = this
+    session.left = leave
+    if (normalByeCodes.has(cause)) session.end(null)
+    else session.end(new GossipError('ERR_BYE', `${session.name} ended the session: ${cause}.`, { cause }))
+  }
+}
+
+function named(net: string | null): string {
+  return net === null ? 'no net' : `net "${net}"`
+}

@@ -1,0 +1,189 @@
+/**
+ * Records the changes that a session refused, and decides when to request them again.
+ *
+ * A claim means "you hold all that I hold", which is false after a refusal. So the session ignores
+ * claims about that author until the change is held. Accepting them up to the refused seq is not
+ * enough: 174 of 12,000 simulated histories then fail. Refusals end with the session.
+ *
+ * A refused change, such as the clear of a set, may supersede changes of other authors. The peer
+ * has dropped those changes, claims them, and never sends them. So the session ignores all claims
+ * until such a change is held.
+ *
+ * After a temporary refusal, the session requests the author's changes again once they may be
+ * accepted (`quota.askMoves` rises), at most every `askMs`. The peer may no longer have a refused
+ * change. To find that out, the session then sends an empty request, which the peer answers with a
+ * claim. If that claim is certainly later than the first request, the peer has sent everything. The
+ * refusals of changes that did not arrive are then forgotten.
+ */
+import type { Seq } from '../log/seq-set.js'
+import { isHeldNow, permanentRefusals, type RefusalCode, type Refused } from '../replica/acceptance.js'
+import type { Replica } from '../replica/replica.js'
+
+export type Refusal = Refused & {
+  readonly author: string
+  readonly code: RefusalCode
+  /** Whether the change may have superseded changes of other authors at the peer. */
+  readonly hides: boolean
+  /**
+   * The timestamp of a ping; set once the change was requested again. All later pings left after
+   * that request, so an answer to one shows that the peer has the request. `Infinity` until the
+   * request has certainly left.
+   */
+  askedTo?: number
+  /**
+   * In a full list, one entry counts several refusals with the same author and code. `top` is their
+   * highest seq.
+   */
+  readonly count?: number
+  readonly top?: Seq
+}
+
+export class Refusals {
+  /** How many changes were refused in this session, by code. */
+  readonly counts = new Map<RefusalCode, number>()
+  /** How many refusals were not reported to listeners yet, by code. */
+  unreported = new Map<RefusalCode, number>()
+  /** Rises whenever the list of refusals changes. */
+  moves = 0
+  /** The value of `moves` when the session was last reviewed. */
+  reviewed = 0
+  /** Authors that are still to be requested, because their changes may be accepted now. */
+  private asking: string[] = []
+  #askedAt = -Infinity
+  /**
+   * Whether to ask for another claim, because a requested change is still missing after the last
+   * one.
+   */
+  #needsClaim = false
+  /** `quota.askMoves` at the last search for authors to request; -1 after a change of rights. */
+  #askMoves = this.replica.quota.askMoves
+  private list: Refusal[] = []
+
+  constructor(private readonly replica: Replica) {}
+
+  /** Adds a refusal. Returns whether the list shows that the change was refused before. */
+  add(refusal: Refusal): boolean {
+    const { list, replica: { limits: { refusalsMax } } } = this
+    const { author, seq, code } = refusal
+    let at = list.findIndex((other) => {
+      return other.author === author && (other.seq === seq || (other.seq < seq && isOfSameCell(other, refusal)))
+    })
+    let added = refusal
+    let again = list[at]?.seq === seq
+    if (at < 0 && list.length >= refusalsMax) {
+      at = list.findIndex((other) => other.count !== undefined && other.author === author && other.code === code)
+      if (at < 0 && list.length >= 2 * refusalsMax && author !== '') {
+        this.add({ ...refusal, author: '', hides: true })
+        return false
+      }
+      const { count = 0, top = 0, hides = false }: Partial<Refusal> = list[at] ?? {}
+      again = seq <= top
+      // No host ever holds the seq `Infinity`, so this entry is not removed as held.
+      added = {
+        ...refusal, seq: Infinity, text: '', until: null, hides: hides || refusal.hides, count: count + 1, top: Math.max(top, seq)
+      }
+    }
+    list[at < 0 ? list.length : at] = added
+    this.moves += 1
+    increase(this.counts, code)
+    increase(this.unreported, code)
+    return again
+  }
+
+  /** Whether the session must ignore claims about all authors. */
+  get ignoresAll(): boolean {
+    return this.#remembered().some(({ hides }) => hides)
+  }
+
+  /** The authors of changes that were refused in this session and are still not held. */
+  get authors(): Set<string> {
+    return new Set(this.#remembered().map(({ author }) => author))
+  }
+
+  /** Whether a refusal was added or removed since the last review. */
+  get moved(): boolean {
+    this.#remembered()
+    return this.moves !== this.reviewed
+  }
+
+  /** How many refused changes are still not held, by code. */
+  standing(): Map<RefusalCode, number> {
+    const standing = new Map<RefusalCode, number>()
+    for (const { code, count } of this.#remembered()) increase(standing, code, count)
+    return standing
+  }
+
+  /** Returns the individual refusals with valid names whose changes are still not held. */
+  all(): Refusal[] {
+    return this.#remembered().filter(({ text }) => text !== '')
+  }
+
+  /** Notes that rights have changed, so refused changes may be accepted now. */
+  permit(): void {
+    this.#askMoves = -1
+  }
+
+  /** When to request refused changes, or another claim; `Infinity` if no request is needed. */
+  get askAt(): number {
+    const { quota, limits } = this.replica
+    const isDue = this.asking.length > 0 || (!this.empty && (this.#needsClaim || this.#askMoves !== quota.askMoves))
+    return isDue ? this.#askedAt + limits.askMs : Infinity
+  }
+
+  /**
+   * Returns the authors to request now. An empty list means: ask only for a claim. Null means: send
+   * no request.
+   *
+   * The caller removes authors from the list as it requests them. `pingedAt` is the timestamp of
+   * this host's last ping.
+   */
+  ask(now: number, pingedAt: number): string[] | null {
+    this.#askedAt = now
+    this.#needsClaim = false
+    if (this.asking.length === 0) {
+      const { askMoves } = this.replica.quota
+      // The last request may have waited for the journal while pings were sent. By now it has left,
+      // so any ping after `pingedAt` follows it.
+      for (const refusal of this.list) if (refusal.askedTo === Infinity) refusal.askedTo = pingedAt
+      if (this.#askMoves === askMoves) return []
+      const canPass = (code: RefusalCode): boolean => !permanentRefusals.has(code) || (this.#askMoves < 0 && code === 'right')
+      const asked = this.#remembered().filter(({ author, code }) => author !== '' && canPass(code))
+      this.#askMoves = askMoves
+      for (const refusal of asked) refusal.askedTo ??= Infinity
+      if (asked.length === 0) return null
+      this.asking = [...new Set(asked.map(({ author }) => author))]
+    }
+    return this.asking
+  }
+
+  /** Handles the peer's report that it has sent everything. `echoedTo` is its last echoed ping. */
+  answered(echoedTo: number): void {
+    this.#keep(({ askedTo = Infinity }) => echoedTo <= askedTo)
+    this.#needsClaim = this.#remembered().some(({ askedTo }) => askedTo !== undefined)
+  }
+
+  get empty(): boolean {
+    return this.list.length === 0
+  }
+
+  /** Forgets refusals of changes that are held by now, and returns the others. */
+  #remembered(): Refusal[] {
+    if (!this.empty) this.#keep((refusal) => !isHeldNow(this.replica, refusal.author, refusal))
+    return this.list
+  }
+
+  #keep(stands: (refusal: Refusal) => boolean): void {
+    const left = this.list.filter(stands)
+    if (left.length < this.list.length) this.moves += 1
+    this.list = left
+  }
+}
+
+function increase(counts: Map<RefusalCode, number>, code: RefusalCode, by = 1): void {
+  counts.set(code, (counts.get(code) ?? 0) + by)
+}
+
+/** Whether two refusals concern the same cell; false for invalid names and parts. */
+function isOfSameCell(a: Refusal, b: Refusal): boolean {
+  return a.text !== '' && a.text === b.text && a.kind === b.kind && a.part === b.part
+}

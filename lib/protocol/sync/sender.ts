@@ -1,0 +1,296 @@
+/**
+ * Decides which frame a session sends next.
+ *
+ * After the hello, the priorities are: the proof of the key, a ping that is due, requests for
+ * missing events. Then packets of a node, vectors and changes take turns. Audit messages go out
+ * when nothing else waits.
+ *
+ * A frame of changes contains nothing else, so that other sessions can reuse it. why-not-sent.ts
+ * has the conditions under which a change is not sent.
+ *
+ * A *claim* tells the peer that it was sent all that this host holds (ack-sender.ts). The
+ * *catch-up* and the *full pass* are explained in backlog.ts.
+ */
+import { isLive } from '../log/change.js'
+import type { Ask, Frame } from '../wire/message.js'
+import { AckSender } from './ack-sender.js'
+import { Backlog } from './backlog.js'
+import { Batch } from './batch.js'
+import { JournalBarrier } from './journal-barrier.js'
+import type { Session } from './session.js'
+import { delayedUntil, whyBlocked, whyDelayed } from './why-not-sent.js'
+
+/** A frame with more changes shows that this host writes faster than the link sends. */
+const manyChanges = 256
+
+/**
+ * After a frame with more than `manyChanges`, the sender pauses for `restMs`. The pause is up to
+ * this many times longer if the same cells were written repeatedly.
+ */
+const pauseFactorMax = 8
+
+/**
+ * Asks for the peer's version vector.
+ *
+ * This frame may wait for the journal while later pings are sent. The peer's answers to those pings
+ * do not show that it has received this frame.
+ */
+const question: Ask = { w: {} }
+
+export class Sender {
+  readonly ackSender = new AckSender(this.session)
+  readonly backlog = new Backlog(this.session, this.ackSender)
+  /** Null if the host has no journal. */
+  readonly barrier: JournalBarrier | null
+  /**
+   * Since when the backlog is not empty, not counting the catch-up; null if it is empty. A full
+   * pass begins `roundMs` later.
+   */
+  #behindSince: number | null = null
+  /** Since when changes wait to be sent; null if none do. */
+  waitingSince: number | null = null
+  /**
+   * No changes are sent before this time. After a large frame of this host's changes, newer changes
+   * of the same cells are likely to follow.
+   */
+  pausedUntil = -Infinity
+  /** Whether the last frame contained changes. */
+  #sentChanges = false
+  /** Whether the last frame came from the extension. */
+  #sentPacket = false
+  /** How long changes are collected before they are sent; 0 once this host is closing. */
+  delayMs = this.session.options.delayMs
+  /** The timestamp of the ping that followed the first claim; `Infinity` before that ping. */
+  #catchUpPing = Infinity
+
+  constructor(private readonly session: Session) {
+    const { writer, log } = session.replica
+    this.barrier = writer === null ? null : new JournalBarrier(writer, log)
+  }
+
+  next(now: number): Frame | null {
+    const { barrier, session, session: { handshake } } = this
+    if (barrier?.hasFrames === true) return this.#afterJournal(barrier, now)
+    if (handshake?.proved === false) return handshake.prove()
+    if (now >= session.heartbeat.dueAt) return this.ping(now)
+    if (session.peer === null) return null
+    if (!session.synced && this.ackSender.hasClaimed && this.#catchUpPing === Infinity && !this.isCatchUpReceived) {
+      const ping = session.heartbeat.ping(now, true)
+      this.#catchUpPing = ping.t[0]
+      return ping
+    }
+    if (this.askPeer(now) !== null) return this.#question(now)
+    return session.gapRequests?.next(now) ?? this.#nextInTurn(now)
+  }
+
+  /**
+   * Whether the peer has received all changes up to the first claim.
+   *
+   * An acknowledgement shows that, but refused changes are never acknowledged. So a ping follows
+   * the claim. Frames arrive in order, so the answer to that ping shows it too. No ping is needed
+   * if no change was sent.
+   */
+  get isCatchUpReceived(): boolean {
+    const { counts, heartbeat, peer } = this.session
+    return this.ackSender.hasClaimed && (counts.changesOut === 0 || heartbeat.echoedTo >= this.#catchUpPing || peer?.lag === 0)
+  }
+
+  /** Alternates between the extension's frames and the session's own. */
+  #nextInTurn(now: number): Frame | null {
+    const { barrier, session: { extension } } = this
+    let packet = this.#sentPacket ? null : extension?.next(now) ?? null
+    const frame = packet === null ? this.#vectorOrChanges(now) : null
+    if (frame === null) packet ??= extension?.next(now) ?? null
+    this.#sentPacket = packet !== null
+    if (frame === null || barrier === null) return frame ?? packet
+    return barrier.put(frame, () => (this.drained ? this.#vectorOrChanges(now) ?? this.askPeer(now) : null))
+  }
+
+  /**
+   * Returns the waiting frame once the journal is written. Until then, returns only frames that
+   * reveal nothing about the log.
+   */
+  #afterJournal(barrier: JournalBarrier, now: number): Frame | null {
+    const { session: { counts, heartbeat, extension } } = this
+    const frame = barrier.take()
+    if (frame === question) return this.#question(now)
+    // The peer sent a request while this frame waited. It would take the frame's claim for the
+    // answer, so remove the claim. A new one follows.
+    if (this.ackSender.isClaimDue && frame !== null && 'a' in frame && frame.y !== 'these') {
+      delete frame.y
+      delete frame.p
+    }
+    // The first frame is the hello, and nothing may be sent before it.
+    if (frame !== null || counts.framesOut === 0) return frame
+    return now >= heartbeat.dueAt ? this.ping(now) : extension?.next(now) ?? null
+  }
+
+  ping(now: number): Frame {
+    const { heartbeat, audit } = this.session
+    const ping = heartbeat.ping(now)
+    const sum = audit.checksum(ping.t[0], this.barrier?.isLogWritten !== false, now)
+    if (sum !== undefined) ping.g = sum
+    return ping
+  }
+
+  /** Alternates between vectors and changes, so that neither starves on a slow link. */
+  #vectorOrChanges(now: number): Frame | null {
+    const { ackSender, session, session: { audit } } = this
+    const canSend = whyBlocked(session) === null
+    const vector = this.#sentChanges || ackSender.isUrgent ? this.#vectorOrRequest(now) : null
+    const changes = vector === null && canSend ? this.#changes(now) : null
+    this.#sentChanges = changes !== null
+    return vector ?? changes ?? this.#vectorOrRequest(now, true) ??
+      (audit.nextAt < Infinity && this.drained ? audit.next(now) : null)
+  }
+
+  /** When the next frame is due, unless the session is woken. Valid after `next` returned null. */
+  get nextAt(): number {
+    const { drained, session: { audit, counts, gapRequests, heartbeat, refusals } } = this
+    if (this.barrier?.hasFrames === true) return counts.framesOut > 0 ? heartbeat.dueAt : Infinity
+    const askAt = this.#canAsk ? Math.min(refusals.askAt, gapRequests?.nextAt ?? Infinity) : Infinity
+    const changesAt = Math.min(delayedUntil(this), this.backlog.heldBack.releaseAt)
+    return Math.min(heartbeat.dueAt, changesAt, askAt, this.ackSender.nextAt(drained, true), drained ? audit.nextAt : Infinity)
+  }
+
+  /** Like `confirm`, but also ends `delayMs`. Called when this host begins to close. */
+  finish(): void {
+    this.delayMs = 0
+    this.confirm()
+  }
+
+  /**
+   * Asks the peer for an acknowledgement now, instead of waiting up to `haveMs` for it. The sender
+   * first sends all changes that the peer lacks, and a claim.
+   */
+  confirm(): void {
+    this.pausedUntil = -Infinity
+    this.ackSender.askedAt = Infinity
+    this.backlog.release()
+    this.session.wake()
+  }
+
+  /** Whether everything was sent, so that a claim can be made. */
+  get drained(): boolean {
+    return this.isServed && this.backlog.heldBack.isEmpty
+  }
+
+  /** Whether everything was sent, except for changes that are held back. */
+  get isServed(): boolean {
+    const { session } = this
+    return whyBlocked(session) === null && !session.isJournaledOnly && !session.ahead && this.backlog.drained
+  }
+
+  /** Returns a `have` if one is due, or else a request for refused changes, or null. */
+  #vectorOrRequest(now: number, alone = false): Frame | null {
+    const { session, session: { refusals }, backlog, ackSender } = this
+    if (refusals.moved) session.review()
+    // During a pause no changes are sent anyway. `skip` would only make the log sort its index in
+    // each turn.
+    if (whyBlocked(session) === null && now >= this.pausedUntil && !backlog.drained) backlog.skip()
+    const { drained } = this
+    if (now < ackSender.nextAt(drained, alone)) return this.#canAsk && now >= refusals.askAt ? this.#ask(now) : null
+    const have = ackSender.nextHave(drained, now)
+    if (!session.synced && ackSender.hasClaimed) session.review()
+    return have
+  }
+
+  /** Whether the peer can be asked for changes. */
+  get #canAsk(): boolean {
+    return this.session.serving && this.session.receives
+  }
+
+  #ask(now: number): Frame | null {
+    const { refusals, heartbeat, repeats } = this.session
+    const asking = refusals.ask(now, heartbeat.sentAt)
+    if (asking === null) return null
+    if (asking.length > 0) repeats.allowResend()
+    return this.ackSender.ask(asking)
+  }
+
+  /** Returns `question` if a caller awaits an acknowledgement, and everything else was sent. */
+  private askPeer(now: number): Frame | null {
+    const { ackSender, drained } = this
+    if (ackSender.askedAt < Infinity || !drained || now >= ackSender.nextAt(drained)) return null
+    // A placeholder until `#question` sets the real time. It is later than any ping, so that the
+    // answer to an earlier ping does not count as the answer to the question.
+    ackSender.askedAt = 1e99
+    return question
+  }
+
+  /**
+   * Returns the question with a ping behind it. The echo shows that the peer has received the
+   * question. The peer answers with a claim.
+   */
+  #question(now: number): Frame {
+    const { ackSender, session } = this
+    const ping = session.heartbeat.ping(now, true)
+    // `Infinity` means that a caller awaits newer changes, which need another question.
+    if (ackSender.askedAt < Infinity) ackSender.askedAt = ping.t[0]
+    return [question, ping]
+  }
+
+  /** Returns the next frame of changes; null if none may be sent now. */
+  #changes(now: number): Frame | null {
+    const { backlog, session: { audit, counts, replica: { limits, own, sessions } } } = this
+    let sent: Batch | null = null
+    // Audit messages wait until no change is held back.
+    if (now >= Math.min(backlog.heldBack.releaseAt, audit.nextAt)) {
+      backlog.heldBack.expire(now)
+      backlog.release()
+    }
+    while (sent === null && !backlog.drained) {
+      this.waitingSince ??= now
+      if (whyDelayed(this, now) !== null) return null
+      if (this.#behindSince === null || !backlog.caughtUp) this.#behindSince = now
+      if (now >= this.#behindSince + limits.roundMs) this.beginPass()
+      const { liveFrame } = sessions
+      if (liveFrame?.from === backlog.cursor && backlog.live && this.canReuse(liveFrame)) {
+        sent = liveFrame
+        backlog.cursor = liveFrame.to
+      } else sent = this.#build(now)
+    }
+    if (backlog.drained) this.waitingSince = this.#behindSince = null
+    if (sent === null) return null
+    counts.changesOut += sent.size
+    // The pause grows with the number of writes per cell since the last frame. All sessions that
+    // send a frame pause equally long, so they can share the next one too.
+    if (sent.size > manyChanges && backlog.drained && sent.everyAuthor((author) => author === own)) {
+      this.pausedUntil = now + limits.restMs * Math.min(pauseFactorMax, (sent.to - sent.from) / sent.size)
+    }
+    return sent.frame
+  }
+
+  private beginPass(): void {
+    const { backlog, session } = this
+    if (!backlog.live || session.isJournaledOnly || session.ahead) return
+    if (!session.withholds) this.ackSender.note()
+    backlog.beginPass()
+  }
+
+  /**
+   * Builds a frame of the next changes; null if the peer holds them all. Other sessions at the same
+   * position can reuse a live frame.
+   */
+  #build(now: number): Batch | null {
+    const { backlog, ackSender, session: { replica, replica: { sessions } } } = this
+    const { cursor, live } = backlog
+    const batch = new Batch(replica, cursor)
+    if (backlog.fill(batch)) {
+      ackSender.endPass()
+      this.#behindSince = now
+    }
+    if (batch.size === 0) return null
+    const { size } = ackSender.introduced
+    batch.close(backlog.cursor, (author) => ackSender.introduce(author))
+    if (sessions.size > 1 && live && !backlog.hasSkipped && ackSender.introduced.size === size) sessions.liveFrame = batch
+    return batch
+  }
+
+  /** Whether the peer lacks all changes of a frame, and none was superseded or dropped since. */
+  private canReuse(batch: Batch): boolean {
+    const { ackSender, backlog } = this
+    return batch.everyAuthor((author) => ackSender.introduced.has(author) && !backlog.heldBack.authors.has(author)) &&
+      batch.every((change) => isLive(change) && change.arrival <= batch.to && backlog.lacks(change))
+  }
+}

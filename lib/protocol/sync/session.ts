@@ -1,0 +1,386 @@
+/**
+ * Runs the protocol with one peer, without IO.
+ *
+ * The stream pushes frames in (`receive`), pulls frames out (`pull`), and passes the time (`tick`).
+ * `Receiver` handles the peer's messages, and `Sender` decides what is sent next. This file has the
+ * state that they share, and the start and end of a session. See docs/protocol.md.
+ *
+ * The session first sends what the peer lacked when it connected (the *catch-up*), then new changes
+ * as they come. A *claim* tells the other side that it now holds all that the sender holds.
+ */
+import { GossipError, sessionError } from '../../base/errors.js'
+import type { Bye, Frame, Hello } from '../wire/message.js'
+import { parse, type Parsed } from '../wire/parse.js'
+import type { GapRequests } from '../events/gap-requests.js'
+import type { Replica } from '../replica/replica.js'
+import type { Permit } from './access.js'
+import { noAudit, type Extension, type SessionAudit, type SessionMembers } from './extensions.js'
+import type { Greeting, Handshake } from './handshake.js'
+import { Heartbeat } from './heartbeat.js'
+import type { Peer } from './peer.js'
+import { Receiver } from './receiver.js'
+import { Refusals } from './refusals.js'
+import { Repeats } from './repeats.js'
+import { Sender } from './sender.js'
+
+export type { Extension } from './extensions.js'
+export type { GossipListener } from './listener.js'
+
+export type SessionOptions = {
+  /** The user's label for the stream. It is only displayed. */
+  id: string | null
+  /** The host that must be at the other end, if that is known. */
+  host: string | null
+  /** Whether the peer came by a way that is open to web pages. See `Rights.server`. */
+  isPublic?: boolean | undefined
+  /** Whether the other end is expected back when the session ends. */
+  expected: boolean
+  /** Whether this host sends changes. */
+  send: boolean
+  /** Whether the peer's changes are accepted. */
+  receive: boolean
+  /** How long changes wait before they are sent. */
+  delayMs: number
+  /** Sends and receives the messages of a node in this session. */
+  extension?: Extension | undefined
+}
+
+/** The messages that a closing session still handles while its packets await acknowledgement. */
+const handledWhileDraining: ReadonlySet<Parsed['type']> = new Set<Parsed['type']>(['ping', 'packet', 'bye'])
+
+export class Session {
+  /** The session's number in this host. Changes that it receives have this number as origin. */
+  readonly number: number = this.replica.sessions.add(this)
+  /** The host at the other end; null until it has sent its hello and any required proof. */
+  peer: Peer | null = null
+  /**
+   * The progress of the session, which remains after its end.
+   *
+   * `greeting`: the peer's version vector is not known yet. `serving`: the vector is known, so the
+   * session sends what the peer lacks. `synced`: each side has received the other's catch-up, in
+   * each direction in which changes flow.
+   */
+  phase: 'greeting' | 'serving' | 'synced' = 'greeting'
+  /** The peer's rights; null if it has all rights. */
+  permit: Permit | null = null
+  /** Proves that both ends know the network's key; null if the network has no key. */
+  readonly handshake: Handshake | null = this.replica.keyCheck.handshake?.() ?? null
+  /**
+   * Whether the journal could not be written when the session began.
+   *
+   * Such a session sends only what the journal has (`whySkipped`, `AckSender.nextHave`). It makes
+   * no claims (`Sender.drained`) and answers no requests (`Receiver.#ask`). It ends when the
+   * journal works again.
+   */
+  readonly isJournaledOnly = this.replica.writer?.failure != null
+  readonly heartbeat: Heartbeat
+  readonly refusals = new Refusals(this.replica)
+  /** Counts changes that the peer sent again. */
+  readonly repeats = new Repeats(this.replica)
+  /** Asks the peer for missing events; null until this host first misses an event. */
+  gapRequests: GapRequests | null = null
+  readonly counts = { changesIn: 0, changesOut: 0, framesIn: 0, framesOut: 0, duplicates: 0, unknown: 0 }
+  /**
+   * Called when there may be a frame to pull, and when the session ends. The stream sets it.
+   *
+   * The stream must pull after the current turn. A change that is pulled at once may lack the new
+   * expiry of its name, and that expiry is not sent later.
+   */
+  wake: () => void = () => {}
+  readonly audit: SessionAudit = this.replica.checksums?.open(this) ?? noAudit
+  /** Null if this host keeps no member list. It is set before the first frame. */
+  members: SessionMembers | null = null
+  readonly sender: Sender = new Sender(this)
+  readonly #receiver = new Receiver(this)
+  /** A `closing` session has still to send its bye. A `closed` session sends nothing. */
+  state: 'open' | 'closing' | 'closed' = 'open'
+  /** The digest in this host's hello, and the log position at that time; null before the hello. */
+  ourHello: { digest: string; end: number; moves: number } | null = null
+  /** Whether the peer announced that it will not come back. */
+  left = false
+  /** The code of the bye that ended the session, whichever end sent it. */
+  byeCode: string | null = null
+  /** Whether the peer filters what this host may read. */
+  peerWithholds = false
+  /** Whether the stream leads back to this host, in its current life. */
+  mirrored = false
+  /** How many changes the peer refused and still does not hold, by code. */
+  refusedByPeer: ReadonlyMap<string, number> = new Map()
+  /** When the last frame arrived, by this host's wall clock. */
+  heardAt = this.replica.clock()
+  /** Whether the stream waits for a frame: its last `pull` returned none. */
+  isReadOpen = false
+  /** The bye that is still to be sent; null if none is. */
+  #bye: Bye | null = null
+  #hasFailed = false
+
+  constructor(readonly replica: Replica, readonly options: SessionOptions, now: number) {
+    this.heartbeat = new Heartbeat(replica.limits, this.extension, now)
+  }
+
+  /** Whether the peer's version vector is known. No changes are sent before that. */
+  get serving(): boolean {
+    return this.phase !== 'greeting'
+  }
+
+  get synced(): boolean {
+    return this.phase === 'synced'
+  }
+
+  get extension(): Extension | null { return this.options.extension ?? null }
+
+  /**
+   * Whether the peer lists changes of this host that this host does not know, and may be right.
+   * That happens when the journal was restored from an old copy.
+   */
+  get ahead(): boolean {
+    return this.peer?.ahead != null && this.replica.unconfirmed !== null
+  }
+
+  /** The name of the peer in error messages. */
+  get name(): string {
+    return this.peer?.host ?? this.options.id ?? this.options.host ?? 'the peer'
+  }
+
+  /** Whether changes flow to the peer. Otherwise the session makes no claims. */
+  get sends(): boolean {
+    return this.options.send && this.peer?.deaf !== true
+  }
+
+  /** Whether changes flow from the peer. Otherwise the session ignores its claims. */
+  get receives(): boolean {
+    return this.options.receive && this.peer?.mute !== true
+  }
+
+  /**
+   * Whether this host filters what the peer may read. Then the session makes no claims, and the
+   * peer cannot confirm that it holds everything.
+   */
+  get withholds(): boolean {
+    const { permit } = this
+    return permit !== null && (permit.partial || (!permit.isServer && this.replica.log.names.hasServerName))
+  }
+
+  /**
+   * Handles a frame from the peer, and returns the number of its messages plus its changes. A
+   * malformed frame ends only this session.
+   */
+  receive(frame: unknown, now: number): number {
+    if (this.state !== 'open' && !this.#isDraining) return 0
+    const { counts, heartbeat, replica, replica: { sessions } } = this
+    counts.framesIn += 1
+    this.heardAt = replica.clock()
+    heartbeat.heardAt = now
+    if (heartbeat.silent) {
+      heartbeat.silent = false
+      this.review()
+    }
+    let count = -counts.changesIn
+    sessions.receiving = this
+    try {
+      const messages = parse(frame, replica.limits, replica.parseOther)
+      count += messages.length
+      for (const message of messages) {
+        const isHandled = this.state === 'open' || (this.#isDraining && handledWhileDraining.has(message.type))
+        if (!isHandled) continue
+        if (message.type === 'bye') this.byeCode ??= message.code
+        this.#receiver.take(message, now)
+      }
+    } catch (error) {
+      this.fail(error as Error)
+      if (!(error instanceof GossipError)) replica.listener.fault(error)
+    } finally {
+      sessions.receiving = null
+    }
+    this.wake()
+    return count + counts.changesIn
+  }
+
+  /** Returns the next frame; null if there is none now, and `ended` if none will follow. */
+  pull(now: number): Frame | null | 'ended' {
+    if (this.state === 'closed') return 'ended'
+    const { heartbeat, sender, sender: { backlog: { servedTo } }, replica } = this
+    heartbeat.pulledAt = now
+    replica.sessions.awake = false
+    if (heartbeat.stalled) {
+      heartbeat.stalled = false
+      this.review()
+    }
+    try {
+      const frame = this.ourHello === null ? this.#hello()
+        : this.state === 'closing' ? this.#nextWhileClosing(now) : this.#next(now)
+      this.isReadOpen = frame === null
+      if (frame !== null) this.counts.framesOut += 1
+      if (sender.backlog.servedTo !== servedTo) replica.events?.dropSent()
+      return frame
+    } catch (error) {
+      // A user-defined number type failed to encode a value that it had decoded.
+      this.end(error as Error)
+      replica.listener.fault(error)
+      return 'ended'
+    }
+  }
+
+  /** Handles timeouts: ends the session, or marks the peer silent or stalled. See heartbeat.ts. */
+  tick(now: number): void {
+    if (this.state !== 'open') return
+    const { heartbeat, heartbeat: { heardAt }, sender, replica: { limits: { helloMs, timeoutMs } } } = this
+    if (now >= heartbeat.helloAt) {
+      const missing = this.handshake?.theirs == null ? 'sent no hello' : 'did not prove that it knows the key'
+      this.fail(sessionError('ERR_HELLO', `the peer ${missing} for ${helloMs} ms`))
+    } else if (now >= heardAt + timeoutMs) {
+      const problem = `nothing was heard from ${this.name} for ${Math.round(now - heardAt)} ms (timeoutMs ${timeoutMs})`
+      this.fail(sessionError('ERR_TIMEOUT', problem))
+    } else if (heartbeat.checkTimeouts(now, this.serving && (!this.sends || sender.backlog.drained))) this.review()
+  }
+
+  /** When `tick` is due next, unless a frame arrives before. */
+  get deadlineAt(): number {
+    return this.state === 'open' ? this.heartbeat.deadlineAt : Infinity
+  }
+
+  /** When the next frame is due, unless the session is woken. Valid after `pull` returned null. */
+  get nextAt(): number {
+    return this.state === 'open' ? this.sender.nextAt : Infinity
+  }
+
+  /** Asks for the peer's rights again, and sends or requests what they now allow. */
+  reauthorize(): void {
+    const { peer } = this
+    if (peer === null) return
+    try {
+      this.permit = this.replica.keyCheck.authorize(this.options, peer)
+    } catch (error) {
+      return this.fail(error as Error)
+    }
+    this.sender.ackSender.reconsider()
+    this.refusals.permit()
+    if (this.serving) this.sender.backlog.startFrom(peer.vector)
+    this.review()
+    this.wake()
+  }
+
+  /** Ends the session with a bye. */
+  close(code = 'close', leave = false): void {
+    if (this.extension?.idle === false) this.heartbeat.ask(-Infinity)
+    this.#terminate(null, leave ? { b: code, leave } : { b: code })
+  }
+
+  /** Ends the session because of an error. The bye carries the error's code. */
+  fail(error: Error): void {
+    this.#terminate(error, { b: error instanceof GossipError ? error.code.slice(4).toLowerCase() : 'error' })
+  }
+
+  /** Ends the session without a bye, because the stream is gone or the peer sent its bye. */
+  end(error: Error | null): void {
+    this.#terminate(error, null)
+  }
+
+  /**
+   * Compares the digests of both hellos.
+   *
+   * Equal digests mean that both ends held the same changes at the time of this host's hello. Then
+   * the session sends no version vector, only a claim without authors.
+   */
+  compare(): void {
+    const { peer, ourHello, sender: { ackSender, backlog } } = this
+    if (peer === null || this.state !== 'open') return
+    const isEqual = ourHello?.digest === peer.greeting.digest && !this.isJournaledOnly
+    if (ourHello !== null) ackSender.start(isEqual ? ourHello.moves : null)
+    if (isEqual) {
+      peer.assume(ourHello.moves)
+      backlog.cursor = ourHello.end
+      this.serve(peer)
+    }
+    this.review()
+  }
+
+  /** Starts sending changes, now that the peer's version vector is known. */
+  serve(peer: Peer): void {
+    this.phase = 'serving'
+    this.replica.eventBuffer?.meet(peer)
+    if (peer.ahead === null) this.replica.confirm()
+  }
+
+  /**
+   * Enters the phase `synced` if both catch-ups are done, and makes the host check its coherence
+   * and its buffered events. Call it after any change of the session's state that may affect these.
+   */
+  review(): void {
+    if (this.phase === 'serving' && (!this.sends || this.sender.isCatchUpReceived) &&
+      (!this.receives || this.peer?.claimed === true)) {
+      this.phase = 'synced'
+      this.audit.begin()
+      this.replica.listener.sync(this)
+    }
+    this.refusals.reviewed = this.refusals.moves
+    this.replica.events?.dropSent()
+    this.replica.listener.review()
+  }
+
+  /** Builds the hello, which is the first frame. */
+  #hello(): Frame | null {
+    const { replica, replica: { own, log, net }, options: { send, receive }, handshake, sender: { barrier } } = this
+    // If this host may not reveal all that it holds, the vectors must not seem equal. So it sends a
+    // digest that no other host has.
+    const isPartial = this.isJournaledOnly || own.held.have > replica.reportableUpto(own)
+    const digest = (isPartial ? null : replica.digest) ?? `- ${own.life}`
+    this.ourHello = { digest, end: log.end, moves: log.moves }
+    const features = [...(send ? [] : ['mute']), ...(receive ? [] : ['deaf']), ...(this.extension === null ? [] : ['node'])]
+    if (this.extension !== null) features.push('channels')
+    if (send && receive) features.push(...replica.checksums?.byFeature.keys() ?? [])
+    if (this.members !== null) features.push('members')
+    const frame: Hello = { v: 1, h: own.host, i: own.life, x: digest }
+    if (net !== null) frame.net = net
+    if (handshake !== null) frame.nonce = handshake.nonce
+    if (features.length > 0) frame.f = features
+    // The proof covers the hello as the peer parses it.
+    if (handshake !== null) handshake.ours = parse(frame, replica.limits)[0] as Greeting
+    this.compare()
+    return barrier === null ? frame : barrier.put(frame)
+  }
+
+  /** The member list is asked again if the sender has nothing, because it waits for exactly that. */
+  #next(now: number): Frame | null {
+    const { members, sender } = this
+    if (members === null) return sender.next(now)
+    const frame = members.next(now) ?? sender.next(now) ?? members.next(now)
+    if (frame !== null) members.sent(frame)
+    return frame
+  }
+
+  /** Whether the bye waits, because packets are not acknowledged yet. */
+  get #isDraining(): boolean {
+    return this.state === 'closing' && !this.#hasFailed && this.extension?.idle === false
+  }
+
+  /** Returns the next frame of a closing session: first the accepted packets, then the bye. */
+  #nextWhileClosing(now: number): Frame | null {
+    const packet = this.#isDraining ? this.extension?.next(now) ?? null : null
+    if (packet !== null) return packet
+    if (this.#isDraining) return now >= this.heartbeat.dueAt ? this.sender.ping(now) : null
+    const last = this.members?.last(now) ?? null
+    if (last !== null) return last
+    this.state = 'closed'
+    return this.#bye
+  }
+
+  #terminate(error: Error | null, bye: Bye | null): void {
+    const { state: was, replica } = this
+    this.#hasFailed ||= error !== null
+    if (was === 'closed' || (was === 'closing' && bye !== null)) return
+    this.state = bye === null ? 'closed' : 'closing'
+    this.#bye = bye
+    this.byeCode ??= bye?.b ?? null
+    if (was === 'open') {
+      // Only the bye is left to send, so the host forgets the session.
+      replica.sessions.remove(this)
+      this.audit.close()
+      this.peer?.releaseQuota()
+      replica.events?.dropSent(this)
+      this.gapRequests?.end()
+      replica.listener.disconnect(this, error)
+    }
+    this.wake()
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * Computes the digest of a version vector. Hosts with equal digests need not exchange vectors.
+ *
+ * The input has one line for each author with live changes: `id have from-to from-to…` and a
+ * newline. Each line is cut at the author's highest live seq. The lines are sorted bytewise. The
+ * digest is the first 22 base64 digits of their SHA-256. That is 132 bits, and ten bytes shorter
+ * than in hexadecimal.
+ */
+import { encoder } from '../../base/json.js'
+import type { Author } from '../log/author.js'
+import type { Log } from '../log/log.js'
+import { sha256Bytes } from '../../base/sha256.js'
+import { byBytes } from '../../base/utf8.js'
+
+/** Caches the digest until the log changes. */
+export class VectorDigest {
+  private made: { text: string; moves: number; drops: number } | null = null
+
+  constructor(private readonly log: Log) {}
+
+  get text(): string {
+    const { log: { moves, drops }, made } = this
+    if (made?.moves === moves && made.drops === drops) return made.text
+    this.made = { text: digestOf(this.log), moves, drops }
+    return this.made.text
+  }
+}
+
+/** Returns the digest of the log's current version vector. */
+export function digestOf(log: Log): string {
+  const lines: string[] = []
+  for (const author of log.everyAuthor()) {
+    if (author.series.size > 0) lines.push(lineOf(author))
+  }
+  lines.sort(byBytes)
+  return btoa(String.fromCharCode(...sha256Bytes(encoder.encode(lines.join(''))))).slice(0, 22)
+}
+
+function lineOf(author: Author): string {
+  const max = author.highest
+  const ranges = author.held.ranges(max).map(([from, to]) => ` ${from}-${to}`)
+  return `${author.id} ${Math.min(author.held.have, max)}${ranges.join('')}\n`
+}

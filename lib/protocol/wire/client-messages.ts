@@ -1,0 +1,78 @@
+/**
+ * Defines the messages between a client and its server. Each is JSON, followed by two newlines.
+ *
+ * A client has no store. It sends writes, and the server makes them as its own. A *visit* is the
+ * name that a server gives to one connection. The client numbers its writes in a visit from 1, and
+ * the server remembers the last number. So the client can send a write again without harm.
+ */
+import type { Json } from '../../base/json.js'
+
+/** The WebSocket subprotocol by which a server tells a client from a host. */
+export const subprotocol = 'pull-gossip.client.1'
+
+/** The channel of packets between servers. The right `write` applies to it, `packets` does not. */
+export const passingChannel = 'pull-gossip/clients'
+
+/** Writes of one visit that may await their answer. */
+export const windowMax = 256
+
+/** Subscriptions of one client, and how many of them may be lists. */
+export const topicsMax = 2_000
+export const listsMax = 100
+
+/** Entries of a list. */
+export const lastMax = 1_000
+
+/** Places at which one client may be present. */
+export const placesMax = 100
+
+/** Bytes of a name or a prefix in UTF-8. */
+export const topicBytesMax = 256
+
+export const kinds = ['counter', 'register', 'set', 'budget'] as const
+export type Kind = (typeof kinds)[number]
+
+/** A subscription. With `last` above 0, `name` is a prefix, and the topic is a list. */
+export type Topic = [kind: Kind, name: string, last: number]
+
+/** The value of one name. Only registers have a stamp above 0. A row without a value is removed. */
+export type Row = [name: string, stamp: number, value?: Json]
+
+/**
+ * A write. A register without a value is cleared. `0` only takes its number. A string is the code
+ * with which another server has refused the write; only servers send it.
+ */
+export type WireWrite =
+  | ['counter', name: string, amount: number]
+  | ['register', name: string, stamp: number, value?: Json]
+  | 0
+  | string
+
+/** Writes of a visit from number `first` on. The client knows the outcomes up to number `known`. */
+export type Do = [visit: string, server: string, known: number, first: number, writes: WireWrite[]]
+
+/**
+ * The last number that the server has taken in a visit; null if the server cannot know it. `code`
+ * says that this write was refused. The server then takes no more until the client knows that.
+ */
+export type Did = [visit: string, last: number | null, code?: string]
+
+/** A message of the client. An empty one is a heartbeat. `here` without a value leaves. */
+export type Request = { do?: Do; want?: Topic; drop?: Topic; here?: [name: string, who?: Json] }
+
+/** The server's first message. `server` is `host~id`, with the id of its table of visits. */
+export type Hello = { visit: string; server: string; now: number; pingMs: number }
+
+/** A later message of the server. An empty one is a heartbeat. */
+export type Answer = {
+  /** New rows of topics. With `isWhole`, they replace all earlier rows. */
+  is?: [topic: Topic, isWhole: boolean, rows: Row[]][]
+  /** The values in the same message include these writes. */
+  did?: Did[]
+  /** Presence that the server has refused. */
+  no?: [name: string, code: string][]
+  /** Asks for a heartbeat. */
+  ping?: true
+  /** The reason why the server ends the connection. */
+  b?: string
+}

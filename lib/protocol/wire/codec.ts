@@ -1,0 +1,209 @@
+/**
+ * Encodes and decodes frames as JSON, each followed by two newlines.
+ *
+ * The format is that of pull-json-doubleline, so either end may use that package. This codec also
+ * accepts chunks split anywhere, limits a frame before parsing it, passes aborts upstream, and has
+ * error codes. It scans each byte once and copies it only a few times, whatever the chunk size.
+ *
+ * A frame is encoded once, even if many sessions send it. The caller must not modify it afterwards.
+ */
+import { GossipError } from '../../base/errors.js'
+import { encoder, isObject } from '../../base/json.js'
+import { withLimits } from '../../base/limits.js'
+import type { Through } from '../../base/pull.js'
+import { isDeeper } from './depth.js'
+import { Sized } from './size.js'
+import { none, through, type Step } from './through.js'
+
+/** Options of a parser. */
+export interface ParseOptions {
+  /** Maximum bytes of a frame, without its two newlines. Default: 1 MiB. */
+  frameBytesMax?: number
+  /** Maximum nesting of arrays and objects in a frame. Default: 32,768. */
+  frameDepthMax?: number
+}
+
+/** A pair of throughs: frames to bytes, and bytes to frames. */
+export interface Codec {
+  /** Creates a decoder. Invalid input ends it with `ERR_FRAME`, `ERR_SIZE` or `ERR_CUT`. */
+  parse(options?: ParseOptions): Through<Uint8Array | string, unknown>
+  /** Creates an encoder. A value that JSON cannot represent ends it with `ERR_FRAME`. */
+  stringify(): Through<unknown, Uint8Array>
+}
+
+/** The codec with which every session begins. */
+export const doubleline: Codec = {
+  parse(options) {
+    const { frameBytesMax, frameDepthMax } = withLimits(options)
+    return (read) => through(read, new Parser(frameBytesMax, frameDepthMax))
+  },
+  stringify() {
+    return (read) => through(read, new Stringifier())
+  }
+}
+
+const newline = 10
+const blank = /^[ \t\r\n]*$/
+const nothing = new Uint8Array(0)
+// A byte order mark is invalid JSON. `ignoreBOM` keeps it in the text, so parsing refuses it.
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+
+class Stringifier implements Step<unknown, Uint8Array> {
+  #bytes: Uint8Array | typeof none = none
+
+  put(frame: unknown): void {
+    this.#bytes = encode(frame)
+  }
+
+  take(): Uint8Array | typeof none {
+    const bytes = this.#bytes
+    this.#bytes = none
+    return bytes
+  }
+
+  close(): typeof none {
+    return none
+  }
+}
+
+function encode(frame: unknown): Uint8Array {
+  const known = Sized.of(frame)
+  if (isObject(known)) return known as Uint8Array
+  const bytes = encoder.encode(textOf(frame) + '\n\n')
+  Sized.note(frame, bytes)
+  return bytes
+}
+
+function textOf(frame: unknown): string {
+  let cause: unknown
+  try {
+    const text = JSON.stringify(frame) as string | undefined
+    if (text !== undefined) return text
+  } catch (e) {
+    cause = e
+  }
+  throw new GossipError('ERR_FRAME', `a frame of type ${typeof frame} cannot be written as JSON; it was not sent.`, { cause })
+}
+
+/**
+ * Splits bytes at two newlines. An incomplete frame waits in one buffer, which doubles in size up
+ * to `frameBytesMax`.
+ */
+class Parser implements Step<Uint8Array | string, unknown> {
+  private chunk: Uint8Array = nothing
+  private at = 0
+  #held: Uint8Array = nothing
+  #heldBytes = 0
+  #highSurrogate = ''
+
+  constructor(
+    private readonly frameBytesMax: number,
+    private readonly frameDepthMax: number
+  ) {}
+
+  put(chunk: Uint8Array | string): void {
+    this.chunk = typeof chunk === 'string' ? this.#bytesOf(chunk) : viewOf(chunk)
+    this.at = 0
+  }
+
+  take(): unknown {
+    if (this.#heldBytes === 0) while (this.chunk[this.at] === newline) this.at += 1
+    if (this.at === this.chunk.length) return none
+    const { chunk, at } = this
+    const heldBytes = this.#heldBytes
+    if (chunk[at] === newline && this.#held[heldBytes - 1] === newline) {
+      this.at += 1
+      return this.#takeHeld(heldBytes - 1)
+    }
+    const stop = delimiterIndex(chunk, at)
+    const isComplete = stop >= 0
+    const rest = isComplete ? stop : chunk.length
+    // A trailing newline may be the first half of the delimiter, so it is not counted.
+    const open = !isComplete && chunk[rest - 1] === newline ? 1 : 0
+    const bytes = heldBytes + rest - at - open
+    if (bytes > this.frameBytesMax) {
+      throw tooLarge(`has more than ${this.frameBytesMax} bytes`, 'frameBytesMax')
+    }
+    this.at = isComplete ? stop + 2 : rest
+    if (isComplete && heldBytes === 0) return this.#decode(chunk.subarray(at, stop))
+    this.#hold(chunk.subarray(at, rest))
+    if (isComplete) return this.#takeHeld(bytes)
+    // Releases the chunk, which may be a view of a large buffer.
+    this.chunk = nothing
+    this.at = 0
+    return none
+  }
+
+  /** Accepts a last frame that lacks only its newlines, as pull-json-doubleline does. */
+  close(): unknown {
+    const bytes = this.#held.subarray(0, this.#heldBytes)
+    try {
+      if (this.#highSurrogate !== '') throw new TypeError('half a character')
+      return blank.test(decoder.decode(bytes)) ? none : this.#decode(bytes)
+    } catch (cause) {
+      const message = `the stream ended ${bytes.length} bytes into a frame; all earlier frames were accepted.`
+      throw new GossipError('ERR_CUT', message, { cause })
+    }
+  }
+
+  #takeHeld(bytes: number): unknown {
+    const frame = this.#held.subarray(0, bytes)
+    this.#heldBytes = 0
+    // A small buffer is reused. A large one is released, so that idle peers cost little memory.
+    if (this.#held.length > 4_096) this.#held = nothing
+    return this.#decode(frame)
+  }
+
+  #decode(bytes: Uint8Array): unknown {
+    if (isDeeper(bytes, this.frameDepthMax)) {
+      throw tooLarge(`is nested deeper than ${this.frameDepthMax} levels`, 'frameDepthMax')
+    }
+    try {
+      const frame: unknown = JSON.parse(decoder.decode(bytes))
+      Sized.note(frame, bytes.length)
+      return frame
+    } catch (cause) {
+      const message = `a received frame of ${bytes.length} bytes is not JSON; all earlier frames were accepted.`
+      throw new GossipError('ERR_FRAME', message, { cause })
+    }
+  }
+
+  #hold(bytes: Uint8Array): void {
+    const needed = this.#heldBytes + bytes.length
+    if (needed > this.#held.length) {
+      const grown = new Uint8Array(Math.min(Math.max(needed, 2 * this.#held.length, 256), this.frameBytesMax + 1))
+      grown.set(this.#held.subarray(0, this.#heldBytes))
+      this.#held = grown
+    }
+    this.#held.set(bytes, this.#heldBytes)
+    this.#heldBytes = needed
+  }
+
+  /** Encodes a string chunk, which may end in the middle of a surrogate pair. */
+  #bytesOf(chunk: string): Uint8Array {
+    const text = this.#highSurrogate + chunk
+    const end = text.charCodeAt(text.length - 1)
+    this.#highSurrogate = end >= 0xd800 && end <= 0xdbff ? text.slice(-1) : ''
+    return encoder.encode(this.#highSurrogate ? text.slice(0, -1) : text)
+  }
+}
+
+function tooLarge(how: string, limit: string): GossipError {
+  return new GossipError('ERR_SIZE', `a received frame ${how}; it was not read. See limits.${limit}.`)
+}
+
+/** Returns a Buffer unchanged, because its `indexOf` is many times faster. */
+function viewOf(chunk: unknown): Uint8Array {
+  if (chunk instanceof Uint8Array) return chunk
+  if (!ArrayBuffer.isView(chunk)) {
+    throw new GossipError('ERR_FRAME', `the parser got ${typeof chunk}, which is neither bytes nor text.`)
+  }
+  return new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)
+}
+
+function delimiterIndex(bytes: Uint8Array, from: number): number {
+  for (let i = bytes.indexOf(newline, from); i >= 0; i = bytes.indexOf(newline, i + 2)) {
+    if (bytes[i + 1] === newline) return i
+  }
+  return -1
+}

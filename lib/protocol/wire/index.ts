@@ -1,0 +1,30 @@
+/**
+ * Public codec, piped between a store's stream and a stream of bytes.
+ *
+ * On Node it outputs Buffers, because many modules there require them.
+ */
+import { doubleline as plain, type Codec } from './codec.js'
+import type { Through } from '../../base/pull.js'
+
+export type { Codec, ParseOptions } from './codec.js'
+export { sizeOf } from './size.js'
+
+/** The part of `Buffer` that wraps the memory of an array without a copy. */
+type Buffers = { from(memory: ArrayBufferLike, offset: number, length: number): Uint8Array }
+
+/** Undefined in browsers. */
+const buffers = (globalThis as { Buffer?: Buffers }).Buffer
+
+export const doubleline: Codec = {
+  parse: plain.parse,
+  stringify: buffers === undefined ? plain.stringify : () => asBuffers(plain.stringify(), buffers)
+}
+
+function asBuffers(stringify: Through<unknown, Uint8Array>, { from }: Buffers): Through<unknown, Uint8Array> {
+  return (read) => {
+    const source = stringify(read)
+    return (abort, cb) => source(abort, (end, bytes) => {
+      cb(end, bytes === undefined ? undefined : from(bytes.buffer, bytes.byteOffset, bytes.length))
+    })
+  }
+}

@@ -1,0 +1,195 @@
+/**
+ * Validates a received frame, and returns its messages or throws a coded error.
+ *
+ * This file checks only what the peer itself built: message shapes, column lengths and counts. The
+ * replica checks the content of each change later, such as its name and body. Otherwise one bad
+ * change, relayed in good faith, would disconnect two honest hosts.
+ */
+import { GossipError, sessionError, shown, untold } from '../../base/errors.js'
+import type { Json } from '../../base/json.js'
+import { isCount, nonceDigits } from '../../base/limits.js'
+import type { Limits } from '../../base/limits.js'
+import { isHost, isLife } from '../log/author.js'
+import type { Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import {
+  areStrings, areSteps, areTokens, isExpire, isFields, isHex, isList, isPair, isToken, must, type Fields
+} from './checks.js'
+import type { Reply } from './message.js'
+import type { ParsedAudit } from './parse-audit.js'
+import type { ParsedMembers } from './parse-optional.js'
+
+export type { ParsedAudit }
+
+/** Hexadecimal digits of a 32-bit checksum. */
+const laneDigits = 8
+
+/** One author's entry in a version vector. */
+export type Stated = { key: string; have: Seq; dots: [Seq, Seq][] }
+
+/** The expiries that the authors wrote, and later ones if the sender knows any. */
+export type Expires = { said: Expire[]; known: Expire[] | null }
+
+/** The checksums in a ping. */
+type Checksum = { from: number; text: string; bodies: string | null }
+
+/** A validated message. */
+export type Parsed =
+  | {
+      type: 'hello'; version: number; host: string; life: string; net: string | null; digest: string
+      features: ReadonlySet<string>; nonce: string | null
+    }
+  | { type: 'proof'; proofs: string[] }
+  | {
+      type: 'have'; stated: Stated[]; sent: number; refused: ReadonlyMap<string, number> | null
+      claim: 'all' | 'these' | null; partial: boolean; more: boolean; distances: Stated[]
+    }
+  | {
+      type: 'change'; number: number; id: string | null; kind: string; seqs: number[]; names: string[]
+      parts: string[] | null; expires: Expires | null; bodies: unknown[]
+    }
+  | { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null }
+  | { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][] }
+  | { type: 'packet'; packet: Json; reply: Reply | null; channel?: string }
+  | { type: 'bye'; code: string; leave: boolean }
+  | { type: 'link'; choice: number; keeps: boolean; uris: string[] }
+  | ParsedAudit
+  | ParsedMembers
+  | { type: 'unknown' }
+
+/** Validates a message of an optional type. */
+export type ParseOther = (fields: Fields, limits: Limits) => Parsed
+
+/** The result for a message that this host does not support. */
+export const unknown = (): Parsed => ({ type: 'unknown' })
+
+/** Combines the parsers of optional types. A type without a parser is `unknown`. */
+export function othersBy(parsers: Partial<Record<'node' | 'audit' | 'proof' | 'members', ParseOther | undefined>>): ParseOther {
+  const { node, audit, proof, members } = parsers
+  return (fields, limits) => {
+    const parser = 'm' in fields || 'l' in fields ? node : 'g' in fields ? audit : 'proof' in fields ? proof
+      : 'members' in fields ? members : undefined
+    return (parser ?? unknown)(fields, limits)
+  }
+}
+
+/**
+ * Returns the messages of a frame. `others` validates the messages of audits, nodes, keys and
+ * members. Without it, they are `unknown`.
+ *
+ * @throws GossipError `ERR_FRAME` for an invalid frame, `ERR_SIZE` above `messagesMax` messages or
+ * `depthMax` levels in a packet.
+ */
+export function parse(frame: unknown, limits: Limits, others: ParseOther = unknown): Parsed[] {
+  if (!Array.isArray(frame)) return [parseMessage(frame, limits, others)]
+  if (frame.length > limits.messagesMax) {
+    const message = `a frame held ${frame.length} messages, over messagesMax ${limits.messagesMax}; it was discarded.`
+    throw new GossipError('ERR_SIZE', message)
+  }
+  return frame.map((message) => parseMessage(message, limits, others))
+}
+
+function parseMessage(message: unknown, limits: Limits, others: ParseOther): Parsed {
+  // The caller forgot the codec.
+  must(!ArrayBuffer.isView(message), 'frame: unparsed bytes')
+  must(isFields(message), 'message')
+  if ('v' in message) return parseHello(message)
+  if ('a' in message) return parseHave(message)
+  if ('c' in message) return parseChange(message)
+  if ('t' in message) return parsePing(message)
+  if ('m' in message) return others(message, limits)
+  if ('w' in message) return parseAsk(message)
+  if ('b' in message) return parseBye(message)
+  return others(message, limits)
+}
+
+function parseHello({ v, h, i, net, x, f = [], nonce }: Fields): Parsed {
+  if (!isCount(v) || v < 1) {
+    throw sessionError('ERR_VERSION', `the peer speaks version ${shown(v)}, this host speaks 1`, untold)
+  }
+  must(isHost(h), 'v.h')
+  must(isLife(i), 'v.i')
+  must(isToken(x), 'v.x')
+  must(net === undefined || isToken(net), 'v.net')
+  must(areTokens(f), 'v.f')
+  must(nonce === undefined || isHex(nonce, nonceDigits), 'v.nonce')
+  return { type: 'hello', version: v, host: h, life: i, net: net ?? null, digest: x, features: new Set(f), nonce: nonce ?? null }
+}
+
+function parseHave({ a, d, u = 0, r, y, p, o, j = {} }: Fields): Parsed {
+  must(isCount(u), 'a.u')
+  must(y === undefined || y === true || y === 'these', 'a.y')
+  return {
+    type: 'have', stated: parseStated(a, d), sent: u, refused: r === undefined ? null : parseRefused(r),
+    claim: y === true ? 'all' : y ?? null, partial: p === true && y === undefined, more: o === true, distances: parseStated(j)
+  }
+}
+
+function parseStated(a: unknown, d: unknown = {}): Stated[] {
+  must(isFields(a) && isFields(d), 'a')
+  return Object.entries(a).map(([key, have]) => {
+    must(isCount(have), 'a')
+    return { key, have, dots: Object.hasOwn(d, key) ? parseRanges(d[key], have) : [] }
+  })
+}
+
+function parseRanges(ranges: unknown, have: Seq): [Seq, Seq][] {
+  must(isList(ranges, isPair), 'd')
+  let below = have
+  for (const [from, to] of ranges) {
+    must(isCount(from) && isCount(to) && from > below && to >= from, 'd')
+    below = to
+  }
+  return ranges as [Seq, Seq][]
+}
+
+function parseRefused(r: unknown): Map<string, number> {
+  must(isFields(r), 'a.r')
+  const refused = Object.entries(r)
+  must(refused.length <= 64 && refused.every(([code, count]) => isToken(code) && isCount(count)), 'a.r')
+  return new Map(refused as [string, number][])
+}
+
+function parseChange({ s, k, q, n, p, e, c }: Fields): Parsed {
+  const [number, id] = isPair(s) ? s : [s, null]
+  must(isCount(number) && (number === s || typeof id === 'string'), 'c.s')
+  must(isToken(k), 'c.k')
+  must(Array.isArray(q) && q.length > 0 && areSteps(q), 'c.q')
+  must(areStrings(n, q.length), 'c.n')
+  must(p === undefined || areStrings(p, q.length), 'c.p')
+  must(Array.isArray(c) && c.length === q.length, 'c')
+  const expires = e === undefined ? null : parseExpires(e, q.length)
+  return { type: 'change', number, id: id as string | null, kind: k, seqs: q, names: n, parts: p ?? null, expires, bodies: c }
+}
+
+function parseExpires(e: unknown, length: number): Expires {
+  must(Array.isArray(e) && e.length === length, 'c.e')
+  if (e.every(isExpire)) return { said: e, known: null }
+  const pairs = e.map((entry: unknown) => (isPair(entry) ? entry : [entry, null]))
+  must(pairs.every((pair): pair is [Expire, Expire] => pair.every(isExpire)), 'c.e')
+  return { said: pairs.map(([said]) => said), known: pairs.map(([, known]) => known) }
+}
+
+function parsePing({ t, g }: Fields): Parsed {
+  const isTime = (ms: unknown): ms is number => Number.isFinite(ms) && Math.abs(ms as number) <= Number.MAX_SAFE_INTEGER
+  must(isList(t, isTime) && t.length === 3, 't')
+  const [sentAt, echo, held] = t as [number, number, number]
+  return { type: 'ping', sentAt, echo, held, sum: parseSum(g) }
+}
+
+/** Returns null for an unknown shape, which a later version may send. */
+function parseSum(g: unknown): Checksum | null {
+  if (!Array.isArray(g)) return null
+  const [from, text, bodies] = g as unknown[]
+  return isCount(from) && isToken(text) ? { from, text, bodies: isHex(bodies, laneDigits) ? bodies : null } : null
+}
+
+function parseAsk({ w, d, n = [] }: Fields): Parsed {
+  must(isList(n, (name): name is [string, string] => areStrings(name, 2)), 'w.n')
+  return { type: 'ask', stated: parseStated(w, d), names: n }
+}
+
+function parseBye({ b, leave }: Fields): Parsed {
+  must(isToken(b), 'b')
+  return { type: 'bye', code: b, leave: leave === true }
+}

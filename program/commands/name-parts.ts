@@ -1,0 +1,83 @@
+/**
+ * Reads the names of a host page by page. After a host restart, it resumes without duplicates.
+ *
+ * Resuming needs a host with a journal. A host without one may have lost names, so the list ends
+ * with an error.
+ */
+import { setTimeout as wait } from 'node:timers/promises'
+import { restartMs, rowsMax, startAgainMs } from '../common/limits.js'
+import type { Client } from '../common/host-client.js'
+import { Failure, isAway } from '../common/failure.js'
+import type { Row } from '../http/routes/status.js'
+import { figure } from '../common/text.js'
+import type { Coherent } from './shared.js'
+
+/** One page of names, sorted. */
+export type Part = Coherent & { rows: Row[] }
+
+type Asked = Pick<Client, 'get'>
+
+/**
+ * Yields the pages of a query. Calls `onWait(true)` when it starts to wait for the host, and
+ * `onWait(false)` afterwards.
+ *
+ * @throws Failure if the host does not answer within `patienceMs`. The message has the number of
+ * names so far.
+ */
+export async function* partsOf(
+  client: Asked, query: URLSearchParams, onWait: (isWaiting: boolean) => void, patienceMs = restartMs
+): AsyncGenerator<Part> {
+  let place = ''
+  let isCoherent = true
+  for (let count = 0, more = true; more;) {
+    const path = `/names?${query}&limit=${rowsMax}${place}`
+    const part = await client.get(path).catch((error: unknown) => {
+      if (count === 0 || !isAway(error)) throw error
+      return askAgain(client, path, { error, isCoherent, onWait, patienceMs }).finally(() => onWait(false))
+    }).catch((error: unknown) => {
+      if (!(error instanceof Failure) || count === 0) throw error
+      throw new Failure(
+        `${error.message} The list is not whole: it ends after ${figure(count)} names.`, error.exitCode, error.code
+      )
+    }) as Part
+    isCoherent = part.coherent
+    count += part.rows.length
+    more = part.rows.length === rowsMax
+    const last = part.rows.at(-1)
+    // `after` stays correct when names are added or removed. Older hosts use `offset`.
+    if (last !== undefined) {
+      place = `&offset=${count}&after=${encodeURIComponent(last.name)}&afterKind=${encodeURIComponent(last.kind)}`
+    }
+    yield part
+  }
+}
+
+/** Yields all names of one kind that contain `text`, across pages. */
+export async function* namesOf(client: Asked, kind: string, text = ''): AsyncGenerator<string> {
+  for await (const { rows } of partsOf(client, new URLSearchParams({ kind, search: text }), () => {}, 0)) {
+    for (const { name } of rows) yield name
+  }
+}
+
+type Waiting = { error: unknown; isCoherent: boolean; onWait: (isWaiting: boolean) => void; patienceMs: number }
+
+/**
+ * Retries until the host runs again and is as coherent as before. Rejects with the first error if
+ * the host has no journal, and otherwise with the last error.
+ */
+async function askAgain(
+  client: Asked, path: string, { error: first, isCoherent, onWait, patienceMs }: Waiting
+): Promise<unknown> {
+  onWait(true)
+  for (const end = Date.now() + patienceMs; ; await wait(startAgainMs)) {
+    try {
+      const { journal = false } = await client.get('/stats') as { journal?: boolean }
+      if (!journal) break
+      const part = await client.get(path) as Part
+      if (part.coherent || !isCoherent || Date.now() >= end) return part
+    } catch (error) {
+      if (!isAway(error) || Date.now() >= end) throw error
+    }
+  }
+  throw first
+}

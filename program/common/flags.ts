@@ -1,0 +1,95 @@
+/**
+ * Creates flags with their environment variables: `--http-write` is `PULL_GOSSIP_HTTP_WRITE`.
+ *
+ * A flag overrides its variable.
+ */
+import { InvalidArgumentError, Option } from 'commander'
+import { distance } from 'fastest-levenshtein'
+import { withLimits, type Limits } from '../../lib/base/limits.js'
+import { exits, Failure } from './failure.js'
+import { ending } from './parse-time.js'
+
+/** The prefix of all variables that correspond to flags. */
+export const variablePrefix = 'PULL_GOSSIP_'
+
+/** A flag with its variable. */
+export function flag(flags: string, description: string): Option {
+  const option = new Option(flags, description)
+  return option.env(`${variablePrefix}${option.name().replaceAll('-', '_').toUpperCase()}`)
+}
+
+/**
+ * A text flag that refuses an empty value. An unset shell variable must not start a host without
+ * its key or journal.
+ */
+export function textFlag(flags: string, description: string): Option {
+  return flag(flags, description).argParser((text) => {
+    if (text === '') throw new InvalidArgumentError('Give it a value, or leave it out.')
+    return text
+  })
+}
+
+/** A list flag. It may be repeated, or have comma-separated values. */
+export function listFlag(flags: string, description: string): Option {
+  return flag(flags, `${description} (may be repeated; commas in the environment)`).argParser<string[]>((text, before = []) => {
+    return [...before, ...text.split(',').map((one) => one.trim()).filter((one) => one !== '')]
+  })
+}
+
+/** `--durable`: when a journal write counts as done. */
+export function durableFlag(): Option {
+  return flag(
+    '--durable <when>',
+    'when a write counts as done: once the operating system has it (batch, the default), or once it is on disk (sync)'
+  ).choices(['batch', 'sync'])
+}
+
+/** `--expire`: the expiry of a name. */
+export function endingFlag(): Option {
+  return flag('--expire <when>', 'when the name expires: a duration like 2h, a date and time, or never').argParser(ending)
+}
+
+/** `--limit`: overrides of limits. */
+export function limitFlag(): Option {
+  return listFlag('--limit <name=number>', 'override a limit, like cellsMax=1000000')
+}
+
+/**
+ * Parses the values of `--limit`.
+ *
+ * @throws Failure for an unknown limit or a missing number; GossipError `ERR_OPTION` for a number
+ * out of range.
+ */
+export function limitsOf(said: readonly string[] = []): Partial<Limits> {
+  const limits = Object.fromEntries(said.map((one) => {
+    const [, name = '', value = ''] = /^([^=]+)=\s*(.+)$/.exec(one) ?? []
+    if (name !== '' && !Number.isNaN(Number(value))) return [name.trim(), Number(value)]
+    const hint = /^\d+$/.test(one) ? ': numbers are written without commas' : ''
+    throw new Failure(`--limit takes a name and a number, like cellsMax=1000000, not "${one}"${hint}.`, exits.usage)
+  }))
+  const known = Object.keys(withLimits())
+  for (const name of Object.keys(limits)) {
+    if (!known.includes(name)) {
+      throw new Failure(`there is no limit "${name}"${nearest(name, known)} docs/limits.md lists them.`, exits.usage)
+    }
+  }
+  withLimits(limits)
+  return limits
+}
+
+/** A flag for a whole number of at least `min`. */
+export function numberFlag(flags: string, description: string, min = 1): Option {
+  return flag(flags, description).argParser((text) => {
+    const n = Number(text)
+    if (!/^\d+$/.test(text) || !Number.isSafeInteger(n) || n < min) {
+      throw new InvalidArgumentError(`It takes a whole number of at least ${min}.`)
+    }
+    return n
+  })
+}
+
+/** Returns the end of a sentence: "; did you mean …?" if a known word is similar, otherwise ".". */
+export function nearest(word: string, known: readonly string[]): string {
+  const [best] = known.map((one) => ({ one, far: distance(word, one) })).sort((a, b) => a.far - b.far)
+  return best !== undefined && best.far <= Math.max(2, word.length / 3) ? `; did you mean ${best.one}?` : '.'
+}

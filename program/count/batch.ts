@@ -1,0 +1,68 @@
+/**
+ * Collects counts, and sends them to the host together with the position after them.
+ */
+import { batchNamesMax, requestBytesMax } from '../common/limits.js'
+import type { Client } from '../common/host-client.js'
+import { Failure } from '../common/failure.js'
+import type { Count } from './file-reader.js'
+import type { Position } from './position.js'
+
+/** Half of a request. The other half is reserved for the position. */
+const batchBytesMax = requestBytesMax / 2
+
+export class Batch {
+  /** The number of lines in this batch and in all that were sent. */
+  lines = 0
+  private readonly counts = new Map<string, number>()
+  private bytes = 0
+
+  constructor(private readonly client: Pick<Client, 'post'>) {}
+
+  get isEmpty(): boolean {
+    return this.counts.size === 0
+  }
+
+  /** Adds a count. Returns whether the batch is full. */
+  add({ name, instead = null }: Count): boolean {
+    if (name !== null) this.change(name, 1)
+    if (instead !== null) this.change(instead, -1)
+    return this.counts.size >= batchNamesMax - 1 || this.bytes >= batchBytesMax
+  }
+
+  /** Returns whether a request was sent. Without counts, only a log's first position is sent. */
+  async send(position: { name: string; before: Position | null; after: Position } | null): Promise<boolean> {
+    const counts = [...this.counts].filter(([, by]) => by !== 0)
+    const isSent = counts.length > 0 || position?.before === null
+    if (isSent) {
+      await this.client.post('/batch', { counts, position }).catch((error: unknown) => {
+        // "written": the host has the batch, and adds it to its journal as soon as it can.
+        if (codeOf(error) !== 'written') throw error
+      })
+    }
+    this.clear()
+    return isSent
+  }
+
+  /** Discards the counts that the host has not accepted. */
+  discard(): void {
+    for (const by of this.counts.values()) this.lines -= by
+    this.clear()
+  }
+
+  private clear(): void {
+    this.counts.clear()
+    this.bytes = 0
+  }
+
+  private change(name: string, by: number): void {
+    const before = this.counts.get(name)
+    if (before === undefined) this.bytes += Buffer.byteLength(JSON.stringify(name)) + 20
+    this.counts.set(name, (before ?? 0) + by)
+    this.lines += by
+  }
+}
+
+/** The error code in the host's answer, or an empty string. */
+export function codeOf(error: unknown): string {
+  return error instanceof Failure ? error.code : ''
+}

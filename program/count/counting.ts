@@ -1,0 +1,222 @@
+/**
+ * Counts a log or a stream into a running host, and retries while the host is unavailable.
+ */
+import { hostname } from 'node:os'
+import { basename } from 'node:path'
+import type { Readable } from 'node:stream'
+import { setTimeout as wait } from 'node:timers/promises'
+import type { Client } from '../common/host-client.js'
+import { exits, Failure, isAway, messageOf } from '../common/failure.js'
+import type { Terminal } from '../common/terminal.js'
+import { figure } from '../common/text.js'
+import { Batch, codeOf } from './batch.js'
+import { parserOf, type Plan } from './entries.js'
+import type { Count } from './file-reader.js'
+import type { LogPath } from './input.js'
+import { LogFiles } from './log-files.js'
+import { furtherElsewhere, isOfOtherMachine, owningLog, readPosition } from './other-positions.js'
+import type { Position } from './position.js'
+import { textOf } from './unpack.js'
+
+/** How long an older file must be idle before its last line counts without a line end. */
+const idleMs = 2_000
+const retryMs = 500
+const progressMs = 200
+const oneHostOnly = 'Let one host at a time count a log.'
+
+export type Host = Pick<Client, 'get' | 'post'>
+
+export type Options = {
+  plan: Plan
+  follow: boolean
+  evenSo: boolean
+  /** How long to wait for a shrunk log to grow again. Editors and rsync rewrite files. */
+  patienceMs: number
+  /** Resolves when the log should be polled again, or when counting is aborted. */
+  pause: () => Promise<void>
+}
+
+export class Counting {
+  private readonly batch: Batch
+  private readonly startedAt = performance.now()
+  private shownAt = 0
+
+  constructor(
+    private readonly client: Host,
+    private readonly terminal: Pick<Terminal, 'progress' | 'note'>,
+    private readonly options: Options,
+    private readonly signal: AbortSignal
+  ) {
+    this.batch = new Batch(client)
+  }
+
+  get lines(): number {
+    return this.batch.lines
+  }
+
+  /** Counts a stream to its end. */
+  async stream(input: Readable): Promise<void> {
+    const { plan } = this.options
+    this.signal.addEventListener('abort', () => input.destroy(), { once: true })
+    const parser = parserOf(plan)
+    const onWait = (): void => this.terminal.progress('waiting for the host')
+    const send = (): Promise<boolean> => this.retry(() => this.batch.send(null), this.isTemporary, onWait)
+    try {
+      for await (const chunk of textOf(input)) await this.add(parser.take(chunk), send)
+    } catch (error) {
+      if (!this.signal.aborted) throw error
+    }
+    await this.add(parser.end(), send)
+    plan.notes.checkField(plan.by)
+  }
+
+  /** Counts a log from its stored position. */
+  async log(input: LogPath): Promise<void> {
+    while (!this.signal.aborted) {
+      try {
+        return await this.resume(input)
+      } catch (error) {
+        // The host restarted, or another process counted the same log. The next attempt starts at
+        // the position that the host has then.
+        if (!isAway(error) && codeOf(error) !== 'position') throw error
+        this.batch.discard()
+        await this.options.pause()
+      }
+    }
+  }
+
+  private async resume(input: LogPath): Promise<void> {
+    const { client, options: { plan } } = this
+    const { notes } = plan
+    const host = await this.waitForHost()
+    const owner = await owningLog(client, input, host, { name: plan.prefix, by: plan.by })
+    if (owner !== null) {
+      return notes.once('older', `${basename(input.path)} was counted as an older file of ${owner}, so it is skipped. ` +
+        `Count ${owner} alone: that includes its older files. Otherwise some lines count twice.`)
+    }
+    let stored = await this.storedPositions(input, host)
+    if (await isOfOtherMachine(input, stored.own)) stored = await this.storedPositions(input, `${host}@${hostname()}`)
+    const { register, own, ofTarget } = stored
+    const earlier = await furtherElsewhere(client, input, register, own ?? ofTarget)
+    if (earlier !== null) {
+      notes.once('elsewhere', `${earlier.host} has counted ${input.path} before; those lines are skipped. ${oneHostOnly}`)
+    }
+    const start = earlier?.position ?? own ?? ofTarget
+    const log = new LogFiles(input, plan, (text) => this.terminal.note(text), start)
+    try {
+      await this.poll(log, this.senderOf(log, register, own))
+    } finally {
+      await log.close()
+    }
+    const parallel = this.signal.aborted ? null : await furtherElsewhere(client, input, register, start)
+    if (parallel !== null) {
+      notes.once('parallel', `${parallel.host} counted ${input.path} at the same time: lines count twice. ${oneHostOnly}`)
+    }
+  }
+
+  /** Reads the log's own position, and for a link also the position of its target. */
+  private async storedPositions(input: LogPath, host: string) {
+    const names = input.registers(host)
+    const [own = null, ofTarget = null] = await Promise.all(names.map((name) => readPosition(this.client, name)))
+    return { register: names[0], own, ofTarget }
+  }
+
+  /** Returns a function that sends the batch with the log's position. */
+  private senderOf(log: LogFiles, name: string, stored: Position | null): () => Promise<void> {
+    let before = stored
+    // Without --follow, a full disk or an expired name ends the run. The next run continues.
+    const shouldRetry = this.options.follow ? this.isTemporary : isAway
+    return async () => {
+      const after = this.batch.isEmpty && before !== null ? null : log.position
+      if (after === null) return
+      if (await this.retry(() => this.batch.send({ name, before, after }), shouldRetry, () => this.waitForHost())) before = after
+    }
+  }
+
+  /** Reads the log to its end: once, or repeatedly with `--follow`. */
+  private async poll(log: LogFiles, send: () => Promise<void>): Promise<void> {
+    const { plan, follow, patienceMs } = this.options
+    const { path } = log.input
+    const startedAt = performance.now()
+    for (let isScanned = false; !this.signal.aborted; await this.options.pause()) {
+      if (isScanned && await log.mayBeCopied()) isScanned = false
+      else await this.drain(log, send)
+      if (!isScanned || await log.isReplaced()) {
+        isScanned = await log.scan(patienceMs)
+        if (!isScanned && !follow && performance.now() - startedAt > 5 * patienceMs) {
+          return this.terminal.note(`count: ${path} is being rewritten; count it when that is finished.`)
+        }
+        if (!isScanned) continue
+        if (follow && log.isPacked) {
+          throw new Failure(`${path} is compressed or in UTF-16 and cannot be followed; count it without --follow.`, exits.usage)
+        }
+        await this.drain(log, send)
+        // An empty log needs a position too, or its first lines could be lost in a rotation.
+        await this.add([], send)
+      }
+      const newest = log.readers.at(-1)
+      for (const reader of log.readers) {
+        const isRotated = reader !== newest
+        if (!follow || (isRotated && performance.now() - reader.activeAt > idleMs)) await this.add(reader.last(isRotated), send)
+      }
+      plan.notes.checkField(plan.by)
+      if (!this.signal.aborted) await log.prune()
+      if (!follow) return
+    }
+  }
+
+  private async drain(log: LogFiles, send: () => Promise<void>): Promise<void> {
+    for (const reader of log.readers) {
+      for (let counts = await reader.next(); counts !== null; counts = this.signal.aborted ? null : await reader.next()) {
+        await this.add(counts, send)
+      }
+    }
+  }
+
+  /** Adds counts to the batch, sends it, and shows the progress. */
+  private async add(counts: Iterable<Count>, send: () => Promise<unknown>): Promise<void> {
+    for (const count of counts) if (this.batch.add(count)) await send()
+    await send()
+    const now = performance.now()
+    if (now - this.shownAt < progressMs) return
+    this.shownAt = now
+    this.terminal.progress(`${figure(this.lines)} lines, ${figure(Math.round((this.lines * 1_000) / (now - this.startedAt)))}/s`)
+  }
+
+  /** Whether the host will accept the batch later. Prints the reason once. */
+  private readonly isTemporary = (error: unknown): boolean => {
+    const { notes } = this.options.plan
+    const code = codeOf(error)
+    if (code === 'ERR_DISK') notes.once('disk', 'the host cannot write its journal; waiting until it can.')
+    if (code === 'ERR_EXPIRED') notes.once('expired', `${messageOf(error)} Waiting until then.`)
+    return code === 'ERR_DISK' || code === 'ERR_EXPIRED' || isAway(error)
+  }
+
+  private async retry<T>(request: () => Promise<T>, shouldRetry: (error: unknown) => boolean, onWait: () => unknown): Promise<T> {
+    for (;;) {
+      try {
+        return await request()
+      } catch (error) {
+        if (!shouldRetry(error) || this.signal.aborted) throw error
+        await wait(retryMs)
+        await onWait()
+      }
+    }
+  }
+
+  /** Returns the host's name when it answers and, without `--even-so`, is coherent. */
+  private async waitForHost(): Promise<string> {
+    for (;;) {
+      try {
+        const { coherent, host } = await this.client.get('/health', [503]) as { coherent: boolean; host: string }
+        if (coherent || this.options.evenSo) return host
+        this.terminal.progress('the host has not heard from all expected peers; --even-so does not wait')
+      } catch (error) {
+        if (!isAway(error)) throw error
+        this.terminal.progress('the host does not answer')
+      }
+      if (this.signal.aborted) throw new Failure('stopped before the host was ready.', 130)
+      await wait(retryMs)
+    }
+  }
+}

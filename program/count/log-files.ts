@@ -1,0 +1,205 @@
+/**
+ * Tracks the files of one log through rotations: the current file, and older files with late lines.
+ *
+ * The log's position alone says which lines were counted, whatever the files are named.
+ */
+import { stat } from 'node:fs/promises'
+import { hostname } from 'node:os'
+import { basename, dirname } from 'node:path'
+import { markedFilesMax, olderFilesMax } from '../common/limits.js'
+import type { Plan } from './entries.js'
+import { FileReader } from './file-reader.js'
+import type { LogPath } from './input.js'
+import { matchFiles, type CountedFile, type MatchResult } from './matching.js'
+import { filePositionsOf, type FilePosition, type Position } from './position.js'
+import { olderFilesKey, openLogFiles, type OpenedFiles } from './rotation.js'
+
+/** How long a deleted file stays open after its last line. */
+const quietMs = 5_000
+
+export class LogFiles {
+  /** Oldest first. */
+  private files: CountedFile[] = []
+  private turn = 0
+  private sinceMs: number | null = null
+  private newestMs = 0
+  /** The real path of the current file. */
+  private target: string | null = null
+  /** The folder's modification time and its older files, at the last check. */
+  private folder = { mtimeMs: -1, olderKey: '' }
+  /** The size of a log that has shrunk, and when that size was first seen. */
+  private shrunk: { size: number; at: number } | null = null
+
+  constructor(
+    readonly input: LogPath,
+    private readonly plan: Plan,
+    private readonly warn: (text: string) => void,
+    start: Position | null
+  ) {
+    if (start === null) return
+    this.files = filePositionsOf(start).reverse().map((position) => ({ position, reader: null }))
+    this.turn = start.turn ?? 0
+    this.sinceMs = start.since ?? null
+    this.target = start.path ?? null
+  }
+
+  /** The readers of the open files, oldest first. */
+  get readers(): FileReader[] {
+    return this.files.flatMap(({ reader }) => reader ?? [])
+  }
+
+  /** Whether the current file is gzip or UTF-16. */
+  get isPacked(): boolean {
+    return this.files.at(-1)?.reader?.file.isPacked === true
+  }
+
+  /** The position after all counts that the readers returned. Null if there is no file yet. */
+  get position(): Position | null {
+    const files = this.files.toReversed()
+    const [newest, ...older] = files.slice(0, markedFilesMax).map(positionOf)
+    if (newest === undefined) return null
+    // Files that do not fit into the position must not be taken as missed later.
+    const since = Math.max(this.sinceMs ?? 0, ...files.slice(markedFilesMax).map(({ reader }) => reader?.file.stats.mtimeMs ?? 0))
+    return {
+      ...newest, turn: this.turn, since, machine: hostname(),
+      ...(this.input.isLink && this.target !== null ? { path: this.target } : {}), ...(older.length > 0 ? { older } : {})
+    }
+  }
+
+  /** Whether another file is at the log's path now, or the file was rewritten. */
+  async isReplaced(): Promise<boolean> {
+    const stats = await stat(this.input.path).catch(() => null)
+    const newest = this.files.at(-1)?.reader ?? null
+    return stats !== null && (newest === null || newest.isRewritten || !newest.file.is(stats))
+  }
+
+  /**
+   * Whether the log kept its inode, but its older files changed. Call this before reading on.
+   *
+   * After `copytruncate`, the log may again have the same text up to its position. Then only the
+   * copy shows the rotation.
+   */
+  async mayBeCopied(): Promise<boolean> {
+    const stats = await stat(this.input.path).catch(() => null)
+    return stats !== null && this.files.at(-1)?.reader?.file.is(stats) === true && await this.checkFolder()
+  }
+
+  /**
+   * Matches the counted files with the existing files, and opens a reader for each.
+   *
+   * Returns false and changes nothing if the log may be in the middle of a rewrite. A log that does
+   * not grow for `patienceMs` is taken as a new file.
+   */
+  async scan(patienceMs: number): Promise<boolean> {
+    const { input, files, sinceMs } = this
+    await this.checkFolder()
+    const inodes = new Set(files.flatMap(({ position, reader }) => [position.ino, reader?.file.stats.ino ?? position.ino]))
+    const openSinceMs = files.length === 0 ? Infinity : sinceMs ?? 0
+    const opened = await openLogFiles({ ...input, before: this.target, inodes, sinceMs: openSinceMs })
+    const { current, newestMs } = opened
+    const counted = files.map((one) => ({ position: positionOf(one), reader: one.reader }))
+    const result = await matchFiles(counted.toReversed(), opened, input.isLink, sinceMs)
+    const isWaiting = result.mayBeRewriting && current !== null && this.unchangedMs(current.stats.size) < patienceMs
+    if (!isWaiting) await this.openReaders(counted, result, opened)
+    const used = new Set(this.readers.map(({ file }) => file))
+    for (const file of opened.all) if (!used.has(file)) await file.close()
+    if (isWaiting) return false
+    this.shrunk = null
+    // Older files that exist at the first run are not counted.
+    this.sinceMs ??= result.sinceMs ?? Math.max(newestMs, current?.stats.mtimeMs ?? 0)
+    this.newestMs = Math.max(newestMs, this.sinceMs)
+    return true
+  }
+
+  /** Forgets the files that will not grow again. Call this after all readers reached their end. */
+  async prune(): Promise<void> {
+    const mayGrow = this.files.slice(0, -1).filter(({ reader }) => reader?.file.isPacked !== true)
+    const kept = new Set([...mayGrow.slice(-olderFilesMax), ...this.files.slice(-1)])
+    for (const one of this.files) if (!kept.has(one)) await one.reader?.close()
+    this.files = [...kept]
+    this.sinceMs = this.newestMs
+    for (const one of this.files.slice(0, -1)) await closeIfDeleted(one)
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.readers.map((reader) => reader.close()))
+  }
+
+  /** Returns whether the older files changed since the last call. */
+  private async checkFolder(): Promise<boolean> {
+    const path = this.target ?? this.input.path
+    const before = this.folder
+    const mtimeMs = (await stat(dirname(path)).catch(() => null))?.mtimeMs ?? -1
+    if (mtimeMs === before.mtimeMs) return false
+    this.folder = { mtimeMs, olderKey: olderFilesKey(path, this.input.isLink) }
+    return this.folder.olderKey !== before.olderKey
+  }
+
+  /** How long the shrunk log has had this size. */
+  private unchangedMs(size: number): number {
+    const now = performance.now()
+    if (this.shrunk?.size !== size) this.shrunk = { size, at: now }
+    return now - this.shrunk.at
+  }
+
+  private async openReaders(counted: CountedFile[], result: MatchResult, { current, unreadable }: OpenedFiles): Promise<void> {
+    const { matches, missed, startAtEnd, isEdited } = result
+    this.warnOfSkipped(result)
+    const files: CountedFile[] = []
+    const isNew = current !== null && ![...matches.values()].includes(current)
+    for (const one of counted) {
+      const { position, reader } = one
+      const file = matches.get(one)
+      if (reader !== null && !reader.isRewritten && (file === undefined || reader.file.is(file.stats))) files.push(one)
+      else {
+        await reader?.close()
+        if (file !== undefined) files.push({ position, reader: await FileReader.from(file, this.plan, position) })
+        else if (one === counted.at(-1)) this.warnOfLoss(position, isEdited && isNew, unreadable)
+      }
+    }
+    for (const file of [...missed, ...(isNew ? [current] : [])]) {
+      const reader = await (startAtEnd.has(file) ? FileReader.atEnd(file, this.plan) : FileReader.from(file, this.plan, null))
+      files.push({ position: reader.position, reader })
+      this.turn += 1
+    }
+    // The current file comes last, even if an older file was renamed back to the log's name.
+    const isCurrent = ({ reader }: CountedFile): boolean => current !== null && reader?.file.is(current.stats) === true
+    this.files = [...files.filter((one) => !isCurrent(one)), ...files.filter(isCurrent)]
+    if (current !== null) this.target = current.path
+  }
+
+  private warnOfSkipped({ doubtful, copies }: MatchResult): void {
+    for (const name of doubtful) {
+      this.warn(`${name} is named like an older file of ${basename(this.input.path)}, but may be the log of another program. ` +
+        'It is not counted. If it is an older file, count it by its name.')
+    }
+    for (const name of copies) {
+      this.warn(`${name} starts like a counted file that is gone, and has fewer lines. ` +
+        'It is taken for a copy, and not counted. If it is not a copy, count it by its name.')
+    }
+  }
+
+  /** Warns that the newest counted file was not found: lines may be missing or count twice. */
+  private warnOfLoss({ offset }: FilePosition, isEdited: boolean, unreadable: readonly string[]): void {
+    const name = basename(this.input.path)
+    for (const why of unreadable) this.warn(`an older file of ${name} was not read: ${why}`)
+    if (offset === 0) return
+    const problem = isEdited
+      ? 'that text has changed. The file is counted from its beginning. If it was edited, its lines count twice.'
+      : 'that file is gone or was emptied, and its folder has no copy. Any lines after that byte are not counted.'
+    this.warn(`${name} was counted up to byte ${offset}, but ${problem}`)
+  }
+}
+
+function positionOf({ position, reader }: CountedFile): FilePosition {
+  return reader?.position ?? position
+}
+
+/** Closes a deleted file that gets no more lines, to free its disk space. Keeps its position. */
+async function closeIfDeleted(counted: CountedFile): Promise<void> {
+  const { reader } = counted
+  if (reader === null || performance.now() - reader.activeAt < quietMs || (await reader.file.stat()).nlink > 0) return
+  counted.position = reader.position
+  counted.reader = null
+  await reader.close()
+}

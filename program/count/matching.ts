@@ -1,0 +1,216 @@
+/**
+ * Matches the files that were counted before with the files that exist now, and finds new files.
+ *
+ * A file with the same inode and fingerprint is the same file. Otherwise the fingerprint alone
+ * decides, because editors, rsync, `copytruncate` and gzip put the same text into a new inode.
+ */
+import type { FileReader } from './file-reader.js'
+import { hasFingerprint, hasHead, hasInode, isPrefixOf, mayBeRewriting, type FilePosition } from './position.js'
+import { isAlike, isOlder, type OpenedFiles } from './rotation.js'
+import { windowBytes, type TextFile } from './text-file.js'
+
+/** A file that was counted before. It has a reader while this process keeps it open. */
+export type CountedFile = { position: FilePosition; reader: FileReader | null }
+
+/** The existing file for each counted file that was found. */
+type Matches = Map<CountedFile, TextFile>
+
+type Missed = {
+  /** Files that were created and rotated since the last scan, oldest first. */
+  missed: TextFile[]
+  /** Missed files that hold only a header or a copy. Only their future lines count. */
+  startAtEnd: ReadonlySet<TextFile>
+  /** Names of files that may be the log of another program. */
+  doubtful: string[]
+  /** Names of files that hold a prefix of a counted file that is gone. */
+  copies: string[]
+}
+
+export type MatchResult = Missed & {
+  matches: Matches
+  /** Whether the log is shorter than the counted text, and may be in the middle of a rewrite. */
+  mayBeRewriting: boolean
+  /** Whether the log starts like the counted text, but continues differently. */
+  isEdited: boolean
+  /** The time after which a modified file was taken as missed. Null if none is known. */
+  sinceMs: number | null
+}
+
+type Scan = {
+  /** Newest first. */
+  counted: readonly CountedFile[]
+  /** The older files whose names rotation could have made. */
+  rotated: readonly TextFile[]
+  matches: Matches
+  isLink: boolean
+}
+
+const noneMissed: Missed = { missed: [], startAtEnd: new Set(), doubtful: [], copies: [] }
+
+/** `counted` starts with the newest file. Files not modified after `sinceMs` are never missed. */
+export async function matchFiles(
+  counted: readonly CountedFile[], files: OpenedFiles, isLink: boolean, sinceMs: number | null
+): Promise<MatchResult> {
+  const { current, older } = files
+  const rotated = older.filter(({ name }) => current !== null && isOlder(name, current.name, isLink))
+  const matches: Matches = new Map()
+  const scan = { counted, rotated, matches, isLink }
+  const hasCopy = await matchCounted(scan, files, sinceMs ?? Infinity)
+  const [last] = counted
+  // The fingerprint alone does not rule out a rotation: a new file may have the same header. The
+  // inode does not either if nothing was counted: the log may have been copied and truncated.
+  const isSameInode = [...matches].some(([{ position }, file]) => file === current && hasInode(file, position))
+  if (last === undefined || current === null || (isSameInode && last.position.offset !== 0 && !hasCopy)) {
+    return { matches, ...noneMissed, mayBeRewriting: false, isEdited: false, sinceMs }
+  }
+  const lastFile = matches.get(last)
+  const isGone = lastFile === undefined || (lastFile !== current && !rotated.includes(lastFile))
+  // Version 0.1.0 stored no time. The modification time of the file that it counted replaces it.
+  const since = sinceMs ?? lastFile?.stats.mtimeMs ?? Infinity
+  return {
+    matches,
+    ...await findMissed(scan, current, last.position, since),
+    mayBeRewriting: isGone && await mayBeRewriting(current, last.position),
+    isEdited: isGone && await hasHead(current, last.position),
+    sinceMs: Number.isFinite(since) ? since : null
+  }
+}
+
+/** Fills `matches`. Returns whether a candidate for the newest file seems to be an old copy. */
+async function matchCounted(scan: Scan, { current, older, all }: OpenedFiles, sinceMs: number): Promise<boolean> {
+  const { counted, rotated, matches } = scan
+  const free = new Set(all)
+  const matchFirst = async (one: CountedFile, files: Iterable<TextFile>, isMatch = hasText): Promise<void> => {
+    for (const file of files) {
+      if (!free.has(file) || !await isMatch(one, file)) continue
+      const before = matches.get(one)
+      if (before !== undefined) free.add(before)
+      matches.set(one, file)
+      free.delete(file)
+      return
+    }
+  }
+  // Only the inode identifies an empty file, so files with text are matched first.
+  const withText = counted.filter(({ position }) => position.headBytes > 0)
+  for (const one of withText) await matchFirst(one, free, isSameFile)
+  const [last] = counted
+  for (const one of withText) {
+    if (one === last || matches.has(one)) continue
+    // Text that the current file has too, such as a header, does not identify an older file.
+    if (current === null || !await hasText(one, current)) await matchFirst(one, older)
+  }
+  let hasCopy = false
+  if (last !== undefined && withText.includes(last) && !rotated.some((file) => file === matches.get(last))) {
+    // If only a header was counted, a new file looks like the old one. A rotated file with that
+    // header and with lines of its own shows the rotation.
+    const candidates: TextFile[] = []
+    for (const file of rotated.filter((one) => free.has(one) && one.stats.mtimeMs > sinceMs)) {
+      if (!await hasText(last, file)) continue
+      if (await isOldCopy(file, scan)) hasCopy = true
+      else candidates.push(file)
+    }
+    const originals = await withoutCopies(candidates, [current, matches.get(last) ?? null, ...filesOf(counted.slice(1), matches)])
+    await matchFirst(last, originals)
+    // An editor may rename the old file, to app.log~ for example, and write its text to a new file.
+    if (originals.length === 0 && current !== null) await matchFirst(last, [current])
+    if (!matches.has(last)) await matchFirst(last, older)
+  }
+  for (const one of counted) if (!withText.includes(one)) await matchFirst(one, free, isSameFile)
+  return hasCopy
+}
+
+/** Finds files that were created and rotated after `sinceMs`. `last` is the newest counted file. */
+async function findMissed(scan: Scan, current: TextFile, last: FilePosition, sinceMs: number): Promise<Missed> {
+  const { counted, rotated, matches, isLink } = scan
+  const matched = new Set(matches.values())
+  const free = rotated.filter((file) => !matched.has(file) && file.stats.mtimeMs > sinceMs)
+  // The log's own inode may have been truncated and then renamed. That file is never a copy.
+  const own = free.filter((file) => hasInode(file, last)).slice(0, 1)
+  const hasCountedInode = (file: TextFile): boolean => counted.some(({ position }) => hasInode(file, position))
+  const others = free.filter((file) => !own.includes(file) && (hasCountedInode(file) || isBornAfter(file, sinceMs)))
+  // A name must follow the pattern of the counted files: app.1.log may belong to another process.
+  const examples = rotated.filter((file) => matched.has(file))
+  const hasKnownPattern = ({ name }: TextFile): boolean => {
+    if (examples.length > 0) return examples.some((example) => isAlike(name, example.name))
+    return name.startsWith(current.name) || (isLink && isAlike(name, current.name))
+  }
+  const [expected, unexpected] = [others.filter(hasKnownPattern), others.filter((file) => !hasKnownPattern(file))]
+
+  const covered = [current, ...own, ...rotated.filter(({ stats }) => stats.mtimeMs <= sinceMs), ...filesOf(counted, matches)]
+  const originals = [...await withoutCopies(expected, covered), ...await withoutCopies(unexpected, [...covered, ...expected])]
+  const copies: TextFile[] = []
+  for (const file of originals) if (await isOldCopy(file, scan)) copies.push(file)
+  // A renamed file without lines of its own may still get late lines; a copy gets none. If the log
+  // still has its inode, nothing was renamed.
+  const mayGrow = others.filter((file) => !originals.includes(file) && (isLink || (!hasInode(current, last) && wasRenamed(file))))
+  const added = [...originals.filter((file) => !copies.includes(file)), ...mayGrow]
+  return {
+    missed: [...own, ...copies, ...added.filter(hasKnownPattern)].sort(oldestFirst),
+    startAtEnd: new Set([...copies, ...mayGrow]),
+    doubtful: added.filter((file) => !hasKnownPattern(file)).map(({ name }) => name),
+    copies: copies.map(({ name }) => name)
+  }
+}
+
+async function isSameFile({ position, reader }: CountedFile, file: TextFile): Promise<boolean> {
+  if (reader !== null && !reader.isRewritten && reader.file.is(file.stats)) return true
+  return hasInode(file, position) && hasFingerprint(file, position)
+}
+
+function hasText({ position }: CountedFile, file: TextFile): Promise<boolean> {
+  return hasFingerprint(file, position)
+}
+
+/** The files where counting continues. An open, deleted file may be longer than its copy. */
+function filesOf(counted: readonly CountedFile[], matches: Matches): TextFile[] {
+  return counted.flatMap((one) => matches.get(one) ?? (one.reader === null || one.reader.isRewritten ? [] : one.reader.file))
+}
+
+/** Whether a file is a copy of a counted file that is gone, and lacks its last lines. */
+async function isOldCopy(file: TextFile, { counted, matches }: Scan): Promise<boolean> {
+  for (const one of counted) if (filesOf([one], matches).length === 0 && await isPrefixOf(file, one.position)) return true
+  return false
+}
+
+/**
+ * Drops each file whose text is a prefix of another one in `files` or `covered`, and sorts the rest
+ * oldest first.
+ *
+ * Of equal files the oldest is kept. A backup is newer, and may be overwritten before it is read.
+ */
+async function withoutCopies(files: readonly TextFile[], covered: readonly (TextFile | null)[]): Promise<TextFile[]> {
+  const kept = new Set([...covered.filter((one) => one !== null), ...files])
+  const sorted = files.toSorted(oldestFirst)
+  for (const file of sorted.toReversed()) {
+    kept.delete(file)
+    if (!await isPrefixOfAny(file, kept)) kept.add(file)
+  }
+  return sorted.filter((file) => kept.has(file))
+}
+
+async function isPrefixOfAny(file: TextFile, others: Iterable<TextFile>): Promise<boolean> {
+  const length = await file.length()
+  // An empty file may be the copy of an empty log, which the next copy overwrites.
+  if (length === 0) return true
+  const isEqualBefore = async (other: TextFile, end: number): Promise<boolean> => {
+    return (await file.windowBefore(end)).equals(await other.windowBefore(end))
+  }
+  for (const other of others) {
+    if (await isEqualBefore(other, Math.min(length, windowBytes)) && await isEqualBefore(other, length)) return true
+  }
+  return false
+}
+
+function oldestFirst(a: TextFile, b: TextFile): number {
+  return a.stats.mtimeMs - b.stats.mtimeMs
+}
+
+/** Also true if the file system has no birth times. */
+function isBornAfter({ stats: { birthtimeMs } }: TextFile, sinceMs: number): boolean {
+  return birthtimeMs === 0 || birthtimeMs > sinceMs
+}
+
+/** Whether the file got its name after its last write. A copy gets its name before its text. */
+function wasRenamed({ isPacked, stats: { birthtimeMs, mtimeMs, ctimeMs } }: TextFile): boolean {
+  return !isPacked && birthtimeMs <= mtimeMs && mtimeMs < ctimeMs
+}

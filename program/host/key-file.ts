@@ -1,0 +1,104 @@
+/**
+ * Reads the network's key from a file: one key per line, two during a key rotation.
+ *
+ * Line ends, a byte-order mark, and UTF-8 or UTF-16 do not change the key. A line that starts with
+ * # is a comment. Anything else that could be an unintended key is refused, because each key grants
+ * access. A binary file yields the same key as in version 0.1.0, whose hosts may still run.
+ */
+import { readFileSync, statSync } from 'node:fs'
+import { keyBytesMin } from '../../lib/base/limits.js'
+import type { Store } from '../../lib/host/store/store.js'
+import { exits, Failure, unreadable } from '../common/failure.js'
+
+/** A larger file is not a key file. */
+const fileBytesMax = 64 << 10
+
+/** The byte-order marks of UTF-16. Without a mark, every second byte of ASCII text is zero. */
+const encodings: readonly [encoding: string, mark: readonly number[]][] = [['utf-16le', [0xff, 0xfe]], ['utf-16be', [0xfe, 0xff]]]
+
+/** One or two keys, and the encoding of their file. The encoding is `binary` if it is not text. */
+export type KeyFile = { key: string | readonly [string, string]; encoding: string }
+
+/**
+ * Reads the keys of a file.
+ *
+ * @throws Failure that names the cause, but no part of a key.
+ */
+export function readKey(path: string): KeyFile {
+  const wrong = (why: string): Failure => new Failure(
+    `the key file ${path} ${why}; it must have one line or two, each a key of ${keyBytesMin} bytes or more, ` +
+    `such as the output of \`openssl rand -hex 32\`.`,
+    exits.usage
+  )
+  let bytes: Buffer
+  try {
+    bytes = readFileSync(path)
+  } catch (error) {
+    throw new Failure(`cannot read the key: ${unreadable(path, error)}`, exits.usage)
+  }
+  if (bytes.length > fileBytesMax) throw wrong(`has ${bytes.length} bytes`)
+  const encoding = encodingOf(bytes)
+  const text = decoded(bytes, encoding)
+  const lines = (text?.split(/\r\n|\r|\n/) ?? String(bytes).split('\n'))
+    .map((line, i) => ({ line: line.trim(), number: i + 1 }))
+    .filter(({ line }) => line !== '')
+  const keys = lines.filter(({ line }) => text === null || !line.startsWith('#'))
+  const [first, second, third] = keys
+  if (first === undefined) throw wrong(lines.length > 0 ? 'has comments only, which begin with #' : 'is empty')
+  if (third !== undefined) throw wrong(`has ${keys.length} keys`)
+  for (const { line, number } of keys) {
+    // Zero bytes or terminal colour codes would turn a comment into a key.
+    if (text !== null && /[^\P{Cc}\t]/u.test(line)) {
+      throw wrong(`has a control character in line ${number}, and so is not plain text`)
+    }
+    if (Buffer.byteLength(line) < keyBytesMin) throw wrong(`has ${Buffer.byteLength(line)} bytes in line ${number}`)
+  }
+  return { key: second === undefined ? first.line : [first.line, second.line], encoding: text === null ? 'binary' : encoding }
+}
+
+/** Reloads the key file of a running host, so that a key rotation needs no restart. */
+export class Keys {
+  private known: string
+
+  constructor(private readonly path: string, { key }: KeyFile) {
+    this.known = JSON.stringify(key)
+  }
+
+  /**
+   * Passes the file's current keys to a store, for new links. Returns whether they changed.
+   *
+   * @throws Failure if the file has no valid keys. The old keys then stay in use.
+   */
+  renew(store: Pick<Store, 'rekey'>): boolean {
+    // A pipe can be read only once, and a file may have been removed after the start.
+    if (statSync(this.path, { throwIfNoEntry: false })?.isFile() !== true) return false
+    const { key } = readKey(this.path)
+    if (JSON.stringify(key) === this.known) return false
+    store.rekey(key)
+    this.known = JSON.stringify(key)
+    return true
+  }
+}
+
+/** Returns the warning for a key file that is not UTF-8. */
+export function noteOn(encoding: string): string {
+  if (encoding === 'binary') {
+    return 'the key file is not text, so some of its bytes are ignored. Use `openssl rand -hex 32` to make a key'
+  }
+  return `the key file is in ${encoding.toUpperCase()}, and is read as such; earlier versions read a different key from it`
+}
+
+function encodingOf(bytes: Buffer): string {
+  const [marked] = encodings.find(([, mark]) => mark.every((byte, i) => bytes[i] === byte)) ?? []
+  if (marked !== undefined || bytes.length < 2 || bytes.length % 2 !== 0) return marked ?? 'utf-8'
+  return bytes[1] === 0 ? 'utf-16le' : bytes[0] === 0 ? 'utf-16be' : 'utf-8'
+}
+
+/** Decodes a file and removes its byte-order mark. Returns null if it is not text. */
+function decoded(bytes: Buffer, encoding: string): string | null {
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
+  } catch {
+    return null
+  }
+}

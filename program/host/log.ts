@@ -1,0 +1,317 @@
+/**
+ * Writes the log of a host: its addresses, its links, and why links fail.
+ *
+ * The reason of a failure is logged once, not at every retry. The last line lists the peers
+ * connected at the end.
+ */
+import { authorsOf, hasEndedByClock, journalOf, whyNewAuthor } from '../../lib/host/core/inspect.js'
+import { isGossipError } from '../../lib/base/errors.js'
+import { remedyOf } from '../../lib/journal/remedy.js'
+import type { BusStream } from '../../lib/host/bus/stream.js'
+import { BoundedMap } from '../../lib/base/bounded-map.js'
+import type { GossipNode } from '../../lib/node/node.js'
+import { expiryMs, reasonsMax, steadyMs } from '../common/limits.js'
+import type { Expiry } from './certificates.js'
+import { EventLosses, type Loss } from './event-losses.js'
+import { placeOf } from '../common/failure.js'
+import { hintOn, reasonOf } from '../common/link-failure.js'
+import { refusalsOf } from '../common/refusal-advice.js'
+import type { DepartedAuthors } from '../http/state/departed.js'
+import { causeOf } from '../http/fault.js'
+import type { Terminal } from '../common/terminal.js'
+import { figure, moment, plain } from '../common/text.js'
+
+export class HostLog {
+  /** The last logged reason, by host or address. */
+  private readonly reasons = new BoundedMap<string, string>(reasonsMax)
+  private hasMet = false
+  private ending = false
+  /** The last logged state of coherence. */
+  private coherent: boolean
+  private timer: NodeJS.Timeout | null = null
+  /** The refusals logged since the host was last coherent. */
+  private readonly refusals = new Set<string>()
+  private losses: EventLosses | null = null
+
+  constructor(
+    private readonly node: GossipNode,
+    private readonly terminal: Terminal,
+    /** Suppresses lines about links. */
+    private readonly quiet: boolean
+  ) {
+    this.coherent = node.store.coherent
+    this.logNewAuthor()
+    this.logState()
+    if (quiet) return
+    this.logLinks()
+    this.logMembers()
+  }
+
+  /** Writes one line: as JSON with its fields, or as text. */
+  say(event: string, more: object, text: string): void {
+    const at = Date.now()
+    this.terminal.answer({ at, event, ...more }, () => `${this.terminal.paint('gray', moment(at))}  ${plain(text)}`)
+  }
+
+  /** Logs the location of an endpoint or of the journal. */
+  announce(event: 'socket' | 'http' | 'journal', at: string, text: string): void {
+    this.terminal.answer({ event, at }, () => plain(text))
+  }
+
+  /** Logs a non-fatal error once per reason. An unexpected one gets its stack's function names. */
+  fault(what: string, error: unknown): void {
+    const isForeseen = isGossipError(error) || (error instanceof Error && 'syscall' in error)
+    const place = isForeseen ? '' : ` (in ${placeOf(error) || 'no function of the program'})`
+    const why = causeOf(error)
+    this.once(what, why, 'error', { what, why }, `${what}: ${why}${place}`)
+  }
+
+  /** Logs once that the process has no file descriptor left. Does nothing for null. */
+  noteShortage(error: Error | null): void {
+    if (error === null) return
+    const [what, why] = ['new connections are closed', causeOf(error).replace(/,.*/, '')]
+    this.once(
+      what, 'shortage', 'error', { what, why },
+      `${what}: ${why}. Raise the limit (ulimit -n, LimitNOFILE= of systemd), and start the host again`
+    )
+  }
+
+  /** Logs once a day that a certificate expires soon or has expired. */
+  noteExpiry(expiry: Expiry | null): void {
+    const leftMs = (expiry?.at ?? Infinity) - Date.now()
+    if (expiry === null || leftMs > expiryMs) return
+    const { file, at } = expiry
+    const what = `the certificate in ${file} ${leftMs > 0 ? 'expires' : 'has expired'} at ${moment(at)}`
+    this.once(
+      file, String(Math.ceil(leftMs / 86_400_000)), 'certificate', { file, expires: at }, `${what}: put a new one in its place`
+    )
+  }
+
+  /** Logs once that departed authors take more than half of the store. */
+  noteDeparted({ isAlarming, authors, bytes }: DepartedAuthors): void {
+    if (!isAlarming) return
+    const held = this.node.store.statistics().bytes
+    this.once(
+      'departed authors', '', 'departed', { authors, bytes, held },
+      `departed authors (${figure(authors)}) take ${Math.round(100 * bytes / held)} % of what this host holds. ` +
+      'Give hosts a stable name and a journal, let names expire, and use pull-gossip/client in pages'
+    )
+  }
+
+  /** Logs that certificates or the key were replaced. `fault` is why the new ones are not used. */
+  noteRenewal(fault: string | null, what: 'certificate' | 'key' = 'certificate'): void {
+    const isKey = what === 'key'
+    const subject = isKey ? 'the new key' : 'the new certificates'
+    if (fault !== null) {
+      return this.once(subject, fault, what, { why: fault }, `${subject} ${isKey ? 'is' : 'are'} not used: ${fault}`)
+    }
+    this.reasons.delete(subject)
+    const outcome = isKey
+      ? 'the key was replaced: new links need a key from the new file'
+      : 'the certificates were replaced: new connections use them'
+    this.say(what, { why: null }, outcome)
+  }
+
+  /** Starts to log lost bus events. */
+  noteLosses(stream: BusStream): void {
+    const say = (event: string, loss: Loss, what: string): void => {
+      const { events, hosts } = loss
+      const subject = `${figure(events)} ${events === 1 ? 'event' : 'events'} of ${listed(hosts)}`
+      this.say(
+        event, loss, `${subject} ${what}. Hosts keep bufferMax events, each for bufferMs: raise these limits if that is too few`
+      )
+    }
+    this.losses = new EventLosses(this.node, stream,
+      (loss) => say('missed', loss, 'never came here, and no host keeps them any more'),
+      (loss) => say('dropped', loss, 'are no longer kept here, and absent hosts may lack them'))
+  }
+
+  /** Logs the last line. Links that end after this are not logged, because the host is stopping. */
+  end(): void {
+    this.losses?.flush()
+    const connected = this.node.peers().filter((peer) => peer.connected).map(({ host }) => host)
+    const missed = this.node.store.doubts().filter(({ why }) => why === 'disconnected').map(({ host }) => host)
+    this.ending = true
+    if (this.timer !== null) clearTimeout(this.timer)
+    if (this.quiet) return
+    const met = connected.length > 0
+      ? `connected to ${listed(connected)}`
+      : this.hasMet ? 'connected to no host' : 'no other host was met'
+    const lacks = missed.length === 0 ? '' : `; ${listed(missed)} ${missed.length === 1 ? 'is' : 'are'} missing`
+    this.say('end', { connected, missed }, `${this.node.host} ends: ${met}${lacks}`)
+  }
+
+  /**
+   * Logs if the journal made this host start as a new author. Runs before any link, so all changes
+   * are from the journal.
+   */
+  private logNewAuthor(): void {
+    const { host, core } = this.node
+    const [why, { own }] = [whyNewAuthor(core), authorsOf(core)]
+    if (why === null) return
+    this.say(
+      'new-author', { author: own.id, why, hint: budgetHint },
+      `${host} begins as the new author ${own.id}: ${why}. Values are kept. ${budgetHint}`
+    )
+  }
+
+  private logState(): void {
+    const { node } = this
+    const { store } = node
+    node.on('listening', (uri) => this.say('listening', { uri }, `${node.host} listens at ${uri}`))
+    node.on('meshProblem', (problem, why) => this.say('mesh', { problem, why }, why))
+    store.on('unwritable', ({ message }) => (
+      this.say('unwritable', { why: message }, `nothing more is taken in: ${message}${remedyOf(message)}`)
+    ))
+    store.on('writable', () => this.say('writable', {}, 'the journal can be written again'))
+    store.on('life', ({ author, before }) => {
+      const why = hasEndedByClock(node.core, before)
+        ? 'its clock was ahead until names ended too early, and was set right'
+        : `peers know more of ${before} than the journal. ${budgetHint}`
+      this.say('life', { author, before }, `goes on as ${author}: ${why}`)
+    })
+    store.on('undelivered', (hosts) => {
+      // A failing journal gets one more attempt after this event.
+      const isKept = journalOf(node.core)?.failure === null
+      const place = isKept
+        ? 'The journal has it: start this host again before you remove its folder'
+        : 'What no other host has is lost'
+      this.say(
+        'undelivered', { hosts },
+        `${listed(hosts)} ${hosts.length === 1 ? 'has' : 'have'} not confirmed all that was written here. ${place}`
+      )
+    })
+    store.on('impostor', ({ author, peer }) => {
+      this.once(
+        peer.host, author, 'impostor', { author, peer: peer.host },
+        `${peer.host} sends changes under this host's name (${author}) that this host never made: ` +
+        `a copy of this host may run; start it with an empty folder`
+      )
+    })
+    // The node reports a GossipError itself, with the address. Other errors are unexpected, but
+    // must not end the host.
+    store.on('error', (error) => {
+      if (!isGossipError(error)) this.fault('an unexpected error occurred', error)
+    })
+  }
+
+  private logLinks(): void {
+    const { node } = this
+    const logLink = (event: 'connect' | 'reconnect', host: string, uri: string | null): void => {
+      for (const target of [host, uri ?? host]) this.reasons.delete(target)
+      this.say(event, { host, uri }, `connected to ${host}${event === 'connect' ? '' : ' again'}`)
+    }
+    const arrived = (event: 'connect' | 'reconnect', host: string, uri: string | null): void => {
+      this.hasMet = true
+      // A host that refused the last link may refuse this one right after its hello.
+      if (this.reasons.get(host)?.startsWith('backoff ERR_') !== true) return logLink(event, host, uri)
+      setTimeout(() => {
+        if (!this.ending && node.peers().some((peer) => peer.host === host && peer.connected)) logLink(event, host, uri)
+      }, steadyMs).unref()
+    }
+    node.on('connect', (host, uri) => arrived('connect', host, uri))
+    node.on('reconnect', (host, uri) => arrived('reconnect', host, uri))
+    node.on('disconnect', (host, error) => {
+      const reason = reasonOf(host, error)
+      if (!this.ending) {
+        this.say('disconnect', { host, why: error?.message ?? null }, `lost ${host}${reason === null ? '' : `: ${reason.why}`}`)
+      }
+    })
+    node.on('backoff', (target, { waitMs, failures, error }) => {
+      const details = { whom: target, waitMs, failures, why: error?.message ?? null }
+      const reason = reasonOf(target, error)
+      if (reason !== null) {
+        const { kind, why } = reason
+        const failure = `no link to ${target}: ${why}${target.includes('://') ? hintOn(why) : ''}; ` +
+          `it is tried again until there is one`
+        const own = `${target} leads back to this host, or to another one called "${node.host}": no link is made`
+        this.once(target, kind, 'backoff', details, kind === 'ERR_SELF' ? own : failure)
+      } else if (node.peers().some(({ host, connected }) => host === target && !connected)) {
+        this.once(target, 'ended', 'backoff', details, `lost ${target}; it is dialled until it is back`)
+      }
+    })
+    node.on('refused', (bound, address, error) => {
+      this.once(
+        address ?? '', bound, 'refused', { bound, address, why: error?.message ?? null },
+        `refused ${address ?? 'a connection'}: ${error === undefined ? bound : error.message}`
+      )
+    })
+    // A link that is refused right after its hello makes the host briefly coherent at every retry.
+    for (const event of ['coherent', 'incoherent'] as const) node.store.on(event, () => this.scheduleCoherence(true))
+    node.store.on('refused', () => this.scheduleCoherence(false))
+  }
+
+  /** Logs each member that goes missing, and what becomes of it. */
+  private logMembers(): void {
+    const missing = new Set<string>()
+    this.node.on('member', ({ host, state, since }) => {
+      const wasMissing = missing.delete(host)
+      if (state === 'missing') missing.add(host)
+      if (this.ending || wasMissing === (state === 'missing')) return
+      const what = { missing: `is missing since ${moment(since)}`, there: 'is back', closed: 'has closed', left: 'left the list' }
+      this.say('member', { host, state, since }, `the member ${host} ${what[state]}`)
+    })
+  }
+
+  /**
+   * Schedules a log line about coherence and refusals. `restartsDelay` restarts a running delay.
+   */
+  private scheduleCoherence(restartsDelay: boolean): void {
+    if (this.ending) return
+    if (restartsDelay && this.timer !== null) {
+      clearTimeout(this.timer)
+      this.timer = null
+    }
+    this.timer ??= setTimeout(() => {
+      this.timer = null
+      this.logCoherence()
+      this.logRefusals()
+    }, steadyMs).unref()
+  }
+
+  private logCoherence(): void {
+    const { store } = this.node
+    if (store.coherent === this.coherent) return
+    this.coherent = store.coherent
+    const doubts = store.doubts()
+    if (!store.coherent) {
+      this.say('incoherent', { doubts }, `not coherent: ${listed(doubts.map(({ host, why }) => `${host} ${why}`))}`)
+    } else if (this.node.peers().some((peer) => peer.connected)) {
+      // A host that no longer expects any peer is coherent too, but has heard from none.
+      this.say('coherent', {}, 'coherent: everyone expected was heard from')
+    }
+  }
+
+  /** Logs once each refusal that keeps this host incoherent. */
+  private logRefusals(): void {
+    const { host: own, store } = this.node
+    const doubted = new Set(store.doubts().flatMap(({ host, why }) => (why === 'refused' ? [host] : [])))
+    if (store.coherent) this.refusals.clear()
+    if (doubted.size === 0) return
+    for (const peer of store.peers()) {
+      if (!doubted.has(peer.host)) continue
+      for (const why of refusalsOf(own, peer)) {
+        if (this.refusals.has(why) || this.refusals.size >= reasonsMax) continue
+        this.refusals.add(why)
+        this.say('refusal', { host: peer.host, why }, why)
+      }
+    }
+  }
+
+  /** Logs a failure, unless the last one logged for this host or address was of the same kind. */
+  private once(target: string, kind: string, event: string, more: object, text: string): void {
+    const reason = `${event} ${kind}`
+    if (this.ending || this.reasons.get(target) === reason) return
+    this.reasons.set(target, reason)
+    this.say(event, more, text)
+  }
+}
+
+/** Advice for a host that becomes a new author: the old author keeps the rights to spend. */
+const budgetHint = 'If you use budgets, what this host could spend of them is frozen: once this host is coherent, ' +
+  'and if no copy of it runs, `pull-gossip budget reclaim` recovers it'
+
+/** Joins names for a sentence, at most five. */
+function listed(names: readonly string[]): string {
+  return names.length <= 5 ? names.join(', ') : `${names.slice(0, 5).join(', ')} and ${names.length - 5} others`
+}

@@ -1,0 +1,39 @@
+/**
+ * Creates the node of a host from the flags of `pull-gossip host`.
+ */
+import { checkExpected } from '../../lib/host/core/options.js'
+import { journalIn } from '../../lib/journal/index.js'
+import { createNode } from '../../lib/node/create.js'
+import type { GossipNode } from '../../lib/node/node.js'
+import { ws } from '../../lib/transport/ws.js'
+import type { Certificates } from './certificates.js'
+import { exits, Failure } from '../common/failure.js'
+import { limitsOf } from '../common/flags.js'
+import { HiddenTokens } from './hidden-tokens.js'
+import type { HostFlags } from './run.js'
+import type { KeyFile } from './key-file.js'
+import { addedKinds } from '../http/routes/added-kinds.js'
+
+export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certificates: Certificates): GossipNode {
+  const { host, listen = [], connect = [], expect = [], net, pingMs, expireDefault, limit, journal: folder, durable } = flags
+  const { expectAll = false, mesh = true, advertise } = flags
+  const tokens = new HiddenTokens()
+  const schemes = Object.entries({ ws: ws(), wss: ws(), ...certificates.transports })
+  const transports = Object.fromEntries(schemes.map(([scheme, one]) => [scheme, tokens.over(one)]))
+  if (folder === undefined && durable !== undefined) throw new Failure('--durable means nothing without --journal.', exits.usage)
+  const limits = limitsOf(limit)
+  const journal = folder === undefined ? undefined : journalIn(folder, { durable, limits })
+  try {
+    checkExpected(expect, host)
+    const node = createNode({
+      host, listen, connect: connect.map((one) => one.split('|').map((address) => tokens.hide(address.trim()))), net, key,
+      expect: expectAll ? 'all' : expect, mesh: mesh || 'passive', advertise,
+      pingMs, expireDefault, limits, journal, transports, kinds: addedKinds
+    })
+    if (expectAll) for (const other of expect) node.store.expect(other)
+    return node
+  } catch (error) {
+    journal?.close(() => {})
+    throw error
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * Serves `/budgets/NAME`, `/windows/NAME` and `/distinct/NAME`. GET reads, and POST writes.
+ */
+import type { Store } from '../../../lib/host/store/store.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/host/store/handles/index.js'
+import { titleOf } from '../../../lib/protocol/kinds/window.js'
+import { isCount, isWhole } from '../../../lib/base/limits.js'
+import { fields, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
+import { budgets } from './budgets.js'
+import { Query } from '../query.js'
+import { ending, named, reading } from './values.js'
+
+/**
+ * The optional kinds that the program adds to its store. The expiring kinds have no routes. As
+ * unknown kinds, the keys of an app's rate limit would soon fill `unknownBytesMax`.
+ */
+export const addedKinds = [budget, distinct, slidingWindow, expiringCounter, expiringRegister]
+
+export function addedRoutes(store: Store): Route[] {
+  return [
+    named('budgets', (name, request) => budgets(store, name, request)),
+    named('windows', (name, request) => windows(store, name, request)),
+    named('distinct', (name, request) => distincts(store, name, request))
+  ]
+}
+
+/** Returns the name that users see. One window has several names in the log. */
+export function shownName(kind: string, text: string): string {
+  return kind === slidingWindow.kind ? titleOf(text) : text
+}
+
+async function windows(store: Store, name: string, request: Request): Promise<Answer> {
+  const spanMs = new Query(request.query, ['name', 'spanMs']).whole('spanMs', 60_000, Number.MAX_SAFE_INTEGER)
+  const held = store.use(slidingWindow, name, { spanMs })
+  if (!writing(request)) return { json: reading(store, name, held.value) }
+  const given = await fields(request, ['add', 'max'])
+  const [amount, max] = [given.get('add') as number | undefined, given.get('max')]
+  if (max !== undefined && !isCount(max)) throw new Refusal(400, 'max is a whole number from 0 on; nothing was changed.')
+  // An invalid amount is passed on, so that the window throws its own error.
+  const refuses = max !== undefined && (amount === undefined || isWhole(amount)) && held.value + (amount ?? 1) > max
+  if (!refuses) held.add(amount)
+  return { json: { ...reading(store, name, held.value), ...(max === undefined ? {} : { added: !refuses }) }, refuses }
+}
+
+async function distincts(store: Store, name: string, request: Request): Promise<Answer> {
+  const held = store.use(distinct, name)
+  new Query(request.query, ['name'])
+  if (writing(request)) {
+    const given = await fields(request, ['add', 'expire'])
+    const texts = given.get('add')
+    if (!Array.isArray(texts) || !texts.every((one) => typeof one === 'string')) {
+      throw new Refusal(400, 'add takes an array of strings; nothing was changed.')
+    }
+    for (const text of texts) held.add(text, ending(given))
+  }
+  return { json: reading(store, name, held.value) }
+}

@@ -1,0 +1,31 @@
+/**
+ * Assembles the routes of a host. HTTP and the Unix socket use the same routes.
+ */
+import { watchersMax } from '../../common/limits.js'
+import { addedRoutes } from './added-kinds.js'
+import { assetRoute } from './assets.js'
+import { Refusal, type Route } from '../answer.js'
+import { batchRoute } from './batch.js'
+import { busRoutes } from './bus.js'
+import { eventRoute } from './events.js'
+import { factRoutes } from './status.js'
+import { membersRoute } from './members.js'
+import { metricsRoute } from './metrics.js'
+import { probeRoute } from './probes.js'
+import { valueRoutes } from './values.js'
+import { viewRoute } from './view.js'
+import type { Watch } from '../state/host-state.js'
+
+export function routesOf(watch: Watch): Route[] {
+  let watchers = 0
+  const enter = (): (() => void) => {
+    if (watchers >= watchersMax) throw new Refusal(503, `${watchersMax} streams are open already; close one first.`)
+    watchers += 1
+    return () => { watchers -= 1 }
+  }
+  return [
+    probeRoute(watch.node), ...factRoutes(watch), ...valueRoutes(watch.node.store), ...addedRoutes(watch.node.store),
+    batchRoute(watch.node.store), membersRoute(watch.node), ...busRoutes(watch, enter),
+    eventRoute(watch, enter), viewRoute(watch, enter), metricsRoute(watch), assetRoute()
+  ]
+}

@@ -1,0 +1,79 @@
+/**
+ * Serves `/batch`: many increments and a position, written atomically in one turn.
+ *
+ * A position is a register that records how far an input was read. A repeated batch changes nothing
+ * and gets the same answer, so a client can retry safely.
+ */
+import type { Json } from '../../../lib/base/json.js'
+import type { Store } from '../../../lib/host/store/store.js'
+import { together } from '../../../lib/host/store/dry-run.js'
+import { batchNamesMax } from '../../common/limits.js'
+import { checkName, checkWriter, fields, Refusal, type Request, type Route } from '../answer.js'
+
+/** How far an input was read. */
+export type Position = { name: string; before: Json; after: Json }
+
+export function batchRoute(store: Store): Route {
+  return (request) => (request.path.length === 1 && request.path[0] === 'batch' ? answer(store, request) : null)
+}
+
+async function answer(store: Store, request: Request): Promise<{ json: unknown }> {
+  checkWriter(request)
+  const given = await fields(request, ['counts', 'position'])
+  const counts = countsOf(given.get('counts'))
+  const position = positionOf(given.get('position'))
+  for (const name of [...counts.keys(), position?.name]) checkName(request, name)
+  const register = position === null ? null : store.register(position.name)
+  if (register !== null && position !== null) {
+    const now = register.value ?? null
+    if (same(now, position.after)) return { json: { taken: true, coherent: store.coherent } }
+    if (!same(now, position.before)) {
+      throw new Refusal(
+        409, `the position of "${position.name}" differs: this host lost its state, or another process reads the same input.`,
+        'position'
+      )
+    }
+  }
+  together(store, () => {
+    for (const [name, by] of counts) store.counter(name).increment(by)
+    // The position is last: a partial write may repeat counts, but never loses them.
+    // It never expires, or the whole input would be counted again.
+    if (position !== null) register?.write(position.after, { expire: 'never' })
+  })
+  return { json: { taken: true, coherent: store.coherent } }
+}
+
+/** Returns the sum for each counter, so that a repeated name is written once. */
+function countsOf(given: unknown): Map<string, number> {
+  if (!Array.isArray(given) || given.length > batchNamesMax) {
+    throw new Refusal(400, `counts are an array of at most ${batchNamesMax} pairs; nothing was counted.`)
+  }
+  const counts = new Map<string, number>()
+  for (const pair of given as unknown[]) {
+    const [name, by] = Array.isArray(pair) ? (pair as unknown[]) : []
+    if (typeof name !== 'string' || !Number.isSafeInteger(by)) {
+      throw new Refusal(400, 'a count is a pair of a name and a whole number; nothing was counted.')
+    }
+    const sum = (counts.get(name) ?? 0) + (by as number)
+    if (!Number.isSafeInteger(sum)) {
+      throw new Refusal(
+        409, `the counts of ${JSON.stringify(name)} add up to more than a whole number can be; nothing was counted.`
+      )
+    }
+    counts.set(name, sum)
+  }
+  return counts
+}
+
+function positionOf(given: unknown): Position | null {
+  if (given === undefined || given === null) return null
+  const { name, before, after } = given as Partial<Position>
+  if (typeof name !== 'string' || before === undefined || after === undefined) {
+    throw new Refusal(400, 'a position needs name, before and after.')
+  }
+  return { name, before, after }
+}
+
+function same(a: unknown, b: unknown): boolean {
+  return JSON.stringify(a) === JSON.stringify(b)
+}

@@ -1,0 +1,182 @@
+/**
+ * Serves the bus: GET `/bus` streams events, and POST `/bus/EVENT` emits one.
+ *
+ * `names` filters by a pattern, and `old` starts with the buffered events. A reader resumes by its
+ * last event id. A slow or returning reader gets the number of events that it missed.
+ */
+import { createHash } from 'node:crypto'
+import type { ServerResponse } from 'node:http'
+import { setTimeout as wait } from 'node:timers/promises'
+import { isGossipError } from '../../../lib/base/errors.js'
+import type { Doubt } from '../../../lib/host/core/coherence.js'
+import type { Json } from '../../../lib/base/json.js'
+import { argsMax, drainMs, patternMax, settleMsMax } from '../../common/limits.js'
+import { checkWriter, fields, nameIn, Refusal, wrongMethod, type Answer, type Request, type Route } from '../answer.js'
+import { EventStream, lastIdOf } from '../event-stream.js'
+import type { Heard } from '../state/bus-buffer.js'
+import { matches } from '../../../lib/base/glob.js'
+import { Note, noteFields, writeOnce, type Repeated } from './once.js'
+import { Query } from '../query.js'
+import type { Watch } from '../state/host-state.js'
+
+/** `enter` takes one of the limited places for streams, or throws. */
+export function busRoutes(watch: Watch, enter: () => () => void): Route[] {
+  return [
+    (request) => {
+      const name = nameIn(request, 'bus')
+      if (name !== null && (request.path.length === 2 || request.method === 'POST')) return emit(watch, name, request)
+      return request.path.length === 1 && request.path[0] === 'bus' ? listen(watch, request, enter) : null
+    }
+  ]
+}
+
+function listen({ heard }: Watch, { method, query: given, raw }: Request, enter: () => () => void): Answer {
+  if (method !== 'GET') throw wrongMethod(method, ['GET'], '; events are posted to /bus/EVENT')
+  const query = new Query(given, ['names', 'old', 'lastEventId'])
+  const pattern = query.text('names')
+  if (pattern !== null && pattern.length > patternMax) throw new Refusal(400, `a pattern has at most ${patternMax} characters.`)
+  const last = lastIdOf(raw, query)
+  const old = query.flag('old')
+  const leave = enter()
+  return { stream: (response) => void new BusReader(heard, pattern, last, old, response, leave) }
+}
+
+/** One reader of `/bus`. */
+class BusReader {
+  private readonly stream: EventStream
+  /** The number of the next event to look at. */
+  private at: number
+  private lost = 0
+
+  constructor(
+    private readonly heard: Heard,
+    private readonly pattern: string | null,
+    last: string | null,
+    old: boolean,
+    response: ServerResponse,
+    leave: () => void
+  ) {
+    const next = last === null ? null : this.nextAfter(last)
+    this.at = next === null ? (old || last !== null ? heard.start : heard.count) : Math.max(next, heard.start)
+    const part = heard.join({ wake: () => this.sendPending(), lose: ({ number, name }) => this.lose(number, name) })
+    this.stream = new EventStream(response, () => this.sendPending(), () => {
+      part()
+      leave()
+    }, () => `${heard.run}-${this.at}`)
+    this.stream.tell('host', { host: heard.bus.host })
+    if (last !== null && next === null) this.stream.tell('skipped', { events: null })
+    // The names of dropped events are unknown, so with a pattern the count is an upper bound.
+    else if (next !== null && next < heard.start) this.stream.tell('skipped', {
+      events: heard.start - next, ...(pattern === null ? {} : { atMost: true })
+    })
+    this.sendPending()
+  }
+
+  /** Returns the next event number for an id. Returns null for an id of an earlier run. */
+  private nextAfter(id: string): number | null {
+    const [run, number = ''] = id.split('-')
+    const next = Number(number)
+    return run === this.heard.run && /^\d{1,15}$/.test(number) && next <= this.heard.count ? next : null
+  }
+
+  /** A gap (null) matches every pattern, because the names of its events are unknown. */
+  private wants(name: string | null): boolean {
+    return name === null || this.pattern === null || matches(this.pattern, name)
+  }
+
+  private lose(number: number, name: string | null): void {
+    if (number < this.at) return
+    this.at = number + 1
+    if (this.wants(name)) this.lost += 1
+  }
+
+  private sendPending(): void {
+    while (this.stream.room && (this.lost > 0 || this.at < this.heard.count)) {
+      if (this.lost > 0) this.stream.tell('skipped', { events: this.lost })
+      this.lost = 0
+      if (this.at === this.heard.count) return
+      const item = this.heard.item(this.at)
+      this.at += 1
+      if (item !== undefined && this.wants(item.name)) this.stream.write(item.name === null ? 'gap' : 'heard', item.json)
+    }
+  }
+}
+
+/** The answer to an emit. */
+export type EmitAnswer = Repeated & {
+  name: string
+  /** How many hosts are connected. */
+  connected: number
+  /** False while the buffer for slow or absent hosts is full. The client should then pause. */
+  drained: boolean
+  /** Whether all hosts acknowledged the event in time. Null without `settleMs`. */
+  settled: boolean | null
+  /** Why `settled` is false, with the hosts that did not acknowledge it. */
+  why?: string
+  coherent: boolean
+  doubts?: Doubt[]
+}
+
+async function emit({ heard, node }: Watch, name: string, request: Request): Promise<Answer> {
+  checkWriter(request, '; events are heard at /bus')
+  if (name === '') throw new Refusal(400, 'an event needs a name.')
+  const given = await fields(request, ['args', 'settleMs', ...noteFields])
+  const args = given.get('args') ?? []
+  if (!Array.isArray(args) || args.length > argsMax) throw new Refusal(400, `args are an array of at most ${argsMax}.`)
+  const settleMs = settleOf(given.get('settleMs'))
+  const note = Note.of(node.store, given, given.has('once') ? noted(name, args as Json[]) : null)
+  let more = false
+  const repeated = writeOnce(node.store, note, () => {
+    // The dry run checks only the note. An emit that fails throws before the note is written.
+    if (node.store.trial === undefined) more = heard.emit(name, args as Json[])
+  })
+  const connected = node.peers().filter((peer) => peer.connected).length
+  const drained = more ||
+    await Promise.race([heard.drained().then(() => true), wait(connected > 0 ? drainMs : 0, false, { ref: false })])
+  const settled = settleMs === null ? null : await acknowledged(heard, settleMs)
+  if (settled === 'closed') {
+    const next = note === null ? 'do not repeat it' : 'repeat it only with the same once'
+    const message = `the event was emitted, but this host ended before all hosts acknowledged it; ${next}.`
+    return { status: 503, json: { code: 'ERR_CLOSED', message, written: true } }
+  }
+  const { coherent } = node.store
+  const answered = typeof settled === 'string' ? { settled: false, why: settled } : { settled }
+  const json: EmitAnswer = {
+    name, connected, drained, ...answered, coherent, ...(coherent ? {} : { doubts: node.store.doubts() }), ...repeated
+  }
+  return { json }
+}
+
+/** Returns the note of an event. It hashes the arguments, which may not fit in a register. */
+function noted(event: string, args: readonly Json[]): Json {
+  return { event, sha256: createHash('sha256').update(JSON.stringify(args)).digest('hex') }
+}
+
+function settleOf(given: unknown): number | null {
+  if (given === undefined || given === null) return null
+  if (Number.isSafeInteger(given) && (given as number) > 0 && (given as number) <= settleMsMax) return given as number
+  throw new Refusal(400, `settleMs must be a whole number from 1 to ${settleMsMax}.`)
+}
+
+/**
+ * Returns true once all hosts acknowledged all events. Returns the reason after a timeout, and
+ * `closed` if this host stops first.
+ */
+async function acknowledged({ bus }: Heard, timeoutMs: number): Promise<true | string> {
+  let isLost = false
+  // `settled` treats a dropped event as acknowledged.
+  const lose = (): void => { isLost = true }
+  bus.stream.on('drop', lose)
+  try {
+    await bus.settled({ timeoutMs })
+    return isLost ? 'hosts that were away may lack it, and it is kept no longer' : true
+  } catch (error) {
+    if (isGossipError(error) && error.code === 'ERR_TIMEOUT') {
+      return error.message.replace(/^ERR_TIMEOUT: |; what was written .*$/g, '')
+    }
+    if (isGossipError(error) && error.code === 'ERR_CLOSED') return 'closed'
+    throw error
+  } finally {
+    bus.stream.off('drop', lose)
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * Serves `/events`: changes and news as server-sent events.
+ *
+ * A reader has no queue, only a position in the log and one in the news. So a slow reader skips
+ * superseded changes. `names` and `kind` filter, and `old` starts with the stored changes. A reader
+ * resumes by its last event id.
+ */
+import { changesAfter, endOf } from '../../../lib/host/core/inspect.js'
+import type { ServerResponse } from 'node:http'
+import { eventKind } from '../../../lib/protocol/kinds/event.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
+import { isServerName } from '../../../lib/protocol/log/server-names.js'
+import { viewOf } from '../../../lib/host/store/changes.js'
+import { patternMax, sliceChanges } from '../../common/limits.js'
+import { kinds } from '../../common/kinds.js'
+import { shownName } from './added-kinds.js'
+import { atPath, Refusal, type Route } from '../answer.js'
+import { EventStream, lastIdOf } from '../event-stream.js'
+import { rowOf } from './status.js'
+import { matches } from '../../../lib/base/glob.js'
+import { Query } from '../query.js'
+import type { Watch } from '../state/host-state.js'
+
+/** The filters of a reader, and its last event id. `isServer` is that of its request. */
+type Wanted = { pattern: string | null; kind: string | null; old: boolean; last: string | null; isServer: boolean }
+
+/** `enter` takes one of the limited places for streams, or throws. */
+export function eventRoute(watch: Watch, enter: () => () => void): Route {
+  return atPath('events', ({ query: given, raw, isServer }) => {
+    const query = new Query(given, ['names', 'kind', 'old', 'lastEventId'])
+    const wanted = {
+      pattern: query.text('names'), kind: query.one('kind', kinds), old: query.flag('old'), last: lastIdOf(raw, query), isServer
+    }
+    if (wanted.pattern !== null && wanted.pattern.length > patternMax) {
+      throw new Refusal(400, `a pattern has at most ${patternMax} characters.`)
+    }
+    const leave = enter()
+    return { stream: (response) => void new ChangeReader(watch, wanted, response, leave) }
+  })
+}
+
+/** One reader of `/events`. */
+class ChangeReader {
+  private readonly stream: EventStream
+  /** The arrival number up to which the log was read. */
+  private arrival: number
+  /** The number of the next news item. */
+  private at: number
+  private isReadScheduled = false
+
+  constructor(
+    private readonly watch: Watch,
+    private readonly wanted: Wanted,
+    response: ServerResponse,
+    leave: () => void
+  ) {
+    const { node: { host, core, store }, news, since, heard: { run } } = watch
+    const end = endOf(core)
+    const last = /^(\w+)-(\d{1,15})-(\d{1,15})$/.exec(wanted.last ?? '')
+    const [arrival, at] = [Number(last?.[2]), Number(last?.[3])]
+    const isKnown = last?.[1] === run && arrival <= end && at <= news.count
+    this.arrival = isKnown ? arrival : wanted.old ? 0 : end
+    this.at = isKnown ? at : news.count
+    const part = news.join(() => this.sendPending())
+    const scheduleRead = (): void => this.scheduleRead()
+    store.on('change', scheduleRead)
+    this.stream = new EventStream(response, () => this.sendPending(), () => {
+      part()
+      store.off('change', scheduleRead)
+      leave()
+    }, () => `${run}-${this.arrival}-${this.at}`)
+    this.stream.tell('host', { host, coherent: store.coherent, since, doubts: store.doubts() })
+    // The id is from an earlier run, so the number of missed items is unknown.
+    if (wanted.last !== null && !isKnown) this.stream.tell('skipped', { news: null })
+    this.sendPending()
+  }
+
+  /** Sends news, then changes, while the reader keeps up. */
+  private sendPending(): void {
+    const { news } = this.watch
+    while (this.stream.room && this.at < news.count) {
+      const skipped = news.start - this.at
+      if (skipped > 0) {
+        this.at = news.start
+        this.stream.tell('skipped', { news: skipped })
+      } else {
+        const { event, data, isForServers } = news.item(this.at)
+        this.at += 1
+        if (this.wanted.isServer || !isForServers) this.stream.tell(event, data)
+      }
+    }
+    this.read()
+  }
+
+  /** Schedules a read after this turn, so that many writes to one name are sent once. */
+  private scheduleRead(): void {
+    if (this.isReadScheduled) return
+    this.isReadScheduled = true
+    setImmediate(() => {
+      this.isReadScheduled = false
+      this.read()
+    })
+  }
+
+  /** Sends the next slice of the log while the reader keeps up. */
+  private read(): void {
+    if (!this.stream.room) return
+    let left = sliceChanges
+    changesAfter(this.watch.node.core, this.arrival, (change) => {
+      this.arrival = change.arrival
+      this.sendChange(change)
+      left -= 1
+      return left > 0 && this.stream.room
+    })
+    if (left === 0) this.scheduleRead()
+  }
+
+  private sendChange(change: Change): void {
+    const { pattern, kind, isServer } = this.wanted
+    const given = change.name.kind
+    const name = shownName(given, change.name.text)
+    if (given === eventKind || (kind !== null && kind !== given) || (pattern !== null && !matches(pattern, name))) return
+    if (!isServer && isServerName(name)) return
+    const { core, store } = this.watch.node
+    const view = { ...viewOf(core.replica, change), name }
+    this.stream.tell('change', { ...view, value: rowOf(store, view.kind, view.name).value })
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * Serves `/metrics` in the text format of Prometheus. Each scrape reads the store and `Watch`.
+ */
+import type { Registry } from 'prom-client'
+import type { NodePeer } from '../../../lib/node/node.js'
+import { version } from '../../common/version.js'
+import { atPath, type Route } from '../answer.js'
+import { labelOf, peersOf, type Figure } from '../state/traffic.js'
+import { journalFault } from './probes.js'
+import type { Watch } from '../state/host-state.js'
+
+/** One sample of a metric. */
+type Reading = { labels: Record<string, string>; value: number }
+
+/** Adds one metric. */
+type Add = (name: string, help: string, labelNames: readonly string[], read: () => Reading[] | Promise<Reading[]>) => void
+
+export function metricsRoute(watch: Watch): Route {
+  let made: Promise<Registry> | null = null
+  return atPath('metrics', () => {
+    made ??= metricsOf(watch).catch((error: unknown) => {
+      made = null
+      throw error
+    })
+    // Before the first sample, prom-client writes "Nan", or the largest int64 as the minimum.
+    return made.then(async (registry) => ({
+      type: registry.contentType, text: (await registry.metrics()).replace(/ (?:Nan|9223372036\.\d+)$/gm, ' NaN')
+    }))
+  })
+}
+
+/** Creates the registry with all metrics. */
+async function metricsOf(watch: Watch): Promise<Registry> {
+  const { collectDefaultMetrics, Gauge, Registry } = await import('prom-client')
+  const registry = new Registry()
+  const add = adder(registry, Gauge)
+  registry.setDefaultLabels({ host: watch.node.host })
+  collectDefaultMetrics({ register: registry })
+  hostMetrics(add, watch)
+  peerMetrics(add, watch)
+  memberMetrics(add, watch)
+  return registry
+}
+
+/** A prom-client counter cannot be set. So a `_total` metric is a gauge with its type changed. */
+function adder(registry: Registry, Gauge: typeof import('prom-client').Gauge): Add {
+  return (name, help, labelNames, read) => {
+    const metric = new Gauge({
+      name: `pull_gossip_${name}`, help, labelNames: [...labelNames], registers: [registry],
+      async collect() {
+        const readings = await read()
+        this.reset()
+        // Readings with the same labels add up.
+        for (const { labels, value } of readings) this.inc(labels, value)
+      }
+    })
+    if (name.endsWith('_total')) (metric as unknown as { type: string }).type = 'counter'
+  }
+}
+
+function hostMetrics(add: Add, watch: Watch): void {
+  const { store, core: { limits } } = watch.node
+  const one = (value: number): Reading[] => [{ labels: {}, value }]
+  add('info', 'Always 1; the label says which version runs.', ['version'], () => [{ labels: { version }, value: 1 }])
+  add('coherent', '1 while every expected host was heard from.', [], () => one(store.coherent ? 1 : 0))
+  add(
+    'coherent_since_seconds', 'When pull_gossip_coherent last changed, in seconds since 1970.', [],
+    () => one(watch.since / 1_000)
+  )
+  add('writable', '1 while writes are accepted, 0 while the journal cannot be written.', [], () => {
+    return one(journalFault(watch.node) === null ? 1 : 0)
+  })
+  // Without a label, prom-client would report 0 when there is no certificate.
+  add('certificate_expires_seconds', 'When the first certificate of this host expires, in seconds since 1970.', ['file'], () => {
+    return [watch.expiry ?? []].flat().map(({ file, at }) => ({ labels: { file }, value: at / 1_000 }))
+  })
+  add('doubt', '1 for each expected host that keeps this host from being coherent, with the reason.', ['peer', 'why'], () => {
+    return store.doubts().map(({ host, why }) => ({ labels: { peer: labelOf(host), why }, value: 1 }))
+  })
+  add('names', 'Names in the store.', ['kind'], async () => {
+    await watch.directory.whole
+    return watch.directory.sizes().map(([kind, value]) => ({ labels: { kind }, value }))
+  })
+  add('cells', 'Cells that the store holds.', [], () => one(store.statistics().cells))
+  add('max_cells', 'Cells that the store may hold: its limit cellsMax.', [], () => one(limits.cellsMax))
+  add('held_bytes', 'Bytes of memory that all cells use.', [], () => one(store.statistics().bytes))
+  add('held_max_bytes', 'Bytes of memory that all cells may take: the limit bytesMax.', [], () => one(limits.bytesMax))
+  add(
+    'authors', 'Authors that are remembered: each start of a host without a journal is one.', [],
+    () => one(store.statistics().authors)
+  )
+  add('departed_bytes', 'Held bytes of authors that have neither run nor written for an hour.', [], () => one(watch.departed.bytes))
+  add('peers', 'Peers that are connected.', [], () => one(store.statistics().peers))
+  add('clients', 'Clients (pull-gossip/client) that are connected.', [], () => one(watch.node.listening.clients?.size ?? 0))
+  const { heard, refusals } = watch
+  add('links_refused_total', 'Inbound links that were refused, by the limit that was reached or the reason.', ['bound'], () => {
+    return [...refusals].map(([bound, value]) => ({ labels: { bound }, value }))
+  })
+  add('bus_emitted_events_total', 'Events emitted through this host.', [], () => one(heard.emitted))
+  add('bus_heard_events_total', 'Events heard by this host, including those emitted through it.', [], () => one(heard.heard))
+  add('bus_missed_events_total', 'Events that were dropped everywhere before they came here.', [], () => one(heard.missed))
+  add('bus_dropped_events_total', 'Events that were dropped here before an absent host got them.', [], () => one(heard.dropped))
+  const totals = [
+    ['recvBytes', 'received_bytes_total', 'Bytes that came from all peers.'],
+    ['sentBytes', 'sent_bytes_total', 'Bytes that went to all peers.'],
+    ['recvChanges', 'received_changes_total', 'Changes that came from all peers.'],
+    ['sentChanges', 'sent_changes_total', 'Changes that went to all peers.'],
+    ['recv', 'received_frames_total', 'Frames that came from all peers.'],
+    ['sent', 'sent_frames_total', 'Frames that went to all peers.'],
+    ['duplicates', 'duplicates_total', 'Changes from all peers that this host already had.'],
+    ['refused', 'refused_changes_total', 'Changes that came from peers and were refused here.'],
+    ['unknown', 'unknown_messages_total', 'Messages of peers that this version does not know.'],
+    ['misled', 'misled_total', 'False claims found: a peer said that this host holds a change which it lacks.']
+  ] as const
+  for (const [key, name, help] of totals) add(name, help, [], () => one(store.statistics()[key]))
+}
+
+function peerMetrics(add: Add, watch: Watch): void {
+  const { node, traffic } = watch
+  const labels = (): string[] => [...new Set(peersOf(node).map(({ host }) => labelOf(host)))]
+  const peers = (name: string, help: string, value: (peer: NodePeer) => number): void => {
+    add(`peer_${name}`, help, ['peer'], () => {
+      return peersOf(node).map((peer) => ({ labels: { peer: labelOf(peer.host) }, value: value(peer) }))
+    })
+  }
+  peers('connected', '1 while the peer is connected; for (unnamed), how many are.', ({ connected }) => (connected ? 1 : 0))
+  peers('silent', '1 while the peer is connected but silent; for (unnamed), how many are.', ({ silent }) => (silent ? 1 : 0))
+  peers('lag_changes', 'Changes held here that the peer has not acknowledged.', ({ lag }) => lag)
+  add('peer_round_trip_seconds', 'Time from the last ping to the answer of the peer.', ['peer'], () => {
+    const longest = new Map<string, number>()
+    for (const { host, rttMs } of peersOf(node)) {
+      if (rttMs !== null) longest.set(labelOf(host), Math.max(rttMs, longest.get(labelOf(host)) ?? 0))
+    }
+    return [...longest].map(([peer, ms]) => ({ labels: { peer }, value: ms / 1_000 }))
+  })
+  const totals = (name: string, help: string, figure: Figure): void => {
+    add(`peer_${name}_total`, help, ['peer'], () => {
+      const values = traffic.totals(figure)
+      return labels().map((peer) => ({ labels: { peer }, value: values.get(peer) ?? 0 }))
+    })
+  }
+  totals('received_bytes', 'Bytes that came from the peer.', 'bytesIn')
+  totals('sent_bytes', 'Bytes that went to the peer.', 'bytesOut')
+  totals('received_changes', 'Changes that came from the peer.', 'changesIn')
+  totals('sent_changes', 'Changes that went to the peer.', 'changesOut')
+  totals('duplicates', 'Changes from the peer that this host already had.', 'duplicates')
+  peers('waiting_packets', 'Packets that wait for the peer.', ({ packets }) => packets)
+  const refusedHelp = 'Changes that were refused between this host and the peer, by code and by whom.'
+  add('peer_refused_changes_total', refusedHelp, ['peer', 'code', 'by'], () => {
+    return labels().flatMap((peer) => {
+      return traffic.refused(peer).map(({ code, by, count }) => ({ labels: { peer, code, by }, value: count }))
+    })
+  })
+}
+
+function memberMetrics(add: Add, { node }: Watch): void {
+  add('members', 'Members of the network, including this host, by state: there, missing or closed.', ['state'], () => {
+    const states = node.members().map(({ state }) => state)
+    return ['there', 'missing', 'closed'].map((state) => ({
+      labels: { state }, value: states.filter((one) => one === state).length
+    }))
+  })
+  add('member_missing_since_seconds', 'When each missing member was last heard, in seconds since 1970.', ['member'], () => {
+    const missing = node.members().filter(({ state }) => state === 'missing')
+    return missing.map(({ host, since }) => ({ labels: { member: host }, value: since / 1_000 }))
+  })
+}

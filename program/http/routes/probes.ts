@@ -1,0 +1,42 @@
+/**
+ * Serves `/alive` and `/ready`, which supervisors use for restarts and for routing.
+ *
+ * Both answer only yes or no. So they need neither a token nor a known host name.
+ */
+import { journalOf } from '../../../lib/host/core/inspect.js'
+import type { GossipNode } from '../../../lib/node/node.js'
+import type { Route } from '../answer.js'
+
+/** Whether a path is a probe. */
+export function isProbe(path: readonly string[]): boolean {
+  return path.length === 1 && (path[0] === 'alive' || path[0] === 'ready')
+}
+
+/** Probes ignore peers. Otherwise hosts that discover each other by readiness could never meet. */
+export function probeRoute(node: GossipNode): Route {
+  return ({ path }) => {
+    if (!isProbe(path)) return null
+    const [probe = ''] = path
+    const why = isClosed(node)
+      ? 'the store is closed'
+      : probe === 'ready' && journalFault(node) !== null ? 'the journal cannot be written' : null
+    return { status: why === null ? 200 : 503, json: { [probe]: why === null, ...(why === null ? {} : { why }) } }
+  }
+}
+
+/** Whether the store is closed. A closed store can be read, but no longer replicates. */
+export function isClosed({ core }: GossipNode): boolean {
+  try {
+    core.checkOpen('nothing was asked')
+    return false
+  } catch {
+    return true
+  }
+}
+
+/**
+ * Returns why the journal cannot be written, or null. All writes are refused during such a fault.
+ */
+export function journalFault({ core }: GossipNode): string | null {
+  return journalOf(core)?.failure?.message ?? null
+}

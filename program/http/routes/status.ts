@@ -1,0 +1,130 @@
+/**
+ * Serves the state of a host: `/mode`, `/health`, `/stats`, `/peers`, `/names` and `/explain/NAME`.
+ */
+import { journalOf } from '../../../lib/host/core/inspect.js'
+import type { Doubt } from '../../../lib/host/core/coherence.js'
+import { isGossipError } from '../../../lib/base/errors.js'
+import { bigint } from '../../../lib/protocol/kinds/bigint.js'
+import { budget, distinct, slidingWindow } from '../../../lib/host/store/handles/index.js'
+import type { Store } from '../../../lib/host/store/store.js'
+import { rowsMax, shownMax } from '../../common/limits.js'
+import { kinds, type KindName } from '../../common/kinds.js'
+import { refusalsOf } from '../../common/refusal-advice.js'
+import { version } from '../../common/version.js'
+import { atPath, checkReading, nameIn, type Answer, type Request, type Route } from '../answer.js'
+import { doubted, reading } from './values.js'
+import { peersOf } from '../state/traffic.js'
+import { isClosed, journalFault } from './probes.js'
+import { Query } from '../query.js'
+import type { Watch } from '../state/host-state.js'
+
+/** One name in a list. A set also has its size, and a budget its total grants. */
+export type Row = { kind: string; name: string; value: string; elements?: number; granted?: number }
+
+/**
+ * A host in doubt, with the cause if known: a failed dial, refused changes, or a failing journal.
+ */
+export type Doubted = Doubt & { cause?: string }
+
+export function factRoutes(watch: Watch): Route[] {
+  const { node } = watch
+  const { store } = node
+  return [
+    atPath('health', () => health(watch)),
+    atPath('mode', () => ({ json: { demo: false, hosts: [node.host] } })),
+    atPath('stats', () => ({
+      json: { host: node.host, version, journal: journalOf(node.core) !== null, ...store.statistics() }
+    })),
+    atPath('peers', () => ({ json: { ...reading(store, node.host, peersOf(node)), listening: node.info() } })),
+    atPath('names', async (request) => ({ json: await names(watch, request) })),
+    (request) => {
+      const name = nameIn(request, 'explain')
+      if (name === null) return null
+      checkReading(request.method)
+      return { json: reading(store, name, store.explain(name)) }
+    }
+  ]
+}
+
+/**
+ * Reports whether the host is coherent, since when, and why not. A closed store is never coherent.
+ * `unwritable` reports a failing journal, but does not affect the status.
+ */
+function health({ node, since, failures, journalless }: Watch): Answer {
+  const closed = isClosed(node)
+  const coherent = node.store.coherent && !closed
+  const unwritable = journalFault(node)
+  const doubts = node.store.doubts().map((doubt): Doubted => {
+    const { host, why } = doubt
+    const causes: Partial<Record<Doubt['why'], () => string | undefined>> = {
+      disconnected: () => failures.get(host),
+      unclaimed: () => (journalless.has(host) ? 'its journal cannot be written; see its own log' : undefined),
+      refused: () => (
+        node.store.peers().flatMap((peer) => (peer.host === host ? refusalsOf(node.host, peer) : [])).join('; ') || undefined
+      )
+    }
+    const cause = causes[why]?.()
+    return cause === undefined ? doubt : { ...doubt, cause }
+  })
+  const json = {
+    host: node.host, coherent, since, doubts, ...(closed ? { closed } : {}), ...(unwritable === null ? {} : { unwritable })
+  }
+  return { status: coherent ? 200 : 503, json }
+}
+
+/**
+ * Returns one page of the matching names with their values. The page starts at `offset`, or after
+ * the name `after`.
+ */
+async function names(watch: Watch, request: Request): Promise<object> {
+  const { directory, node } = watch
+  const query = new Query(request.query, ['search', 'prefix', 'kind', 'offset', 'limit', 'after', 'afterKind'])
+  const search = { text: query.text('search') ?? '', kind: query.one('kind', kinds), isServer: request.isServer }
+  const [after, afterKind] = [query.text('after'), query.one('afterKind', kinds)]
+  const [offset, limit] = [query.whole('offset', 0, Number.MAX_SAFE_INTEGER), query.whole('limit', 100, rowsMax)]
+  const found = await directory.find(search)
+  const [from, to] = found.rangeOf(query.text('prefix') ?? '')
+  const first = after === null ? from + offset : Math.min(to, Math.max(from, found.offsetAfter(after, afterKind)))
+  const rows = found.slice(first, Math.max(0, Math.min(limit, to - first))).map((title) => (
+    rowOf(node.store, title.kind, title.text)
+  ))
+  return { total: directory.size, found: to - from, offset: first - from, rows, ...doubted(node.store) }
+}
+
+/** How lists show a value of each kind. */
+const summaries: Record<KindName, (store: Store, name: string) => Omit<Row, 'kind' | 'name'>> = {
+  counter: (store, name) => ({ value: String(store.counter(name).value) }),
+  'counter:bigint': (store, name) => ({ value: cut(String(store.counter(name, bigint).value)) }),
+  register: (store, name) => ({ value: cut(JSON.stringify(store.register(name).value) ?? '') }),
+  set(store, name) {
+    const set = store.set(name)
+    // Sorted, because each host holds the elements in its own order of arrival.
+    return { value: set.size > 100 ? '' : cut([...set.values()].sort().join(', ')), elements: set.size }
+  },
+  budget(store, name) {
+    const { left, granted } = store.use(budget, name)
+    return { value: String(left), granted }
+  },
+  window: (store, name) => ({ value: String(store.use(slidingWindow, name).value) }),
+  distinct: (store, name) => ({ value: String(store.use(distinct, name).value) })
+}
+
+/**
+ * Returns a name with its shortened value. The value is empty if this host cannot read the kind or
+ * the name.
+ */
+export function rowOf(store: Store, kind: string, name: string): Row {
+  try {
+    return { kind, name, ...(Object.hasOwn(summaries, kind) ? summaries[kind as KindName](store, name) : { value: '' }) }
+  } catch (error) {
+    // A peer can write a name that no handle accepts. Streams call this from timers, where an error
+    // would end the host.
+    if (!isGossipError(error)) throw error
+    return { kind, name, value: '' }
+  }
+}
+
+/** Truncates a text to `shownMax` characters, and marks the cut with "…". */
+export function cut(text: string): string {
+  return text.length <= shownMax ? text : `${text.slice(0, shownMax).replace(/[\ud800-\udbff]$/, '')}…`
+}

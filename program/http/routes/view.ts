@@ -1,0 +1,114 @@
+/**
+ * Serves `/view`: snapshots of a host for the page, as server-sent events. Slow readers skip some.
+ */
+import type { Doubt } from '../../../lib/host/core/coherence.js'
+import type { Member } from '../../../lib/node/mesh/members.js'
+import type { NodePeer } from '../../../lib/node/node.js'
+import type { Statistics } from '../../../lib/host/core/peer-view.js'
+import type { Store } from '../../../lib/host/store/store.js'
+import { hostsMax, viewMs } from '../../common/limits.js'
+import { atPath, type Route } from '../answer.js'
+import { EventStream } from '../event-stream.js'
+import { shownName } from './added-kinds.js'
+import { cut, rowOf } from './status.js'
+import type { HeardItem } from '../state/bus-buffer.js'
+import { peersOf } from '../state/traffic.js'
+import type { Noted, Watch } from '../state/host-state.js'
+
+/**
+ * A shortened change, or a bus event (kind `event`). Changes and events are numbered separately.
+ */
+export type TailLine = { number: number; at: number; host: string; from: string | null; kind: string; name: string; text: string }
+
+/** A snapshot of a host for its page. */
+export type View = {
+  host: string
+  at: number
+  coherent: boolean
+  since: number
+  doubts: Doubt[]
+  /** At most `hostsMax` peers. Those in doubt are never left out in favour of others. */
+  peers: NodePeer[]
+  peersCount: number
+  /** All members of the network, sorted by name. */
+  members: Member[]
+  /** Hosts that wrote stored changes, but have no link to this host. */
+  others: string[]
+  statistics: Statistics
+  names: number
+  /** Rises whenever a name is added or removed. */
+  namesVersion: number
+  /** Rises with every change. */
+  changes: number
+  tail: TailLine[]
+  writable: boolean
+}
+
+/** A page's position: the numbers of changes and events that it has seen or skipped. */
+type Above = { changes: number; events: number }
+
+/** Returns a snapshot, with the changes and events after the position `above`. */
+function viewOf(watch: Watch, above: Above, writable: boolean): View {
+  const { node, directory } = watch
+  const { store } = node
+  const doubts = store.doubts()
+  const doubted = new Set(doubts.map(({ host }) => host))
+  const all = peersOf(node)
+  const there = new Set(all.map(({ host }) => host))
+  const peers = all.length <= hostsMax
+    ? all
+    : [...all].sort((a, b) => Number(doubted.has(b.host)) - Number(doubted.has(a.host))).slice(0, hostsMax)
+  return {
+    host: node.host, at: Date.now(), coherent: store.coherent, since: watch.since, doubts: doubts.slice(0, hostsMax),
+    peers, peersCount: all.length, members: node.members(),
+    others: [...watch.hosts].filter((host) => host !== node.host && !there.has(host)), statistics: store.statistics(),
+    names: directory.size, namesVersion: directory.version, changes: watch.count, writable,
+    tail: [
+      ...watch.tail(above.changes).map((noted) => changeLine(store, noted)), ...watch.heard.tail(above.events).map(eventLine)
+    ].sort((a, b) => a.at - b.at)
+  }
+}
+
+/** Formats a change with the current value of its name. */
+function changeLine(store: Store, { number, at, change: { host, kind, name: given }, from }: Noted): TailLine {
+  const name = shownName(kind, given)
+  const { value, elements } = rowOf(store, kind, name)
+  return { number, at, host, from, kind, name, text: elements === undefined ? value : `${elements}: ${value}` }
+}
+
+function eventLine({ number, at, host, name, json }: HeardItem): TailLine {
+  const { args } = JSON.parse(json) as { args: unknown }
+  return { number, at, host, from: null, kind: 'event', name: cut(name), text: cut(JSON.stringify(args)) }
+}
+
+/** Returns the position in a last event id. An id of another run starts at the current position. */
+function aboveIn(id: string, run: string, here: Above): Above {
+  const [given, changes = NaN, events = NaN] = id.split('-').map((part, i) => (i === 0 ? part : Number(part)))
+  if (given !== run || !(Number(changes) <= here.changes) || !(Number(events) <= here.events)) return here
+  return { changes: Math.max(0, Number(changes)), events: Math.max(0, Number(events)) }
+}
+
+export function viewRoute(watch: Watch, enter: () => () => void): Route {
+  return atPath('view', ({ writer, raw }) => {
+    const leave = enter()
+    const [last = ''] = [raw.headers['last-event-id']].flat()
+    return {
+      stream: (response) => {
+        const here = (): Above => ({ changes: watch.count, events: watch.heard.count })
+        let above = aboveIn(last, watch.heard.run, here())
+        const sendView = (): void => {
+          if (!stream.room) return
+          const view = viewOf(watch, above, writer)
+          above = here()
+          stream.tell('view', view)
+        }
+        const ticking = setInterval(sendView, viewMs)
+        const stream = new EventStream(response, () => {}, () => {
+          clearInterval(ticking)
+          leave()
+        }, () => `${watch.heard.run}-${above.changes}-${above.events}`)
+        sendView()
+      }
+    }
+  })
+}

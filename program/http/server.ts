@@ -1,0 +1,236 @@
+/**
+ * Serves HTTP on a port or a Unix socket. Limits request sizes, waiting times and connections.
+ *
+ * An unexpected error is answered with 500 and passed to `onError`. The server keeps running.
+ */
+import type { IncomingMessage, Server, ServerResponse } from 'node:http'
+import type { Duplex } from 'node:stream'
+import { setImmediate as turn, setTimeout as wait } from 'node:timers/promises'
+import { GossipError } from '../../lib/base/errors.js'
+import { http } from '../../lib/transport/builtin.js'
+import { connectionsMax, idleMs, lastAnswersMs, requestMs } from '../common/limits.js'
+import { kindPaths } from '../common/kinds.js'
+import { shownJson } from '../common/text.js'
+import { answerTo, isForeseen, Refusal, unlessAborted, type Answer, type Request, type Route } from './answer.js'
+import { readBody } from './body.js'
+import { Connections, type Begun } from './connections.js'
+import { askedOf, logFault } from './fault.js'
+import { Guard, type GuardOptions } from './guard.js'
+import { refuseMalformed } from './malformed.js'
+import { isProbe } from './routes/probes.js'
+import { nearest } from './query.js'
+import { targetOf } from './target.js'
+import { encodedRequest, Replay, type ParseError } from './unencoded.js'
+
+export type HttpServerOptions = {
+  routes: readonly Route[]
+  /** Whether requests may write. */
+  writer: boolean
+  /** Access rules. Null for a Unix socket, whose file mode controls access. */
+  guard: GuardOptions | null
+  /** Whether a path is public, and needs no token. */
+  open?: (path: readonly string[]) => boolean
+  /** How long a request may take to arrive. Default: `requestMs`. */
+  patienceMs?: number
+  /** Receives unexpected errors, with the failed activity. Default: writes them to stderr. */
+  onError?: (error: unknown, during: string) => void
+}
+
+/** The page loads only from its own host, runs only its own script, and cannot be framed. */
+const policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; " +
+  "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+
+const headers = {
+  'cache-control': 'no-store',
+  'content-security-policy': policy,
+  'cross-origin-opener-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
+  'referrer-policy': 'no-referrer',
+  'x-content-type-options': 'nosniff'
+}
+
+export class HttpServer {
+  readonly http: Server
+  private readonly guard: Guard | null
+  private readonly connections: Connections
+  private readonly onError: (error: unknown, during: string) => void
+  /** The responses of open event streams. */
+  private readonly streams = new Set<ServerResponse>()
+  /** Sockets that a `Replay` reads. Their own parser keeps reporting errors. */
+  private readonly replayed = new WeakSet<Duplex>()
+  private isEnding = false
+
+  constructor(private readonly options: HttpServerOptions) {
+    this.guard = options.guard === null ? null : new Guard(options.guard)
+    const { patienceMs = requestMs, onError = logFault } = options
+    this.onError = onError
+    const patience = {
+      requestTimeout: patienceMs, headersTimeout: patienceMs, keepAliveTimeout: idleMs,
+      connectionsCheckingInterval: Math.min(1_000, patienceMs / 4)
+    }
+    this.http = http().createServer(patience, (request, response) => void this.serve(request, response))
+    this.connections = new Connections(this.http, connectionsMax)
+    this.http.on('clientError', (error, socket) => this.onClientError(error, socket))
+    this.http.on('error', (error) => { if (this.http.listening) this.onError(error, 'accepting connections') })
+  }
+
+  /** Listens at an address, and resolves with the port. */
+  listen(address: string, port: number): Promise<number> {
+    return new Promise((resolve, reject) => {
+      this.http.once('error', reject)
+      this.http.listen(port, address, () => {
+        this.http.off('error', reject)
+        const at = this.http.address()
+        resolve(typeof at === 'object' && at !== null ? at.port : port)
+      })
+    })
+  }
+
+  /**
+   * Applies the access rules to a WebSocket handshake. A page cannot set its headers, so the token
+   * may be in the query.
+   *
+   * @throws Refusal
+   */
+  admit(raw: IncomingMessage): void {
+    // A replay has no remote address, which the limits of links need.
+    if (raw.socket instanceof Replay) throw new Refusal(400, 'the address of a WebSocket must be percent-encoded.')
+    const token = new URLSearchParams(/\?([^#]*)/.exec(raw.url ?? '')?.[1]).get('token')
+    this.guard?.check(
+      { headers: token === null ? raw.headers : { ...raw.headers, authorization: `Bearer ${token}` } }, false, true
+    )
+    // From now on the connection counts against the limits of links.
+    if (!this.connections.release(raw.socket)) throw new Refusal(503, 'too many connections are open.')
+  }
+
+  /** Accepts all pending connections, so that `close` does not reset them. */
+  acceptAll(): Promise<void> {
+    return this.connections.acceptAll()
+  }
+
+  /**
+   * Stops listening, and ends all streams. Waiting requests get `ERR_CLOSED`. Writes can still be
+   * answered until `ended` resolves. Then all connections are closed.
+   */
+  async close(ended: Promise<unknown> = Promise.resolve()): Promise<void> {
+    this.isEnding = true
+    // Node's `close` would cut idle connections, on which a request may be in flight.
+    this.http.closeIdleConnections = () => {}
+    const closed = new Promise<void>((resolve) => this.http.close(() => resolve()))
+    for (const response of this.streams) response.destroy()
+    const answered = this.connections.end(new GossipError(
+      'ERR_CLOSED', 'this host ends; nothing was changed. Ask another host, or ask again once it runs.'
+    ))
+    const late = ended.catch(() => {}).then(() => wait(lastAnswersMs, undefined, { ref: false })).then(() => turn())
+    await Promise.race([answered, late])
+    this.http.closeAllConnections()
+    await closed
+  }
+
+  private onClientError(error: ParseError, socket: Duplex): void {
+    if (this.replayed.has(socket)) return
+    const isBusy = this.connections.isBusy(socket)
+    const request = isBusy || this.isEnding || socket instanceof Replay ? null : encodedRequest(error)
+    if (request === null || !this.connections.release(socket)) return refuseMalformed(error, socket, isBusy)
+    this.replayed.add(socket)
+    this.http.emit('connection', new Replay(socket, request))
+  }
+
+  private async serve(raw: IncomingMessage, response: ServerResponse): Promise<void> {
+    // A client that disconnects during the response is not an error of the server.
+    response.on('error', () => {})
+    const begun = this.connections.begin(raw.socket)
+    // The connection was already refused. Only drain the request.
+    if (begun === null) return void raw.resume()
+    response.once('close', begun.end)
+    if (begun.late || raw.socket instanceof Replay) response.setHeader('connection', 'close')
+    let answer: Answer
+    try {
+      answer = await this.answer(raw, begun)
+    } catch (error) {
+      answer = answerTo(error)
+      if (!isForeseen(error)) this.fail(error, raw)
+      // The unread rest of the body must not be parsed as the next request.
+      if (!raw.complete) response.setHeader('connection', 'close')
+    }
+    try {
+      this.send(answer, raw, response)
+      if ('stream' in answer && response.socket === null) closeIfAbandoned(response, begun.signal)
+    } catch (error) {
+      this.fail(error, raw)
+      response.destroy()
+    }
+  }
+
+  private fail(error: unknown, { method = '', url = '' }: IncomingMessage): void {
+    this.onError(error, askedOf(method, url))
+  }
+
+  private async answer(raw: IncomingMessage, { signal, late }: Begun): Promise<Answer> {
+    const { method = 'GET', url = '/' } = raw
+    const { path, query } = targetOf(url)
+    if (late && !isProbe(path)) throw this.connections.refusal
+    const reads = method === 'GET' || method === 'HEAD'
+    if (!isProbe(path)) this.guard?.check(raw, reads && this.options.open?.(path) === true)
+    const request: Request = {
+      method, path, query, writer: this.options.writer, isServer: this.guard === null, raw, signal,
+      body: () => unlessAborted(signal, readBody(raw))
+    }
+    for (const route of this.options.routes) {
+      const answer = await route(request)
+      if (answer !== null) return answer
+    }
+    throw new Refusal(404, missing(path))
+  }
+
+  private send(answer: Answer, { method }: IncomingMessage, response: ServerResponse): void {
+    if (response.destroyed) return
+    for (const [name, value] of Object.entries(headers)) response.setHeader(name, value)
+    // A stopping host takes no further requests.
+    if (this.isEnding) response.setHeader('connection', 'close')
+    if ('stream' in answer) {
+      this.streams.add(response)
+      response.once('close', () => this.streams.delete(response))
+      answer.stream(response)
+      if (method === 'HEAD') response.end()
+      return
+    }
+    const [type, text] = 'json' in answer
+      ? ['application/json; charset=utf-8', `${shownJson(answer.json)}\n`]
+      : [answer.type, answer.text]
+    const { headers: more } = answer
+    response.writeHead(answer.status ?? 200, { 'content-type': type, 'content-length': Buffer.byteLength(text), ...more })
+    response.end(method === 'HEAD' ? undefined : text)
+  }
+}
+
+/**
+ * Emits `close` on a pipelined response if its connection ends while the response still waits
+ * behind another one.
+ *
+ * Node does not emit it then. A stream would never free its timers or its place in `watchersMax`.
+ */
+function closeIfAbandoned(response: ServerResponse, signal: AbortSignal): void {
+  const close = (): void => void response.destroy().emit('close')
+  signal.addEventListener('abort', close)
+  response.once('socket', () => signal.removeEventListener('abort', close))
+}
+
+/** First path segments that a name must follow. */
+const named = [...kindPaths, 'explain']
+
+/** All first path segments, for suggestions. */
+const pages = [...named, 'names', 'peers', 'stats', 'health', 'alive', 'ready', 'metrics', 'events', 'bus', 'batch']
+
+/** Returns the 404 message for a path. */
+function missing(path: readonly string[]): string {
+  const [first = '', second] = path
+  if (named.includes(first) && second === undefined) return `a name is missing: /${first}/NAME.`
+  const near = nearest(first, pages)
+  if (first === 'gossip') return 'pages open WebSockets here, of hosts that run with --http-write.'
+  if (near !== undefined && near !== first) return `there is no /${first}; did you mean /${near}?`
+  if (path.at(-1) === '') {
+    return 'there is no such page with a slash at its end. Leave it out, or write %2F if it belongs to a name.'
+  }
+  return 'there is no such page. A slash in a name is written %2F.'
+}

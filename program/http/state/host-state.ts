@@ -1,0 +1,106 @@
+/**
+ * Collects the data for routes and metrics: coherence, recent changes, names, hosts and traffic.
+ *
+ * Changes and names cost time and memory, so they are tracked only after the first request for
+ * them. Everything else is counted from the start.
+ */
+import { authorsOf } from '../../../lib/host/core/inspect.js'
+import { isGossipError } from '../../../lib/base/errors.js'
+import { isServerName } from '../../../lib/protocol/log/server-names.js'
+import type { GossipNode } from '../../../lib/node/node.js'
+import { mismatches, type RefusalReason } from '../../../lib/node/links/link-refusals.js'
+import type { ChangeView } from '../../../lib/host/store/changes.js'
+import { hostsMax, tailMax } from '../../common/limits.js'
+import type { Expiry } from '../../host/certificates.js'
+import { reasonOf } from '../../common/link-failure.js'
+import { DepartedAuthors } from './departed.js'
+import { Directory } from './name-index.js'
+import { Heard } from './bus-buffer.js'
+import { News } from './news.js'
+import { Traffic } from './traffic.js'
+
+/** A change, and the peer that sent it. `from` is null for a local write. */
+export type Noted = { number: number; at: number; change: ChangeView; from: string | null }
+
+/** The limits on inbound links and clients. */
+const bounds = [
+  'inboundMax', 'inboundAddressMax', 'pendingMax', 'pendingAddressMax', 'faultsMax', 'peersMax', 'clientsMax'
+] as const
+
+export class Watch {
+  /** When `coherent` last changed. */
+  since = Date.now()
+  /** The certificate that expires first, or null. */
+  expiry: Expiry | null = null
+  readonly heard: Heard
+  readonly news: News
+  /** Refused inbound links, by reason. Each starts at 0, so that alerts see the first refusal. */
+  readonly refusals = new Map<RefusalReason, number>([...bounds, ...mismatches].map((why) => [why, 0]))
+  /** Why the last dial of a host or an address failed. An entry is removed when the link is up. */
+  readonly failures = new Map<string, string>()
+  /** Hosts that ended a session because their journal failed. They stay here until synced. */
+  readonly journalless = new Set<string>()
+  readonly traffic: Traffic
+  readonly departed: DepartedAuthors
+  /** Changes recorded so far. They are for the page, so names of servers are left out. */
+  count = 0
+  /** The first `hostsMax` hosts that wrote stored changes. */
+  readonly hosts = new Set<string>()
+  private readonly ring: Noted[] = []
+  private names: Directory | null = null
+
+  constructor(readonly node: GossipNode) {
+    const turned = (): void => { this.since = Date.now() }
+    this.heard = new Heard(node)
+    this.news = new News(node.store)
+    this.traffic = new Traffic(node)
+    this.departed = new DepartedAuthors(node)
+    node.store.on('coherent', turned)
+    node.store.on('incoherent', turned)
+    const refused = (why: RefusalReason): void => { this.refusals.set(why, (this.refusals.get(why) ?? 0) + 1) }
+    node.on('refusal', refused)
+    node.on('backoff', (whom, { error }) => {
+      const reason = reasonOf(whom, error)
+      if (reason !== null) this.failures.set(whom, reason.why)
+    })
+    for (const event of ['connect', 'reconnect'] as const) {
+      node.on(event, (host, uri) => { for (const whom of [host, uri ?? host]) this.failures.delete(whom) })
+    }
+    node.store.on('disconnect', ({ host }, error) => {
+      if (isGossipError(error) && error.cause === 'disk') this.journalless.add(host)
+    })
+    node.store.on('sync', ({ host }) => { this.journalless.delete(host) })
+    // An event with an error is a mismatch. It is not emitted each time, so `refusal` counts those.
+    node.on('refused', (why, _, error) => { if (error === undefined) refused(why) })
+  }
+
+  /** The index of names. The first access builds it. */
+  get directory(): Directory {
+    if (this.names !== null) return this.names
+    const names = new Directory(this.node)
+    this.names = names
+    this.node.store.on('change', (change, from) => {
+      names.add(change.kind, change.name)
+      this.meet(change.host)
+      if (!isServerName(change.name)) this.note(change, from)
+    })
+    for (const { host, series } of authorsOf(this.node.core).all) if (series.size > 0) this.meet(host)
+    return names
+  }
+
+  /** Returns the newest changes from a number on, at most `tailMax`. */
+  tail(above: number): Noted[] {
+    const from = Math.max(above, this.count - tailMax)
+    return Array.from({ length: this.count - from }, (_, i) => this.ring[(from + i) % tailMax] as Noted)
+  }
+
+  private note(change: ChangeView, from: string | null): void {
+    const number = this.count
+    this.ring[number % tailMax] = { number, at: Date.now(), change, from }
+    this.count = number + 1
+  }
+
+  private meet(host: string): void {
+    if (this.hosts.size < hostsMax) this.hosts.add(host)
+  }
+}

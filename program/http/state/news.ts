@@ -1,0 +1,50 @@
+/**
+ * Buffers the newest "news" of a host: connections, coherence, refusals and expired names.
+ *
+ * A reader keeps only a position. Comparing it with `start` shows how many items the reader missed.
+ */
+import type { PeerView } from '../../../lib/host/core/peer-view.js'
+import { isServerName } from '../../../lib/protocol/log/server-names.js'
+import type { Store } from '../../../lib/host/store/store.js'
+import { newsMax } from '../../common/limits.js'
+
+/** `isForServers` marks news about a name that begins with `_server/`. */
+type Item = { event: string; data: unknown; isForServers: boolean }
+
+export class News {
+  /** Items since the start. */
+  count = 0
+  private readonly ring: Item[] = []
+  private readonly listeners = new Set<() => void>()
+
+  constructor(store: Store) {
+    const peer = (event: string) => ({ host }: PeerView): void => this.add(event, { host })
+    store.on('connect', peer('connect')).on('sync', peer('sync')).on('disconnect', peer('disconnect'))
+    store.on('coherent', () => this.add('coherent', {}))
+    store.on('incoherent', (doubts) => this.add('incoherent', { doubts }))
+    store.on('refused', ({ peer: { host }, code, count, by }) => this.add('refused', { host, code, count, by }))
+    store.on('expire', (name) => this.add('expire', name, isServerName(name.name)))
+  }
+
+  /** The number of the oldest buffered item. */
+  get start(): number {
+    return Math.max(0, this.count - newsMax)
+  }
+
+  /** Returns a buffered item by its number. */
+  item(number: number): Item {
+    return this.ring[number % newsMax] as Item
+  }
+
+  /** Calls a listener after each new item. Returns a function that removes it. */
+  join(listener: () => void): () => void {
+    this.listeners.add(listener)
+    return () => void this.listeners.delete(listener)
+  }
+
+  private add(event: string, data: unknown, isForServers = false): void {
+    this.ring[this.count % newsMax] = { event, data, isForServers }
+    this.count += 1
+    for (const listener of this.listeners) listener()
+  }
+}

@@ -1,0 +1,175 @@
+/**
+ * Renders the page of a host: its state, network, values and recent changes. For a demo it shows
+ * all hosts, with buttons.
+ *
+ * Preact inserts all data from hosts as text, never as markup.
+ */
+import { render, type JSX } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import type { DemoView } from '../demo/shapes.js'
+import type { TailLine, View } from '../http/routes/view.js'
+import { get, post, unlock, whenLocked } from './api.js'
+import { Controls } from './controls.js'
+import { Foreign, plain } from './foreign.js'
+import { demoPicture, pictureOf, type Line } from './model.js'
+import { Members, Peers, Tail } from './peers.js'
+import { clock, forgetRates, Rate, short } from './rates.js'
+import { follow } from './stream.js'
+import { Topology } from './topology.js'
+import { Values } from './values.js'
+
+const tailMax = 30
+
+/** The last value of a stream, and when the stream failed. `goneAt` is null while it works. */
+type StreamState<T> = { value: T | null; goneAt: number | null }
+
+/** `onValue` gets every value. A render may skip values that arrive close together. */
+function useStream<T>(path: string | null, onValue?: (value: T) => void): StreamState<T> {
+  const [state, setState] = useState<StreamState<T>>({ value: null, goneAt: null })
+  useEffect(() => {
+    if (path === null) return
+    const abort = new AbortController()
+    void follow<T>(path, abort.signal, (value) => {
+      if (value !== null) onValue?.(value)
+      setState((last) => (value === null ? { value: last.value, goneAt: last.goneAt ?? Date.now() } : { value, goneAt: null }))
+    })
+    return () => abort.abort()
+  }, [path])
+  return state
+}
+
+function App(): JSX.Element {
+  const [mode, setMode] = useState<{ demo: boolean; hosts: string[] } | null>(null)
+  const [locked, setLocked] = useState<'' | 'first' | 'wrong'>('')
+  const [host, setHost] = useState('')
+  const [tries, setTries] = useState(0)
+  whenLocked((wrong) => setLocked(wrong ? 'wrong' : 'first'))
+  useEffect(() => {
+    if (locked !== '') return
+    get<{ demo: boolean; hosts: string[] }>('/mode').then((found) => {
+      setMode(found)
+      setHost((now) => (now === '' ? found.hosts[0] ?? '' : now))
+    }, () => setTimeout(() => setTries(tries + 1), 1_000))
+  }, [tries, locked])
+  if (locked !== '') return <Lock wrong={locked === 'wrong'} onToken={(token) => { unlock(token); setLocked('') }} />
+  if (mode === null) return <p class="empty">Connecting…</p>
+  const base = mode.demo ? `/hosts/${encodeURIComponent(host)}` : ''
+  return <Host key={host} base={base} demo={mode.demo} name={host} onHost={(name) => { forgetRates(); setHost(name) }} />
+}
+
+function Host(
+  { base, demo, name, onHost }: { base: string; demo: boolean; name: string; onHost: (name: string) => void }
+): JSX.Element {
+  const [tail, setTail] = useState<readonly TailLine[]>([])
+  const { value: view, goneAt } = useStream<View>(`${base}/view`, ({ tail: lines }) => {
+    if (lines.length > 0) setTail((before) => [...lines.toReversed(), ...before].slice(0, tailMax))
+  })
+  const { value: network } = useStream<DemoView>(demo ? '/demo/view' : null)
+  // Behind a proxy, another host may answer at the same address later.
+  const answering = view?.host ?? name
+  useEffect(() => { document.title = `${plain(answering)} – pull-gossip` }, [answering])
+  const picture = network !== null ? demoPicture(network, name) : view !== null ? pictureOf(view) : null
+  const turn = (line: Line): void => (
+    void post(`/demo/${line.state === 'cut' ? 'heal' : 'cut'}`, { a: line.a, b: line.b }).catch(() => {})
+  )
+  return (
+    <>
+      <Head name={answering} view={view} goneAt={goneAt} />
+      <div class={goneAt === null || demo ? 'panels' : 'panels old'}>
+        <section class="panel network" aria-label="Network">
+          {picture !== null && <Topology picture={picture} onHost={demo ? onHost : undefined} onLine={demo ? turn : undefined} />}
+          <Legend demo={demo} />
+        </section>
+        {network !== null && <Controls view={network} seenFrom={name} onHost={onHost} />}
+        {view !== null && <Rates view={view} />}
+        {view !== null && <Values
+          base={base}
+          changes={view.since + view.changes + view.namesVersion}
+          names={view.names}
+          writable={view.writable}
+          gone={goneAt !== null}
+        />}
+        <Tail lines={tail} />
+        {view !== null && <Peers view={view} />}
+        {view !== null && view.members.length > 1 && <Members members={view.members} />}
+      </div>
+    </>
+  )
+}
+
+/** Shows the host's name, its state, and since when it has that state. */
+function Head({ name, view, goneAt }: { name: string; view: View | null; goneAt: number | null }): JSX.Element {
+  const state = goneAt !== null ? 'gone' : view === null ? 'new' : view.coherent ? 'coherent' : 'incoherent'
+  const since = goneAt ?? view?.since
+  return (
+    <header>
+      <h1><img src="icon.svg" alt="" width="28" height="28" /> <Foreign text={name} /></h1>
+      <p class={`flag ${state}`} role="status" data-state={state}>
+        <b>
+          {{ gone: 'no answer', new: 'connecting…', coherent: 'coherent', incoherent: 'not coherent' }[state]}
+        </b>{since !== undefined && ` since ${clock(since)}`}
+      </p>
+      {view !== null && goneAt !== null && <p class="doubts">
+        This page tries again by itself. Until then it shows the last known state.
+      </p>}
+      {view !== null && goneAt === null && view.doubts.length > 0 && (
+        <ul class="doubts">
+          {view.doubts.map(({ host, why, since }) => (
+            <li key={host}><b><Foreign text={host} /></b> {why} since {clock(since)}</li>
+          ))}
+        </ul>
+      )}
+    </header>
+  )
+}
+
+function Rates({ view: { statistics, names, host } }: { view: View }): JSX.Element {
+  return (
+    <section class="panel rates" aria-label="Rates">
+      <Rate label="changes in /s" name={`${host} in`} value={statistics.recvChanges} shown={short} />
+      <Rate label="changes out /s" name={`${host} out`} value={statistics.sentChanges} shown={short} />
+      <Rate label="bytes in /s" name={`${host} bytes in`} value={statistics.recvBytes} shown={short} />
+      <Rate label="bytes out /s" name={`${host} bytes out`} value={statistics.sentBytes} shown={short} />
+      <div class="rate"><span class="label">names</span><b>{names.toLocaleString('en')}</b></div>
+      <div class="rate"><span class="label">cells in the log</span><b>{statistics.cells.toLocaleString('en')}</b></div>
+    </section>
+  )
+}
+
+function Legend({ demo }: { demo: boolean }): JSX.Element {
+  return (
+    <p class="legend">
+      {['live', 'catching', 'silent', 'away'].map((state) => (
+        <span key={state} class={state}>
+          {{ live: 'in step', catching: 'catching up', silent: 'silent', away: demo ? 'cut or no link' : 'no link' }[state]}
+        </span>
+      ))}
+      {demo && <span class="hint">click a link to cut it, a host to see its view</span>}
+    </p>
+  )
+}
+
+function Lock({ wrong, onToken }: { wrong: boolean; onToken: (token: string) => void }): JSX.Element {
+  const [token, setToken] = useState('')
+  return (
+    <form class="lock" onSubmit={(event) => { event.preventDefault(); onToken(token) }}>
+      <label>
+        This host wants its token. <input
+          type="password"
+          autocomplete="off"
+          ref={(input) => input?.focus()}
+          value={token}
+          onInput={(event) => setToken((event.target as HTMLInputElement).value)}
+        />
+      </label>
+      <button type="submit">Open</button>
+      {wrong && <p class="fault" role="alert">That is not the token of this host.</p>}
+    </form>
+  )
+}
+
+const place = document.getElementById('page')
+if (place !== null) {
+  place.textContent = ''
+  render(<App />, place)
+}

@@ -1,0 +1,160 @@
+/**
+ * Tests that registers written with a clock that was ahead reach the peers as soon as it is
+ * corrected.
+ */
+import test from 'tape'
+import { link, type Store } from '../../../index.js'
+import type { RegisterKind } from '../../../lib/protocol/kinds/register.js'
+import { register } from '../../../lib/host/store/handles/index.js'
+import { skewedRegisters } from '../../../lib/host/store/handles/skewed-registers.js'
+import { createSmallStore } from '../../../lib/host/store/create-small.js'
+import { Clock } from '../../support/clock.js'
+import { storeAt } from '../../support/stores.js'
+
+const hour = 3_600_000
+
+/** A host whose clock is two hours ahead, and a peer that refuses the register which that host writes. */
+class Pair {
+  readonly clock = new Clock()
+  aheadMs = 2 * hour
+  readonly web: Store
+  readonly peer: Store
+
+  constructor() {
+    this.web = storeAt(this.clock, 'web', { now: () => this.clock.date() + this.aheadMs, expect: ['peer'] })
+    this.peer = storeAt(this.clock, 'peer', { expect: ['web'] })
+    this.web.core.attach(skewedRegisters(this.web.core))
+    link(this.web, this.peer)
+    this.clock.run(1_000)
+  }
+
+  /** The value at both, and whether both are coherent. */
+  get state(): unknown[] {
+    return [this.web, this.peer].flatMap((store) => [store.register('tariff').value, store.coherent])
+  }
+}
+
+test('rewrites registers with future timestamps once the clock is corrected', (t) => {
+  const pair = new Pair()
+  const { clock, web, peer } = pair
+  web.register('tariff').write('low')
+  clock.run(120_000)
+  t.deepEqual(pair.state, ['low', false, undefined, false], 'as long as it is ahead they are refused')
+  pair.aheadMs = 0
+  clock.run(70_000)
+  t.deepEqual(pair.state, ['low', true, 'low', true])
+  peer.register('tariff').write('high')
+  clock.run(3 * hour)
+  t.deepEqual(pair.state, ['high', true, 'high', true], 'the old value does not come back')
+  t.end()
+})
+
+test('rewrites the registers of a page that uses pull-gossip/kinds', (t) => {
+  const clock = new Clock()
+  let aheadMs = 2 * hour
+  const page = createSmallStore({ host: 'page', time: clock, now: () => clock.date() + aheadMs, kinds: [register] }, {})
+  const site = storeAt(clock, 'site')
+  link(page, site)
+  const tariff = page.use(register, 'tariff')
+  tariff.write('low')
+  clock.run(1_000)
+  aheadMs = 0
+  clock.run(70_000)
+  t.deepEqual([tariff.read(), site.register('tariff').read()], [{ coherent: true, value: 'low' }, { coherent: true, value: 'low' }])
+  t.end()
+})
+
+test('keeps a value that another host wrote in the meantime', (t) => {
+  const pair = new Pair()
+  const { clock, web, peer } = pair
+  web.register('tariff').write('low')
+  clock.run(1_000)
+  peer.register('tariff').write('high')
+  clock.run(1_000)
+  pair.aheadMs = 0
+  clock.run(70_000)
+  t.deepEqual(pair.state, ['high', true, 'high', true])
+  t.end()
+})
+
+test('keeps that value when an early expiry has started a new life', (t) => {
+  const pair = new Pair()
+  const { clock, web, peer } = pair
+  pair.aheadMs = 0
+  web.counter('calls', { expire: clock.date() + hour }).increment()
+  clock.run(1_000)
+  pair.aheadMs = 2 * hour
+  web.register('tariff').write('low')
+  clock.run(120_000)
+  const { id } = web.replica.own
+  pair.aheadMs = 0
+  clock.run(70_000)
+  t.notEqual(web.replica.own.id, id)
+  for (let i = 0; i < 2; i += 1) {
+    link(web, peer)
+    clock.run(70_000)
+  }
+  t.deepEqual(pair.state, ['low', true, 'low', true])
+  t.end()
+})
+
+test('changes nothing at peers when the clock is wrongly set back', (t) => {
+  const pair = new Pair()
+  const { clock, web } = pair
+  pair.aheadMs = 0
+  web.register('tariff').write('low')
+  clock.run(1_000)
+  const { have } = web.replica.own.held
+  pair.aheadMs = -2 * hour
+  clock.run(120_000)
+  t.equal(web.replica.own.held.have, have)
+  t.end()
+})
+
+test('keeps the expiry of a register that a new life rewrites', (t) => {
+  const pair = new Pair()
+  const { clock, web, peer } = pair
+  const expire = clock.date() + 10 * hour
+  pair.aheadMs = 0
+  web.counter('calls', { expire: clock.date() + hour }).increment()
+  clock.run(1_000)
+  pair.aheadMs = 2 * hour
+  web.register('tariff').write('low', { expire })
+  clock.run(120_000)
+  pair.aheadMs = 0
+  clock.run(70_000)
+  for (let i = 0; i < 2; i += 1) {
+    link(web, peer)
+    clock.run(70_000)
+  }
+  t.deepEqual([web, peer].map((store) => store.register('tariff').expire), [expire, expire])
+  t.end()
+})
+
+test('scans and rewrites only some names in each turn', (t) => {
+  const pair = new Pair()
+  const { clock, web, peer } = pair
+  const count = 5_000
+  for (let i = 0; i < count; i += 1) web.register(`tariff ${i}`).write('low')
+  clock.run(120_000)
+  const kind = web.replica.kind('register') as RegisterKind
+  const { aheadMs } = kind
+  const most = { looks: 0, writes: 0 }
+  let looks = 0
+  kind.aheadMs = (...args) => {
+    looks += 1
+    return aheadMs.apply(kind, args)
+  }
+  t.teardown(() => Object.assign(kind, { aheadMs }))
+  pair.aheadMs = 0
+  for (let ms = 0; ms < 70_000; ms += 1) {
+    const { have } = web.replica.own.held
+    looks = 0
+    clock.run(1)
+    most.looks = Math.max(most.looks, looks)
+    most.writes = Math.max(most.writes, web.replica.own.held.have - have)
+  }
+  t.ok(most.looks <= 1_000 && most.writes <= 1_000, `${most.looks} looked at, ${most.writes} written`)
+  t.equal(peer.names().length, count, 'and all come to the peer')
+  t.end()
+})

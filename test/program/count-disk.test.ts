@@ -1,0 +1,87 @@
+/**
+ * Tests that `count` waits while the host's disk is full, and still counts each line once.
+ */
+import { appendFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import test from 'tape'
+import { Counting, type Host } from '../../program/count/counting.js'
+import { inputOf, type LogPath } from '../../program/count/input.js'
+import { Notes } from '../../program/count/notes.js'
+import { Failure } from '../../program/common/failure.js'
+import { folderOf } from '../support/built.js'
+
+type Batch = { counts: [string, number][]; position: { after: unknown } | null }
+
+/** A host whose disk is full. It answers the first batch with "written", and refuses two more. */
+class FullHost implements Host {
+  lines = 0
+  private position = 'null'
+  private readonly answers = [new Failure('the write was made', 1, 'written'), new Failure('the disk is full', 1, 'ERR_DISK'), new Failure('the disk is full', 1, 'ERR_DISK')]
+
+  refuse(code: string): void {
+    this.answers.push(new Failure(`refused with ${code}.`, 1, code))
+  }
+
+  async get(path: string): Promise<unknown> {
+    if (path === '/health') return { coherent: true, host: 'h' }
+    return path.startsWith('/names?') ? { coherent: true, rows: [] } : { value: JSON.parse(this.position) as unknown }
+  }
+
+  async post(_: string, body: unknown): Promise<unknown> {
+    const { counts, position } = body as Batch
+    const answer = this.answers.shift()
+    const after = JSON.stringify(position?.after ?? null)
+    // Like the real route, ignores a batch whose position it already has.
+    if (!answer?.code.startsWith('ERR_') && (position === null || after !== this.position)) {
+      for (const [, by] of counts) this.lines += by
+      this.position = after
+    }
+    if (answer !== undefined) throw answer
+    return {}
+  }
+}
+
+/** Polls a followed log twice, and calls `between` between the polls. */
+function countingInto(host: Host, follow: boolean, notes: string[], between = (): void => {}): Counting {
+  const ending = new AbortController()
+  const note = (text: string): void => { notes.push(text) }
+  const plan = { prefix: 'n', by: null, format: 'text' as const, notes: new Notes(note) }
+  let polls = 0
+  const pause = async (): Promise<void> => {
+    polls += 1
+    if (polls === 1) between()
+    else ending.abort()
+  }
+  return new Counting(host, { progress: () => {}, note }, { plan, follow, evenSo: false, patienceMs: 0, pause }, ending.signal)
+}
+
+test('waits, warns once and counts each line of a pipe once when the disk is full', async (t) => {
+  const [host, notes] = [new FullHost(), [] as string[]]
+  await countingInto(host, false, notes).stream(Readable.from([Buffer.from('a\nb\n'), Buffer.from('c\n')]))
+  t.equal(host.lines, 3)
+  t.deepEqual(notes, ['the host cannot write its journal; waiting until it can.'])
+})
+
+test('waits with --follow, and fails without it, when the disk is full', async (t) => {
+  const log = join(folderOf(t), 'app.log')
+  writeFileSync(log, 'a\nb\nc\n')
+  const input = await inputOf(log, { name: 'n', by: null }) as LogPath
+  const [host, notes] = [new FullHost(), [] as string[]]
+  await countingInto(host, true, notes, () => appendFileSync(log, 'd\n')).log(input)
+  t.equal(host.lines, 4)
+  t.equal(notes.length, 1)
+  host.refuse('ERR_DISK')
+  appendFileSync(log, 'e\n')
+  const code = await countingInto(host, false, notes).log(input).then(() => '', (error: Failure) => error.code)
+  t.deepEqual([code, host.lines], ['ERR_DISK', 4])
+})
+
+test('waits with a pipe when a counter has just expired', async (t) => {
+  const [host, notes] = [new FullHost(), [] as string[]]
+  await countingInto(host, false, notes).stream(Readable.from([Buffer.from('a\n')]))
+  host.refuse('ERR_EXPIRED')
+  await countingInto(host, false, notes).stream(Readable.from([Buffer.from('b\n')]))
+  t.equal(host.lines, 2)
+  t.equal(notes.at(-1), 'refused with ERR_EXPIRED. Waiting until then.')
+})

@@ -1,0 +1,324 @@
+/**
+ * Tests `pull-gossip count` as a program, with real logs that are rotated, replaced and deleted.
+ */
+import { spawnSync } from 'node:child_process'
+import { appendFileSync, closeSync, copyFileSync, openSync, readFileSync, realpathSync, renameSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync, writeSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { join } from 'node:path'
+import { setTimeout as wait } from 'node:timers/promises'
+import { gzipSync } from 'node:zlib'
+import test, { type Test } from 'tape'
+import { markedFilesMax, patienceMs } from '../../program/common/limits.js'
+import { env, folderOf, hosted, holds, program, run, says } from '../support/built.js'
+import { Program } from '../support/program.js'
+
+let written = 0
+
+/** Returns unique lines. */
+const lines = (count: number): string => Array.from({ length: count }, () => `13:55 line ${written += 1}\n`).join('')
+
+/** Starts `count --follow`. `counts` waits until the counter has the value `n`. */
+async function following(t: Test, log: string, name: string): Promise<{ follower: Program; counts: (n: number) => Promise<void> }> {
+  const follower = new Program(t, program, 'count', log, '--follow', '--name', name, '--host', 'counting')
+  return { follower, counts: (n) => holds(t, 'counting', `/counters/${name}`, n) }
+}
+
+test('counts each line once, including late lines, when a followed log is rotated in every way', async (t) => {
+  await hosted(t, 'counting')
+  const log = join(folderOf(t), 'app.log')
+  const { follower, counts } = await following(t, log, 'n')
+  await wait(300)
+  writeFileSync(log, lines(10))
+  await counts(10)
+
+  copyFileSync(log, `${log}.1`)
+  truncateSync(log)
+  appendFileSync(log, lines(30))
+  await counts(40)
+
+  // Rotates twice between two polls, so the program never sees the middle file at the log's path.
+  const late = openSync(log, 'a')
+  renameSync(`${log}.1`, `${log}.3`)
+  renameSync(log, `${log}.2`)
+  writeFileSync(log, lines(5))
+  renameSync(log, `${log}.1`)
+  writeFileSync(log, lines(1))
+  await counts(46)
+  await wait(1_500)
+  writeSync(late, lines(3))
+  await counts(49)
+  writeSync(late, '13:55 no end')
+  closeSync(late)
+  await counts(50)
+
+  writeFileSync(`${log}.new`, readFileSync(log, 'utf8') + lines(4))
+  renameSync(`${log}.new`, log)
+  await counts(54)
+  writeFileSync(log, readFileSync(log, 'utf8') + lines(2))
+  await counts(56)
+  const text = readFileSync(log)
+  writeFileSync(log, text.subarray(0, text.length / 2))
+  await wait(600)
+  appendFileSync(log, text.subarray(text.length / 2))
+  await wait(600)
+  await counts(56)
+  appendFileSync(log, '13:55 half')
+  await wait(600)
+  await counts(56)
+  appendFileSync(log, ' and whole\n')
+  await counts(57)
+  rmSync(log)
+  await wait(600)
+  writeFileSync(log, lines(2))
+  await counts(59)
+  t.deepEqual(follower.err.split('\n').filter((line) => !line.includes('waiting for it')), [''], 'no warning is printed')
+
+  const same = readFileSync(log)
+  truncateSync(log)
+  await wait(2 * patienceMs)
+  appendFileSync(log, same)
+  await counts(61)
+  follower.signal('SIGTERM')
+  t.deepEqual(await follower.end, { code: 143, signal: null })
+  t.equal(await says(t, ['counter', 'get', 'n', '--host', 'counting']), '61', 'the same text counts again where the log was seen to be empty')
+})
+
+test('follows a link to its next target, and counts targets that it missed between runs', async (t) => {
+  await hosted(t, 'counting')
+  const folder = folderOf(t)
+  const [link, day] = [join(folder, 'current.log'), (n: number): string => join(folder, `day${n}.log`)]
+  const lead = (n: number): void => {
+    symlinkSync(`day${n}.log`, `${link}.new`)
+    renameSync(`${link}.new`, link)
+  }
+  writeFileSync(day(0), lines(100))
+  writeFileSync(day(1), lines(1))
+  lead(1)
+  const { follower, counts } = await following(t, link, 'l')
+  await counts(1)
+  appendFileSync(day(1), lines(1))
+  writeFileSync(day(2), lines(2))
+  lead(2)
+  await counts(4)
+  follower.signal('SIGKILL')
+  await follower.end
+  appendFileSync(day(2), lines(1))
+  writeFileSync(day(3), lines(10))
+  writeFileSync(day(4), lines(20))
+  lead(4)
+  t.equal(await says(t, ['count', link, '--name', 'l', '--host', 'counting']), '31 lines')
+})
+
+test('catches up when the log grew or was rotated between runs', async (t) => {
+  await hosted(t, 'counting')
+  const folder = folderOf(t)
+  const log = join(folder, 'app.log')
+  const count = (...more: string[]): Promise<string> => says(t, ['count', log, '--by', '3', '--name', 'w', '--host', 'counting', ...more])
+  writeFileSync(log, lines(2) + '13:55 line cut')
+  t.equal(await count(), '3 lines')
+  appendFileSync(log, 'ting\n' + lines(1))
+  t.equal(await count(), '1 lines')
+  await holds(t, 'counting', '/counters/w%2Fcut', 0)
+  await holds(t, 'counting', '/counters/w%2Fcutting', 1)
+
+  appendFileSync(log, lines(3))
+  writeFileSync(join(folder, 'app-20300101.log.gz'), gzipSync(readFileSync(log)))
+  rmSync(log)
+  writeFileSync(join(folder, 'app-20300102.log'), lines(4))
+  writeFileSync(log, lines(5))
+  t.equal(await count(), '12 lines', 'two rotations, one file compressed')
+  t.equal(await count(), '0 lines')
+
+  appendFileSync(log, lines(1))
+  writeFileSync(log, lines(2))
+  const { out, err } = await run(['count', log, '--by', '3', '--name', 'w', '--host', 'counting'])
+  t.equal(out, '2 lines\n')
+  t.match(err, /that file is gone or was emptied, and its folder has no copy/, 'warns of the loss')
+  const text = readFileSync(log, 'utf8')
+  writeFileSync(log, `${text.slice(0, -2)}x\n${lines(20)}`)
+  t.equal(await count(), '22 lines', 'counts changed text as a new file')
+})
+
+test('skips an older file and warns when a loop names every file of a folder', async (t) => {
+  await hosted(t, 'counting')
+  const log = join(folderOf(t), 'app.log')
+  const count = async (path: string): Promise<string> => {
+    const { out, err } = await run(['count', path, '--name', 'loop', '--host', 'counting'])
+    return out + err
+  }
+  writeFileSync(log, lines(5))
+  t.equal(await count(log), '5 lines\n')
+  appendFileSync(log, lines(3))
+  renameSync(log, `${log}.1`)
+  writeFileSync(log, lines(2))
+  for (const more of ['5 lines\n', '0 lines\n']) {
+    t.match(await count(`${log}.1`), /^0 lines\ncount: app\.log\.1 was counted as an older file of app\.log.* Count app\.log alone/, 'before the log, and after it')
+    t.equal(await count(log), more)
+  }
+  writeFileSync(`${log}.2`, lines(4))
+  t.equal(await count(`${log}.2`), '4 lines\n', 'an older file that was not counted')
+})
+
+test('counts late lines when a file had only a header at its rotation', async (t) => {
+  await hosted(t, 'counting')
+  const log = join(folderOf(t), 'app.log')
+  const count = (): Promise<string> => says(t, ['count', log, '--name', 'h', '--host', 'counting'])
+  const header = '# Fields: time text\n'
+  writeFileSync(log, header + lines(2))
+  t.equal(await count(), '3 lines')
+  writeFileSync(log, header)
+  renameSync(log, `${log}.1`)
+  writeFileSync(log, header + lines(3))
+  t.equal(await count(), '5 lines')
+  appendFileSync(`${log}.1`, lines(2))
+  t.equal(await count(), '2 lines')
+
+  renameSync(log, `${log}.3`)
+  writeFileSync(log, header)
+  await wait(50)
+  renameSync(log, `${log}.2`)
+  writeFileSync(log, header + lines(1))
+  t.equal(await count(), '2 lines')
+  appendFileSync(`${log}.2`, lines(3))
+  t.equal(await count(), '3 lines', 'the file between two rotations got its lines later')
+})
+
+test('counts every line when the log was rotated more often than a position has room for', async (t) => {
+  await hosted(t, 'counting')
+  const log = join(folderOf(t), 'app.log')
+  const count = (): Promise<string> => says(t, ['count', log, '--name', 'm', '--host', 'counting'])
+  writeFileSync(log, lines(1))
+  t.equal(await count(), '1 lines')
+  const rotations = markedFilesMax + 2
+  for (let n = rotations; n > 0; n -= 1) {
+    renameSync(log, `${log}.${n}`)
+    await wait(5)
+    writeFileSync(log, lines(1))
+  }
+  t.equal(await count(), `${rotations} lines`)
+  renameSync(log, `${log}.0`)
+  writeFileSync(log, lines(1))
+  t.equal(await count(), '1 lines')
+})
+
+test('keeps the position when the counters expire', async (t) => {
+  await hosted(t, 'counting', '--expire-default', '1s')
+  const log = join(folderOf(t), 'app.log')
+  writeFileSync(log, lines(3))
+  const count = ['count', log, '--name', 'e', '--host', 'counting']
+  t.equal(await says(t, count), '3 lines')
+  await holds(t, 'counting', '/counters/e', 0)
+  t.equal(await says(t, count), '0 lines')
+})
+
+test('continues from a position that version 0.1.0 stored', async (t) => {
+  await hosted(t, 'counting')
+  const folder = folderOf(t)
+  const positionOf = (log: string, offset: number): string[] => {
+    const [{ dev, ino }, text] = [statSync(log), readFileSync(log).subarray(0, Math.min(256, offset))]
+    const hash = createHash('sha256').update(JSON.stringify([realpathSync(log), 'r', null])).digest('hex').slice(0, 24)
+    const mark = { dev, ino, offset, head: createHash('sha256').update(text).digest('hex').slice(0, 16), headBytes: text.length }
+    return ['register', 'set', `position/counting/${hash}`, JSON.stringify(mark), '--host', 'counting']
+  }
+  const half = join(folder, 'half.log')
+  writeFileSync(half, lines(50))
+  const size = statSync(half).size
+  appendFileSync(half, lines(7))
+  await says(t, positionOf(half, size))
+  t.equal(await says(t, ['count', half, '--name', 'r', '--host', 'counting']), '7 lines')
+  const cut = join(folder, 'cut.log')
+  writeFileSync(cut, lines(50))
+  await says(t, positionOf(cut, statSync(cut).size - 5))
+  appendFileSync(cut, lines(2))
+  t.equal(await says(t, ['count', cut, '--name', 'r', '--host', 'counting']), '2 lines', 'skips a partial line that 0.1.0 counted')
+  const turned = join(folder, 'turned.log')
+  writeFileSync(turned, lines(50))
+  await says(t, positionOf(turned, statSync(turned).size))
+  appendFileSync(turned, lines(2))
+  renameSync(turned, `${turned}.1`)
+  writeFileSync(turned, lines(3))
+  t.equal(await says(t, ['count', turned, '--name', 'r', '--host', 'counting']), '5 lines')
+  for (const way of ['copied', 'compressed']) {
+    const log = join(folder, `${way}.log`)
+    writeFileSync(log, lines(50))
+    await says(t, positionOf(log, statSync(log).size))
+    appendFileSync(log, lines(2))
+    if (way === 'copied') copyFileSync(log, `${log}.1`)
+    else writeFileSync(`${log}.1.gz`, gzipSync(readFileSync(log)))
+    if (way === 'copied') truncateSync(log)
+    else rmSync(log)
+    appendFileSync(log, lines(3))
+    t.equal(await says(t, ['count', log, '--name', 'r', '--host', 'counting']), '5 lines', `the rest of what was ${way} before the first run of this version`)
+  }
+})
+
+test('counts each line once when it is killed repeatedly while the log grows and rotates', async (t) => {
+  await hosted(t, 'counting')
+  const log = join(folderOf(t), 'app.log')
+  writeFileSync(log, lines(1))
+  await says(t, ['count', log, '--name', 'k', '--host', 'counting'])
+  let sum = 1
+  for (let round = 1; round <= 6; round += 1) {
+    appendFileSync(log, lines(40_000))
+    sum += 40_000
+    const { follower } = await following(t, log, 'k')
+    await holds(t, 'counting', '/counters/k', (n: unknown) => Number(n) > sum - 40_000)
+    if (round % 2 === 0) {
+      renameSync(log, `${log}.${9 - round}`)
+      writeFileSync(log, lines(10))
+      sum += 10
+    }
+    follower.signal('SIGKILL')
+    await follower.end
+  }
+  await says(t, ['count', log, '--name', 'k', '--host', 'counting'])
+  t.equal(await says(t, ['counter', 'get', 'k', '--host', 'counting']), String(sum))
+})
+
+test('reads pipes as streams, and reports in one line when the input cannot be counted', async (t) => {
+  await hosted(t, 'counting')
+  const folder = folderOf(t)
+  const two = join(folder, 'two.txt')
+  writeFileSync(two, 'a\nb\n')
+  const at = ['--name', 's', '--host', 'counting']
+  const shell = (command: string): string => {
+    const { stdout, stderr } = spawnSync('bash', ['-c', command.replaceAll('COUNT', `'${process.execPath}' '${program}' count --name s --host counting`)], { env, cwd: folder, encoding: 'utf8', timeout: 30_000 })
+    return stdout + stderr
+  }
+  t.equal(shell('COUNT <(cat two.txt); mkfifo pipe; cat two.txt > pipe & COUNT pipe; COUNT - < two.txt; cat two.txt | COUNT /dev/stdin; gzip -c two.txt | COUNT'), '2 lines\n'.repeat(5))
+  for (const [args, sentence] of [
+    [[folder], /is a folder; name a file/], [[join(folder, 'none')], /there is no file .*; --follow waits for one/],
+    [['-', '--follow'], /--follow needs a file/], [['/dev/null', '--follow'], /--follow needs a file/], [[join(two, 'x')], /cannot read/]
+  ] as const) {
+    const { code, out, err } = await run(['count', ...args, ...at])
+    t.deepEqual([code, out, err.trim().split('\n').length], [2, '', 1], args.join(' '))
+    t.match(err, sentence)
+  }
+  writeFileSync(join(folder, 'cut.gz'), gzipSync(lines(5_000)).subarray(0, 9_000))
+  const cut = await run(['count', join(folder, 'cut.gz'), ...at])
+  t.equal(cut.code, 2)
+  t.match(cut.err, /cut\.gz: this cannot be unpacked to its end/)
+  const misspelt = join(folder, 'orders.csv')
+  writeFileSync(misspelt, 'id,country\n1,CH\n')
+  t.equal(await says(t, ['count', misspelt, '--by', 'country', ...at]), '1 lines')
+  const { code, err } = await run(['count', misspelt, '--by', 'contry', ...at])
+  t.deepEqual([code, /no column "contry"; the first row has id, country\. Nothing was counted/.test(err)], [2, true], err)
+})
+
+test('sends a batch again when the host stops before accepting it', async (t) => {
+  const socket = join(folderOf(t), 'ending.sock')
+  let asked = 0
+  const ending = createServer((request, response) => {
+    asked += 1
+    // Answers like a stopping host, then like a killed host, then like a restarted host.
+    if (asked === 1) response.writeHead(503).end('{"code":"ERR_CLOSED","message":"ERR_CLOSED: this host ends; nothing was changed."}')
+    else if (asked === 2) request.resume().once('end', () => request.socket.destroy())
+    else response.end('{"taken":true,"coherent":true}')
+  }).listen(socket)
+  t.teardown(() => ending.close())
+  await once(ending, 'listening')
+  t.equal(await says(t, ['count', '--socket', socket], 'one\ntwo\n'), '2 lines')
+  t.equal(asked, 3)
+})

@@ -1,0 +1,141 @@
+/**
+ * Tests the lines in the log of a host.
+ */
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import test from 'tape'
+import { Client } from '../../program/common/host-client.js'
+import { HostLog } from '../../program/host/log.js'
+import { reasonOf } from '../../program/common/link-failure.js'
+import { Terminal } from '../../program/common/terminal.js'
+import { GossipError } from '../../lib/base/errors.js'
+import { createNode } from '../../lib/node/index.js'
+import { folderOf, hosted, run } from '../support/built.js'
+
+test('logs an impostor but no links when the log is quiet', async (t) => {
+  const node = createNode({ host: 'alpha' })
+  let text = ''
+  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const log = new HostLog(node, new Terminal(false, out), true)
+  const core = node.core as unknown as { notify(event: string, data: unknown): void }
+  core.notify('connect', { host: 'beta' })
+  core.notify('impostor', { author: 'alpha~1', seq: 1, peer: { host: 'beta' } })
+  log.end()
+  await node.close()
+  t.match(text, /^\S+  beta sends changes under this host.s name \(alpha~1\) that this host never made: a copy of this host may run; start it with an empty folder\n$/)
+})
+
+test('logs once when a peer refuses each link after its hello', async (t) => {
+  const node = createNode({ host: 'alpha' })
+  let text = ''
+  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const log = new HostLog(node, new Terminal(false, out), false)
+  const links = node as unknown as { emit(event: string, ...told: unknown[]): void }
+  const error = new GossipError('ERR_NAME', 'beta refused us: another host of our name is connected to it.')
+  for (let i = 0; i < 4; i += 1) {
+    links.emit(i === 0 ? 'connect' : 'reconnect', 'beta', 'tcp://beta:4000')
+    links.emit('backoff', 'beta', { waitMs: 1, failures: i + 1, error })
+  }
+  await new Promise((resolve) => setTimeout(resolve, 400))
+  log.end()
+  await node.close()
+  t.deepEqual(text.split('\n').slice(0, -2).map((line) => line.slice(26, 60)), ['connected to beta', 'no link to beta: ERR_NAME: beta re'], text)
+})
+
+test('does not log coherence when it lasts only an instant at each retry', async (t) => {
+  const node = createNode({ host: 'alpha' })
+  let text = ''
+  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  let coherent = false
+  Object.defineProperty(node.store, 'coherent', { get: () => coherent })
+  node.peers = () => [{ host: 'beta', connected: true }] as ReturnType<typeof node.peers>
+  const log = new HostLog(node, new Terminal(false, out), false)
+  const core = node.core as unknown as { notify(event: string, data: unknown): void }
+  const turn = async (to: boolean, ms: number): Promise<void> => {
+    coherent = to
+    core.notify(to ? 'coherent' : 'incoherent', {})
+    await new Promise((resolve) => setTimeout(resolve, ms))
+  }
+  for (let i = 0; i < 3; i += 1) {
+    await turn(true, 60)
+    await turn(false, 60)
+  }
+  // The first change is more than a moment ago here.
+  await turn(true, 60)
+  t.equal(text, '')
+  await new Promise((resolve) => setTimeout(resolve, 400))
+  t.match(text, /^\S+  coherent: everyone expected was heard from\n$/)
+  log.end()
+  await node.close()
+})
+
+test('the reason of a failed link fits into a sentence', (t) => {
+  t.deepEqual(reasonOf('beta', new Error('a bearer token is needed.')), { kind: 'a bearer token is needed.', why: 'a bearer token is needed' })
+  t.end()
+})
+
+test('logs each renewal of certificates and key, and logs an invalid file once', async (t) => {
+  const node = createNode({ host: 'alpha' })
+  let text = ''
+  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const log = new HostLog(node, new Terminal(false, out), true)
+  for (const fault of [null, null, 'no key', 'no key', null, 'no key']) log.noteRenewal(fault)
+  for (const fault of ['it is empty', 'it is empty', null]) log.noteRenewal(fault, 'key')
+  await node.close()
+  const [renewed, unused] = ['the certificates were replaced: new connections use them', 'the new certificates are not used: no key']
+  t.deepEqual(text.split('\n').map((line) => line.slice(26)), [
+    renewed, renewed, unused, renewed, unused, 'the new key is not used: it is empty', 'the key was replaced: new links need a key from the new file', ''
+  ])
+})
+
+test('logs when the journal cannot be compacted', async (t) => {
+  const data = join(folderOf(t), 'data')
+  const host = await hosted(t, 'bloated', '--journal', data, '--limit', 'journalBytesMin=5000')
+  await run(['counter', 'incr', 'n', '--host', 'bloated'])
+  // This stands where the new file is to be.
+  mkdirSync(join(data, 'journal.new', 'x'), { recursive: true })
+  const [, socket = ''] = await host.says(/its socket is (\S+)/)
+  const client = await Client.find({ socket })
+  for (let i = 0; i < 60; i += 1) await client.post('/counters/n', { increment: 1 })
+  t.match((await host.says(/the journal in .* cannot be compacted, and grows: .*/))[0], /journal\.new/)
+  host.signal('SIGTERM')
+  await host.end
+  t.equal(host.err, '', 'and nowhere else')
+})
+
+test('logs where unacknowledged writes are kept when a host stops', async (t) => {
+  for (const [flags, place] of [[[], 'What no other host has is lost'], [['--journal', join(folderOf(t), 'data')], 'The journal has it: start this host again before you remove its folder']] as const) {
+    const host = await hosted(t, 'last', '--expect', 'away', ...flags)
+    await run(['counter', 'incr', 'n', '--host', 'last'])
+    host.signal('SIGTERM')
+    t.deepEqual(await host.end, { code: 0, signal: null })
+    t.ok(host.out.includes(`  away has not confirmed all that was written here. ${place}\n`), host.out)
+  }
+})
+
+test('sums up lost events in the log, with the hosts that emitted them', async (t) => {
+  const node = createNode({ host: 'alpha', limits: { bufferMax: 10 } })
+  let text = ''
+  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const log = new HostLog(node, new Terminal(false, out), true)
+  log.noteLosses(node.bus.stream)
+  const [links, stream] = [node, node.bus.stream] as unknown as { emit(event: string, ...told: unknown[]): void }[]
+  const emit = async (): Promise<void> => {
+    for (let i = 0; i < 30; i += 1) node.bus.emit('order', i)
+    await new Promise((resolve) => { setTimeout(resolve, 400) })
+  }
+  await emit()
+  t.equal(text, '', 'nobody was there to hear them')
+  links?.emit('connect', 'beta', null)
+  for (const [host, from] of [['beta', 1], ['gamma', 5]]) stream?.emit('gap', { host, author: `${host}~1`, from, to: 1_000 })
+  await emit()
+  stream?.emit('gap', { host: 'beta', author: 'beta~1', from: 1_001, to: 1_001 })
+  log.end()
+  await node.close()
+  const lines = text.trimEnd().split('\n').map((line) => line.slice(26).replace(/\..*/, ''))
+  t.deepEqual(lines, [
+    '1,996 events of beta, gamma never came here, and no host keeps them any more',
+    '30 events of alpha are no longer kept here, and absent hosts may lack them',
+    '1 event of beta never came here, and no host keeps them any more'
+  ])
+})

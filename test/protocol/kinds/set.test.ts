@@ -1,0 +1,148 @@
+/**
+ * Tests the public handle of a set.
+ */
+import fc from 'fast-check'
+import test from 'tape'
+import { Clock } from '../../support/clock.js'
+import { character, holds } from '../../support/property.js'
+import { storeAt } from '../../support/stores.js'
+import { refuses } from '../../support/thrown.js'
+import { cellsOf, chain, kept, values } from './sets.js'
+
+test('adds, removes and reads elements, and returns whether each call changed the set', (t) => {
+  const store = storeAt(new Clock(), 'α', { expect: ['β'] })
+  const set = store.set('s')
+  t.deepEqual([set.name, set.size, set.values(), set.has('x'), set.expire], ['s', 0, [], false, null])
+  const none = [set.delete('x'), set.clear(), store.names(), cellsOf(store)]
+  t.deepEqual(none, [false, undefined, [], [0]], 'nothing is written where there is nothing')
+  t.deepEqual([set.add('x'), set.add('y'), set.add('x')], [true, true, false])
+  t.deepEqual([set.size, set.values(), set.has('x'), set.has('z')], [2, ['x', 'y'], true, false])
+  t.deepEqual(set.read(), { coherent: false, value: ['x', 'y'] })
+  t.deepEqual([set.delete('x'), set.delete('x'), set.delete('z'), values(store)], [true, false, false, ['y']])
+  set.add('z')
+  t.equal(set.clear(), undefined)
+  t.deepEqual([set.size, set.values(), set.has('y'), store.names()], [0, [], false, [{ kind: 'set', name: 's' }]])
+  t.end()
+})
+
+test('returns copies, so that callers cannot change the set through them', (t) => {
+  const set = storeAt(new Clock(), 'α').set('s')
+  set.add('x')
+  set.values().push('y')
+  set.read().value.length = 0
+  t.deepEqual(set.values(), ['x'])
+  t.end()
+})
+
+test('writes nothing when a present element is added or an absent one is removed', (t) => {
+  const clock = new Clock()
+  const [a, b] = chain(clock, 'α', 'β')
+  const changes = kept(a)
+  a.set('s').add('x')
+  a.set('s').add('x')
+  a.set('s').delete('y')
+  t.equal(changes.length, 1)
+  clock.run(500)
+  t.equal(b.set('s').add('x'), false, 'what another host added is in')
+  clock.run(500)
+  t.equal(changes.length, 2, 'and is from now on the add of both')
+  b.set('s').add('x')
+  clock.run(500)
+  t.equal(changes.length, 2)
+  t.end()
+})
+
+test('sends, finds and removes elements of any Unicode', (t) => {
+  const clock = new Clock()
+  const [a, b] = chain(clock, 'α', 'β')
+  const fits = (text: string): boolean => Buffer.byteLength(text) <= 255
+  const text = fc.oneof(fc.string({ unit: character, maxLength: 60 }), fc.string({ unit: 'grapheme', maxLength: 40 })).filter(fits)
+  holds(t, 'between two stores', fc.property(fc.uniqueArray(text, { maxLength: 8 }), (elements) => {
+    for (const element of elements) if (!a.set('s').add(element)) return false
+    clock.run(500)
+    const same = JSON.stringify(values(b)) === JSON.stringify([...elements].sort()) &&
+      elements.every((element) => b.set('s').has(element))
+    for (const element of elements) if (!b.set('s').delete(element)) return false
+    clock.run(500)
+    return same && a.set('s').size === 0 && b.set('s').size === 0
+  }))
+  t.end()
+})
+
+test('accepts the empty string, and strings that look like internal prefixes, as elements', (t) => {
+  const clock = new Clock()
+  const [a, b] = chain(clock, 'α', 'β')
+  const odd = ['', '=', '==', '__proto__', 'constructor', 'α~1', '\u0000', '\ufeff', '\n\n', ' ']
+  for (const element of odd) t.ok(a.set('s').add(element), JSON.stringify(element))
+  clock.run(500)
+  t.deepEqual([b.set('s').size, values(b)], [odd.length, [...odd].sort()])
+  t.equal(b.set('s').delete(''), true)
+  clock.run(500)
+  t.deepEqual([a.set('s').has(''), a.set('s').size], [false, odd.length - 1], 'the empty string is not everything')
+  t.end()
+})
+
+test('accepts an element of partBytesMax - 1 UTF-8 bytes, and refuses one byte more', (t) => {
+  const store = storeAt(new Clock(), 'α', { limits: { partBytesMax: 9 } })
+  const set = store.set('s')
+  for (const element of ['12345678', 'éééé', '日本ab', '😀😀']) t.ok(set.add(element), element)
+  for (const element of ['123456789', 'ééééa', '日本語', '😀😀a']) {
+    refuses(t, () => set.add(element), 'ERR_OPTION', element)
+    refuses(t, () => set.delete(element), 'ERR_OPTION', element)
+    t.equal(set.has(element), false)
+  }
+  t.equal(set.size, 4)
+  t.end()
+})
+
+/** Passes anything as an element, as users of plain JavaScript can. */
+function anyhow(element: unknown): string {
+  return element as string
+}
+
+test('refuses non-strings and malformed Unicode, and changes nothing', (t) => {
+  const store = storeAt(new Clock(), 'α')
+  const set = store.set('s')
+  set.add('x')
+  for (const element of [undefined, null, 1, 1n, true, ['x'], { x: 1 }, () => 'x', '\ud800', 'a\udc00b', new String('x')]) {
+    refuses(t, () => set.add(anyhow(element)), 'ERR_OPTION', `add ${typeof element}`)
+    refuses(t, () => set.delete(anyhow(element)), 'ERR_OPTION', `delete ${typeof element}`)
+    t.equal(set.has(anyhow(element)), false)
+  }
+  t.deepEqual([set.values(), cellsOf(store)], [['x'], [1]])
+  t.end()
+})
+
+test('refuses a symbol and an object without a prototype like other invalid elements', (t) => {
+  const set = storeAt(new Clock(), 'α').set('s')
+  for (const element of [Symbol('x'), Object.create(null)]) {
+    refuses(t, () => set.add(anyhow(element)), 'ERR_OPTION', `add ${typeof element}`)
+    refuses(t, () => set.delete(anyhow(element)), 'ERR_OPTION', `delete ${typeof element}`)
+  }
+  t.end()
+})
+
+test('allows reads and refuses writes when the store is closed', (t) => {
+  const store = storeAt(new Clock(), 'α')
+  const set = store.set('s')
+  set.add('x')
+  void store.close()
+  for (const write of [() => set.add('x'), () => set.add('y'), () => set.delete('x'), () => set.delete('y'), () => set.clear()]) {
+    refuses(t, write, 'ERR_CLOSED', String(write))
+  }
+  t.deepEqual(set.values(), ['x'])
+  t.end()
+})
+
+test('lists elements in order of arrival at every host', (t) => {
+  for (const count of [3, 12]) {
+    const clock = new Clock()
+    const [a, b] = chain(clock, 'α', 'β')
+    const elements = Array.from({ length: count }, (_, i) => `e${i}`)
+    for (const element of elements) a.set('s').add(element)
+    clock.run(500)
+    t.deepEqual(a.set('s').values(), elements, 'where they were added')
+    t.deepEqual(b.set('s').values(), elements, 'where they were learnt')
+  }
+  t.end()
+})

@@ -1,0 +1,97 @@
+/**
+ * Tests the client of the installed package: with servers that are killed, and with released versions.
+ */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import test, { type Test } from 'tape'
+import { Chance } from '../../lib/sim/chance.js'
+import { folderOf } from '../support/built.js'
+import { freePort } from '../support/loopback.js'
+import { Process } from '../support/processes.js'
+import { forEachRelease, openToday, type Project } from '../support/released.js'
+
+const today = openToday()
+
+/** Small journals are compacted all the time. */
+const server = `
+import { createNode } from 'pull-gossip/node'
+const [host, journal, listen, ...connect] = process.argv.slice(2)
+const node = createNode({ host, journal, listen, connect, limits: { journalBytesMin: 4096, backoffMsMax: 200 } }).on('backoff', () => {})
+node.on('listening', () => console.log('listening with', node.store.counter('n').value))
+process.on('SIGTERM', () => node.close())
+`
+
+/** Counts with four clients until SIGINT. Each dial leads to a random server. */
+const clients = `
+import { createClient } from 'pull-gossip/client'
+import { WebSocket } from 'ws'
+const urls = process.argv.slice(2)
+class Balanced extends WebSocket {
+  constructor(_, protocol) { super(urls[Math.floor(Math.random() * urls.length)], protocol) }
+}
+const all = Array.from({ length: 4 }, () => createClient({ connect: urls[0], WebSocket: Balanced }))
+let made = 0
+for (const client of all) {
+  client.on('unsure', () => console.log('unsure')).on('coherent', () => console.log('coherent'))
+  client.on('backoff', (_, { error }) => console.log(error.code)).counter('n').subscribe(() => {})
+}
+const timer = setInterval(() => {
+  const client = all[made % 4]
+  if (client.status.value.pending < 1000) client.counter('n').increment(), made += 1
+}, 2)
+process.once('SIGINT', async () => {
+  clearInterval(timer)
+  await Promise.all(all.map((client) => client.settled()))
+  while (all.some((client) => client.counter('n').value < made)) await new Promise((resolve) => setTimeout(resolve, 20))
+  console.log('made', made, 'shown', all.map((client) => client.counter('n').value).join())
+  await Promise.all(all.map((client) => client.close()))
+})
+`
+
+function start(t: Test, { folder }: Project, program: string, ...args: string[]): Process {
+  const file = join(folder, `${program === server ? 'server' : 'clients'}-${process.pid}.mjs`)
+  writeFileSync(file, program)
+  return new Process(t, [process.execPath, file, ...args], process.env)
+}
+
+async function addressOf(): Promise<string> {
+  return `ws://127.0.0.1:${await freePort()}`
+}
+
+test('counts each write once when two servers behind a balancer are killed at random', async (t) => {
+  const [chance, folder, urls] = [new Chance(Number(process.env['SEED'] ?? 1)), folderOf(t), [await addressOf(), await addressOf()]]
+  const serve = async (i: number): Promise<Process> => {
+    const one = start(t, today, server, `s${i}`, join(folder, `${i}`), urls[i] ?? '', urls[1 - i] ?? '')
+    return one.says(/listening/).then(() => one)
+  }
+  const servers = [await serve(0), await serve(1)]
+  const pages = start(t, today, clients, ...urls)
+  await pages.says(/coherent/)
+  for (let kills = 0; kills < Number(process.env['KILLS'] ?? 4); kills += 1) {
+    await new Promise((resolve) => setTimeout(resolve, chance.whole(100, 500)))
+    servers[kills % 2]?.signal('SIGKILL')
+    await servers[kills % 2]?.end()
+    servers[kills % 2] = await serve(kills % 2)
+  }
+  pages.signal('SIGINT')
+  const [line, made, shown] = await pages.says(/made (\d+) shown (.*)\n/)
+  t.deepEqual([shown, pages.text.includes('unsure'), await pages.end()], [Array(4).fill(made).join(), false, { code: 0, signal: null }], line)
+})
+
+forEachRelease('a server', (released, version) => {
+  test(`lets ${version} open a journal with visits, and says ERR_VERSION to its server`, async (t) => {
+    const [journal, url] = [folderOf(t), await addressOf()]
+    const first = start(t, today, server, 'a', journal, url)
+    await first.says(/listening/)
+    const pages = start(t, today, clients, url)
+    await pages.says(/coherent/)
+    pages.signal('SIGINT')
+    const [, made] = await pages.says(/made (\d+)/)
+    first.signal('SIGTERM')
+    await first.end()
+    // 0.1.0 has no WebSockets.
+    const listen = version === '0.1.0' ? 'tcp://127.0.0.1:0' : url
+    t.equal((await start(t, released, server, 'a', journal, listen).says(/listening with (\d+)/))[1], made)
+    if (listen === url) t.ok(await start(t, today, clients, url).says(/ERR_VERSION/))
+  })
+})

@@ -1,0 +1,212 @@
+/**
+ * Whether the package works for those who install it: builds it, packs it, has publint and attw judge the tarball, and installs
+ * it, offline, into an empty project that loads every entry, as one of ESM and as one of CommonJS, and must see the same names. In one
+ * process with both builds each knows the errors of the other, and the compiler takes the types of one for those of the other. A page that imports
+ * the package is as small as the docs say, and its types need none of Node.
+ *
+ * Nothing is left behind but dist.
+ */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, sep } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { gzipSync } from 'node:zlib'
+import { buildSync } from 'esbuild'
+import { engine } from '../../scripts/engine.mjs'
+import { cleanEnv, install, pack, sh } from '../support/package.mjs'
+
+const root = fileURLToPath(new URL('../..', import.meta.url))
+const packageJson = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const entries = Object.keys(packageJson.exports).filter((entry) => entry !== './package.json')
+
+/** Runs a tool of ours, without an npm around it. */
+function tool(path, ...args) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...engine, join(root, 'node_modules', path), ...args], { cwd: root, env: cleanEnv, encoding: 'utf8', timeout: 120_000 })
+  assert.equal(status, 0, `${path}\n${stdout}${stderr}`)
+}
+
+/** The files of a folder, with slashes. */
+function filesOf(folder) {
+  return readdirSync(folder, { recursive: true }).filter((path) => statSync(join(folder, path)).isFile()).map((path) => path.split(sep).join('/'))
+}
+
+function checkFiles(files) {
+  const allowed = /^(dist\/(esm|cjs)\/(lib\/(?!cli\/)|index\.|package\.json$)|dist\/node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md)$)/
+  assert.deepEqual(files.filter((path) => !allowed.test(path) || path.includes('.test.')), [], 'the tarball holds what it should not')
+  for (const path of ['LICENSE', 'dist/esm/package.json', 'dist/cjs/package.json']) {
+    assert.ok(files.includes(path), `the tarball lacks ${path}`)
+  }
+}
+
+/** Users install one folder and run nothing: no dependency comes along, no script runs. What a user may install beside it is named in `peerDependenciesMeta` alone: Yarn and pnpm then let the package load it, and npm asks no registry for it. `prepare` builds what is installed from git, and runs nowhere else for users. */
+function checkManifest(manifest) {
+  for (const field of ['dependencies', 'peerDependencies', 'optionalDependencies', 'bundleDependencies', 'bundledDependencies']) {
+    assert.deepEqual(Object.keys(manifest[field] ?? {}), [], `package.json has ${field}`)
+  }
+  const optional = { optional: true }
+  assert.deepEqual(manifest.peerDependenciesMeta, { react: optional, 'socket.io-adapter': optional, ws: optional }, 'package.json names other optional packages')
+  for (const script of ['preinstall', 'install', 'postinstall', 'prepublish', 'preprepare', 'postprepare']) {
+    assert.equal(manifest.scripts?.[script], undefined, `package.json has the script ${script}`)
+  }
+}
+
+const programs = {
+  module: (specifiers) => `
+    const names = {}
+    for (const specifier of ${specifiers}) {
+      names[specifier] = { file: import.meta.resolve(specifier), names: Object.keys(await import(specifier)).sort() }
+    }
+    console.log(JSON.stringify(names))`,
+  commonjs: (specifiers) => `
+    const names = {}
+    for (const specifier of ${specifiers}) {
+      names[specifier] = { file: require.resolve(specifier), names: Object.keys(require(specifier)).sort() }
+    }
+    console.log(JSON.stringify(names))`
+}
+
+/** Loads both builds as one process may, and prints whether each knows the other's errors, by `isGossipError` and by `instanceof`. */
+const bothBuilds = `
+    import { createRequire } from 'node:module'
+    import * as esm from 'pull-gossip'
+    const cjs = createRequire(import.meta.url)('pull-gossip')
+    const errorOf = ({ createStore }) => { try { createStore({ host: '' }) } catch (error) { return error } }
+    const known = [[esm, cjs], [cjs, esm]].map(([one, other]) => [one.isGossipError(errorOf(other)), errorOf(other) instanceof one.GossipError])
+    console.log(JSON.stringify(known))`
+
+function checkErrors(folder) {
+  writeFileSync(join(folder, 'both.mjs'), bothBuilds)
+  assert.deepEqual(JSON.parse(sh('node both.mjs', folder)), [[true, false], [true, false]], 'one build does not know the errors of the other')
+}
+
+/** Makes the project one of this type; gives what each entry resolves to there and exports. */
+function load(type, folder) {
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, type }))
+  const specifiers = entries.map((entry) => `pull-gossip${entry.slice(1)}`)
+  writeFileSync(join(folder, 'main.js'), programs[type](JSON.stringify(specifiers)))
+  return JSON.parse(sh('node main.js', folder))
+}
+
+/** Only their own entries need `socket.io-adapter` and `react`. The project gets these packages afterwards. */
+function addOptionalPackages(project) {
+  const others = JSON.stringify(entries.filter((entry) => !['./socket.io', './react'].includes(entry)).map((entry) => `pull-gossip${entry.slice(1)}`))
+  for (const [type, file] of [['module', 'others.mjs'], ['commonjs', 'others.cjs']]) {
+    writeFileSync(join(project, file), programs[type](others))
+    sh(`node ${file}`, project)
+  }
+  for (const name of ['socket.io-adapter', 'react']) symlinkSync(join(root, 'node_modules', name), join(project, 'node_modules', name), 'junction')
+}
+
+function checkNames(esm, cjs) {
+  for (const [specifier, { file, names }] of Object.entries(esm)) {
+    console.log(`${specifier}: ${names.join(' ')}`)
+    assert.match(file, /\/dist\/node\//, `${specifier}: import does not get the modules for Node, which share their classes`)
+    assert.match(cjs[specifier].file.replaceAll('\\', '/'), /\/dist\/cjs\//, `${specifier}: require does not get the CommonJS build`)
+    assert.ok(names.length > 0, `${specifier} exports nothing`)
+    assert.ok(!names.includes('default'), `${specifier} has a default export`)
+    assert.deepEqual(cjs[specifier].names, names, `${specifier} exports other names to require than to import`)
+  }
+}
+
+/** Bundles a page in the project, and compares its size with the docs. Bundlers leave out unused files only where the nearest package.json allows it. */
+function checkPageSize(project) {
+  const docs = readFileSync(join(root, 'docs/browsers.md'), 'utf8')
+  const kB = Number(/^\| `createNode` \| (\d+) \|$/m.exec(docs)?.[1])
+  const stdin = { contents: "export { createNode } from 'pull-gossip/browser'", resolveDir: project }
+  const { outputFiles: [page] } = buildSync({ stdin, bundle: true, minify: true, format: 'esm', write: false })
+  const { length } = gzipSync(page.contents, { level: 9 })
+  assert.ok(length <= kB * 1_100, `a page with createNode loads ${length} bytes, and ${kB} kB by the docs`)
+}
+
+/** Compiles a page in the project, with the names of a browser and none of Node. */
+function checkPageTypes(project) {
+  const entries = ['', '/browser', '/kinds', '/codec', '/level', '/sim', '/react']
+  const ports = `import { createTab, joinTab } from 'pull-gossip/browser'
+    joinTab(createTab(() => new SharedWorker('worker.js').port).store, new MessageChannel().port1)\n`
+  writeFileSync(join(project, 'page.ts'), ports + entries.map((entry, i) => `export * as entry${i} from 'pull-gossip${entry}'\n`).join(''))
+  const compilerOptions = { strict: true, noEmit: true, module: 'esnext', moduleResolution: 'bundler', target: 'es2022', lib: ['es2022', 'dom'], types: [] }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['page.ts'] }))
+  tool('typescript-7/bin/tsc', '-p', project)
+}
+
+/** Gives the project the types of Node, and no others: users who have not installed `ws` have no types of it. */
+function addNodeTypes(project) {
+  const types = join(project, 'node_modules/@types')
+  mkdirSync(types)
+  symlinkSync(join(root, 'node_modules/@types/node'), join(types, 'node'), 'junction')
+}
+
+/** Compiles a module of ESM that gives what it made to one of CommonJS: a service may have both. */
+function checkSharedTypes(project) {
+  writeFileSync(join(project, 'old.cts'), `
+    import type { Store } from 'pull-gossip'
+    import type { GossipNode } from 'pull-gossip/node'
+    import type { VirtualClock } from 'pull-gossip/sim'
+    export function take(store: Store, node: GossipNode, clock: VirtualClock): void {}`)
+  writeFileSync(join(project, 'new.mts'), `
+    import { createStore } from 'pull-gossip'
+    import { createNode } from 'pull-gossip/node'
+    import { VirtualClock } from 'pull-gossip/sim'
+    import { take } from './old.cjs'
+    take(createStore({ host: 'a' }), createNode({ host: 'b' }), new VirtualClock())`)
+  const compilerOptions = { strict: true, noEmit: true, module: 'nodenext', target: 'es2022', types: ['node'] }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['new.mts'] }))
+  tool('typescript-7/bin/tsc', '-p', project)
+}
+
+/** Compiles a library that gives away what it made with ours, with declarations: the types of all that need names that it can import. */
+function checkTypeNames(project) {
+  writeFileSync(join(project, 'library.mts'), `
+    import { createBus, createStore } from 'pull-gossip'
+    import { budget } from 'pull-gossip/kinds'
+    import { createNode, memory, tls, ws } from 'pull-gossip/node'
+    export const [store, bus, node] = [createStore({ host: 'a' }), createBus({ host: 'b' }), createNode({ host: 'c' })]
+    export const [calls, level, tags, account] = [store.counter('calls'), store.register('level'), store.set('tags'), store.use(budget, 'ann')]
+    export const transports = { memory: memory(), tls: tls({ cert: '', key: '', ca: '' }), ws: ws() }
+    export const [on, peers, doubts] = [store.on.bind(store), node.peers(), store.doubts()]`)
+  const compilerOptions = { strict: true, noEmit: true, declaration: true, module: 'nodenext', target: 'es2022', types: ['node'] }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['library.mts'] }))
+  tool('typescript-7/bin/tsc', '-p', project)
+}
+
+/** Compiles a module that imports every entry as projects did before there was an exports map. Compilers before 5.7 know no generic typed arrays. */
+function checkOldTypes(project, files) {
+  const specifiers = Object.entries(packageJson.exports).flatMap(([path, target]) => (typeof target === 'string' ? [] : [path.replace('.', 'pull-gossip')]))
+  writeFileSync(join(project, 'older.ts'), specifiers.map((specifier, i) => `export * as entry${i} from '${specifier}'\n`).join(''))
+  // The compiler's own declarations are a third of what it would check.
+  const compilerOptions = { strict: true, noEmit: true, module: 'commonjs', moduleResolution: 'node10', target: 'es2022', types: ['node'], skipDefaultLibCheck: true }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['older.ts'] }))
+  tool('typescript-5/bin/tsc', '-p', project)
+  const isGeneric = (path) => /\b(Int|Uint|Float)\d+(Clamped)?Array</.test(readFileSync(join(project, 'node_modules/pull-gossip', path), 'utf8'))
+  assert.deepEqual(files.filter((path) => path.endsWith('.d.ts') && isGeneric(path)), [], 'types that older compilers cannot read')
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-'))
+try {
+  checkManifest(packageJson)
+  // npm test has packed it already.
+  const tarball = process.env.TARBALL ?? pack(folder)
+  const project = join(folder, 'project')
+  const files = filesOf(install(tarball, project))
+  checkFiles(files)
+  tool('publint/src/cli.js', 'run', '--strict', tarball)
+  // node16 leaves out only resolution by old tools that know no exports map; those get the main entry alone at run time.
+  tool('@arethetypeswrong/cli/dist/index.js', '--profile', 'node16', '--no-definitely-typed', '--no-emoji', '--no-color', tarball)
+  addOptionalPackages(project)
+  checkNames(load('module', project), load('commonjs', project))
+  checkErrors(project)
+  checkPageSize(project)
+  checkPageTypes(project)
+  addNodeTypes(project)
+  checkSharedTypes(project)
+  checkTypeNames(project)
+  checkOldTypes(project, files)
+  console.log(`packaging is sound: ${files.length} files`)
+} catch (error) {
+  console.error(error.message)
+  process.exitCode = 1
+} finally {
+  rmSync(folder, { recursive: true, force: true })
+}

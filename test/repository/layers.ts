@@ -1,0 +1,301 @@
+/**
+ * Checks the layers of lib: which file may import which, and which globals it may use.
+ *
+ * Imports go down only (CONTRIBUTING.md, "Layers"). Files of one module, or of the lowest layer,
+ * may import each other, but not in a cycle. Two modules in the same layer may not. Layers below
+ * `stream` use no time, randomness or IO. The entries for browsers import only code that runs
+ * there.
+ *
+ * Imports come from the syntax tree, and names are resolved by TypeScript's scopes. So a comment, a
+ * string, a property named `process` or a local named `self` is no fault.
+ */
+import ts from 'typescript-5'
+import { isBuiltin } from 'node:module'
+import { posix } from 'node:path'
+
+/** Sources by path from the root of the repository, with slashes. */
+export type Sources = ReadonlyMap<string, string>
+
+export type Rule =
+  | 'place' // the file is in no layer
+  | 'missing' // it imports a file that does not exist, or a path that is not a literal
+  | 'outside' // it imports a package that is not listed, or a file outside lib
+  | 'up' // it imports from a higher layer
+  | 'sibling' // it imports from another module of its own layer
+  | 'cycle' // files import each other in a cycle
+  | 'node' // it imports a Node module, which its folder may not
+  | 'impure' // it uses time, randomness or the environment below the layer of streams
+  | 'browser' // an entry for browsers imports code that would not run there
+
+export interface Fault {
+  rule: Rule
+  file: string
+  what: string
+}
+
+interface Import {
+  to: string | null
+  typeOnly: boolean
+}
+
+interface File {
+  path: string
+  imports: Import[]
+  globals: string[]
+}
+
+/** The layers, lowest first. Each name is a module: a file of lib, a folder, or both. */
+const layers: readonly (readonly string[])[] = [
+  ['limits', 'errors', 'pull', 'json', 'shown'],
+  ['log'],
+  ['kinds', 'wire'],
+  ['gossip', 'dial', 'mesh'],
+  ['stream', 'emitter'],
+  ['core', 'client'],
+  ['store', 'flood', 'bus', 'transport'],
+  ['journal', 'client-server'],
+  ['node', 'sim'],
+  ['plugs', 'cli']
+]
+
+const streamLayer = layers.findIndex((layer) => layer.includes('stream'))
+const main = 'index.ts'
+
+/** The entries that must run in a browser, with everything that they import. */
+const browserEntries = [main, 'lib/node/browser/index.ts', 'lib/adapters/react.ts', 'lib/client/index.ts']
+
+const nodeAllowed = new Set(['transport', 'node', 'journal', 'cli'])
+
+/** The packages that may be imported. The program bundles its own, and users install `ws`. */
+const packages: Readonly<Record<string, readonly string[]>> = {
+  transport: ['ws'],
+  plugs: ['react', 'socket.io-adapter'],
+  cli: ['commander', 'fastest-levenshtein', 'prom-client', 'string-width']
+}
+const impure = new Set(
+  ('Date Math.random setTimeout setInterval setImmediate queueMicrotask process performance crypto console ' +
+    'globalThis global window self require').split(' ')
+)
+const nodeOnly = new Set('process Buffer setImmediate global require __dirname __filename'.split(' '))
+const watched = new Set([...impure, ...nodeOnly, 'Math'])
+
+/** Returns all faults in these sources. */
+export function faults(sources: Sources): Fault[] {
+  const files = read(sources)
+  return [
+    ...[...files.values()].flatMap((file) => [...placeFaults(file), ...importFaults(file, files), ...purityFaults(file)]),
+    ...cycleFaults(files),
+    ...browserFaults(files)
+  ]
+}
+
+/** Returns a file's module: `log` for `lib/log/vector.ts`, `store` for `lib/store.ts`. */
+function moduleOf(path: string): string {
+  return path === main ? main : (path.split('/')[1] ?? '').replace(/\.ts$/, '')
+}
+
+function layer(path: string): number {
+  return path === main ? layers.length : layers.findIndex((modules) => modules.includes(moduleOf(path)))
+}
+
+function placeFaults({ path }: File): Fault[] {
+  return layer(path) < 0 ? [{ rule: 'place', file: path, what: `${moduleOf(path)} is in no layer` }] : []
+}
+
+function importFaults({ path, imports }: File, files: ReadonlyMap<string, File>): Fault[] {
+  return imports.flatMap(({ to }) => {
+    const rule = to === null ? 'missing' : importRule(path, to, files)
+    return rule === null ? [] : [{ rule, file: path, what: `imports ${to ?? 'a path that is known only at run time'}` }]
+  })
+}
+
+function importRule(from: string, to: string, files: ReadonlyMap<string, File>): Rule | null {
+  if (isBuiltin(to)) return nodeAllowed.has(moduleOf(from)) ? null : 'node'
+  if (packages[moduleOf(from)]?.includes(to) === true) return null
+  if (to !== main && !to.startsWith('lib/')) return 'outside'
+  if (!files.has(to)) return 'missing'
+  if (layer(to) > layer(from)) return 'up'
+  const neighbours = layer(to) === layer(from) && moduleOf(to) !== moduleOf(from)
+  return neighbours && layer(from) > 0 ? 'sibling' : null
+}
+
+function purityFaults({ path, globals }: File): Fault[] {
+  if (layer(path) >= streamLayer) return []
+  return globals.filter((name) => impure.has(name)).map((name) => ({ rule: 'impure', file: path, what: `uses ${name}` }))
+}
+
+/**
+ * A cycle of values is always a fault. A cycle that needs a type import is allowed in one folder.
+ */
+function cycleFaults(files: ReadonlyMap<string, File>): Fault[] {
+  const faultOf = (cycle: string[]): Fault => ({ rule: 'cycle', file: cycle[0] ?? '', what: cycle.join(' → ') })
+  const ofValues = cycles(files, (edge) => !edge.typeOnly)
+  const ofAll = cycles(files, () => true).filter((cycle) => new Set(cycle.map(folderOf)).size > 1)
+  const known = new Set(ofValues.map((cycle) => cycle.join()))
+  return [...ofValues, ...ofAll.filter((cycle) => !known.has(cycle.join()))].map(faultOf)
+}
+
+/** The folders of lib/gossip count as one: they are parts of one host, and name each other's classes. */
+function folderOf(path: string): string {
+  return path.startsWith('lib/gossip/') ? 'lib/gossip' : posix.dirname(path)
+}
+
+/** Returns the shortest cycle of each file, unless the file is in a cycle reported before. */
+function cycles(files: ReadonlyMap<string, File>, follow: (edge: Import) => boolean): string[][] {
+  const found: string[][] = []
+  const reported = new Set<string>()
+  for (const start of files.keys()) {
+    const cycle = reported.has(start) ? null : shortestCycle(start, files, follow)
+    if (cycle === null) continue
+    found.push(cycle)
+    for (const path of cycle) reported.add(path)
+  }
+  return found
+}
+
+function shortestCycle(start: string, files: ReadonlyMap<string, File>, follow: (edge: Import) => boolean): string[] | null {
+  const cameFrom = new Map<string, string>()
+  const queue = [start]
+  for (let path = queue.shift(); path !== undefined; path = queue.shift()) {
+    for (const edge of files.get(path)?.imports ?? []) {
+      if (edge.to === null || !follow(edge) || cameFrom.has(edge.to)) continue
+      cameFrom.set(edge.to, path)
+      if (edge.to === start) return trail(start, cameFrom)
+      queue.push(edge.to)
+    }
+  }
+  return null
+}
+
+function trail(start: string, cameFrom: ReadonlyMap<string, string>): string[] {
+  const cycle = [start]
+  for (let path = cameFrom.get(start); path !== undefined && path !== start; path = cameFrom.get(path)) cycle.unshift(path)
+  return [start, ...cycle]
+}
+
+function browserFaults(files: ReadonlyMap<string, File>): Fault[] {
+  return browserEntries.flatMap((entry) => {
+    const reached = new Set([entry])
+    for (const path of reached) for (const { to } of files.get(path)?.imports ?? []) if (to !== null) reached.add(to)
+    return [...reached].flatMap((path): Fault[] => {
+      if (isBuiltin(path)) return [{ rule: 'browser', file: entry, what: `imports ${path}` }]
+      const globals = (files.get(path)?.globals ?? []).filter((name) => nodeOnly.has(name))
+      return globals.map((name) => ({ rule: 'browser', file: path, what: `uses ${name}, and ${entry} imports it` }))
+    })
+  })
+}
+
+/**
+ * Parses and binds each source as a module without globals. A name that is not in scope is then a
+ * global.
+ */
+function read(sources: Sources): Map<string, File> {
+  const parsed = new Map([...sources].map(([path, text]) => [path, ts.createSourceFile(path, text, ts.ScriptTarget.ES2022, true)]))
+  const host: ts.CompilerHost = {
+    getSourceFile: (path) => parsed.get(path),
+    fileExists: (path) => parsed.has(path),
+    readFile: (path) => sources.get(path),
+    getDefaultLibFileName: () => '',
+    getCurrentDirectory: () => '',
+    getCanonicalFileName: (path) => path,
+    useCaseSensitiveFileNames: () => true,
+    getNewLine: () => '\n',
+    writeFile: () => undefined
+  }
+  const options: ts.CompilerOptions = { noLib: true, noResolve: true, types: [], moduleDetection: ts.ModuleDetectionKind.Force }
+  const checker = ts.createProgram({ rootNames: [...sources.keys()], options, host }).getTypeChecker()
+  return new Map([...parsed].map(([path, source]) => [path, readFile(path, source, checker)]))
+}
+
+function readFile(path: string, source: ts.SourceFile, checker: ts.TypeChecker): File {
+  const file: File = { path, imports: [], globals: [] }
+  const visit = (node: ts.Node): void => {
+    const found = readImport(node, path)
+    if (found !== null) file.imports.push(found)
+    const name = ts.isIdentifier(node) && watched.has(node.text) && isGlobal(node, checker) ? globalName(node) : null
+    if (name !== null && !file.globals.includes(name)) file.globals.push(name)
+    ts.forEachChild(node, visit)
+  }
+  visit(source)
+  return file
+}
+
+function readImport(node: ts.Node, from: string): Import | null {
+  if (ts.isImportDeclaration(node)) return { to: resolve(node.moduleSpecifier, from), typeOnly: importsTypes(node.importClause) }
+  if (ts.isExportDeclaration(node) && node.moduleSpecifier !== undefined) {
+    return { to: resolve(node.moduleSpecifier, from), typeOnly: exportsTypes(node) }
+  }
+  if (ts.isImportEqualsDeclaration(node) && ts.isExternalModuleReference(node.moduleReference)) {
+    return { to: resolve(node.moduleReference.expression, from), typeOnly: node.isTypeOnly }
+  }
+  if (ts.isImportTypeNode(node)) {
+    return { to: ts.isLiteralTypeNode(node.argument) ? resolve(node.argument.literal, from) : null, typeOnly: true }
+  }
+  if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
+    return { to: resolve(node.arguments[0], from), typeOnly: false }
+  }
+  return null
+}
+
+function importsTypes(clause: ts.ImportClause | undefined): boolean {
+  if (clause === undefined) return false
+  if (clause.phaseModifier === ts.SyntaxKind.TypeKeyword) return true
+  const bindings = clause.namedBindings
+  if (clause.name !== undefined || bindings === undefined || !ts.isNamedImports(bindings)) return false
+  return bindings.elements.length > 0 && bindings.elements.every((element) => element.isTypeOnly)
+}
+
+function exportsTypes(node: ts.ExportDeclaration): boolean {
+  if (node.isTypeOnly) return true
+  const clause = node.exportClause
+  return clause !== undefined && ts.isNamedExports(clause) && clause.elements.length > 0 && clause.elements.every((e) => e.isTypeOnly)
+}
+
+/**
+ * Returns the imported path (`./x.js` is `x.ts`), a package name, or null if it is not a literal.
+ */
+function resolve(specifier: ts.Node | undefined, from: string): string | null {
+  if (specifier === undefined || !ts.isStringLiteralLike(specifier)) return null
+  if (!specifier.text.startsWith('.')) return specifier.text
+  return posix.join(posix.dirname(from), specifier.text.replace(/\.js$/, '.ts'))
+}
+
+/** Whether a name is used as a value that its file does not define. `declare` defines nothing. */
+function isGlobal(node: ts.Identifier, checker: ts.TypeChecker): boolean {
+  if (!isValue(node)) return false
+  const local = checker.getSymbolsInScope(node, ts.SymbolFlags.Value | ts.SymbolFlags.Alias).find((symbol) => symbol.name === node.text)
+  const declarations = local?.declarations ?? []
+  return !declarations.some((declaration) => (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Ambient) === 0)
+}
+
+function isValue(node: ts.Identifier): boolean {
+  const parent = node.parent
+  if (ts.isPropertyAccessExpression(parent)) return parent.expression === node
+  if (ts.isShorthandPropertyAssignment(parent)) return true
+  if (ts.isVariableDeclaration(parent) || ts.isParameter(parent) || ts.isPropertyAssignment(parent) || ts.isEnumMember(parent)) {
+    return parent.initializer === node
+  }
+  if (ts.isPropertyDeclaration(parent) || ts.isBindingElement(parent)) return parent.initializer === node
+  if (ts.isImportOrExportSpecifier(parent) || ts.isImportClause(parent) || ts.isNamespaceImport(parent)) return false
+  if (ts.isBreakOrContinueStatement(parent) || ts.isLabeledStatement(parent)) return false
+  if (ts.isExpressionWithTypeArguments(parent)) return !isTypeHeritage(parent.parent)
+  return !ts.isTypeNode(parent) && !ts.isTypeElement(parent) && !ts.isQualifiedName(parent) && !isDeclarationName(node)
+}
+
+function isTypeHeritage(node: ts.Node): boolean {
+  return ts.isHeritageClause(node) && (node.token === ts.SyntaxKind.ImplementsKeyword || ts.isInterfaceDeclaration(node.parent))
+}
+
+function isDeclarationName(node: ts.Identifier): boolean {
+  const parent = node.parent
+  return (ts.isFunctionLike(parent) || ts.isClassLike(parent) || ts.isTypeParameterDeclaration(parent) ||
+    ts.isTypeAliasDeclaration(parent) || ts.isInterfaceDeclaration(parent) || ts.isEnumDeclaration(parent) ||
+    ts.isModuleDeclaration(parent)) && parent.name === node
+}
+
+/** Allows `Math.max` and the like. Any other use of `Math` could hide `Math.random`. */
+function globalName(node: ts.Identifier): string | null {
+  if (node.text !== 'Math') return node.text
+  const parent = node.parent
+  return ts.isPropertyAccessExpression(parent) && parent.name.text !== 'random' ? null : 'Math.random'
+}

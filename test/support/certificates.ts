@@ -1,0 +1,59 @@
+/**
+ * Creates certificates for tests, with the commands from docs/transports.md.
+ */
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import test from 'tape'
+import type { TlsOptions } from '../../lib/node/index.js'
+import { lack } from './lack.js'
+
+const page = readFileSync(new URL('../../docs/transports.md', import.meta.url), 'utf8')
+const [, commands = ''] = /^```sh\n(openssl .*?)^```$/ms.exec(page) ?? []
+
+export const skip = lack(runs('openssl', 'version') ? null : 'there is no openssl')
+
+function runs(command: string, ...args: string[]): boolean {
+  try {
+    execFileSync(command, args, { stdio: 'ignore' })
+    return true
+  } catch {
+    return false
+  }
+}
+
+type Issue = { days?: number; address?: string; extension?: string; signer?: string; subject?: string }
+
+/** A certificate authority. Its files are removed when the tests finish. */
+export class Authority {
+  readonly folder = mkdtempSync(join(tmpdir(), 'pull-gossip-certificates-'))
+  private made = false
+
+  constructor() {
+    test.onFinish(() => rmSync(this.folder, { recursive: true, force: true }))
+  }
+
+  /**
+   * Issues the certificate of a host. `address` is its IP address, as web sites need it.
+   * `signer` names an intermediate authority that was issued before.
+   */
+  of(host: string, { days = 365, address, extension, signer = 'ca', subject = `/CN=${host}` }: Issue = {}): TlsOptions {
+    const [ofAuthority = '', ofHost = ''] = commands.split(/(?<=ca\.pem\n)/)
+    if (!this.made) this.run(ofAuthority)
+    this.made = true
+    const extensions = address === undefined ? extension : `subjectAltName=IP:${address}`
+    if (extensions !== undefined) writeFileSync(join(this.folder, 'names'), extensions)
+    const options = `-days ${days}${extensions === undefined ? '' : ' -extfile names'}`
+    this.run(ofHost.replace('/CN=alpha', subject).replaceAll('alpha', host).replaceAll(' ca.', ` ${signer}.`).replace('-days 365', options))
+    return { cert: this.read(`${host}.pem`), key: this.read(`${host}.key`), ca: this.read(`${signer}.pem`) }
+  }
+
+  private run(text: string): void {
+    execFileSync('sh', ['-euc', text], { cwd: this.folder, stdio: 'pipe' })
+  }
+
+  private read(name: string): Buffer {
+    return readFileSync(join(this.folder, name))
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * Replicas of one service for tests: hosts of the built program that can be stopped, killed and started again, and the one address that leads to all.
+ */
+import { readFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
+import type { Test } from 'tape'
+import { Client } from '../../program/common/host-client.js'
+import type { Chance } from '../../lib/sim/chance.js'
+import { freePort } from './loopback.js'
+import { lacks, Process, until } from './processes.js'
+
+/** A user without an entry in the system's list. */
+export const uid = 54_321
+
+/**
+ * What makes a command the first process of a PID namespace, as that user, on a read-only disk. The next word is the one folder that can be written to.
+ * `first` is run in it by a shell before.
+ */
+export function containerOf(first = 'true'): readonly string[] {
+  const script = `${first} && mount --bind "$0" "$0" && mount -o remount,bind,ro / && exec setpriv --reuid ${uid} --regid ${uid} --clear-groups "$@"`
+  return ['unshare', '-mpf', '--mount-proc', '--kill-child', 'sh', '-c', script]
+}
+
+export const container = containerOf()
+
+/** Why no container can be made here; null if one can. */
+export const noContainer = lacks([...container, '/proc', 'true'])
+
+/** One replica, in one process after the other. */
+export class Replica {
+  /** What it wrote in the lives that are over. */
+  log = ''
+  private process: Process | null = null
+  private client: Client | null = null
+
+  constructor(private readonly t: Test, readonly name: string, private readonly command: readonly string[], private readonly env: NodeJS.ProcessEnv) {}
+
+  /** Resolves once it takes reads and writes. */
+  async start(): Promise<void> {
+    const started = new Process(this.t, this.command, this.env)
+    this.process = started
+    const { PULL_GOSSIP_SOCKET: socket, PULL_GOSSIP_HTTP: port = '' } = this.env
+    this.client = await Client.find(socket === undefined ? { url: `http://127.0.0.1:${port}` } : { socket })
+    await until(`${this.name} is ready`, async () => {
+      if (started.result !== null) throw new Error(`${this.name} ended: ${started.text}`)
+      // The released version has no /ready.
+      return this.client?.get('/stats').catch(() => null) ?? null
+    })
+  }
+
+  /** Its process, not the one that made its container. */
+  get pid(): number {
+    const { pid = 0 } = this.process ?? {}
+    return this.command.includes('unshare') ? Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')) : pid
+  }
+
+  /** Ends it, and gives its exit code. */
+  async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null> {
+    const { process: running } = this
+    if (running === null) return null
+    process.kill(this.pid, signal)
+    const { code } = await running.end()
+    this.log += running.text
+    this.process = null
+    return code
+  }
+
+  /** Resolves once the host has said that it counted. */
+  async add(count: number): Promise<void> {
+    await this.client?.post('/counters/calls', { increment: count })
+  }
+
+  /** Resolves once it has heard from everyone it expects. */
+  async coherent(): Promise<void> {
+    await until(`${this.name} is coherent`, async () => this.client?.get('/health').catch(() => null) ?? null)
+  }
+
+  async count(): Promise<number> {
+    return ((await this.client?.get('/counters/calls')) as { value: number }).value
+  }
+}
+
+/** The one address of all replicas: each connection leads to any of them, as with a service of Kubernetes. */
+export class Service {
+  private readonly links = new Set<readonly [Socket, Socket]>()
+  private readonly server = createServer((socket) => this.join(socket, connect(this.chance.pick(this.ports), '127.0.0.1')))
+
+  private constructor(private readonly ports: readonly number[], private readonly chance: Chance) {}
+
+  static async open(t: Test, ports: readonly number[], chance: Chance): Promise<Service> {
+    const service = new Service(ports, chance)
+    await once(service.server.listen(0, '127.0.0.1'), 'listening')
+    t.teardown(() => {
+      service.cut()
+      service.server.close()
+    })
+    return service
+  }
+
+  get uri(): string {
+    return `tcp://127.0.0.1:${(this.server.address() as AddressInfo).port}`
+  }
+
+  /** Closes all connections. Gives their number. */
+  cut(): number {
+    const { size } = this.links
+    for (const socket of [...this.links].flat()) socket.destroy()
+    return size
+  }
+
+  /** Carries nothing more over the connections that are there, and tells nobody. Gives their number. */
+  silence(): number {
+    for (const socket of [...this.links].flat()) socket.unpipe().resume()
+    return this.links.size
+  }
+
+  private join(...link: [Socket, Socket]): void {
+    this.links.add(link)
+    for (const [one, two] of [link, [link[1], link[0]]] as const) {
+      one.on('error', () => {}).on('close', () => {
+        this.links.delete(link)
+        two.destroy()
+      }).pipe(two)
+    }
+  }
+}
+
+/** Ports that were free a moment ago. */
+export function freePorts(count: number): Promise<number[]> {
+  return Promise.all(Array.from({ length: count }, freePort))
+}

@@ -1,0 +1,44 @@
+/**
+ * Builds, packs and installs the package as its users do, so that tests run what users get.
+ */
+import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+const root = fileURLToPath(new URL('../..', import.meta.url))
+
+/** An npm that npm started would take the settings of this project for its own. */
+export const cleanEnv = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.toLowerCase().startsWith('npm_')))
+
+/** Runs a command line and gives its output. The error of one that fails holds all that it wrote. */
+export function sh(command, cwd = root, env = cleanEnv) {
+  const { status, stdout, stderr } = spawnSync(command, { cwd, env, shell: true, encoding: 'utf8', timeout: 180_000 })
+  assert.equal(status, 0, `${command}\n${stdout}${stderr}`)
+  return stdout
+}
+
+/** Builds dist and packs it. Gives the path of the tarball. */
+export function pack(folder) {
+  sh('node scripts/build.mjs')
+  const [{ filename }] = JSON.parse(sh(`npm pack --ignore-scripts --json --pack-destination ${JSON.stringify(folder)}`))
+  return join(folder, filename)
+}
+
+/** Installs a package into an empty project: a tarball, or whatever npm takes. Gives the folder of the installed package. */
+export function install(what, project, options = '--offline') {
+  const { NPM_CERTIFICATES: certificates, TARBALL: packed, PROGRAM: program } = cleanEnv
+  const installed = join(project, 'node_modules/pull-gossip')
+  mkdirSync(project, { recursive: true })
+  if (what === packed && program !== undefined) {
+    // npm has installed this tarball for all tests (test/run.mjs). A copy costs a tenth of that.
+    cpSync(join(dirname(program), '../../../..'), project, { recursive: true, verbatimSymlinks: true })
+    return installed
+  }
+  writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true }))
+  sh(`npm install ${options} --no-audit --no-fund ${JSON.stringify(what)}`, project, certificates ? { ...cleanEnv, NODE_EXTRA_CA_CERTS: certificates } : cleanEnv)
+  const { packages } = JSON.parse(readFileSync(join(project, 'node_modules/.package-lock.json'), 'utf8'))
+  assert.deepEqual(Object.keys(packages), ['node_modules/pull-gossip'], 'more was installed than this package')
+  return installed
+}

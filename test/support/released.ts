@@ -1,0 +1,212 @@
+/**
+ * Builds each released version from this repository's history, and installs it in a project of its own. Today's package gets such a project, too.
+ * A test can then run the same program with both.
+ *
+ * To add a release, add its commit to `commits`, and run
+ * `RELEASED=<version> node --import tsx test/release/released-program.test.ts`.
+ *
+ * Released versions are cached under node_modules/.cache. If the history lacks a commit, `why` of its release says so.
+ */
+import { execFile, execFileSync } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, dirname, join } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { transformSync } from 'esbuild'
+import test from 'tape'
+import { deadlineMs } from './deadline.js'
+import { lack } from './lack.js'
+import { inThread } from './thread.js'
+
+const commits = { '0.1.0': '2a93db0', '0.2.0': '5b305c7c' }
+const root = fileURLToPath(new URL('../..', import.meta.url))
+const cache = join(root, 'node_modules/.cache')
+// An npm started by npm would take its settings for this project as its own.
+const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(npm_|pull_gossip_)/i.test(name)))
+
+/** How a program ended, and what it wrote. */
+export type Ran = { code: number; out: string; err: string }
+export type Format = 'import' | 'require'
+export type Version = keyof typeof commits
+/** A released version: the project in which it is installed, or why it cannot be built here. */
+export type Release = { version: Version } & ({ project: Project; why: null } | { project: null; why: string })
+
+/** Oldest first. */
+export const versions = Object.keys(commits) as Version[]
+
+/** A project in which one version of the package is installed. */
+export class Project {
+  private count = 0
+
+  constructor(readonly folder: string) {}
+
+  /** A file or folder of the package. */
+  path(name: string): string {
+    return join(this.folder, 'node_modules', 'pull-gossip', name)
+  }
+
+  /** Imports an entry as bundlers find it: `load('./node')`. Its file differs between versions. */
+  load<Entry>(entry: string): Promise<Entry> {
+    const { exports } = JSON.parse(this.text('package.json')) as { exports: Record<string, { import: { default: string } }> }
+    const file = exports[entry]?.import.default
+    if (file === undefined) throw new Error(`this version has no entry ${entry}`)
+    return import(pathToFileURL(this.path(file)).href) as Promise<Entry>
+  }
+
+  text(name: string): string {
+    return readFileSync(this.path(name), 'utf8')
+  }
+
+  /**
+   * Runs users' programs, in TypeScript or plain, one after the other: they load the package by import or by require. Those with arguments have a process
+   * of their own, which they may kill; the others share a thread.
+   */
+  async run(texts: string | readonly string[], { format = 'import', args }: { format?: Format; args?: readonly string[] } = {}): Promise<Ran> {
+    this.count += 1
+    const extension = format === 'import' ? 'mjs' : 'cjs'
+    const name = `program-${process.pid}-${this.count}`
+    const codes = [texts].flat().map((text) => transformSync(text, { loader: 'ts', target: 'es2022' }).code)
+    const files = codes.map((_, i) => join(this.folder, `${name}-${i}.${extension}`))
+    files.forEach((file, i) => writeFileSync(file, format === 'import' ? codes[i] ?? '' : requiring(codes[i] ?? '')))
+    const main = join(this.folder, `${name}.mjs`)
+    writeFileSync(main, files.map((file) => `await (await import('./${basename(file)}')).default\n`).join(''))
+    try {
+      return await (args === undefined ? inThread(main, { env }) : node([main, ...args]))
+    } finally {
+      for (const file of [main, ...files]) rmSync(file)
+    }
+  }
+}
+
+/** The same program as CommonJS: its imports are calls of require, and all that awaits stands in a function. */
+function requiring(code: string): string {
+  const imports = /^import (?:(\w+)|(\{[^}]*\})|\* as (\w+)) from ("[^"]*");$/gm
+  const lines = [...code.matchAll(imports)].map(([, one, several, all, from]) => `const ${one ?? all ?? several?.replaceAll(' as ', ': ')} = require(${from})`)
+  return `${lines.join('\n')}\nmodule.exports = (async () => {\n${code.replace(imports, '')}\n})()\n`
+}
+
+/** Runs Node to its end, or to the deadline, which is a failure of its own. */
+export function node(args: readonly string[], surroundings: NodeJS.ProcessEnv = env): Promise<Ran> {
+  return new Promise((resolve) => {
+    execFile(process.execPath, args, { env: surroundings, timeout: deadlineMs }, (error, out, err) => {
+      const late = error?.killed === true ? 'the deadline passed\n' : ''
+      resolve({ code: error === null ? 0 : typeof error.code === 'number' ? error.code : -1, out, err: late + err })
+    })
+  })
+}
+
+function run(cwd: string, file: string, ...args: string[]): string {
+  return execFileSync(file, args, { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], shell: process.platform === 'win32' })
+}
+
+/** Why the released version cannot be built here; null if it can. */
+function obstacle(commit: string): string | null {
+  try {
+    run(root, 'git', 'rev-parse', '--verify', '--quiet', `${commit}^{commit}`)
+    return null
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
+    return isMissing ? 'there is no git on this machine' : `the history here does not have the released commit ${commit}`
+  }
+}
+
+/** Creates the folder of an empty project. */
+function createFolder(prefix: string): string {
+  mkdirSync(cache, { recursive: true })
+  const folder = mkdtempSync(join(cache, prefix))
+  mkdirSync(join(folder, 'node_modules'))
+  // Without this file, esbuild takes `pull-gossip` for the checkout around the project.
+  writeFileSync(join(folder, 'package.json'), '{}')
+  return folder
+}
+
+/** Builds and packs the released commit with the tools that are installed here, and unpacks that as npm would install it. */
+function build(commit: string, target: string): void {
+  const sources = mkdtempSync(join(tmpdir(), 'pull-gossip-released-'))
+  const project = createFolder('pull-gossip-released-')
+  try {
+    run(root, 'git', 'archive', '--output', join(sources, 'sources.tar'), commit)
+    run(sources, 'tar', '-xf', 'sources.tar')
+    symlinkSync(join(root, 'node_modules'), join(sources, 'node_modules'), 'junction')
+    run(sources, process.execPath, 'scripts/build.mjs')
+    const [packed] = JSON.parse(run(sources, 'npm', 'pack', '--ignore-scripts', '--json')) as [{ filename: string }]
+    run(sources, 'tar', '-xf', packed.filename)
+    cpSync(join(sources, 'package'), join(project, 'node_modules/pull-gossip'), { recursive: true })
+    // Another process may have built it meanwhile: then that one stays.
+    if (!existsSync(target)) renameSync(project, target)
+  } finally {
+    for (const folder of [sources, project]) rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/** Gives a released version, and builds it first if it is not cached. */
+export function openRelease(version: Version): Release {
+  const commit = commits[version]
+  const target = join(cache, `release-${commit}`)
+  const why = existsSync(target) ? null : obstacle(commit)
+  if (why !== null) return { version, project: null, why }
+  buildOnce(commit, target)
+  return { version, project: new Project(target), why: null }
+}
+
+/** Calls `play` with each released version. Reports a skipped test for a version that cannot be built here. */
+export function forEachRelease(title: string, play: (project: Project, version: Version) => void): void {
+  for (const { version, project, why } of versions.map(openRelease)) {
+    if (project === null) test(`${title} of ${version}`, { skip: lack(why) }, () => {})
+    else play(project, version)
+  }
+}
+
+/** Builds a commit, or waits while another test process builds it. That process may be killed, so the wait ends at the deadline. */
+function buildOnce(commit: string, target: string): void {
+  const mark = `${target}.building`
+  const clock = new Int32Array(new SharedArrayBuffer(4))
+  for (let waitedMs = 0; !existsSync(target); waitedMs += 100) {
+    if (waitedMs < deadlineMs && !isFirst(mark)) {
+      Atomics.wait(clock, 0, 0, 100)
+      continue
+    }
+    try {
+      build(commit, target)
+    } finally {
+      rmSync(mark, { recursive: true, force: true })
+    }
+  }
+}
+
+/** Makes a folder. False if it existed already. */
+function isFirst(folder: string): boolean {
+  mkdirSync(cache, { recursive: true })
+  try {
+    mkdirSync(folder)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** The first release, whose bugs test/release/api must find. */
+export const released = openRelease('0.1.0')
+
+/** Today's package: the one that `npm test` installed, or for a file that runs alone one of its own, without the program. */
+export function openToday(): Project {
+  const project = new Project(createFolder('pull-gossip-today-'))
+  test.onFinish(() => rmSync(project.folder, { recursive: true, force: true }))
+  const { PROGRAM: program } = process.env
+  if (program === undefined) buildInto(project)
+  // A copy finds the optional packages of the checkout, such as ws. A link would not.
+  else cpSync(join(dirname(program), '../..'), project.path(''), { recursive: true })
+  return project
+}
+
+function buildInto(project: Project): void {
+  mkdirSync(project.path('dist'), { recursive: true })
+  // dist/node has the modules of dist/esm in other files, which are not needed here.
+  writeFileSync(project.path('package.json'), readFileSync(join(root, 'package.json'), 'utf8').replaceAll(/^ *"node": "\.\/dist\/node\/.*\n/gm, ''))
+  const compiler = join(root, 'node_modules/typescript-7/bin/tsc')
+  for (const [config, folder, type] of [['tsconfig.build.json', 'dist/esm', 'module'], ['tsconfig.cjs.json', 'dist/cjs', 'commonjs']] as const) {
+    const checks = type === 'module' ? [] : ['--noCheck']
+    run(root, process.execPath, compiler, '-p', config, '--outDir', project.path(folder), ...checks)
+    writeFileSync(join(project.path(folder), 'package.json'), JSON.stringify({ type }))
+  }
+}

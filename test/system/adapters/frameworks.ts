@@ -1,0 +1,48 @@
+/**
+ * Makes a user's project with the installed package and the frameworks of this folder. These are
+ * installed apart: `npm ci --prefix test/system/adapters`.
+ */
+import { execFile } from 'node:child_process'
+import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import test from 'tape'
+import { deadlineMs } from '../../support/deadline.js'
+import { lack } from '../../support/lack.js'
+
+// Not imported, because the compiled test lies in another folder. During an `await`, tape could finish without tests.
+const { install, pack } = createRequire(import.meta.url)('../../support/package.mjs') as typeof import('../../support/package.mjs')
+
+export const root = fileURLToPath(new URL('../../..', import.meta.url))
+const frameworks = join(root, 'test/system/adapters/node_modules')
+
+export const skip = lack(existsSync(frameworks) ? null : 'the frameworks are not installed: npm ci --prefix test/system/adapters')
+
+let project: string | undefined
+
+/** Writes a file into the project, and returns its path. The first call makes the project. */
+export function write(name: string, text: string): string {
+  project ??= createProject()
+  writeFileSync(join(project, name), text)
+  return join(project, name)
+}
+
+/** Runs Node. Returns its output, and its error if it failed or did not end by itself. */
+export function node(...args: string[]): Promise<string> {
+  return new Promise((resolve) => {
+    const options = { cwd: project, timeout: deadlineMs }
+    execFile(process.execPath, args, options, (error, out, err) => resolve(out + (error?.message ?? err)))
+  })
+}
+
+function createProject(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-frameworks-'))
+  test.onFinish(() => rmSync(folder, { recursive: true, force: true }))
+  install(process.env['TARBALL'] ?? pack(folder), folder)
+  for (const name of readdirSync(frameworks)) {
+    if (!name.startsWith('.')) symlinkSync(join(frameworks, name), join(folder, 'node_modules', name), 'junction')
+  }
+  return folder
+}

@@ -1,0 +1,123 @@
+/**
+ * Tests example/site in a headless Chromium. `npm start` runs a copy of it with the packed package.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { chromium, type Browser, type Page } from 'playwright-core'
+import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
+import { createClient } from '../../../lib/client/index.js'
+import { args, executablePath, inTime, root, skip } from '../../support/chromium.js'
+import { deadlineMs } from '../../support/deadline.js'
+import { until } from '../../support/nodes.js'
+import { openToday } from '../../support/released.js'
+import { picture } from './opened.js'
+
+type Manifest = Record<'dependencies' | 'devDependencies', Record<string, string>>
+
+const example = join(root, 'example/site')
+const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-site-'))
+test.onFinish(() => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }))
+
+/** Copies the site and the package. Links the other dependencies, so that no registry is needed. */
+function install(): void {
+  cpSync(example, folder, { recursive: true, filter: (path) => !['node_modules', 'data'].includes(basename(path)) })
+  cpSync(realpathSync(openToday().path('')), join(folder, 'node_modules/pull-gossip'), { recursive: true })
+  for (const name of ['esbuild', 'ws']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
+}
+
+/** Runs `npm start` without the step that installs. `stop` acts like Ctrl-C. */
+async function start(t: Test, port: string): Promise<{ url: string; stop: () => Promise<void> }> {
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
+  const npm = spawn('npm', ['start', '--ignore-scripts', '--no-update-notifier', '--', port], { cwd: folder, env, detached: true })
+  let [text, isOver] = ['', false]
+  for (const stream of [npm.stdout, npm.stderr]) stream.on('data', (chunk) => { text += String(chunk) })
+  const ended = once(npm, 'close').then(() => { isOver = true })
+  const stop = async (): Promise<void> => {
+    if (!isOver) process.kill(-(npm.pid as number), 'SIGINT')
+    await inTime('the site had stopped', ended)
+  }
+  t.teardown(stop)
+  await until('the site had started', () => isOver || /^open .*\n/m.test(text))
+  const [, url] = /^open (.*)/m.exec(text) ?? []
+  if (url === undefined) throw new Error(`the site did not start:\n${text}`)
+  return { url, stop }
+}
+
+async function visit(t: Test, browser: Browser, url: string, name: string): Promise<Page> {
+  const page = await browser.newPage({ viewport: { width: 700, height: 760 } })
+  page.setDefaultTimeout(deadlineMs)
+  page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
+  await page.goto(url)
+  await page.getByLabel('Your name').fill(name)
+  return page
+}
+
+/** Waits until the elements of a selector have these texts, in any order. */
+async function shows(page: Page, selector: string, ...texts: string[]): Promise<void> {
+  const shown = `JSON.stringify([...document.querySelectorAll('${selector}')].map((one) => one.textContent).sort())`
+  await page.waitForFunction(`${shown} === ${JSON.stringify(JSON.stringify(texts.sort()))}`)
+}
+
+/** Sends writes that the page never makes, and returns the names that the server refuses. */
+async function misbehave(t: Test, url: string): Promise<{ tried: string[]; refused: string[] }> {
+  const client = createClient({ connect: `${url}/gossip`, WebSocket })
+  t.teardown(() => client.close())
+  const refused: string[] = []
+  client.on('refused', ({ name }) => refused.push(name))
+  const chat = client.list('chat/')
+  chat.subscribe(() => {})
+  await client.ready()
+  const first = chat.value[0]?.[0] ?? ''
+  const counts = [['vote/Tea', 100], ['vote/Coffee', -1], ['vote/Beer', 1]] as const
+  const writes: [string, unknown][] = [
+    [first, ['Ann', 'forged']], [`chat/${Date.now()}-a`, 5], [`chat/${Date.now()}-b`, ['Eve', 'x'.repeat(301)]],
+    ['chat/9999999999999-c', ['Eve', 'pinned']], ['here/eve', {}], ['other', 1]
+  ]
+  for (const [name, amount] of counts) client.counter(name).increment(amount)
+  for (const [name, value] of writes) client.register<unknown>(name).write(value)
+  await client.settled()
+  client.register(first).clear()
+  await client.settled()
+  return { tried: [...[...counts, ...writes].map(([name]) => name), first], refused }
+}
+
+test('pins the versions that the tests use', (t) => {
+  const [site, ours] = [example, root].map((place) => JSON.parse(readFileSync(join(place, 'package.json'), 'utf8')) as Manifest)
+  const { esbuild, ws } = ours?.devDependencies ?? {}
+  t.deepEqual(site?.dependencies, { esbuild, 'pull-gossip': 'file:../..', ws })
+  t.end()
+})
+
+test('shares votes, chat and presence between visitors, also through a restart of the server', { skip }, async (t) => {
+  install()
+  const browser = await chromium.launch({ executablePath, args, headless: true, timeout: deadlineMs })
+  t.teardown(() => browser.close())
+  const { url, stop } = await start(t, '0')
+  const [ann, bob] = await Promise.all([visit(t, browser, url, 'Ann'), visit(t, browser, url, '<i>Bob</i>')])
+  await shows(ann, '#here li', 'Ann', '<i>Bob</i>')
+  const markup = '<img src=x onerror="document.title = 1"> & 🍵'
+  await bob.getByLabel('Message', { exact: true }).fill(markup)
+  await bob.keyboard.press('Enter')
+  await Promise.all([ann, bob].map((page) => page.getByRole('button', { name: 'Tea' }).click()))
+  await shows(ann, '#chat li *', '<i>Bob</i>', markup)
+  t.equal(await ann.locator('img, i').count(), 0, "visitors' text stays text")
+  const { tried, refused } = await misbehave(t, url)
+  t.deepEqual(refused, tried, 'the server refuses what the page does not offer')
+  await shows(bob, '#status', 'live')
+
+  await stop()
+  await ann.getByRole('button', { name: 'Coffee' }).click()
+  await shows(ann, '#status', 'offline, 1 to send')
+  await start(t, new URL(url).port)
+  await Promise.all([ann, bob].map((page) => page.evaluate("dispatchEvent(new Event('online'))")))
+  await Promise.all([ann, bob].map((page) => shows(page, '#votes button', 'Tea 2', 'Coffee 1', 'Water 0')))
+  await shows(ann, '#here li', 'Ann', '<i>Bob</i>')
+  await picture(ann, 'site')
+  await bob.close()
+  await shows(ann, '#here li', 'Ann')
+  t.equal(await ann.getByRole('alert').textContent(), '', 'no write was refused or unsure')
+})

@@ -1,0 +1,17 @@
+/**
+ * What the page of test/system/page/unreached.test.ts runs: a node that dials an address, and why that fails.
+ */
+import { bounds, createNode } from '../../../lib/node/browser/index.js'
+
+/** Why the first dial of an address failed. */
+function failure(address: string, dialMs = 10_000): Promise<string> {
+  return new Promise((resolve) => {
+    const node = createNode({ connect: address, parts: { bounds }, limits: { dialMs } })
+    node.once('backoff', (_, { error }) => {
+      resolve(String(error?.message))
+      void node.close()
+    })
+  })
+}
+
+Object.assign(globalThis, { failure })
