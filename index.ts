@@ -50,5 +50,16 @@ export type { ChangeView } from './lib/host/store/changes.js'
 export type { PeerView, Statistics } from './lib/host/core/peer-view.js'
 export type { Time } from './lib/base/time.js'
 export type {
-  Ask, Audit, AuthorKey, Bye, Changes, Frame, Have, Hello, KeyProof, Message, Packet, Ping
+  Ask,
+  Audit,
+  AuthorKey,
+  Bye,
+  Changes,
+  Frame,
+  Have,
+  Hello,
+  KeyProof,
+  Message,
+  Packet,
+  Ping
 } from './lib/protocol/wire/message.js'

@@ -39,7 +39,12 @@ function joined(audit: boolean): [Main.Store, Main.Store] {
   return [a, b]
 }
 
-async function weighed([a]: [Main.Store, Main.Store], names: Names, turn: number, size: number): Promise<{ held: number; all: number }> {
+async function weighed(
+  [a]: [Main.Store, Main.Store],
+  names: Names,
+  turn: number,
+  size: number
+): Promise<{ held: number; all: number }> {
   globalThis.gc?.()
   const from = process.cpuUsage()
   for (let i = 0; i < size; i += 1) {

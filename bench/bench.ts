@@ -57,7 +57,10 @@ export class Bench {
    * short and varies much; a quick run ignores it.
    */
   interleaved<Subject extends string>(
-    subjects: readonly Subject[], unit: string, measure: Measure<Subject>, runsMin = 1
+    subjects: readonly Subject[],
+    unit: string,
+    measure: Measure<Subject>,
+    runsMin = 1
   ): Promise<Measured> {
     const runs = Array.from({ length: Math.max(this.runs, this.size(runsMin, 1)) }, (_, run) => run % subjects.length)
     const order = runs.flatMap((first) => [...subjects.slice(first), ...subjects.slice(0, first)])
@@ -77,7 +80,9 @@ export class Bench {
 
   /** Measures group after group. A subject that fails gets a note, and is left out of later runs. */
   private async measure<Subject extends string>(
-    groups: (readonly Subject[])[], unit: string, measure: Measure<Subject>
+    groups: (readonly Subject[])[],
+    unit: string,
+    measure: Measure<Subject>
   ): Promise<Measured> {
     const figures = new Map<string, Figure>()
     const failed = new Map<Subject, string>()

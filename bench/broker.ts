@@ -40,6 +40,9 @@ export async function startBroker(name: string, argsOf: (port: number) => string
 function answers(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = net.connect(port, '127.0.0.1')
-    socket.on('connect', () => { socket.destroy(); resolve(true) }).on('error', () => resolve(false))
+    socket.on('connect', () => {
+      socket.destroy()
+      resolve(true)
+    }).on('error', () => resolve(false))
   })
 }

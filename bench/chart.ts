@@ -29,8 +29,12 @@ export function chartOf(outcomes: readonly Result[]): string {
   }
   const where = `${[...machines].join('; ')}; medians of ${runsOf(outcomes)}, whiskers: least and most`
   parts.push(text(12, y, where, 'small'))
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${y + 16}" viewBox="0 0 ${width} ${y + 16}" role="img" ` +
-    `aria-label="pull-gossip beside its rivals">\n<style>${style}</style>\n<rect width="100%" height="100%" fill="#fff"/>\n${parts.join('\n')}\n</svg>\n`
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${y + 16}" viewBox="0 0 ${width} ${
+    y + 16
+  }" role="img" ` +
+    `aria-label="pull-gossip beside its rivals">\n<style>${style}</style>\n<rect width="100%" height="100%" fill="#fff"/>\n${
+      parts.join('\n')
+    }\n</svg>\n`
 }
 
 const style = 'text{font:12px sans-serif;fill:#222}.title{font-weight:bold}.small{font-size:11px;fill:#666}.end{text-anchor:end}'

@@ -33,7 +33,8 @@ try {
     const [before, now] = i % 2 === 0 ? times : times.toReversed() as [Times, Times]
     runs.push({ before, now })
   }
-  for (const names of ['new names', 'hot names'] as const) for (const end of ['writes', 'relays', 'reads'] as const) console.log(told(runs, names, end))
+  for (const names of ['new names', 'hot names'] as const)
+    for (const end of ['writes', 'relays', 'reads'] as const) console.log(told(runs, names, end))
 } finally {
   rmSync(folder, { recursive: true })
 }
@@ -42,5 +43,7 @@ function told(runs: readonly { before: Times; now: Times }[], names: keyof Times
   const [before, now] = [runs.map((run) => run.before[names][end]), runs.map((run) => run.now[names][end])]
   const ratios = now.map((us, i) => us / (before[i] ?? NaN)).sort((a, b) => a - b)
   const [low, high] = [ratios[processes >> 2] ?? NaN, ratios[(3 * processes) >> 2] ?? NaN]
-  return `${names}, who ${end}: ${median(before).toFixed(2)} → ${median(now).toFixed(2)} µs a change, × ${median(ratios).toFixed(3)} (half of the runs ${low.toFixed(3)}–${high.toFixed(3)})`
+  return `${names}, who ${end}: ${median(before).toFixed(2)} → ${median(now).toFixed(2)} µs a change, × ${
+    median(ratios).toFixed(3)
+  } (half of the runs ${low.toFixed(3)}–${high.toFixed(3)})`
 }

@@ -8,10 +8,15 @@ export type AnyDeeds = Record<string, (...args: never[]) => unknown>
 /** Answers requests until the parent is gone. */
 export function serve(deeds: AnyDeeds): void {
   process.on('message', ({ id, deed, args }: { id: number; deed: string; args: never[] }) => {
-    const answer = (more: object): void => { process.send?.({ id, ...more }) }
+    const answer = (more: object): void => {
+      process.send?.({ id, ...more })
+    }
     Promise.resolve()
       .then(() => deeds[deed]?.(...args))
-      .then((value) => answer({ value }), (error: unknown) => answer({ error: error instanceof Error ? error.stack : String(error) }))
+      .then(
+        (value) => answer({ value }),
+        (error: unknown) => answer({ error: error instanceof Error ? error.stack : String(error) })
+      )
   })
   process.on('disconnect', () => process.exit())
   process.send?.({ ready: true })

@@ -35,6 +35,9 @@ export async function fan(system: System, peers: number, rounds: number): Promis
 }
 
 function take(read: Read): void {
-  const next = (): void => read(null, (end) => { if (end === null || end === false) next() })
+  const next = (): void =>
+    read(null, (end) => {
+      if (end === null || end === false) next()
+    })
   next()
 }

@@ -19,8 +19,14 @@ const folder = fileURLToPath(new URL('.', import.meta.url))
  */
 export function buildHosts(): void {
   buildSync({
-    absWorkingDir: folder, entryPoints: ['processes/*.ts'], outdir: 'out', bundle: true, splitting: true, packages: 'external',
-    format: 'esm', platform: 'node'
+    absWorkingDir: folder,
+    entryPoints: ['processes/*.ts'],
+    outdir: 'out',
+    bundle: true,
+    splitting: true,
+    packages: 'external',
+    format: 'esm',
+    platform: 'node'
   })
 }
 
@@ -46,7 +52,8 @@ export class Host<Deeds extends AnyDeeds = SystemDeeds> {
   /** Starts a script of processes/, which gets `args` and then `name` as its arguments. */
   static async start<Deeds extends AnyDeeds>(script: string, name: string, args: readonly string[]): Promise<Host<Deeds>> {
     const child = fork(join(folder, `out/${script}.js`), [...args, name], {
-      execArgv: ['--expose-gc', '--no-warnings'], stdio: ['ignore', 'ignore', 'inherit', 'ipc']
+      execArgv: ['--expose-gc', '--no-warnings'],
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc']
     })
     const [first] = (await Promise.race([once(child, 'message'), once(child, 'exit')])) as [unknown]
     if (typeof first !== 'object') throw new Error(`the host ${name} did not start`)
@@ -57,11 +64,19 @@ export class Host<Deeds extends AnyDeeds = SystemDeeds> {
     this.asked += 1
     const id = this.asked
     const answer = new Promise<never>((resolve, reject) => {
-      const late = setTimeout(() => this.fail(`the host ${this.name} did not come to the end of "${deed}" within ${deadlineMs / 1_000} s`), deadlineMs)
-      const over = <T>(tell: (told: T) => void) => (told: T): void => { clearTimeout(late); tell(told) }
+      const late = setTimeout(
+        () => this.fail(`the host ${this.name} did not come to the end of "${deed}" within ${deadlineMs / 1_000} s`),
+        deadlineMs
+      )
+      const over = <T>(tell: (told: T) => void) => (told: T): void => {
+        clearTimeout(late)
+        tell(told)
+      }
       this.waiting.set(id, { resolve: over(resolve), reject: over(reject) })
     })
-    this.child.send({ id, deed, args }, (error) => { if (error !== null) this.fail(`the host ${this.name} has ended`) })
+    this.child.send({ id, deed, args }, (error) => {
+      if (error !== null) this.fail(`the host ${this.name} has ended`)
+    })
     // If another host failed meanwhile, nobody waits for this answer.
     answer.catch(() => {})
     return answer

@@ -26,7 +26,9 @@ async function timed<Result>(what: string, run: () => Promise<Result>, count = n
   const result = await run()
   const { user, system } = process.cpuUsage(cpu)
   const ms = performance.now() - at
-  console.log(`${what}: ${Math.round(ms)} ms, processor ${Math.round((user + system) / 1_000)} ms; ${Math.round((1_000 * count) / ms)}/s`)
+  console.log(
+    `${what}: ${Math.round(ms)} ms, processor ${Math.round((user + system) / 1_000)} ms; ${Math.round((1_000 * count) / ms)}/s`
+  )
   return result
 }
 
@@ -64,7 +66,12 @@ function rewrite(journal: Journal): Promise<void> {
 }
 
 /** Writes, opens, and writes anew, in a folder that `open` opens. */
-async function measure(what: string, open: () => Promise<Journal>, folder: string, after: () => Promise<void> = async () => {}): Promise<void> {
+async function measure(
+  what: string,
+  open: () => Promise<Journal>,
+  folder: string,
+  after: () => Promise<void> = async () => {}
+): Promise<void> {
   const store = createStore({ host: 'a', journal: await open(), limits })
   await timed(`${what}, written`, () => fill(store, true))
   await store.close()
@@ -75,7 +82,9 @@ async function measure(what: string, open: () => Promise<Journal>, folder: strin
   const again = await timed(`${what}, taken in by a store`, async () => createStore({ host: 'a', journal, limits }))
   const idle = await longest(() => new Promise((resolve) => setTimeout(resolve, 1_000)))
   const most = await longest(() => timed(`${what}, written anew`, () => rewrite(journal)))
-  console.log(`${what}: ${most.toFixed(0)} ms between turns at most while it was written anew, ${idle.toFixed(0)} while nothing went on`)
+  console.log(
+    `${what}: ${most.toFixed(0)} ms between turns at most while it was written anew, ${idle.toFixed(0)} while nothing went on`
+  )
   await again.close()
   await after()
   console.log(`${what}: ${(bytesIn(folder) / names).toFixed(0)} bytes a name when written anew`)

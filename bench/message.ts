@@ -2,7 +2,16 @@
  * One change as a message system carries it: 112 bytes of JSON, what a flooded change takes with its author, place and amount.
  */
 
-export type Message = { host: string; life: string; seq: number; kind: string; name: string; part: string; plus: number; rest: string }
+export type Message = {
+  host: string
+  life: string
+  seq: number
+  kind: string
+  name: string
+  part: string
+  plus: number
+  rest: string
+}
 
 const bytes = 112
 

@@ -24,10 +24,14 @@ export class Offer {
   constructor(private readonly system: System) {}
 
   /** Resolves, with the moments of the first and the last add, when the last was taken. */
-  async run({ count, names = count, prefix = 'n', rate, turn = 1_000, timed = false, heedless = false }: OfferOptions): Promise<{ from: number; to: number }> {
-    const nameOf = timed ? (i: number) => `${prefix}${i}:${Math.round(nowNs() / 1_000)}` : (i: number) => paddedName(prefix, i % names)
+  async run(
+    { count, names = count, prefix = 'n', rate, turn = 1_000, timed = false, heedless = false }: OfferOptions
+  ): Promise<{ from: number; to: number }> {
+    const nameOf = timed
+      ? (i: number) => `${prefix}${i}:${Math.round(nowNs() / 1_000)}`
+      : (i: number) => paddedName(prefix, i % names)
     const from = nowNs()
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       const due = rate === undefined ? done + turn : Math.floor(((nowNs() - from) / 1e9) * rate)
       for (const end = Math.min(count, due); done < end; done += 1) this.system.add(nameOf(done), 1)
       this.system.flush?.()

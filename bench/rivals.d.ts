@@ -138,7 +138,11 @@ declare module 'tinybase/synchronizers' {
   export type Receive = (from: string, requestId: string | null, message: number, body: unknown) => void
   type Send = (to: string | null, requestId: string | null, message: number, body: unknown) => void
   export function createCustomSynchronizer(
-    store: MergeableStore, send: Send, listen: (receive: Receive) => void, destroy: () => void, requestTimeoutSeconds: number
+    store: MergeableStore,
+    send: Send,
+    listen: (receive: Receive) => void,
+    destroy: () => void,
+    requestTimeoutSeconds: number
   ): { startSync(): Promise<unknown> }
 }
 
@@ -167,7 +171,10 @@ declare module '@automerge/automerge' {
   export function initSyncState(): SyncState
   export function generateSyncMessage<Doc>(doc: Doc, state: SyncState): [SyncState, Uint8Array | null]
   export function receiveSyncMessage<Doc>(
-    doc: Doc, state: SyncState, message: Uint8Array, options: { patchCallback(patches: Patch[]): void }
+    doc: Doc,
+    state: SyncState,
+    message: Uint8Array,
+    options: { patchCallback(patches: Patch[]): void }
   ): [Doc, SyncState, null]
 }
 
@@ -201,7 +208,9 @@ declare module 'rate-limit-redis' {
 
 declare module '@libp2p/gossipsub' {
   export const StrictNoSign: 'StrictNoSign'
-  export function gossipsub(options: { globalSignaturePolicy?: 'StrictNoSign'; msgIdFn?: (message: { data: Uint8Array }) => Uint8Array }): unknown
+  export function gossipsub(
+    options: { globalSignaturePolicy?: 'StrictNoSign'; msgIdFn?: (message: { data: Uint8Array }) => Uint8Array }
+  ): unknown
 }
 
 declare module '@libp2p/identify' {

@@ -19,7 +19,10 @@ const patience = 3
 
 const { values } = parseArgs({
   options: {
-    only: { type: 'string' }, quick: { type: 'boolean', default: false }, runs: { type: 'string' }, out: { type: 'string' },
+    only: { type: 'string' },
+    quick: { type: 'boolean', default: false },
+    runs: { type: 'string' },
+    out: { type: 'string' },
     merge: { type: 'boolean', default: false }
   }
 })
@@ -48,7 +51,9 @@ const machine = `Node ${process.versions.node}, ${cpus().length} × ${cpus()[0]?
 // difference between the start of a program and that of bare Node.
 delete process.env['NODE_EXTRA_CA_CERTS']
 
-const say = (line: string): void => { process.stderr.write(`${line}\n`) }
+const say = (line: string): void => {
+  process.stderr.write(`${line}\n`)
+}
 const missing = new Set(systemNames.flatMap(missingFor))
 if (missing.size > 0) say(`not installed, and so not measured: ${[...missing].join(', ')}. Run: npm ci --prefix bench`)
 
@@ -61,7 +66,8 @@ buildHosts()
 for (const row of chosen.filter(({ canOverlap }) => !canOverlap)) await run(row)
 await Promise.all(chosen.filter(({ canOverlap }) => canOverlap).map(run))
 
-if (failed.length > 0) say(`failed, wholly or in part: ${failed.join(', ')}. Repeat them with --only${isRecorded ? ' and --merge' : ''}.`)
+if (failed.length > 0)
+  say(`failed, wholly or in part: ${failed.join(', ')}. Repeat them with --only${isRecorded ? ' and --merge' : ''}.`)
 process.exit(failed.length > 0 ? 1 : 0)
 
 async function run({ name, measure, seconds }: Row): Promise<void> {

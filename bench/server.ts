@@ -26,8 +26,15 @@ const commands = {
   ours,
   'ours without its code cache': { ...ours, env: { NODE_DISABLE_COMPILE_CACHE: '1' } },
   'NATS': { program: 'nats-server', args: (port) => ['--addr', '127.0.0.1', '--port', String(port)], say: '' },
-  'Redis': { program: 'redis-server', args: (port) => ['--bind', '127.0.0.1', '--port', String(port), '--save', ''], say: 'PING\r\n' },
-  'node:http alone': { args: (port) => ['-e', `require('http').createServer((_, answer) => answer.end()).listen(${port}, '127.0.0.1')`], say: 'GET / HTTP/1.0\r\n\r\n' }
+  'Redis': {
+    program: 'redis-server',
+    args: (port) => ['--bind', '127.0.0.1', '--port', String(port), '--save', ''],
+    say: 'PING\r\n'
+  },
+  'node:http alone': {
+    args: (port) => ['-e', `require('http').createServer((_, answer) => answer.end()).listen(${port}, '127.0.0.1')`],
+    say: 'GET / HTTP/1.0\r\n\r\n'
+  }
 } satisfies Record<string, Command>
 
 export type ServerName = keyof typeof commands
@@ -42,7 +49,9 @@ export function servers(): ServerName[] {
 
 /** A server does not notice that the bench has ended. */
 const running = new Set<ChildProcess>()
-process.on('exit', () => { for (const child of running) child.kill('SIGKILL') })
+process.on('exit', () => {
+  for (const child of running) child.kill('SIGKILL')
+})
 
 export class Server {
   private constructor(
@@ -83,6 +92,9 @@ export class Server {
 function answers(port: number, say: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = net.connect(port, '127.0.0.1', () => socket.write(say))
-    socket.on('data', () => { socket.destroy(); resolve(true) }).on('error', () => resolve(false)).on('close', () => resolve(false))
+    socket.on('data', () => {
+      socket.destroy()
+      resolve(true)
+    }).on('error', () => resolve(false)).on('close', () => resolve(false))
   })
 }

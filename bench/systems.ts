@@ -15,10 +15,20 @@ type Entry = {
 }
 
 const raw = (batchBytes: number, noDelay: boolean): Entry => ({
-  needs: [], load: () => Promise.resolve((host) => Promise.resolve(new Raw(host, batchBytes, noDelay)))
+  needs: [],
+  load: () => Promise.resolve((host) => Promise.resolve(new Raw(host, batchBytes, noDelay)))
 })
 
-const libp2p = ['libp2p', '@libp2p/gossipsub', '@libp2p/tcp', '@libp2p/plaintext', '@libp2p/noise', '@libp2p/yamux', '@libp2p/identify', '@multiformats/multiaddr']
+const libp2p = [
+  'libp2p',
+  '@libp2p/gossipsub',
+  '@libp2p/tcp',
+  '@libp2p/plaintext',
+  '@libp2p/noise',
+  '@libp2p/yamux',
+  '@libp2p/identify',
+  '@multiformats/multiaddr'
+]
 
 const systems = {
   'ours': { needs: [], load: async () => (await import('./systems/ours.js')).make },
@@ -30,7 +40,8 @@ const systems = {
   'msgpackr': { needs: ['msgpackr', 'cbor-x'], load: async () => (await import('./systems/packed.js')).msgpackr },
   'cbor-x': { needs: ['msgpackr', 'cbor-x'], load: async () => (await import('./systems/packed.js')).cborX },
   'doubleline': {
-    needs: ['pull-stream', 'pull-json-doubleline', 'stream-to-pull-stream'], load: async () => (await import('./systems/doubleline.js')).make
+    needs: ['pull-stream', 'pull-json-doubleline', 'stream-to-pull-stream'],
+    load: async () => (await import('./systems/doubleline.js')).make
   },
   'axon': { needs: ['axon'], load: async () => (await import('./systems/axon.js')).make },
   'masterless': { needs: ['masterless'], load: async () => (await import('./systems/masterless.js')).make },
@@ -62,6 +73,7 @@ export function missingFor(name: SystemName): string[] {
 }
 
 export function makerOf(name: string): Promise<Make> {
-  if (!Object.hasOwn(systems, name)) throw new Error(`there is no system "${name}"; there are ${Object.keys(systems).join(', ')}.`)
+  if (!Object.hasOwn(systems, name))
+    throw new Error(`there is no system "${name}"; there are ${Object.keys(systems).join(', ')}.`)
   return systems[name as SystemName].load()
 }

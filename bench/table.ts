@@ -12,7 +12,11 @@ export function tableOf({ row, title, figures, verdicts, notes }: Outcome): stri
   const lines = [`${row}: ${title}`]
   for (const { subject, unit, runs } of figures) {
     const name = subject.includes(': ') ? subject : `${subject}, ${unit}`
-    lines.push(`  ${name.padEnd(52)} ${shown(median(runs)).padStart(12)}   ${shown(Math.min(...runs))} … ${shown(Math.max(...runs))}, ${runs.length} runs`)
+    lines.push(
+      `  ${name.padEnd(52)} ${shown(median(runs)).padStart(12)}   ${shown(Math.min(...runs))} … ${
+        shown(Math.max(...runs))
+      }, ${runs.length} runs`
+    )
   }
   for (const one of verdicts) {
     const held = holds(one)
@@ -29,15 +33,23 @@ export function ratiosOf(outcomes: readonly Outcome[]): string {
   const lines = outcomes.flatMap(({ row, title, verdicts }) => {
     const cells = verdicts.filter(({ target }) => target !== null).map((one) => {
       const medians = mediansOf(runs, row, one.what)
-      const aim = `${one.target?.sense === '>=' ? '≥' : '≤'} ${shown(one.target?.at ?? NaN)}${holds(one) === true ? '' : ', missed'}`
+      const aim = `${one.target?.sense === '>=' ? '≥' : '≤'} ${shown(one.target?.at ?? NaN)}${
+        holds(one) === true ? '' : ', missed'
+      }`
       const isBeatenRival = one.what.startsWith(ours) && one.target?.sense === '>=' && one.target.at === 1 && holds(one) === true
       return { isBeatenRival, what: one.what, measured: medians.length > 1 ? rangeOf(medians, 3) : shown(one.median), aim }
     })
     // The rivals that only have to be beaten, and are, share a line.
     const beaten = cells.filter(({ isBeatenRival }) => isBeatenRival)
-    const shared = { what: `${ours}others`, measured: beaten.map(({ what, measured }) => `${what.slice(ours.length)} ${measured}`).join(', '), aim: '≥ 1' }
+    const shared = {
+      what: `${ours}others`,
+      measured: beaten.map(({ what, measured }) => `${what.slice(ours.length)} ${measured}`).join(', '),
+      aim: '≥ 1'
+    }
     const all = beaten.length > 1 ? [...cells.filter((one) => !beaten.includes(one)), shared] : cells
-    return all.map(({ what, measured, aim }, i) => `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${what} | ${measured} | ${aim} |`)
+    return all.map(({ what, measured, aim }, i) =>
+      `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${what} | ${measured} | ${aim} |`
+    )
   })
   const machines = new Set(runs.map(({ machine }) => `- ${machine}`))
   const head = ['| row | what | measured | aim |', '|---|---|---|---|']
@@ -48,7 +60,9 @@ export function ratiosOf(outcomes: readonly Outcome[]): string {
 export function headlineOf(): string {
   const runs = readRuns()
   const range = (row: string, what: string): string => rangeOf(mediansOf(runs, row, what), 2)
-  const rivals = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].filter((name) => mediansOf(runs, 'store', `ours / ${name}`).length > 0)
+  const rivals = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].filter((name) =>
+    mediansOf(runs, 'store', `ours / ${name}`).length > 0
+  )
   const ratios = rivals.map((name) => `${range('store', `ours / ${name}`)} × ${name}`)
   return [
     `- Changes a second from host to host, over TCP: ${ratios.join(', ')}.`,

@@ -11,7 +11,9 @@ export class Tally {
   private tell: ((ns: number) => void) | null = null
 
   private meet: () => void = () => {}
-  private readonly met = new Promise<void>((resolve) => { this.meet = resolve })
+  private readonly met = new Promise<void>((resolve) => {
+    this.meet = resolve
+  })
 
   /** Another host is there: what is written from now on reaches it. */
   protected welcome(): void {

@@ -55,7 +55,15 @@ class Line {
   /** Carries chunks from one end to the other in turns of their own, as a socket does, so that each end can be timed. */
   private carried<Data>(from: End, to: End, read: Source<Data>): Source<Data> {
     return (abort, cb) => {
-      this.timed(from, () => { read(abort, (end, data) => { void setImmediate().then(() => { this.timed(to, () => { cb(end, data) }) }) }) })
+      this.timed(from, () => {
+        read(abort, (end, data) => {
+          void setImmediate().then(() => {
+            this.timed(to, () => {
+              cb(end, data)
+            })
+          })
+        })
+      })
     }
   }
 
@@ -81,7 +89,10 @@ function fileOf(folder: string, entry: string): string {
 
 const lines: Line[] = []
 for (const folder of process.argv.slice(2)) {
-  const [main, codec] = await Promise.all(['.', './codec'].map((entry) => import(fileOf(folder, entry)))) as [typeof Main, typeof Codec]
+  const [main, codec] = await Promise.all(['.', './codec'].map((entry) => import(fileOf(folder, entry)))) as [
+    typeof Main,
+    typeof Codec
+  ]
   lines.push(new Line({ ...main, ...codec }))
 }
 const times = lines.map(() => ({ 'new names': byEnd((): number[] => []), 'hot names': byEnd((): number[] => []) }))
@@ -89,7 +100,9 @@ for (const names of ['new names', 'hot names'] as const) {
   for (let turn = -warm; turn < turns; turn += 1) {
     for (const [i, line] of lines.entries()) {
       const took = await line.turn(names)
-      if (turn >= 0) for (const end of ends) times[i]?.[names][end].push(took[end])
+      if (turn >= 0) {
+        for (const end of ends) times[i]?.[names][end].push(took[end])
+      }
     }
   }
 }

@@ -61,9 +61,15 @@ function listen(url: string, seconds: number, counting: Counting, merged: Merged
   return new Promise((resolve) => {
     const socket = net.connect(addressOf(url))
     const timer = setTimeout(() => socket.destroy(), seconds * 1_000)
-    socket.on('connect', () => { heard.connected = true })
-    socket.on('end', () => { heard.end = frames.open ? 'it ended within a message' : 'it ended the connection' })
-    socket.on('error', (error) => { heard.end = error.message })
+    socket.on('connect', () => {
+      heard.connected = true
+    })
+    socket.on('end', () => {
+      heard.end = frames.open ? 'it ended within a message' : 'it ended the connection'
+    })
+    socket.on('error', (error) => {
+      heard.end = error.message
+    })
     socket.on('data', (chunk) => {
       try {
         for (const bytes of frames.put(chunk)) take(bytes)
@@ -102,9 +108,15 @@ function lineOf({ url, connected, packets, unread, newsAfterMs, end }: Heard): s
 }
 
 function tell({ counters, registers, added, removed, extended, same, empty, ended, left, unread, unwritten }: Summary): void {
-  console.log(`written: ${counters} counters, ${registers} registers, ${added} elements added, ${removed} removed, ${extended} ends`)
+  console.log(
+    `written: ${counters} counters, ${registers} registers, ${added} elements added, ${removed} removed, ${extended} ends`
+  )
   console.log(`not to be written: ${same} there already, ${empty} never written to, ${ended} ended`)
-  const told: [string, string[]][] = [['left as they are', left], ['could not be read', unread], ['could not be written', unwritten]]
+  const told: [string, string[]][] = [
+    ['left as they are', left],
+    ['could not be read', unread],
+    ['could not be written', unwritten]
+  ]
   for (const [what, sentences] of told) {
     console.log(`${what}: ${sentences.length}`)
     for (const sentence of sentences) console.log(`  ${sentence}`)
@@ -116,8 +128,11 @@ function taskOf(args: string[]): Task {
     args,
     allowPositionals: true,
     options: {
-      to: { type: 'string' }, host: { type: 'string', default: 'import' }, seconds: { type: 'string', default: '30' },
-      counting: { type: 'string', default: 'integer' }, net: { type: 'string' }
+      to: { type: 'string' },
+      host: { type: 'string', default: 'import' },
+      seconds: { type: 'string', default: '30' },
+      counting: { type: 'string', default: 'integer' },
+      net: { type: 'string' }
     }
   })
   const { to, host, counting } = values

@@ -20,7 +20,10 @@ const manifest = { whoami: 'async', replicate: 'duplex' }
 const port = process.argv[2]
 const store = createStore({ host: port === undefined ? 'server' : 'client' })
 
-store.on('disconnect', ({ host }, error) => console.log(`${host} is gone: ${error === null ? 'its connection ended' : error.message}`))
+store.on(
+  'disconnect',
+  ({ host }, error) => console.log(`${host} is gone: ${error === null ? 'its connection ended' : error.message}`)
+)
 store.on('error', (error) => console.error('error:', error))
 
 /** muxrpc has no backpressure: lets the store give it a frame only once the connection has taken all before it. */
@@ -29,13 +32,19 @@ function inTurn() {
   let next = () => {}
   const toConnection = (read) => (abort, cb) => {
     isIdle = true
-    read(abort, (end, data) => { isIdle = false; cb(end, data) })
+    read(abort, (end, data) => {
+      isIdle = false
+      cb(end, data)
+    })
     if (isIdle) next()
   }
   const toMuxrpc = (read) => (abort, cb) => {
     next()
     if (abort || isIdle) return read(abort, cb)
-    next = () => { next = () => {}; read(null, cb) }
+    next = () => {
+      next = () => {}
+      read(null, cb)
+    }
   }
   return { toConnection, toMuxrpc }
 }

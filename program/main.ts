@@ -16,7 +16,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') {
     say(
       `the answer cannot be written: ${messageOf(error)}. If the command was to change something, that may have been done: ` +
-      `check before you repeat it.`
+        `check before you repeat it.`
     )
   }
   process.exit(error.code === 'EPIPE' ? 0 : exits.failed)
@@ -25,7 +25,9 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 process.stderr.on('error', () => {})
 process.on('uncaughtException', (error) => process.exit(report(error)))
 
-run().catch((error: unknown) => { process.exitCode = report(error) })
+run().catch((error: unknown) => {
+  process.exitCode = report(error)
+})
 
 async function run(): Promise<void> {
   const program = programOf()

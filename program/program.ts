@@ -27,7 +27,9 @@ export function programOf(): Command {
     .version(version, '-V, --version')
     .helpCommand('help [command]', 'help for a command')
     .exitOverride()
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 Every flag has an environment variable: --http-write is PULL_GOSSIP_HTTP_WRITE=1.
 
 Exit codes:
@@ -43,7 +45,8 @@ A network in two terminals:
   $ pull-gossip host --host beta --connect tcp://127.0.0.1:4000
 and from a third
   $ pull-gossip counter incr calls 5 --host alpha
-  $ pull-gossip counter get calls --host beta`)
+  $ pull-gossip counter get calls --host beta`
+    )
   hostCommand(program)
   counterCommand(program)
   registerCommand(program)
@@ -85,9 +88,16 @@ function withPlace(text: string, { commands }: Command): string {
 
 /** Commands, by the words that other programs or the docs use for them. */
 const otherWords: ReadonlyMap<string, readonly string[]> = new Map([
-  ['bus', ['emit', 'listen']], ['events', ['listen']], ['publish', ['emit']], ['subscribe', ['listen']],
-  ['start', ['host']], ['run', ['host']], ['serve', ['host']],
-  ['list', ['names']], ['status', ['health', 'stats']], ['info', ['stats']]
+  ['bus', ['emit', 'listen']],
+  ['events', ['listen']],
+  ['publish', ['emit']],
+  ['subscribe', ['listen']],
+  ['start', ['host']],
+  ['run', ['host']],
+  ['serve', ['host']],
+  ['list', ['names']],
+  ['status', ['health', 'stats']],
+  ['info', ['stats']]
 ])
 
 /**

@@ -11,7 +11,9 @@ const isHost = process.argv[2] === 'host'
 
 // A host that is still loading has nothing to close. `runHost` replaces these listeners. They come
 // first, because PID 1 of a container ignores signals that it has no listener for.
-if (isHost) for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(0))
+if (isHost) {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(0))
+}
 
 // This is the newest part of Node that the program uses. Node 21 and 22.0 to 22.2 lack it, too.
 if (typeof process.getBuiltinModule !== 'function') {

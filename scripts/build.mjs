@@ -35,7 +35,8 @@ function entries() {
  * would not let a module of ESM give its store to one of CommonJS.
  */
 function shareTypes() {
-  for (const path of readdirSync(`${root}/dist/esm`, { recursive: true })) if (path.endsWith('.d.ts')) rmSync(join(root, 'dist/esm', path))
+  for (const path of readdirSync(`${root}/dist/esm`, { recursive: true }))
+    if (path.endsWith('.d.ts')) rmSync(join(root, 'dist/esm', path))
   for (const { import: { types }, require } of entries()) {
     writeFileSync(join(root, types), `export * from '${relative(dirname(types), require.types).replace(/\.d\.ts$/, '.js')}'\n`)
   }
@@ -47,8 +48,20 @@ function shareTypes() {
  */
 function bundleForNode() {
   buildSync({
-    absWorkingDir: root, entryPoints: entries().map(({ import: entry }) => ({ in: entry.default, out: entry.node.replace(/^\.\/dist\/node\/|\.js$/g, '') })), outdir: 'dist/node',
-    bundle: true, splitting: true, chunkNames: 'part-[hash]', format: 'esm', platform: 'node', target: 'node20.19', packages: 'external', logLevel: 'warning'
+    absWorkingDir: root,
+    entryPoints: entries().map(({ import: entry }) => ({
+      in: entry.default,
+      out: entry.node.replace(/^\.\/dist\/node\/|\.js$/g, '')
+    })),
+    outdir: 'dist/node',
+    bundle: true,
+    splitting: true,
+    chunkNames: 'part-[hash]',
+    format: 'esm',
+    platform: 'node',
+    target: 'node20.19',
+    packages: 'external',
+    logLevel: 'warning'
   })
   writeFileSync(`${root}/dist/node/package.json`, '{"type":"module"}\n')
 }

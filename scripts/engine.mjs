@@ -11,7 +11,12 @@ import { execFileSync } from 'node:child_process'
  * Code is optimized once it has run three times as long. Garbage is collected less often, and without further threads. New objects are never placed among the
  * old ones: V8 does so where earlier ones lived long, and there each keeps alive what it points to.
  */
-const wanted = ['--interrupt-budget=200000', '--single-threaded-gc', '--min-semi-space-size=16', '--no-allocation-site-pretenuring']
+const wanted = [
+  '--interrupt-budget=200000',
+  '--single-threaded-gc',
+  '--min-semi-space-size=16',
+  '--no-allocation-site-pretenuring'
+]
 
 // V8 drops options from one version to the next, and Node refuses to start with one that is gone.
 const known = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' })

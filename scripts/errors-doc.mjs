@@ -65,7 +65,11 @@ function errors() {
 }
 
 function refusals() {
-  const section = found(read('docs/protocol.md'), /^## What is refused\n(.*?)^## /ms, 'section "What is refused" in docs/protocol.md')
+  const section = found(
+    read('docs/protocol.md'),
+    /^## What is refused\n(.*?)^## /ms,
+    'section "What is refused" in docs/protocol.md'
+  )
   const codes = codesOf(read('lib/protocol/replica/acceptance.ts'), 'RefusalCode')
   return rowsOf(section, codes, 'the table of refusals in docs/protocol.md').map((row, i) => {
     const remedy = remedies[codes[i]]

@@ -41,6 +41,8 @@ if (mode === undefined) {
 } else if (mode !== '--check') {
   throw new Error(`there is no option ${mode}; there is --check.`)
 } else if (page !== right) {
-  console.error(`the table of limits in ${file} is not that of lib/base/limits.ts; run: node --import tsx scripts/limits-table.mjs`)
+  console.error(
+    `the table of limits in ${file} is not that of lib/base/limits.ts; run: node --import tsx scripts/limits-table.mjs`
+  )
   process.exitCode = 1
 }

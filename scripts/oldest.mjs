@@ -17,7 +17,10 @@ const copied = ['example', 'test/support/untyped.d.ts', 'test/host/stream/types.
 /** Writes into a folder what a user's compiler reads. */
 function publish(folder) {
   const args = ['-p', 'tsconfig.build.json', '--emitDeclarationOnly', '--noCheck', '--singleThreaded', '--outDir', folder]
-  const { status } = spawnSync(process.execPath, [...engine, 'node_modules/typescript-7/bin/tsc', ...args], { cwd: root, stdio: 'inherit' })
+  const { status } = spawnSync(process.execPath, [...engine, 'node_modules/typescript-7/bin/tsc', ...args], {
+    cwd: root,
+    stdio: 'inherit'
+  })
   if (status !== 0) throw new Error('no declarations were written.')
   for (const path of copied) {
     mkdirSync(dirname(join(folder, path)), { recursive: true })
@@ -28,7 +31,12 @@ function publish(folder) {
 /** How many files of a folder were looked at, and what the compiler has against them. */
 function check(folder) {
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile)
-  const { options, fileNames, errors } = ts.parseJsonConfigFileContent({ ...config, include: ['.'], exclude: [] }, ts.sys, folder, { skipLibCheck: false })
+  const { options, fileNames, errors } = ts.parseJsonConfigFileContent(
+    { ...config, include: ['.'], exclude: [] },
+    ts.sys,
+    folder,
+    { skipLibCheck: false }
+  )
   const program = ts.createProgram({ rootNames: fileNames, options })
   const files = fileNames.filter((name) => !name.endsWith('/untyped.d.ts')).map((name) => program.getSourceFile(name))
   const found = files.flatMap((file) => [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)])

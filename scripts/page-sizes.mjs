@@ -22,8 +22,14 @@ const sources = { register: 'host/store/handles/index', set: 'host/store/handles
 async function sizeOf(names) {
   const contents = names.map((name) => `export { ${name} } from './lib/${sources[name] ?? 'node/browser/index'}.js'\n`).join('')
   const { outputFiles: [page] } = await build({
-    stdin: { contents, resolveDir: root, loader: 'ts' }, absWorkingDir: root, platform: 'browser', format: 'esm', target: 'es2022',
-    bundle: true, minify: true, write: false
+    stdin: { contents, resolveDir: root, loader: 'ts' },
+    absWorkingDir: root,
+    platform: 'browser',
+    format: 'esm',
+    target: 'es2022',
+    bundle: true,
+    minify: true,
+    write: false
   })
   return gzipSync(page.contents, { level: 9 }).length
 }
@@ -43,7 +49,9 @@ for (const [file, line] of [
     console.log(`${file}: ${imported}: ${kB} kB, measured ${bytes} bytes`)
     text = text.replace(whole, whole.replace(/\d+(?=\D*$)/, Math.round(bytes / 1_000)))
     if (mode === '--check' && Math.abs(bytes / (kB * 1_000) - 1) > tolerance) {
-      console.error(`${imported} loads ${bytes} bytes, but ${file} says ${kB} kB. If that is meant, run: node scripts/page-sizes.mjs`)
+      console.error(
+        `${imported} loads ${bytes} bytes, but ${file} says ${kB} kB. If that is meant, run: node scripts/page-sizes.mjs`
+      )
       process.exitCode = 1
     }
   }

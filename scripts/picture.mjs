@@ -18,7 +18,16 @@ const path = process.argv[2] ?? join(root, 'docs/page.png')
 const executablePath = process.env.PULL_GOSSIP_CHROMIUM ?? '/usr/bin/chromium'
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-picture-'))
 const { PULL_GOSSIP_CHROMIUM: _, ...env } = process.env
-const demo = spawn(process.execPath, [buildProgram(join(folder, 'program')), 'demo', '--http', '0', '--pace', '12', '--corpus', join(root, 'node_modules')], { env, stdio: ['ignore', 'pipe', 'inherit'] })
+const demo = spawn(process.execPath, [
+  buildProgram(join(folder, 'program')),
+  'demo',
+  '--http',
+  '0',
+  '--pace',
+  '12',
+  '--corpus',
+  join(root, 'node_modules')
+], { env, stdio: ['ignore', 'pipe', 'inherit'] })
 
 /** The address of the page. */
 function opened() {

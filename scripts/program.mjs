@@ -14,7 +14,15 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const page = 'program/page'
 const common = { absWorkingDir: root, bundle: true, format: 'esm', metafile: true, legalComments: 'none', logLevel: 'warning' }
 // Names are kept, so that stack traces stay readable. A module that is imported on demand is evaluated on demand.
-const forNode = { ...common, format: 'cjs', platform: 'node', target: 'node20.19', supported: { 'dynamic-import': false }, minifyWhitespace: true, minifySyntax: true }
+const forNode = {
+  ...common,
+  format: 'cjs',
+  platform: 'node',
+  target: 'node20.19',
+  supported: { 'dynamic-import': false },
+  minifyWhitespace: true,
+  minifySyntax: true
+}
 
 /** Builds into a folder, and returns the path of the executable. */
 export function buildProgram(folder = join(root, 'dist/cli')) {
@@ -24,11 +32,23 @@ export function buildProgram(folder = join(root, 'dist/cli')) {
   writeFileSync(join(folder, 'package.json'), '{"type":"commonjs"}\n')
   buildSync({ ...forNode, entryPoints: ['program/start.ts'], outfile: file, banner: { js: '#!/usr/bin/env node' } })
   chmodSync(file, 0o755)
-  const program = buildSync({ ...forNode, entryPoints: ['program/main.ts'], write: false, define: { 'import.meta.url': 'mainUrl' } })
+  const program = buildSync({
+    ...forNode,
+    entryPoints: ['program/main.ts'],
+    write: false,
+    define: { 'import.meta.url': 'mainUrl' }
+  })
   writeFileSync(join(folder, 'main.js'), scriptOf(program.outputFiles[0].text))
   const script = buildSync({
-    ...common, entryPoints: [`${page}/page.tsx`], outfile: join(folder, 'page/page.js'), platform: 'browser', target: 'es2022', minify: true,
-    jsx: 'automatic', jsxImportSource: 'preact', tsconfig: `${page}/tsconfig.json`
+    ...common,
+    entryPoints: [`${page}/page.tsx`],
+    outfile: join(folder, 'page/page.js'),
+    platform: 'browser',
+    target: 'es2022',
+    minify: true,
+    jsx: 'automatic',
+    jsxImportSource: 'preact',
+    tsconfig: `${page}/tsconfig.json`
   })
   buildSync({ ...common, entryPoints: [`${page}/page.css`], outfile: join(folder, 'page/page.css'), minify: true })
   for (const name of ['index.html', 'icon.svg']) copyFileSync(join(root, page, name), join(folder, 'page', name))
@@ -48,7 +68,9 @@ function licences(builds) {
   const folders = new Set(inputs.map((path) => /.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0]).filter(Boolean))
   return [...folders].sort().map((path) => {
     const { name, version, license } = JSON.parse(readFileSync(join(root, path, 'package.json'), 'utf8'))
-    const text = ['LICENSE', 'LICENSE.md', 'license', 'LICENCE'].map((file) => read(join(root, path, file))).find((found) => found !== null)
+    const text = ['LICENSE', 'LICENSE.md', 'license', 'LICENCE'].map((file) => read(join(root, path, file))).find((found) =>
+      found !== null
+    )
     return `${name} ${version} (${license})\n\n${text ?? ''}`
   }).join(`\n${'-'.repeat(80)}\n\n`)
 }

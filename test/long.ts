@@ -28,8 +28,11 @@ function positive(name: string, text: string): number {
 
 /** How much virtual time went by on all clocks of this process. */
 let virtualMs = 0
-const runUntil = Object.getOwnPropertyDescriptor(VirtualClock.prototype, 'runUntil')?.value as (this: VirtualClock, at: number) => void
-VirtualClock.prototype.runUntil = function (at) {
+const runUntil = Object.getOwnPropertyDescriptor(VirtualClock.prototype, 'runUntil')?.value as (
+  this: VirtualClock,
+  at: number
+) => void
+VirtualClock.prototype.runUntil = function(at) {
   const before = this.now()
   runUntil.call(this, at)
   virtualMs += this.now() - before
@@ -47,7 +50,11 @@ type Sort = {
 
 /** Runs a file of tests with more than it has in `npm test`; its output is shown where it failed. */
 function file(path: string, env: Record<string, string>): string[] {
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', path], { env: { ...process.env, ...env }, encoding: 'utf8', maxBuffer: 1 << 28 })
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', path], {
+    env: { ...process.env, ...env },
+    encoding: 'utf8',
+    maxBuffer: 1 << 28
+  })
   return status === 0 ? [] : [...stdout.split('\n').filter((line) => line.startsWith('not ok')), stderr.slice(-2_000)]
 }
 
@@ -69,20 +76,80 @@ function sybils(seed: number): string[] {
 const million = { FUZZ: '1000000' }
 
 const sorts: readonly Sort[] = [
-  { name: 'frames gone wrong, a million each', share: 1, faults: (seed) => file('test/protocol/sync/fuzz.test.ts', { ...million, SEED: String(seed) }), replay: (seed) => `FUZZ=1000000 SEED=${seed} node --import tsx test/protocol/sync/fuzz.test.ts` },
+  {
+    name: 'frames gone wrong, a million each',
+    share: 1,
+    faults: (seed) => file('test/protocol/sync/fuzz.test.ts', { ...million, SEED: String(seed) }),
+    replay: (seed) => `FUZZ=1000000 SEED=${seed} node --import tsx test/protocol/sync/fuzz.test.ts`
+  },
   { name: 'histories', share: 1, faults: (seed) => runSchedule(seed).faults, replay: (seed) => `npm run sim -- --seed ${seed}` },
-  { name: 'histories of all kinds', share: 2, faults: (seed) => runSchedule(seed, { kinds: true }).faults, replay: (seed) => `npm run sim -- --kinds --seed ${seed}` },
-  { name: 'histories with three ranges', share: 1, faults: (seed) => runSchedule(seed, { rangesMax: 3 }).faults, replay: (seed) => `npm run sim -- --ranges 3 --seed ${seed}` },
-  { name: 'histories of names that end', share: 1, faults: mortalHistory, replay: (seed) => `npm run sim -- --history mortal --seed ${seed}` },
-  { name: 'histories with thieves', share: 1, faults: theftHistory, replay: (seed) => `npm run sim -- --history theft --seed ${seed}` },
-  { name: 'networks in which everything fails', share: 4, faults: (seed) => checkedNetwork(seed), replay: (seed) => `npm run sim -- --history network --seed ${seed}` },
-  { name: 'sieges by every kind of foe', share: 2, faults: (seed) => file('test/sim/foe.test.ts', { SEED: String(seed) }), replay: (seed) => `SEED=${seed} node --import tsx test/sim/foe.test.ts` },
-  { name: 'sessions gone wrong over sockets, five thousand each', share: 1, faults: (seed) => file('test/host/attack/fuzz.test.ts', { FUZZ: '5000', SEED: String(seed) }), replay: (seed) => `FUZZ=5000 SEED=${seed} node --import tsx test/host/attack/fuzz.test.ts` },
+  {
+    name: 'histories of all kinds',
+    share: 2,
+    faults: (seed) => runSchedule(seed, { kinds: true }).faults,
+    replay: (seed) => `npm run sim -- --kinds --seed ${seed}`
+  },
+  {
+    name: 'histories with three ranges',
+    share: 1,
+    faults: (seed) => runSchedule(seed, { rangesMax: 3 }).faults,
+    replay: (seed) => `npm run sim -- --ranges 3 --seed ${seed}`
+  },
+  {
+    name: 'histories of names that end',
+    share: 1,
+    faults: mortalHistory,
+    replay: (seed) => `npm run sim -- --history mortal --seed ${seed}`
+  },
+  {
+    name: 'histories with thieves',
+    share: 1,
+    faults: theftHistory,
+    replay: (seed) => `npm run sim -- --history theft --seed ${seed}`
+  },
+  {
+    name: 'networks in which everything fails',
+    share: 4,
+    faults: (seed) => checkedNetwork(seed),
+    replay: (seed) => `npm run sim -- --history network --seed ${seed}`
+  },
+  {
+    name: 'sieges by every kind of foe',
+    share: 2,
+    faults: (seed) => file('test/sim/foe.test.ts', { SEED: String(seed) }),
+    replay: (seed) => `SEED=${seed} node --import tsx test/sim/foe.test.ts`
+  },
+  {
+    name: 'sessions gone wrong over sockets, five thousand each',
+    share: 1,
+    faults: (seed) => file('test/host/attack/fuzz.test.ts', { FUZZ: '5000', SEED: String(seed) }),
+    replay: (seed) => `FUZZ=5000 SEED=${seed} node --import tsx test/host/attack/fuzz.test.ts`
+  },
   { name: '4,000 sybils around 200 hosts', share: 1, faults: sybils, replay: (seed) => `npm run sybils -- --seed ${seed}` },
-  { name: 'three hosts with journals, killed a hundred times', share: 1, faults: (seed) => file('test/journal/kill/kill.test.ts', { KILLS: '100', SEED: String(seed) }), replay: (seed) => `KILLS=100 SEED=${seed} node --import tsx test/journal/kill/kill.test.ts` },
-  { name: 'hosts with journals in virtual time', share: 1, faults: (seed) => file('test/protocol/persistence/journaled.test.ts', { HISTORIES: '300', SEED: String(seed) }), replay: (seed) => `HISTORIES=300 SEED=${seed} node --import tsx test/protocol/persistence/journaled.test.ts` },
-  { name: 'models of the kinds', share: 1, faults: (seed) => file('test/protocol/kinds/model.test.ts', { SEED: String(seed) }), replay: (seed) => `SEED=${seed} node --import tsx test/protocol/kinds/model.test.ts` },
-  { name: 'networks of a thousand hosts', share: 1, faults: thousand, replay: (seed) => `npm run sim -- --hosts 1000 --seconds 2 --seed ${seed}` }
+  {
+    name: 'three hosts with journals, killed a hundred times',
+    share: 1,
+    faults: (seed) => file('test/journal/kill/kill.test.ts', { KILLS: '100', SEED: String(seed) }),
+    replay: (seed) => `KILLS=100 SEED=${seed} node --import tsx test/journal/kill/kill.test.ts`
+  },
+  {
+    name: 'hosts with journals in virtual time',
+    share: 1,
+    faults: (seed) => file('test/protocol/persistence/journaled.test.ts', { HISTORIES: '300', SEED: String(seed) }),
+    replay: (seed) => `HISTORIES=300 SEED=${seed} node --import tsx test/protocol/persistence/journaled.test.ts`
+  },
+  {
+    name: 'models of the kinds',
+    share: 1,
+    faults: (seed) => file('test/protocol/kinds/model.test.ts', { SEED: String(seed) }),
+    replay: (seed) => `SEED=${seed} node --import tsx test/protocol/kinds/model.test.ts`
+  },
+  {
+    name: 'networks of a thousand hosts',
+    share: 1,
+    faults: thousand,
+    replay: (seed) => `npm run sim -- --hosts 1000 --seconds 2 --seed ${seed}`
+  }
 ]
 
 /** Runs one sort of work until its time is over, once at least; says whether all was well. */
@@ -98,7 +165,9 @@ function work({ name, share, faults, replay }: Sort): boolean {
     }
     seed += 1
   } while (performance.now() < endAt)
-  console.log(`ok   ${name}: seeds ${from} to ${seed - 1}, ${seed - from} in ${Math.round((performance.now() - startedAt) / 1_000)} s`)
+  console.log(
+    `ok   ${name}: seeds ${from} to ${seed - 1}, ${seed - from} in ${Math.round((performance.now() - startedAt) / 1_000)} s`
+  )
   return true
 }
 

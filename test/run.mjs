@@ -37,9 +37,45 @@ const groupsMax = 4
  * Slow files, longest first, so that no long file runs alone at the end. Each has its own process. A file that is not listed takes a few seconds at most.
  */
 const firstFiles = [
-  'visits', 'page', 'lists', 'screens', 'page/client', 'client-site', 'released-pages', 'socket-io-cluster', 'without-redis', 'client/installed', 'mesh/sockets',
-  'reconnects', 'http-streams', 'browser-journal', 'cli-bus', 'network', 'day', 'pods', 'cli/words', 'leaks', 'cli', 'docs', 'cli-journal', 'released', 'released-data',
-  'upgrade', 'repository/installed', 'program-doc', 'browser', 'browser-level', 'browser-node', 'carriers', 'cables', 'program-carriers', 'networks', 'cut', 'recipes', 'heap', 'journal',
+  'visits',
+  'page',
+  'lists',
+  'screens',
+  'page/client',
+  'client-site',
+  'released-pages',
+  'socket-io-cluster',
+  'without-redis',
+  'client/installed',
+  'mesh/sockets',
+  'reconnects',
+  'http-streams',
+  'browser-journal',
+  'cli-bus',
+  'network',
+  'day',
+  'pods',
+  'cli/words',
+  'leaks',
+  'cli',
+  'docs',
+  'cli-journal',
+  'released',
+  'released-data',
+  'upgrade',
+  'repository/installed',
+  'program-doc',
+  'browser',
+  'browser-level',
+  'browser-node',
+  'carriers',
+  'cables',
+  'program-carriers',
+  'networks',
+  'cut',
+  'recipes',
+  'heap',
+  'journal',
   'cli/http'
 ].map(pathOf)
 /**
@@ -47,8 +83,29 @@ const firstFiles = [
  * other's caches, and delay the tests that use real clocks.
  */
 const computingFiles = [
-  'sim/sim', 'mortal', 'foe', 'mutations', 'simulation', 'journaled', 'model', 'budgets', 'sim-kinds', 'forged', 'set', 'distinct', 'checks', 'sync/fuzz', 'attack/sybils', 'attack/honest',
-  'mesh/scenarios', 'mesh/stories', 'client/histories', 'sync/copies', 'count-rotation', 'conformance', 'bodies'
+  'sim/sim',
+  'mortal',
+  'foe',
+  'mutations',
+  'simulation',
+  'journaled',
+  'model',
+  'budgets',
+  'sim-kinds',
+  'forged',
+  'set',
+  'distinct',
+  'checks',
+  'sync/fuzz',
+  'attack/sybils',
+  'attack/honest',
+  'mesh/scenarios',
+  'mesh/stories',
+  'client/histories',
+  'sync/copies',
+  'count-rotation',
+  'conformance',
+  'bodies'
 ].map(pathOf)
 /** Files that start more processes than a small machine can serve beside other work. They run last, when all else has ended. */
 const crowdedFiles = ['thirty'].map(pathOf)
@@ -74,12 +131,25 @@ function step(name) {
 /** A file is a tape program, run as it was compiled; its assertions are counted. */
 function file(name) {
   const compiled = join(env.COMPILED, name.replace(/\.ts$/, '.js'))
-  return { names: [name], command: process.execPath, args: [...engine, compiled], shell: false, read: readAlone, computes: computingFiles.includes(name) }
+  return {
+    names: [name],
+    command: process.execPath,
+    args: [...engine, compiled],
+    shell: false,
+    read: readAlone,
+    computes: computingFiles.includes(name)
+  }
 }
 
 /** Files that share a process. */
 function together(names) {
-  return { names, command: process.execPath, args: [...engine, 'test/runner/together.mjs', ...names], shell: false, read: readTogether }
+  return {
+    names,
+    command: process.execPath,
+    args: [...engine, 'test/runner/together.mjs', ...names],
+    shell: false,
+    read: readTogether
+  }
 }
 
 /** Finds a test file by the end of its path. */
@@ -111,7 +181,9 @@ function tenthOfCommit() {
 function jobsOf(files) {
   const alone = [...firstFiles, ...aloneFiles, ...computingFiles]
   const shared = files.filter((name) => !alone.includes(name))
-  const groups = Array.from({ length: groupsMax }, (_, i) => shared.filter((_, j) => j % groupsMax === i)).filter((group) => group.length > 0)
+  const groups = Array.from({ length: groupsMax }, (_, i) => shared.filter((_, j) => j % groupsMax === i)).filter((group) =>
+    group.length > 0
+  )
   return [...groups.map(together), ...alone.filter((name) => files.includes(name)).map(file)]
 }
 
@@ -133,7 +205,13 @@ function kill(child) {
 function run(job) {
   const startedAt = performance.now()
   return new Promise((resolve) => {
-    const child = spawn(job.command, job.args, { cwd: root, env, shell: job.shell, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+    const child = spawn(job.command, job.args, {
+      cwd: root,
+      env,
+      shell: job.shell,
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe']
+    })
     if (job.computes && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW)
     const [all, out, err] = [[], [], []]
     let late = false
@@ -163,7 +241,11 @@ function report({ name, text, ms, passed, failed, skipped, why, isStep = false }
   const figures = isStep ? '' : `${passed} passed`
   const skips = skipped > 0 ? `, ${skipped} skipped` : ''
   if (failed > 0) console.log(`\n--- ${name}\n${traced(env.COMPILED, text.trimEnd())}\n---`)
-  console.log(`${failed > 0 ? 'FAIL' : 'ok  '} ${name.padEnd(32)} ${figures.padStart(14)} ${String(ms).padStart(7)} ms${skips}${why === '' ? '' : `, ${why}`}`)
+  console.log(
+    `${failed > 0 ? 'FAIL' : 'ok  '} ${name.padEnd(32)} ${figures.padStart(14)} ${String(ms).padStart(7)} ms${skips}${
+      why === '' ? '' : `, ${why}`
+    }`
+  )
 }
 
 /** Adds the result of a step or a file to the totals. */
@@ -192,7 +274,10 @@ async function worker(queue, other) {
 function summary() {
   const skips = sum.skipped > 0 ? `, ${sum.skipped} skipped` : ''
   const lacks = [...notTried].map(([lack, names]) => `  ${lack} (${names.join(', ')})`)
-  return [...(lacks.length > 0 ? ['Not tried on this machine:', ...lacks, ''] : []), `${sum.passed} passed, ${sum.failed} failed${skips}`].join('\n')
+  return [
+    ...(lacks.length > 0 ? ['Not tried on this machine:', ...lacks, ''] : []),
+    `${sum.passed} passed, ${sum.failed} failed${skips}`
+  ].join('\n')
 }
 
 /** Compiles the tests, and packs and installs the package. KEPT names a folder that keeps both for the next run. */
@@ -220,10 +305,12 @@ async function main(args) {
   const tenth = args.includes('--other-seeds') ? tenthOfCommit() : 0
   env.SKIPPED ??= String(tenth / 10)
   env.SHARE ??= args.includes('--all-seeds') ? '1' : String((tenth + 1) / 10)
-  if (tenth > 0) console.log(`Random histories of this commit: SKIPPED=${env.SKIPPED} SHARE=${env.SHARE} npm test -- --only-tests histories`)
+  if (tenth > 0)
+    console.log(`Random histories of this commit: SKIPPED=${env.SKIPPED} SHARE=${env.SHARE} npm test -- --only-tests histories`)
   const [without, only] = [true, false].map((isOut) => words.filter((word) => word.startsWith('!') === isOut))
   const fits = (name, word) => name.includes(word) || (word === 'histories' && playsHistories(name))
-  const wanted = (name) => (only.length === 0 || only.some((word) => fits(name, word))) && !without.some((word) => fits(name, word.slice(1)))
+  const wanted = (name) =>
+    (only.length === 0 || only.some((word) => fits(name, word))) && !without.some((word) => fits(name, word.slice(1)))
 
   const all = testFiles()
   const steps = onlyTests ? [] : ['types', 'lint', 'packaging'].filter(wanted)

@@ -23,8 +23,15 @@ const works = {
   'authors': async (count: number) => {
     const store = createStore({ host: 'alpha' })
     const stream = store.createStream()
-    const changes = Array.from({ length: count }, (_, i) => ({ s: [i + 1, `a${i}~1`], k: 'counter', q: [1], n: ['visits'], c: [1] }))
-    const frames: unknown[] = [{ v: 1, h: 'relay', i: '1', x: '0'.repeat(32), f: ['deaf'] }, { a: {}, u: 0 }, ...changes].reverse()
+    const changes = Array.from({ length: count }, (_, i) => ({
+      s: [i + 1, `a${i}~1`],
+      k: 'counter',
+      q: [1],
+      n: ['visits'],
+      c: [1]
+    }))
+    const frames: unknown[] = [{ v: 1, h: 'relay', i: '1', x: '0'.repeat(32), f: ['deaf'] }, { a: {}, u: 0 }, ...changes]
+      .reverse()
     stream.sink((abort, cb) => (abort || frames.length === 0 ? cb(true) : cb(null, frames.pop())))
     await until(() => store.statistics().cells === count)
     stream.source(true, () => {})
@@ -36,7 +43,9 @@ const works = {
     for (let i = 0; i < count; i += 1) {
       const peer = createStore({ host: `p${i}` })
       const cut = link(hub, peer)
-      await new Promise((resolve) => { peer.once('sync', resolve) })
+      await new Promise((resolve) => {
+        peer.once('sync', resolve)
+      })
       cut()
       await peer.close()
     }
@@ -50,7 +59,9 @@ const works = {
       if (i % 1_000 === 0) await setImmediate()
     }
     let heard = 0
-    b.on('news', () => { heard += 1 })
+    b.on('news', () => {
+      heard += 1
+    })
     link(a, b)
     await until(() => heard === count)
     return [a, b].map((bus) => ({ close: () => bus.end() }))

@@ -12,7 +12,9 @@ const connect = port === seedPort ? [] : [`tcp://127.0.0.1:${seedPort}`]
 const { store } = createNode({ host, listen: `tcp://127.0.0.1:${port}`, connect, mesh: true })
 
 const deeds = {
-  write: (name: string) => { store.counter(name).increment() },
+  write: (name: string) => {
+    store.counter(name).increment()
+  },
   hold: (name: string) => new Promise<void>((resolve) => {
     const counter = store.counter(name)
     if (counter.value > 0) resolve()

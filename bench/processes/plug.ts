@@ -57,7 +57,9 @@ server.on('pong', () => onPong())
 /** Resolves when the other server has answered, and so has got all earlier messages. */
 function roundTrip(): Promise<void> {
   server.serverSideEmit('ping')
-  return new Promise((resolve) => { onPong = resolve })
+  return new Promise((resolve) => {
+    onPong = resolve
+  })
 }
 
 /** Runs `step` so often, each time in a turn of its own, and returns the µs that each run took. */
@@ -93,7 +95,10 @@ const deeds = {
     socket.once('connect', resolve)
   }),
   /** Resolves when the client has got so many more broadcasts. */
-  hear: (count: number) => new Promise<void>((resolve) => { awaited = { left: count, resolve } })
+  hear: (count: number) =>
+    new Promise<void>((resolve) => {
+      awaited = { left: count, resolve }
+    })
 }
 
 export type Deeds = typeof deeds

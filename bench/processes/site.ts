@@ -36,7 +36,9 @@ const sites: Record<string, () => Promise<Site>> = {
       connect: () => Promise.reject(new Error('this transport only listens'))
     }
     const node = createNode({
-      host: 'site', listen: ['ws://127.0.0.1:0', 'direct://site'], transports: { direct },
+      host: 'site',
+      listen: ['ws://127.0.0.1:0', 'direct://site'],
+      transports: { direct },
       // The row `watchers` adds one visitor to 10,000 clients.
       limits: { pendingMax: atOnce, clientsMax: 10_001 }
     })
@@ -47,7 +49,9 @@ const sites: Record<string, () => Promise<Site>> = {
     return {
       port: Number(new URL(uris.find((uri) => uri.startsWith('ws:')) ?? '').port),
       count: () => votes.value,
-      add: () => { votes.increment() },
+      add: () => {
+        votes.increment()
+      },
       visit: () => new Promise((resolve) => accept(voter(resolve), null))
     }
   },
@@ -110,7 +114,8 @@ const deeds = {
   },
   /** Plays visits without sockets, which is several times as fast. */
   fill: async (visits: number) => {
-    for (let done = 0; done < visits; done += atOnce) await Promise.all(Array.from({ length: atOnce }, async () => site.visit?.()))
+    for (let done = 0; done < visits; done += atOnce)
+      await Promise.all(Array.from({ length: atOnce }, async () => site.visit?.()))
   },
   /** Changes the counter so often in a second, for so many seconds. */
   change: async (perSecond: number, seconds: number) => {

@@ -49,12 +49,16 @@ const deeds = {
   /** Only ours: what a change takes both ends, with audits and without, in µs. */
   audits: (names: Names, turns: number, size: number) => audits(names, turns, size),
   /** From now on the moment of each arrival is noted. */
-  listenToNews: () => { hosted.onNews = (name) => arrivals.push([name, nowNs()]) },
+  listenToNews: () => {
+    hosted.onNews = (name) => arrivals.push([name, nowNs()])
+  },
   arrivals: () => arrivals.splice(0),
   /** Until all names are held. */
   watchTurns: () => {
     delay.enable()
-    hosted.onHeld = () => { delay.disable() }
+    hosted.onHeld = () => {
+      delay.disable()
+    }
   },
   /** The longest that the event loop was held up, in ms. */
   turnMsMax: () => delay.max / 1e6,
@@ -65,7 +69,15 @@ const deeds = {
     globalThis.gc?.()
     const spentMs = deeds.cpuMs()
     const { heapUsed, rss, external } = process.memoryUsage()
-    return { cpuMs: spentMs, heapBytes: heapUsed, outsideBytes: external, rssBytes: rss, ...traffic(), received: hosted.received(), ns: nowNs() }
+    return {
+      cpuMs: spentMs,
+      heapBytes: heapUsed,
+      outsideBytes: external,
+      rssBytes: rss,
+      ...traffic(),
+      received: hosted.received(),
+      ns: nowNs()
+    }
   }
 }
 

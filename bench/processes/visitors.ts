@@ -28,7 +28,9 @@ const visits: Record<string, () => Promise<void>> = {
   },
   'socket.io': async () => {
     const socket = (await import('socket.io-client')).io(url, { transports: ['websocket'], forceNew: true })
-    await new Promise((resolve) => { socket.once('votes', resolve) })
+    await new Promise((resolve) => {
+      socket.once('votes', resolve)
+    })
     await socket.emitWithAck('vote')
     socket.close()
   },
@@ -38,9 +40,13 @@ const visits: Record<string, () => Promise<void>> = {
     const [{ Doc }, { WebsocketProvider }] = [await import('yjs'), await import('y-websocket')]
     const doc = new Doc()
     const provider = new WebsocketProvider(url, 'site', doc, { WebSocketPolyfill: WebSocket, disableBc: true })
-    await new Promise((resolve) => { provider.once('sync', resolve) })
+    await new Promise((resolve) => {
+      provider.once('sync', resolve)
+    })
     doc.getMap<number>('votes').set(String(doc.clientID), 1)
-    const closed = new Promise((resolve) => { provider.ws.once('close', resolve) })
+    const closed = new Promise((resolve) => {
+      provider.ws.once('close', resolve)
+    })
     provider.destroy()
     doc.destroy()
     await closed
@@ -51,13 +57,17 @@ let updates = 0
 
 async function watch(): Promise<void> {
   const client = createClient({ connect: url, WebSocket })
-  client.counter('votes').subscribe(() => { updates += 1 })
+  client.counter('votes').subscribe(() => {
+    updates += 1
+  })
   await client.ready()
 }
 
 async function repeat(count: number, step: () => Promise<void>): Promise<void> {
   let left = count
-  await Promise.all(Array.from({ length: atOnce }, async () => { while (left-- > 0) await step() }))
+  await Promise.all(Array.from({ length: atOnce }, async () => {
+    while (left-- > 0) await step()
+  }))
 }
 
 const deeds = {

@@ -14,11 +14,21 @@ export async function audit(bench: Bench): Promise<Outcome> {
     return host.do('audits', names, turns, size)
   })
   return {
-    row: 'audit', title: 'changes from store to store, with audits and without', figures: [...figures.values()], notes,
+    row: 'audit',
+    title: 'changes from store to store, with audits and without',
+    figures: [...figures.values()],
+    notes,
     verdicts: (['new names', 'hot names'] as const).flatMap((names) => [
-      ...ratio(`${names}, until they are held: with / without`, figures.get(`${names}: with`), figures.get(`${names}: without`), { sense: '<=', at: 1.03 }),
+      ...ratio(`${names}, until they are held: with / without`, figures.get(`${names}: with`), figures.get(`${names}: without`), {
+        sense: '<=',
+        at: 1.03
+      }),
       // What is put off until nothing moves is no cost of the changes that flow; but it is one.
-      ...ratio(`${names}, with what is put off`, figures.get(`${names}: with, and at rest`), figures.get(`${names}: without, and at rest`))
+      ...ratio(
+        `${names}, with what is put off`,
+        figures.get(`${names}: with, and at rest`),
+        figures.get(`${names}: without, and at rest`)
+      )
     ])
   }
 }

@@ -36,7 +36,10 @@ export async function visits(bench: Bench): Promise<Outcome> {
   })
   const of = (system: string, part: string) => figures.get(`${system}: ${part}`)
   return {
-    row: 'visits', title: 'visits of pages that read a counter and add one', figures: [...figures.values()], notes,
+    row: 'visits',
+    title: 'visits of pages that read a counter and add one',
+    figures: [...figures.values()],
+    notes,
     verdicts: [
       ...['socket.io', 'yjs'].flatMap((rival) => [
         ...ratio(`${rate}: ours / ${rival}`, of('ours', rate), of(rival, rate), atLeast(1)),
@@ -81,7 +84,10 @@ export async function watchers(bench: Bench): Promise<Outcome> {
   })
   const last = (what: string, at: number) => plain(partOf(most, what), figures.get(`ours: ${partOf(most, what)}`), atMost(at))
   return {
-    row: 'watchers', title: 'clients that watch a counter which changes 100 times a second', figures: [...figures.values()], notes,
+    row: 'watchers',
+    title: 'clients that watch a counter which changes 100 times a second',
+    figures: [...figures.values()],
+    notes,
     verdicts: [...last(share, 20), ...last(fresh, 2), ...last(wait, 1)]
   }
 }

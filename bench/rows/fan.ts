@@ -18,7 +18,10 @@ export async function fan(bench: Bench): Promise<Outcome> {
   const first = difference('the first peer', one, none, 1)
   const further = difference('each further peer', all, one, many - 1)
   return {
-    row: 'fan', title: `one change to ${many} peers of one host`, figures: [...figures.values(), first, further], notes,
+    row: 'fan',
+    title: `one change to ${many} peers of one host`,
+    figures: [...figures.values(), first, further],
+    notes,
     verdicts: ratio('a further peer / the first', further, first, { sense: '<=', at: 1 / 3 })
   }
 }

@@ -15,11 +15,18 @@ export async function first(bench: Bench): Promise<Outcome> {
     const port = await a.do('listen')
     const whole = await sync(bench, a, port, count, false)
     const cut = await sync(bench, a, port, count, true)
-    return { '': whole.rate, 'sent in all when cut halfway, of what is needed': cut.share, 'longest turn while syncing, ms': whole.turnMs }
+    return {
+      '': whole.rate,
+      'sent in all when cut halfway, of what is needed': cut.share,
+      'longest turn while syncing, ms': whole.turnMs
+    }
   })
   const share = figures.get('ours: sent in all when cut halfway, of what is needed')
   return {
-    row: 'first', title: `first sync of ${count.toLocaleString('en')} names`, figures: [...figures.values()], notes,
+    row: 'first',
+    title: `first sync of ${count.toLocaleString('en')} names`,
+    figures: [...figures.values()],
+    notes,
     verdicts: [
       ...ratio(`ours / ${ceiling}`, figures.get('ours'), figures.get(ceiling), { sense: '>=', at: 0.5 }),
       ...(share === undefined ? [] : [verdict('changes received when cut halfway / names', share.runs, { sense: '<=', at: 1.1 })])
@@ -30,7 +37,13 @@ export async function first(bench: Bench): Promise<Outcome> {
 type Synced = { rate: number; share: number; turnMs: number }
 
 /** A fresh host dials; where it is to be cut, its connection breaks once half has come and it dials again. */
-async function sync(bench: Bench, a: Awaited<ReturnType<Bench['start']>>, port: number, count: number, broken: boolean): Promise<Synced> {
+async function sync(
+  bench: Bench,
+  a: Awaited<ReturnType<Bench['start']>>,
+  port: number,
+  count: number,
+  broken: boolean
+): Promise<Synced> {
   const b = await bench.start('ours', broken ? 'gamma' : 'beta')
   await b.do('watchTurns')
   const reached = b.do('reach', count, count)

@@ -11,7 +11,9 @@ type Growth = { what: string; first: number; unit: string; cost: (bench: Bench, 
 
 /** A work of processes/growth.ts. It is done at its first size before, so that no compiler is measured. */
 const inOneProcess = (what: Work, first: number): Growth => ({
-  what, first, unit: 'CPU-ms',
+  what,
+  first,
+  unit: 'CPU-ms',
   cost: async (bench, size) => {
     const host = await bench.fork<Deeds>('growth', what)
     await host.do('work', what, first)
@@ -26,11 +28,15 @@ const growths: Growth[] = [
   inOneProcess('events kept', 5_000),
   inOneProcess('hosts in a mesh', 8),
   {
-    what: 'peers', first: 4, unit: 'µs a change',
+    what: 'peers',
+    first: 4,
+    unit: 'µs a change',
     cost: async (bench, peers) => (await bench.start('ours', 'hub')).do('fan', peers, 4_000)
   },
   {
-    what: 'changes/s', first: 250, unit: 'CPU-ms of 2 hosts',
+    what: 'changes/s',
+    first: 250,
+    unit: 'CPU-ms of 2 hosts',
     cost: async (bench, rate) => {
       const { a, b, sum, names } = await pair(bench, 'ours')
       const cpu = async (): Promise<number> => (await a.do('usage')).cpuMs + (await b.do('usage')).cpuMs

@@ -16,7 +16,10 @@ export async function hot(bench: Bench): Promise<Outcome> {
     return transfer(await pair(bench, 'ours', { count: warm, names: namesOf(warm) }), { count, names: namesOf(count) })
   }, 3)
   return {
-    row: 'hot', title: `the same on ${names.toLocaleString('en')} hot names`, figures: [...figures.values()], notes,
+    row: 'hot',
+    title: `the same on ${names.toLocaleString('en')} hot names`,
+    figures: [...figures.values()],
+    notes,
     verdicts: ratio('hot / distinct names', figures.get('hot names'), figures.get('distinct names'), { sense: '>=', at: 2 })
   }
 }

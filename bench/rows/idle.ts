@@ -35,11 +35,18 @@ export async function idle(bench: Bench): Promise<Outcome> {
     if (await a.do('settled') === null) await b.do('reach', count, count)
     return watch(a, seconds)
   })
-  const aimed = (subject: string, part: string, at: number) => plain(`${subject}, ${part}`, figures.get(`${subject}: ${part}`), atMost(at))
+  const aimed = (subject: string, part: string, at: number) =>
+    plain(`${subject}, ${part}`, figures.get(`${subject}: ${part}`), atMost(at))
   return {
-    row: 'idle', title: `an idle link with ${names.toLocaleString('en')} names (rivals: 10,000)`, figures: [...figures.values()], notes,
+    row: 'idle',
+    title: `an idle link with ${names.toLocaleString('en')} names (rivals: 10,000)`,
+    figures: [...figures.values()],
+    notes,
     verdicts: [
-      ...aimed('ours', 'out, bytes/s', 100), ...aimed('ours', 'in, bytes/s', 100), ...aimed('ours', cpu, 2), ...aimed('ours', laterCpu, 2),
+      ...aimed('ours', 'out, bytes/s', 100),
+      ...aimed('ours', 'in, bytes/s', 100),
+      ...aimed('ours', cpu, 2),
+      ...aimed('ours', laterCpu, 2),
       ...aimed(alone, cpu, 2)
     ]
   }
@@ -52,7 +59,9 @@ async function watch(host: Host, seconds: number): Promise<Record<string, number
   await setTimeout((seconds - firstSeconds) * 1_000)
   const [after, afterMs] = [await host.do('traffic'), await host.do('cpuMs')]
   return {
-    'out, bytes/s': (after.written - before.written) / seconds, 'in, bytes/s': (after.read - before.read) / seconds,
-    [cpu]: (afterMs - beforeMs) / seconds, [laterCpu]: (afterMs - betweenMs) / (seconds - firstSeconds)
+    'out, bytes/s': (after.written - before.written) / seconds,
+    'in, bytes/s': (after.read - before.read) / seconds,
+    [cpu]: (afterMs - beforeMs) / seconds,
+    [laterCpu]: (afterMs - betweenMs) / (seconds - firstSeconds)
   }
 }

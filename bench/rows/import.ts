@@ -11,7 +11,15 @@ import type { Outcome } from '../figures.js'
 const folder = fileURLToPath(new URL('..', import.meta.url))
 const entry = (path: string): string => new URL(`../../dist/node/${path}`, import.meta.url).href
 
-const packages = { 'pull-gossip': entry('index.js'), 'pull-gossip/node': entry('node.js'), 'yjs': 'yjs', 'automerge': '@automerge/automerge', 'NATS': 'nats', 'Redis': 'redis', 'libp2p': 'libp2p' }
+const packages = {
+  'pull-gossip': entry('index.js'),
+  'pull-gossip/node': entry('node.js'),
+  'yjs': 'yjs',
+  'automerge': '@automerge/automerge',
+  'NATS': 'nats',
+  'Redis': 'redis',
+  'libp2p': 'libp2p'
+}
 
 const code = (name: string): string => `
 const before = process.cpuUsage()
@@ -20,7 +28,9 @@ const { user, system } = process.cpuUsage(before)
 console.log((user + system) / 1e3)`
 
 export async function imports(bench: Bench): Promise<Outcome> {
-  const present = Object.entries(packages).filter(([, name]) => name.startsWith('file:') || existsSync(`${folder}node_modules/${name}`))
+  const present = Object.entries(packages).filter(([, name]) =>
+    name.startsWith('file:') || existsSync(`${folder}node_modules/${name}`)
+  )
   const { figures, notes } = await bench.interleaved(present.map(([name]) => name), 'CPU-ms', async (name) => {
     const given = packages[name as keyof typeof packages]
     const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', code(given)], { cwd: folder })

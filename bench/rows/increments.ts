@@ -11,7 +11,12 @@ const mebi = 1 << 20
 
 /** So many of them: rivals are given fewer, as they take longer. */
 const counts: Partial<Record<SystemName, number>> = {
-  ours: 1_000_000, scuttlebutt: 100_000, yjs: 100_000, Loro: 100_000, TinyBase: 100_000, automerge: 10_000
+  ours: 1_000_000,
+  scuttlebutt: 100_000,
+  yjs: 100_000,
+  Loro: 100_000,
+  TinyBase: 100_000,
+  automerge: 10_000
 }
 
 export async function increments(bench: Bench): Promise<Outcome> {
@@ -29,8 +34,10 @@ export async function increments(bench: Bench): Promise<Outcome> {
     .sort((a, b) => median(b.runs) - median(a.runs))[0]
   const heap = figures.get('ours: heap grown, MiB')
   return {
-    row: 'increments', title: `increments over ${names.toLocaleString('en')} names until the other host has converged`,
-    figures: [...figures.values()], notes,
+    row: 'increments',
+    title: `increments over ${names.toLocaleString('en')} names until the other host has converged`,
+    figures: [...figures.values()],
+    notes,
     verdicts: [
       ...ratio('ours / the best rival', figures.get('ours'), best, { sense: '>=', at: 5 }),
       ...(heap === undefined ? [] : [verdict('heap that the writer grew by, MiB', heap.runs, { sense: '<=', at: 8 })])

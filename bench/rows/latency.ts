@@ -52,7 +52,10 @@ export async function latency(bench: Bench): Promise<Outcome> {
     ]
   }
   return {
-    row: 'latency', title: 'one change in a quiet network, from the write to the listener', figures: [...figures.values()], notes,
+    row: 'latency',
+    title: 'one change in a quiet network, from the write to the listener',
+    figures: [...figures.values()],
+    notes,
     verdicts: [...beside(p50), ...beside(p99)]
   }
 }

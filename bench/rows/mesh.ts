@@ -25,7 +25,12 @@ type Start = (bench: Bench, port: number, seedPort: number) => Promise<Member>
 
 const ours: Start = async (bench, port, seedPort) => {
   const host = await bench.fork<Deeds>('member', `h${port}`, String(port), String(seedPort))
-  return { write: (name) => host.do('write', name), hold: (name) => host.do('hold', name), spent: () => host.do('spent'), end: () => host.end() }
+  return {
+    write: (name) => host.do('write', name),
+    hold: (name) => host.do('hold', name),
+    spent: () => host.do('spent'),
+    end: () => host.end()
+  }
 }
 
 const nats: Start = async (bench, port, seedPort) => {
@@ -37,7 +42,10 @@ const nats: Start = async (bench, port, seedPort) => {
       do client.publish(name, '')
       while (await Promise.race([done.then(() => false), setTimeout(5, true)]))
     },
-    hold: (name) => new Promise((resolve) => { client.subscribe(name, { callback: resolve }) }),
+    hold: (name) =>
+      new Promise((resolve) => {
+        client.subscribe(name, { callback: resolve })
+      }),
     spent: () => Promise.resolve({ cpuMs: server.cpuMs() }),
     end: () => server.end()
   }

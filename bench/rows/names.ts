@@ -23,7 +23,8 @@ export async function names(bench: Bench): Promise<Outcome> {
   const { figures, notes } = await bench.interleaved(['ours'], '', async () => {
     const http = await freePort()
     const server = await Server.start('ours', ['--journal', journal, '--http', String(http), '--http-write'])
-    const ask = async (path: string, init: RequestInit = {}): Promise<unknown> => (await fetch(`http://127.0.0.1:${http}${path}`, init)).json()
+    const ask = async (path: string, init: RequestInit = {}): Promise<unknown> =>
+      (await fetch(`http://127.0.0.1:${http}${path}`, init)).json()
     try {
       const startCpuMs = server.cpuMs()
       // Peers are answered some 20 ms before HTTP is. The first answer takes who asks as long as the server.
@@ -34,7 +35,9 @@ export async function names(bench: Bench): Promise<Outcome> {
       const before = server.cpuMs()
       await open(http, ask)
       return {
-        'start, CPU-s': startCpuMs / 1_000, 'first list, s': list.ms / 1_000, 'longest answer meanwhile, ms': list.longestMs,
+        'start, CPU-s': startCpuMs / 1_000,
+        'first list, s': list.ms / 1_000,
+        'longest answer meanwhile, ms': list.longestMs,
         'open page, % of a core': (server.cpuMs() - before) / openSeconds / 10
       }
     } finally {
@@ -44,7 +47,10 @@ export async function names(bench: Bench): Promise<Outcome> {
   rmSync(folder, { recursive: true })
   const must = (part: string, at: number) => plain(part, figures.get(`ours: ${part}`), atMost(at))
   return {
-    row: 'names', title: `the program with ${count.toLocaleString('en')} names`, figures: [...figures.values()], notes,
+    row: 'names',
+    title: `the program with ${count.toLocaleString('en')} names`,
+    figures: [...figures.values()],
+    notes,
     verdicts: [must('start, CPU-s', 2.5), must('longest answer meanwhile, ms', 20), must('open page, % of a core', 5)].flat()
   }
 }
@@ -67,8 +73,10 @@ async function read(url: string): Promise<void> {
 async function watched(deed: () => Promise<unknown>, small: () => Promise<unknown>): Promise<{ ms: number; longestMs: number }> {
   const startedAt = performance.now()
   let ms: number | null = null
-  void deed().then(() => { ms = performance.now() - startedAt })
-  for (let longestMs = 0; ; await setTimeout(5)) {
+  void deed().then(() => {
+    ms = performance.now() - startedAt
+  })
+  for (let longestMs = 0;; await setTimeout(5)) {
     const askedAt = performance.now()
     await small()
     longestMs = Math.max(longestMs, performance.now() - askedAt)
@@ -80,9 +88,15 @@ async function watched(deed: () => Promise<unknown>, small: () => Promise<unknow
 async function open(http: number, ask: (path: string, init?: RequestInit) => Promise<unknown>): Promise<void> {
   const closing = new AbortController()
   const view = await fetch(`http://127.0.0.1:${http}/view`, { signal: closing.signal })
-  const reading = (async () => { for await (const _ of view.body ?? []) void _ })().catch(() => {})
+  const reading = (async () => {
+    for await (const _ of view.body ?? []) void _
+  })().catch(() => {})
   for (let i = 0; i < 10 * openSeconds; i += 1) {
-    await ask(`/counters/new%20${i}`, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"increment":1}' })
+    await ask(`/counters/new%20${i}`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{"increment":1}'
+    })
     if (i % 5 === 0) await ask('/names?limit=51')
     await setTimeout(100)
   }

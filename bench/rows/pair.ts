@@ -29,7 +29,10 @@ export async function transfer(joined: Pair, offer: { count: number; names: numb
 }
 
 /** The same, and the CPU that the end took which took more: on a machine that does other things that says more than the time does. */
-export async function weighed({ a, b, sum, names }: Pair, offer: { count: number; names: number }): Promise<{ perSecond: number; busierUs: number }> {
+export async function weighed(
+  { a, b, sum, names }: Pair,
+  offer: { count: number; names: number }
+): Promise<{ perSecond: number; busierUs: number }> {
   const cpuMs = (): Promise<number[]> => Promise.all([a.do('cpuMs'), b.do('cpuMs')])
   const before = await cpuMs()
   const reached = b.do('reach', sum + offer.count, names + offer.names)

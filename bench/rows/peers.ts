@@ -22,7 +22,10 @@ export async function peers(bench: Bench): Promise<Outcome> {
     return (server.cpuMs() - beforeMs) / seconds
   })
   return {
-    row: 'peers', title: `a server with ${count.toLocaleString('en')} idle clients`, figures: [...figures.values()], notes,
+    row: 'peers',
+    title: `a server with ${count.toLocaleString('en')} idle clients`,
+    figures: [...figures.values()],
+    notes,
     verdicts: plain('ours, CPU-ms a second', figures.get('ours'), atMost(100))
   }
 }

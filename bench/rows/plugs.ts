@@ -43,7 +43,10 @@ export async function plugs(bench: Bench): Promise<Outcome> {
   })
   const aims = { [hit]: atMost(0.25), [hitCpu]: atMost(1), [roundTrip]: atMost(1.1), [rate]: atLeast(1) }
   return {
-    row: 'plugs', title: 'a rate limit and Socket.IO in two processes', figures: [...figures.values()], notes,
+    row: 'plugs',
+    title: 'a rate limit and Socket.IO in two processes',
+    figures: [...figures.values()],
+    notes,
     verdicts: Object.entries(aims).flatMap(([part, aim]) => (
       ratio(`${part.split(',')[0]}: ours / Redis`, figures.get(`ours: ${part}`), figures.get(`Redis: ${part}`), aim)
     ))

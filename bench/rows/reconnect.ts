@@ -22,7 +22,10 @@ export async function reconnect(bench: Bench): Promise<Outcome> {
     const nothing = await again(a, b, 0)
     const ten = await again(a, b, 10)
     return {
-      'nothing changed, out': nothing.out, 'nothing changed, in': nothing.in, '10 changed, out': ten.out, '10 changed, in': ten.in,
+      'nothing changed, out': nothing.out,
+      'nothing changed, in': nothing.in,
+      '10 changed, out': ten.out,
+      '10 changed, in': ten.in,
       'ms until in step': nothing.ms
     }
   })
@@ -30,10 +33,20 @@ export async function reconnect(bench: Bench): Promise<Outcome> {
   const [quiet, ten] = [of('nothing changed, out'), of('10 changed, out')]
   // The names of the hosts, "alpha" and "beta", are 9 bytes; each of the ten names 16.
   return {
-    row: 'reconnect', title: `reconnect with ${many.toLocaleString('en')} synced names (rivals: 10,000; automerge 1,000)`, figures: [...figures.values()], notes,
+    row: 'reconnect',
+    title: `reconnect with ${many.toLocaleString('en')} synced names (rivals: 10,000; automerge 1,000)`,
+    figures: [...figures.values()],
+    notes,
     verdicts: [
-      verdict('ours, nothing changed, out, beside the names of the hosts', quiet.map((bytes) => bytes - 9), { sense: '<=', at: 100 }),
-      verdict('ours, 10 changed, out: bytes a change beside its name', ten.map((bytes, run) => (bytes - (quiet[run] ?? 0)) / 10 - 16), { sense: '<=', at: 25 })
+      verdict('ours, nothing changed, out, beside the names of the hosts', quiet.map((bytes) => bytes - 9), {
+        sense: '<=',
+        at: 100
+      }),
+      verdict(
+        'ours, 10 changed, out: bytes a change beside its name',
+        ten.map((bytes, run) => (bytes - (quiet[run] ?? 0)) / 10 - 16),
+        { sense: '<=', at: 25 }
+      )
     ]
   }
 }

@@ -29,7 +29,9 @@ async function ringOf(bench: Bench, system: SystemName): Promise<Host[]> {
 async function spread(hosts: readonly Host[], rate: number, prefix: string, each: number, before: number): Promise<void> {
   const all = before + each
   const reached = hosts.map((host) => host.do('reach', all * (hosts.length - 1), all * hosts.length))
-  await Promise.all(hosts.map((host, i) => host.do('offer', { count: each, prefix: `${prefix}${i}.`, rate: rate / hosts.length, timed: true })))
+  await Promise.all(
+    hosts.map((host, i) => host.do('offer', { count: each, prefix: `${prefix}${i}.`, rate: rate / hosts.length, timed: true }))
+  )
   await Promise.all(reached)
 }
 
@@ -65,7 +67,10 @@ async function offered(hosts: readonly Host[], rate: number, seconds: number, wa
   const grown = (what: keyof Spent): number => after.reduce((all, one, i) => all + one[what] - (before[i]?.[what] ?? 0), 0)
   const messages = each * hosts.length
   return {
-    copies: grown('received') / messages, p50: quantile(delays, 0.5), p99: quantile(delays, 0.99), bytes: grown('read') / messages / hosts.length,
+    copies: grown('received') / messages,
+    p50: quantile(delays, 0.5),
+    p99: quantile(delays, 0.99),
+    bytes: grown('read') / messages / hosts.length,
     cpuUs: (grown('cpuMs') * 1e3) / messages / hosts.length,
     lost: messages - [...last.values()].filter((one) => one.hosts === hosts.length - 1).length
   }
@@ -77,7 +82,14 @@ export async function ring(bench: Bench): Promise<Outcome> {
   const [seconds, warmSeconds] = [bench.size(10, 3), bench.size(30, 3)]
   const { figures, notes } = await bench.interleaved(['ours', ...rivals, least], 'ms', async (system) => {
     const { copies, p50, p99, bytes, lost, cpuUs } = await offered(await ringOf(bench, system), 1_000, seconds, warmSeconds)
-    return { 'p50, ms': p50, 'p99, ms': p99, 'copies a message': copies, 'bytes a message and host': bytes, 'CPU a message and host, µs': cpuUs, 'not seen by all': lost }
+    return {
+      'p50, ms': p50,
+      'p99, ms': p99,
+      'copies a message': copies,
+      'bytes a message and host': bytes,
+      'CPU a message and host, µs': cpuUs,
+      'not seen by all': lost
+    }
   })
   const of = (subject: string, part: string) => figures.get(`${subject}: ${part}`)
   const bestOf = (part: string) => lowest(rivals.map((name) => of(name, part)))
@@ -85,7 +97,10 @@ export async function ring(bench: Bench): Promise<Outcome> {
   const [best, leanest] = [bestOf(p99), bestOf(cpu)]
   const copies = of('ours', 'copies a message')
   return {
-    row: 'ring', title: '8 hosts, 16 links, 1,000 changes/s: to the last host', figures: [...figures.values()], notes,
+    row: 'ring',
+    title: '8 hosts, 16 links, 1,000 changes/s: to the last host',
+    figures: [...figures.values()],
+    notes,
     verdicts: [
       ...(copies === undefined ? [] : [verdict('copies a change of ours', copies.runs, { sense: '<=', at: 25 })]),
       ...ratio('p99: ours / the best rival', of('ours', p99), best, { sense: '<=', at: 0.9 }),
@@ -120,7 +135,13 @@ export async function saturated(bench: Bench): Promise<Outcome> {
     return flood(hosts, '', each, warm)
   })
   return {
-    row: 'saturated', title: '8 hosts, 16 links, saturated', figures: [...figures.values()], notes,
-    verdicts: ratio('ours / scuttlebutt, the flooding rival', figures.get('ours'), figures.get('scuttlebutt'), { sense: '>=', at: 10 })
+    row: 'saturated',
+    title: '8 hosts, 16 links, saturated',
+    figures: [...figures.values()],
+    notes,
+    verdicts: ratio('ours / scuttlebutt, the flooding rival', figures.get('ours'), figures.get('scuttlebutt'), {
+      sense: '>=',
+      at: 10
+    })
   }
 }

@@ -12,27 +12,44 @@ const folder = fileURLToPath(new URL('..', import.meta.url))
 /** The code of each page. It keeps what it imports, so that nothing of that is left out. */
 const pages = {
   'ours, a client': "import { createClient } from '../dist/esm/lib/client/index.js'; globalThis.kept = [createClient]",
-  'ours, a store of counters': "import { createSmallStore } from '../dist/esm/lib/host/store/create-small.js'; globalThis.kept = [createSmallStore]",
+  'ours, a store of counters':
+    "import { createSmallStore } from '../dist/esm/lib/host/store/create-small.js'; globalThis.kept = [createSmallStore]",
   'ours, a node': "import { createNode } from '../dist/esm/lib/node/browser/index.js'; globalThis.kept = [createNode]",
   'ours, a store with everything': "import { createStore } from '../dist/esm/index.js'; globalThis.kept = [createStore]",
-  'yjs with y-websocket': "import { Doc } from 'yjs'; import { WebsocketProvider } from 'y-websocket'; globalThis.kept = [Doc, WebsocketProvider]",
+  'yjs with y-websocket':
+    "import { Doc } from 'yjs'; import { WebsocketProvider } from 'y-websocket'; globalThis.kept = [Doc, WebsocketProvider]",
   'socket.io-client': "import { io } from 'socket.io-client'; globalThis.kept = [io]"
 }
 
 export async function size(bench: Bench): Promise<Outcome> {
-  const { figures, notes } = await bench.interleaved(Object.keys(pages) as (keyof typeof pages)[], 'bytes gzipped', async (name) => {
-    const { outputFiles } = await build({
-      stdin: { contents: pages[name], resolveDir: folder },
-      bundle: true, minify: true, write: false, platform: 'browser', format: 'esm', target: 'es2022', logLevel: 'silent'
-    })
-    return gzipSync(outputFiles[0]?.contents ?? new Uint8Array(), { level: 9 }).length
-  })
+  const { figures, notes } = await bench.interleaved(
+    Object.keys(pages) as (keyof typeof pages)[],
+    'bytes gzipped',
+    async (name) => {
+      const { outputFiles } = await build({
+        stdin: { contents: pages[name], resolveDir: folder },
+        bundle: true,
+        minify: true,
+        write: false,
+        platform: 'browser',
+        format: 'esm',
+        target: 'es2022',
+        logLevel: 'silent'
+      })
+      return gzipSync(outputFiles[0]?.contents ?? new Uint8Array(), { level: 9 }).length
+    }
+  )
   const client = figures.get('ours, a client')
   return {
-    row: 'size', title: 'what a page loads', figures: [...figures.values()], notes,
+    row: 'size',
+    title: 'what a page loads',
+    figures: [...figures.values()],
+    notes,
     verdicts: [
       ...plain('a client, bytes gzipped', client, atMost(6_000)),
-      ...['socket.io-client', 'yjs with y-websocket'].flatMap((name) => ratio(`a client / ${name}`, client, figures.get(name), atMost(1)))
+      ...['socket.io-client', 'yjs with y-websocket'].flatMap((name) =>
+        ratio(`a client / ${name}`, client, figures.get(name), atMost(1))
+      )
     ]
   }
 }

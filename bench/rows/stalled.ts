@@ -23,13 +23,21 @@ export async function stalled(bench: Bench): Promise<Outcome> {
     b.signal('SIGCONT')
     await b.do('reach', 20_000 + count, 2 * names)
     const { received } = await b.do('usage')
-    return { '': (after.heapBytes + after.outsideBytes - before.heapBytes - before.outsideBytes) / mebi, 'changes sent, of those offered': received / (20_000 + count) }
+    return {
+      '': (after.heapBytes + after.outsideBytes - before.heapBytes - before.outsideBytes) / mebi,
+      'changes sent, of those offered': received / (20_000 + count)
+    }
   })
   const [once, tenfold] = [figures.get('ours'), figures.get('ours, ten times as many')]
   return {
-    row: 'stalled', title: `a stopped peer and ${few.toLocaleString('en')} updates (rivals: a fifth) of ${names.toLocaleString('en')} names`, figures: [...figures.values()], notes,
+    row: 'stalled',
+    title: `a stopped peer and ${few.toLocaleString('en')} updates (rivals: a fifth) of ${names.toLocaleString('en')} names`,
+    figures: [...figures.values()],
+    notes,
     verdicts: [
-      ...(tenfold === undefined ? [] : [verdict('ours, heap grown, ten times as many updates, MiB', tenfold.runs, { sense: '<=', at: 8 })]),
+      ...(tenfold === undefined
+        ? []
+        : [verdict('ours, heap grown, ten times as many updates, MiB', tenfold.runs, { sense: '<=', at: 8 })]),
       ...ratio('heap grown, scuttlebutt / ours', figures.get('scuttlebutt'), once)
     ]
   }

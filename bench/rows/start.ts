@@ -19,7 +19,10 @@ export async function start(bench: Bench): Promise<Outcome> {
   }, 9)
   const of = (name: string) => figures.get(`${name}: until its first answer`)
   return {
-    row: 'start', title: 'a server from its start to its first answer', figures: [...figures.values()], notes,
+    row: 'start',
+    title: 'a server from its start to its first answer',
+    figures: [...figures.values()],
+    notes,
     verdicts: (['ours', 'ours without its code cache'] as const).flatMap((name) => {
       return ratio(`${name} / node:http alone`, of(name), of('node:http alone'), atMost(2.5))
     })

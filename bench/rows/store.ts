@@ -12,8 +12,25 @@ const ceiling = 'raw JSON in 16 KiB batches'
 const least = 'the least a store does'
 
 const conflicts: SystemName[] = [
-  ceiling, least, 'raw JSON with Nagle', 'raw JSON', 'msgpackr', 'cbor-x', 'doubleline', 'axon', 'masterless', 'ws', 'zeromq', 'NATS', 'Redis', 'gossipsub',
-  'gossipsub unsigned', 'scuttlebutt', 'yjs', 'Loro', 'TinyBase'
+  ceiling,
+  least,
+  'raw JSON with Nagle',
+  'raw JSON',
+  'msgpackr',
+  'cbor-x',
+  'doubleline',
+  'axon',
+  'masterless',
+  'ws',
+  'zeromq',
+  'NATS',
+  'Redis',
+  'gossipsub',
+  'gossipsub unsigned',
+  'scuttlebutt',
+  'yjs',
+  'Loro',
+  'TinyBase'
 ]
 
 /** What only delivers, and forgets: shown beside, but no limit. */
@@ -30,8 +47,13 @@ const busier = 'CPU a change of the busier end, µs'
 
 /** Those that are too slow, or grow too fast, for the whole number. */
 const small: Partial<Record<SystemName, number>> = {
-  'scuttlebutt': 100_000, 'yjs': 100_000, 'Loro': 50_000, 'TinyBase': 50_000, 'Redis': 100_000,
-  'gossipsub': 5_000, 'gossipsub unsigned': 30_000
+  'scuttlebutt': 100_000,
+  'yjs': 100_000,
+  'Loro': 50_000,
+  'TinyBase': 50_000,
+  'Redis': 100_000,
+  'gossipsub': 5_000,
+  'gossipsub unsigned': 30_000
 }
 
 export async function store(bench: Bench): Promise<Outcome> {
@@ -41,7 +63,10 @@ export async function store(bench: Bench): Promise<Outcome> {
     const some = Math.min(count, small[system] ?? count)
     // New names take another way through a store than known ones: a third as many go before, so that both ends are warm.
     const warm = Math.floor(some / 3)
-    const { perSecond, busierUs } = await weighed(await pair(bench, system, { count: warm, names: warm }), { count: some, names: some })
+    const { perSecond, busierUs } = await weighed(await pair(bench, system, { count: warm, names: warm }), {
+      count: some,
+      names: some
+    })
     return { '': perSecond, [busier]: busierUs }
   }
   const main = await bench.interleaved(subjects.filter((name) => headline.includes(name)), 'changes/s', measure, headlineRunsMin)
@@ -49,10 +74,16 @@ export async function store(bench: Bench): Promise<Outcome> {
   const [figures, notes] = [new Map([...main.figures, ...rest.figures]), [...main.notes, ...rest.notes]]
   const ours = figures.get('ours')
   return {
-    row: 'store', title: `A → B, ${count.toLocaleString('en')} changes on distinct names`, figures: [...figures.values()], notes,
+    row: 'store',
+    title: `A → B, ${count.toLocaleString('en')} changes on distinct names`,
+    figures: [...figures.values()],
+    notes,
     verdicts: [
       ...ratio(`ours / ${least}`, ours, figures.get(least), { sense: '>=', at: 0.9 }),
-      ...ratio(`${busier}: ours / ${least}`, figures.get(`ours: ${busier}`), figures.get(`${least}: ${busier}`), { sense: '<=', at: 1.1 }),
+      ...ratio(`${busier}: ours / ${least}`, figures.get(`ours: ${busier}`), figures.get(`${least}: ${busier}`), {
+        sense: '<=',
+        at: 1.1
+      }),
       ...ceilings.flatMap((name) => ratio(`ours / ${name}`, ours, figures.get(name))),
       ...subjects.filter((name) => name !== 'ours' && name !== least && !ceilings.includes(name) && !name.startsWith('raw'))
         .flatMap((name) => ratio(`ours / ${name}`, ours, figures.get(name), { sense: '>=', at: targets[name] ?? 1 }))

@@ -80,7 +80,9 @@ class AutomergeHost extends Tally implements System {
     if (state === undefined) return
     const changed = new Set<string>()
     const [doc, next] = Automerge.receiveSyncMessage(this.doc, state, message, {
-      patchCallback: (patches) => { for (const { path } of patches) changed.add(String(path[0])) }
+      patchCallback: (patches) => {
+        for (const { path } of patches) changed.add(String(path[0]))
+      }
     })
     this.doc = doc
     this.peers.set(socket, next)

@@ -42,7 +42,9 @@ class Doubleline extends Tally implements System {
 
   drained(): Promise<unknown> | null {
     if (this.queue.length - this.at < waitingMax) return null
-    return new Promise<void>((resolve) => { this.tellDrained = resolve })
+    return new Promise<void>((resolve) => {
+      this.tellDrained = resolve
+    })
   }
 
   private give(): void {

@@ -23,7 +23,9 @@ class Broadcast extends Tally implements System {
     this.ebt = createEbt<Content>({
       id: host,
       getClock: (id, cb) => cb(null, this.clocks.get(id) ?? {}),
-      setClock: (id, clock) => { this.clocks.set(id, clock) },
+      setClock: (id, clock) => {
+        this.clocks.set(id, clock)
+      },
       getAt: ({ id, sequence }, cb) => {
         const message = this.logs.get(id)?.[sequence - 1]
         if (message === undefined) cb(new Error('not found'))
@@ -35,7 +37,9 @@ class Broadcast extends Tally implements System {
   }
 
   listen(): Promise<number> {
-    return listen((socket) => { void this.join(socket, false) })
+    return listen((socket) => {
+      void this.join(socket, false)
+    })
   }
 
   async connect(port: number): Promise<void> {
@@ -90,14 +94,20 @@ class Broadcast extends Tally implements System {
     const sink = {
       paused: false,
       ended: false,
-      write: (frame: unknown) => { sink.paused = !socket.write(`${JSON.stringify(frame)}\n`) },
-      end: () => { socket.end() }
+      write: (frame: unknown) => {
+        sink.paused = !socket.write(`${JSON.stringify(frame)}\n`)
+      },
+      end: () => {
+        socket.end()
+      }
     }
     socket.on('drain', () => {
       sink.paused = false
       stream.resume()
     })
-    socket.on('close', () => { if (!stream.ended) stream.end() })
+    socket.on('close', () => {
+      if (!stream.ended) stream.end()
+    })
     stream.pipe(sink)
     return (frame) => stream.write(frame)
   }

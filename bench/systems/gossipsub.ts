@@ -24,13 +24,19 @@ const promises = Promise as unknown as { withResolvers?: () => unknown }
 promises.withResolvers ??= () => {
   let resolve: (value?: unknown) => void = () => {}
   let reject: (reason?: unknown) => void = () => {}
-  const promise = new Promise((yes, no) => { resolve = yes; reject = no })
+  const promise = new Promise((yes, no) => {
+    resolve = yes
+    reject = no
+  })
   return { promise, resolve, reject }
 }
 
 function started(signed: boolean): Promise<Node> {
   return createLibp2p({
-    addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] }, transports: [tcp()], connectionEncrypters: [signed ? noise() : plaintext()], streamMuxers: [yamux()],
+    addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
+    transports: [tcp()],
+    connectionEncrypters: [signed ? noise() : plaintext()],
+    streamMuxers: [yamux()],
     services: {
       identify: identify(),
       pubsub: gossipsub(signed ? {} : { globalSignaturePolicy: StrictNoSign, msgIdFn: ({ data }) => data.subarray(0, idBytes) })
@@ -67,7 +73,8 @@ class Gossipsub extends Tally implements System {
 
   /** Where nobody has subscribed nothing is sent. */
   override async joined(): Promise<void> {
-    while (this.node.services.pubsub.getSubscribers(topic).length === 0) await new Promise((resolve) => setTimeout(resolve, lookMs))
+    while (this.node.services.pubsub.getSubscribers(topic).length === 0)
+      await new Promise((resolve) => setTimeout(resolve, lookMs))
   }
 
   add(name: string, n: number): void {

@@ -24,7 +24,9 @@ class Least implements System {
   private heldThere = 0
   private waiting: { isSo: () => boolean; tell: (ns: number) => void }[] = []
   private meet: () => void = () => {}
-  private readonly met = new Promise<void>((resolve) => { this.meet = resolve })
+  private readonly met = new Promise<void>((resolve) => {
+    this.meet = resolve
+  })
 
   listen(): Promise<number> {
     return listen((socket) => this.join(socket))

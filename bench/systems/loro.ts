@@ -29,7 +29,9 @@ class Loro extends Tally implements System {
   })
 
   listen(): Promise<number> {
-    return listen((socket) => { void this.join(socket) })
+    return listen((socket) => {
+      void this.join(socket)
+    })
   }
 
   /** Only the reader subscribes, so that the writer need not build events. */

@@ -28,7 +28,9 @@ class Masterless extends Tally implements System {
       this.node.send(id, { name: '', plus: 0 })
       this.welcome()
     })
-    this.node.on('message', (_sender: string, { name, plus }: Message) => { if (plus > 0) this.take(name, plus) })
+    this.node.on('message', (_sender: string, { name, plus }: Message) => {
+      if (plus > 0) this.take(name, plus)
+    })
   }
 
   async listen(): Promise<number> {

@@ -29,7 +29,9 @@ class Told extends Tally {
   constructor(store: Main.Store, onNews: (name: string) => void) {
     super()
     this.onNews = onNews
-    store.on('change', ({ name, body }, from) => { if (from !== null) this.take(name, this.values.rise(name, (body as [plus: number])[0])) })
+    store.on('change', ({ name, body }, from) => {
+      if (from !== null) this.take(name, this.values.rise(name, (body as [plus: number])[0]))
+    })
   }
 }
 

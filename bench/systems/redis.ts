@@ -23,7 +23,10 @@ class Redis extends Tally implements System {
   }
 
   async listen(): Promise<number> {
-    const port = await startBroker('redis-server', (free) => ['--bind', '127.0.0.1', '--port', String(free), '--save', '', '--appendonly', 'no'])
+    const port = await startBroker(
+      'redis-server',
+      (free) => ['--bind', '127.0.0.1', '--port', String(free), '--save', '', '--appendonly', 'no']
+    )
     this.client = await join(port)
     return port
   }

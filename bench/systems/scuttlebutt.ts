@@ -23,7 +23,9 @@ class Scuttlebutt extends Tally implements System {
     this.model.on('update', ([key, value]: Update[0], _stamp: number, source: string) => {
       if (source !== host) this.take(key, this.theirs.rise(key, value))
     })
-    this.model.on('old_data', (update: Update) => { if (update[2] !== host) this.copy() })
+    this.model.on('old_data', (update: Update) => {
+      if (update[2] !== host) this.copy()
+    })
   }
 
   listen(): Promise<number> {

@@ -29,7 +29,9 @@ class SocketIo extends Tally implements System {
   connect(port: number): Promise<void> {
     const socket = io(`ws://127.0.0.1:${port}`, { transports: ['websocket'] })
     socket.on('change', ({ name, plus }: Message) => this.take(name, plus))
-    return new Promise((resolve) => { socket.once('connect', resolve) })
+    return new Promise((resolve) => {
+      socket.once('connect', resolve)
+    })
   }
 
   add(name: string, n: number): void {

@@ -22,7 +22,9 @@ class TinyBase extends Tally implements System {
   private held: [name: string, n: number][] = []
 
   listen(): Promise<number> {
-    return listen((socket) => { void this.join(socket) })
+    return listen((socket) => {
+      void this.join(socket)
+    })
   }
 
   /** Only the reader listens, so that the writer need not call listeners. */
@@ -52,7 +54,9 @@ class TinyBase extends Tally implements System {
     const listenTo = (receive: Receive): void => eachLine(socket, (line) => {
       receive('other', ...JSON.parse(line) as [requestId: string | null, message: number, body: unknown])
     })
-    const send = (_: string | null, ...message: unknown[]): void => { socket.write(`${JSON.stringify(message)}\n`) }
+    const send = (_: string | null, ...message: unknown[]): void => {
+      socket.write(`${JSON.stringify(message)}\n`)
+    }
     await createCustomSynchronizer(this.store, send, listenTo, () => socket.destroy(), requestTimeoutSeconds).startSync()
     this.welcome()
   }

@@ -33,7 +33,9 @@ class Yjs extends Tally implements System {
   }
 
   listen(): Promise<number> {
-    return listen((socket) => { void this.join(socket) })
+    return listen((socket) => {
+      void this.join(socket)
+    })
   }
 
   async connect(port: number): Promise<void> {

@@ -42,7 +42,17 @@ type Mortal = { expire: Until | null; extend(at: Until): void }
 
 export class Transfer {
   readonly summary: Summary = {
-    counters: 0, registers: 0, added: 0, removed: 0, extended: 0, same: 0, empty: 0, ended: 0, left: [], unread: [], unwritten: []
+    counters: 0,
+    registers: 0,
+    added: 0,
+    removed: 0,
+    extended: 0,
+    same: 0,
+    empty: 0,
+    ended: 0,
+    left: [],
+    unread: [],
+    unwritten: []
   }
   private readonly earlier: Earlier
 
@@ -56,7 +66,8 @@ export class Transfer {
     for (const name of merged.ended) if (!merged.names.has(name)) summary.ended += 1
     for (const named of merged.names.values()) {
       if (named.expire !== null && named.expire <= this.now) summary.ended += 1
-      else if (named.unread.length > 0) summary.unread.push(`${JSON.stringify(named.name)} is not written: ${named.unread.join(', ')}`)
+      else if (named.unread.length > 0)
+        summary.unread.push(`${JSON.stringify(named.name)} is not written: ${named.unread.join(', ')}`)
       else this.guarded(named)
     }
     return summary
@@ -151,7 +162,8 @@ export class Transfer {
   /** Nothing but the end may be new. */
   private lengthen(handle: Mortal, until: Until | undefined): void {
     const { expire } = handle
-    if (until === undefined || expire === null || expire === 'never' || (until !== 'never' && until <= expire)) this.summary.same += 1
+    if (until === undefined || expire === null || expire === 'never' || (until !== 'never' && until <= expire))
+      this.summary.same += 1
     else this.extend(handle, until)
   }
 
@@ -164,12 +176,15 @@ export class Transfer {
 function earlierOf(store: Store, counting: Counting): Earlier {
   const earlier: Earlier = { counters: new Map(), registers: new Set(), elements: new Map() }
   const counterKind = counterKindOf(counting)
-  pull(store.changes(), pull.drain((change) => {
-    const isOurs = change.host === store.host
-    if (change.kind === counterKind && isOurs) noteCounts(earlier, change)
-    if (change.kind === 'register' && !isOurs && stampOf(change.body) > 0) earlier.registers.add(change.name)
-    if (change.kind === 'set') noteElement(earlier, change, store.host)
-  }))
+  pull(
+    store.changes(),
+    pull.drain((change) => {
+      const isOurs = change.host === store.host
+      if (change.kind === counterKind && isOurs) noteCounts(earlier, change)
+      if (change.kind === 'register' && !isOurs && stampOf(change.body) > 0) earlier.registers.add(change.name)
+      if (change.kind === 'set') noteElement(earlier, change, store.host)
+    })
+  )
   return earlier
 }
 

@@ -12,10 +12,13 @@ export type Counting = 'integer' | 'bigint'
 
 /** One thing that a packet says of its name. */
 export type Fact =
-  | { kind: 'counter'; host: string; way: 'up' | 'down'; total: bigint } // what that host added, or took away, in all
-  | { kind: 'ticket'; ticket: string; amount: bigint } // one increment, before 1.1
-  | { kind: 'register'; value: Json; stamp: bigint } // nanoseconds since the writer's machine started; 0 if never written
-  | { kind: 'set'; element: Element; removed: boolean }
+  { kind: 'counter'; host: string; way: 'up' | 'down'; total: bigint } // what that host added, or took away, in all
+   |
+  { kind: 'ticket'; ticket: string; amount: bigint } // one increment, before 1.1
+   |
+  { kind: 'register'; value: Json; stamp: bigint } // nanoseconds since the writer's machine started; 0 if never written
+   |
+  { kind: 'set'; element: Element; removed: boolean }
 
 /** An element of a set: a ring could not tell two objects apart, nor know one again. */
 export type Element = string | number | boolean
@@ -171,13 +174,18 @@ function changeOf(change: unknown, counting: Counting): Fact | null {
   if (type === '+' || type === '-') return counterOf(change as unknown[], counting, 36)
   const said: unknown[] = rest.length === 1 && Array.isArray(rest[0]) ? rest[0] : rest
   switch (type) {
-    case 'C': return counterOf(said, counting, 36)
-    case 1: return counterOf(said, counting, 10)
+    case 'C':
+      return counterOf(said, counting, 36)
+    case 1:
+      return counterOf(said, counting, 10)
     case 'R':
-    case 2: return registerOf(said)
+    case 2:
+      return registerOf(said)
     case 'S':
-    case 3: return elementOf(said)
-    default: return null
+    case 3:
+      return elementOf(said)
+    default:
+      return null
   }
 }
 

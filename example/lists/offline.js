@@ -3,7 +3,8 @@
  */
 const files = ['/', '/page.js', '/worker.js']
 
-self.oninstall = (event) => event.waitUntil(caches.open('files').then((cache) => cache.addAll(files)).then(() => self.skipWaiting()))
+self.oninstall = (event) =>
+  event.waitUntil(caches.open('files').then((cache) => cache.addAll(files)).then(() => self.skipWaiting()))
 self.onactivate = (event) => event.waitUntil(self.clients.claim())
 self.onfetch = (event) => {
   const { pathname } = new URL(event.request.url)

@@ -9,7 +9,10 @@ const find = (selector) => document.querySelector(selector)
 
 navigator.serviceWorker.register('/offline.js')
 // Offline, the page takes the last user.
-const user = await fetch('/user', { signal: AbortSignal.timeout(3_000) }).then((response) => response.json()).then((name) => (localStorage.user = name ?? ''), () => localStorage.user)
+const user = await fetch('/user', { signal: AbortSignal.timeout(3_000) }).then((response) => response.json()).then(
+  (name) => (localStorage.user = name ?? ''),
+  () => localStorage.user
+)
 if (!user) {
   location.replace('/login?as=ann')
   await new Promise(() => {})
@@ -97,5 +100,7 @@ find('form').onsubmit = (event) => {
 find('#undo').onclick = () => undos.pop()?.()
 
 const state = new BroadcastChannel(`state of ${user}`)
-state.onmessage = ({ data }) => { if (data !== 'ask') find('#state').textContent = data }
+state.onmessage = ({ data }) => {
+  if (data !== 'ask') find('#state').textContent = data
+}
 state.postMessage('ask')

@@ -18,9 +18,19 @@ const users = new Set([...writers, 'cid'])
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 // In a project of yours the package is installed, and needs no alias.
-const alias = { 'pull-gossip/browser': here('../../lib/node/browser/index.ts'), 'pull-gossip/kinds': here('../../lib/host/store/handles/index.ts') }
+const alias = {
+  'pull-gossip/browser': here('../../lib/node/browser/index.ts'),
+  'pull-gossip/kinds': here('../../lib/host/store/handles/index.ts')
+}
 const { outputFiles } = await build({
-  entryPoints: ['page.js', 'worker.js', 'offline.js'].map(here), outdir: here('.'), alias, bundle: true, minify: true, format: 'esm', target: 'es2022', write: false
+  entryPoints: ['page.js', 'worker.js', 'offline.js'].map(here),
+  outdir: here('.'),
+  alias,
+  bundle: true,
+  minify: true,
+  format: 'esm',
+  target: 'es2022',
+  write: false
 })
 const scripts = new Map(outputFiles.map(({ path, text }) => [path.replace(/^.*[/\\]/, '/'), text]))
 
@@ -34,13 +44,20 @@ const server = createServer(({ url = '/', headers }, response) => {
   const { pathname, searchParams } = new URL(url, origin)
   const script = scripts.get(pathname)
   if (script !== undefined) response.writeHead(200, { 'content-type': 'text/javascript' }).end(script)
-  else if (pathname === '/user') response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(userOf(headers.cookie) ?? null))
-  else if (pathname === '/login') response.writeHead(303, { location: '/', 'set-cookie': `user=${encodeURIComponent(searchParams.get('as') ?? '')}; Max-Age=31536000; HttpOnly; SameSite=Lax` }).end()
+  else if (pathname === '/user')
+    response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(userOf(headers.cookie) ?? null))
+  else if (pathname === '/login')
+    response.writeHead(303, {
+      location: '/',
+      'set-cookie': `user=${encodeURIComponent(searchParams.get('as') ?? '')}; Max-Age=31536000; HttpOnly; SameSite=Lax`
+    }).end()
   else response.writeHead(200, { 'content-type': 'text/html' }).end(readFileSync(here('page.html')))
 })
 
 const site = createNode({
-  host: 'site', journal, listen: `ws://127.0.0.1:${port}/gossip`,
+  host: 'site',
+  journal,
+  listen: `ws://127.0.0.1:${port}/gossip`,
   transports: {
     ws: ws({
       server,
@@ -51,7 +68,10 @@ const site = createNode({
       }
     })
   },
-  authorize: ({ id }) => ({ write: ({ name }) => name.startsWith('item') && writers.has(id ?? ''), relay: (host) => host.startsWith(`${id}/`) })
+  authorize: ({ id }) => ({
+    write: ({ name }) => name.startsWith('item') && writers.has(id ?? ''),
+    relay: (host) => host.startsWith(`${id}/`)
+  })
 })
 
 function online(): void {

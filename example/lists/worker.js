@@ -18,7 +18,10 @@ setInterval(() => compareClocks().catch(() => {}), 60_000)
 function start(journal) {
   const node = createNode({ journal, kinds: [register, set], connect: '/gossip', now: () => Date.now() - aheadMs })
   const { store } = node
-  const tell = () => state.postMessage(store.coherent ? 'in step' : store.doubts().some(({ why }) => why === 'refused') ? 'something was refused' : 'offline')
+  const tell = () =>
+    state.postMessage(
+      store.coherent ? 'in step' : store.doubts().some(({ why }) => why === 'refused') ? 'something was refused' : 'offline'
+    )
   store.on('coherent', tell).on('incoherent', tell)
   state.onmessage = tell
   tell()
@@ -31,5 +34,7 @@ function start(journal) {
   return store
 }
 
-let current = Promise.all([openJournal(`lists of ${self.name}`).catch(() => undefined), compareClocks().catch(() => {})]).then(([journal]) => start(journal))
+let current = Promise.all([openJournal(`lists of ${self.name}`).catch(() => undefined), compareClocks().catch(() => {})]).then((
+  [journal]
+) => start(journal))
 self.onconnect = async ({ ports: [port] }) => joinTab(await current, port)

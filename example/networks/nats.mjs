@@ -11,7 +11,10 @@ import { createNode } from '../../lib/node/index.ts'
 function connectionOf(client, inbox, to = '') {
   const heard = client.subscribe(inbox)
   const messages = heard[Symbol.asyncIterator]()
-  const end = () => { client.publish(connection.to); heard.unsubscribe() }
+  const end = () => {
+    client.publish(connection.to)
+    heard.unsubscribe()
+  }
   const connection = {
     to,
     source(abort, cb) {
@@ -32,11 +35,13 @@ function connectionOf(client, inbox, to = '') {
 /** Hosts listen under a subject, and whoever dials tells its inbox there. */
 const nats = (client) => ({
   async listen(uri, accept) {
-    const subscription = client.subscribe(new URL(uri).host, { callback: (_, message) => {
-      const inbox = createInbox()
-      accept(connectionOf(client, inbox, message.string()), null)
-      message.respond(inbox)
-    } })
+    const subscription = client.subscribe(new URL(uri).host, {
+      callback: (_, message) => {
+        const inbox = createInbox()
+        accept(connectionOf(client, inbox, message.string()), null)
+        message.respond(inbox)
+      }
+    })
     return { uri, close: () => subscription.unsubscribe() }
   },
   async connect(uri) {
@@ -49,7 +54,13 @@ const nats = (client) => ({
 
 const clients = await Promise.all([0, 1].map(() => connect({ servers: process.argv[2] })))
 const alpha = createNode({ host: 'alpha', listen: 'nats://alpha', mesh: true, transports: { nats: nats(clients[0]) } })
-const beta = createNode({ host: 'beta', listen: 'nats://beta', connect: 'nats://alpha', mesh: true, transports: { nats: nats(clients[1]) } })
+const beta = createNode({
+  host: 'beta',
+  listen: 'nats://beta',
+  connect: 'nats://alpha',
+  mesh: true,
+  transports: { nats: nats(clients[1]) }
+})
 alpha.store.counter('calls').increment(2)
 beta.store.counter('calls').increment(3)
 await beta.ready()

@@ -21,7 +21,12 @@ const gossip = {
       const stream = store.createStream({ host: rpc.id })
       if (isClient) pull(stream, rpc.gossip.replicate(() => {}), stream)
     })
-    return { store: () => store, replicate() { return store.createStream({ host: this.id }) } }
+    return {
+      store: () => store,
+      replicate() {
+        return store.createStream({ host: this.id })
+      }
+    }
   }
 }
 
@@ -34,8 +39,12 @@ function start() {
 
 async function main() {
   const [alpha, beta] = [start(), start()]
-  await new Promise((resolve) => { setTimeout(resolve, 200) })
-  beta.connect(alpha.getAddress('device'), (error) => { if (error) throw error })
+  await new Promise((resolve) => {
+    setTimeout(resolve, 200)
+  })
+  beta.connect(alpha.getAddress('device'), (error) => {
+    if (error) throw error
+  })
   alpha.gossip.store().counter('calls').increment(2)
   beta.gossip.store().counter('calls').increment(3)
   await Promise.all([alpha, beta].map(({ gossip }) => gossip.store().settled({ peers: 1 })))

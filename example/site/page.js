@@ -26,7 +26,9 @@ for (const choice of choices) {
   const count = element('b', '')
   const button = votes.appendChild(element('button', `${choice} `, count))
   button.onclick = () => counter.increment()
-  watch(counter, (value) => { count.textContent = value })
+  watch(counter, (value) => {
+    count.textContent = value
+  })
 }
 
 who.maxLength = nameLengthMax
@@ -52,6 +54,12 @@ watch(client.status, ({ coherent, pending }) => {
   if (coherent) status.textContent = pending > 0 ? 'saving…' : 'live'
   else status.textContent = pending > 0 ? `offline, ${pending} to send` : 'offline'
 })
-client.on('refused', (write, code) => { problem.textContent = `The server refused ${write.name}: ${code}.` })
-client.on('unsure', (writes) => { problem.textContent = `${writes.length} of your writes may be lost.` })
-client.on('error', (error) => { problem.textContent = error.message })
+client.on('refused', (write, code) => {
+  problem.textContent = `The server refused ${write.name}: ${code}.`
+})
+client.on('unsure', (writes) => {
+  problem.textContent = `${writes.length} of your writes may be lost.`
+})
+client.on('error', (error) => {
+  problem.textContent = error.message
+})

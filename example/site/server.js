@@ -15,7 +15,13 @@ import { choices, nameLengthMax, textLengthMax } from './shared.js'
 
 const [port = '8080', journal = 'data'] = process.argv.slice(2)
 
-const { outputFiles: [script] } = await build({ entryPoints: ['page.js'], bundle: true, minify: true, format: 'esm', write: false })
+const { outputFiles: [script] } = await build({
+  entryPoints: ['page.js'],
+  bundle: true,
+  minify: true,
+  format: 'esm',
+  write: false
+})
 const files = new Map([
   ['/', { type: 'text/html', body: readFileSync('index.html') }],
   ['/style.css', { type: 'text/css', body: readFileSync('style.css') }],

@@ -30,7 +30,7 @@ type FastifyStore = { incr: Call; read: Call; decr: Call; child(route: object): 
 type Route = { timeWindow?: unknown; routeInfo?: { method?: string; url?: string }; [option: string]: unknown }
 
 /** The option `store` of `@fastify/rate-limit`. */
-export type FastifyRateLimitStore = new (options: object) => FastifyStore
+export type FastifyRateLimitStore = new(options: object) => FastifyStore
 
 /**
  * Returns a store for one limiter of express-rate-limit or hono-rate-limiter. Any string is a key.

@@ -33,14 +33,19 @@ export class MessageTopic<Message> {
     private readonly onMessage: (message: Message, host: string) => void
   ) {
     const { core } = node
-    this.#channel = new TopicChannel(core, name, { max: core.limits.bufferMax, lifeMs, replay: false, echo: true }, {
-      hear: ({ author, body }) => core.call(() => this.#receive(author, argsOf(body) as Chunk)),
-      gap: ({ host, from, to }) => {
-        const missed = `${to - from + 1} events of Socket.IO at "${host}" were dropped before they arrived`
-        node.warn(new GossipError('ERR_LOST', `${missed}; the clients of this host miss these messages.`))
-      },
-      drop: () => {}
-    })
+    this.#channel = new TopicChannel(
+      core,
+      name,
+      { max: core.limits.bufferMax, lifeMs, replay: false, echo: true },
+      {
+        hear: ({ author, body }) => core.call(() => this.#receive(author, argsOf(body) as Chunk)),
+        gap: ({ host, from, to }) => {
+          const missed = `${to - from + 1} events of Socket.IO at "${host}" were dropped before they arrived`
+          node.warn(new GossipError('ERR_LOST', `${missed}; the clients of this host miss these messages.`))
+        },
+        drop: () => {}
+      }
+    )
   }
 
   close(): void {

@@ -54,10 +54,12 @@ export function createAdapter<E extends EventMap<E>>(node: GossipNode<E>, option
   })
   // A node skips the events that its first peer already holds, and so that peer's first heartbeat.
   node.core.once('sync', () => publishAll(INITIAL_HEARTBEAT))
-  node.core.attach({ close: () => {
-    for (const adapter of adapters.values()) adapter.close()
-    topic.close()
-  } })
+  node.core.attach({
+    close: () => {
+      for (const adapter of adapters.values()) adapter.close()
+      topic.close()
+    }
+  })
 
   class GossipAdapter extends ClusterAdapterWithHeartbeat {
     constructor(override readonly nsp: Namespace) {

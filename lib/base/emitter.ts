@@ -145,5 +145,8 @@ export class Emitter<E extends Events & { [K in keyof E]: unknown[] }> extends S
  * crash the program.
  */
 function throwLater(error: unknown): void {
-  if ((error as { code?: unknown } | null)?.code !== 'ERR_CLOSED') queueMicrotask(() => { throw error })
+  if ((error as { code?: unknown } | null)?.code !== 'ERR_CLOSED')
+    queueMicrotask(() => {
+      throw error
+    })
 }

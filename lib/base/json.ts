@@ -44,7 +44,11 @@ export function textOf(value: unknown, bytesMax: number, depthMax: number): stri
  * `args[1].at is a Date`. `name` is the start of that path.
  */
 export function flawIn(
-  value: unknown, name: string, bytesMax: number, depthMax: number, limit = 'bodyBytesMax, which can be raised at every host'
+  value: unknown,
+  name: string,
+  bytesMax: number,
+  depthMax: number,
+  limit = 'bodyBytesMax, which can be raised at every host'
 ): string {
   if (isJson(value, depthMax)) return `${name} is over ${bytesMax} bytes of JSON (${limit})`
   let [flaw, path, depth] = [value, name, depthMax]

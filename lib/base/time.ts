@@ -82,6 +82,10 @@ export function alarmOf(time: Time, ring: () => void, idle?: boolean): Alarm {
     if (at < Infinity && at >= next) return
     cancel()
     next = at
-    if (at < Infinity) cancel = time.after(Math.max(spanMsMin, at - time.now()), () => { next = Infinity; ring() }, idle)
+    if (at < Infinity)
+      cancel = time.after(Math.max(spanMsMin, at - time.now()), () => {
+        next = Infinity
+        ring()
+      }, idle)
   }
 }

@@ -103,13 +103,19 @@ const rules: Record<string, Rule> = {
   'random batches yield the right entries, across restarts and rewrites': async (subject) => {
     let model = new Map<string, string>()
     let journal = await opened(subject)
-    journal.source = { get size() { return model.size }, entries: () => model.entries() }
+    journal.source = {
+      get size() {
+        return model.size
+      },
+      entries: () => model.entries()
+    }
     for (let i = 0, chance = 7; i < 400; i += 1) {
       const batch = Array.from({ length: 1 + (i % 5) }, (): Entry => {
         chance = (chance * 1_103_515_245 + 12_345) % 0x80000000
         return [`key ${chance % 13}`, chance % 3 === 0 ? null : `${i} ${'v'.repeat(chance % 200)}`]
       })
-      for (const [key, value] of batch) if (value === null) model.delete(key)
+      for (const [key, value] of batch)
+        if (value === null) model.delete(key)
         else model.set(key, value)
       await write(journal, batch)
       if (i % 50 === 49) await done((cb) => journal.rewrite(cb))
@@ -120,7 +126,12 @@ const rules: Record<string, Rule> = {
       const fault = differs(held, model)
       if (fault !== null) return `after ${i} batches ${fault}`
       model = held
-      journal.source = { get size() { return model.size }, entries: () => model.entries() }
+      journal.source = {
+        get size() {
+          return model.size
+        },
+        entries: () => model.entries()
+      }
     }
     return differs(await reopened(subject, journal), model)
   }

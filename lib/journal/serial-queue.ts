@@ -50,7 +50,9 @@ export class SerialQueue {
  * writer, and `boot` is the current boot id.
  */
 export function doubtAfter(
-  last: { boot: string | null; durable: Durable }, isClosed: boolean, boot: string | null
+  last: { boot: string | null; durable: Durable },
+  isClosed: boolean,
+  boot: string | null
 ): string | null {
   if (isClosed || last.durable === 'sync') return null
   if (boot === null || last.boot === null) return 'the journal was not closed, and it cannot be known whether the system went on'

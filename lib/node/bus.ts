@@ -50,7 +50,9 @@ export function createBus<E extends EventMap<E> = AnyEvents>(options: NodeBusOpt
   // direction may use all of it. The node still reserves room for the peers that it dials.
   const { peersMax } = { ...defaults, ...limits }
   const node = new GossipNode({
-    ...core, journal, transports: { [schemeOf(transport)]: transport === 'tcp' ? tcp() : transport },
+    ...core,
+    journal,
+    transports: { [schemeOf(transport)]: transport === 'tcp' ? tcp() : transport },
     limits: { inboundMax: peersMax, outboundMax: peersMax, ...limits }
   }, nodePlatform)
   return new NodeBus<E>(node, schemeOf(transport), { bufferMax, bufferTimeout, replay, echo })

@@ -30,6 +30,8 @@ export function clientServerOf(node: Messenger, store: Store, platform: Platform
     mismatch: (error, address) => links.reportRefusal(mismatchOf(error)?.why ?? 'right', address, error),
     warn: (message) => platform.warn(message)
   }, random)
-  channel.on('message', (host, packet) => { if (node.closing === null) server.passing.receive(host, packet) })
+  channel.on('message', (host, packet) => {
+    if (node.closing === null) server.passing.receive(host, packet)
+  })
   return server
 }

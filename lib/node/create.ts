@@ -27,7 +27,9 @@ export const nodePlatform: Platform = {
   mesh: (context) => new Mesh(context),
   journal: (folder, limits) => journalIn(folder, { limits }),
   // Node prints no stack if it is given the error itself.
-  warn: (error) => { process.emitWarning(String(error instanceof Error ? error.stack : error), 'PullGossipWarning') }
+  warn: (error) => {
+    process.emitWarning(String(error instanceof Error ? error.stack : error), 'PullGossipWarning')
+  }
 }
 
 /**

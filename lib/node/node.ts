@@ -227,7 +227,9 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
   private createMesh(platform: Platform, isActive: boolean): NodeMesh | null {
     const { core, core: { membership }, links, transports, readyWaiters } = this
     if (membership === undefined) return null
-    const onReview = (): void => { if (readyWaiters.size > 0) core.time.soon(() => readyWaiters.review()) }
+    const onReview = (): void => {
+      if (readyWaiters.size > 0) core.time.soon(() => readyWaiters.review())
+    }
     const warn = (message: string): void => platform.warn(message)
     return platform.mesh?.({ core, membership, links, transports, isActive, onReview, warn }) ?? null
   }

@@ -50,14 +50,21 @@ export type NodeOptions = Omit<CoreOptions, 'journal'> & NameOptions & {
 }
 
 const addresses: Rule = [
-  'an address like "tcp://10.0.0.7:4000", or an array of them', (value) => typeof value === 'string' || Array.isArray(value)
+  'an address like "tcp://10.0.0.7:4000", or an array of them',
+  (value) => typeof value === 'string' || Array.isArray(value)
 ]
 
 /** Returns the table of options of `createNode`. The core validates a `journal` object. */
 function nodeRules(): Rules<NodeOptions> {
   return {
-    ...storeFactory.own, journal: null, listen: addresses, connect: addresses, replay: flag, transports: ['an object', isObject],
-    mesh: ["true, false or 'passive'", (value) => typeof value === 'boolean' || value === 'passive'], advertise: addresses
+    ...storeFactory.own,
+    journal: null,
+    listen: addresses,
+    connect: addresses,
+    replay: flag,
+    transports: ['an object', isObject],
+    mesh: ["true, false or 'passive'", (value) => typeof value === 'boolean' || value === 'passive'],
+    advertise: addresses
   }
 }
 

@@ -41,7 +41,9 @@ export class ProcessNode<E extends EventMap<E> = AnyEvents> extends GossipNode<E
    * asynchronously. So the fields of this class are set before the first event.
    */
   override emit<Event extends keyof NodeEvents>(event: Event, ...args: NodeEvents[Event]): void {
-    if (event === 'connect' || event === 'reconnect') for (const hostOrUri of args) this.failures.delete(String(hostOrUri))
+    if (event === 'connect' || event === 'reconnect') {
+      for (const hostOrUri of args) this.failures.delete(String(hostOrUri))
+    }
     if (event === 'backoff') this.onBackoff(...args as NodeEvents['backoff'])
     if (event === 'refused') this.warnings.onRefused(this.hasListeners('refused'), ...args as NodeEvents['refused'])
     super.emit(event, ...args)

@@ -24,7 +24,9 @@ export class Accounts {
         account.author = author
         this.authors.set(author, account)
       },
-      start: (host) => { this.present.delete(host) }
+      start: (host) => {
+        this.present.delete(host)
+      }
     })
   }
 

@@ -59,7 +59,7 @@ export class VirtualClock implements Time {
 
   /** Runs all callbacks passed to `soon`, without advancing time. */
   settle(): void {
-    for (let turns = 0; this.turn.length > 0; ) {
+    for (let turns = 0; this.turn.length > 0;) {
       const { turn } = this
       this.turn = []
       for (const run of turn) run()

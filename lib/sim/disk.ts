@@ -130,7 +130,7 @@ export class FaultyDisk implements Disk {
     const room = Math.max(0, this.faults.room - this.size + Math.max(0, inode.size - at))
     const whole = !fails && !this.faults.readOnly && bytes.length <= room
     const left = this.faults.readOnly ? 0 : whole ? bytes.length : Math.min(room, this.chance.whole(0, bytes.length))
-    for (let done = 0; done < left; ) {
+    for (let done = 0; done < left;) {
       const step = Math.min(left - done, this.chance.whole(1, bytes.length))
       await turn()
       if (this.crashes !== age) return new Promise(() => {})

@@ -102,7 +102,7 @@ export function drawing(network: Network, report: Report, spread: Spread | null,
   const height = top + side
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${side} ${height}" width="${side}" height="${height}" ` +
-      'font-family="sans-serif" font-size="13">',
+    'font-family="sans-serif" font-size="13">',
     `<title>${escaped(titleOf(report))}</title>`,
     `<rect width="${side}" height="${height}" fill="#ffffff"/>`,
     ...heading(report, spread),
@@ -110,7 +110,8 @@ export function drawing(network: Network, report: Report, spread: Spread | null,
     ...ways(spread, points, scale),
     ...dots(network, points, spread, scale),
     ...legend(network, spread, scale),
-    '</svg>', ''
+    '</svg>',
+    ''
   ].join('\n')
 }
 

@@ -109,7 +109,12 @@ export class SimHost {
     const { aheadMs: _, journal: __, expireDefault, ...options } = this.options
     const journal = this.shelf?.open(this.time)
     const core = createGossip({
-      ...options, journal, host: this.name, time: this.time, now: () => this.now, random: () => this.chance.next()
+      ...options,
+      journal,
+      host: this.name,
+      time: this.time,
+      now: () => this.now,
+      random: () => this.chance.next()
     })
     const [store, bus] = [createStore({ gossip: core, expireDefault }), createBus({ gossip: core })]
     store.on('error', (error) => this.errors.push(error))

@@ -6,7 +6,15 @@ export { checks, faultsOf } from './checks/all.js'
 export type { Bounds, Check, ChecksOptions, Place, Sparing } from './checks/all.js'
 export { VirtualClock } from './clock.js'
 export { duplexFaults, sourceFaults, throughFaults } from './conformance/conformance.js'
-export type { DuplexOptions, DuplexSubject, FeedOptions, Make, SourceSubject, ThroughSubject, Trying } from './conformance/conformance.js'
+export type {
+  DuplexOptions,
+  DuplexSubject,
+  FeedOptions,
+  Make,
+  SourceSubject,
+  ThroughSubject,
+  Trying
+} from './conformance/conformance.js'
 export { FaultyDisk } from './disk.js'
 export type { DiskFaults } from './disk.js'
 export { drawing } from './drawing.js'

@@ -47,18 +47,23 @@ export class Shelf {
     let closed = false
     const next = (): void => {
       const run = turn[0]
-      if (run !== undefined) time.after(chance.span(writeMs), () => {
-        if (this.generation !== generation) return
-        run()
-        turn.shift()
-        next()
-      })
+      if (run !== undefined)
+        time.after(chance.span(writeMs), () => {
+          if (this.generation !== generation) return
+          run()
+          turn.shift()
+          next()
+        })
     }
     const later = (run: () => void): void => {
       if (turn.push(run) === 1) next()
     }
     const journal: Journal = {
-      durable, doubt, damaged: false, source: null, onFault: null,
+      durable,
+      doubt,
+      damaged: false,
+      source: null,
+      onFault: null,
       load: (each) => {
         for (const [key, value] of chance.shuffled([...this.kept])) each(key, value)
       },
@@ -66,9 +71,10 @@ export class Shelf {
         later(() => {
           if (closed) return done(new GossipError('ERR_CLOSED', 'the simulated journal is closed; nothing was written.'))
           this.applyBatch(entries, done)
-          if (durable === 'batch') time.after(syncMs, () => {
-            if (this.generation === generation) this.synced = new Map(this.kept)
-          })
+          if (durable === 'batch')
+            time.after(syncMs, () => {
+              if (this.generation === generation) this.synced = new Map(this.kept)
+            })
         })
         // A part of an earlier failed batch may exist too. This batch starts with all its entries.
         if (this.generation === generation) this.tail = entries
@@ -152,6 +158,7 @@ export class Shelf {
 }
 
 function put(map: Map<string, string>, entries: readonly Entry[]): void {
-  for (const [key, value] of entries) if (value === null) map.delete(key)
+  for (const [key, value] of entries)
+    if (value === null) map.delete(key)
     else map.set(key, value)
 }

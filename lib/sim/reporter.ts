@@ -102,19 +102,38 @@ export class Reporter {
     const differences = differencesOf(running, network)
     running.forEach((host) => this.sample(host))
     return {
-      seed, topology, trace: network.trace, hosts: hosts.length, running: running.length, lives: this.lives, links: links.length,
-      writers: work?.writers.length ?? this.writers.size, writes: this.writes,
+      seed,
+      topology,
+      trace: network.trace,
+      hosts: hosts.length,
+      running: running.length,
+      lives: this.lives,
+      links: links.length,
+      writers: work?.writers.length ?? this.writers.size,
+      writes: this.writes,
       refusedWrites: Object.fromEntries(work?.refused ?? []),
-      virtualMs: network.clock.now(), missed: differences.reduce((sum, { lacking }) => sum + lacking.length, 0),
-      miscounted: work?.miscounted() ?? null, differences: differences.slice(0, describedMax).map(describeDifference),
+      virtualMs: network.clock.now(),
+      missed: differences.reduce((sum, { lacking }) => sum + lacking.length, 0),
+      miscounted: work?.miscounted() ?? null,
+      differences: differences.slice(0, describedMax).map(describeDifference),
       hops: {
-        median: medianOf(spreads.hops), lastMedian: medianOf(spreads.lastHops), greatest: Math.max(0, spreads.hops.length - 1)
+        median: medianOf(spreads.hops),
+        lastMedian: medianOf(spreads.lastHops),
+        greatest: Math.max(0, spreads.hops.length - 1)
       },
-      received, kept, redundancy: kept === 0 ? 0 : received / kept - 1,
-      frames: figuresOf(links.map(({ frames }) => frames)), bytes: figuresOf(links.map(({ bytes }) => bytes)),
-      coherentMs: this.coherentMs, lag: most.lag, load: most.load, cells: most.cells,
+      received,
+      kept,
+      redundancy: kept === 0 ? 0 : received / kept - 1,
+      frames: figuresOf(links.map(({ frames }) => frames)),
+      bytes: figuresOf(links.map(({ bytes }) => bytes)),
+      coherentMs: this.coherentMs,
+      lag: most.lag,
+      load: most.load,
+      cells: most.cells,
       memory: { authors: most.authors, ranges: most.ranges },
-      ends: Object.fromEntries(this.ends), errors: Object.fromEntries(errorsOf(hosts)), refused: Object.fromEntries(this.refused)
+      ends: Object.fromEntries(this.ends),
+      errors: Object.fromEntries(errorsOf(hosts)),
+      refused: Object.fromEntries(this.refused)
     }
   }
 

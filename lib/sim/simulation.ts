@@ -199,9 +199,10 @@ export class Simulation {
     const { clock, chance } = this.network
     link.lose(this.notice(), chance.odds(0.5))
     const { period } = this
-    if (times > 1) clock.after(chance.span(150), () => {
-      if (this.period === period) this.flap(link, times - 1)
-    })
+    if (times > 1)
+      clock.after(chance.span(150), () => {
+        if (this.period === period) this.flap(link, times - 1)
+      })
   }
 
   private part(): void {

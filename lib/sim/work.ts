@@ -59,7 +59,17 @@ export type WorkOptions = {
 }
 
 const defaultWeights: Weights = {
-  count: 8, write: 3, add: 3, delete: 1, clear: 0.1, mortal: 3, brief: 1, emit: 0, spend: 0, recent: 0, visit: 0
+  count: 8,
+  write: 3,
+  add: 3,
+  delete: 1,
+  clear: 0.1,
+  mortal: 3,
+  brief: 1,
+  emit: 0,
+  spend: 0,
+  recent: 0,
+  visit: 0
 }
 
 /** Returns the optional kinds that hosts need for these weights. */

@@ -52,7 +52,9 @@ export function overIp({ scheme, lookup, serve, dial }: OverIp): Transport {
       const found = isLoopbackName ? loopbacks.map((address) => writeIp(scheme, address, port)) : await places(uri, signal)
       return (await race(found, (place, attempt) => dial(readIp(place, scheme).host, port, attempt), signal)).connection
     },
-    check: (uri) => { readIp(uri, scheme) },
+    check: (uri) => {
+      readIp(uri, scheme)
+    },
     reach(advertised, { remoteAddress }) {
       const { host, port } = readIp(advertised, scheme)
       return writeIp(scheme, reached(host, remoteAddress), port)
@@ -114,13 +116,17 @@ export function opened(socket: Socket, event: 'connect' | 'secureConnect', signa
   return new Promise((resolve, reject) => {
     const connection = duplexOf(socket)
     let cause: unknown
-    const stop = (): void => { socket.destroy(signal.reason as Error) }
+    const stop = (): void => {
+      socket.destroy(signal.reason as Error)
+    }
     const closed = (): void => {
       signal.removeEventListener('abort', stop)
       reject(unreached(cause))
     }
     signal.addEventListener('abort', stop)
-    socket.once('error', (error) => { cause = error })
+    socket.once('error', (error) => {
+      cause = error
+    })
     socket.once('close', closed)
     socket.once(event, () => {
       signal.removeEventListener('abort', stop)
@@ -149,7 +155,9 @@ export type Listening = { address: string; port: number; close: () => void }
 export async function listenAt(host: string, port: number, make: () => Server, tries = 1): Promise<Listening> {
   const hosts = isLocalhost(host) ? loopbacks : [host]
   const servers: Server[] = []
-  const close = (): void => { for (const server of servers) server.close() }
+  const close = (): void => {
+    for (const server of servers) server.close()
+  }
   const first = (): AddressInfo | undefined => servers[0]?.address() as AddressInfo | undefined
   let absent: unknown
   for (const one of hosts) {

@@ -17,7 +17,12 @@ export function memory(): Transport {
     async listen(uri, accept) {
       if (listeners.has(uri)) throw misuse(`cannot listen: ${uri} is in use`)
       listeners.set(uri, accept)
-      return { uri, close: () => { listeners.delete(uri) } }
+      return {
+        uri,
+        close: () => {
+          listeners.delete(uri)
+        }
+      }
     },
     async connect(uri, signal) {
       // The caller must return from `connect` before the listener gets the connection.

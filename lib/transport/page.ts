@@ -18,7 +18,9 @@ export function dialSocket(uri: string, signal: AbortSignal): Promise<Connection
 
 /** Creates the transport for pages. */
 export function pageSocket(): Transport {
-  const refuse = (): never => { throw misuse('a page cannot listen: use connect') }
+  const refuse = (): never => {
+    throw misuse('a page cannot listen: use connect')
+  }
   // `reach` refuses too: behind a proxy, a peer's address would lead to the visitor's machine.
   return { listen: async () => refuse(), connect: dialSocket, reach: refuse }
 }

@@ -18,8 +18,7 @@ import type { Abort, Sink, Source, SourceCallback } from '../base/pull.js'
 import { broken, type Connection } from './connection.js'
 
 /** A duplex stream of bytes. Only a socket has the peer's address. */
-export type Stream =
-  Duplex & Partial<Pick<Socket, 'connecting' | 'remoteAddress' | 'remotePort' | 'remoteFamily' | 'setNoDelay'>>
+export type Stream = Duplex & Partial<Pick<Socket, 'connecting' | 'remoteAddress' | 'remotePort' | 'remoteFamily' | 'setNoDelay'>>
 
 /** Wraps a socket or another duplex stream. The caller must not use that stream afterwards. */
 export function duplexOf(socket: Stream): Connection {
@@ -36,7 +35,9 @@ export function duplexOf(socket: Stream): Connection {
   const connection: Connection = {
     source: reader.source,
     sink: writer.sink,
-    destroy: (error) => { socket.destroy(error) }
+    destroy: (error) => {
+      socket.destroy(error)
+    }
   }
   // Copies the peer's address early, because a closed socket no longer has it.
   const note = () => {
@@ -100,7 +101,9 @@ class SocketReader {
 
   private readonly give = (): void => {
     // Discarding lets the peer keep sending, and uses no memory.
-    if (this.isAborted) while (this.socket.read() !== null);
+    if (this.isAborted) {
+      while (this.socket.read() !== null);
+    }
     const cb = this.pendingRead
     if (!cb) return
     // Data that arrived before a reset is still delivered.

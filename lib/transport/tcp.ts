@@ -126,7 +126,9 @@ export function connect(port: number, first?: string | ConnectCallback, second?:
       cb(null, connection)
     }
     const closed = () => cb(unreached(cause))
-    socket.once('error', (error) => { cause = error })
+    socket.once('error', (error) => {
+      cause = error
+    })
     socket.once('connect', connected)
     socket.once('close', closed)
   }

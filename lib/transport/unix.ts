@@ -27,10 +27,17 @@ export function unix(): Transport {
       const server = net.createServer({ allowHalfOpen: true }, (socket) => accept(duplexOf(socket), null))
       await listen(server, { path })
       const own = statOf(path)
-      return { uri, close: () => { closeOwnSocket(path, own, () => server.close()) } }
+      return {
+        uri,
+        close: () => {
+          closeOwnSocket(path, own, () => server.close())
+        }
+      }
     },
     connect: (uri, signal) => opened(net.connect({ path: pathOf(uri), allowHalfOpen: true }), 'connect', signal),
-    check: (uri) => { pathOf(uri) },
+    check: (uri) => {
+      pathOf(uri)
+    },
     reach(advertised, { remoteAddress }) {
       reached('localhost', remoteAddress)
       return advertised

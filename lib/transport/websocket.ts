@@ -88,7 +88,9 @@ export function duplexOf(socket: WebSocketLike): Connection {
  * On failure or abort, rejects with the error that `unreached` returns, and leaves nothing open.
  */
 export function opened(
-  socket: WebSocketLike, signal: AbortSignal, unreached: (closed: Error) => GossipError
+  socket: WebSocketLike,
+  signal: AbortSignal,
+  unreached: (closed: Error) => GossipError
 ): Promise<Connection> {
   return new Promise((resolve, reject) => {
     const connection = duplexOf(socket)

@@ -35,8 +35,11 @@ type ListenOptions = {
 
 /** Listens at `uri`. `url` is its parsed form. */
 export async function listenForWebSockets(
-  uri: string, url: URL, { given, admit, clients, secured }: ListenOptions,
-  accept: Parameters<Transport['listen']>[1], refuse: Refuse = () => {}
+  uri: string,
+  url: URL,
+  { given, admit, clients, secured }: ListenOptions,
+  accept: Parameters<Transport['listen']>[1],
+  refuse: Refuse = () => {}
 ): Promise<Listener> {
   const { protocol, hostname, port, pathname } = url
   if (given === undefined && protocol === 'wss:' && !secured.hasCertificate) {
@@ -70,8 +73,10 @@ export async function listenForWebSockets(
     Object.assign(connection, { remoteAddress, client, isPublic: true, origin }, typeof user === 'string' ? { user } : {})
     accept(connection, remoteAddress ?? null)
   }
-  const route = (server: Server): (() => void) => routeUpgrades(server, pathname, (request, socket, head) => {
-    sockets.handleUpgrade(request, socket, head, (opened) => { void take(opened, request) })
+  const route = (server: Server): () => void => routeUpgrades(server, pathname, (request, socket, head) => {
+    sockets.handleUpgrade(request, socket, head, (opened) => {
+      void take(opened, request)
+    })
   })
   if (given !== undefined) return { uri, close: route(given) }
   const servers: Server[] = []

@@ -67,7 +67,10 @@ export function ws(
       const [url, ca] = [read(uri), pem(secured.certificates.ca)]
       const proxy = proxyFor(url)
       const options = {
-        ca, maxPayload: limits.frameBytesMax, perMessageDeflate: false, autoSelectFamilyAttemptTimeout: attemptMsMax,
+        ca,
+        maxPayload: limits.frameBytesMax,
+        perMessageDeflate: false,
+        autoSelectFamilyAttemptTimeout: attemptMsMax,
         agent: proxy === null ? undefined : agentFor(proxy, url, ca, signal)
       }
       const socket = new WebSocket(uri, options)
@@ -78,7 +81,9 @@ export function ws(
       })
       return Object.assign(await dialled(socket, signal), { remoteAddress, isPublic: true })
     },
-    check: (uri) => { read(uri) },
+    check: (uri) => {
+      read(uri)
+    },
     reach(advertised, { remoteAddress }) {
       const url = read(advertised)
       const host = reached(withoutBrackets(url.hostname), remoteAddress)
@@ -91,7 +96,9 @@ export function ws(
 /** Resolves when a dialling socket opens. Rejects with the error of `ws` as the cause. */
 function dialled(socket: WebSocket, signal: AbortSignal): Promise<Connection> {
   let cause: unknown
-  socket.once('error', (error) => { cause = error })
+  socket.once('error', (error) => {
+    cause = error
+  })
   return opened(socket, signal, (closed) => unreached(signal.reason ?? cause ?? closed))
 }
 

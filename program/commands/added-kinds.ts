@@ -35,8 +35,11 @@ export function addedCommands(program: Command): void {
   asks(window.command('add <name> [n]')).description('Adds n (default 1) at the current time, and prints the value.')
     .addOption(spanFlag())
     .addOption(numberFlag('--max <n>', 'add nothing if the value would exceed n; exit code 1 in that case', 0))
-    .addHelpText('after', '\nExamples:\n  $ pull-gossip window add calls\n' +
-      '  $ pull-gossip window add logins/ann --max 5 && echo let in')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ pull-gossip window add calls\n' +
+        '  $ pull-gossip window add logins/ann --max 5 && echo let in'
+    )
     .action(async (name: string, n: string | undefined, flags: WindowFlags) => (
       count(`/windows/${encodeURIComponent(name)}${spanOf(flags)}`, { add: whole('n', n ?? '1'), max: flags.max }, flags)
     ))
@@ -66,7 +69,9 @@ function budgetCommand(program: Command): void {
     .addHelpText('after', example('budget grant ann 100 --expire 30d'))
     .action(async (name: string, n: string, flags: GrantFlags) => {
       await ask<Budgeted>(
-        flags, `/budgets/${encodeURIComponent(name)}`, { grant: whole('n', n), expire: flags.expire ?? null, once: flags.once },
+        flags,
+        `/budgets/${encodeURIComponent(name)}`,
+        { grant: whole('n', n), expire: flags.expire ?? null, once: flags.once },
         ({ value }) => String(value.left)
       )
     })
@@ -75,9 +80,11 @@ function budgetCommand(program: Command): void {
     .addHelpText('after', example('budget spend ann 5 --wait 2s && echo served'))
     .action(spend)
   asks(budget.command('reclaim [name]'))
-    .description('Takes over the unspent rights of earlier lives of this host, and prints the amount. Without a name, ' +
-      'it does so for all budgets. Use it only when this host is coherent, and no earlier life or copy of it runs. ' +
-      'Otherwise a budget can be overspent.')
+    .description(
+      'Takes over the unspent rights of earlier lives of this host, and prints the amount. Without a name, ' +
+        'it does so for all budgets. Use it only when this host is coherent, and no earlier life or copy of it runs. ' +
+        'Otherwise a budget can be overspent.'
+    )
     .addHelpText('after', example('budget reclaim ann'))
     .action(reclaim)
   reads(budget.command('get <name>')).description('Prints the remainder, and how much of it this host can spend now.')
@@ -88,24 +95,38 @@ function budgetCommand(program: Command): void {
       ))
     })
   lists(budget.command('ls [text]'))
-    .description('Lists the budgets whose names contain the text, or all. Prints the amounts granted, spent and left, ' +
-      'summed over all hosts.')
-    .addHelpText('after', '\nExamples:\n  $ pull-gossip budget ls ann\n' +
-      '  $ pull-gossip budget ls --prefix credit/ --csv --require-coherent > bill.csv')
-    .action((text: string | undefined, flags: ListFlags) => list(text, { ...flags, kind: 'budget' }, {
-      command: 'budget ls', columns: ['name', 'granted', 'spent', 'left'],
-      itemOf: ({ name, value, granted = 0 }) => ({ name, granted, spent: granted - Number(value), left: Number(value) }),
-      text: ({ name, granted, spent: gone, left }, terminal) => (
-        `${plain(name)}  ${terminal.paint('bold', figure(left))} left of ${figure(granted)}, ${figure(gone)} spent`
+    .description(
+      'Lists the budgets whose names contain the text, or all. Prints the amounts granted, spent and left, ' +
+        'summed over all hosts.'
+    )
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ pull-gossip budget ls ann\n' +
+        '  $ pull-gossip budget ls --prefix credit/ --csv --require-coherent > bill.csv'
+    )
+    .action((text: string | undefined, flags: ListFlags) =>
+      list(
+        text,
+        { ...flags, kind: 'budget' },
+        {
+          command: 'budget ls',
+          columns: ['name', 'granted', 'spent', 'left'],
+          itemOf: ({ name, value, granted = 0 }) => ({ name, granted, spent: granted - Number(value), left: Number(value) }),
+          text: ({ name, granted, spent: gone, left }, terminal) => (
+            `${plain(name)}  ${terminal.paint('bold', figure(left))} left of ${figure(granted)}, ${figure(gone)} spent`
+          )
+        }
       )
-    }))
+    )
 }
 
 async function spend(name: string, n: string | undefined, flags: SpendFlags): Promise<void> {
   const { client, terminal } = await begin(flags)
   const amount = whole('n', n ?? '1')
   const answer = await client.post(
-    `/budgets/${encodeURIComponent(name)}`, { spend: amount, waitMs: flags.wait, once: flags.once }, flags.wait
+    `/budgets/${encodeURIComponent(name)}`,
+    { spend: amount, waitMs: flags.wait, once: flags.once },
+    flags.wait
   ) as Budgeted
   printAnswer(terminal, flags, answer, ({ spent }) => (spent === true ? 'yes' : 'no'))
   printRepeated(terminal, answer)
@@ -116,8 +137,10 @@ async function spend(name: string, n: string | undefined, flags: SpendFlags): Pr
     terminal.note(
       `other hosts hold the rest${flags.wait === undefined ? ': --wait 2s waits for it' : ', and did not hand it over in time'}`
     )
-    terminal.note('after a crash or a loss of power an earlier life of a host may hold it: ' +
-      '`pull-gossip budget reclaim NAME` at that host takes it back')
+    terminal.note(
+      'after a crash or a loss of power an earlier life of a host may hold it: ' +
+        '`pull-gossip budget reclaim NAME` at that host takes it back'
+    )
   }
 }
 

@@ -17,9 +17,9 @@ export async function bench({ changes, json }: BenchFlags): Promise<void> {
   const terminal = new Terminal(json === true)
   const rows = [...writes(changes), ...await pair(changes)]
   terminal.answer(Object.fromEntries(rows.map(({ name, value, unit }) => [name, { value, unit }])), () => {
-    return table(rows.map(({ name, value, unit }) => (
-      [name, `${value < 100 ? value.toFixed(2) : figure(Math.round(value))} ${unit}`]
-    )))
+    return table(
+      rows.map(({ name, value, unit }) => [name, `${value < 100 ? value.toFixed(2) : figure(Math.round(value))} ${unit}`])
+    )
   })
 }
 
@@ -30,7 +30,8 @@ function writes(changes: number): Row[] {
   const hot = perSecond(changes, () => void counter.increment())
   void store.close()
   return [
-    { name: 'increments of new names', value: fresh, unit: '/s' }, { name: 'increments of one name', value: hot, unit: '/s' }
+    { name: 'increments of new names', value: fresh, unit: '/s' },
+    { name: 'increments of one name', value: hot, unit: '/s' }
   ]
 }
 

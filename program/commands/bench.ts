@@ -7,8 +7,10 @@ import { flag, numberFlag } from '../common/flags.js'
 
 export function benchCommand(program: Command): void {
   program.command('bench').summary('measure this machine')
-    .description('Measures writes into a store, and replication between two nodes in this process over TCP. ' +
-      'Also measures the latency from a write to the listener at the other node.')
+    .description(
+      'Measures writes into a store, and replication between two nodes in this process over TCP. ' +
+        'Also measures the latency from a write to the listener at the other node.'
+    )
     .addOption(numberFlag('--changes <n>', 'the number of changes in each measurement').default(100_000))
     .addOption(flag('--json', 'the figures as JSON'))
     .addHelpText('after', '\nExample:\n  $ pull-gossip bench --changes 20000')

@@ -23,27 +23,39 @@ type StreamItem = { host: string; name: string; args: readonly Json[]; events: n
 
 export function busCommands(program: Command): void {
   repeats(asks(program.command('emit <event> [json...]'))).summary('emit an event, which all hosts hear')
-    .description('Emits an event with JSON arguments: every listener hears it once, ' +
-      'in the order in which its host emitted it. An absent host hears it later, if that host kept running or has a journal. ' +
-      'Events are kept within the limits bufferMax and bufferMs.')
+    .description(
+      'Emits an event with JSON arguments: every listener hears it once, ' +
+        'in the order in which its host emitted it. An absent host hears it later, if that host kept running or has a journal. ' +
+        'Events are kept within the limits bufferMax and bufferMs.'
+    )
     .addOption(flag('--text', 'the arguments are text, not JSON'))
     .addOption(flag(
       '--lines',
       'emit one event for each line of stdin, with the line as its argument. With --once NAME the notes are NAME/1, ' +
-      'NAME/2 and so on, and the same lines can be sent again'
+        'NAME/2 and so on, and the same lines can be sent again'
     ))
-    .addOption(flag('--settle <span>', 'how long to wait until all hosts acknowledge it; exit code 1 if they do not')
-      .argParser(span))
-    .addHelpText('after', `\nExamples:\n  $ pull-gossip emit deploy '"v1.2.3"' '{"by":"alice"}'\n` +
-      `  $ pull-gossip emit say 'any text' --text --settle 5s\n  $ jq -c '.orders[]' day.json | pull-gossip emit order --lines`)
+    .addOption(
+      flag('--settle <span>', 'how long to wait until all hosts acknowledge it; exit code 1 if they do not')
+        .argParser(span)
+    )
+    .addHelpText(
+      'after',
+      `\nExamples:\n  $ pull-gossip emit deploy '"v1.2.3"' '{"by":"alice"}'\n` +
+        `  $ pull-gossip emit say 'any text' --text --settle 5s\n  $ jq -c '.orders[]' day.json | pull-gossip emit order --lines`
+    )
     .action(emit)
   asks(program.command('listen [pattern]')).summary('print events of the bus as they arrive')
-    .description('Prints events whose names match a pattern (* is any text, ? any one character). Also prints gaps: ' +
-      'events that no host keeps any more. A slow reader loses the oldest events, and gets their number.')
+    .description(
+      'Prints events whose names match a pattern (* is any text, ? any one character). Also prints gaps: ' +
+        'events that no host keeps any more. A slow reader loses the oldest events, and gets their number.'
+    )
     .addOption(flag('--old', 'start with the events that the host has buffered'))
     .addOption(numberFlag('--count <n>', 'exit after n events'))
-    .addHelpText('after', "\nExamples:\n  $ pull-gossip listen\n  $ pull-gossip listen deploy --count 1 && ./restart\n" +
-      "  $ pull-gossip listen 'call*' --json | jq 'select(.event == \"heard\").args[0]'")
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ pull-gossip listen\n  $ pull-gossip listen deploy --count 1 && ./restart\n' +
+        "  $ pull-gossip listen 'call*' --json | jq 'select(.event == \"heard\").args[0]'"
+    )
     .action(listen)
 }
 
@@ -65,7 +77,11 @@ function argumentsIn(given: readonly string[], { text }: EmitFlags): readonly un
 }
 
 async function post(
-  client: Client, event: string, args: readonly unknown[], settle?: number, once?: string
+  client: Client,
+  event: string,
+  args: readonly unknown[],
+  settle?: number,
+  once?: string
 ): Promise<EmitAnswer> {
   return await client.post(`/bus/${encodeURIComponent(event)}`, { args, settleMs: settle ?? null, once }, settle) as EmitAnswer
 }
@@ -91,7 +107,8 @@ async function emitLines(event: string, given: readonly string[], flags: EmitFla
       if (!(error instanceof Failure)) throw error
       throw new Failure(
         `line ${line}: ${error.message} ${figure(emitted)} ${emitted === 1 ? 'event was' : 'events were'} emitted before it.`,
-        error.exitCode, error.code
+        error.exitCode,
+        error.code
       )
     }
   }
@@ -102,7 +119,7 @@ async function emitLines(event: string, given: readonly string[], flags: EmitFla
   if (last?.settled === false) process.exitCode = exits.failed
 }
 
-async function *linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<string> {
+async function* linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const lines = new Lines(requestBytesMax)
   // The decoder removes the byte-order mark that Windows programs write.
   const decoder = new TextDecoder()
@@ -122,7 +139,8 @@ function warn(terminal: Terminal, { connected, drained, settled, why }: EmitAnsw
 async function listen(pattern: string | undefined, flags: ListenFlags): Promise<void> {
   const { client, terminal } = await begin(flags)
   const query = new URLSearchParams({
-    ...(pattern === undefined ? {} : { names: pattern }), ...(flags.old === true ? { old: '1' } : {})
+    ...(pattern === undefined ? {} : { names: pattern }),
+    ...(flags.old === true ? { old: '1' } : {})
   })
   let left = flags.count ?? Infinity
   for await (const { event, data } of client.events(`/bus?${query}`, interrupted())) {

@@ -8,16 +8,25 @@ import { asks } from './shared.js'
 
 export function countCommand(program: Command): void {
   asks(program.command('count [file]')).summary('count lines into replicated counters')
-    .description('Counts the lines of a file or stdin into a running host: in one counter, or one for each value of a field. ' +
-      'Counts from many machines add up to one total.')
-    .addOption(flag('--by <field>', 'one counter for each value of a field: a JSON key (a.b if nested), a logfmt key, ' +
-      'a column number,\na column name (CSV, TSV, IIS), or for an access log: remote, user, method, path, status, bytes'))
+    .description(
+      'Counts the lines of a file or stdin into a running host: in one counter, or one for each value of a field. ' +
+        'Counts from many machines add up to one total.'
+    )
+    .addOption(flag(
+      '--by <field>',
+      'one counter for each value of a field: a JSON key (a.b if nested), a logfmt key, ' +
+        'a column number,\na column name (CSV, TSV, IIS), or for an access log: remote, user, method, path, status, bytes'
+    ))
     .addOption(flag('--name <name>', 'the name of the counter; with --by, the prefix of the names').default('lines'))
-    .addOption(flag('--format <format>', 'split columns at commas, tabs, or any white space; not needed for .csv and .tsv files')
-      .choices(['csv', 'tsv', 'text']))
+    .addOption(
+      flag('--format <format>', 'split columns at commas, tabs, or any white space; not needed for .csv and .tsv files')
+        .choices(['csv', 'tsv', 'text'])
+    )
     .addOption(flag('--follow', 'wait for the file and for more lines, also after rotation, like tail -F'))
     .addOption(flag('--even-so', 'do not wait until the host has heard from all expected peers'))
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ tail -F access.log | pull-gossip count --by status
   $ pull-gossip count /var/log/nginx/access.log --follow --by status --name nginx
@@ -35,6 +44,7 @@ Guarantees:
   - when the file is replaced by one with the same lines and more, or its volume gets another device number,
   - when two processes count one file into one host with the same --name and --by.
   If lines may be missing or count twice, stderr says so. docs/count.md lists all cases, including the crash of a host.
-  A pipe has no position. If this program is killed, lines that it has read but not sent are lost.`)
+  A pipe has no position. If this program is killed, lines that it has read but not sent are lost.`
+    )
     .action(async (file: string | undefined, flags: CountFlags) => (await import('../count/run.js')).count(file, flags))
 }

@@ -20,14 +20,20 @@ export function counterCommand(program: Command): void {
       .description(`${word === 'incr' ? 'Adds' : 'Subtracts'} n (default 1), and prints the value.`)
       .addOption(bigintFlag())
       .addOption(endingFlag())
-      .addHelpText('after', `\nExamples:\n  $ pull-gossip counter ${word} calls\n` +
-        `  $ pull-gossip counter ${word} cents 250 --bigint --expire 30d`)
+      .addHelpText(
+        'after',
+        `\nExamples:\n  $ pull-gossip counter ${word} calls\n` +
+          `  $ pull-gossip counter ${word} cents 250 --bigint --expire 30d`
+      )
       .action((name: string, n: string | undefined, flags: CounterFlags) => write(name, key, n ?? '1', flags))
   }
   reads(counter.command('get <name>')).description('Prints the value. Names on stderr the hosts whose counts may be missing.')
     .addOption(bigintFlag())
-    .addHelpText('after', '\nExamples:\n  $ pull-gossip counter get calls\n' +
-      '  $ pull-gossip counter get calls --require-coherent --json')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ pull-gossip counter get calls\n' +
+        '  $ pull-gossip counter get calls --require-coherent --json'
+    )
     .action(get)
 }
 

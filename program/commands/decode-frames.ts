@@ -27,7 +27,8 @@ export async function* framesOf(capture: AsyncIterable<Buffer>, frameBytesMax: n
     for (const block of blocks) yield* frame(block, true)
     if (rest.length > 2 * frameBytesMax) {
       throw new Failure(
-        `this is not a capture of a connection between hosts: no frame ended within ${rest.length} bytes.`, exits.usage
+        `this is not a capture of a connection between hosts: no frame ended within ${rest.length} bytes.`,
+        exits.usage
       )
     }
   }

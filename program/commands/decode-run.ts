@@ -54,26 +54,37 @@ function asJson(message: Parsed, frame: number): object {
 function formatMessage(message: Parsed, frame: number, names: Map<number, string>): string {
   const at = `${String(frame).padStart(4)}  ${message.type.padEnd(6)}  `
   switch (message.type) {
-    case 'hello': return `${at}${hello(message)}`
-    case 'proof': return `${at}proves that it knows ${message.proofs.length === 1 ? 'a key' : `${message.proofs.length} keys`}`
+    case 'hello':
+      return `${at}${hello(message)}`
+    case 'proof':
+      return `${at}proves that it knows ${message.proofs.length === 1 ? 'a key' : `${message.proofs.length} keys`}`
     case 'have': {
       const kind = stanceOf(message)
       const refused = [...message.refused ?? []].map(([code, count]) => `, refused ${count}: ${plain(code)}`)
       return `${at}${kind} ${listed(message.stated, names)}; ` +
         `${message.sent} changes sent${refused.join('')}${message.more ? ', more follows' : ''}`
     }
-    case 'change': return `${at}${changes(message, names).join(`\n${' '.repeat(14)}`)}`
-    case 'ping': return `${at}sent ${moment(message.sentAt)}` +
-      `${message.echo === 0 ? '' : `, echoes ${moment(message.echo)} held ${message.held} ms`}`
-    case 'ask': return `${at}serve from ` +
-      `${listed(message.stated, names)}${message.names.map(([kind, name]) => `, ${plain(kind)} ${plain(name)}`).join('')}`
-    case 'packet': return `${at}${shownValue(message.packet)}`
-    case 'bye': return `${at}${plain(message.code)}${message.leave ? ', leaves' : ''}`
-    case 'link': return `${at}choice ${message.choice}${message.keeps ? ', keeps' : ''}` +
-      (message.uris.length === 0 ? '' : `, listens at ${message.uris.map(plain).join(' ')}`)
-    case 'audit': return `${at}${audited(message)}`
-    case 'members': return `${at}${membersOf(message)}`
-    case 'unknown': return `${at}a message of an unknown type`
+    case 'change':
+      return `${at}${changes(message, names).join(`\n${' '.repeat(14)}`)}`
+    case 'ping':
+      return `${at}sent ${moment(message.sentAt)}` +
+        `${message.echo === 0 ? '' : `, echoes ${moment(message.echo)} held ${message.held} ms`}`
+    case 'ask':
+      return `${at}serve from ` +
+        `${listed(message.stated, names)}${message.names.map(([kind, name]) => `, ${plain(kind)} ${plain(name)}`).join('')}`
+    case 'packet':
+      return `${at}${shownValue(message.packet)}`
+    case 'bye':
+      return `${at}${plain(message.code)}${message.leave ? ', leaves' : ''}`
+    case 'link':
+      return `${at}choice ${message.choice}${message.keeps ? ', keeps' : ''}` +
+        (message.uris.length === 0 ? '' : `, listens at ${message.uris.map(plain).join(' ')}`)
+    case 'audit':
+      return `${at}${audited(message)}`
+    case 'members':
+      return `${at}${membersOf(message)}`
+    case 'unknown':
+      return `${at}a message of an unknown type`
   }
 }
 
@@ -91,7 +102,8 @@ function stanceOf({ claim, partial }: Extract<Parsed, { type: 'have' }>): string
 
 function hello({ version, host, life, net, digest, features, nonce }: Extract<Parsed, { type: 'hello' }>): string {
   const more = [
-    ...(net === null ? [] : [`net ${plain(net)}`]), `digest ${plain(digest)}`,
+    ...(net === null ? [] : [`net ${plain(net)}`]),
+    `digest ${plain(digest)}`,
     ...(features.size === 0 ? [] : [`features ${[...features].map(plain).join(' ')}`]),
     ...(nonce === null ? [] : ['asks for the key'])
   ]
@@ -102,10 +114,14 @@ function hello({ version, host, life, net, digest, features, nonce }: Extract<Pa
 function audited({ nodes, lists, wanted, found, serve, asked, held, spans }: Extract<Parsed, { type: 'audit' }>): string {
   const at = (address: string): string => (address === '' ? 'the top' : address)
   const parts = [
-    ...nodes.map(([address]) => `sums at ${at(address)}`), ...lists.map(([address]) => `places at ${at(address)}`),
-    ...(spans === null ? [] : [`${spans.sums.size} spans`]), ...wanted.map(([address]) => `wants some at ${at(address)}`),
-    ...(found === null ? [] : [`${found} differ`]), ...(serve === null ? [] : [`wants ${serve}`]),
-    ...(asked === null ? [] : [`asks what is held of ${plain(asked.name)}`]), ...(held === null ? [] : [`holds ${plain(held)}`])
+    ...nodes.map(([address]) => `sums at ${at(address)}`),
+    ...lists.map(([address]) => `places at ${at(address)}`),
+    ...(spans === null ? [] : [`${spans.sums.size} spans`]),
+    ...wanted.map(([address]) => `wants some at ${at(address)}`),
+    ...(found === null ? [] : [`${found} differ`]),
+    ...(serve === null ? [] : [`wants ${serve}`]),
+    ...(asked === null ? [] : [`asks what is held of ${plain(asked.name)}`]),
+    ...(held === null ? [] : [`holds ${plain(held)}`])
   ]
   return parts.join(', ')
 }
@@ -134,7 +150,9 @@ function listed(stated: readonly Stated[], names: Map<number, string>): string {
     if (id?.includes('~') === true) names.set(Number(digits), id)
     const author = id?.includes('~') === true
       ? id
-      : digits !== '' && id === undefined ? names.get(Number(digits)) ?? `author ${digits}` : key
+      : digits !== '' && id === undefined
+      ? names.get(Number(digits)) ?? `author ${digits}`
+      : key
     return `${plain(author)} to ${have}${dots.map(([from, to]) => ` +${from}–${to}`).join('')}`
   }).join(', ')
 }

@@ -3,8 +3,19 @@
  */
 import { once } from 'node:events'
 import {
-  closeSync, createReadStream, createWriteStream, existsSync, fsyncSync, lstatSync, openSync, readlinkSync, realpathSync,
-  renameSync, rmSync, statSync, type ReadStream
+  closeSync,
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  fsyncSync,
+  lstatSync,
+  openSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  type ReadStream
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isGossipError } from '../../lib/base/errors.js'
@@ -87,8 +98,10 @@ function snapshotOf(folder: string): Snapshot {
     return new Snapshot(folder)
   } catch (error) {
     if (!isGossipError(error) || error.code !== 'ERR_LOCKED') throw error
-    throw new Failure(`${error.message} Stop its host first. ` +
-      'Or run a second host with a journal until it is coherent with this one, then stop it and export its journal.')
+    throw new Failure(
+      `${error.message} Stop its host first. ` +
+        'Or run a second host with a journal until it is coherent with this one, then stop it and export its journal.'
+    )
   }
 }
 
@@ -96,7 +109,13 @@ type Sink = { write(text: string, cb: (error?: Error | null) => void): unknown; 
 
 /** Wraps stdout so that the export does not close it. A write error ends the program (main.ts). */
 function keptOpen(out: NodeJS.WriteStream): Sink {
-  return { write: (text, cb) => out.write(text, (error) => { if (error == null) cb() }), end: (cb) => cb() }
+  return {
+    write: (text, cb) =>
+      out.write(text, (error) => {
+        if (error == null) cb()
+      }),
+    end: (cb) => cb()
+  }
 }
 
 type OnProgress = (exported: { changes: number }) => void
@@ -198,7 +217,9 @@ class ImportRun {
   async from(store: Store, input: ReadStream | typeof process.stdin, after = 0): Promise<Imported> {
     try {
       const imported = await store.importFrom(this.pieces(input), {
-        after, onProgress: (now) => this.show(now), onRefused: (refused) => this.refuse(refused)
+        after,
+        onProgress: (now) => this.show(now),
+        onRefused: (refused) => this.refuse(refused)
       })
       await store.settled({ disk: true })
       if (imported.lines === 0) throw new Failure('the input is empty; an export has at least a header line.', exits.usage)

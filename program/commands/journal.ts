@@ -9,43 +9,58 @@ export function journalCommand(program: Command): void {
   const journal = program.command('journal').summary("check, export or import a host's journal")
     .description('Works on the folder in which `pull-gossip host --journal FOLDER` saves a host.')
   journal.command('check <folder>').summary('show its state, its host and a summary of its content')
-    .description('Reads the journal in a folder and shows its state, even while a host uses it. Changes nothing. ' +
-      'Exit code 1 if the journal is damaged or missing.')
+    .description(
+      'Reads the journal in a folder and shows its state, even while a host uses it. Changes nothing. ' +
+        'Exit code 1 if the journal is damaged or missing.'
+    )
     .addOption(flag('--json', 'print JSON'))
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 A torn journal ends in the middle of its last record, which is normal after a crash. That record was
 never acknowledged, and the next start removes it.
 A damaged journal keeps all data before the damage. The host starts with that data, and its peers
 send the rest, as far as they have it.
 
 Example:
-  $ pull-gossip journal check /var/lib/pull-gossip/beta`)
+  $ pull-gossip journal check /var/lib/pull-gossip/beta`
+    )
     .action(async (folder: string, flags: { json?: boolean }) => (await import('./journal-run.js')).checkJournal(folder, flags))
   journal.command('export <folder>').summary('write its changes as lines of JSON')
-    .description('Writes the changes in a journal as NDJSON, one per line, to stdout or a file. ' +
-      'The journal is not changed. ' +
-      'Exit code 1 if the journal is damaged; the data before the damage is still written.')
+    .description(
+      'Writes the changes in a journal as NDJSON, one per line, to stdout or a file. ' +
+        'The journal is not changed. ' +
+        'Exit code 1 if the journal is damaged; the data before the damage is still written.'
+    )
     .addOption(textFlag('--output <file>', 'write to this file, which appears only when it is complete'))
     .addOption(limitFlag())
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 Events and expired names are not exported.
 
 Examples:
   $ pull-gossip journal export data | gzip > alpha.ndjson.gz
-  $ pull-gossip journal export data --output alpha.ndjson`)
+  $ pull-gossip journal export data --output alpha.ndjson`
+    )
     .action(async (folder: string, flags: ExportFlags) => (await import('./journal-run.js')).exportJournal(folder, flags))
   journal.command('import <folder> [file]').summary('read an export into a journal')
-    .description('Reads an export from a file or stdin into the journal in a folder. Creates the journal if needed. ' +
-      'Known changes are skipped, so an interrupted import can be run again. Exit code 1 if a line was refused.')
+    .description(
+      'Reads an export from a file or stdin into the journal in a folder. Creates the journal if needed. ' +
+        'Known changes are skipped, so an interrupted import can be run again. Exit code 1 if a line was refused.'
+    )
     .addOption(flag('--host <name>', 'the host name, if the journal has none yet'))
     .addOption(durableFlag())
     .addOption(numberFlag('--after <lines>', 'skip this many lines, to continue an interrupted import', 0))
     .addOption(limitFlag())
     .addOption(flag('--json', 'print the result as JSON'))
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ pull-gossip journal import data alpha.ndjson --host alpha
-  $ zcat alpha.ndjson.gz | pull-gossip journal import data`)
+  $ zcat alpha.ndjson.gz | pull-gossip journal import data`
+    )
     .action(async (folder: string, file: string | undefined, flags: ImportFlags) => {
       await (await import('./journal-run.js')).importJournal(folder, file, flags)
     })

@@ -29,12 +29,15 @@ export function lists(command: Command): Command {
  * Prints the names that contain `text`, sorted. Then prints the hosts whose changes may be missing.
  */
 export async function list<Item extends object>(
-  text: string | undefined, { csv = false, prefix = '', ...flags }: ListFlags, shown: Shown<Item>
+  text: string | undefined,
+  { csv = false, prefix = '', ...flags }: ListFlags,
+  shown: Shown<Item>
 ): Promise<void> {
   // `--csv` overrides PULL_GOSSIP_JSON.
   const { client, terminal } = await begin(csv ? { ...flags, json: false } : flags)
   const query = new URLSearchParams({
-    ...(text === undefined ? {} : { search: text }), ...(prefix === '' ? {} : { prefix }),
+    ...(text === undefined ? {} : { search: text }),
+    ...(prefix === '' ? {} : { prefix }),
     ...(flags.kind === undefined ? {} : { kind: flags.kind })
   })
   // The list is incoherent if any of its parts is. Coherence can change between two requests.

@@ -25,7 +25,10 @@ type Asked = Pick<Client, 'get'>
  * names so far.
  */
 export async function* partsOf(
-  client: Asked, query: URLSearchParams, onWait: (isWaiting: boolean) => void, patienceMs = restartMs
+  client: Asked,
+  query: URLSearchParams,
+  onWait: (isWaiting: boolean) => void,
+  patienceMs = restartMs
 ): AsyncGenerator<Part> {
   let place = ''
   let isCoherent = true
@@ -37,7 +40,9 @@ export async function* partsOf(
     }).catch((error: unknown) => {
       if (!(error instanceof Failure) || count === 0) throw error
       throw new Failure(
-        `${error.message} The list is not whole: it ends after ${figure(count)} names.`, error.exitCode, error.code
+        `${error.message} The list is not whole: it ends after ${figure(count)} names.`,
+        error.exitCode,
+        error.code
       )
     }) as Part
     isCoherent = part.coherent
@@ -66,10 +71,12 @@ type Waiting = { error: unknown; isCoherent: boolean; onWait: (isWaiting: boolea
  * the host has no journal, and otherwise with the last error.
  */
 async function askAgain(
-  client: Asked, path: string, { error: first, isCoherent, onWait, patienceMs }: Waiting
+  client: Asked,
+  path: string,
+  { error: first, isCoherent, onWait, patienceMs }: Waiting
 ): Promise<unknown> {
   onWait(true)
-  for (const end = Date.now() + patienceMs; ; await wait(startAgainMs)) {
+  for (const end = Date.now() + patienceMs;; await wait(startAgainMs)) {
     try {
       const { journal = false } = await client.get('/stats') as { journal?: boolean }
       if (!journal) break

@@ -17,8 +17,11 @@ export function registerCommand(program: Command): void {
   asks(register.command('set <name> <value>')).description('Writes a JSON value.')
     .addOption(endingFlag())
     .addOption(flag('--text', 'the value is text, not JSON'))
-    .addHelpText('after', `\nExamples:\n  $ pull-gossip register set level '{"debug":true}'\n` +
-      `  $ pull-gossip register set motto 'any text' --text`)
+    .addHelpText(
+      'after',
+      `\nExamples:\n  $ pull-gossip register set level '{"debug":true}'\n` +
+        `  $ pull-gossip register set motto 'any text' --text`
+    )
     .action((name: string, value: string, flags: RegisterFlags) => (
       write(name, { value: flags.text === true ? value : jsonArgument(value) }, flags)
     ))
@@ -27,8 +30,10 @@ export function registerCommand(program: Command): void {
     .addHelpText('after', '\nExample:\n  $ pull-gossip register clear level')
     .action((name: string, flags: RegisterFlags) => write(name, { clear: true }, flags))
   reads(register.command('get <name>'))
-    .description('Prints the value: text unchanged, other values as JSON. On a terminal, control characters are escaped. ' +
-      'Exit code 1 if the register is empty.')
+    .description(
+      'Prints the value: text unchanged, other values as JSON. On a terminal, control characters are escaped. ' +
+        'Exit code 1 if the register is empty.'
+    )
     .addHelpText('after', '\nExamples:\n  $ pull-gossip register get level\n  $ pull-gossip register get level --json')
     .action(get)
 }

@@ -34,13 +34,18 @@ export function setCommand(program: Command): void {
 
 async function write(name: string, what: object, flags: SetFlags): Promise<void> {
   await ask<Written>(
-    flags, `/sets/${encodeURIComponent(name)}`, { ...what, expire: flags.expire ?? null }, ({ changed }) => String(changed)
+    flags,
+    `/sets/${encodeURIComponent(name)}`,
+    { ...what, expire: flags.expire ?? null },
+    ({ changed }) => String(changed)
   )
 }
 
 async function has(name: string, element: string, flags: SetFlags): Promise<void> {
   const { value } = await ask<Coherent & { value: boolean }>(
-    flags, `/sets/${encodeURIComponent(name)}?has=${encodeURIComponent(element)}`, null,
+    flags,
+    `/sets/${encodeURIComponent(name)}?has=${encodeURIComponent(element)}`,
+    null,
     (answer) => (answer.value ? 'yes' : 'no')
   )
   if (!value) process.exitCode ??= exits.failed

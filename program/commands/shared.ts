@@ -62,7 +62,10 @@ export function printAnswer<A extends Coherent>(terminal: Terminal, flags: AskFl
  * Reads a path, or posts `body` to it. Prints the answer, and the hosts whose changes it may lack.
  */
 export async function ask<A extends Coherent & { repeated?: boolean }>(
-  flags: AskFlags, path: string, body: object | null, text: Format<A>
+  flags: AskFlags,
+  path: string,
+  body: object | null,
+  text: Format<A>
 ): Promise<A> {
   const { client, terminal } = await begin(flags)
   const answer = (body === null ? await client.get(path) : await client.post(path, body)) as A
@@ -82,7 +85,8 @@ export function printDoubts(terminal: Terminal, flags: AskFlags, { coherent, dou
 /** Adds `--once`, which makes a write safe to repeat after a crash or a timeout. */
 export function repeats(command: Command): Command {
   return command.addOption(flag(
-    '--once <name>', 'a unique name for this write, like jobs/17; a repeat with the same name writes nothing'
+    '--once <name>',
+    'a unique name for this write, like jobs/17; a repeat with the same name writes nothing'
   ))
 }
 

@@ -10,15 +10,22 @@ export function shellCommands(program: Command): void {
   program.command('completion').summary('complete commands in a shell')
     .description('Prints a script that completes commands and flags.')
     .addArgument(new Argument('<shell>', 'which shell').choices(['bash', 'zsh', 'fish']))
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ pull-gossip completion bash > ~/.local/share/bash-completion/completions/pull-gossip
   $ pull-gossip completion zsh > ~/.pull-gossip.zsh && echo 'source ~/.pull-gossip.zsh' >> ~/.zshrc
-  $ pull-gossip completion fish > ~/.config/fish/completions/pull-gossip.fish`)
-    .action((shell: string) => { process.stdout.write(completionOf(program, shell)) })
+  $ pull-gossip completion fish > ~/.config/fish/completions/pull-gossip.fish`
+    )
+    .action((shell: string) => {
+      process.stdout.write(completionOf(program, shell))
+    })
   program.command('man').summary('the manual as a man page').description('Prints all help as a man page.')
     .addHelpText('after', '\nExample:\n  $ pull-gossip man > ~/.local/share/man/man1/pull-gossip.1')
-    .action(() => { process.stdout.write(manOf(program)) })
+    .action(() => {
+      process.stdout.write(manOf(program))
+    })
 }
 
 /** Returns a shell script that completes commands and flags. */
@@ -47,9 +54,9 @@ function flagsOf({ options }: Command): string[] {
  * Returns the words that can follow a command: subcommands, or the choices of its first argument.
  */
 function wordsOf(command: Command): [word: string, summary: string][] {
-  const names = below(command).map((one): [string, string] => (
-    [one.name(), one.summary() || one.description().split('. ')[0] || '']
-  ))
+  const names = below(command).map((
+    one
+  ): [string, string] => [one.name(), one.summary() || one.description().split('. ')[0] || ''])
   const { argChoices = [], description = '' } = command.registeredArguments[0] ?? {}
   return [...names, ...argChoices.map((choice): [string, string] => [choice, description])]
 }
@@ -117,10 +124,16 @@ function manOf(program: Command): string {
   ))
   return [
     `.TH PULL\\-GOSSIP 1 "" "pull-gossip ${program.version() ?? ''}"`,
-    '.SH NAME', `pull\\-gossip \\- ${escaped(program.description())}`,
-    '.SH SYNOPSIS', '.B pull\\-gossip', 'COMMAND [ARGUMENT...] [FLAG...]',
-    '.SH DESCRIPTION', verbatim(helpOf(program)),
-    '.SH COMMANDS', ...sections, ''
+    '.SH NAME',
+    `pull\\-gossip \\- ${escaped(program.description())}`,
+    '.SH SYNOPSIS',
+    '.B pull\\-gossip',
+    'COMMAND [ARGUMENT...] [FLAG...]',
+    '.SH DESCRIPTION',
+    verbatim(helpOf(program)),
+    '.SH COMMANDS',
+    ...sections,
+    ''
   ].join('\n')
 }
 
@@ -128,7 +141,13 @@ function manOf(program: Command): string {
 function helpOf(command: Command): string {
   let text = ''
   const before = command.configureOutput()
-  command.configureOutput({ writeOut: (more) => { text += more }, getOutHelpWidth: () => 78, getOutHasColors: () => false })
+  command.configureOutput({
+    writeOut: (more) => {
+      text += more
+    },
+    getOutHelpWidth: () => 78,
+    getOutHasColors: () => false
+  })
   command.outputHelp()
   command.configureOutput(before)
   return text.trim()

@@ -10,14 +10,24 @@ import { flag, limitFlag, limitsOf, numberFlag } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
 
 type SimFlags = {
-  hosts: number; topology?: string; seed?: number; seconds?: number; writers?: number; rate?: number
-  faults?: boolean; limit?: string[]; svg?: string; json?: boolean
+  hosts: number
+  topology?: string
+  seed?: number
+  seconds?: number
+  writers?: number
+  rate?: number
+  faults?: boolean
+  limit?: string[]
+  svg?: string
+  json?: boolean
 }
 
 export function simCommand(program: Command): void {
   program.command('sim').summary('simulate a network')
-    .description('Simulates a network of stores whose hosts write at random, in virtual time, and reports the traffic. ' +
-      'The same seed gives the same run. Exit code 1 if a change was missed or a count is wrong at the end.')
+    .description(
+      'Simulates a network of stores whose hosts write at random, in virtual time, and reports the traffic. ' +
+        'The same seed gives the same run. Exit code 1 if a change was missed or a count is wrong at the end.'
+    )
     .addOption(numberFlag('--hosts <n>', 'how many hosts').default(5))
     .addOption(flag('--topology <shape>', 'line, ring, star, mesh, sites, random:k or world:k (default: random:8)'))
     .addOption(numberFlag('--seed <n>', 'the random seed (default: 1)', 0))
@@ -28,8 +38,11 @@ export function simCommand(program: Command): void {
     .addOption(limitFlag())
     .addOption(flag('--svg <file>', 'draw the change that reached furthest'))
     .addOption(flag('--json', 'the report as JSON'))
-    .addHelpText('after', '\nExamples:\n  $ pull-gossip sim --hosts 100 --topology random:8\n' +
-      '  $ pull-gossip sim --hosts 10 --topology ring --faults --seed 7 --json')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ pull-gossip sim --hosts 100 --topology random:8\n' +
+        '  $ pull-gossip sim --hosts 10 --topology ring --faults --seed 7 --json'
+    )
     .action(simulate)
 }
 

@@ -21,8 +21,11 @@ export function factCommands(program: Command): void {
   lists(program.command('names [text]')).summary('the names, with their values')
     .description('Lists the names that contain the text, or all names, with their values.')
     .addOption(flag('--kind <kind>', `one of ${kinds.join(', ')}`))
-    .addHelpText('after', '\nExamples:\n  $ pull-gossip names\n  $ pull-gossip names calls/ --kind counter --json\n' +
-      '  $ pull-gossip names --prefix calls/2030-01/ --kind counter --csv > january.csv')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ pull-gossip names\n  $ pull-gossip names calls/ --kind counter --json\n' +
+        '  $ pull-gossip names --prefix calls/2030-01/ --kind counter --csv > january.csv'
+    )
     .action((text: string | undefined, flags: ListFlags) => (
       list(text, flags, { command: 'names', columns: ['kind', 'name', 'value'], itemOf: (row) => row, text: shownRow })
     ))
@@ -35,14 +38,18 @@ export function factCommands(program: Command): void {
     .addHelpText('after', '\nExample:\n  $ pull-gossip stats --json')
     .action(stats)
   asks(program.command('health')).summary('check that the host is coherent and writable')
-    .description('Prints whether the host has heard from every expected host, since when, and why not. ' +
-      'Also prints why writes are refused. Exit code 3 if the host is not coherent; ' +
-      'otherwise 1 if its journal cannot be written.')
+    .description(
+      'Prints whether the host has heard from every expected host, since when, and why not. ' +
+        'Also prints why writes are refused. Exit code 3 if the host is not coherent; ' +
+        'otherwise 1 if its journal cannot be written.'
+    )
     .addHelpText('after', '\nExample:\n  $ pull-gossip health || echo look after it')
     .action(health)
   asks(program.command('explain <name>')).summary('show which hosts lack a name, and why')
-    .description('Prints the expiry of a name, the last changes of each author, and the peers that hold them. ' +
-      'Then prints the changes that this host refused, and the reason for each peer that lacks a change.')
+    .description(
+      'Prints the expiry of a name, the last changes of each author, and the peers that hold them. ' +
+        'Then prints the changes that this host refused, and the reason for each peer that lacks a change.'
+    )
     .addHelpText('after', '\nExample:\n  $ pull-gossip explain calls')
     .action(explain)
 }
@@ -62,9 +69,13 @@ async function peers(flags: AskFlags): Promise<void> {
       !connected ? 'away' : silent ? 'silent' : synced ? 'in step' : 'catching up'
     )
     const rows = value.map((peer) => [
-      plain(peer.host), state(peer), figure(peer.lag), peer.rttMs === null ? '–' : `${peer.rttMs.toFixed(1)} ms`,
+      plain(peer.host),
+      state(peer),
+      figure(peer.lag),
+      peer.rttMs === null ? '–' : `${peer.rttMs.toFixed(1)} ms`,
       `${figure(peer.changesIn)} / ${figure(peer.changesOut)}`,
-      `${bytes(peer.bytesIn)} / ${bytes(peer.bytesOut)}`, plain(peer.uri ?? '')
+      `${bytes(peer.bytesIn)} / ${bytes(peer.bytesOut)}`,
+      plain(peer.uri ?? '')
     ])
     return table([['host', 'state', 'lag', 'round trip', 'changes in / out', 'bytes in / out', 'address'], ...rows], widthOf)
   })
@@ -73,9 +84,18 @@ async function peers(flags: AskFlags): Promise<void> {
 async function stats(flags: AskFlags): Promise<void> {
   const { client, terminal } = await begin(flags)
   const answer = await client.get('/stats') as Record<string, string | number | boolean>
-  terminal.answer(answer, () => table(Object.entries(answer).map(([key, value]) => (
-    [key, typeof value === 'number' ? figure(value) : typeof value === 'boolean' ? (value ? 'yes' : 'no') : plain(value)]
-  ))))
+  terminal.answer(
+    answer,
+    () =>
+      table(
+        Object.entries(answer).map((
+          [key, value]
+        ) => [
+          key,
+          typeof value === 'number' ? figure(value) : typeof value === 'boolean' ? (value ? 'yes' : 'no') : plain(value)
+        ])
+      )
+  )
 }
 
 type Health = { coherent: boolean; doubts: Doubted[]; since: number; host: string; unwritable?: string }
@@ -124,8 +144,12 @@ function explained({ kind, name, phase, expire, cells, refused }: Explanation): 
       `  ${plain(cell.author)} wrote ${shownValue(cell.body)}${cell.part === '' ? '' : ` at ${plain(cell.part)}`} (its change ` +
       `${figure(cell.seq)}, ends: ${moment(cell.expire)})`,
       `    held here${cell.heldBy.length === 0 ? '' : ` and by ${list(cell.heldBy)}`}; ${
-        cell.lackedBy.length > 0 ? `not yet by ${list(cell.lackedBy)}`
-          : cell.heldBy.length > 0 ? 'no connected host lacks it' : 'no other host is connected'}`
+        cell.lackedBy.length > 0
+          ? `not yet by ${list(cell.lackedBy)}`
+          : cell.heldBy.length > 0
+          ? 'no connected host lacks it'
+          : 'no other host is connected'
+      }`
     ]),
     ...refused.map(({ author, seq, code, peer }) => (
       `  REFUSED change ${figure(seq)} of ${plain(author)} from ${plain(peer ?? 'an unnamed peer')}: ${code}`

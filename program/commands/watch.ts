@@ -13,12 +13,17 @@ type WatchFlags = AskFlags & { kind?: string; old?: boolean; count?: number }
 
 export function watchCommand(program: Command): void {
   asks(program.command('watch [pattern]')).summary('print changes as they happen')
-    .description('Prints changes of the names that match a pattern (* is any text, ? any one character). ' +
-      'Also prints hosts that connect and disconnect. A slow reader gets only the newest change of each name.')
+    .description(
+      'Prints changes of the names that match a pattern (* is any text, ? any one character). ' +
+        'Also prints hosts that connect and disconnect. A slow reader gets only the newest change of each name.'
+    )
     .addOption(flag('--kind <kind>', 'changes of one kind only'))
     .addOption(flag('--old', 'start with the stored changes'))
-    .addHelpText('after', "\nExamples:\n  $ pull-gossip watch\n" +
-      "  $ pull-gossip watch 'calls/*' --kind counter --json | jq 'select(.event == \"change\").value'")
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ pull-gossip watch\n' +
+        "  $ pull-gossip watch 'calls/*' --kind counter --json | jq 'select(.event == \"change\").value'"
+    )
     .action(watch)
 }
 

@@ -70,13 +70,14 @@ export class Client {
     if (url !== undefined) return new Client(withoutSecrets(url), { url: urlOf(url) }, tokenOf(token, '--token'))
     const at = (path: string): Client => new Client(path, { socketPath: path }, undefined)
     if (socket !== undefined) return at(socket)
-    for (const end = Date.now() + startMs; ; await wait(startAgainMs)) {
+    for (const end = Date.now() + startMs;; await wait(startAgainMs)) {
       const found = await pathOf(host ?? null)
       if (found !== null) return at(found)
       if (Date.now() < end) continue
       if (host === undefined) {
         throw new Failure(
-          `no host runs here (${ownFolder()}); start one with \`pull-gossip host\`, or use --url or --socket.`, exits.unreachable
+          `no host runs here (${ownFolder()}); start one with \`pull-gossip host\`, or use --url or --socket.`,
+          exits.unreachable
         )
       }
       throw new Failure(
@@ -136,7 +137,9 @@ export class Client {
     for (;;) {
       if (response.statusCode !== 200) await this.json(response, [])
       let broken: unknown = null
-      const silent = (): void => { response.destroy(new Error(`no data arrived for ${patienceMs / 1_000} s`)) }
+      const silent = (): void => {
+        response.destroy(new Error(`no data arrived for ${patienceMs / 1_000} s`))
+      }
       response.setTimeout(patienceMs, silent)
       try {
         for await (const { event, data, id: next } of eventsOf(response)) {
@@ -200,7 +203,9 @@ export class Client {
   }
 
   private async json(
-    response: IncomingMessage, allowed: readonly number[], broken = (error: unknown): Failure => this.unreachable(error)
+    response: IncomingMessage,
+    allowed: readonly number[],
+    broken = (error: unknown): Failure => this.unreachable(error)
   ): Promise<unknown> {
     const text = await this.textOf(response, broken)
     const status = response.statusCode ?? 0
@@ -236,7 +241,8 @@ export class Client {
     const { host, version: running = 'an older version' } = (textAsJson(text) ?? {}) as { host?: string; version?: string }
     if (host === undefined && this.folder !== '') {
       throw new Failure(
-        `no host answers below ${this.folder} of --url: leave that path out, unless a proxy serves the host there.`, exits.usage
+        `no host answers below ${this.folder} of --url: leave that path out, unless a proxy serves the host there.`,
+        exits.usage
       )
     }
     if (host === undefined) return ''
@@ -283,10 +289,15 @@ export class Client {
       let isAgreed = !('url' in options) || options.url.protocol === 'http:'
       sent.on('socket', (socket) => {
         isAgreed ||= sent.reusedSocket
-        if (!isAgreed) socket.once('secureConnect', () => { isAgreed = true })
+        if (!isAgreed)
+          socket.once('secureConnect', () => {
+            isAgreed = true
+          })
       })
       // Node also emits `finish` for an unsent request, after its socket is destroyed.
-      sent.on('finish', () => { isSent = sent.socket?.destroyed === false })
+      sent.on('finish', () => {
+        isSent = sent.socket?.destroyed === false
+      })
       sent.on('response', resolve)
       sent.on('error', (error) => reject(isSent && isAgreed && body !== undefined ? this.unanswered(error, isNoted) : error))
       sent.end(body)
@@ -303,7 +314,8 @@ export class Client {
     const next = isNoted ? 'Repeat it with the same --once: it is not done twice.' : 'Check before you repeat it.'
     return new Failure(
       `the host at ${this.where} did not answer (${messageOf(error)}); the command may have been done, or be done later. ${next}`,
-      exits.failed, 'unanswered'
+      exits.failed,
+      'unanswered'
     )
   }
 }
@@ -329,7 +341,7 @@ async function pathOf(host: string | null): Promise<string | null> {
   return null
 }
 
-async function *eventsOf(response: IncomingMessage): AsyncGenerator<SentEvent> {
+async function* eventsOf(response: IncomingMessage): AsyncGenerator<SentEvent> {
   const parse = eventParser()
   for await (const chunk of response.setEncoding('utf8')) yield* parse(String(chunk))
 }

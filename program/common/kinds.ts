@@ -4,8 +4,13 @@
 
 /** The first path segment of each kind's route. */
 const paths = {
-  counter: 'counters', 'counter:bigint': 'counters', register: 'registers', set: 'sets',
-  budget: 'budgets', window: 'windows', distinct: 'distinct'
+  counter: 'counters',
+  'counter:bigint': 'counters',
+  register: 'registers',
+  set: 'sets',
+  budget: 'budgets',
+  window: 'windows',
+  distinct: 'distinct'
 } as const
 
 export type KindName = keyof typeof paths

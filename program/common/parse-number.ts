@@ -37,7 +37,8 @@ export function jsonArgument(text: string): unknown {
   const rounded = roundedIn(text)
   if (rounded === null) return value
   throw new Failure(
-    `${rounded} cannot be held exactly as a number; nothing was changed. Write it as text, "${rounded}".`, exits.usage
+    `${rounded} cannot be held exactly as a number; nothing was changed. Write it as text, "${rounded}".`,
+    exits.usage
   )
 }
 

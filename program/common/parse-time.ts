@@ -5,8 +5,12 @@ import { InvalidArgumentError } from 'commander'
 
 /** Each unit in milliseconds, with its names. */
 const units: readonly [ms: number, names: readonly string[]][] = [
-  [1, ['ms', 'msec', 'millisecond']], [1_000, ['s', 'sec', 'second']], [60_000, ['m', 'min', 'minute']],
-  [3_600_000, ['h', 'hr', 'hour']], [86_400_000, ['d', 'day']], [604_800_000, ['w', 'week']]
+  [1, ['ms', 'msec', 'millisecond']],
+  [1_000, ['s', 'sec', 'second']],
+  [60_000, ['m', 'min', 'minute']],
+  [3_600_000, ['h', 'hr', 'hour']],
+  [86_400_000, ['d', 'day']],
+  [604_800_000, ['w', 'week']]
 ]
 const part = /(\d+(?:\.\d+)?) *([a-z]+) */gi
 
@@ -74,7 +78,9 @@ function nearestDay(text: string): string {
   const dayFirst = [third, second, first]
   const orders = first.length === 4
     ? [[first, second, third]]
-    : text.includes('.') ? [dayFirst] : [dayFirst, [third, first, second]]
+    : text.includes('.')
+    ? [dayFirst]
+    : [dayFirst, [third, first, second]]
   const [day, other] = orders.filter(([year = '', month, date]) => (
     year.length === 4 && isDay(Number(year), Number(month), Number(date))
   ))

@@ -29,7 +29,8 @@ export function groupPending(cells: readonly Cell[]): PendingGroup[] {
     }
   }
   return [...counts].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([host, byReason]) => [...byReason].map(([why, count]) => ({
-    host, why,
+    host,
+    why,
     summary: `has not acknowledged ${shareOf(count, cells.length)}`,
     reason: sentences.get(why) ?? 'This program is too old to describe the reason.'
   })))

@@ -5,7 +5,8 @@ import type { PeerView } from '../../lib/host/core/peer-view.js'
 
 /** Cause and advice, by refusal code. `at` is the refusing host. docs/errors.md has details. */
 const advice: Record<string, (at: string) => string> = {
-  skew: (at) => `the clock that wrote registers was more than a minute ahead of that of ${at}. Set it right: ` +
+  skew: (at) =>
+    `the clock that wrote registers was more than a minute ahead of that of ${at}. Set it right: ` +
     `a node then writes them again within a minute. ${at} accepts registers of pages when its clock reaches their time`,
   room: (at) => `${at} is full: raise cellsMax or bytesMax there`,
   share: (at) => `one host wrote more than ${at} accepts from a single host: find out why, or raise authorBytesMax there`,
@@ -20,10 +21,13 @@ type Refusing = Pick<PeerView, 'host' | 'refused' | 'refusedByPeer'>
 
 /** Returns one sentence for each refusal code that occurred, this host's refusals first. */
 export function refusalsOf(own: string, { host, refused, refusedByPeer }: Refusing): string[] {
-  const sentences = (codes: Record<string, number>, from: string, at: string): string[] => Object.entries(codes)
-    .filter(([code, count]) => count > 0 && code !== 'impostor')
-    .map(([code]) => `${at} refuses changes that came from ${from} (${code}): ` +
-      `${advice[code]?.(at) ?? 'set the same limits at every host, and update the older one'}`)
+  const sentences = (codes: Record<string, number>, from: string, at: string): string[] =>
+    Object.entries(codes)
+      .filter(([code, count]) => count > 0 && code !== 'impostor')
+      .map(([code]) =>
+        `${at} refuses changes that came from ${from} (${code}): ` +
+        `${advice[code]?.(at) ?? 'set the same limits at every host, and update the older one'}`
+      )
   // Changes that `authorize` refuses here do not make this host incoherent.
   const { right: _, ...doubtful } = refused
   return [...sentences(doubtful, host, own), ...sentences(refusedByPeer, own, host)]

@@ -41,7 +41,8 @@ export function socketPaths(host: string, env?: NodeJS.ProcessEnv): string[] {
   const own = ownFolder(env)
   const others = sharedFolders.filter((folder) => folder !== own)
   return [
-    join(own, fileOf(host)), ...others.map((folder) => join(folder, fileOf(host, sharedFolders.includes(own) ? null : own)))
+    join(own, fileOf(host)),
+    ...others.map((folder) => join(folder, fileOf(host, sharedFolders.includes(own) ? null : own)))
   ]
 }
 
@@ -65,7 +66,8 @@ export function socketsOf(host: string | null, env?: NodeJS.ProcessEnv): [Found[
   const wanted = areWanted(all)
   const isOwn = ({ label }: Found): boolean => (/@.*$/.exec(label)?.[0] ?? '') === ofOwn
   return [
-    wanted.filter(isOwn), wanted.filter((found) => !isOwn(found) && (ofOwn === '' || !found.label.includes('@'))),
+    wanted.filter(isOwn),
+    wanted.filter((found) => !isOwn(found) && (ofOwn === '' || !found.label.includes('@'))),
     areWanted(socketsOfService())
   ]
 }

@@ -91,8 +91,11 @@ export class Counting {
     const host = await this.waitForHost()
     const owner = await owningLog(client, input, host, { name: plan.prefix, by: plan.by })
     if (owner !== null) {
-      return notes.once('older', `${basename(input.path)} was counted as an older file of ${owner}, so it is skipped. ` +
-        `Count ${owner} alone: that includes its older files. Otherwise some lines count twice.`)
+      return notes.once(
+        'older',
+        `${basename(input.path)} was counted as an older file of ${owner}, so it is skipped. ` +
+          `Count ${owner} alone: that includes its older files. Otherwise some lines count twice.`
+      )
     }
     let stored = await this.storedPositions(input, host)
     if (await isOfOtherMachine(input, stored.own)) stored = await this.storedPositions(input, `${host}@${hostname()}`)

@@ -65,7 +65,9 @@ class LineParser implements EntryParser {
   constructor(private readonly plan: Plan, resume: Resume | null) {
     this.names = new CounterNames(plan.prefix)
     this.column = resume?.column ?? null
-    if (resume !== null) for (const line of new Lines(lineBytesMax).take(resume.reread)) this.joiner.take(line)
+    if (resume !== null) {
+      for (const line of new Lines(lineBytesMax).take(resume.reread)) this.joiner.take(line)
+    }
   }
 
   get rereadBytes(): number {
@@ -226,8 +228,10 @@ class TableParser implements EntryParser {
   }
 
   private unclosedQuote(): Failure {
-    return new Failure('a quoted cell has no closing quote, so its row and all later rows are not counted. ' +
-      'Fix the quote, or use --format text.')
+    return new Failure(
+      'a quoted cell has no closing quote, so its row and all later rows are not counted. ' +
+        'Fix the quote, or use --format text.'
+    )
   }
 }
 

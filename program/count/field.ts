@@ -225,7 +225,7 @@ function pairValue(line: string, from: number): string {
 
 /** The index of the first unescaped quote at or after `from`, or the length of the line. */
 function closingQuote(line: string, from: number): number {
-  for (let at = from; ;) {
+  for (let at = from;;) {
     const quote = line.indexOf('"', at)
     if (quote < 0) return line.length
     let first = quote

@@ -72,8 +72,17 @@ export class FileReader {
     const head = this.head.subarray(0, endOf({ offset, rest }))
     const tail = rest === null ? checksum(this.currentTail()) : this.restTail
     return {
-      dev, ino, offset, head: checksum(head), headBytes: head.length, tail, born, steps,
-      ...(rest === null ? {} : { rest }), ...(column === null ? {} : { column }), ...(reread === 0 ? {} : { reread })
+      dev,
+      ino,
+      offset,
+      head: checksum(head),
+      headBytes: head.length,
+      tail,
+      born,
+      steps,
+      ...(rest === null ? {} : { rest }),
+      ...(column === null ? {} : { column }),
+      ...(reread === 0 ? {} : { reread })
     }
   }
 

@@ -61,8 +61,12 @@ export class LogFiles {
     // Files that do not fit into the position must not be taken as missed later.
     const since = Math.max(this.sinceMs ?? 0, ...files.slice(markedFilesMax).map(({ reader }) => reader?.file.stats.mtimeMs ?? 0))
     return {
-      ...newest, turn: this.turn, since, machine: hostname(),
-      ...(this.input.isLink && this.target !== null ? { path: this.target } : {}), ...(older.length > 0 ? { older } : {})
+      ...newest,
+      turn: this.turn,
+      since,
+      machine: hostname(),
+      ...(this.input.isLink && this.target !== null ? { path: this.target } : {}),
+      ...(older.length > 0 ? { older } : {})
     }
   }
 
@@ -170,12 +174,16 @@ export class LogFiles {
 
   private warnOfSkipped({ doubtful, copies }: MatchResult): void {
     for (const name of doubtful) {
-      this.warn(`${name} is named like an older file of ${basename(this.input.path)}, but may be the log of another program. ` +
-        'It is not counted. If it is an older file, count it by its name.')
+      this.warn(
+        `${name} is named like an older file of ${basename(this.input.path)}, but may be the log of another program. ` +
+          'It is not counted. If it is an older file, count it by its name.'
+      )
     }
     for (const name of copies) {
-      this.warn(`${name} starts like a counted file that is gone, and has fewer lines. ` +
-        'It is taken for a copy, and not counted. If it is not a copy, count it by its name.')
+      this.warn(
+        `${name} starts like a counted file that is gone, and has fewer lines. ` +
+          'It is taken for a copy, and not counted. If it is not a copy, count it by its name.'
+      )
     }
   }
 

@@ -49,7 +49,10 @@ const noneMissed: Missed = { missed: [], startAtEnd: new Set(), doubtful: [], co
 
 /** `counted` starts with the newest file. Files not modified after `sinceMs` are never missed. */
 export async function matchFiles(
-  counted: readonly CountedFile[], files: OpenedFiles, isLink: boolean, sinceMs: number | null
+  counted: readonly CountedFile[],
+  files: OpenedFiles,
+  isLink: boolean,
+  sinceMs: number | null
 ): Promise<MatchResult> {
   const { current, older } = files
   const rotated = older.filter(({ name }) => current !== null && isOlder(name, current.name, isLink))

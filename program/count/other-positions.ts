@@ -10,7 +10,13 @@ import type { Client } from '../common/host-client.js'
 import { namesOf } from '../commands/name-parts.js'
 import { inputOf, type CountKey, type LogPath } from './input.js'
 import {
-  endOf, filePositionsOf, hasFingerprint, hasInode, type FilePosition, type FilePositions, type Position
+  endOf,
+  filePositionsOf,
+  hasFingerprint,
+  hasInode,
+  type FilePosition,
+  type FilePositions,
+  type Position
 } from './position.js'
 import { isRotated, openLogFiles, pathsIn } from './rotation.js'
 import { TextFile } from './text-file.js'
@@ -23,7 +29,10 @@ export async function readPosition(client: Host, register: string): Promise<Posi
 
 /** Returns the furthest position of another host, or null if none is ahead of `own`. */
 export async function furtherElsewhere(
-  client: Host, log: LogPath, ownRegister: string, own: Position | null
+  client: Host,
+  log: LogPath,
+  ownRegister: string,
+  own: Position | null
 ): Promise<{ host: string; position: Position } | null> {
   const id = ownRegister.slice(ownRegister.lastIndexOf('/') + 1)
   let [host, furthest] = ['', own]

@@ -59,7 +59,7 @@ export function isOlder(name: string, base: string, isLink: boolean): boolean {
 
 /** Opens the files of a log. Retries if the folder changes: a rotation could hide a file. */
 export async function openLogFiles(query: Query): Promise<OpenedFiles> {
-  for (let tries = 1; ; tries += 1) {
+  for (let tries = 1;; tries += 1) {
     const listing = await list(query)
     const unreadable: string[] = []
     const opened = await Promise.all(listing.files.map(([path]) => open(path, path === listing.current ? null : unreadable)))

@@ -92,7 +92,7 @@ export class TextFile {
     }
     const end = await this.endOfText((await this.stat()).size)
     // One read gets both the known text and the new text, so a rewrite cannot come between them.
-    for (let [at, known] = [from, before]; ;) {
+    for (let [at, known] = [from, before];;) {
       const chunk = await this.readAt(at - known.length, known.length + Math.min(chunkBytes, Math.max(0, end - at)))
       if (!chunk.subarray(0, known.length).equals(known)) return false
       if (chunk.length === known.length) return true
@@ -134,7 +134,7 @@ export class TextFile {
 
   /** Yields the raw bytes. A Node stream would close the file when its reader stops early. */
   private async *rawChunks(): AsyncGenerator<Buffer> {
-    for (let at = 0; ;) {
+    for (let at = 0;;) {
       const chunk = await this.readAt(at, chunkBytes)
       if (chunk.length === 0) return
       yield chunk

@@ -11,7 +11,10 @@ export type Form = 'plain' | 'gzip' | 'utf-16le' | 'utf-16be'
 
 /** Unsupported compression formats: first bytes, name, and the program that unpacks them. */
 const unsupported: readonly [magic: string, name: string, tool: string][] = [
-  ['28b52ffd', 'zstd', 'zstdcat'], ['fd377a58', 'xz', 'xzcat'], ['425a68', 'bzip2', 'bzcat'], ['504b0304', 'zip', 'unzip -p']
+  ['28b52ffd', 'zstd', 'zstdcat'],
+  ['fd377a58', 'xz', 'xzcat'],
+  ['425a68', 'bzip2', 'bzcat'],
+  ['504b0304', 'zip', 'unzip -p']
 ]
 
 /** Bytes to unpack in one step. The text may be a thousand times as long. */

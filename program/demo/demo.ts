@@ -16,19 +16,24 @@ type DemoFlags = { once?: boolean; corpus?: string; pace?: number; http: string 
 /** Adds `demo`, and the hidden command `demo-host` that runs one of its hosts. */
 export function demoCommand(program: Command): void {
   program.command('demo').summary('five hosts to watch, to cut apart and to kill')
-    .description('Starts five host processes that count the words of every README and LICENSE under a folder. ' +
-      'A page shows the hosts, and lets you cut links and kill hosts. With --once, the demo causes these faults itself. ' +
-      'It then compares the counters, sets and registers of each host with a single-process count. ' +
-      'The exit code is 0 if they are equal, else 1.')
+    .description(
+      'Starts five host processes that count the words of every README and LICENSE under a folder. ' +
+        'A page shows the hosts, and lets you cut links and kill hosts. With --once, the demo causes these faults itself. ' +
+        'It then compares the counters, sets and registers of each host with a single-process count. ' +
+        'The exit code is 0 if they are equal, else 1.'
+    )
     .addOption(flag('--once', 'run without a page, and compare the results'))
     .addOption(flag('--corpus <folder>', 'the folder with the READMEs and LICENSEs; by default node_modules, if it exists'))
     .addOption(numberFlag('--pace <n>', 'words per second that each host counts; by default 10, with --once 25,000'))
     .addOption(flag('--http <address>', 'the address of the page').default('127.0.0.1:8080'))
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ pull-gossip demo
   $ pull-gossip demo --http 0 --pace 500
-  $ pull-gossip demo --once --corpus ~/src`)
+  $ pull-gossip demo --once --corpus ~/src`
+    )
     .action(demo)
   program.command('demo-host <options>', { hidden: true }).action(async (options: string) => {
     if (process.send === undefined) throw new Failure('demo-host is started by demo.', exits.usage)

@@ -31,7 +31,9 @@ export class Live {
   constructor(private readonly screen: Screen, private readonly options: LiveOptions) {
     this.shares = deal(listCorpus(options.corpus), names.length)
     this.network = new Network({
-      pace: options.pace, onNote: (text) => screen.say(text), onLoss: (error) => screen.say(error.message)
+      pace: options.pace,
+      onNote: (text) => screen.say(text),
+      onLoss: (error) => screen.say(error.message)
     })
     this.server = new HttpServer({ routes: this.routes(), writer: true, guard: {}, open: isAsset })
   }

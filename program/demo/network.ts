@@ -17,7 +17,16 @@ export const seed: Name = 'γ'
 
 /** The links that the mesh makes: one for each pair of hosts. */
 export const links: readonly (readonly [Name, Name])[] = [
-  ['α', 'β'], ['β', 'γ'], ['γ', 'δ'], ['δ', 'ε'], ['ε', 'α'], ['β', 'ε'], ['α', 'γ'], ['α', 'δ'], ['β', 'δ'], ['γ', 'ε']
+  ['α', 'β'],
+  ['β', 'γ'],
+  ['γ', 'δ'],
+  ['δ', 'ε'],
+  ['ε', 'α'],
+  ['β', 'ε'],
+  ['α', 'γ'],
+  ['α', 'δ'],
+  ['β', 'δ'],
+  ['γ', 'ε']
 ]
 
 type NetworkOptions = ChildCallbacks & {
@@ -145,6 +154,8 @@ export function makeSocketFolder(places: readonly string[] = [tmpdir(), '/tmp'])
       }
     }
   }
-  throw new Error(`the hosts have no folder for their sockets (${[...problems].join('; ')}); ` +
-    'set TMPDIR to a folder that is writable and has a short path.')
+  throw new Error(
+    `the hosts have no folder for their sockets (${[...problems].join('; ')}); ` +
+      'set TMPDIR to a folder that is writable and has a short path.'
+  )
 }

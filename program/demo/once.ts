@@ -14,7 +14,9 @@ const progressMs = 100
 /** Resolves with whether all results are equal. Rejects on a failure, a signal or a timeout. */
 export async function runOnce(screen: Screen, corpus: string, pace: number): Promise<boolean> {
   let fail: (error: Error) => void = () => {}
-  const failure = new Promise<never>((_, reject) => { fail = reject })
+  const failure = new Promise<never>((_, reject) => {
+    fail = reject
+  })
   failure.catch(() => {})
   const network = new Network({ pace, onNote: (text) => screen.say(text), onLoss: (error) => fail(error) })
   const timer = setInterval(() => screen.progress(network.running), progressMs)

@@ -26,7 +26,12 @@ const progressMs = 100
 const totalName = 'words/counted'
 
 export type WorkerOptions = {
-  name: string; hosts: readonly string[]; expect: readonly string[]; pace: number; port: number; socket: string
+  name: string
+  hosts: readonly string[]
+  expect: readonly string[]
+  pace: number
+  port: number
+  socket: string
 }
 
 export class Worker {
@@ -46,7 +51,9 @@ export class Worker {
     this.node = createNode({ host: name, mesh: true, expect, listen: addressOf(port), transports, kinds: addedKinds })
     this.host = new Host(this.node)
     this.node.on('listening', (uri) => void this.listening(Number(uri.split(':')[2])))
-    this.node.on('error', (error) => { throw error })
+    this.node.on('error', (error) => {
+      throw error
+    })
     this.watchLinks()
     this.progressTimer = setInterval(() => this.sendProgress(), progressMs)
     process.on('message', (command: HostCommand) => void this.execute(command))
@@ -67,15 +74,26 @@ export class Worker {
 
   private async execute(command: HostCommand): Promise<void> {
     switch (command.type) {
-      case 'dial': return this.node.connect(addressOf(command.port))
-      case 'count': this.counting = this.count(command.folder, command.files, command.forever); return this.counting
-      case 'hold': this.isHeld = command.on; return
-      case 'pause': return this.pause()
-      case 'cut': return this.transport.cut(addressOf(command.port))
-      case 'heal': return this.transport.heal(addressOf(command.port))
-      case 'settle': return this.settle()
-      case 'report': return this.send({ type: 'report', report: this.report() })
-      case 'close': return this.close()
+      case 'dial':
+        return this.node.connect(addressOf(command.port))
+      case 'count':
+        this.counting = this.count(command.folder, command.files, command.forever)
+        return this.counting
+      case 'hold':
+        this.isHeld = command.on
+        return
+      case 'pause':
+        return this.pause()
+      case 'cut':
+        return this.transport.cut(addressOf(command.port))
+      case 'heal':
+        return this.transport.heal(addressOf(command.port))
+      case 'settle':
+        return this.settle()
+      case 'report':
+        return this.send({ type: 'report', report: this.report() })
+      case 'close':
+        return this.close()
     }
   }
 
@@ -160,10 +178,15 @@ export class Worker {
     const links = new Map(this.pastTraffic)
     for (const peer of store.peers()) if (peer.connected) links.set(peer.host, addTraffic(links.get(peer.host), peer))
     return {
-      host: this.options.name, coherent: store.coherent,
+      host: this.options.name,
+      coherent: store.coherent,
       counts: counters.map(({ name }): [string, number] => [name, store.counter(name).value]),
-      total: store.counter(totalName).value, files: store.set('files').values(), todo: store.set('todo').values(), longest,
-      last: store.register('last', { check: isString }).value, links: [...links.values()]
+      total: store.counter(totalName).value,
+      files: store.set('files').values(),
+      todo: store.set('todo').values(),
+      longest,
+      last: store.register('last', { check: isString }).value,
+      links: [...links.values()]
     }
   }
 

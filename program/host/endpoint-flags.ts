@@ -61,13 +61,20 @@ export function endpointsOf(
   const { address, port } = httpAddress(http)
   if (httpWrite && httpToken === undefined && !isLoopback(address)) {
     throw new Failure(
-      `any client that reaches ${address} could write; use --http-token, or serve HTTP on the loopback.`, exits.usage
+      `any client that reaches ${address} could write; use --http-token, or serve HTTP on the loopback.`,
+      exits.usage
     )
   }
   return {
     socket: paths,
     http: {
-      address, port, write: httpWrite, token: httpToken, names: httpName, origins: httpOrigin.map(pageOrigin), clients: httpClients
+      address,
+      port,
+      write: httpWrite,
+      token: httpToken,
+      names: httpName,
+      origins: httpOrigin.map(pageOrigin),
+      clients: httpClients
     }
   }
 }

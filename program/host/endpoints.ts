@@ -139,7 +139,9 @@ export class Host {
   private waitForPeers(routes: readonly Route[]): Route[] {
     let isStarting = true
     const met = Promise.race([this.node.ready().catch(() => {}), wait(meetMs, undefined, { ref: false })])
-      .then(() => { isStarting = false })
+      .then(() => {
+        isStarting = false
+      })
     return routes.map((route) => (request) => {
       if (!isStarting || !values.has(request.path[0] ?? '')) return route(request)
       return unlessAborted(request.signal, met).then(() => route(request))

@@ -12,7 +12,9 @@ import type { Command, Option } from 'commander'
 export function notesOn(command: Command): () => string[] {
   const empty = new Set<Option>()
   for (const option of command.options) {
-    command.on(`option:${option.name()}`, (text: string | null) => { if (text?.trim() === '') empty.add(option) })
+    command.on(`option:${option.name()}`, (text: string | null) => {
+      if (text?.trim() === '') empty.add(option)
+    })
   }
   return () => command.options.flatMap((option) => {
     const value: unknown = command.getOptionValue(option.attributeName())

@@ -25,11 +25,12 @@ export type KeyFile = { key: string | readonly [string, string]; encoding: strin
  * @throws Failure that names the cause, but no part of a key.
  */
 export function readKey(path: string): KeyFile {
-  const wrong = (why: string): Failure => new Failure(
-    `the key file ${path} ${why}; it must have one line or two, each a key of ${keyBytesMin} bytes or more, ` +
-    `such as the output of \`openssl rand -hex 32\`.`,
-    exits.usage
-  )
+  const wrong = (why: string): Failure =>
+    new Failure(
+      `the key file ${path} ${why}; it must have one line or two, each a key of ${keyBytesMin} bytes or more, ` +
+        `such as the output of \`openssl rand -hex 32\`.`,
+      exits.usage
+    )
   let bytes: Buffer
   try {
     bytes = readFileSync(path)

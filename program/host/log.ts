@@ -71,7 +71,10 @@ export class HostLog {
     if (error === null) return
     const [what, why] = ['new connections are closed', causeOf(error).replace(/,.*/, '')]
     this.once(
-      what, 'shortage', 'error', { what, why },
+      what,
+      'shortage',
+      'error',
+      { what, why },
       `${what}: ${why}. Raise the limit (ulimit -n, LimitNOFILE= of systemd), and start the host again`
     )
   }
@@ -83,7 +86,11 @@ export class HostLog {
     const { file, at } = expiry
     const what = `the certificate in ${file} ${leftMs > 0 ? 'expires' : 'has expired'} at ${moment(at)}`
     this.once(
-      file, String(Math.ceil(leftMs / 86_400_000)), 'certificate', { file, expires: at }, `${what}: put a new one in its place`
+      file,
+      String(Math.ceil(leftMs / 86_400_000)),
+      'certificate',
+      { file, expires: at },
+      `${what}: put a new one in its place`
     )
   }
 
@@ -92,9 +99,12 @@ export class HostLog {
     if (!isAlarming) return
     const held = this.node.store.statistics().bytes
     this.once(
-      'departed authors', '', 'departed', { authors, bytes, held },
+      'departed authors',
+      '',
+      'departed',
+      { authors, bytes, held },
       `departed authors (${figure(authors)}) take ${Math.round(100 * bytes / held)} % of what this host holds. ` +
-      'Give hosts a stable name and a journal, let names expire, and use pull-gossip/client in pages'
+        'Give hosts a stable name and a journal, let names expire, and use pull-gossip/client in pages'
     )
   }
 
@@ -118,12 +128,17 @@ export class HostLog {
       const { events, hosts } = loss
       const subject = `${figure(events)} ${events === 1 ? 'event' : 'events'} of ${listed(hosts)}`
       this.say(
-        event, loss, `${subject} ${what}. Hosts keep bufferMax events, each for bufferMs: raise these limits if that is too few`
+        event,
+        loss,
+        `${subject} ${what}. Hosts keep bufferMax events, each for bufferMs: raise these limits if that is too few`
       )
     }
-    this.losses = new EventLosses(this.node, stream,
+    this.losses = new EventLosses(
+      this.node,
+      stream,
       (loss) => say('missed', loss, 'never came here, and no host keeps them any more'),
-      (loss) => say('dropped', loss, 'are no longer kept here, and absent hosts may lack them'))
+      (loss) => say('dropped', loss, 'are no longer kept here, and absent hosts may lack them')
+    )
   }
 
   /** Logs the last line. Links that end after this are not logged, because the host is stopping. */
@@ -136,7 +151,9 @@ export class HostLog {
     if (this.quiet) return
     const met = connected.length > 0
       ? `connected to ${listed(connected)}`
-      : this.hasMet ? 'connected to no host' : 'no other host was met'
+      : this.hasMet
+      ? 'connected to no host'
+      : 'no other host was met'
     const lacks = missed.length === 0 ? '' : `; ${listed(missed)} ${missed.length === 1 ? 'is' : 'are'} missing`
     this.say('end', { connected, missed }, `${this.node.host} ends: ${met}${lacks}`)
   }
@@ -150,7 +167,8 @@ export class HostLog {
     const [why, { own }] = [whyNewAuthor(core), authorsOf(core)]
     if (why === null) return
     this.say(
-      'new-author', { author: own.id, why, hint: budgetHint },
+      'new-author',
+      { author: own.id, why, hint: budgetHint },
       `${host} begins as the new author ${own.id}: ${why}. Values are kept. ${budgetHint}`
     )
   }
@@ -177,15 +195,19 @@ export class HostLog {
         ? 'The journal has it: start this host again before you remove its folder'
         : 'What no other host has is lost'
       this.say(
-        'undelivered', { hosts },
+        'undelivered',
+        { hosts },
         `${listed(hosts)} ${hosts.length === 1 ? 'has' : 'have'} not confirmed all that was written here. ${place}`
       )
     })
     store.on('impostor', ({ author, peer }) => {
       this.once(
-        peer.host, author, 'impostor', { author, peer: peer.host },
+        peer.host,
+        author,
+        'impostor',
+        { author, peer: peer.host },
         `${peer.host} sends changes under this host's name (${author}) that this host never made: ` +
-        `a copy of this host may run; start it with an empty folder`
+          `a copy of this host may run; start it with an empty folder`
       )
     })
     // The node reports a GossipError itself, with the address. Other errors are unexpected, but
@@ -232,7 +254,10 @@ export class HostLog {
     })
     node.on('refused', (bound, address, error) => {
       this.once(
-        address ?? '', bound, 'refused', { bound, address, why: error?.message ?? null },
+        address ?? '',
+        bound,
+        'refused',
+        { bound, address, why: error?.message ?? null },
         `refused ${address ?? 'a connection'}: ${error === undefined ? bound : error.message}`
       )
     })

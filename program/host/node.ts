@@ -26,11 +26,24 @@ export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certif
   try {
     checkExpected(expect, host)
     const node = createNode({
-      host, listen, connect: connect.map((one) => one.split('|').map((address) => tokens.hide(address.trim()))), net, key,
-      expect: expectAll ? 'all' : expect, mesh: mesh || 'passive', advertise,
-      pingMs, expireDefault, limits, journal, transports, kinds: addedKinds
+      host,
+      listen,
+      connect: connect.map((one) => one.split('|').map((address) => tokens.hide(address.trim()))),
+      net,
+      key,
+      expect: expectAll ? 'all' : expect,
+      mesh: mesh || 'passive',
+      advertise,
+      pingMs,
+      expireDefault,
+      limits,
+      journal,
+      transports,
+      kinds: addedKinds
     })
-    if (expectAll) for (const other of expect) node.store.expect(other)
+    if (expectAll) {
+      for (const other of expect) node.store.expect(other)
+    }
     return node
   } catch (error) {
     journal?.close(() => {})

@@ -54,7 +54,8 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
   closeLostTerminals()
   const lines = new LogWriter((dropped) => (json
     ? `${JSON.stringify({ at: Date.now(), event: 'dropped', lines: dropped })}\n`
-    : `${dropped} lines were dropped: the reader of the log was too slow\n`))
+    : `${dropped} lines were dropped: the reader of the log was too slow\n`)
+  )
   const endpoints = endpointsOf(flags)
   const file = keyFile === undefined ? undefined : readKey(keyFile)
   const certificates = new Certificates(flags)
@@ -103,7 +104,9 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
     process.once('SIGINT', () => process.exit(130)).once('SIGTERM', () => process.exit(143))
     log.end()
     try {
-      await host.close(flags.leave).catch((error: unknown) => { throw lossOf(error) })
+      await host.close(flags.leave).catch((error: unknown) => {
+        throw lossOf(error)
+      })
     } finally {
       for (const timer of [files, renewal, reviews]) clearInterval(timer)
       await lines.end()

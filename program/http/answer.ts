@@ -30,9 +30,9 @@ export type Request = {
  * so the answer does not wait for the journal.
  */
 export type Answer =
-  | { status?: number; json: unknown; headers?: Record<string, string>; refuses?: boolean }
-  | { status?: number; type: string; text: string | Uint8Array; headers?: Record<string, string> }
-  | { stream: (response: ServerResponse) => void }
+  { status?: number; json: unknown; headers?: Record<string, string>; refuses?: boolean } |
+  { status?: number; type: string; text: string | Uint8Array; headers?: Record<string, string> } |
+  { stream: (response: ServerResponse) => void }
 
 /** Answers a request. Returns null if the path belongs to another route. */
 export type Route = (request: Request) => Answer | null | Promise<Answer | null>
@@ -50,7 +50,12 @@ export function atPath(name: string, answer: (request: Request) => Answer | Prom
 const remedy = ' A bigint counter can hold it: `numbers=bigint` in the query, or `--bigint`.'
 
 const statuses: Partial<Record<GossipErrorCode, number>> = {
-  ERR_CLOSED: 503, ERR_DISK: 503, ERR_EXPIRED: 409, ERR_FULL: 507, ERR_RANGE: 409, ERR_TIMEOUT: 504
+  ERR_CLOSED: 503,
+  ERR_DISK: 503,
+  ERR_EXPIRED: 409,
+  ERR_FULL: 507,
+  ERR_RANGE: 409,
+  ERR_TIMEOUT: 504
 }
 
 /** Turns an error into an answer. The message of an unexpected error is not revealed. */
@@ -65,7 +70,8 @@ export function answerTo(error: unknown): Answer {
     }
   }
   return {
-    status: 500, json: { code: 'failed', message: 'the request failed; see the log of the host. The host keeps running.' }
+    status: 500,
+    json: { code: 'failed', message: 'the request failed; see the log of the host. The host keeps running.' }
   }
 }
 

@@ -46,7 +46,9 @@ export class Connections {
   /** The refusal for a late request. */
   get refusal(): Refusal {
     return new Refusal(
-      503, `${this.max} connections wait for an answer here; nothing was changed. Try again in a second.`, 'refused',
+      503,
+      `${this.max} connections wait for an answer here; nothing was changed. Try again in a second.`,
+      'refused',
       { 'retry-after': '1' }
     )
   }
@@ -99,7 +101,10 @@ export class Connections {
       socket.once('close', resolve)
       open.abort.abort(reason)
       // Read pending input first. A client that is cut off cannot know if its write was applied.
-      setTimeout(() => setImmediate(() => { if (open.count === 0) socket.destroy() }), lastRequestsMs)
+      setTimeout(() =>
+        setImmediate(() => {
+          if (open.count === 0) socket.destroy()
+        }), lastRequestsMs)
     }))
     await Promise.all(closed)
   }

@@ -19,7 +19,9 @@ export function lastIdOf({ headers }: IncomingMessage, query: Query): string | n
  * buffering. Both would delay events.
  */
 const streamHeaders = {
-  'content-type': 'text/event-stream; charset=utf-8', 'cache-control': 'no-store, no-transform', 'x-accel-buffering': 'no'
+  'content-type': 'text/event-stream; charset=utf-8',
+  'cache-control': 'no-store, no-transform',
+  'x-accel-buffering': 'no'
 }
 
 /** A stream of server-sent events. `position` returns the id for each event and each heartbeat. */
@@ -38,7 +40,9 @@ export class EventStream {
     response.writeHead(200, streamHeaders)
     response.flushHeaders()
     // The heartbeat is a comment, or an id without data. Neither fires an event at the reader.
-    this.beat = setInterval(() => { if (this.room) this.send(`${this.id || ':\n'}\n`) }, heartbeatMs).unref()
+    this.beat = setInterval(() => {
+      if (this.room) this.send(`${this.id || ':\n'}\n`)
+    }, heartbeatMs).unref()
     response.on('close', () => {
       this.ended = true
       clearInterval(this.beat)

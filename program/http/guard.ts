@@ -55,7 +55,9 @@ export class Guard {
     const [, given = ''] = /^Bearer (.+)$/i.exec(authorization) ?? []
     if (timingSafeEqual(digest(given), this.token)) return
     throw new Refusal(
-      401, given === '' ? 'a bearer token is needed.' : 'the bearer token is not that of this host.', 'token',
+      401,
+      given === '' ? 'a bearer token is needed.' : 'the bearer token is not that of this host.',
+      'token',
       { 'www-authenticate': 'Bearer' }
     )
   }

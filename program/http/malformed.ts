@@ -16,7 +16,10 @@ const refusals = new Map([
 export function lastAnswer({ status, code, message, headers }: Refusal): string {
   const body = `${JSON.stringify({ code, message })}\n`
   const all = {
-    connection: 'close', 'content-type': 'application/json; charset=utf-8', 'content-length': Buffer.byteLength(body), ...headers
+    connection: 'close',
+    'content-type': 'application/json; charset=utf-8',
+    'content-length': Buffer.byteLength(body),
+    ...headers
   }
   return `HTTP/1.1 ${status} ${http().STATUS_CODES[status]}\r\n` +
     `${Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n${body}`
@@ -26,6 +29,7 @@ export function lastAnswer({ status, code, message, headers }: Refusal): string 
 export function refuseMalformed(error: NodeJS.ErrnoException, socket: Duplex, isAnswered: boolean): void {
   if (isAnswered || !socket.writable) return void socket.destroy()
   socket.end(
-    lastAnswer(refusals.get(error.code ?? '') ?? new Refusal(400, 'this is not an HTTP request.')), () => socket.destroy()
+    lastAnswer(refusals.get(error.code ?? '') ?? new Refusal(400, 'this is not an HTTP request.')),
+    () => socket.destroy()
   )
 }

@@ -65,13 +65,17 @@ export class HttpServer {
     const { patienceMs = requestMs, onError = logFault } = options
     this.onError = onError
     const patience = {
-      requestTimeout: patienceMs, headersTimeout: patienceMs, keepAliveTimeout: idleMs,
+      requestTimeout: patienceMs,
+      headersTimeout: patienceMs,
+      keepAliveTimeout: idleMs,
       connectionsCheckingInterval: Math.min(1_000, patienceMs / 4)
     }
     this.http = http().createServer(patience, (request, response) => void this.serve(request, response))
     this.connections = new Connections(this.http, connectionsMax)
     this.http.on('clientError', (error, socket) => this.onClientError(error, socket))
-    this.http.on('error', (error) => { if (this.http.listening) this.onError(error, 'accepting connections') })
+    this.http.on('error', (error) => {
+      if (this.http.listening) this.onError(error, 'accepting connections')
+    })
   }
 
   /** Listens at an address, and resolves with the port. */
@@ -97,7 +101,9 @@ export class HttpServer {
     if (raw.socket instanceof Replay) throw new Refusal(400, 'the address of a WebSocket must be percent-encoded.')
     const token = new URLSearchParams(/\?([^#]*)/.exec(raw.url ?? '')?.[1]).get('token')
     this.guard?.check(
-      { headers: token === null ? raw.headers : { ...raw.headers, authorization: `Bearer ${token}` } }, false, true
+      { headers: token === null ? raw.headers : { ...raw.headers, authorization: `Bearer ${token}` } },
+      false,
+      true
     )
     // From now on the connection counts against the limits of links.
     if (!this.connections.release(raw.socket)) throw new Refusal(503, 'too many connections are open.')
@@ -119,7 +125,8 @@ export class HttpServer {
     const closed = new Promise<void>((resolve) => this.http.close(() => resolve()))
     for (const response of this.streams) response.destroy()
     const answered = this.connections.end(new GossipError(
-      'ERR_CLOSED', 'this host ends; nothing was changed. Ask another host, or ask again once it runs.'
+      'ERR_CLOSED',
+      'this host ends; nothing was changed. Ask another host, or ask again once it runs.'
     ))
     const late = ended.catch(() => {}).then(() => wait(lastAnswersMs, undefined, { ref: false })).then(() => turn())
     await Promise.race([answered, late])
@@ -173,7 +180,13 @@ export class HttpServer {
     const reads = method === 'GET' || method === 'HEAD'
     if (!isProbe(path)) this.guard?.check(raw, reads && this.options.open?.(path) === true)
     const request: Request = {
-      method, path, query, writer: this.options.writer, isServer: this.guard === null, raw, signal,
+      method,
+      path,
+      query,
+      writer: this.options.writer,
+      isServer: this.guard === null,
+      raw,
+      signal,
       body: () => unlessAborted(signal, readBody(raw))
     }
     for (const route of this.options.routes) {

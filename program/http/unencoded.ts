@@ -27,7 +27,9 @@ export class Replay extends Duplex {
   constructor(private readonly socket: Duplex, first: Buffer) {
     super()
     this.push(first)
-    socket.on('data', (chunk: Buffer) => { if (!this.push(chunk)) socket.pause() })
+    socket.on('data', (chunk: Buffer) => {
+      if (!this.push(chunk)) socket.pause()
+    })
     socket.on('end', () => this.push(null)).on('close', () => this.destroy())
   }
 

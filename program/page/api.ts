@@ -43,7 +43,9 @@ export async function get<T>(path: string, signal?: AbortSignal): Promise<T> {
 
 export async function post<T>(path: string, body: unknown): Promise<T> {
   const response = await ask(path, {
-    method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body)
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(body)
   })
   if (!response.ok) throw new Error(await reason(response))
   return await response.json() as T

@@ -17,12 +17,23 @@ export function Controls(
   return (
     <section class="panel controls" aria-label="Demo">
       <h2>
-        Demo <small data-agree={String(totals.size === 1)}>{totals.size === 1
-          ? `all hosts count ${[...totals][0]?.toLocaleString('en')} words`
-          : 'hosts differ for now'}</small>
+        Demo{' '}
+        <small data-agree={String(totals.size === 1)}>
+          {totals.size === 1
+            ? `all hosts count ${[...totals][0]?.toLocaleString('en')} words`
+            : 'hosts differ for now'}
+        </small>
       </h2>
       <table>
-        <thead><tr><th>host</th><th>state</th><th>counted here</th><th>knows of</th><th /></tr></thead>
+        <thead>
+          <tr>
+            <th>host</th>
+            <th>state</th>
+            <th>counted here</th>
+            <th>knows of</th>
+            <th />
+          </tr>
+        </thead>
         <tbody>
           {view.hosts.map(({ name, pid, coherent, words, total }) => (
             <tr key={name} class={pid !== null && coherent ? '' : 'wrong'} data-demo-host={name}>
@@ -32,14 +43,21 @@ export function Controls(
                   aria-pressed={name === seenFrom}
                   title="Show the view of this host"
                   onClick={() => onHost(name)}
-                >{name}</button>
+                >
+                  {name}
+                </button>
               </th>
               <td>{pid === null ? 'down' : coherent ? 'coherent' : 'not coherent'}</td>
               <td>{words.toLocaleString('en')}</td>
               <td data-total>{total.toLocaleString('en')}</td>
-              <td>{pid === null
-                ? <button type="button" onClick={order('restart', { host: name })} aria-label={`Restart ${name}`}>restart</button>
-                : <button type="button" onClick={order('kill', { host: name })} aria-label={`Kill ${name}`}>kill</button>}
+              <td>
+                {pid === null
+                  ? (
+                    <button type="button" onClick={order('restart', { host: name })} aria-label={`Restart ${name}`}>
+                      restart
+                    </button>
+                  )
+                  : <button type="button" onClick={order('kill', { host: name })} aria-label={`Kill ${name}`}>kill</button>}
               </td>
             </tr>
           ))}

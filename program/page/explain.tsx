@@ -31,14 +31,19 @@ function ExplainDialog({ base, title, onClose }: { base: string; title: Title; o
   return (
     <dialog class="explain" ref={dialog} aria-labelledby="explained" onClose={onClose}>
       <form method="dialog">
-        <h2 id="explained">Who holds the {title.kind} <Foreign text={title.name} />?</h2>
+        <h2 id="explained">
+          Who holds the {title.kind} <Foreign text={title.name} />?
+        </h2>
         <button type="submit">Close</button>
       </form>
       <div aria-live="polite">
-        {outcome === null ? <p class="empty">Asking the host…</p>
-          : 'fault' in outcome ? <p class="fault">{outcome.fault}</p>
-            : outcome.found === undefined ? <p class="empty">This host no longer holds the name.</p>
-              : <Holders explanation={outcome.found} />}
+        {outcome === null
+          ? <p class="empty">Asking the host…</p>
+          : 'fault' in outcome
+          ? <p class="fault">{outcome.fault}</p>
+          : outcome.found === undefined
+          ? <p class="empty">This host no longer holds the name.</p>
+          : <Holders explanation={outcome.found} />}
       </div>
     </dialog>
   )
@@ -53,7 +58,8 @@ function useExplanation(base: string, { kind, name }: Title): Outcome | null {
     const load = async (): Promise<void> => {
       const startedAt = performance.now()
       const next = await get<{ value: Explanation[] }>(`${base}/explain?${new URLSearchParams({ name })}`, abort.signal).then(
-        ({ value }) => ({ found: value.find((one) => one.kind === kind) }), (error: Error) => ({ fault: error.message })
+        ({ value }) => ({ found: value.find((one) => one.kind === kind) }),
+        (error: Error) => ({ fault: error.message })
       )
       if (abort.signal.aborted) return
       setOutcome(next)
@@ -77,10 +83,23 @@ function Holders({ explanation: { cells, refused } }: { explanation: Explanation
     <ul>
       {groups.map(({ host, why, summary, reason }) => (
         <li key={`${host}\n${why}`}>
-          <b class="catching"><Foreign text={host} /></b> {summary}. <p>{reason} <small>({why})</small></p>
+          <b class="catching">
+            <Foreign text={host} />
+          </b>{' '}
+          {summary}.{' '}
+          <p>
+            {reason} <small>({why})</small>
+          </p>
         </li>
       ))}
-      {holders.map((host) => <li key={host}><b class="live"><Foreign text={host} /></b> holds every change.</li>)}
+      {holders.map((host) => (
+        <li key={host}>
+          <b class="live">
+            <Foreign text={host} />
+          </b>{' '}
+          holds every change.
+        </li>
+      ))}
       {groups.length + holders.length === 0 && <li class="empty">No peer is connected, and no expected peer lacks a change.</li>}
       {codes.length > 0 && <li class="fault">This host refused changes of the name ({codes.join(', ')}).</li>}
     </ul>

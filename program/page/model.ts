@@ -95,10 +95,13 @@ export function placed(all: readonly string[], centre: string | null, area: Poin
   const low = Math.max(...angles.map(Math.sin))
   const down = names.length > 2 && centre === null ? (y * (1 - low)) / 2 : 0
   const middle: [string, Point][] = centre === null ? [] : [[centre, { x: area.x / 2, y: area.y / 2 }]]
-  return new Map([...middle, ...names.map((name, i): [string, Point] => {
-    const angle = angles[i] ?? 0
-    return [name, { x: area.x / 2 + x * Math.cos(angle), y: area.y / 2 + down + y * Math.sin(angle) }]
-  })])
+  return new Map([
+    ...middle,
+    ...names.map((name, i): [string, Point] => {
+      const angle = angles[i] ?? 0
+      return [name, { x: area.x / 2 + x * Math.cos(angle), y: area.y / 2 + down + y * Math.sin(angle) }]
+    })
+  ])
 }
 
 /** A rectangle: its top left corner and its size. */
@@ -109,10 +112,17 @@ export type Box = Point & { width: number; height: number }
  * omitted; the list of peers shows it.
  */
 export function labelled(
-  places: ReadonlyMap<string, Point>, radius: number, area: Point, sizeOf: (name: string) => { width: number; height: number }
+  places: ReadonlyMap<string, Point>,
+  radius: number,
+  area: Point,
+  sizeOf: (name: string) => { width: number; height: number }
 ): Map<string, Box> {
   const circles = [...places].map(([name, { x, y }]) => ({
-    name, x: x - radius, y: y - radius, width: 2 * radius, height: 2 * radius
+    name,
+    x: x - radius,
+    y: y - radius,
+    width: 2 * radius,
+    height: 2 * radius
   }))
   const boxes = new Map<string, Box>()
   for (const [name, { x, y }] of places) {
@@ -126,11 +136,16 @@ export function labelled(
     const [isLeft, isBeside] = [x < area.x / 2, Math.abs(x - area.x / 2) > 1]
     const beside = { x: isLeft ? x - far - width : x + far, y: y - height / 2, width, height }
     const beyond = {
-      x: Math.max(0, Math.min(area.x - width, x - width / 2)), y: y < area.y / 2 ? y - far - height : y + far, width, height
+      x: Math.max(0, Math.min(area.x - width, x - width / 2)),
+      y: y < area.y / 2 ? y - far - height : y + far,
+      width,
+      height
     }
     const candidates: Box[] = isBeside ? [beside, beyond] : [beyond]
-    const free = candidates.find((box) => isWithin(box, area) &&
-      ![...circles.filter((circle) => circle.name !== name), ...boxes.values()].some((other) => overlap(box, other)))
+    const free = candidates.find((box) =>
+      isWithin(box, area) &&
+      ![...circles.filter((circle) => circle.name !== name), ...boxes.values()].some((other) => overlap(box, other))
+    )
     if (free !== undefined) boxes.set(name, free)
   }
   return boxes

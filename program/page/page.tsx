@@ -51,10 +51,30 @@ function App(): JSX.Element {
       setHost((now) => (now === '' ? found.hosts[0] ?? '' : now))
     }, () => setTimeout(() => setTries(tries + 1), 1_000))
   }, [tries, locked])
-  if (locked !== '') return <Lock wrong={locked === 'wrong'} onToken={(token) => { unlock(token); setLocked('') }} />
+  if (locked !== '')
+    return (
+      <Lock
+        wrong={locked === 'wrong'}
+        onToken={(token) => {
+          unlock(token)
+          setLocked('')
+        }}
+      />
+    )
   if (mode === null) return <p class="empty">Connecting…</p>
   const base = mode.demo ? `/hosts/${encodeURIComponent(host)}` : ''
-  return <Host key={host} base={base} demo={mode.demo} name={host} onHost={(name) => { forgetRates(); setHost(name) }} />
+  return (
+    <Host
+      key={host}
+      base={base}
+      demo={mode.demo}
+      name={host}
+      onHost={(name) => {
+        forgetRates()
+        setHost(name)
+      }}
+    />
+  )
 }
 
 function Host(
@@ -67,7 +87,9 @@ function Host(
   const { value: network } = useStream<DemoView>(demo ? '/demo/view' : null)
   // Behind a proxy, another host may answer at the same address later.
   const answering = view?.host ?? name
-  useEffect(() => { document.title = `${plain(answering)} – pull-gossip` }, [answering])
+  useEffect(() => {
+    document.title = `${plain(answering)} – pull-gossip`
+  }, [answering])
   const picture = network !== null ? demoPicture(network, name) : view !== null ? pictureOf(view) : null
   const turn = (line: Line): void => (
     void post(`/demo/${line.state === 'cut' ? 'heal' : 'cut'}`, { a: line.a, b: line.b }).catch(() => {})
@@ -82,13 +104,15 @@ function Host(
         </section>
         {network !== null && <Controls view={network} seenFrom={name} onHost={onHost} />}
         {view !== null && <Rates view={view} />}
-        {view !== null && <Values
-          base={base}
-          changes={view.since + view.changes + view.namesVersion}
-          names={view.names}
-          writable={view.writable}
-          gone={goneAt !== null}
-        />}
+        {view !== null && (
+          <Values
+            base={base}
+            changes={view.since + view.changes + view.namesVersion}
+            names={view.names}
+            writable={view.writable}
+            gone={goneAt !== null}
+          />
+        )}
         <Tail lines={tail} />
         {view !== null && <Peers view={view} />}
         {view !== null && view.members.length > 1 && <Members members={view.members} />}
@@ -103,19 +127,29 @@ function Head({ name, view, goneAt }: { name: string; view: View | null; goneAt:
   const since = goneAt ?? view?.since
   return (
     <header>
-      <h1><img src="icon.svg" alt="" width="28" height="28" /> <Foreign text={name} /></h1>
+      <h1>
+        <img src="icon.svg" alt="" width="28" height="28" /> <Foreign text={name} />
+      </h1>
       <p class={`flag ${state}`} role="status" data-state={state}>
         <b>
           {{ gone: 'no answer', new: 'connecting…', coherent: 'coherent', incoherent: 'not coherent' }[state]}
-        </b>{since !== undefined && ` since ${clock(since)}`}
+        </b>
+        {since !== undefined && ` since ${clock(since)}`}
       </p>
-      {view !== null && goneAt !== null && <p class="doubts">
-        This page tries again by itself. Until then it shows the last known state.
-      </p>}
+      {view !== null && goneAt !== null && (
+        <p class="doubts">
+          This page tries again by itself. Until then it shows the last known state.
+        </p>
+      )}
       {view !== null && goneAt === null && view.doubts.length > 0 && (
         <ul class="doubts">
           {view.doubts.map(({ host, why, since }) => (
-            <li key={host}><b><Foreign text={host} /></b> {why} since {clock(since)}</li>
+            <li key={host}>
+              <b>
+                <Foreign text={host} />
+              </b>{' '}
+              {why} since {clock(since)}
+            </li>
           ))}
         </ul>
       )}
@@ -130,8 +164,14 @@ function Rates({ view: { statistics, names, host } }: { view: View }): JSX.Eleme
       <Rate label="changes out /s" name={`${host} out`} value={statistics.sentChanges} shown={short} />
       <Rate label="bytes in /s" name={`${host} bytes in`} value={statistics.recvBytes} shown={short} />
       <Rate label="bytes out /s" name={`${host} bytes out`} value={statistics.sentBytes} shown={short} />
-      <div class="rate"><span class="label">names</span><b>{names.toLocaleString('en')}</b></div>
-      <div class="rate"><span class="label">cells in the log</span><b>{statistics.cells.toLocaleString('en')}</b></div>
+      <div class="rate">
+        <span class="label">names</span>
+        <b>{names.toLocaleString('en')}</b>
+      </div>
+      <div class="rate">
+        <span class="label">cells in the log</span>
+        <b>{statistics.cells.toLocaleString('en')}</b>
+      </div>
     </section>
   )
 }
@@ -152,9 +192,16 @@ function Legend({ demo }: { demo: boolean }): JSX.Element {
 function Lock({ wrong, onToken }: { wrong: boolean; onToken: (token: string) => void }): JSX.Element {
   const [token, setToken] = useState('')
   return (
-    <form class="lock" onSubmit={(event) => { event.preventDefault(); onToken(token) }}>
+    <form
+      class="lock"
+      onSubmit={(event) => {
+        event.preventDefault()
+        onToken(token)
+      }}
+    >
       <label>
-        This host wants its token. <input
+        This host wants its token.{' '}
+        <input
           type="password"
           autocomplete="off"
           ref={(input) => input?.focus()}

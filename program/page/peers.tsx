@@ -29,7 +29,9 @@ export function Peers({ view }: { view: View }): JSX.Element {
   const more = view.peersCount - view.peers.length
   return (
     <section class="panel peers" aria-label="Peers">
-      <h2>Peers <small>{view.peersCount}</small></h2>
+      <h2>
+        Peers <small>{view.peersCount}</small>
+      </h2>
       {view.peers.length === 0 ? <p class="empty">No host is connected or expected.</p> : (
         <table role="table" aria-label="Peers">
           <thead role="rowgroup">
@@ -42,7 +44,9 @@ export function Peers({ view }: { view: View }): JSX.Element {
           <tbody role="rowgroup">
             {view.peers.map((peer) => (
               <tr key={peer.host} role="row" class={peer.connected && peer.synced && !peer.silent ? '' : 'wrong'}>
-                <th role="rowheader" scope="row"><Foreign text={peer.host} /></th>
+                <th role="rowheader" scope="row">
+                  <Foreign text={peer.host} />
+                </th>
                 {columns.map(([name, text]) => (
                   <td key={name} role="cell" data-label={name} class={text(peer) === '–' ? 'none' : ''}>
                     <Foreign text={text(peer)} />
@@ -71,15 +75,23 @@ export function Members({ members }: { members: readonly Member[] }): JSX.Elemen
   const missing = members.filter(({ state }) => state === 'missing')
   return (
     <section class="panel members" aria-label="Members">
-      <h2>Members <small>{members.length}{missing.length > 0 && `, ${missing.length} missing`}</small></h2>
+      <h2>
+        Members <small>{members.length}{missing.length > 0 && `, ${missing.length} missing`}</small>
+      </h2>
       <table aria-label="Members">
-        <thead><tr>{['host', 'state', 'addresses'].map((name) => <th key={name} scope="col">{name}</th>)}</tr></thead>
+        <thead>
+          <tr>{['host', 'state', 'addresses'].map((name) => <th key={name} scope="col">{name}</th>)}</tr>
+        </thead>
         <tbody>
           {[...missing, ...members.filter(({ state }) => state !== 'missing')].map(({ host, state, since, uris }) => (
             <tr key={host} class={state === 'missing' ? 'wrong' : ''}>
-              <th scope="row"><Foreign text={host} /></th>
+              <th scope="row">
+                <Foreign text={host} />
+              </th>
               <td>{state} since {clock(since)}</td>
-              <td><Foreign text={uris.join(' ') || '–'} /></td>
+              <td>
+                <Foreign text={uris.join(' ') || '–'} />
+              </td>
             </tr>
           ))}
         </tbody>
@@ -92,17 +104,29 @@ export function Tail({ lines }: { lines: readonly TailLine[] }): JSX.Element {
   return (
     <section class="panel tail" aria-label="Newest changes and events">
       <h2>Newest changes and events</h2>
-      {lines.length === 0 ? <p class="empty">Nothing was written or emitted since this page opened.</p> : (
-        <ol tabIndex={0} aria-label="Newest changes and events">
-          {lines.map(({ number, at, host, from, kind, name, text }) => (
-            <li key={`${at} ${kind} ${number}`}>
-              <time>{clock(at)}</time> <b><Foreign text={host} /></b>
-              {from !== null && from !== host && <> by <Foreign text={from} /></>}
-              {' '}<span class="kind">{kind}</span> <Foreign text={name} /> <code><Foreign text={text} /></code>
-            </li>
-          ))}
-        </ol>
-      )}
+      {lines.length === 0
+        ? <p class="empty">Nothing was written or emitted since this page opened.</p>
+        : (
+          <ol tabIndex={0} aria-label="Newest changes and events">
+            {lines.map(({ number, at, host, from, kind, name, text }) => (
+              <li key={`${at} ${kind} ${number}`}>
+                <time>{clock(at)}</time>{' '}
+                <b>
+                  <Foreign text={host} />
+                </b>
+                {from !== null && from !== host && (
+                  <>
+                    {' '}
+                    by <Foreign text={from} />
+                  </>
+                )} <span class="kind">{kind}</span> <Foreign text={name} />{' '}
+                <code>
+                  <Foreign text={text} />
+                </code>
+              </li>
+            ))}
+          </ol>
+        )}
     </section>
   )
 }

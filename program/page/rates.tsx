@@ -49,7 +49,9 @@ export function Rate(
     <div class="rate">
       <span class="label">{label}</span>
       <b>{shown(rate)}</b>
-      <svg viewBox="0 0 100 28" preserveAspectRatio="none" aria-hidden="true"><polyline points={points} /></svg>
+      <svg viewBox="0 0 100 28" preserveAspectRatio="none" aria-hidden="true">
+        <polyline points={points} />
+      </svg>
     </div>
   )
 }

@@ -39,7 +39,9 @@ export async function follow<T>(path: string, signal: AbortSignal, onValue: (val
     await whenVisible()
     if (signal.aborted) return
     const reading = new AbortController()
-    const check = (): void => { if (signal.aborted || document.hidden) reading.abort() }
+    const check = (): void => {
+      if (signal.aborted || document.hidden) reading.abort()
+    }
     signal.addEventListener('abort', check)
     document.addEventListener('visibilitychange', check)
     try {
@@ -74,7 +76,9 @@ async function read<T>(path: string, signal: AbortSignal, position: Position, on
 
 async function inTime(reader: ReadableStreamDefaultReader<string>): Promise<ReadableStreamReadResult<string>> {
   let timer
-  const late = new Promise<never>((_, reject) => { timer = setTimeout(() => reject(new Error('nothing came')), staleMs) })
+  const late = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new Error('nothing came')), staleMs)
+  })
   try {
     return await Promise.race([reader.read(), late])
   } catch (error) {

@@ -11,7 +11,11 @@ import { Travel } from './travel.js'
 const linePx = 18
 
 const stateTexts: Record<LinkState, string> = {
-  live: 'in step', catching: 'catching up', silent: 'silent', away: 'no link', cut: 'cut'
+  live: 'in step',
+  catching: 'catching up',
+  silent: 'silent',
+  away: 'no link',
+  cut: 'cut'
 }
 
 type Actions = {
@@ -74,7 +78,9 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
           class="label"
           aria-hidden="true"
           style={{ left: `${box.x}px`, top: `${box.y}px`, width: `${box.width}px` }}
-        ><Foreign text={name} /></span>
+        >
+          <Foreign text={name} />
+        </span>
       ))}
     </div>
   )

@@ -54,7 +54,9 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
   const slow = useThrottled(changes, 500)
   const [outcome, count] = useCount(base)
   // Reload after a reconnect too: a restarted host may report the same number of changes.
-  useEffect(() => { if (!gone) look() }, [slow, gone, outcome])
+  useEffect(() => {
+    if (!gone) look()
+  }, [slow, gone, outcome])
   const many = Math.min(found?.found ?? 0, rowsMax)
   // The list may have shrunk below the requested offset.
   const offset = Math.min(found?.offset ?? 0, many)
@@ -67,13 +69,17 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
   const onScroll = (event: JSX.TargetedEvent<HTMLElement>): void => setTop(topOf(event.currentTarget, offset))
   return (
     <section class="panel values" aria-label="Values">
-      <h2>Values <small>{matches}{names.toLocaleString('en')}</small></h2>
+      <h2>
+        Values <small>{matches}{names.toLocaleString('en')}</small>
+      </h2>
       <SearchFields search={search} onSearch={setSearch} />
       <div class="rows" ref={box} tabIndex={0} role="list" aria-label="Names" onScroll={onScroll}>
         <div role="presentation" style={{ height: `${offset * rowPx}px` }} />
-        {found?.found === 0 && <p class="empty" role="listitem">
-          {found.total === 0 ? 'There are no names yet.' : 'No name matches.'}
-        </p>}
+        {found?.found === 0 && (
+          <p class="empty" role="listitem">
+            {found.total === 0 ? 'There are no names yet.' : 'No name matches.'}
+          </p>
+        )}
         {found?.rows.map((row, i) => (
           <Line key={`${row.kind}\n${row.name}`} row={row} at={offset + i} of={found.found} {...actions} />
         ))}
@@ -110,20 +116,33 @@ function Line({ row, at, of, onCount, onExplain }: LineProps): JSX.Element {
   return (
     <div class="row" role="listitem" aria-posinset={at + 1} aria-setsize={of}>
       <span class="kind">{kind}</span>
-      <span class="name"><Foreign text={name} /></span>
-      <span class="value">{elements !== undefined && `${elements.toLocaleString('en')}: `}<Foreign text={value} /></span>
-      {kind !== 'window' && <button
-        type="button"
-        onClick={() => onExplain(row)}
-        title="Which hosts hold this, and why others do not"
-        aria-label={`explain ${plain(name)}`}
-        aria-haspopup="dialog"
-      >explain</button>}
-      {onCount !== undefined && kind === 'counter' && <button
-        type="button"
-        onClick={() => onCount(name)}
-        aria-label={`+1 to ${plain(name)}`}
-      >+1</button>}
+      <span class="name">
+        <Foreign text={name} />
+      </span>
+      <span class="value">
+        {elements !== undefined && `${elements.toLocaleString('en')}: `}
+        <Foreign text={value} />
+      </span>
+      {kind !== 'window' && (
+        <button
+          type="button"
+          onClick={() => onExplain(row)}
+          title="Which hosts hold this, and why others do not"
+          aria-label={`explain ${plain(name)}`}
+          aria-haspopup="dialog"
+        >
+          explain
+        </button>
+      )}
+      {onCount !== undefined && kind === 'counter' && (
+        <button
+          type="button"
+          onClick={() => onCount(name)}
+          aria-label={`+1 to ${plain(name)}`}
+        >
+          +1
+        </button>
+      )}
     </div>
   )
 }

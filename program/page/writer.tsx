@@ -26,7 +26,13 @@ export function Writer({ outcome, onCount }: { outcome: Outcome | null; onCount:
   const [name, setName] = useState('')
   return (
     <>
-      <form class="writer" onSubmit={(event) => { event.preventDefault(); onCount(name) }}>
+      <form
+        class="writer"
+        onSubmit={(event) => {
+          event.preventDefault()
+          onCount(name)
+        }}
+      >
         <input
           autocapitalize="none"
           placeholder="Name of a counter"
@@ -37,7 +43,11 @@ export function Writer({ outcome, onCount }: { outcome: Outcome | null; onCount:
         <button type="submit" disabled={name === ''}>Count it up</button>
       </form>
       <p class="told" role="status">
-        {outcome !== null && 'name' in outcome && <><Foreign text={outcome.name} />: {outcome.value}</>}
+        {outcome !== null && 'name' in outcome && (
+          <>
+            <Foreign text={outcome.name} />: {outcome.value}
+          </>
+        )}
       </p>
       {outcome !== null && 'fault' in outcome && <p class="fault" role="alert">{outcome.fault}</p>}
     </>

@@ -91,17 +91,23 @@ class Pair {
 
 test('matches a sorted array after random steps, and yields each remaining entry once and in order', (t) => {
   for (const count of [1, 3, 20]) {
-    holds(t, `of ${count} things`, fc.property(steps(count), (all) => {
-      const pair = new Pair(count)
-      for (const step of all) {
-        pair.take(step)
-        if (!pair.agree) return false
-      }
-      const expected = pair.list.map(({ at }) => at)
-      const drained = pair.drain()
-      return JSON.stringify(drained.map(({ at }) => at)) === JSON.stringify(expected) && new Set(drained).size === drained.length &&
-        drained.every(({ place }) => place === -1) && pair.heap.first === undefined
-    }), 1_000)
+    holds(
+      t,
+      `of ${count} things`,
+      fc.property(steps(count), (all) => {
+        const pair = new Pair(count)
+        for (const step of all) {
+          pair.take(step)
+          if (!pair.agree) return false
+        }
+        const expected = pair.list.map(({ at }) => at)
+        const drained = pair.drain()
+        return JSON.stringify(drained.map(({ at }) => at)) === JSON.stringify(expected) &&
+          new Set(drained).size === drained.length &&
+          drained.every(({ place }) => place === -1) && pair.heap.first === undefined
+      }),
+      1_000
+    )
   }
   t.end()
 })
@@ -138,16 +144,21 @@ test('ignores the removal of an absent entry, and accepts a removed entry again'
 })
 
 test('orders entries with equal deadlines by a custom order when it has one', (t) => {
-  holds(t, 'by name here', fc.property(fc.array(fc.tuple(fc.nat(19), fc.nat(3)), { maxLength: 60 }), (sets) => {
-    const heap = new Deadlines<Thing>((a, b) => a.at < b.at || (a.at === b.at && a.name < b.name))
-    const things = Array.from({ length: 20 }, (_, i) => thing(i))
-    for (const [name, at] of sets) heap.set(things[name] as Thing, at)
-    const left = things.filter(({ place }) => place >= 0).sort((a, b) => a.at - b.at || a.name - b.name)
-    for (const one of left) {
-      if (heap.first !== one) return false
-      heap.remove(one)
-    }
-    return heap.first === undefined
-  }), 500)
+  holds(
+    t,
+    'by name here',
+    fc.property(fc.array(fc.tuple(fc.nat(19), fc.nat(3)), { maxLength: 60 }), (sets) => {
+      const heap = new Deadlines<Thing>((a, b) => a.at < b.at || (a.at === b.at && a.name < b.name))
+      const things = Array.from({ length: 20 }, (_, i) => thing(i))
+      for (const [name, at] of sets) heap.set(things[name] as Thing, at)
+      const left = things.filter(({ place }) => place >= 0).sort((a, b) => a.at - b.at || a.name - b.name)
+      for (const one of left) {
+        if (heap.first !== one) return false
+        heap.remove(one)
+      }
+      return heap.first === undefined
+    }),
+    500
+  )
   t.end()
 })

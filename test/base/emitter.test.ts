@@ -37,9 +37,13 @@ test('calls listeners in order, with the arguments and the emitter as this', (t)
   const speaker = new Speaker()
   const told: unknown[] = []
   const chained = speaker
-    .on('word', function (word, count) { told.push([1, this === speaker, word, count]) })
+    .on('word', function(word, count) {
+      told.push([1, this === speaker, word, count])
+    })
     .on('word', (word) => told.push([2, word]))
-    .on('silence', function (...args) { told.push([3, this === speaker, args]) })
+    .on('silence', function(...args) {
+      told.push([3, this === speaker, args])
+    })
   t.equal(chained, speaker, 'on gives the speaker back')
   speaker.say('a', 7)
   speaker.pause()
@@ -50,7 +54,9 @@ test('calls listeners in order, with the arguments and the emitter as this', (t)
 test('supports once, off and hasListeners', (t) => {
   const speaker = new Speaker()
   const told: string[] = []
-  const listener = (word: string): void => { told.push(word) }
+  const listener = (word: string): void => {
+    told.push(word)
+  }
   t.notOk(speaker.listened())
   speaker.once('word', listener)
   t.ok(speaker.listened())
@@ -72,7 +78,9 @@ test('supports once, off and hasListeners', (t) => {
 test('keeps a listener that was added with both on and once', (t) => {
   const speaker = new Speaker()
   const told: string[] = []
-  const listener = (word: string): void => { told.push(word) }
+  const listener = (word: string): void => {
+    told.push(word)
+  }
   speaker.on('word', listener)
   speaker.once('word', listener)
   for (const word of ['a', 'b', 'c']) speaker.say(word)
@@ -97,13 +105,17 @@ test('does not call a once listener again when it emits the same event', (t) => 
 test('handles listeners that are added or removed during an event', (t) => {
   const speaker = new Speaker()
   const told: string[] = []
-  const late = (): void => { told.push('late') }
+  const late = (): void => {
+    told.push('late')
+  }
   speaker.on('word', function first() {
     told.push('first')
     speaker.off('word', first)
     speaker.on('word', late)
   })
-  speaker.on('word', () => { told.push('second') })
+  speaker.on('word', () => {
+    told.push('second')
+  })
   speaker.say('a')
   t.deepEqual(told, ['first', 'second'])
   speaker.say('b')
@@ -114,8 +126,12 @@ test('handles listeners that are added or removed during an event', (t) => {
 test('calls a once listener once when an earlier listener emits the same event', (t) => {
   const speaker = new Speaker()
   const told: string[] = []
-  speaker.on('word', (word) => { if (word === 'a') speaker.say('b') })
-  speaker.once('word', (word) => { told.push(word) })
+  speaker.on('word', (word) => {
+    if (word === 'a') speaker.say('b')
+  })
+  speaker.once('word', (word) => {
+    told.push(word)
+  })
   speaker.say('a')
   t.deepEqual(told, ['b'])
   t.end()
@@ -131,24 +147,30 @@ test('skips a listener that an earlier listener has removed', (t) => {
   t.end()
 })
 
-test('emits a listener\'s exception as error, and calls the other listeners', (t) => {
+test("emits a listener's exception as error, and calls the other listeners", (t) => {
   const speaker = new Speaker()
   const thrown = new Error('mine')
   const told: unknown[] = []
-  speaker.on('word', () => { throw thrown })
+  speaker.on('word', () => {
+    throw thrown
+  })
   speaker.on('word', (word) => told.push(word))
-  speaker.on('error', function (error) { told.push(this === speaker, error) })
+  speaker.on('error', function(error) {
+    told.push(this === speaker, error)
+  })
   speaker.say('a')
   t.deepEqual(told, [true, thrown, 'a'])
   t.equal(told[1], thrown)
   t.end()
 })
 
-test('reports a callback\'s exception like a listener\'s', (t) => {
+test("reports a callback's exception like a listener's", (t) => {
   const speaker = new Speaker()
   const told: unknown[] = []
   speaker.on('error', (error) => told.push(error))
-  speaker.run(() => { throw new Error('mine') })
+  speaker.run(() => {
+    throw new Error('mine')
+  })
   t.deepEqual(told.map(String), ['Error: mine'])
   t.end()
 })
@@ -164,27 +186,37 @@ async function fate(program: string): Promise<string> {
     console.log('went on')
   `
   const args = ['--import', 'tsx', '--input-type=module', '--eval', source]
-  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: new URL('../..', import.meta.url), timeout: 30_000 })
+  const { stdout } = await promisify(execFile)(process.execPath, args, {
+    cwd: new URL('../..', import.meta.url),
+    timeout: 30_000
+  })
   return stdout.trim()
 }
 
-test('rethrows a listener\'s exception in a microtask when error has no listener', async (t) => {
-  t.equal(await fate(`
+test("rethrows a listener's exception in a microtask when error has no listener", async (t) => {
+  t.equal(
+    await fate(`
     speaker.on('word', () => { throw new Error('mine') })
     speaker.on('word', () => console.log('second'))
     speaker.say('word')
-  `), 'second\nwent on\nuncaught mine')
+  `),
+    'second\nwent on\nuncaught mine'
+  )
 })
 
 test('rethrows an exception of an error listener instead of emitting it', async (t) => {
-  t.equal(await fate(`
+  t.equal(
+    await fate(`
     speaker.on('error', () => { throw new Error('mine') })
     speaker.say('error', new Error('theirs'))
-  `), 'went on\nuncaught mine')
+  `),
+    'went on\nuncaught mine'
+  )
 })
 
 test('does not crash when a listener writes to a closing host', async (t) => {
-  t.equal(await fate(`
+  t.equal(
+    await fate(`
     const { createStore, link } = await import('./index.ts')
     const [site, page] = ['site', 'page'].map((host) => createStore({ host }))
     site.on('disconnect', () => site.counter('parted').increment())
@@ -192,7 +224,9 @@ test('does not crash when a listener writes to a closing host', async (t) => {
     site.counter('calls').increment()
     await site.settled()
     await site.close()
-  `), 'went on')
+  `),
+    'went on'
+  )
 })
 
 test('does not throw an emitted error that has no listener', async (t) => {
@@ -204,7 +238,13 @@ test('works with once and on of node:events, and leaves no listener behind', asy
   link(bus, peer)
   await peer.settled()
   const emitters = [
-    { name: 'store', emitter: store, event: 'change', emit: () => store.counter('calls').increment(), hasListeners: () => store.hasListeners('change') || store.hasListeners('error') },
+    {
+      name: 'store',
+      emitter: store,
+      event: 'change',
+      emit: () => store.counter('calls').increment(),
+      hasListeners: () => store.hasListeners('change') || store.hasListeners('error')
+    },
     { name: 'bus', emitter: bus, event: 'job', emit: () => peer.emit('job'), hasListeners: () => false }
   ]
   for (const { name, emitter, event, emit, hasListeners } of emitters) {

@@ -15,13 +15,44 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 
 /** The codes in the order they were given. One may be appended here with each that is appended there; none may go. */
 const codes = [
-  'ERR_OPTION', 'ERR_RANGE', 'ERR_FULL', 'ERR_CLOSED', 'ERR_FRAME', 'ERR_SIZE', 'ERR_CUT', 'ERR_VERSION', 'ERR_NET', 'ERR_SELF',
-  'ERR_HELLO', 'ERR_TIMEOUT', 'ERR_LOST', 'ERR_BYE', 'ERR_BUSY', 'ERR_RESET', 'ERR_PEERS', 'ERR_EXPIRED',
-  'ERR_DISK', 'ERR_JOURNAL', 'ERR_LOCKED', 'ERR_KEY', 'ERR_RIGHT', 'ERR_IMPORT', 'ERR_REPEAT', 'ERR_NAME', 'ERR_CERTIFICATE', 'ERR_ANSWER'
+  'ERR_OPTION',
+  'ERR_RANGE',
+  'ERR_FULL',
+  'ERR_CLOSED',
+  'ERR_FRAME',
+  'ERR_SIZE',
+  'ERR_CUT',
+  'ERR_VERSION',
+  'ERR_NET',
+  'ERR_SELF',
+  'ERR_HELLO',
+  'ERR_TIMEOUT',
+  'ERR_LOST',
+  'ERR_BYE',
+  'ERR_BUSY',
+  'ERR_RESET',
+  'ERR_PEERS',
+  'ERR_EXPIRED',
+  'ERR_DISK',
+  'ERR_JOURNAL',
+  'ERR_LOCKED',
+  'ERR_KEY',
+  'ERR_RIGHT',
+  'ERR_IMPORT',
+  'ERR_REPEAT',
+  'ERR_NAME',
+  'ERR_CERTIFICATE',
+  'ERR_ANSWER'
 ]
 
 /** What docs/errors.md is made from, and by what. */
-const inputs = ['lib/base/errors.ts', 'lib/protocol/replica/acceptance.ts', 'docs/protocol.md', 'docs/errors.md', 'scripts/errors-doc.mjs']
+const inputs = [
+  'lib/base/errors.ts',
+  'lib/protocol/replica/acceptance.ts',
+  'docs/protocol.md',
+  'docs/errors.md',
+  'scripts/errors-doc.mjs'
+]
 
 /** A file of this repository. */
 function text(path: string): string {
@@ -44,7 +75,10 @@ function check(altered?: { path: string; from: string; to: string }): { status: 
   try {
     for (const path of inputs) cpSync(join(root, path), join(folder, path))
     if (altered !== undefined) writeFileSync(join(folder, altered.path), text(altered.path).replace(altered.from, altered.to))
-    const { status, stderr } = spawnSync(process.execPath, ['scripts/errors-doc.mjs', '--check'], { cwd: folder, encoding: 'utf8' })
+    const { status, stderr } = spawnSync(process.execPath, ['scripts/errors-doc.mjs', '--check'], {
+      cwd: folder,
+      encoding: 'utf8'
+    })
     return { status, stderr }
   } finally {
     rmSync(folder, { recursive: true, force: true })
@@ -126,7 +160,10 @@ test('only appends codes, and explains each in every column', (t) => {
 
 test('lists every error and refusal code in docs/errors.md', (t) => {
   const rows = caught(/^\| `(\w+)` \|/gm, text('docs/errors.md'))
-  const refusals = caught(/'(\w+)'/g, /export type RefusalCode =([\s|]+'\w+')+/.exec(text('lib/protocol/replica/acceptance.ts'))?.[0] ?? '')
+  const refusals = caught(
+    /'(\w+)'/g,
+    /export type RefusalCode =([\s|]+'\w+')+/.exec(text('lib/protocol/replica/acceptance.ts'))?.[0] ?? ''
+  )
   t.ok(refusals.length >= 7, `${listed().length} errors and ${refusals.length} refusals`)
   t.deepEqual(rows, [...listed(), ...refusals])
   t.end()

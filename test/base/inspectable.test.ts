@@ -12,9 +12,24 @@ import { budget, distinct, slidingWindow } from '../../lib/host/store/handles/in
 
 test('prints the name of a store, bus, flood, node or core, and no key', async (t) => {
   const options = { host: 'α', key: 'nobody can guess this' }
-  const hosts = { store: createStore(options), bus: createBus(options), flood: createFlood(options), gossip: createGossip(options), node: createNode(options), nodeBus: createNodeBus(options) }
-  for (const [what, host] of Object.entries({ ...hosts, stream: hosts.bus.stream })) t.deepEqual([inspect(host), JSON.stringify(host)], ["{ host: 'α' }", '{"host":"α"}'], what)
-  await Promise.all([hosts.store.close(), hosts.bus.end(), hosts.flood.close(), hosts.gossip.close(), hosts.node.close(), hosts.nodeBus.end()])
+  const hosts = {
+    store: createStore(options),
+    bus: createBus(options),
+    flood: createFlood(options),
+    gossip: createGossip(options),
+    node: createNode(options),
+    nodeBus: createNodeBus(options)
+  }
+  for (const [what, host] of Object.entries({ ...hosts, stream: hosts.bus.stream }))
+    t.deepEqual([inspect(host), JSON.stringify(host)], ["{ host: 'α' }", '{"host":"α"}'], what)
+  await Promise.all([
+    hosts.store.close(),
+    hosts.bus.end(),
+    hosts.flood.close(),
+    hosts.gossip.close(),
+    hosts.node.close(),
+    hosts.nodeBus.end()
+  ])
 })
 
 test('keeps lag up to date in a result of peers(), as programs of 0.1.0 expect', async (t) => {
@@ -31,17 +46,39 @@ test('keeps lag up to date in a result of peers(), as programs of 0.1.0 expect',
 
 test('stops Vue and Alpine from making proxies of hosts and handles', async (t) => {
   const store = createStore({ host: 'α', kinds: [budget, distinct, slidingWindow] })
-  const [bus, flood, gossip, node, page] = [createBus(), createFlood(), createGossip({ host: 'α' }), createNode({ host: 'α' }), createPageNode()]
+  const [bus, flood, gossip, node, page] = [
+    createBus(),
+    createFlood(),
+    createGossip({ host: 'α' }),
+    createNode({ host: 'α' }),
+    createPageNode()
+  ]
   const hosts = { store, bus, stream: bus.stream, flood, gossip, node, page, pageStore: page.store }
-  const handles = [store.counter('n'), store.register('n'), store.set('n'), store.use(budget, 'n'), store.use(distinct, 'n'), store.use(slidingWindow, 'n')]
-  for (const [what, one] of [...Object.entries(hosts), ...handles.map((handle) => ['a handle', handle] as const)]) t.ok(one.__v_skip, what)
+  const handles = [
+    store.counter('n'),
+    store.register('n'),
+    store.set('n'),
+    store.use(budget, 'n'),
+    store.use(distinct, 'n'),
+    store.use(slidingWindow, 'n')
+  ]
+  for (const [what, one] of [...Object.entries(hosts), ...handles.map((handle) => ['a handle', handle] as const)])
+    t.ok(one.__v_skip, what)
   await Promise.all([store.close(), bus.end(), flood.close(), gossip.close(), node.close(), page.close()])
 })
 
 test('has no private fields in public objects, because proxies lack them', (t) => {
   const lib = new URL('../../lib/', import.meta.url)
-  const files = readdirSync(lib, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts')).map((file) => readFileSync(new URL(file, lib), 'utf8'))
-  const classes = files.flatMap((text) => [...text.matchAll(/^export (?:abstract )?class (\w+).* extends (\w+)/gm)].map(([, name = '', parent = '']) => ({ name, parent, text })))
+  const files = readdirSync(lib, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts')).map((file) =>
+    readFileSync(new URL(file, lib), 'utf8')
+  )
+  const classes = files.flatMap((text) =>
+    [...text.matchAll(/^export (?:abstract )?class (\w+).* extends (\w+)/gm)].map(([, name = '', parent = '']) => ({
+      name,
+      parent,
+      text
+    }))
+  )
   const held = new Set(['Shown'])
   for (let size = 0; size < held.size;) {
     size = held.size
@@ -54,12 +91,20 @@ test('has no private fields in public objects, because proxies lack them', (t) =
 
 test('works when the user wraps hosts and handles in proxies', async (t) => {
   const behind = <T extends object>(target: T): T => new Proxy(target, {})
-  const [store, node, bus, flood] = [behind(createStore({ host: 'α', kinds: [budget] })), behind(createNode({ host: 'β' })), behind(createBus()), behind(createFlood({ host: 'γ' }))]
+  const [store, node, bus, flood] = [
+    behind(createStore({ host: 'α', kinds: [budget] })),
+    behind(createNode({ host: 'β' })),
+    behind(createBus()),
+    behind(createFlood({ host: 'γ' }))
+  ]
   t.equal(behind(store.counter('n')).increment(1, { expire: Date.now() + 50_000 }).value, 1)
   t.equal(behind(store.register('n')).write(2).value, 2)
   behind(store.set('n')).add('x')
   behind(store.use(budget, 'n')).grant(5)
-  t.deepEqual([store.counter('n').value, store.set('n').values(), store.peers(), store.statistics().cells > 0, node.peers()], [1, ['x'], [], true, []])
+  t.deepEqual(
+    [store.counter('n').value, store.set('n').values(), store.peers(), store.statistics().cells > 0, node.peers()],
+    [1, ['x'], [], true, []]
+  )
   behind(store.counter('n')).extend(Date.now() + 60_000)
   bus.emit('event', 1)
   flood.data.length

@@ -67,7 +67,24 @@ test('refuses an unknown limit, and names it', (t) => {
 
 test('refuses a limit that is not a whole number above zero, and names it', (t) => {
   const wrong: unknown[] = [
-    0, -0, -1, 0.5, 1.5, NaN, Infinity, -Infinity, Number.MAX_SAFE_INTEGER + 1, '5', '', 5n, true, null, [], [5], {}, Symbol('5')
+    0,
+    -0,
+    -1,
+    0.5,
+    1.5,
+    NaN,
+    Infinity,
+    -Infinity,
+    Number.MAX_SAFE_INTEGER + 1,
+    '5',
+    '',
+    5n,
+    true,
+    null,
+    [],
+    [5],
+    {},
+    Symbol('5')
   ]
   for (const value of wrong) {
     refuses(t, { pingMs: value }, /limit pingMs must be a whole number above zero, not /, `${typeof value} ${String(value)}`)
@@ -138,7 +155,10 @@ test('lowers a default to fit a given limit', (t) => {
   t.ok(batchBytes >= 1)
   t.equal(hostLimits({ timeoutMs: 2_300 }).pingMs, 999)
   t.equal(hostLimits({ backoffMsMax: 50 }).backoffMsMin, 50)
-  t.throws(() => hostLimits({ frameBytesMax: 1_000 }), /ERR_OPTION: bodyBytesMax 16384 must be below frameBytesMax 1000, which has room for 0:/)
+  t.throws(
+    () => hostLimits({ frameBytesMax: 1_000 }),
+    /ERR_OPTION: bodyBytesMax 16384 must be below frameBytesMax 1000, which has room for 0:/
+  )
   t.end()
 })
 

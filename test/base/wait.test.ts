@@ -24,7 +24,12 @@ test('a wait ends by its condition, timeout, signal or owner, and leaves nothing
     waiters.waitUntil(at(1), options),
     waiters.waitUntil(at(2), options),
     waiters.waitUntil(at(9), options),
-    waiters.waitUntil(at(9), { ...options, onTimeout: () => { throw new Error('late') } }),
+    waiters.waitUntil(at(9), {
+      ...options,
+      onTimeout: () => {
+        throw new Error('late')
+      }
+    }),
     waiters.waitUntil(at(9), { ...options, signal: aborted.signal }),
     waiters.waitUntil(at(0), { ...options, signal: AbortSignal.abort('early') }),
     waiters.waitUntil(at(9), { ...options, timeoutMs: undefined })
@@ -36,7 +41,14 @@ test('a wait ends by its condition, timeout, signal or owner, and leaves nothing
   clock.run(1_000)
   waiters.rejectAll('closed')
   t.deepEqual(await Promise.all(waits), [
-    'step 0', 'step 1', 'step 2', 'late', 'rejected: Error: late', 'rejected: aborted', 'rejected: early', 'rejected: closed'
+    'step 0',
+    'step 1',
+    'step 2',
+    'late',
+    'rejected: Error: late',
+    'rejected: aborted',
+    'rejected: early',
+    'rejected: closed'
   ])
   calls = 0
   clock.run(1_000)
@@ -45,10 +57,12 @@ test('a wait ends by its condition, timeout, signal or owner, and leaves nothing
 
 test('a wait that is rejected while its condition runs resolves if the condition succeeds', async (t) => {
   const waiters = new Waiters(new Clock())
-  const waits = [true, false].map((result) => waiters.waitUntil(() => {
-    waiters.rejectAll('closed')
-    return result
-  }, { onTimeout: () => false }))
+  const waits = [true, false].map((result) =>
+    waiters.waitUntil(() => {
+      waiters.rejectAll('closed')
+      return result
+    }, { onTimeout: () => false })
+  )
   t.deepEqual(await Promise.all(waits.map(outcomeOf)), [true, 'rejected: closed'])
 })
 

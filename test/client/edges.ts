@@ -23,7 +23,10 @@ export const clientEdges: [limit: string, sentence: string, run: (t: Test) => Pr
     const page = world.page()
     for (const amount of [5, 6, -6, -5, 1]) page.client.counter('x').increment(amount)
     await world.run(2_000)
-    t.deepEqual([server.counter('x'), page.events.filter((one) => one.startsWith('refused'))], [1, Array(2).fill('refused x ERR_RANGE')])
+    t.deepEqual(
+      [server.counter('x'), page.events.filter((one) => one.startsWith('refused'))],
+      [1, Array(2).fill('refused x ERR_RANGE')]
+    )
   }],
   ['clientBytesMax', 'so many bytes may wait for slow clients, and beyond it the slowest is disconnected', async (t) => {
     // The connection takes the first five rows. The sixth waits, with its comma and the message's end.
@@ -61,7 +64,10 @@ export const clientEdges: [limit: string, sentence: string, run: (t: Test) => Pr
       }
       page.isOffline = false
       await world.run(30_000)
-      t.deepEqual([server.counter('x'), page.client.status.value.pending, page.events.filter((one) => one.startsWith('unsure'))], [1, 0, events])
+      t.deepEqual(
+        [server.counter('x'), page.client.status.value.pending, page.events.filter((one) => one.startsWith('unsure'))],
+        [1, 0, events]
+      )
     }
   }]
 ]

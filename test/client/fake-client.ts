@@ -11,7 +11,9 @@ export class FakeClient {
 
   constructor(server: Server, address: string | null = null) {
     this.end = server.dial({ client: 'default' }, address) as End
-    this.end.onData = (data) => { this.text += data === null ? '' : Buffer.from(data).toString() }
+    this.end.onData = (data) => {
+      this.text += data === null ? '' : Buffer.from(data).toString()
+    }
   }
 
   get messages(): unknown[] {

@@ -22,7 +22,9 @@ test('shows the last readable names of each prefix when names come and go at ran
     const model = new Map<string, number>()
     let wrong = 0
     for (let step = 0; step < 40; step += 1) {
-      if (step === seed % 10) for (const { prefix, last } of lists) page.watch(page.client.list(prefix, { last }))
+      if (step === seed % 10) {
+        for (const { prefix, last } of lists) page.watch(page.client.list(prefix, { last }))
+      }
       const connection = server.connections[0] as (typeof server.connections)[number]
       if (chance.odds(0.2)) connection.isFull = true
       for (let i = chance.odds(0.03) ? 3_000 : chance.whole(1, 8); i > 0; i -= 1) {

@@ -42,24 +42,35 @@ class History {
     this.hasSmallTable = chance.odds(0.3)
     const options = {
       limits: { clientAmountMax: 4 ** digits, visitsMax: this.hasSmallTable ? 1 : 1_000 },
-      authorize: ({ host }: { host: string }) => host !== 'client' || { write: ({ name }: { name: string }) => name !== 'forbidden' }
+      authorize: ({ host }: { host: string }) =>
+        host !== 'client' || { write: ({ name }: { name: string }) => name !== 'forbidden' }
     }
-    for (const host of ['a', 'b', 'c'].slice(0, chance.whole(1, 3))) world.server(host, options, this.hasJournals || chance.odds(0.5))
+    for (const host of ['a', 'b', 'c'].slice(0, chance.whole(1, 3)))
+      world.server(host, options, this.hasJournals || chance.odds(0.5))
     const storage = world.storage()
     this.tabs = [storage, storage, undefined].map((one) => this.open(one))
   }
 
   open(storage: Storage | undefined): Tab {
     const { world, world: { chance, servers } } = this
-    const page = world.page({ route: () => chance.pick(servers), skewMs: chance.pick([0, 3_600_000, -3_600_000]), ...storage && { storage } })
+    const page = world.page({
+      route: () => chance.pick(servers),
+      skewMs: chance.pick([0, 3_600_000, -3_600_000]),
+      ...storage && { storage }
+    })
     const tab: Tab = { page, storage, open: [] }
     const find = (write: { name: string; amount?: number }): Increment[] =>
       this.increments.filter(({ name, amount }) => name === write.name && amount === write.amount)
-    page.client.on('error', (error) => { if ((error as { code?: string }).code !== 'ERR_DISK') this.faults.push(String(error)) })
-    page.client.on('refused', (write) => { for (const one of find(write)) one.isRefusalTold = true })
+    page.client.on('error', (error) => {
+      if ((error as { code?: string }).code !== 'ERR_DISK') this.faults.push(String(error))
+    })
+    page.client.on('refused', (write) => {
+      for (const one of find(write)) one.isRefusalTold = true
+    })
     page.client.on('unsure', (writes) => {
       for (const one of writes.flatMap(find)) one.mayBeLost = true
-      if (!this.hasSmallTable && !this.hasLostMemory && !this.hasSkippedDay) this.faults.push('a write is unsure without a reason')
+      if (!this.hasSmallTable && !this.hasLostMemory && !this.hasSkippedDay)
+        this.faults.push('a write is unsure without a reason')
     })
     for (const name of names) page.client.counter(name).subscribe(() => this.checkShown(tab, name))
     page.watch(page.client.register('title'))
@@ -71,7 +82,8 @@ class History {
   checkShown({ page }: Tab, name: string): void {
     const { coherent, value } = page.client.counter(name).read()
     if (this.world.servers.length > 1 || !coherent || page.options.storage !== undefined) return
-    if (this.increments.some((one) => one.name === name && timesOf(value, one) > 1)) this.faults.push(`a page shows a write of ${name} twice`)
+    if (this.increments.some((one) => one.name === name && timesOf(value, one) > 1))
+      this.faults.push(`a page shows a write of ${name} twice`)
   }
 
   increment(tab: Tab): void {
@@ -102,7 +114,8 @@ class History {
     const { chance } = this.world
     const how = chance.pick(['frozen', 'gone', 'crash'] as const)
     // A page that has just opened may be closed before its database is open.
-    const isKept = tab.storage?.fails === 'never' && how !== 'crash' && this.world.clock.now() > (this.openedAt.get(tab) ?? 0) + 200
+    const isKept = tab.storage?.fails === 'never' && how !== 'crash' &&
+      this.world.clock.now() > (this.openedAt.get(tab) ?? 0) + 200
     if (!isKept && (how !== 'frozen' || tab.storage !== undefined)) this.lose(tab)
     if (how === 'crash') tab.page.crash()
     else await tab.page.hide(how)
@@ -119,11 +132,19 @@ class History {
     const { chance } = this.world
     const end = page.ends.length === 0 ? null : chance.odds(0.7) ? page.end : chance.pick(page.ends)
     chance.pick([
-      () => { if (end !== null) end.isHeld = true },
-      () => { if (end !== null) end.isHeld = end.other.isHeld = true },
-      () => { for (const one of [end, end?.other]) one?.release() },
+      () => {
+        if (end !== null) end.isHeld = true
+      },
+      () => {
+        if (end !== null) end.isHeld = end.other.isHeld = true
+      },
+      () => {
+        for (const one of [end, end?.other]) one?.release()
+      },
       () => end?.reset(),
-      () => { for (const one of [end, end?.other]) one?.reset() },
+      () => {
+        for (const one of [end, end?.other]) one?.reset()
+      },
       () => {
         page.isOffline = !page.isOffline
         page.dispatch(page.isOffline ? 'offline' : 'online')
@@ -175,7 +196,8 @@ class History {
       for (const end of page.ends) for (const one of [end, end.other]) one.release()
       if (page.state !== 'running') this.comeBack(index)
     }
-    const isCalm = (): boolean => tabs[0]?.storage?.records.size === 0 && world.servers.every(({ node }) => node.store.coherent) &&
+    const isCalm = (): boolean =>
+      tabs[0]?.storage?.records.size === 0 && world.servers.every(({ node }) => node.store.coherent) &&
       tabs.every(({ page: { client } }) => client.coherent && client.status.value.pending === 0)
     for (let i = 0, calm = 0; calm < 3; i += 1) {
       if (i === 100) return void this.faults.push('the pages never had all their answers')
@@ -193,12 +215,15 @@ class History {
       const isForbidden = one.name === 'forbidden'
       if (times > (isForbidden ? 0 : 1)) faults.push(`${one.amount} of ${one.name} counted ${times} times`)
       if (one.mayBeLost || mayLoseAny) continue
-      if (isForbidden ? !one.isRefusalTold : times === 0) faults.push(`${one.amount} of ${one.name} was lost, and no page was told`)
+      if (isForbidden ? !one.isRefusalTold : times === 0)
+        faults.push(`${one.amount} of ${one.name} was lost, and no page was told`)
     }
     const title = server.node.store.register('title').value
-    if (this.title !== null && !mayLoseAny && title !== this.title) faults.push(`the title of ${JSON.stringify(title)} won over ${this.title}`)
+    if (this.title !== null && !mayLoseAny && title !== this.title)
+      faults.push(`the title of ${JSON.stringify(title)} won over ${this.title}`)
     for (const { page: { client } } of this.tabs) {
-      const isEqual = names.every((name) => client.counter(name).value === server.counter(name)) && client.register('title').value === title
+      const isEqual = names.every((name) => client.counter(name).value === server.counter(name)) &&
+        client.register('title').value === title
       if (!isEqual) faults.push('a page shows other values than the server')
     }
   }

@@ -11,7 +11,10 @@ import { World, type Server } from './world.js'
 function slowReads(serverOf: () => Server, ms: number, canRead: boolean): [Authorize, longestMs: () => number] {
   let [turnMs, longestMs] = [0, 0]
   const read = (): boolean => {
-    if (turnMs === 0) queueMicrotask(() => { turnMs = 0 })
+    if (turnMs === 0)
+      queueMicrotask(() => {
+        turnMs = 0
+      })
     serverOf().busyMs += ms
     longestMs = Math.max(longestMs, turnMs += ms)
     return canRead

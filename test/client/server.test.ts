@@ -15,7 +15,13 @@ test('speaks the documented messages', async (t) => {
   const { visit, server: name, pingMs } = fake.hello
   t.ok(/^\d{13}-[0-9a-f]{20} a~[0-9a-f]{12} 5000$/.test(`${visit} ${name} ${pingMs}`))
   const writes = [['counter', 'c', 2], 0, ['register', 'r/1', 7, 'v'], ['counter', 'no', 1], ['counter', 'c', 5]]
-  fake.send({}, { do: [visit, name, 0, 1, writes] }, { want: ['counter', 'c', 0] }, { want: ['register', 'r/', 9] }, { here: ['no', 1] })
+  fake.send(
+    {},
+    { do: [visit, name, 0, 1, writes] },
+    { want: ['counter', 'c', 0] },
+    { want: ['register', 'r/', 9] },
+    { here: ['no', 1] }
+  )
   await world.run(200)
   fake.send({ drop: ['counter', 'c', 0] }, { do: [visit, name, 4, 5, [['counter', 'c', 5], ['register', 'r/1', 8]]] })
   await world.run(200)
@@ -39,20 +45,29 @@ test('tells authorize the user, the amount and the value, and takes a refused wr
   client.register('big').write('x'.repeat(20_000))
   await world.run(500)
   t.deepEqual(asked, [
-    ['client', 'ann', false, { kind: 'counter', name: 'x', amount: 2 }], ['client', 'ann', false, { kind: 'register', name: 'r', value: [1] }]
+    ['client', 'ann', false, { kind: 'counter', name: 'x', amount: 2 }],
+    ['client', 'ann', false, { kind: 'register', name: 'r', value: [1] }]
   ])
-  t.deepEqual([client.counter('x').value, server.counter('x'), page.events], [0, 0, ['refused x ERR_RIGHT', 'refused big ERR_OPTION']])
+  t.deepEqual(
+    [client.counter('x').value, server.counter('x'), page.events],
+    [0, 0, ['refused x ERR_RIGHT', 'refused big ERR_OPTION']]
+  )
 })
 
 test('keeps the names of servers from clients', async (t) => {
   const { world, server: { node: { store } }, page, page: { client } } = await sceneOf()
-  const handles = [client.register('_server/a'), client.list('_server/'), client.list(''), client.set('_server/a')].map((one) => page.watch(one))
+  const handles = [client.register('_server/a'), client.list('_server/'), client.list(''), client.set('_server/a')].map((one) =>
+    page.watch(one)
+  )
   store.register('_server/a').write(1)
   store.set('_server/a').add('x')
   client.counter('_server/b').increment()
   client.here('_server/', 1)
   await world.run(500)
-  t.deepEqual([handles.map(({ value }) => value), page.told('refused').length, store.names().length], [[undefined, [], [], []], 2, 2])
+  t.deepEqual(
+    [handles.map(({ value }) => value), page.told('refused').length, store.names().length],
+    [[undefined, [], [], []], 2, 2]
+  )
 })
 
 test('applies new rights to connected clients when reauthorize is called', async (t) => {
@@ -77,12 +92,27 @@ test('ends only the connection of a client that sends an invalid message', async
   const { visit, server: name } = (await fakeOf(world, server)).hello
   const writing = (...writes: unknown[]): unknown => ({ do: [visit, name, 0, 1, writes] })
   const invalid = [
-    'no json', 'null', '[]', { do: 5 }, { do: ['', name, 0, 1, [0]] }, { do: [visit, name, 1, 1, []] }, writing('ERR_RIGHT'), writing(['set', 's', 1]),
-    writing(['counter', 'x', 0.5]), writing(['counter', 'x'.repeat(257), 1]), writing(['register', 'r', -1, 1]), writing(...Array<number>(257).fill(0)),
-    { want: ['event', 'e', 0] }, { want: ['set', 's', 1] }, { want: ['counter', '', 1_001] }, { drop: {} }, { here: [5] }
+    'no json',
+    'null',
+    '[]',
+    { do: 5 },
+    { do: ['', name, 0, 1, [0]] },
+    { do: [visit, name, 1, 1, []] },
+    writing('ERR_RIGHT'),
+    writing(['set', 's', 1]),
+    writing(['counter', 'x', 0.5]),
+    writing(['counter', 'x'.repeat(257), 1]),
+    writing(['register', 'r', -1, 1]),
+    writing(...Array<number>(257).fill(0)),
+    { want: ['event', 'e', 0] },
+    { want: ['set', 's', 1] },
+    { want: ['counter', '', 1_001] },
+    { drop: {} },
+    { here: [5] }
   ]
   const tooMuch = [
-    [`"${'x'.repeat(1 << 20)}"`], Array.from({ length: 101 }, (_, i) => ({ want: ['counter', `${i}`, 1] })),
+    [`"${'x'.repeat(1 << 20)}"`],
+    Array.from({ length: 101 }, (_, i) => ({ want: ['counter', `${i}`, 1] })),
     Array.from({ length: 2_001 }, (_, i) => ({ want: ['counter', `${i}`, 0] }))
   ]
   const byes: unknown[] = []
@@ -101,7 +131,9 @@ test('refuses a value that is too deep, and replaces a stamp that is too far ahe
   const fake = await fakeOf(world, server)
   const { visit, server: name } = fake.hello
   const deep = '['.repeat(20_000) + ']'.repeat(20_000)
-  fake.send(`{"do":["${visit}","${name}",0,1,[["register","r",${2 ** 53 - 1},1],["register","r",1,${deep}]]],"here":["h",${deep}]}`)
+  fake.send(
+    `{"do":["${visit}","${name}",0,1,[["register","r",${2 ** 53 - 1},1],["register","r",1,${deep}]]],"here":["h",${deep}]}`
+  )
   await world.run(200)
   t.deepEqual([fake.messages[1], store.register('r').value], [{ did: [[visit, 2, 'ERR_OPTION']], no: [['h', 'ERR_OPTION']] }, 1])
   const peer = world.server('b')
@@ -135,7 +167,10 @@ test('sends at most one message each haveMs, and none to a client that has not r
   t.equal(slow.messages.length, 2)
   connection.drain()
   await world.run(200)
-  t.deepEqual([slow.messages.slice(2), page.client.counter('x').value], [[{ is: [[['counter', 'x', 0], false, [['x', 0, 200]]]] }], 200])
+  t.deepEqual(
+    [slow.messages.slice(2), page.client.counter('x').value],
+    [[{ is: [[['counter', 'x', 0], false, [['x', 0, 200]]]] }], 200]
+  )
 })
 
 test('stops reading from a client that does not read its answers', async (t) => {
@@ -196,7 +231,8 @@ test('warns once when it confirms writes without a journal, and says unsure afte
 
 test('applies the rights of both servers to a write that is passed on, and keeps a link without the right packets', async (t) => {
   const world = new World()
-  const rights = (whom: string, forbidden: string): Authorize => ({ host }) => host !== whom || { packets: false, write: ({ name }) => name !== forbidden }
+  const rights = (whom: string, forbidden: string): Authorize => ({ host }) =>
+    host !== whom || { packets: false, write: ({ name }) => name !== forbidden }
   const [a, b] = [world.server('a', { authorize: rights('b', 'y') }), world.server('b', { authorize: rights('client', 'z') })]
   await world.run(1_000)
   const ends = told(a.node, 'disconnect')
@@ -210,7 +246,10 @@ test('applies the rights of both servers to a write that is passed on, and keeps
   page.end.reset()
   for (const packet of [null, { id: 1 }, { id: 1, do: [] }, { id: 1, did: [] }]) b.node.channel(passingChannel).send('a', packet)
   await world.run(5_000)
-  t.deepEqual([page.told('refused'), a.node.store.names().map(({ name }) => name), ends], [['refused y ERR_RIGHT', 'refused z ERR_RIGHT'], ['x'], []])
+  t.deepEqual(
+    [page.told('refused'), a.node.store.names().map(({ name }) => name), ends],
+    [['refused y ERR_RIGHT', 'refused z ERR_RIGHT'], ['x'], []]
+  )
 })
 
 test('ignores a register that a peer passes on, so authorize never throws at its value', async (t) => {

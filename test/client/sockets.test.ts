@@ -52,9 +52,16 @@ test('shares counters, registers, lists and presence between two clients and a h
   one.here('room/', 'ann')
   await one.settled()
   await two.ready()
-  await until('all has arrived', () => two.list('room/').value.length + two.list('chat/').value.length === 2 && peer.store.counter('votes').value === 2)
+  await until(
+    'all has arrived',
+    () => two.list('room/').value.length + two.list('chat/').value.length === 2 && peer.store.counter('votes').value === 2
+  )
   t.deepEqual(handles.slice(0, 3).map(({ value }) => value), [2, { text: 'ü'.repeat(5_000) }, [['chat/1', 'hi']]])
-  t.deepEqual([server.store.peers().map(({ host }) => host), peer.store.statistics().authors], [['b'], 2], 'clients are no peers or authors')
+  t.deepEqual(
+    [server.store.peers().map(({ host }) => host), peer.store.statistics().authors],
+    [['b'], 2],
+    'clients are no peers or authors'
+  )
   await one.close()
   await until('ann has left', () => two.list('room/').value.length === 0)
 })
@@ -64,9 +71,11 @@ test("serves clients on the user's HTTP server, and gives authorize the user of 
   await new Promise<void>((resolve) => http.listen(0, '127.0.0.1', resolve))
   t.teardown(() => void http.close())
   const connect = `ws://127.0.0.1:${(http.address() as AddressInfo).port}/gossip`
-  const server = await serverOf(t, { listen: connect, authorize: ({ id }) => ({ write: ({ name }) => name === id }) }, {
-    server: http, admit: ({ url = '' }) => url.endsWith('?token=secret') && 'ann'
-  })
+  const server = await serverOf(
+    t,
+    { listen: connect, authorize: ({ id }) => ({ write: ({ name }) => name === id }) },
+    { server: http, admit: ({ url = '' }) => url.endsWith('?token=secret') && 'ann' }
+  )
   const refusal = await outcomeOf(clientOf(t, `${connect}?token=wrong`))
   t.ok(/^ERR_RIGHT: .*this page may not connect/.test(refusal) && !refusal.includes('wrong'), refusal)
   const client = clientOf(t, `${connect}?token=secret`)

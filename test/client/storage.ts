@@ -22,20 +22,27 @@ export class Storage {
 
   /** Returns the globals of a page. */
   scopeOf(user: User): Pick<Scope, 'indexedDB' | 'navigator'> {
-    const db: Db = { createObjectStore() {}, transaction: () => this.#transaction(user), close() {}, onversionchange: null, onclose: null }
+    const db: Db = {
+      createObjectStore() {},
+      transaction: () => this.#transaction(user),
+      close() {},
+      onversionchange: null,
+      onclose: null
+    }
     const open = (): DbRequest<Db> => {
       const request = requestOf(db)
       this.#enqueue(() => user.call(() => request.onsuccess?.()))
       return request
     }
-    const request = (name: string, _: unknown, hold: (lock: unknown) => unknown): Promise<unknown> => new Promise((resolve, reject) => {
-      if (this.isForbidden) return reject(new Error('SecurityError'))
-      this.time.after(this.delayMs(), () => user.call(() => {
-        if (this.#locks.has(name)) return resolve(hold(null))
-        this.#locks.set(name, user)
-        resolve(Promise.resolve(hold({})).then(() => this.#locks.delete(name)))
-      }))
-    })
+    const request = (name: string, _: unknown, hold: (lock: unknown) => unknown): Promise<unknown> =>
+      new Promise((resolve, reject) => {
+        if (this.isForbidden) return reject(new Error('SecurityError'))
+        this.time.after(this.delayMs(), () => user.call(() => {
+          if (this.#locks.has(name)) return resolve(hold(null))
+          this.#locks.set(name, user)
+          resolve(Promise.resolve(hold({})).then(() => this.#locks.delete(name)))
+        }))
+      })
     return { indexedDB: { open }, navigator: { locks: { request } } }
   }
 
@@ -59,7 +66,10 @@ export class Storage {
       return request
     }
     const transaction: DbTransaction = {
-      error: new Error('the simulated disk is full'), oncomplete: null, onabort: null, commit() {},
+      error: new Error('the simulated disk is full'),
+      oncomplete: null,
+      onabort: null,
+      commit() {},
       objectStore: () => ({
         get: (key) => step('get', () => records.get(key)),
         getAllKeys: () => step('get', () => [...records.keys()].sort()),
@@ -70,7 +80,9 @@ export class Storage {
     this.#enqueue(() => {
       if (user.hasCrashed) return
       const hasFailed = this.fails === 'always' ? !does.has('get') : this.fails === 'put' && does.has('put')
-      if (!hasFailed) for (const run of steps) run()
+      if (!hasFailed) {
+        for (const run of steps) run()
+      }
       user.call(() => (hasFailed ? transaction.onabort : transaction.oncomplete)?.())
     })
     return transaction

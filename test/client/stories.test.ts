@@ -11,36 +11,80 @@ import { Transactions } from '../../lib/protocol/persistence/transactions.js'
 import { stories, type Story } from './stories.js'
 
 /** Replaces a method until the returned function is called. */
-function replace<Method>(owner: { prototype: object }, name: string, real: Method, mutate: (real: Method) => NoInfer<Method>): () => void {
+function replace<Method>(
+  owner: { prototype: object },
+  name: string,
+  real: Method,
+  mutate: (real: Method) => NoInfer<Method>
+): () => void {
   Reflect.set(owner.prototype, name, mutate(real))
   return () => void Reflect.set(owner.prototype, name, real)
 }
 
 const [visits, outbox] = [Visits.prototype, WriteOutbox.prototype]
-const noRedo = (): (() => void) => replace(Transactions, 'record', Transactions.prototype.record, () => () => null)
+const noRedo = (): () => void => replace(Transactions, 'record', Transactions.prototype.record, () => () => null)
 
 const bugs: [name: string, story: keyof typeof stories, plant: () => () => void][] = [
-  ['numbers are not checked', 'counts a write once when a tunnel swallows its answer',
-    () => replace(Visits, 'newWrites', visits['newWrites'], () => (_last, _first, writes) => writes)],
-  ['there is no floor', 'tells that a write is unsure when the server has forgotten its visit',
-    () => replace(Visits, 'forget', visits['forget'], () => function (this: Visits, key) { this['set'](key, null) })],
-  ['the visit of an open connection is forgotten', 'remembers the visit of an open connection when the table is full',
-    () => replace(Visits, 'isKept', visits['isKept'], () => () => false)],
-  ['a batch has table and values in two records', 'counts a write once when the server is killed while its journal is written', noRedo],
-  ['a rewrite has them in two records', 'counts a write once when the server is killed after a rewrite of its journal that met the write', noRedo],
-  ['clients are told before the journal has it', 'keeps a write that it has confirmed when the server is killed at that moment',
-    () => replace(Rounds, 'afterJournal', Rounds.prototype['afterJournal'], () => (run) => run(null))],
-  ['writes are sent anew to another server', 'counts a write once when a load balancer leads the page to another server',
-    () => replace(WriteOutbox, 'begin', outbox.begin, (real) => function (this: WriteOutbox) {
-      for (const one of this.all) delete one.sent
-      real.call(this)
-    })],
-  ['a number is stored after it is sent', 'counts a write once when the page crashes just after it was sent',
-    () => replace(WriteOutbox, 'take', outbox.take, (real) => function (this: WriteOutbox) { return real.call(this, () => true) })],
-  ['a register is stamped on arrival', 'lets a later value win when a register write of an offline page arrives after it',
-    () => replace(Writes, 'apply', Writes.prototype.apply, () => function (this: Writes, write) {
-      if (Array.isArray(write)) this['store'].register(write[1]).write(write[3] ?? null)
-    })]
+  [
+    'numbers are not checked',
+    'counts a write once when a tunnel swallows its answer',
+    () => replace(Visits, 'newWrites', visits['newWrites'], () => (_last, _first, writes) => writes)
+  ],
+  [
+    'there is no floor',
+    'tells that a write is unsure when the server has forgotten its visit',
+    () =>
+      replace(Visits, 'forget', visits['forget'], () =>
+        function(this: Visits, key) {
+          this['set'](key, null)
+        })
+  ],
+  [
+    'the visit of an open connection is forgotten',
+    'remembers the visit of an open connection when the table is full',
+    () => replace(Visits, 'isKept', visits['isKept'], () => () => false)
+  ],
+  [
+    'a batch has table and values in two records',
+    'counts a write once when the server is killed while its journal is written',
+    noRedo
+  ],
+  [
+    'a rewrite has them in two records',
+    'counts a write once when the server is killed after a rewrite of its journal that met the write',
+    noRedo
+  ],
+  [
+    'clients are told before the journal has it',
+    'keeps a write that it has confirmed when the server is killed at that moment',
+    () => replace(Rounds, 'afterJournal', Rounds.prototype['afterJournal'], () => (run) => run(null))
+  ],
+  [
+    'writes are sent anew to another server',
+    'counts a write once when a load balancer leads the page to another server',
+    () => replace(WriteOutbox, 'begin', outbox.begin, (real) =>
+      function(this: WriteOutbox) {
+        for (const one of this.all) delete one.sent
+        real.call(this)
+      })
+  ],
+  [
+    'a number is stored after it is sent',
+    'counts a write once when the page crashes just after it was sent',
+    () =>
+      replace(WriteOutbox, 'take', outbox.take, (real) =>
+        function(this: WriteOutbox) {
+          return real.call(this, () => true)
+        })
+  ],
+  [
+    'a register is stamped on arrival',
+    'lets a later value win when a register write of an offline page arrives after it',
+    () => replace(Writes, 'apply', Writes.prototype.apply, () =>
+      function(this: Writes, write) {
+        if (Array.isArray(write)) this['store'].register(write[1]).write(write[3] ?? null)
+      })
+  ]
 ]
 
 for (const [name, story] of Object.entries<Story>(stories)) {

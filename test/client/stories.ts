@@ -10,7 +10,11 @@ export type Story = () => Promise<[seen: unknown, expected: unknown]>
 type Scene = { world: World; server: Server; page: Page }
 
 /** Starts a server, and a connected page that watches the counter `x`. */
-export async function sceneOf(options: Partial<NodeOptions> = {}, pageOf: (world: World) => PageOptions = () => ({}), seed = 1): Promise<Scene> {
+export async function sceneOf(
+  options: Partial<NodeOptions> = {},
+  pageOf: (world: World) => PageOptions = () => ({}),
+  seed = 1
+): Promise<Scene> {
   const world = new World(seed)
   const server = world.server('a', options)
   await world.run(10)
@@ -138,7 +142,9 @@ export const stories = {
     page.client.counter('x').increment()
     index = 1
     let lowest = 2
-    page.client.counter('x').subscribe(() => { lowest = Math.min(lowest, page.client.counter('x').value) })
+    page.client.counter('x').subscribe(() => {
+      lowest = Math.min(lowest, page.client.counter('x').value)
+    })
     await world.run(20_000)
     const passed = outcomeOf(scene)
     page.ends[0]?.other.release()
@@ -154,7 +160,8 @@ export const stories = {
     await world.run(100)
     page.isOffline = false
     world.latencyMs = 0
-    for (let i = 0; i < 10_000 && server.counter('x') === 0; i += 1) await world.run(page.client.coherent ? 0.1 : Math.min(world.clock.nextAt - world.clock.now(), 50))
+    for (let i = 0; i < 10_000 && server.counter('x') === 0; i += 1)
+      await world.run(page.client.coherent ? 0.1 : Math.min(world.clock.nextAt - world.clock.now(), 50))
     page.crash()
     world.page(page.options)
     await world.run(3_000)

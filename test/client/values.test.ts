@@ -36,7 +36,10 @@ test('returns one handle for a name, and one value until it changes', async (t) 
   page.end.reset()
   await world.run(2_000)
   t.ok(register === client.register('r') && register.value === value && client.list('a') === client.list('a', { last: 1_000 }))
-  t.deepEqual([register.initial, client.counter('x').initial, client.status.initial], [undefined, 0, { coherent: false, pending: 0 }])
+  t.deepEqual(
+    [register.initial, client.counter('x').initial, client.status.initial],
+    [undefined, 0, { coherent: false, pending: 0 }]
+  )
 })
 
 test('sends nothing when a subscription ends and begins in one turn, and stops a value after the last one', async (t) => {
@@ -58,7 +61,9 @@ test('sends nothing when a subscription ends and begins in one turn, and stops a
 
 test('reads sets and budgets, and empties a name when it expires', async (t) => {
   const { world, server: { node: { store } }, page, page: { client } } = await sceneOf({ kinds: [budget] })
-  const handles = [client.set('s'), client.budget('b'), client.counter('c'), client.list('', { kind: 'counter' })].map((one) => page.watch(one))
+  const handles = [client.set('s'), client.budget('b'), client.counter('c'), client.list('', { kind: 'counter' })].map((one) =>
+    page.watch(one)
+  )
   store.set('s').add('a')
   store.use(budget, 'b').grant(5)
   store.counter('c').increment(2, { expire: world.date() + 1_000 })
@@ -151,7 +156,9 @@ test('sends its writes when it closes, tells the rest as unsure, and leaves no t
 })
 
 test('goes on without its record, and says so, when the disk of the browser is full', async (t) => {
-  const { world, server, page } = await sceneOf({}, (one) => ({ storage: Object.assign(one.storage(), { fails: 'put' as const }) }))
+  const { world, server, page } = await sceneOf({}, (one) => ({
+    storage: Object.assign(one.storage(), { fails: 'put' as const })
+  }))
   page.client.counter('x').increment()
   await world.run(500)
   t.deepEqual([server.counter('x'), page.events], [1, ['error ERR_DISK']])
@@ -181,8 +188,13 @@ test('resolves settled when the earlier writes are answered, although the page g
 
 test('dials nothing while a server renders', async (t) => {
   let dials = 0
-  const Socket = function () { dials += 1 } as never
-  const [byPath, byUrl] = [createClient({ keep: 'ann', WebSocket: Socket }), createClient({ connect: 'wss://site.test', WebSocket: Socket })]
+  const Socket = function() {
+    dials += 1
+  } as never
+  const [byPath, byUrl] = [
+    createClient({ keep: 'ann', WebSocket: Socket }),
+    createClient({ connect: 'wss://site.test', WebSocket: Socket })
+  ]
   byPath.counter('x').subscribe(() => {})
   t.deepEqual([byUrl.counter('x').value, byUrl.list('a').value, byUrl.status.value], [0, [], { coherent: false, pending: 0 }])
   t.deepEqual([await codeOf(byPath.ready()), dials], ['ERR_OPTION', 0])
@@ -190,13 +202,23 @@ test('dials nothing while a server renders', async (t) => {
 
 test('throws a coded error when it is misused', async (t) => {
   const wrong: ((client: Client) => unknown)[] = [
-    () => createClient({ conect: '/' } as never), () => createClient({ connect: 'example.org' }), () => createClient({ keep: '' }),
-    () => createClient({ WebSocket: 5 as never }), () => createClient('/gossip' as never),
-    (client) => client.counter(''), (client) => client.set('ü'.repeat(129)), (client) => client.register('\ud800'),
-    (client) => client.counter('x').increment(0.5), (client) => client.counter('x').decrement('1' as never),
-    (client) => client.register('r').write(undefined as never), (client) => client.register('r').write({ at: new Date() } as never),
-    (client) => client.list('a', { last: 1_001 }), (client) => client.list('a', { kind: 'set' as never }),
-    (client) => client.counter('x').subscribe(5 as never), (client) => client.here('', 1), (client) => client.on('error', 5 as never)
+    () => createClient({ conect: '/' } as never),
+    () => createClient({ connect: 'example.org' }),
+    () => createClient({ keep: '' }),
+    () => createClient({ WebSocket: 5 as never }),
+    () => createClient('/gossip' as never),
+    (client) => client.counter(''),
+    (client) => client.set('ü'.repeat(129)),
+    (client) => client.register('\ud800'),
+    (client) => client.counter('x').increment(0.5),
+    (client) => client.counter('x').decrement('1' as never),
+    (client) => client.register('r').write(undefined as never),
+    (client) => client.register('r').write({ at: new Date() } as never),
+    (client) => client.list('a', { last: 1_001 }),
+    (client) => client.list('a', { kind: 'set' as never }),
+    (client) => client.counter('x').subscribe(5 as never),
+    (client) => client.here('', 1),
+    (client) => client.on('error', 5 as never)
   ]
   const client = createClient()
   t.deepEqual(wrong.map((call) => thrown(() => call(client))), wrong.map(() => 'ERR_OPTION'))
@@ -214,7 +236,11 @@ test('works at its fixed limits, and throws ERR_FULL beyond them', async (t) => 
   }
   const lists = fill(100, (i) => page.watch(client.list(`l${i}`)))
   const counters = Array.from({ length: 100 }, (_, i) => client.counter(`${i}`))
-  const codes = [fill(10_000, (i) => counters[i % 100]?.increment()), fill(1_900, (i) => page.watch(client.set(`s${i}`))), fill(100, (i) => client.here(`${i}/`, i))]
+  const codes = [
+    fill(10_000, (i) => counters[i % 100]?.increment()),
+    fill(1_900, (i) => page.watch(client.set(`s${i}`))),
+    fill(100, (i) => client.here(`${i}/`, i))
+  ]
   await world.run(5_000)
   t.deepEqual([lists, ...codes], Array(4).fill('ERR_FULL'))
   t.deepEqual([server.counter('99'), server.node.store.names().length, client.coherent, page.ends.length], [100, 200, true, 1])
@@ -222,8 +248,14 @@ test('works at its fixed limits, and throws ERR_FULL beyond them', async (t) => 
 
 test('loads at most 8 kB, and nothing of the store', async (t) => {
   const { outputFiles: [bundle], metafile } = await build({
-    entryPoints: ['lib/client/index.ts'], absWorkingDir: fileURLToPath(new URL('../..', import.meta.url)),
-    format: 'esm', target: 'es2022', bundle: true, minify: true, write: false, metafile: true
+    entryPoints: ['lib/client/index.ts'],
+    absWorkingDir: fileURLToPath(new URL('../..', import.meta.url)),
+    format: 'esm',
+    target: 'es2022',
+    bundle: true,
+    minify: true,
+    write: false,
+    metafile: true
   })
   const bytes = gzipSync(bundle?.contents ?? '', { level: 9 }).length
   t.ok(bytes <= 8_000, `${bytes} bytes`)

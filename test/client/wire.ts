@@ -111,7 +111,7 @@ export function connectionOf(end: End, more: Partial<Connection> = {}): SimConne
     sink(read) {
       let isOver = false
       stopSink = () => {
-        if (!isOver) read((isOver = true), () => {})
+        if (!isOver) read(isOver = true, () => {})
       }
       pump(read, () => isOver, (data, go) => {
         end.send(data as Uint8Array | string)

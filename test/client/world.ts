@@ -71,7 +71,10 @@ function timeOf(clock: VirtualClock, call: (run: () => void) => void): Time {
     soon: (run) => clock.soon(() => call(run)),
     after: (ms, run) => {
       let isCancelled = false
-      const cancel = clock.after(ms, () => call(() => { if (!isCancelled) run() }))
+      const cancel = clock.after(ms, () =>
+        call(() => {
+          if (!isCancelled) run()
+        }))
       return () => {
         isCancelled = true
         cancel()
@@ -92,7 +95,12 @@ export class Server {
   #ends: End[] = []
   #process = { isAlive: false }
 
-  constructor(private readonly world: World, readonly host: string, private readonly options: Partial<NodeOptions>, hasJournal: boolean) {
+  constructor(
+    private readonly world: World,
+    readonly host: string,
+    private readonly options: Partial<NodeOptions>,
+    hasJournal: boolean
+  ) {
     this.shelf = hasJournal ? new Shelf(world.chance, { writeMs: 10 }) : null
   }
 
@@ -103,11 +111,21 @@ export class Server {
   start(): this {
     const { world, world: { clock, random }, host } = this
     const process = this.#process = { isAlive: true }
-    const time = { ...timeOf(clock, (run) => { if (process.isAlive) run() }), now: () => clock.now() + this.busyMs }
+    const time = {
+      ...timeOf(clock, (run) => {
+        if (process.isAlive) run()
+      }),
+      now: () => clock.now() + this.busyMs
+    }
     const sim: Transport = {
       listen: async (uri, accept) => {
         if (process.isAlive) this.#accept = accept
-        return { uri, close: () => { this.#accept = null } }
+        return {
+          uri,
+          close: () => {
+            this.#accept = null
+          }
+        }
       },
       connect: async (uri) => {
         const end = process.isAlive ? world.servers.find((one) => uri === `sim://${one.host}`)?.dial() : null
@@ -175,7 +193,9 @@ export class Page implements User {
     const { route: _, storage, user: _user, address: _address, skewMs = 0, ...given } = options
     const scope: Scope = {
       ...storage?.scopeOf(this),
-      Date: { now: () => world.date() + skewMs }, Math: { random: world.random }, location: { href: 'https://site.test/' },
+      Date: { now: () => world.date() + skewMs },
+      Math: { random: world.random },
+      location: { href: 'https://site.test/' },
       WebSocket: this.#socketClass(),
       addEventListener: (type, listener) => this.#listeners.add([type, listener]),
       removeEventListener: (type, listener) => {
@@ -238,7 +258,7 @@ export class Page implements User {
     this.options.storage?.release(this)
   }
 
-  #socketClass(): new () => ClientSocket {
+  #socketClass(): new() => ClientSocket {
     const dial = (): End | null => {
       const { route = () => this.world.servers[0], user, address } = this.options
       const end = route()?.dial({ client: 'default', user }, address) ?? null

@@ -79,89 +79,110 @@ const hash = { type: 'Buffer', data: [9, 200, 16] }
 /** One message of each version, as its sources write it, and what it says. */
 const versions: Version[] = [
   {
-    version: 'the first draft, tickets as text and a hash', counting: 'integer',
+    version: 'the first draft, tickets as text and a hash',
+    counting: 'integer',
     message: { n: 'calls', e: later, h: '\u00e9\u0001', t: ['a 3f2k 1z alpha'] },
     packets: [packet('calls', later, ticket('a 3f2k 1z alpha', 10n))]
   },
   {
-    version: '1.0, tickets as text, bigint its default', counting: 'bigint',
+    version: '1.0, tickets as text, bigint its default',
+    counting: 'bigint',
     message: { n: 'calls', e: later, v: '7', t: ['10 3f2k alpha', '-3 3f2l be ta'], h: 'alpha' },
     packets: [packet('calls', later, ticket('10 3f2k alpha', 10n), ticket('-3 3f2l be ta', -3n))]
   },
   {
-    version: '1.0 of integer, in base 36, without an end', counting: 'integer',
+    version: '1.0 of integer, in base 36, without an end',
+    counting: 'integer',
     message: { n: 'calls', v: '7', t: ['zz 3f2k alpha', '-3 3f2l beta'], s: 'beta', h: 'alpha' },
     packets: [packet('calls', null, ticket('zz 3f2k alpha', 1_295n), ticket('-3 3f2l beta', -3n))]
   },
   {
-    version: 'after 1.0, tickets as text and a hash that is a Buffer', counting: 'integer',
+    version: 'after 1.0, tickets as text and a hash that is a Buffer',
+    counting: 'integer',
     message: { n: 'calls', e: later, H: hash, t: ['1 3f2k alpha'], s: 'alpha', h: 'alpha' },
     packets: [packet('calls', later, ticket('1 3f2k alpha', 1n))]
   },
   {
-    version: 'after 1.0, tickets as pairs, the amount first', counting: 'integer',
+    version: 'after 1.0, tickets as pairs, the amount first',
+    counting: 'integer',
     message: { n: 'calls', e: later, H: hash, t: [['1c', '3f2k alpha']], s: 'alpha', h: 'alpha' },
     packets: [packet('calls', later, ticket('1c 3f2k alpha', 48n))]
   },
   {
-    version: 'after 1.0, tickets as pairs, the amount last', counting: 'integer',
+    version: 'after 1.0, tickets as pairs, the amount last',
+    counting: 'integer',
     message: { n: 'calls', e: later, H: hash, t: [['3f2k alpha', -12]], s: 'alpha', h: 'beta' },
     packets: [packet('calls', later, ticket('3f2k alpha', -12n))]
   },
   {
-    version: 'the same, of bigint', counting: 'bigint',
+    version: 'the same, of bigint',
+    counting: 'bigint',
     message: { n: 'calls', e: later, H: hash, t: [['3f2k alpha', '36893488147419103232']], s: 'alpha', h: 'beta' },
     packets: [packet('calls', later, ticket('3f2k alpha', 2n ** 65n))]
   },
   {
-    version: '1.1.0, totals in base 36', counting: 'integer',
+    version: '1.1.0, totals in base 36',
+    counting: 'integer',
     message: { n: 'calls', e: later, c: [['+', 'alpha', '10'], ['-', 'be ta', 'a']], s: 'alpha', h: 'alpha' },
     packets: [packet('calls', later, up('alpha', 36n), down('be ta', 10n))]
   },
   {
-    version: '1.1.1, totals in base 36 and a path', counting: 'integer',
+    version: '1.1.1, totals in base 36 and a path',
+    counting: 'integer',
     message: { n: 'calls', e: later, c: [['+', 'alpha', '10']], s: 'alpha', R: ['beta', 'alpha'] },
     packets: [packet('calls', later, up('alpha', 36n))]
   },
   {
-    version: '1.1.1 of bigint', counting: 'bigint',
+    version: '1.1.1 of bigint',
+    counting: 'bigint',
     message: { n: 'calls', e: later, c: [['+', 'alpha', '10']], s: 'alpha', R: ['alpha'] },
     packets: [packet('calls', later, up('alpha', 10n))]
   },
   {
-    version: '2.0, a counter', counting: 'integer',
+    version: '2.0, a counter',
+    counting: 'integer',
     message: { n: 'calls', e: later, c: [['C', '+', 'alpha', '10'], ['C', '-', 'alpha', '2']], s: 'alpha', R: ['alpha'] },
     packets: [packet('calls', later, up('alpha', 36n), down('alpha', 2n))]
   },
   {
-    version: '2.0, a register', counting: 'integer',
+    version: '2.0, a register',
+    counting: 'integer',
     message: { n: 'owner', e: later, c: [['R', 'α', '123456789012345678']], s: 'alpha', R: ['alpha'] },
     packets: [packet('owner', later, written('α', 123_456_789_012_345_678n))]
   },
   {
-    version: '2.1, a set', counting: 'integer',
+    version: '2.1, a set',
+    counting: 'integer',
     message: { n: 'trunks', e: later, c: [['S', '+', 'a'], ['S', '+', 7], ['S', '-', 'a']], s: 'alpha', R: ['alpha'] },
     packets: [packet('trunks', later, element('a'), element(7), element('a', true))]
   },
   {
-    version: 'after 2.2.1, flat and in numbers', counting: 'integer',
+    version: 'after 2.2.1, flat and in numbers',
+    counting: 'integer',
     message: {
-      n: 'all', e: later, c: [[1, 1, 'alpha', 10], [1, 2, 'beta', 4], [2, 'x', '5'], [3, 1, 'a'], [3, 2, 'a']], s: 'alpha', R: ['alpha']
+      n: 'all',
+      e: later,
+      c: [[1, 1, 'alpha', 10], [1, 2, 'beta', 4], [2, 'x', '5'], [3, 1, 'a'], [3, 2, 'a']],
+      s: 'alpha',
+      R: ['alpha']
     },
     packets: [packet('all', later, up('alpha', 10n), down('beta', 4n), written('x', 5n), element('a'), element('a', true))]
   },
   {
-    version: 'the same, of bigint', counting: 'bigint',
+    version: 'the same, of bigint',
+    counting: 'bigint',
     message: { n: 'calls', e: later, c: [[1, 1, 'alpha', '10']], s: 'alpha', R: ['alpha'] },
     packets: [packet('calls', later, up('alpha', 10n))]
   },
   {
-    version: '3.x, one write', counting: 'integer',
+    version: '3.x, one write',
+    counting: 'integer',
     message: { n: 'calls', e: later, c: [[1, [1, 'alpha', 10]]], s: 'alpha', R: ['alpha'] },
     packets: [packet('calls', later, up('alpha', 10n))]
   },
   {
-    version: '3.x, several packets at once', counting: 'integer',
+    version: '3.x, several packets at once',
+    counting: 'integer',
     message: [
       { n: 'calls', e: later, c: [[1, [1, 'alpha', 10]], [1, [2, 'beta', 4]]], s: 'alpha', R: ['alpha'] },
       { n: 'owner', e: later, c: [[2, [null, '0']]], s: 'alpha', R: ['alpha'] },
@@ -169,12 +190,15 @@ const versions: Version[] = [
       { n: 'empty', e: later, c: [], s: 'alpha', R: ['alpha'] }
     ],
     packets: [
-      packet('calls', later, up('alpha', 10n), down('beta', 4n)), packet('owner', later, written(null, 0n)),
-      packet('trunks', later, element('a'), element('a', true)), packet('empty', later)
+      packet('calls', later, up('alpha', 10n), down('beta', 4n)),
+      packet('owner', later, written(null, 0n)),
+      packet('trunks', later, element('a'), element('a', true)),
+      packet('empty', later)
     ]
   },
   {
-    version: '3.x of bigint', counting: 'bigint',
+    version: '3.x of bigint',
+    counting: 'bigint',
     message: { n: 'calls', e: later, c: [[1, [1, 'alpha', '36893488147419103232']]], s: 'alpha', R: ['alpha'] },
     packets: [packet('calls', later, up('alpha', 2n ** 65n))]
   }
@@ -216,8 +240,22 @@ test('stops reading a connection when its data is not AMP or is too long', (t) =
 })
 
 const strangers = [
-  's:calls', 'calls', 'j:', 'j:{', 'j:1', 'j:null', 'j:"x"', 'j:{}', 'j:{"n":1,"c":[]}', 'j:{"n":"a"}', 'j:{"n":"a","c":{}}',
-  'j:{"n":"a","c":null}', 'j:{"n":"a","e":"soon","c":[]}', 'j:[[]]', 'j:[1]', 'x:{"n":"a","c":[]}'
+  's:calls',
+  'calls',
+  'j:',
+  'j:{',
+  'j:1',
+  'j:null',
+  'j:"x"',
+  'j:{}',
+  'j:{"n":1,"c":[]}',
+  'j:{"n":"a"}',
+  'j:{"n":"a","c":{}}',
+  'j:{"n":"a","c":null}',
+  'j:{"n":"a","e":"soon","c":[]}',
+  'j:[[]]',
+  'j:[1]',
+  'x:{"n":"a","c":[]}'
 ]
 
 test('reports an unknown message, and continues with the next one', (t) => {
@@ -232,11 +270,41 @@ test('reports an unknown message, and continues with the next one', (t) => {
 
 test('reports an unknown change with its name, and reads the rest of its packet', (t) => {
   const strange: unknown[] = [
-    null, 1, 'x', {}, [], [null], ['X', '+', 'alpha', '1'], [4, [1, 'a', 1]], ['+'], ['+', 1, '1'], ['+', 'alpha'], ['+', 'alpha', '-1'],
-    ['+', 'alpha', '0.i'], ['+', 'alpha', ''], ['+', 'alpha', 'A'], ['+', 'alpha', '1', 2], ['+', 'alpha', 0.5],
-    ['+', 'alpha', 'z'.repeat(1_001)], ['C', '*', 'alpha', '1'], [1, 3, 'alpha', 1], [1, [1, 'alpha', '1']], [1, [1, 'alpha', -1]],
-    [1, [1, 'alpha', 1e300]], [1, [1, 'alpha', null]], [1, [1, 'alpha', 1, 1]], ['R', 'x'], ['R', 'x', 5], ['R', 'x', '-5'],
-    [2, ['x', '5'.repeat(41)]], [2, [['x']]], ['S', '+'], ['S', '+', null], ['S', '+', ['a']], [3, [1, { a: 1 }]], [3, [0, 'a']]
+    null,
+    1,
+    'x',
+    {},
+    [],
+    [null],
+    ['X', '+', 'alpha', '1'],
+    [4, [1, 'a', 1]],
+    ['+'],
+    ['+', 1, '1'],
+    ['+', 'alpha'],
+    ['+', 'alpha', '-1'],
+    ['+', 'alpha', '0.i'],
+    ['+', 'alpha', ''],
+    ['+', 'alpha', 'A'],
+    ['+', 'alpha', '1', 2],
+    ['+', 'alpha', 0.5],
+    ['+', 'alpha', 'z'.repeat(1_001)],
+    ['C', '*', 'alpha', '1'],
+    [1, 3, 'alpha', 1],
+    [1, [1, 'alpha', '1']],
+    [1, [1, 'alpha', -1]],
+    [1, [1, 'alpha', 1e300]],
+    [1, [1, 'alpha', null]],
+    [1, [1, 'alpha', 1, 1]],
+    ['R', 'x'],
+    ['R', 'x', 5],
+    ['R', 'x', '-5'],
+    [2, ['x', '5'.repeat(41)]],
+    [2, [['x']]],
+    ['S', '+'],
+    ['S', '+', null],
+    ['S', '+', ['a']],
+    [3, [1, { a: 1 }]],
+    [3, [0, 'a']]
   ]
   for (const one of strange) {
     const [told] = heard([said({ n: 'x', e: later, c: [one, ['+', 'beta', '1']] })]).packets
@@ -244,7 +312,8 @@ test('reports an unknown change with its name, and reads the rest of its packet'
   }
   const keyed: unknown[] = [['3f2k alpha'], ['3f2k alpha', null], ['3f2k alpha', 0.5], [1, 2]]
   const tickets: unknown[] = [null, 1, '', 'x', ' 3f2k alpha', '0.5 3f2k alpha', ...keyed]
-  for (const one of tickets) t.equal(heard([said({ n: 'x', e: later, t: [one] })]).packets[0]?.unread.length, 1, JSON.stringify(one))
+  for (const one of tickets)
+    t.equal(heard([said({ n: 'x', e: later, t: [one] })]).packets[0]?.unread.length, 1, JSON.stringify(one))
   t.end()
 })
 
@@ -269,19 +338,30 @@ test('treats deep JSON, large JSON and special object keys as ordinary data', (t
 })
 
 test('parses or refuses arbitrary bytes, with no other effect', (t) => {
-  holds(t, 'bytes give messages or an error', fc.property(fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 20 }), (chunks) => {
-    try {
-      heard(chunks)
-    } catch (error) {
-      return error instanceof Error && /no AMP|announced/.test(error.message)
-    }
-    return true
-  }))
+  holds(
+    t,
+    'bytes give messages or an error',
+    fc.property(fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 20 }), (chunks) => {
+      try {
+        heard(chunks)
+      } catch (error) {
+        return error instanceof Error && /no AMP|announced/.test(error.message)
+      }
+      return true
+    })
+  )
   const countings = fc.constantFrom<Counting>('integer', 'bigint')
-  holds(t, 'any JSON gives packets or is told', fc.property(fc.jsonValue({ maxDepth: 5 }), countings, (json, counting) => {
-    const { packets, unread } = heard([said({ n: 'x', c: [json], e: later }), said({ n: 'x', t: [json] }), said(json)], counting)
-    return packets.length + unread.length >= 2
-  }))
+  holds(
+    t,
+    'any JSON gives packets or is told',
+    fc.property(fc.jsonValue({ maxDepth: 5 }), countings, (json, counting) => {
+      const { packets, unread } = heard(
+        [said({ n: 'x', c: [json], e: later }), said({ n: 'x', t: [json] }), said(json)],
+        counting
+      )
+      return packets.length + unread.length >= 2
+    })
+  )
   t.end()
 })
 
@@ -340,9 +420,14 @@ test('reports when a packet adds nothing new', (t) => {
   const all = new Merged()
   const take = (message: unknown): boolean[] => heard([said(message)]).packets.map((one) => all.take(one, 0))
   const messages = [
-    { n: 'x', e: 100, c: [] }, { n: 'x', e: 101, c: [] }, { n: 'x', e: 100, c: [[1, [1, 'alpha', 1]]] },
-    { n: 'x', e: 100, c: [[1, [1, 'alpha', 2]]] }, { n: 'x', e: 100, c: [[2, ['v', '1']]] }, { n: 'x', e: 100, c: [[3, [1, 'a']]] },
-    { n: 'x', e: 100, c: [[3, [2, 'a']]] }, { n: 'x', t: ['1 1 alpha'] }
+    { n: 'x', e: 100, c: [] },
+    { n: 'x', e: 101, c: [] },
+    { n: 'x', e: 100, c: [[1, [1, 'alpha', 1]]] },
+    { n: 'x', e: 100, c: [[1, [1, 'alpha', 2]]] },
+    { n: 'x', e: 100, c: [[2, ['v', '1']]] },
+    { n: 'x', e: 100, c: [[3, [1, 'a']]] },
+    { n: 'x', e: 100, c: [[3, [2, 'a']]] },
+    { n: 'x', t: ['1 1 alpha'] }
   ]
   for (const message of messages) t.deepEqual([take(message), take(message)], [[true], [false]], JSON.stringify(message))
   t.end()
@@ -374,7 +459,17 @@ class Move {
 }
 
 const nothing: Summary = {
-  counters: 0, registers: 0, added: 0, removed: 0, extended: 0, same: 0, empty: 0, ended: 0, left: [], unread: [], unwritten: []
+  counters: 0,
+  registers: 0,
+  added: 0,
+  removed: 0,
+  extended: 0,
+  same: 0,
+  empty: 0,
+  ended: 0,
+  left: [],
+  unread: [],
+  unwritten: []
 }
 
 test('imports a ring once, and only the new changes on a second run', (t) => {
@@ -382,18 +477,23 @@ test('imports a ring once, and only the new changes on a second run', (t) => {
   const { store } = move
   const e = move.in(3_600_000)
   const before = [
-    { n: 'calls', e, c: [[1, [1, 'alpha', 10]], [1, [2, 'beta', 4]]] }, { n: 'owner', e, c: [[2, [{ at: 'alpha' }, '5']]] },
+    { n: 'calls', e, c: [[1, [1, 'alpha', 10]], [1, [2, 'beta', 4]]] },
+    { n: 'owner', e, c: [[2, [{ at: 'alpha' }, '5']]] },
     { n: 'trunks', e, c: [[3, [1, 'a']], [3, [1, 'b']], [3, [2, 'b']]] }
   ]
   t.deepEqual(move.run(before), { ...nothing, counters: 1, registers: 1, added: 1 })
-  t.deepEqual([store.counter('calls').value, store.register('owner').value, store.set('trunks').values()], [6, { at: 'alpha' }, ['a']])
+  t.deepEqual(
+    [store.counter('calls').value, store.register('owner').value, store.set('trunks').values()],
+    [6, { at: 'alpha' }, ['a']]
+  )
   t.deepEqual([store.counter('calls').expire, store.register('owner').expire, store.set('trunks').expire], [e, e, e])
   const cells = store.statistics().cells
   t.deepEqual(move.run(before), { ...nothing, same: 3 })
   t.equal(store.statistics().cells, cells, 'nothing more is held')
   store.counter('calls').increment(100)
   const after = [
-    { n: 'calls', e: e + 1, c: [[1, [1, 'alpha', 12]], [1, [2, 'beta', 5]]] }, { n: 'owner', e, c: [[2, ['beta', '6']]] },
+    { n: 'calls', e: e + 1, c: [[1, [1, 'alpha', 12]], [1, [2, 'beta', 5]]] },
+    { n: 'owner', e, c: [[2, ['beta', '6']]] },
     { n: 'trunks', e, c: [[3, [1, 'a']], [3, [1, 'c']], [3, [2, 'a']]] }
   ]
   t.deepEqual(move.run(after), { ...nothing, counters: 1, registers: 1, added: 1, removed: 1 })
@@ -407,7 +507,9 @@ test('writes only the expiry when nothing else changed, and uses never for an ex
   const move = new Move()
   const [soonest, last] = [move.in(1_000_000), move.in(2_000_000)]
   const messages = (e: number): unknown[] => [
-    { n: 'calls', e, c: [[1, [1, 'alpha', 1]]] }, { n: 'owner', e, c: [[2, ['x', '1']]] }, { n: 'trunks', e, c: [[3, [1, 'a']]] }
+    { n: 'calls', e, c: [[1, [1, 'alpha', 1]]] },
+    { n: 'owner', e, c: [[2, ['x', '1']]] },
+    { n: 'trunks', e, c: [[3, [1, 'a']]] }
   ]
   move.run(messages(soonest))
   t.deepEqual(move.run(messages(last)), { ...nothing, extended: 3 })
@@ -434,7 +536,9 @@ test('skips and counts expired names, including those that expire during the imp
 test('restores an expired name with its full content when the ring extends its expiry', (t) => {
   const move = new Move()
   const messages = (e: number): unknown[] => [
-    { n: 'calls', e, c: [[1, [1, 'alpha', 7]]] }, { n: 'owner', e, c: [[2, ['x', '1']]] }, { n: 'trunks', e, c: [[3, [1, 'a']]] }
+    { n: 'calls', e, c: [[1, [1, 'alpha', 7]]] },
+    { n: 'owner', e, c: [[2, ['x', '1']]] },
+    { n: 'trunks', e, c: [[3, [1, 'a']]] }
   ]
   move.run(messages(move.in(60_000)))
   move.clock.run(100_000)
@@ -539,8 +643,10 @@ test('reports and skips names that are unwritable or incompletely read, and writ
   const move = new Move()
   const e = move.in(1e6)
   const summary = move.run([
-    { n: 'x'.repeat(257), e, c: [[1, [1, 'alpha', 1]]] }, { n: '\ud800', e, c: [[1, [1, 'alpha', 1]]] },
-    { n: 'large', e, c: [[1, [1, 'alpha', 2 ** 53 - 1]], [1, [1, 'beta', 1]]] }, { n: 'long', e, c: [[2, ['x'.repeat(20_000), '1']]] },
+    { n: 'x'.repeat(257), e, c: [[1, [1, 'alpha', 1]]] },
+    { n: '\ud800', e, c: [[1, [1, 'alpha', 1]]] },
+    { n: 'large', e, c: [[1, [1, 'alpha', 2 ** 53 - 1]], [1, [1, 'beta', 1]]] },
+    { n: 'long', e, c: [[2, ['x'.repeat(20_000), '1']]] },
     { n: 'trunks', e, c: [[3, [1, 7]], [3, [1, 'a']]] },
     { n: 'half', e, c: [[1, [1, 'alpha', 0.5]], [1, [1, 'beta', 1]]] },
     { n: 'calls', e, c: [[1, [1, 'alpha', 1]]] }
@@ -651,7 +757,15 @@ test('stops at the time limit when a host never stops sending', async (t) => {
   const server = net.createServer((socket) => socket.on('error', () => {}).write(ping)).listen(0, '127.0.0.1')
   await once(server, 'listening')
   t.teardown(() => server.close())
-  const program = new Program(t, script, `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`, '--to', to, '--seconds', '0.3')
+  const program = new Program(
+    t,
+    script,
+    `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    '--to',
+    to,
+    '--seconds',
+    '0.3'
+  )
   t.deepEqual(await program.end, { code: 0, signal: null })
   t.match(program.out, /: 0 packets, .*; time was up$/m)
 })

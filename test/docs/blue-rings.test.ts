@@ -8,7 +8,16 @@ import pull from 'pull-stream'
 import test, { type Test } from 'tape'
 import ts from 'typescript-5'
 import {
-  bigint, createStore, integer, isGossipError, limits, link, type Json, type Numbers, type Store, type StreamOptions
+  bigint,
+  createStore,
+  integer,
+  isGossipError,
+  limits,
+  link,
+  type Json,
+  type Numbers,
+  type Store,
+  type StreamOptions
 } from '../../index.js'
 import { createNode } from '../../lib/node/index.js'
 import { connect, createServer, type Server } from '../../lib/transport/tcp.js'
@@ -178,7 +187,12 @@ const rows: Record<string, Run> = {
 
   '`Value`, `values`': async (t) => {
     const cents: Numbers<number> = {
-      name: 'cents', zero: 0, add: (a, b) => a + b, subtract: (a, b) => a - b, compare: (a, b) => a - b, encode: (n) => n,
+      name: 'cents',
+      zero: 0,
+      add: (a, b) => a + b,
+      subtract: (a, b) => a - b,
+      compare: (a, b) => a - b,
+      encode: (n) => n,
       decode: (json) => (typeof json === 'number' ? json : undefined)
     }
     const store = createStore({ host, numbers: [cents] })
@@ -366,7 +380,9 @@ const rows: Record<string, Run> = {
     const clock = new Clock()
     const [store, beta] = storesAt(clock, 'alpha', 'beta')
     const told: string[] = []
-    const listener = (first: { host: string }): void => { told.push(first.host) }
+    const listener = (first: { host: string }): void => {
+      told.push(first.host)
+    }
     store.on('connect', listener)
     store.on('disconnect', listener)
     store.on('change', listener)
@@ -566,7 +582,12 @@ const lines: Record<string, Run> = {
 
   'An absent name': (t) => {
     const { clock, store } = single()
-    const reads = (): unknown[] => [store.counter(name).value, store.register(name).value, store.set(name).values(), store.names()]
+    const reads = (): unknown[] => [
+      store.counter(name).value,
+      store.register(name).value,
+      store.set(name).values(),
+      store.names()
+    ]
     t.deepEqual(reads(), [0, undefined, [], []])
     store.counter(name, { expire }).increment()
     store.register(name, { expire }).write(value)
@@ -589,7 +610,11 @@ const lines: Record<string, Run> = {
     beta.set(name).add(element)
     link(store, beta)
     clock.run(1_000)
-    t.deepEqual([store.set(name).values(), beta.set(name).values()], [[element], [element]], 'an add that the remover had not seen')
+    t.deepEqual(
+      [store.set(name).values(), beta.set(name).values()],
+      [[element], [element]],
+      'an add that the remover had not seen'
+    )
   },
 
   'A remove that overtook its add': (t) => {
@@ -748,7 +773,9 @@ const lines: Record<string, Run> = {
   'Notice of a change': (t) => {
     const { clock, alpha: store, beta } = pair()
     const told: unknown[] = []
-    const listener = (change: { name: string }, from: string | null): void => { told.push([change.name, from]) }
+    const listener = (change: { name: string }, from: string | null): void => {
+      told.push([change.name, from])
+    }
     store.on('change', listener)
     store.counter(name).increment()
     beta.counter('other').increment()
@@ -836,7 +863,10 @@ const lines: Record<string, Run> = {
     t.deepEqual([beta.peers().map(({ connected }) => connected), beta.coherent, clients.length], [[false], false, 1])
     await Promise.all([alpha.close(), beta.close()])
     server.close()
-    const entries = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as { name: string; exports: object }
+    const entries = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
+      name: string
+      exports: object
+    }
     t.ok(Object.keys(entries.exports).some((entry) => `${entries.name}${entry.slice(1)}` === 'pull-gossip/tcp'))
   }
 }

@@ -48,7 +48,11 @@ createNode({ host: 'a', listen: 4000 })
 /** Makes a user's project in which the imports of pull-gossip resolve to the sources. */
 function userFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-readme-'))
-  const config = { extends: `${root}tsconfig.json`, compilerOptions: { moduleDetection: 'force', paths: entries() }, include: ['*.ts'] }
+  const config = {
+    extends: `${root}tsconfig.json`,
+    compilerOptions: { moduleDetection: 'force', paths: entries() },
+    include: ['*.ts']
+  }
   symlinkSync(`${root}node_modules`, join(folder, 'node_modules'), 'junction')
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config))
@@ -82,13 +86,22 @@ test('each block is code that runs here, a command, a picture, or a file that an
     return languages.includes(language) || checkedElsewhere[path]?.includes(language) === true ? [] : [`${path}: ${language}`]
   }))
   t.deepEqual(unchecked, [])
-  for (const page of pages) t.equal([...page.text.matchAll(/^ *```/gm)].length, 2 * page.blocks.length, `no block of ${page.path} was overlooked`)
+  for (const page of pages)
+    t.equal([...page.text.matchAll(/^ *```/gm)].length, 2 * page.blocks.length, `no block of ${page.path} was overlooked`)
   for (const { text, heading } of programs) t.match(text, /\/\/ prints: ./, `the code under "${heading}" says what it prints`)
   t.end()
 })
 
 test('the code compiles as written by a user, and a wrong line beside it does not', async (t) => {
-  const { stdout } = await node(folder, `${root}node_modules/typescript-7/bin/tsc`, '-p', folder, '--pretty', 'false', '--singleThreaded')
+  const { stdout } = await node(
+    folder,
+    `${root}node_modules/typescript-7/bin/tsc`,
+    '-p',
+    folder,
+    '--pretty',
+    'false',
+    '--singleThreaded'
+  )
   const complaints = stdout.trim().split('\n').filter((line) => /^\S/.test(line)).map((line) => line.replace(/: .*/, ''))
   t.deepEqual(complaints, ['planted.ts(6,15)', 'planted.ts(7,20)', 'planted.ts(8,9)', 'planted.ts(9,25)'], stdout)
 })
@@ -106,7 +119,10 @@ programs.forEach(({ text, heading }, i) => {
 test('the README names the commands to start and to test', (t) => {
   const commands = readme.blocks.filter(({ language }) => language === 'sh').flatMap(({ text }) => text.trim().split('\n'))
   // Those of the program are run by test/docs/program-doc.test.ts, and the package is installed by test/release/installed.test.ts.
-  t.deepEqual(commands.filter((command) => !/^(pull-gossip|npm install) /.test(command)), ['npm ci && npm start', 'npm ci && npm test'])
+  t.deepEqual(commands.filter((command) => !/^(pull-gossip|npm install) /.test(command)), [
+    'npm ci && npm start',
+    'npm ci && npm test'
+  ])
   t.ok(manifest.scripts['start'] !== undefined && manifest.scripts['test'] !== undefined, 'and are there')
   t.end()
 })

@@ -14,7 +14,10 @@ async function output(t: Test, program: Program): Promise<string> {
 test('two in-memory stores agree on the sum, report a disconnection, and reconnect', async (t) => {
   const lines = (await output(t, new Program(t, 'example/memory.ts'))).trim().split('\n')
   t.equal(lines[0], 'together: { coherent: true, value: 5 } { coherent: true, value: 5 }')
-  t.match(lines[1] ?? '', /^apart: \{ coherent: false, value: 6 \} \{ coherent: false, value: 5 \} \[ \{ host: 'β', why: 'disconnected'/)
+  t.match(
+    lines[1] ?? '',
+    /^apart: \{ coherent: false, value: 6 \} \{ coherent: false, value: 5 \} \[ \{ host: 'β', why: 'disconnected'/
+  )
   t.equal(lines[2], 'again: { coherent: true, value: 6 } { coherent: true, value: 6 }')
 })
 

@@ -13,7 +13,10 @@ function isCounter(packet: unknown): packet is Counter {
 }
 
 async function two(t: test.Test): Promise<[GossipNode, GossipNode]> {
-  const nodes = [nodeOf(t, 'e4663c9c3f9a89112afc48389a951e09', { listen: loopback }), nodeOf(t, 'b073a8ee09e1daca57e9d54a5efe5684', { listen: loopback })] as [GossipNode, GossipNode]
+  const nodes = [
+    nodeOf(t, 'e4663c9c3f9a89112afc48389a951e09', { listen: loopback }),
+    nodeOf(t, 'b073a8ee09e1daca57e9d54a5efe5684', { listen: loopback })
+  ] as [GossipNode, GossipNode]
   await Promise.all(nodes.map((node) => next(node, 'listening')))
   return nodes
 }
@@ -123,7 +126,10 @@ test('README, Connection Deduplication, and "should deduplicate many connections
   left.keep(right.host)
   right.keep(left.host)
   await Promise.all([left.ready(), right.ready()])
-  await until('one link is left', () => [left, right].every((node) => node.store.peers().length === 1 && node.peers()[0]?.connected === true))
+  await until(
+    'one link is left',
+    () => [left, right].every((node) => node.store.peers().length === 1 && node.peers()[0]?.connected === true)
+  )
   t.deepEqual(lines.map((one) => one.length), [1, 1], 'each was told of one connect, and of nothing else')
   t.deepEqual(left.peers().length, 1)
 })

@@ -10,7 +10,9 @@ import { freePort } from '../support/loopback.js'
 import { Program } from '../support/program.js'
 
 const folder = 'example/networks'
-const installed = existsSync(new URL(`../../${folder}/node_modules`, import.meta.url)) ? null : `the packages of ${folder} are not installed: npm ci --prefix ${folder}`
+const installed = existsSync(new URL(`../../${folder}/node_modules`, import.meta.url))
+  ? null
+  : `the packages of ${folder} are not installed: npm ci --prefix ${folder}`
 const server = spawnSync('nats-server', ['--version']).status === 0 ? null : 'there is no nats-server'
 
 for (const file of ['multiserver.mjs', 'secret-stack.cjs', 'hyperswarm.cjs']) {
@@ -25,7 +27,11 @@ test(`two hosts count together in ${folder}/nats.mjs`, { skip: lack(installed ??
   const port = await freePort()
   const nats = spawn('nats-server', ['-a', '127.0.0.1', '-p', String(port)], { stdio: ['ignore', 'ignore', 'pipe'] })
   t.teardown(() => nats.kill())
-  await new Promise<void>((resolve) => nats.stderr.setEncoding('utf8').on('data', (text: string) => { if (text.includes('Server is ready')) resolve() }))
+  await new Promise<void>((resolve) =>
+    nats.stderr.setEncoding('utf8').on('data', (text: string) => {
+      if (text.includes('Server is ready')) resolve()
+    })
+  )
   const program = new Program(t, `${folder}/nats.mjs`, `nats://127.0.0.1:${port}`)
   t.deepEqual(await program.end, { code: 0, signal: null }, program.err)
   t.equal(program.out, 'alpha 5, beta 5\n')

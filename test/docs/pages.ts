@@ -18,7 +18,9 @@ export const root = fileURLToPath(new URL('../..', import.meta.url)).replaceAll(
 export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as Manifest
 
 /** The pages under docs/. */
-export const manual = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md')).sort().map((name) => pageOf(`docs/${name}`))
+export const manual = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md')).sort().map((name) =>
+  pageOf(`docs/${name}`)
+)
 export const readme = pageOf('README.md')
 export const pages = [readme, ...['CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md', 'bench/README.md'].map(pageOf), ...manual]
 
@@ -32,8 +34,10 @@ export function pageOf(path: string): Page {
 
 /** Returns the source file of each entry of the package, by the name that users import. */
 export function entries(): Record<string, string[]> {
-  return Object.fromEntries(Object.entries(manifest.exports).flatMap(([entry, target]) => {
-    if (typeof target === 'string') return []
-    return [[`pull-gossip${entry.slice(1)}`, [root + target.import.default.replace('./dist/esm/', '').replace(/\.js$/, '.ts')]]]
-  }))
+  return Object.fromEntries(
+    Object.entries(manifest.exports).flatMap(([entry, target]) => {
+      if (typeof target === 'string') return []
+      return [[`pull-gossip${entry.slice(1)}`, [root + target.import.default.replace('./dist/esm/', '').replace(/\.js$/, '.ts')]]]
+    })
+  )
 }

@@ -17,7 +17,10 @@ test.onFinish(() => rmSync(bin, { recursive: true, force: true }))
 
 const root = new URL('../../', import.meta.url)
 const text = (path: string): string => readFileSync(new URL(path, root), 'utf8')
-const blocksOf = (path: string): string[] => [...text(path).matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block = '']) => block).filter((block) => /^(pull-gossip|curl) /m.test(block))
+const blocksOf = (path: string): string[] =>
+  [...text(path).matchAll(/^```sh\n(.*?)^```$/gms)].map(([, block = '']) => block).filter((block) =>
+    /^(pull-gossip|curl) /m.test(block)
+  )
 
 /** Runs lines in one shell as they would be pasted there, one at once after the other. Gives what each of those in the foreground printed. */
 async function shell(lines: readonly string[]): Promise<{ printed: string[]; err: string }> {
@@ -28,12 +31,20 @@ async function shell(lines: readonly string[]): Promise<{ printed: string[]; err
   })
   // As it lies in a PATH; what runs in the background is then the host itself, which can be ended.
   writeFileSync(join(bin, 'pull-gossip'), `#!/bin/sh\nexec '${process.execPath}' '${program}' "$@"\n`, { mode: 0o755 })
-  const setup = 'trap \'kill $(jobs -p) 2> /dev/null; wait\' EXIT\n'
+  const setup = "trap 'kill $(jobs -p) 2> /dev/null; wait' EXIT\n"
   const more = { PATH: `${bin}:${env['PATH'] ?? ''}` }
-  const child = spawn('bash', ['-c', setup + script.join('\n')], { env: { ...env, ...more }, stdio: ['ignore', 'pipe', 'pipe'], timeout: 60_000 })
+  const child = spawn('bash', ['-c', setup + script.join('\n')], {
+    env: { ...env, ...more },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: 60_000
+  })
   let [out, err] = ['', '']
-  child.stdout.on('data', (chunk) => { out += String(chunk) })
-  child.stderr.on('data', (chunk) => { err += String(chunk) })
+  child.stdout.on('data', (chunk) => {
+    out += String(chunk)
+  })
+  child.stderr.on('data', (chunk) => {
+    err += String(chunk)
+  })
   await new Promise((resolve) => child.on('close', resolve))
   return { printed: out.split('---\n').slice(0, -1).map((one) => one.trimEnd()), err }
 }
@@ -56,7 +67,11 @@ test('docs/http.md names every parameter and status, and only existing routes', 
   const routes = [...page.matchAll(/^\| `(GET|POST) (\/[^` ]*)`/gm)]
   t.ok(routes.length > 15, `${routes.length} routes`)
   for (const [, method = '', path = ''] of routes) {
-    t.notEqual((await ask(port, path.replace(/NAME|EVENT/, 'x'), { method: method === 'GET' ? 'HEAD' : 'POST' })).status, 404, `${method} ${path}`)
+    t.notEqual(
+      (await ask(port, path.replace(/NAME|EVENT/, 'x'), { method: method === 'GET' ? 'HEAD' : 'POST' })).status,
+      404,
+      `${method} ${path}`
+    )
   }
   const sources = readdirSync(new URL('program/http/routes', root)).map((name) => text(`program/http/routes/${name}`)).join('\n')
   const parameters = [...sources.matchAll(/new Query\([^[]*\[(.*?)\]/g)].flatMap(([, names = '']) => names.match(/\w+/g) ?? [])
@@ -67,9 +82,18 @@ test('docs/http.md names every parameter and status, and only existing routes', 
 
 test('docs/program.md names every command, and only existing flags', (t) => {
   const page = text('docs/program.md')
-  const known = new Set(programOf().commands.flatMap((command) => [command, ...command.commands]).flatMap(({ options }) => options.map(({ long }) => long)))
-  for (const command of programOf().commands) if (!command.name().startsWith('demo-')) t.ok(new RegExp(`\\b${command.name()}\\b`).test(page), command.name())
+  const known = new Set(
+    programOf().commands.flatMap((command) => [command, ...command.commands]).flatMap(({ options }) =>
+      options.map(({ long }) => long)
+    )
+  )
+  for (const command of programOf().commands)
+    if (!command.name().startsWith('demo-')) t.ok(new RegExp(`\\b${command.name()}\\b`).test(page), command.name())
   const named = [...page.matchAll(/(?<![-\w])--[a-z][a-z-]+/g)].map(([flag]) => flag)
-  t.deepEqual(named.filter((flag) => !known.has(flag) && flag !== '--help' && flag !== '--version'), [], 'all flags that are named')
+  t.deepEqual(
+    named.filter((flag) => !known.has(flag) && flag !== '--help' && flag !== '--version'),
+    [],
+    'all flags that are named'
+  )
   t.end()
 })

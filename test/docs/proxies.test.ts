@@ -26,14 +26,19 @@ type Proxy = { command: string; version: string; args: string[]; config: (port: 
 
 const proxies: Proxy[] = [
   {
-    command: 'nginx', version: '-v', args: ['-p', '.', '-e', 'errors', '-c', 'config'], reload: 'nginx -p . -e errors -c config -s reload',
+    command: 'nginx',
+    version: '-v',
+    args: ['-p', '.', '-e', 'errors', '-c', 'config'],
+    reload: 'nginx -p . -e errors -c config -s reload',
     config: (port) => `daemon off; pid pid; events {}
       http {
         server { listen 127.0.0.1:${port} ssl; ssl_certificate site.pem; ssl_certificate_key site.key; ${nginx} }
         access_log off; client_body_temp_path a; proxy_temp_path b; fastcgi_temp_path c; uwsgi_temp_path d; scgi_temp_path e; }`
   },
   {
-    command: 'caddy', version: 'version', args: ['run', '--adapter', 'caddyfile', '--config', 'config'],
+    command: 'caddy',
+    version: 'version',
+    args: ['run', '--adapter', 'caddyfile', '--config', 'config'],
     // Without its interface for administration it is told nothing: it is started again.
     reload: '',
     // No authority of its own, which it would have the machine trust.
@@ -42,18 +47,27 @@ const proxies: Proxy[] = [
       auto_https off
       skip_install_trust
     }
-    ${caddy.replace('example.org {', `https://example.org:${port}, https://127.0.0.1:${port} {\nbind 127.0.0.1\ntls site.pem site.key`)}`
+    ${
+      caddy.replace(
+        'example.org {',
+        `https://example.org:${port}, https://127.0.0.1:${port} {\nbind 127.0.0.1\ntls site.pem site.key`
+      )
+    }`
   }
 ]
 
 /** Runs a proxy in a folder. */
 async function start(t: Test, { command, args }: Proxy, cwd: string, uri: string): Promise<() => Promise<unknown>> {
   const child = spawn(command, args, { cwd, stdio: 'ignore', env: { ...process.env, XDG_DATA_HOME: cwd, XDG_CONFIG_HOME: cwd } })
-  t.teardown(() => { child.kill() })
+  t.teardown(() => {
+    child.kill()
+  })
   const deadlineAt = performance.now() + deadlineMs
   while (!await opens(uri)) {
     if (performance.now() > deadlineAt) throw new Error(`${command} passed nobody on`)
-    await new Promise((resolve) => { setTimeout(resolve, 50) })
+    await new Promise((resolve) => {
+      setTimeout(resolve, 50)
+    })
   }
   return () => {
     child.kill()
@@ -64,7 +78,11 @@ async function start(t: Test, { command, args }: Proxy, cwd: string, uri: string
 /** Whether a page of a site is let in, through the proxy. */
 function opens(uri: string, origin?: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = new WebSocket(uri, { rejectUnauthorized: false, headers: { host: 'example.org' }, ...(origin === undefined ? {} : { origin }) })
+    const socket = new WebSocket(uri, {
+      rejectUnauthorized: false,
+      headers: { host: 'example.org' },
+      ...(origin === undefined ? {} : { origin })
+    })
     socket.on('error', () => resolve(false)).on('close', () => resolve(false)).on('message', () => {
       resolve(true)
       socket.terminate()
@@ -85,7 +103,11 @@ for (const proxy of proxies) {
     const uri = `wss://127.0.0.1:${port}/gossip`
     writeFileSync(join(authority.folder, 'config'), config(port).replaceAll('127.0.0.1:8080', new URL(host.url ?? '').host))
     const stop = await start(t, proxy, authority.folder, uri)
-    t.deepEqual([await opens(uri, 'https://example.org'), await opens(uri, 'https://example.com')], [true, false], 'pages of the site are let in, and no others')
+    t.deepEqual(
+      [await opens(uri, 'https://example.org'), await opens(uri, 'https://example.com')],
+      [true, false],
+      'pages of the site are let in, and no others'
+    )
 
     const far = nodeOf(t, 'far', { connect: uri, transports: { wss: ws({ ca: ca as Buffer }) }, limits: { backoffMsMin: 1 } })
     await far.ready()
@@ -110,12 +132,17 @@ test('nginx passes names with slashes and writes of pages to a host below a path
   const http = readFileSync(new URL('../../docs/http.md', import.meta.url), 'utf8')
   const [location = ''] = /^location \/alpha\/.*?^}/ms.exec(http) ?? []
   const [cwd, host, port] = [folderOf(t), await served(t, 'alpha', '--http-write'), await freePort()]
-  writeFileSync(join(cwd, 'config'), `daemon off; pid pid; events {}
+  writeFileSync(
+    join(cwd, 'config'),
+    `daemon off; pid pid; events {}
     http {
       server { listen 127.0.0.1:${port}; ${location.replace(':8080', `:${host.port}`)} }
-      access_log off; client_body_temp_path a; proxy_temp_path b; fastcgi_temp_path c; uwsgi_temp_path d; scgi_temp_path e; }`)
+      access_log off; client_body_temp_path a; proxy_temp_path b; fastcgi_temp_path c; uwsgi_temp_path d; scgi_temp_path e; }`
+  )
   const child = spawn('nginx', ['-p', '.', '-e', 'errors', '-c', 'config'], { cwd, stdio: 'ignore' })
-  t.teardown(() => { child.kill() })
+  t.teardown(() => {
+    child.kill()
+  })
   await polled(() => ask(port, '/alpha/ready').then(() => true, () => false))
   const name = 'a/../b ?%é'
   const origin = `http://127.0.0.1:${port}`

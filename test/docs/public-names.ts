@@ -35,11 +35,17 @@ function isPublic(symbol: ts.Symbol): boolean {
 function exported(): Record<'calls' | 'options' | 'events', string[]> {
   const files = Object.entries(entries()).flatMap(([entry, paths]) => (entry === skipped ? [] : paths))
   const program = ts.createProgram(files, {
-    strict: true, types: [], lib: ['lib.es2023.d.ts'], module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler
+    strict: true,
+    types: [],
+    lib: ['lib.es2023.d.ts'],
+    module: ts.ModuleKind.ESNext,
+    moduleResolution: ts.ModuleResolutionKind.Bundler
   })
   const checker = program.getTypeChecker()
   const symbols = files
-    .flatMap((file) => checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file) as ts.SourceFile) as ts.Symbol))
+    .flatMap((file) =>
+      checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file) as ts.SourceFile) as ts.Symbol)
+    )
     .map((symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol))
   const membersOf = (types: RegExp): ts.Symbol[] => symbols.filter(({ name }) => types.test(name)).flatMap((symbol) => {
     const type = checker.getDeclaredTypeOfSymbol(symbol)

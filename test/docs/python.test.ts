@@ -18,8 +18,12 @@ const skip = lack(spawnSync('python3', ['--version']).status === 0 ? null : 'the
 async function python(program: string): Promise<{ out: string; err: string }> {
   const child = spawn('python3', ['-'], { env: { ...process.env, PYTHONUTF8: '1' }, timeout: 60_000 })
   let [out, err] = ['', '']
-  child.stdout.setEncoding('utf8').on('data', (chunk: string) => { out += chunk })
-  child.stderr.setEncoding('utf8').on('data', (chunk: string) => { err += chunk })
+  child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
+    out += chunk
+  })
+  child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+    err += chunk
+  })
   child.stdin.end(program)
   await new Promise((resolve) => child.on('close', resolve))
   return { out, err }
@@ -48,12 +52,19 @@ test('the Python recipe prints the same output when its host is killed several t
   let host = first
   const recipe = { isOver: false }
   // Slowly, so that there is time for several kills.
-  const slow = program.replaceAll('8080', String(port)).replace('answer = json.load(response)', 'answer = json.load(response); time.sleep(0.2)')
-  const ran = python(slow).finally(() => { recipe.isOver = true })
+  const slow = program.replaceAll('8080', String(port)).replace(
+    'answer = json.load(response)',
+    'answer = json.load(response); time.sleep(0.2)'
+  )
+  const ran = python(slow).finally(() => {
+    recipe.isOver = true
+  })
   let kills = 0
   for (; !recipe.isOver && kills < 5; kills += 1) {
     // The recipe asks again every half a second.
-    await new Promise((resolve) => { setTimeout(resolve, 600) })
+    await new Promise((resolve) => {
+      setTimeout(resolve, 600)
+    })
     host.signal('SIGKILL')
     await host.end
     host = await hosted(t, 'alpha', '--http', String(port), '--http-write', '--journal', data)

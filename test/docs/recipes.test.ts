@@ -33,7 +33,10 @@ function place(): { folder: string; told: string; lines: () => string[] } {
 
 /** Runs a recipe to its end, or until it kills itself; says how it ended. */
 function run(recipe: string, { folder, told }: { folder: string; told: string }, at: number): string {
-  const { status, signal, stderr } = spawnSync(process.execPath, [program, recipe, folder, told, String(at)], { encoding: 'utf8', timeout: 60_000 })
+  const { status, signal, stderr } = spawnSync(process.execPath, [program, recipe, folder, told, String(at)], {
+    encoding: 'utf8',
+    timeout: 60_000
+  })
   return `${signal ?? String(status)}${stderr}`
 }
 
@@ -59,7 +62,11 @@ test('charges a call once when it is retried after a crash lost its answer', (t)
   const run1 = place()
   for (const at of [1, 1, 2, 5, 9, 3]) t.equal(run('admit', run1, at), 'SIGKILL', `killed right before answer ${at}`)
   t.equal(run('admit', run1, 0), '0')
-  t.deepEqual(run1.lines(), [...Array.from({ length: 100 }, () => '200'), '402'], 'the money is enough for each of the 100, and for no other')
+  t.deepEqual(
+    run1.lines(),
+    [...Array.from({ length: 100 }, () => '200'), '402'],
+    'the money is enough for each of the 100, and for no other'
+  )
   t.end()
 })
 
@@ -102,7 +109,14 @@ test('a worker finishes all its jobs when it is killed in the middle of them', a
     const done = new Set(run1.lines())
     if (done.size === jobs) break
     // Killed before a job, and behind it; the last start is left alone.
-    const child = spawn(process.execPath, [program, 'work', run1.folder, run1.told, String(start < 12 ? 1 + (start % 5) : 0), boss.info() ?? ''])
+    const child = spawn(process.execPath, [
+      program,
+      'work',
+      run1.folder,
+      run1.told,
+      String(start < 12 ? 1 + (start % 5) : 0),
+      boss.info() ?? ''
+    ])
     const ended = new Promise((resolve) => child.once('exit', resolve))
     // The worker was there once: what comes while it is away waits for it.
     if (start === 0) await boss.ready()
@@ -129,10 +143,21 @@ test('another worker does a job when the first one dies before or after it', asy
   const run1 = place()
   // One dies before its second job, one behind it, and one lives.
   const workers = [3, 4, 0].map((at, i) => {
-    return spawn(process.execPath, [program, 'answer', `${run1.folder}/${i}`, run1.told, String(at), boss.info() ?? '', `worker${i}`])
+    return spawn(process.execPath, [
+      program,
+      'answer',
+      `${run1.folder}/${i}`,
+      run1.told,
+      String(at),
+      boss.info() ?? '',
+      `worker${i}`
+    ])
   })
   t.teardown(() => workers.forEach((worker) => worker.kill('SIGKILL')))
-  while (boss.peers().filter(({ synced }) => synced).length < 3) await new Promise((resolve) => { boss.store.once('sync', resolve) })
+  while (boss.peers().filter(({ synced }) => synced).length < 3)
+    await new Promise((resolve) => {
+      boss.store.once('sync', resolve)
+    })
   const names = Array.from({ length: 30 }, (_, i) => `jobs/${i}`)
   for (const [i, name] of names.entries()) boss.store.register(name).write(i)
   await Promise.all(names.map((name) => assign(boss, name, 2_000)))
@@ -147,7 +172,9 @@ test('a boss reassigns a job and loses none when it is killed right after an ans
   t.teardown(() => worker.close())
   await worker.ready()
   const done: unknown[] = []
-  worker.answer((job) => { done.push(job) })
+  worker.answer((job) => {
+    done.push(job)
+  })
   const run1 = place()
   const start = (at: number): Promise<unknown> => {
     const child = spawn(process.execPath, [program, 'assign', run1.folder, run1.told, String(at), worker.info() ?? '', 'boss'])
@@ -157,7 +184,11 @@ test('a boss reassigns a job and loses none when it is killed right after an ans
   t.equal(await start(0), 0)
   t.equal(new Set(done).size, 20, 'every job is done')
   t.ok(done.length > 20, `${done.length - 20} of them again`)
-  t.deepEqual(worker.store.names('jobs/').filter(({ name }) => worker.store.register(name).value !== undefined), [], 'and none is left')
+  t.deepEqual(
+    worker.store.names('jobs/').filter(({ name }) => worker.store.register(name).value !== undefined),
+    [],
+    'and none is left'
+  )
 })
 
 test('writes the report of a finished month completely or not at all while calls continue', (t) => {
@@ -193,14 +224,20 @@ test('counts nothing twice when a host is killed while it adds up totals', (t) =
 })
 
 /** Five pages an hour count one each, in the counter that `nameOf` gives, and are gone. */
-function visit(hours: number, nameOf: (now: number) => string, authorsMax: number): { counted: number; total: number; refused: number } {
+function visit(
+  hours: number,
+  nameOf: (now: number) => string,
+  authorsMax: number
+): { counted: number; total: number; refused: number } {
   const clock = new Clock()
   const server = storeAt(clock, 'server', {
     limits: { authorsMax },
     authorize: ({ host }) => !host.startsWith('page-') || { read: ({ name }) => name === 'calls', relay: false }
   })
   let [counted, refused] = [0, 0]
-  server.on('refused', ({ count }) => { refused += count })
+  server.on('refused', ({ count }) => {
+    refused += count
+  })
   for (let hour = 0; hour < hours; hour += 1) {
     for (let i = 0; i < 5; i += 1) {
       const page = storeAt(clock, `page-${hour}-${i}`)

@@ -22,7 +22,12 @@ test('three processes share one count and one rate limit, and exit on SIGTERM', 
   buildSync({
     stdin: { contents: `process.chdir(${JSON.stringify(folder)})\n${blockOf('js')}`, resolveDir: folder },
     alias: Object.fromEntries(Object.entries(entries()).map(([entry, [path = '']]) => [entry, path])),
-    outfile, bundle: true, format: 'esm', platform: 'node', external: ['ws'], logLevel: 'error'
+    outfile,
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    external: ['ws'],
+    logLevel: 'error'
   })
   const ports = new Map<string, number>()
   for (const port of new Set(blockOf('sh').match(/\b\d{4}\b/g))) ports.set(port, await freePort())

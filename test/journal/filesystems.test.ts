@@ -74,7 +74,9 @@ test('rejects with ERR_DISK when a folder sync fails with an I/O error', async (
   answer.sync = null
 })
 
-test('syncs the names of new folders before it writes into them', { skip: fs.existsSync('/proc/self/fd') ? false : 'the system has no /proc/self/fd' }, async (t) => {
+test('syncs the names of new folders before it writes into them', {
+  skip: fs.existsSync('/proc/self/fd') ? false : 'the system has no /proc/self/fd'
+}, async (t) => {
   synced.length = 0
   const path = join(root, 'new', 'of', 'alpha')
   await openJournal(path).then(close)
@@ -100,11 +102,18 @@ test('recognises a file when its device, inode or birth time is unstable, and de
     ['50:12:0', '50:99:0', false],
     ['50:12:0', `50:12:${born}`, true]
   ]
-  for (const [written, now, same, keeps = false] of cases) t.equal(isSameFile(written, now, keeps), same, `${written} and ${now}${keeps ? ', where a copy may keep its birth' : ''}`)
+  for (const [written, now, same, keeps = false] of cases)
+    t.equal(isSameFile(written, now, keeps), same, `${written} and ${now}${keeps ? ', where a copy may keep its birth' : ''}`)
   t.end()
 })
 
-for (const [where, first, next] of [['has no birth times', true, true], ['has birth times only after the first start', true, false], ['has birth times only at the first start', false, true]] as const) {
+for (
+  const [where, first, next] of [
+    ['has no birth times', true, true],
+    ['has birth times only after the first start', true, false],
+    ['has birth times only at the first start', false, true]
+  ] as const
+) {
   test(`keeps the author after a restart, but not in a copy, when the system ${where}`, async (t) => {
     const path = join(root, `births ${where}`)
     const authorsAfterStart = async (folder: string): Promise<number | undefined> => {
@@ -117,7 +126,9 @@ for (const [where, first, next] of [['has no birth times', true, true], ['has bi
       await new Promise((resolve) => setTimeout(resolve, 20))
       return authors
     }
-    t.teardown(() => { lacksBirths = false })
+    t.teardown(() => {
+      lacksBirths = false
+    })
     lacksBirths = first
     await authorsAfterStart(path)
     lacksBirths = next

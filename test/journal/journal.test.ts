@@ -2,7 +2,19 @@
  * Tests what file journals keep when processes, disks and files fail, and what they refuse.
  */
 import { spawn, spawnSync } from 'node:child_process'
-import { chmodSync, chownSync, copyFileSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, statfsSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  chownSync,
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  statfsSync,
+  writeFileSync
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
@@ -46,14 +58,20 @@ function recordsOf(bytes: Uint8Array): { end: number; entries: Map<string, strin
 
 /** Returns a function from an offset to the live entries of all records before it, as text. */
 function wholes(bytes: Uint8Array): (end: number) => string {
-  const records = recordsOf(bytes).map(({ end, entries }) => ({ end, text: JSON.stringify(Object.fromEntries([...entries].sort())) }))
+  const records = recordsOf(bytes).map(({ end, entries }) => ({
+    end,
+    text: JSON.stringify(Object.fromEntries([...entries].sort()))
+  }))
   return (end) => records.findLast((record) => record.end <= end)?.text ?? '{}'
 }
 
 /** A journal of four kilobytes. */
 async function sample(): Promise<Uint8Array> {
   const place = await new Place().filled(...Array.from({ length: 40 }, (_, i): Entry[] => {
-    return [[`cell ${i % 17}`, `["α", ${i}, "${'x'.repeat(i % 30)}"]`], i % 5 === 0 ? [`cell ${(i * 7) % 17}`, null] : [`name ${i}`, String(i)]]
+    return [
+      [`cell ${i % 17}`, `["α", ${i}, "${'x'.repeat(i % 30)}"]`],
+      i % 5 === 0 ? [`cell ${(i * 7) % 17}`, null] : [`name ${i}`, String(i)]
+    ]
   }))
   return place.disk.read('journal') as Uint8Array
 }
@@ -68,14 +86,22 @@ function found(bytes: Uint8Array, boot = firstBoot): Place {
 
 test('passes the conformance suite on a real and a simulated disk, with frequent compactions', async (t) => {
   for (const durable of ['batch', 'sync'] as const) {
-    t.deepEqual(await journalFaults(() => {
-      const place = new Place({ durable, limits: small })
-      return { open: async () => place.open() }
-    }), [], `on a simulated disk, ${durable}`)
-    t.deepEqual(await journalFaults(() => {
-      const path = folder()
-      return { open: () => openJournal(path, { durable, limits: small }) }
-    }), [], `in a folder, ${durable}`)
+    t.deepEqual(
+      await journalFaults(() => {
+        const place = new Place({ durable, limits: small })
+        return { open: async () => place.open() }
+      }),
+      [],
+      `on a simulated disk, ${durable}`
+    )
+    t.deepEqual(
+      await journalFaults(() => {
+        const path = folder()
+        return { open: () => openJournal(path, { durable, limits: small }) }
+      }),
+      [],
+      `in a folder, ${durable}`
+    )
   }
 })
 
@@ -83,24 +109,42 @@ test('the conformance suite reports journals that drop or reorder entries, skip 
   const broken = async (harm: (journal: Journal) => void): Promise<number> => {
     const faults = await journalFaults(() => {
       const place = new Place()
-      return { open: async () => {
-        const journal = place.open()
-        harm(journal)
-        return journal
-      } }
+      return {
+        open: async () => {
+          const journal = place.open()
+          harm(journal)
+          return journal
+        }
+      }
     })
     return faults.length
   }
-  t.ok(await broken((journal) => {
-    const real = journal.write.bind(journal)
-    journal.write = (entries, done) => real(entries.slice(1), done)
-  }) > 0, 'entries are left out')
-  t.ok(await broken((journal) => {
-    const real = journal.write.bind(journal)
-    journal.write = (entries, done) => real([...entries].reverse(), done)
-  }) > 0, 'entries are in another order')
-  t.ok(await broken((journal) => { journal.rewrite = (done) => queueMicrotask(() => done(null)) }) > 0, 'rewrite does nothing')
-  t.ok(await broken((journal) => { journal.write = (_, done) => done(null) }) > 0, 'it calls back synchronously')
+  t.ok(
+    await broken((journal) => {
+      const real = journal.write.bind(journal)
+      journal.write = (entries, done) => real(entries.slice(1), done)
+    }) > 0,
+    'entries are left out'
+  )
+  t.ok(
+    await broken((journal) => {
+      const real = journal.write.bind(journal)
+      journal.write = (entries, done) => real([...entries].reverse(), done)
+    }) > 0,
+    'entries are in another order'
+  )
+  t.ok(
+    await broken((journal) => {
+      journal.rewrite = (done) => queueMicrotask(() => done(null))
+    }) > 0,
+    'rewrite does nothing'
+  )
+  t.ok(
+    await broken((journal) => {
+      journal.write = (_, done) => done(null)
+    }) > 0,
+    'it calls back synchronously'
+  )
 })
 
 test('keeps all records before the cut, and accepts writes, when the file is truncated at any byte', async (t) => {
@@ -163,10 +207,13 @@ test('reads the file once when load comes first, and twice when damaged is read 
     const place = found(await sample())
     const reader = place.disk.reader('journal') as DiskReader
     let count = 0
-    place.disk.reader = () => ({ ...reader, read: (into, at) => {
-      count += 1
-      return reader.read(into, at)
-    } })
+    place.disk.reader = () => ({
+      ...reader,
+      read: (into, at) => {
+        count += 1
+        return reader.read(into, at)
+      }
+    })
     const journal = place.open()
     count = 0
     ask(journal)
@@ -176,7 +223,11 @@ test('reads the file once when load comes first, and twice when damaged is read 
     return count
   }
   t.equal(await readings((journal) => t.deepEqual([held(journal)['name 39'], journal.damaged], ['39', false])), 1, 'load first')
-  t.equal(await readings((journal) => t.deepEqual([journal.damaged, held(journal)['name 39']], [false, '39'])), 2, 'damaged first, then load')
+  t.equal(
+    await readings((journal) => t.deepEqual([journal.damaged, held(journal)['name 39']], [false, '39'])),
+    2,
+    'damaged first, then load'
+  )
   t.equal(await readings(() => {}), 1, 'a write without load')
 })
 
@@ -184,10 +235,13 @@ test('throws ERR_DISK when a read of the file fails', async (t) => {
   const place = found(await sample())
   const reader = place.disk.reader('journal') as DiskReader
   let isBroken = false
-  place.disk.reader = () => ({ ...reader, read: (into, at) => {
-    if (isBroken) throw new Error('EIO: i/o error, read')
-    return reader.read(into, at)
-  } })
+  place.disk.reader = () => ({
+    ...reader,
+    read: (into, at) => {
+      if (isBroken) throw new Error('EIO: i/o error, read')
+      return reader.read(into, at)
+    }
+  })
   const journal = place.open()
   isBroken = true
   t.throws(() => createStore({ host: 'alpha', journal }), /ERR_DISK.*cannot be read: EIO/)
@@ -217,14 +271,19 @@ test('yields only entries that were written when the file is mutated or random',
   const scan = new Scan(bytes)
   for (let mark = scan.next(); mark !== null; mark = scan.next()) if (mark === 'p') ever.add(scan.text)
   const edit = fc.record({ at: fc.nat(bytes.length - 1), length: fc.nat(40), bytes: fc.uint8Array({ maxLength: 40 }) })
-  holds(t, 'a mutated file', fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => {
-    let mutated = bytes
-    for (const { at, length, bytes: put } of edits) {
-      mutated = Uint8Array.from([...mutated.subarray(0, at), ...put, ...mutated.subarray(at + length)])
-    }
-    for (const [key, value] of all(found(mutated).open())) if (!ever.has(`${key}\n${value}`)) return false
-    return true
-  }), 400)
+  holds(
+    t,
+    'a mutated file',
+    fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => {
+      let mutated = bytes
+      for (const { at, length, bytes: put } of edits) {
+        mutated = Uint8Array.from([...mutated.subarray(0, at), ...put, ...mutated.subarray(at + length)])
+      }
+      for (const [key, value] of all(found(mutated).open())) if (!ever.has(`${key}\n${value}`)) return false
+      return true
+    }),
+    400
+  )
   holds(t, 'a file of noise', fc.property(fc.uint8Array({ maxLength: 400 }), (noise) => all(found(noise).open()).size === 0), 200)
   t.end()
 })
@@ -237,12 +296,19 @@ test('reports damage when a record has a valid checksum but invalid content', (t
     const journal = found(records.take()).open()
     t.deepEqual([held(journal), journal.damaged], [{ a: '1' }, true], `${mark} ${text}`)
   }
-  t.throws(() => found(new Records().add('h', JSON.stringify({ version: 2, file: '1:1' })).take()).open(), /ERR_JOURNAL.*format 2/)
+  t.throws(
+    () => found(new Records().add('h', JSON.stringify({ version: 2, file: '1:1' })).take()).open(),
+    /ERR_JOURNAL.*format 2/
+  )
   t.end()
 })
 
 test('has a doubt only when the file is missing or a copy, or power may have been lost in batch mode', async (t) => {
-  const doubt = async (durable: 'sync' | 'batch', ends: 'crash' | 'close', how: { boot?: string | null; copied?: boolean; next?: string | null }): Promise<boolean> => {
+  const doubt = async (
+    durable: 'sync' | 'batch',
+    ends: 'crash' | 'close',
+    how: { boot?: string | null; copied?: boolean; next?: string | null }
+  ): Promise<boolean> => {
     const place = new Place({ durable, boot: how.boot === undefined ? firstBoot : how.boot })
     const journal = place.open()
     await write(journal, [['a', '1']])
@@ -262,14 +328,21 @@ test('has a doubt only when the file is missing or a copy, or power may have bee
   t.ok(new Place().open().doubt !== null, 'nothing')
 })
 
-const batches = fc.array(fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c', 'd', 'e'), fc.option(fc.string({ maxLength: 60 }))), { minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 30 })
+const batches = fc.array(
+  fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c', 'd', 'e'), fc.option(fc.string({ maxLength: 60 }))), {
+    minLength: 1,
+    maxLength: 6
+  }),
+  { minLength: 1, maxLength: 30 }
+)
 
 type Ops = readonly (readonly (readonly [string, string | null])[])[]
 
 /** Returns the live entries after applying `entries`, as text. */
 function model(entries: readonly (readonly [string, string | null])[]): string {
   const map = new Map<string, string>()
-  for (const [key, value] of entries) if (value === null) map.delete(key)
+  for (const [key, value] of entries)
+    if (value === null) map.delete(key)
     else map.set(key, value)
   return JSON.stringify([...map].sort())
 }
@@ -278,17 +351,29 @@ function model(entries: readonly (readonly [string, string | null])[]): string {
  * Writes batches to a faulty disk, and stops within batch `end`. Returns the acknowledged entries
  * in order, and the entries tried after them.
  */
-async function history(place: Place, ops: Ops, end: number, odds: { write?: number; sync?: number; source?: boolean } = {}): Promise<Outcome> {
+async function history(
+  place: Place,
+  ops: Ops,
+  end: number,
+  odds: { write?: number; sync?: number; source?: boolean } = {}
+): Promise<Outcome> {
   place.disk.faults.writeOdds = odds.write ?? 0
   place.disk.faults.syncOdds = odds.sync ?? 0
   const journal = place.open()
   all(journal)
   const now = new Map<string, string>()
-  if (odds.source !== false) journal.source = { get size() { return now.size }, entries: () => [...now].values() }
+  if (odds.source !== false)
+    journal.source = {
+      get size() {
+        return now.size
+      },
+      entries: () => [...now].values()
+    }
   const sure: Entry[] = []
   let tried: Entry[] = []
   for (const [i, batch] of ops.entries()) {
-    for (const [key, value] of batch) if (value === null) now.delete(key)
+    for (const [key, value] of batch)
+      if (value === null) now.delete(key)
       else now.set(key, value)
     tried.push(...batch)
     const written = rejected(write(journal, tried))
@@ -326,50 +411,62 @@ function fits(journal: Journal, { sure, tried, gaps }: Outcome): boolean {
 test('keeps all acknowledged entries and a prefix of later ones when the process crashes at any moment', async (t) => {
   for (const durable of ['batch', 'sync'] as const) {
     let runs = 0
-    await fc.assert(fc.asyncProperty(batches, fc.nat(30), fc.nat(), fc.boolean(), async (ops, end, seed, source) => {
-      runs += 1
-      const place = new Place({ durable, seed, limits: { journalBytesMin: 300 } })
-      const told = await history(place, ops, end % ops.length, { source })
-      place.disk.crash()
-      const journal = place.open()
-      return fits(journal, told) && (journal.doubt === null || told.sure.length === 0)
-    }), { numRuns: 300 })
+    await fc.assert(
+      fc.asyncProperty(batches, fc.nat(30), fc.nat(), fc.boolean(), async (ops, end, seed, source) => {
+        runs += 1
+        const place = new Place({ durable, seed, limits: { journalBytesMin: 300 } })
+        const told = await history(place, ops, end % ops.length, { source })
+        place.disk.crash()
+        const journal = place.open()
+        return fits(journal, told) && (journal.doubt === null || told.sure.length === 0)
+      }),
+      { numRuns: 300 }
+    )
     t.ok(runs >= 300, `${durable}, ${runs} histories`)
   }
 })
 
 test('keeps all acknowledged entries in sync mode, and invents none in batch mode, when power is lost', async (t) => {
   let doubts = 0
-  await fc.assert(fc.asyncProperty(batches, fc.nat(30), fc.nat(), fc.boolean(), async (ops, end, seed, source) => {
-    const place = new Place({ durable: 'sync', seed, limits: { journalBytesMin: 300 } })
-    const told = await history(place, ops, end % ops.length, { source })
-    place.disk.blackout()
-    place.boot = 'second boot'
-    const journal = place.open()
-    if (journal.doubt !== null) doubts += 1
-    return fits(journal, told) || (told.sure.length === 0 && journal.doubt !== null)
-  }), { numRuns: 300 })
+  await fc.assert(
+    fc.asyncProperty(batches, fc.nat(30), fc.nat(), fc.boolean(), async (ops, end, seed, source) => {
+      const place = new Place({ durable: 'sync', seed, limits: { journalBytesMin: 300 } })
+      const told = await history(place, ops, end % ops.length, { source })
+      place.disk.blackout()
+      place.boot = 'second boot'
+      const journal = place.open()
+      if (journal.doubt !== null) doubts += 1
+      return fits(journal, told) || (told.sure.length === 0 && journal.doubt !== null)
+    }),
+    { numRuns: 300 }
+  )
   t.pass(`sync, ${doubts} of 300 begin a new life, because the last write is damaged`)
-  await fc.assert(fc.asyncProperty(batches, fc.nat(30), fc.nat(), fc.boolean(), async (ops, end, seed, lies) => {
-    const place = new Place({ durable: lies ? 'sync' : 'batch', seed, limits: { journalBytesMin: 300 } })
-    place.disk.faults.lies = lies
-    const { sure, tried } = await history(place, ops, end % ops.length)
-    place.disk.blackout()
-    place.boot = 'second boot'
-    const journal = place.open()
-    const ever = new Set([...sure, ...tried].map((entry) => entry.join('\n')))
-    return [...all(journal)].every((entry) => ever.has(entry.join('\n'))) && (lies || journal.doubt !== null)
-  }), { numRuns: 300 })
+  await fc.assert(
+    fc.asyncProperty(batches, fc.nat(30), fc.nat(), fc.boolean(), async (ops, end, seed, lies) => {
+      const place = new Place({ durable: lies ? 'sync' : 'batch', seed, limits: { journalBytesMin: 300 } })
+      place.disk.faults.lies = lies
+      const { sure, tried } = await history(place, ops, end % ops.length)
+      place.disk.blackout()
+      place.boot = 'second boot'
+      const journal = place.open()
+      const ever = new Set([...sure, ...tried].map((entry) => entry.join('\n')))
+      return [...all(journal)].every((entry) => ever.has(entry.join('\n'))) && (lies || journal.doubt !== null)
+    }),
+    { numRuns: 300 }
+  )
   t.pass('batches, or a disk that lies')
 })
 
 test('stores or refuses each write, and recovers, when the disk fails at random', async (t) => {
-  await fc.assert(fc.asyncProperty(batches, fc.nat(30), fc.nat(), fc.constantFrom('batch', 'sync'), async (ops, end, seed, durable) => {
-    const place = new Place({ durable, seed, limits: { journalBytesMin: 300 } })
-    const told = await history(place, ops, end % ops.length, { write: 0.2, sync: durable === 'sync' ? 0.2 : 0 })
-    place.disk.crash()
-    return fits(place.open(), told)
-  }), { numRuns: 500 })
+  await fc.assert(
+    fc.asyncProperty(batches, fc.nat(30), fc.nat(), fc.constantFrom('batch', 'sync'), async (ops, end, seed, durable) => {
+      const place = new Place({ durable, seed, limits: { journalBytesMin: 300 } })
+      const told = await history(place, ops, end % ops.length, { write: 0.2, sync: durable === 'sync' ? 0.2 : 0 })
+      place.disk.crash()
+      return fits(place.open(), told)
+    }),
+    { numRuns: 500 }
+  )
   t.pass('500 histories')
 })
 
@@ -395,7 +492,12 @@ test('fails with ERR_DISK and keeps its entries when the disk is full or read-on
 
 test('syncs within syncMs in batch mode, with one sync for many writes', async (t) => {
   const [disk, clock] = [new FaultyDisk(new Chance(1)), new VirtualClock()]
-  const options = { durable: 'batch' as const, boot: firstBoot, limits: withLimits({ syncMs: 40 }), after: (ms: number, run: () => void) => clock.after(ms, run) }
+  const options = {
+    durable: 'batch' as const,
+    boot: firstBoot,
+    limits: withLimits({ syncMs: 40 }),
+    after: (ms: number, run: () => void) => clock.after(ms, run)
+  }
   const journal = new FileJournal(disk, options)
   all(journal)
   const settle = async (): Promise<void> => {
@@ -408,7 +510,10 @@ test('syncs within syncMs in batch mode, with one sync for many writes', async (
     await settle()
     await write(journal, [[`at ${ms}`, 'x']])
   }
-  t.ok(disk.calls.sync - before >= 24 && disk.calls.sync - before <= 26, `${disk.calls.sync - before} syncs for 1,000 writes in a second`)
+  t.ok(
+    disk.calls.sync - before >= 24 && disk.calls.sync - before <= 26,
+    `${disk.calls.sync - before} syncs for 1,000 writes in a second`
+  )
   clock.run(40)
   await settle()
   disk.blackout()
@@ -438,7 +543,12 @@ test('stays within its size bound without needless compactions', async (t) => {
   const place = new Place({ limits: { journalBytesMin: 4_096, journalRatio: 2 } })
   const journal = place.open()
   const now = new Map<string, string>()
-  journal.source = { get size() { return now.size }, entries: () => now.entries() }
+  journal.source = {
+    get size() {
+      return now.size
+    },
+    entries: () => now.entries()
+  }
   let most = 0
   for (let i = 0; i < 4_000; i += 1) {
     const entry = [`key ${i % 50}`, `value ${i}`] as const
@@ -457,7 +567,12 @@ test('compacts at journalRatio when each large entry comes with a small one', as
   const place = new Place({ limits: { journalBytesMin: 4_096, journalRatio: 2 } })
   const journal = place.open()
   const now = new Map<string, string>()
-  journal.source = { get size() { return now.size }, entries: () => now.entries() }
+  journal.source = {
+    get size() {
+      return now.size
+    },
+    entries: () => now.entries()
+  }
   let [before, least] = [0, Infinity]
   for (let i = 0; i < 2_000; i += 1) {
     const entries: Entry[] = [[`key ${i % 50}`, `${i} ${'x'.repeat(1_000)}`], ['held', String(i)]]
@@ -473,26 +588,35 @@ test('compacts at journalRatio when each large entry comes with a small one', as
 })
 
 /** Returns a journal whose compaction has just started, and a function that writes keys to it. */
-async function stale(): Promise<{ place: Place; journal: FileJournal; now: Map<string, string>; put: (keys: string[]) => Promise<void> }> {
+async function stale(): Promise<
+  { place: Place; journal: FileJournal; now: Map<string, string>; put: (keys: string[]) => Promise<void> }
+> {
   const place = new Place({ limits: { journalBytesMin: 4_096 } })
   const journal = place.open()
   all(journal)
   const now = new Map<string, string>()
-  journal.source = { get size() { return now.size }, entries: () => now.entries() }
+  journal.source = {
+    get size() {
+      return now.size
+    },
+    entries: () => now.entries()
+  }
   const put = (keys: string[]): Promise<void> => {
     const entries = keys.map((key): Entry => [key, `${now.size} ${'x'.repeat(80)}`])
     for (const [key, value] of entries) now.set(key, value as string)
     return write(journal, entries)
   }
   const keys = Array.from({ length: 2_000 }, (_, i) => `key ${i}`)
-  for (let i = 0; i < 1_000 && place.disk.read('journal.new') === null; i += 1) await put(keys.slice((i % 10) * 200, (i % 10) * 200 + 200))
+  for (let i = 0; i < 1_000 && place.disk.read('journal.new') === null; i += 1)
+    await put(keys.slice((i % 10) * 200, (i % 10) * 200 + 200))
   return { place, journal, now, put }
 }
 
 test('finishes a compaction when a fast writer never stops', async (t) => {
   const { place, now, put } = await stale()
   let batches = 0
-  for (; place.disk.read('journal.new') !== null && batches < 200; batches += 1) await put(Array.from({ length: 2_000 }, (_, i) => `new ${batches} ${i}`))
+  for (; place.disk.read('journal.new') !== null && batches < 200; batches += 1)
+    await put(Array.from({ length: 2_000 }, (_, i) => `new ${batches} ${i}`))
   t.ok(batches < 5, `${batches} batches`)
   const perEntry = (place.disk.read('journal')?.length ?? 0) / now.size
   t.ok(perEntry < 2 * 120, `${perEntry.toFixed(0)} bytes an entry`)
@@ -518,9 +642,15 @@ test('removes the new file of a compaction when the journal is closed or the dis
 test('refuses a folder while its owner runs, and takes over the lock when the owner is dead', async (t) => {
   const path = folder()
   const journal = await openJournal(path)
-  t.match(await openJournal(path).then(String, String), /ERR_LOCKED.* is open in this process.* pass the same journal to the next store, or close the journal first/, 'within a process')
+  t.match(
+    await openJournal(path).then(String, String),
+    /ERR_LOCKED.* is open in this process.* pass the same journal to the next store, or close the journal first/,
+    'within a process'
+  )
   const other = `import { openJournal } from './lib/journal/index.ts'
-    openJournal(${JSON.stringify(path)}, { waitMs: 0 }).then(() => { console.log('open'); setInterval(() => {}, 1000) }, (error) => { console.log(error.code) })`
+    openJournal(${
+      JSON.stringify(path)
+    }, { waitMs: 0 }).then(() => { console.log('open'); setInterval(() => {}, 1000) }, (error) => { console.log(error.code) })`
   const script = ['--import', 'tsx', '--input-type=module', '-e', other]
   t.equal(spawnSync(process.execPath, script, { encoding: 'utf8' }).stdout, 'ERR_LOCKED\n', 'of another process')
   await close(journal)
@@ -536,7 +666,11 @@ test('refuses a folder while its owner runs, and takes over the lock when the ow
   for (const text of ['', 'nonsense', '0 - x\n', `${process.pid} 1 x\n`]) {
     writeFileSync(join(path, 'lock'), text)
     const taken = await rejected(openJournal(path).then(close))
-    t.equal(taken, text.startsWith(String(process.pid)) && !existsSync('/proc/self/stat') ? 'ERR_LOCKED' : null, JSON.stringify(text))
+    t.equal(
+      taken,
+      text.startsWith(String(process.pid)) && !existsSync('/proc/self/stat') ? 'ERR_LOCKED' : null,
+      JSON.stringify(text)
+    )
     rmSync(join(path, 'lock'), { force: true })
   }
 })
@@ -544,9 +678,22 @@ test('refuses a folder while its owner runs, and takes over the lock when the ow
 test('check reports the state of a journal and changes nothing, also while the journal is in use', async (t) => {
   const path = folder()
   const { kinds, ...nothing } = await check(path)
-  t.deepEqual([nothing, kinds.size], [{
-    state: 'none', bytes: 0, wholeBytes: 0, records: 0, entries: 0, host: null, life: null, durable: null, closed: false, pid: null, aside: false
-  }, 0])
+  t.deepEqual(
+    [nothing, kinds.size],
+    [{
+      state: 'none',
+      bytes: 0,
+      wholeBytes: 0,
+      records: 0,
+      entries: 0,
+      host: null,
+      life: null,
+      durable: null,
+      closed: false,
+      pid: null,
+      aside: false
+    }, 0]
+  )
   t.deepEqual(readdirSync(path), [])
   const store = createStore({ host: 'alpha', journal: await openJournal(path) })
   for (let i = 0; i < 10; i += 1) store.counter(`n${i % 3}`).increment()
@@ -555,7 +702,10 @@ test('check reports the state of a journal and changes nothing, also while the j
   store.counter('n1').increment()
   await store.settled({ disk: true })
   const used = await check(path)
-  t.deepEqual([used.state, used.host, used.pid, used.closed, used.bytes === used.wholeBytes], ['whole', 'alpha', process.pid, false, true])
+  t.deepEqual(
+    [used.state, used.host, used.pid, used.closed, used.bytes === used.wholeBytes],
+    ['whole', 'alpha', process.pid, false, true]
+  )
   t.deepEqual([[...used.kinds], used.records > used.entries], [[['counter', 3], ['register', 1]], true])
   await store.close()
   const closed = await check(path)
@@ -568,7 +718,10 @@ test('check reports the state of a journal and changes nothing, also while the j
   t.deepEqual(await check(path).then(({ state, wholeBytes }) => [state, wholeBytes < 200]), ['damaged', true])
   t.deepEqual(new Uint8Array(readFileSync(join(path, 'journal'))), new Uint8Array(bytes), 'the file is unchanged')
   writeFileSync(join(path, 'journal'), new Records().add('h', JSON.stringify({ version: 9, file: 'x' })).take())
-  t.deepEqual([await rejected(check(path)), await rejected(check('')), await rejected(check(join(path, 'journal')))], ['ERR_JOURNAL', 'ERR_OPTION', 'ERR_DISK'])
+  t.deepEqual(
+    [await rejected(check(path)), await rejected(check('')), await rejected(check(join(path, 'journal')))],
+    ['ERR_JOURNAL', 'ERR_OPTION', 'ERR_DISK']
+  )
 })
 
 test('rejects with a code and changes nothing when options, folder or format are wrong', async (t) => {
@@ -635,46 +788,72 @@ test('closes without an error when its folder has become read-only', { skip: una
   chmodSync(path, 0o700)
 }))
 
-test('keeps appending and warns when the folder becomes read-only, and compacts when it is writable again', { skip: unable }, (t) => asUnprivileged(async (path) => {
-  const journal = await openJournal(path, { limits: { journalBytesMin: 1_000 } })
-  const now = new Map<string, string>()
-  journal.source = { get size() { return now.size }, entries: () => now.entries() }
-  const put = (i: number): Promise<void> => {
-    now.set('key', `${i} ${'x'.repeat(50)}`)
-    return write(journal, [['key', now.get('key') ?? '']])
-  }
-  await put(0)
-  const warnings: string[] = []
-  const hear = ({ message }: Error): void => { warnings.push(message) }
-  process.on('warning', hear)
-  t.teardown(() => { process.off('warning', hear) })
-  chmodSync(path, 0o500)
-  for (let i = 1; i < 100; i += 1) await put(i)
-  t.match(warnings.join('\n'), /cannot be compacted, and grows: EACCES/)
-  t.equal(await rejected(new Promise<void>((resolve, reject) => journal.rewrite((error) => (error === null ? resolve() : reject(error))))), 'ERR_DISK')
-  const grown = statSync(join(path, 'journal')).size
-  chmodSync(path, 0o700)
-  let last = 100
-  // Compaction runs in the background, at the speed of the disk.
-  for (const until = Date.now() + 10_000; Date.now() < until && statSync(join(path, 'journal')).size > 2_000; last += 1) {
-    await put(last)
-    await new Promise((resolve) => setTimeout(resolve, 2))
-  }
-  t.ok(grown > 6_000 && statSync(join(path, 'journal')).size < 2_000, `${grown} bytes, then ${statSync(join(path, 'journal')).size}`)
-  await close(journal)
-  const again = await openJournal(path)
-  t.equal(all(again).get('key'), now.get('key'))
-  await close(again)
-}))
+test(
+  'keeps appending and warns when the folder becomes read-only, and compacts when it is writable again',
+  { skip: unable },
+  (t) => asUnprivileged(async (path) => {
+    const journal = await openJournal(path, { limits: { journalBytesMin: 1_000 } })
+    const now = new Map<string, string>()
+    journal.source = {
+      get size() {
+        return now.size
+      },
+      entries: () => now.entries()
+    }
+    const put = (i: number): Promise<void> => {
+      now.set('key', `${i} ${'x'.repeat(50)}`)
+      return write(journal, [['key', now.get('key') ?? '']])
+    }
+    await put(0)
+    const warnings: string[] = []
+    const hear = ({ message }: Error): void => {
+      warnings.push(message)
+    }
+    process.on('warning', hear)
+    t.teardown(() => {
+      process.off('warning', hear)
+    })
+    chmodSync(path, 0o500)
+    for (let i = 1; i < 100; i += 1) await put(i)
+    t.match(warnings.join('\n'), /cannot be compacted, and grows: EACCES/)
+    t.equal(
+      await rejected(
+        new Promise<void>((resolve, reject) => journal.rewrite((error) => (error === null ? resolve() : reject(error))))
+      ),
+      'ERR_DISK'
+    )
+    const grown = statSync(join(path, 'journal')).size
+    chmodSync(path, 0o700)
+    let last = 100
+    // Compaction runs in the background, at the speed of the disk.
+    for (const until = Date.now() + 10_000; Date.now() < until && statSync(join(path, 'journal')).size > 2_000; last += 1) {
+      await put(last)
+      await new Promise((resolve) => setTimeout(resolve, 2))
+    }
+    t.ok(
+      grown > 6_000 && statSync(join(path, 'journal')).size < 2_000,
+      `${grown} bytes, then ${statSync(join(path, 'journal')).size}`
+    )
+    await close(journal)
+    const again = await openJournal(path)
+    t.equal(all(again).get('key'), now.get('key'))
+    await close(again)
+  })
+)
 
 test('refuses writes but serves reads while a real file system is full, and recovers afterwards', async (t) => {
   const path = folder()
   const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=256k', 'tmpfs', path], { encoding: 'utf8' })
-  if (mounted.status !== 0) return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  if (mounted.status !== 0)
+    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
   // The retry timer does not keep the process alive.
   const awake = setInterval(() => {}, 1_000)
   try {
-    const store = createStore({ host: 'alpha', journal: await openJournal(path, { durable: 'sync' }), limits: { diskRetryMs: 20 } })
+    const store = createStore({
+      host: 'alpha',
+      journal: await openJournal(path, { durable: 'sync' }),
+      limits: { diskRetryMs: 20 }
+    })
     const sure = new Map<string, string>()
     writeFileSync(join(path, 'filler'), new Uint8Array(150_000))
     let refused = ''
@@ -708,7 +887,11 @@ test('refuses writes but serves reads while a real file system is full, and reco
 
 test('writes all data to a new file when its file is removed', { skip: process.platform === 'win32' }, async (t) => {
   const path = folder()
-  const store = createStore({ host: 'alpha', journal: await openJournal(path, { limits: { syncMs: 1 } }), limits: { diskRetryMs: 1 } })
+  const store = createStore({
+    host: 'alpha',
+    journal: await openJournal(path, { limits: { syncMs: 1 } }),
+    limits: { diskRetryMs: 1 }
+  })
   store.counter('calls').increment(5)
   await store.settled({ disk: true })
   rmSync(join(path, 'journal'))
@@ -759,7 +942,11 @@ test('writes a new file at close when its file was just removed', { skip: proces
 test('crc32 returns the standard values at any offset and length', (t) => {
   const bytes = new TextEncoder().encode('..123456789..')
   t.equal(crc32(bytes, 2, 11), 0xcbf43926, 'the standard check value')
-  t.deepEqual([crc32(bytes, 2, 2), crc32(bytes, 2, 3), crc32(bytes, 2, 5), crc32(bytes, 2, 6)], [0, 0x83dcefb7, 0x884863d2, 0x9be3e0a3], 'of 0, 1, 3 and 4 bytes')
+  t.deepEqual(
+    [crc32(bytes, 2, 2), crc32(bytes, 2, 3), crc32(bytes, 2, 5), crc32(bytes, 2, 6)],
+    [0, 0x83dcefb7, 0x884863d2, 0x9be3e0a3],
+    'of 0, 1, 3 and 4 bytes'
+  )
   t.end()
 })
 
@@ -780,7 +967,8 @@ test('does not refill the disk at each retry when a copied journal has no room, 
     for (const path of [from, to]) rmSync(path, { recursive: true, force: true })
   })
   const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'tmpfs', to], { encoding: 'utf8' })
-  if (mounted.status !== 0) return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  if (mounted.status !== 0)
+    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
   const original = createStore({ host: 'alpha', journal: await openJournal(from) })
   for (let i = 0; i < 500; i += 1) original.register(`r${i}`).write('x'.repeat(10_000))
   await original.settled({ disk: true })
@@ -823,13 +1011,22 @@ test('keeps accepting writes when the disk has no room for a compaction', async 
     rmSync(folder, { recursive: true, force: true })
   })
   const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'tmpfs', folder], { encoding: 'utf8' })
-  if (mounted.status !== 0) return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  if (mounted.status !== 0)
+    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
   // A store does not keep the process alive.
   const going = setInterval(() => {}, 1_000)
   t.teardown(() => clearInterval(going))
-  const warned = new Promise<string>((resolve) => process.on('warning', ({ message }) => { if (message.includes(folder)) resolve(message) }))
+  const warned = new Promise<string>((resolve) =>
+    process.on('warning', ({ message }) => {
+      if (message.includes(folder)) resolve(message)
+    })
+  )
   const store = createStore({ host: 'alpha', journal: await openJournal(folder), limits: { diskRetryMs: 20 } })
-  store.on('unwritable', (error) => t.fail(`it takes no writes with ${statfsSync(folder).bavail * statfsSync(folder).bsize} bytes free: ${error.message}`))
+  store.on(
+    'unwritable',
+    (error) =>
+      t.fail(`it takes no writes with ${statfsSync(folder).bavail * statfsSync(folder).bsize} bytes free: ${error.message}`)
+  )
   // The store holds 3.8 MB. When the file is large enough for compaction, a second file no longer
   // fits.
   for (let i = 0; i < 785; i += 1) {

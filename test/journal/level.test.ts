@@ -22,21 +22,33 @@ test.onFinish(() => rmSync(root, { recursive: true, force: true }))
 test('passes the conformance suite on classic-level, memory-level, and a sublevel with another encoding', async (t) => {
   for (const durable of ['batch', 'sync'] as const) {
     const opened: ClassicLevel[] = []
-    t.deepEqual(await journalFaults(() => {
-      const db = new ClassicLevel(mkdtempSync(join(root, 'db-')))
-      opened.push(db)
-      return { open: () => openLevel(db, { durable }) }
-    }), [], `classic-level, ${durable}`)
+    t.deepEqual(
+      await journalFaults(() => {
+        const db = new ClassicLevel(mkdtempSync(join(root, 'db-')))
+        opened.push(db)
+        return { open: () => openLevel(db, { durable }) }
+      }),
+      [],
+      `classic-level, ${durable}`
+    )
     for (const db of opened) await db.close()
   }
-  t.deepEqual(await journalFaults(() => {
-    const db = new MemoryLevel()
-    return { open: () => openLevel(db) }
-  }), [], 'memory-level')
-  t.deepEqual(await journalFaults(() => {
-    const db = new MemoryLevel({ valueEncoding: 'json' }).sublevel('journal', { valueEncoding: 'json' })
-    return { open: () => openLevel(db) }
-  }), [], 'a sublevel')
+  t.deepEqual(
+    await journalFaults(() => {
+      const db = new MemoryLevel()
+      return { open: () => openLevel(db) }
+    }),
+    [],
+    'memory-level'
+  )
+  t.deepEqual(
+    await journalFaults(() => {
+      const db = new MemoryLevel({ valueEncoding: 'json' }).sublevel('journal', { valueEncoding: 'json' })
+      return { open: () => openLevel(db) }
+    }),
+    [],
+    'a sublevel'
+  )
 })
 
 test('continues the same life only when no acknowledged write can be missing', async (t) => {
@@ -69,45 +81,51 @@ test('continues the same life only when no acknowledged write can be missing', a
 
 test('becomes a new author and loses no count when its own cells are missing from the database', async (t) => {
   const lose: Record<string, (key: string) => boolean> = {
-    'all own cells': (key) => key.includes('!c["counter"'), 'one own cell': (key) => key.includes('!c["counter","calls 0"'),
+    'all own cells': (key) => key.includes('!c["counter"'),
+    'one own cell': (key) => key.includes('!c["counter","calls 0"'),
     'the version vector': (key) => key.includes('!h')
   }
-  for (const [what, isLost] of Object.entries(lose)) for (const isLate of [false, true]) {
-    const db = new MemoryLevel<string, string>()
-    const peer = createStore({ host: 'peer' })
-    const first = createStore({ host: 'alpha', journal: await openLevel(db) })
-    const { id } = replicaOf(first).own
-    link(first, peer)
-    for (let i = 0; i < 5; i += 1) first.counter(`calls ${i}`).increment(10)
-    first.set('tags').add('x')
-    first.set('tags').delete('x')
-    await until('the peer holds it', () => peer.counter('calls 4').value === 10)
-    await first.settled({ disk: true })
-    await first.close()
-    let lost = 0
-    for (const key of await db.keys().all()) if (isLost(key)) {
-      await db.del(key)
-      lost += 1
+  for (const [what, isLost] of Object.entries(lose))
+    for (const isLate of [false, true]) {
+      const db = new MemoryLevel<string, string>()
+      const peer = createStore({ host: 'peer' })
+      const first = createStore({ host: 'alpha', journal: await openLevel(db) })
+      const { id } = replicaOf(first).own
+      link(first, peer)
+      for (let i = 0; i < 5; i += 1) first.counter(`calls ${i}`).increment(10)
+      first.set('tags').add('x')
+      first.set('tags').delete('x')
+      await until('the peer holds it', () => peer.counter('calls 4').value === 10)
+      await first.settled({ disk: true })
+      await first.close()
+      let lost = 0
+      for (const key of await db.keys().all())
+        if (isLost(key)) {
+          await db.del(key)
+          lost += 1
+        }
+      t.ok(lost > 0)
+
+      const second = createStore({ host: 'alpha', journal: await openLevel(db) })
+      t.notEqual(replicaOf(second).own.id, id, `${what}: a new life`)
+      if (isLate) second.counter('calls 0').increment(1)
+      link(second, peer)
+      if (!isLate) second.counter('calls 0').increment(1)
+      await until(
+        'all is there',
+        () => [second, peer].every((store) => store.counter('calls 0').value === 11 && store.counter('calls 4').value === 10)
+      )
+      second.counter('calls 0').increment(1)
+      await until('the peer holds it', () => peer.counter('calls 0').value === 12)
+      await second.settled({ disk: true })
+      const now = replicaOf(second).own.id
+      await second.close()
+
+      const third = createStore({ host: 'alpha', journal: await openLevel(db) })
+      t.equal(replicaOf(third).own.id, now, 'the new life continues')
+      t.deepEqual([third, peer].map((store) => [0, 4].map((i) => store.counter(`calls ${i}`).value)), [[12, 10], [12, 10]])
+      for (const store of [third, peer]) await store.close()
     }
-    t.ok(lost > 0)
-
-    const second = createStore({ host: 'alpha', journal: await openLevel(db) })
-    t.notEqual(replicaOf(second).own.id, id, `${what}: a new life`)
-    if (isLate) second.counter('calls 0').increment(1)
-    link(second, peer)
-    if (!isLate) second.counter('calls 0').increment(1)
-    await until('all is there', () => [second, peer].every((store) => store.counter('calls 0').value === 11 && store.counter('calls 4').value === 10))
-    second.counter('calls 0').increment(1)
-    await until('the peer holds it', () => peer.counter('calls 0').value === 12)
-    await second.settled({ disk: true })
-    const now = replicaOf(second).own.id
-    await second.close()
-
-    const third = createStore({ host: 'alpha', journal: await openLevel(db) })
-    t.equal(replicaOf(third).own.id, now, 'the new life continues')
-    t.deepEqual([third, peer].map((store) => [0, 4].map((i) => store.counter(`calls ${i}`).value)), [[12, 10], [12, 10]])
-    for (const store of [third, peer]) await store.close()
-  }
 })
 
 test('continues the same life when an earlier version wrote no cell count', async (t) => {
@@ -153,14 +171,20 @@ test('fails with ERR_DISK while the database fails, and accepts the same write l
   let fails = true
   let failure = new Error('no room')
   const failing: LevelDatabase = {
-    open: () => db.open(), clear: (options) => db.clear(options), iterator: (options) => db.iterator(options),
+    open: () => db.open(),
+    clear: (options) => db.clear(options),
+    iterator: (options) => db.iterator(options),
     batch: (operations, options) => (fails ? Promise.reject(failure) : db.batch(operations, options as object))
   }
   const journal = await openLevel(failing)
   all(journal)
   t.equal(await rejected(write(journal, [['a', '1']])), 'ERR_DISK')
   failure = new DOMException('', 'QuotaExceededError')
-  t.match(String(await write(journal, [['a', '1']]).catch(String)), /could not be written: QuotaExceededError;/, 'the error of a full disk in browsers')
+  t.match(
+    String(await write(journal, [['a', '1']]).catch(String)),
+    /could not be written: QuotaExceededError;/,
+    'the error of a full disk in browsers'
+  )
   fails = false
   await write(journal, [['a', '1']])
   await close(journal)
@@ -175,7 +199,9 @@ test('closes without a callback, and keeps working after a callback threw', asyn
   for (const open of [() => openLevel(db), () => openJournal(path)]) {
     const journal = await open()
     const reported = new Promise((resolve) => process.once('unhandledRejection', resolve))
-    journal.write([['a', '1']], () => { throw new Error('a bug of the caller') })
+    journal.write([['a', '1']], () => {
+      throw new Error('a bug of the caller')
+    })
     await write(journal, [['b', '2']])
     t.match(String(await reported), /a bug of the caller/)
     Reflect.apply(journal.close.bind(journal), null, [])
@@ -188,7 +214,12 @@ test('closes without a callback, and keeps working after a callback threw', asyn
 
 test('bundles for browsers without modules of Node', async (t) => {
   const { metafile, errors, warnings } = await build({
-    entryPoints: [fileURLToPath(new URL('../../lib/journal/level/index.ts', import.meta.url))], platform: 'browser', format: 'esm', bundle: true, metafile: true, write: false
+    entryPoints: [fileURLToPath(new URL('../../lib/journal/level/index.ts', import.meta.url))],
+    platform: 'browser',
+    format: 'esm',
+    bundle: true,
+    metafile: true,
+    write: false
   })
   t.deepEqual([errors, warnings, Object.values(metafile.outputs).flatMap(({ imports }) => imports)], [[], [], []])
 })

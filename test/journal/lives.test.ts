@@ -26,18 +26,35 @@ async function start(journal: Journal, closes: boolean): Promise<{ author: strin
   return result
 }
 
-type Case = { durable: Durable; ends: 'crash' | 'close'; boot?: string | null; next?: string | null; copied?: boolean; keepsAuthor: boolean }
+type Case = {
+  durable: Durable
+  ends: 'crash' | 'close'
+  boot?: string | null
+  next?: string | null
+  copied?: boolean
+  keepsAuthor: boolean
+}
 
 const cases: Record<string, Case> = {
   'the process was killed': { durable: 'batch', ends: 'crash', keepsAuthor: true },
-  'the system went down before a close in batch mode': { durable: 'batch', ends: 'crash', next: 'second boot', keepsAuthor: false },
+  'the system went down before a close in batch mode': {
+    durable: 'batch',
+    ends: 'crash',
+    next: 'second boot',
+    keepsAuthor: false
+  },
   'the system went down after a close': { durable: 'batch', ends: 'close', next: 'second boot', keepsAuthor: true },
   'the system went down before a close in sync mode': { durable: 'sync', ends: 'crash', next: 'second boot', keepsAuthor: true },
   'the process was killed on a system without a boot id': { durable: 'batch', ends: 'crash', boot: null, keepsAuthor: false },
   'only the second start has a boot id': { durable: 'batch', ends: 'crash', boot: null, next: 'first boot', keepsAuthor: false },
   'only the first start has a boot id': { durable: 'batch', ends: 'crash', next: null, keepsAuthor: false },
   'the journal was closed on a system without a boot id': { durable: 'batch', ends: 'close', boot: null, keepsAuthor: true },
-  'the process was killed in sync mode on a system without a boot id': { durable: 'sync', ends: 'crash', boot: null, keepsAuthor: true },
+  'the process was killed in sync mode on a system without a boot id': {
+    durable: 'sync',
+    ends: 'crash',
+    boot: null,
+    keepsAuthor: true
+  },
   'the file is a copy': { durable: 'batch', ends: 'close', copied: true, keepsAuthor: false },
   'the file is a copy of a journal in sync mode': { durable: 'sync', ends: 'crash', copied: true, keepsAuthor: false }
 }
@@ -53,7 +70,11 @@ for (const [name, { durable, ends, boot = 'first boot', next = boot, copied = fa
     t.deepEqual([second.author === first.author, second.value, second.authors], [keepsAuthor, 2, keepsAuthor ? 1 : 2])
     place.disk.crash()
     const third = await start(place.open(), true)
-    t.deepEqual([third.author === second.author, third.value], [durable === 'sync' || next !== null, 3], 'the next start follows the same rules')
+    t.deepEqual(
+      [third.author === second.author, third.value],
+      [durable === 'sync' || next !== null, 3],
+      'the next start follows the same rules'
+    )
   })
 }
 
@@ -62,10 +83,12 @@ test('keeps the author when the folder is renamed, but not when it is copied or 
   const first = await start(await openJournal(path), true)
   const scan = new Scan(readFileSync(join(path, 'journal')))
   const said: Record<string, unknown> = {}
-  for (let mark = scan.next(); mark !== null; mark = scan.next()) if (mark === 'h' || mark === 's') Object.assign(said, JSON.parse(scan.text))
+  for (let mark = scan.next(); mark !== null; mark = scan.next())
+    if (mark === 'h' || mark === 's') Object.assign(said, JSON.parse(scan.text))
   const { dev, ino } = statSync(join(path, 'journal'), { bigint: true })
   t.ok(String(said['file']).startsWith(`${dev}:${ino}:`), String(said['file']))
-  if (existsSync('/proc/sys/kernel/random/boot_id')) t.equal(said['boot'], readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim())
+  if (existsSync('/proc/sys/kernel/random/boot_id'))
+    t.equal(said['boot'], readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim())
 
   renameSync(path, `${path} by another name`)
   const renamed = await start(await openJournal(`${path} by another name`), true)
@@ -104,10 +127,15 @@ for (const [how, life] of [['as a new file', 0], ['into the same file', 1]] as c
     if (life === 0 && statSync(file).ino === ino) t.comment('the inode was reused, so the birth time decides')
     const store = createStore({ host: 'alpha', journal: await openJournal(path) })
     let lives = 0
-    store.on('life', () => { lives += 1 })
+    store.on('life', () => {
+      lives += 1
+    })
     t.equal(store.counter('x').increment(10).value, 13, 'what the backup has')
     link(store, peer)
-    await Promise.all([until(store, () => store.coherent && store.counter('x').value === 15), until(peer, () => peer.counter('x').value === 15)])
+    await Promise.all([
+      until(store, () => store.coherent && store.counter('x').value === 15),
+      until(peer, () => peer.counter('x').value === 15)
+    ])
     t.deepEqual([store.counter('x').value, peer.counter('x').value, lives], [15, 15, life])
     await Promise.all([store.close(), peer.close()])
   })
@@ -120,7 +148,8 @@ test('counts each write once when a host and a copy of it run at the same time',
   const peer = createStore({ host: 'peer' })
   const impostors: unknown[] = []
   const clones: Store[] = []
-  for (const folder of [path, join(root, 'clone')]) clones.push(createStore({ host: 'alpha', journal: await openJournal(folder) }))
+  for (const folder of [path, join(root, 'clone')])
+    clones.push(createStore({ host: 'alpha', journal: await openJournal(folder) }))
   for (const store of [peer, ...clones]) store.on('impostor', (told) => impostors.push(told))
   for (const clone of clones) {
     link(clone, peer)

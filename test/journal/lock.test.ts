@@ -38,11 +38,15 @@ function locked(text: string, ageMs: number): string {
 }
 
 /** Takes a lock in simulated time. Returns the time waited, and the lock or the error code. */
-function taken(path: string, meanwhile: (waitedMs: number) => void = () => {}, waitMs = 0): { waitedMs: number; lock: Lock | null; code: string | null } {
+function taken(
+  path: string,
+  meanwhile: (waitedMs: number) => void = () => {},
+  waitMs = 0
+): { waitedMs: number; lock: Lock | null; code: string | null } {
   const taking = Lock.take(path, waitMs)
   let [waitedMs, lock]: [number, Lock | null] = [0, null]
   const code = thrown(() => {
-    for (let step = taking.next(); ; step = taking.next()) {
+    for (let step = taking.next();; step = taking.next()) {
       if (step.done === true) {
         lock = step.value
         return
@@ -61,7 +65,9 @@ test('respects a foreign lock while it is renewed, and takes it over after twelv
   })
   t.deepEqual([refused.code, refused.waitedMs], ['ERR_LOCKED', 3_000])
   t.equal(readFileSync(join(renewed, 'lock'), 'utf8'), foreign, 'it is left as it is')
-  t.throws(() => { for (const _ of Lock.take(renewed, 0)) writeFileSync(join(renewed, 'lock'), foreign) }, /ERR_LOCKED.*process 1 of web-2/)
+  t.throws(() => {
+    for (const _ of Lock.take(renewed, 0)) writeFileSync(join(renewed, 'lock'), foreign)
+  }, /ERR_LOCKED.*process 1 of web-2/)
 
   const recent = taken(locked(foreign, 5_000))
   t.ok(recent.lock?.seized === true && recent.waitedMs >= 6_000 && recent.waitedMs <= 7_500, `after ${recent.waitedMs} ms`)
@@ -92,7 +98,9 @@ test('waits up to waitMs for another process to free the lock, and does not wait
   const parent = nameOwner().replace(/^\d+ \S+ (\S+) .*/, `${process.ppid} - $1`)
   for (const [where, text] of [['on this machine', parent], ['in another container', foreign]] as const) {
     const path = locked(text, 0)
-    const renew = (waitedMs: number): void => { if (waitedMs % 1_000 === 0) utimesSync(join(path, 'lock'), 0, Date.now() / 1_000 + waitedMs) }
+    const renew = (waitedMs: number): void => {
+      if (waitedMs % 1_000 === 0) utimesSync(join(path, 'lock'), 0, Date.now() / 1_000 + waitedMs)
+    }
     const refused = taken(path, renew, 5_000)
     t.deepEqual([refused.code, refused.waitedMs], ['ERR_LOCKED', 5_000], where)
     const { lock, waitedMs } = taken(path, (ms) => (ms === 4_000 ? rmSync(join(path, 'lock')) : renew(ms)), 5_000)
@@ -106,13 +114,22 @@ test('waits up to waitMs for another process to free the lock, and does not wait
 
 test('a new process continues the journal when the old process closes it later, as in a roll-out', async (t) => {
   const path = folder()
-  const old = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', `import { createNode } from './lib/node/index.ts'
+  const old = spawn(process.execPath, [
+    '--import',
+    'tsx',
+    '--input-type=module',
+    '-e',
+    `import { createNode } from './lib/node/index.ts'
     const node = createNode({ host: 'api', journal: ${JSON.stringify(path)} })
     process.stdin.once('data', () => setTimeout(() => { node.store.counter('starts').increment(); node.close().then(() => process.exit()) }, 100))
-    console.log('open')`], { stdio: ['pipe', 'pipe', 'inherit'] })
+    console.log('open')`
+  ], { stdio: ['pipe', 'pipe', 'inherit'] })
   t.teardown(() => old.kill())
   await once(old.stdout, 'data')
-  t.match(await openJournal(path, { waitMs: 250 }).then(String, String), /ERR_LOCKED: .* is open in process \d+; .*This process waited 0.25 s/)
+  t.match(
+    await openJournal(path, { waitMs: 250 }).then(String, String),
+    /ERR_LOCKED: .* is open in process \d+; .*This process waited 0.25 s/
+  )
   for (const waitMs of [-1, NaN, '5']) t.equal(await rejected(openJournal(path, { waitMs: waitMs as number })), 'ERR_OPTION')
   await new Promise((resolve) => old.stdin.write('stop', resolve))
   const node = createNode({ host: 'api', journal: path })
@@ -120,30 +137,40 @@ test('a new process continues the journal when the old process closes it later, 
   await node.close()
 })
 
-test('takes over a lock when its owner is a zombie', { skip: existsSync('/proc/self/stat') ? false : 'the system has no /proc' }, async (t) => {
-  // After `exec`, no process reaps the shell's child.
-  const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60'], { stdio: ['ignore', 'pipe', 'ignore'] })
-  t.teardown(() => parent.kill())
-  const [line] = await once(parent.stdout, 'data') as [Buffer]
-  const pid = Number(String(line))
-  const statOf = (): string[] => readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')
-  const [, , token, ...place] = nameOwner().split(' ')
-  const text = [pid, statOf()[21], token, ...place.slice(0, 2), `${pid}\n`].join(' ')
-  t.equal(taken(locked(text, 0)).code, 'ERR_LOCKED', 'while it lives')
-  // Wait for the `exec`: the shell could still reap its child.
-  while (readFileSync(`/proc/${String(parent.pid)}/comm`, 'utf8') !== 'sleep\n') await new Promise((resolve) => setTimeout(resolve, 5))
-  process.kill(pid, 'SIGKILL')
-  while (statOf()[2] !== 'Z') await new Promise((resolve) => setTimeout(resolve, 5))
-  const { waitedMs, lock, code } = taken(locked(text, 0))
-  t.deepEqual([waitedMs, code], [0, null])
-  lock?.free()
-})
+test(
+  'takes over a lock when its owner is a zombie',
+  { skip: existsSync('/proc/self/stat') ? false : 'the system has no /proc' },
+  async (t) => {
+    // After `exec`, no process reaps the shell's child.
+    const parent = spawn('sh', ['-c', 'sleep 60 & echo $!; exec sleep 60'], { stdio: ['ignore', 'pipe', 'ignore'] })
+    t.teardown(() => parent.kill())
+    const [line] = await once(parent.stdout, 'data') as [Buffer]
+    const pid = Number(String(line))
+    const statOf = (): string[] => readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')
+    const [, , token, ...place] = nameOwner().split(' ')
+    const text = [pid, statOf()[21], token, ...place.slice(0, 2), `${pid}\n`].join(' ')
+    t.equal(taken(locked(text, 0)).code, 'ERR_LOCKED', 'while it lives')
+    // Wait for the `exec`: the shell could still reap its child.
+    while (readFileSync(`/proc/${String(parent.pid)}/comm`, 'utf8') !== 'sleep\n')
+      await new Promise((resolve) => setTimeout(resolve, 5))
+    process.kill(pid, 'SIGKILL')
+    while (statOf()[2] !== 'Z') await new Promise((resolve) => setTimeout(resolve, 5))
+    const { waitedMs, lock, code } = taken(locked(text, 0))
+    t.deepEqual([waitedMs, code], [0, null])
+    lock?.free()
+  }
+)
 
-test('takes over the lock of a worker thread only when that thread has ended', { skip: existsSync('/proc/thread-self') ? false : 'the system names no threads' }, async (t) => {
+test('takes over the lock of a worker thread only when that thread has ended', {
+  skip: existsSync('/proc/thread-self') ? false : 'the system names no threads'
+}, async (t) => {
   const path = folder()
-  const worker = new Worker(`import('tsx/esm/api').then(({ register }) => { register(); return import('./lib/journal/index.ts') })
+  const worker = new Worker(
+    `import('tsx/esm/api').then(({ register }) => { register(); return import('./lib/journal/index.ts') })
     .then(({ openJournal }) => openJournal(${JSON.stringify(path)}))
-    .then(() => require('node:worker_threads').parentPort.on('message', () => {}).postMessage('open'))`, { eval: true })
+    .then(() => require('node:worker_threads').parentPort.on('message', () => {}).postMessage('open'))`,
+    { eval: true }
+  )
   await once(worker, 'message')
   t.equal(await rejected(openJournal(path)), 'ERR_LOCKED')
   await worker.terminate()
@@ -168,7 +195,8 @@ test('respects a lock of an earlier version while its process runs, and writes l
 
 test('acknowledges no write and leaves the new owner unharmed when its lock was taken over', async (t) => {
   const path = folder()
-  const begin = async (): Promise<Store> => createStore({ host: 'alpha', journal: await openJournal(path), limits: { diskRetryMs: 10 } })
+  const begin = async (): Promise<Store> =>
+    createStore({ host: 'alpha', journal: await openJournal(path), limits: { diskRetryMs: 10 } })
   const former = await begin()
   former.on('error', () => {})
   former.counter('x').increment(1)
@@ -206,14 +234,17 @@ test('renews the lock while the process runs', { timeout: 20_000 }, async (t) =>
   const path = folder()
   const journal = await openJournal(path)
   const before = statSync(join(path, 'lock')).mtimeMs
-  for (let i = 0; i < 200 && statSync(join(path, 'lock')).mtimeMs === before; i += 1) await new Promise((resolve) => setTimeout(resolve, 50))
+  for (let i = 0; i < 200 && statSync(join(path, 'lock')).mtimeMs === before; i += 1)
+    await new Promise((resolve) => setTimeout(resolve, 50))
   t.ok(statSync(join(path, 'lock')).mtimeMs > before)
   await close(journal)
 })
 
 test('keeps its folder when it was opened by a relative path and the working directory changes', async (t) => {
   const [path, before] = [folder(), process.cwd()]
-  t.teardown(() => { process.chdir(before) })
+  t.teardown(() => {
+    process.chdir(before)
+  })
   process.chdir(path)
   const journal = await openJournal('data')
   process.chdir(root)
@@ -225,9 +256,12 @@ test('keeps its folder when it was opened by a relative path and the working dir
 test('takes over a stale lock when the disk is full, and says to make room when there is none', async (t) => {
   const path = folder()
   // Unmount before the folder is removed.
-  t.teardown(() => { spawnSync('umount', ['-l', path]) })
+  t.teardown(() => {
+    spawnSync('umount', ['-l', path])
+  })
   const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', path], { encoding: 'utf8' })
-  if (mounted.status !== 0) return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  if (mounted.status !== 0)
+    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
   const dead = nameOwner().replace(/^\d+/, String(spawnSync(process.execPath, ['-e', '']).pid))
   writeFileSync(join(path, 'lock'), dead)
   t.throws(() => writeFileSync(join(path, 'filler'), new Uint8Array(1 << 17)), /ENOSPC/)
@@ -236,7 +270,10 @@ test('takes over a stale lock when the disk is full, and says to make room when 
   t.equal(taken(path).code, 'ERR_LOCKED', 'the lock of a running process is respected on a full disk too')
   lock?.free()
   t.throws(() => writeFileSync(join(path, 'filler'), new Uint8Array(1 << 17)), /ENOSPC/)
-  t.match(await openJournal(path).then(() => 'open', String), /ERR_DISK: .* cannot be opened: ENOSPC.*; nothing was changed\. Make room on the disk of the journal\.$/)
+  t.match(
+    await openJournal(path).then(() => 'open', String),
+    /ERR_DISK: .* cannot be opened: ENOSPC.*; nothing was changed\. Make room on the disk of the journal\.$/
+  )
   t.deepEqual(readdirSync(path), ['filler'], 'nothing is left of the attempt')
 })
 
@@ -245,8 +282,16 @@ const unable = spawnSync('unshare', [...contained, '-e', '']).status === 0 ? fal
 
 test('refuses the second of two containers when both hosts are process 1', { skip: unable, timeout: 60_000 }, async (t) => {
   const path = folder()
-  const script = ['--import', 'tsx', '--input-type=module', '-e', `import { openJournal } from './lib/journal/index.ts'
-    openJournal(${JSON.stringify(path)}, { waitMs: 0 }).then(() => { console.log(process.pid, 'open'); setInterval(() => {}, 1000) }, (error) => { console.log(process.pid, error.code) })`]
+  const script = [
+    '--import',
+    'tsx',
+    '--input-type=module',
+    '-e',
+    `import { openJournal } from './lib/journal/index.ts'
+    openJournal(${
+      JSON.stringify(path)
+    }, { waitMs: 0 }).then(() => { console.log(process.pid, 'open'); setInterval(() => {}, 1000) }, (error) => { console.log(process.pid, error.code) })`
+  ]
   const first = spawn('unshare', [...contained, ...script], { stdio: ['ignore', 'pipe', 'inherit'] })
   t.teardown(() => first.kill('SIGKILL'))
   t.equal(String(await new Promise((resolve) => first.stdout.once('data', resolve))), '1 open\n')

@@ -25,10 +25,14 @@ export class Place {
 
   open(durable: Durable = this.options.durable ?? 'batch'): FileJournal {
     return new FileJournal(this.disk, {
-      durable, boot: this.boot, limits: withLimits(this.options.limits),
+      durable,
+      boot: this.boot,
+      limits: withLimits(this.options.limits),
       after: (_, run) => {
         this.due.push(run)
-        return () => { this.due = this.due.filter((other) => other !== run) }
+        return () => {
+          this.due = this.due.filter((other) => other !== run)
+        }
       }
     })
   }

@@ -51,7 +51,10 @@ test('has room for many fast questions and their answers', async (t) => {
 test('delivers all large answers when the questions are asked at once', async (t) => {
   const [alpha, beta] = await pair(t, { packetBytesMax: 10_000, packetsMax: 100 })
   alpha.answer((packet) => [packet, 'x'.repeat(1_000)])
-  const questions = Array.from({ length: 75 }, (_, i) => beta.ask('alpha', i, { timeoutMs: 2_000 }).then((answer) => (answer as Json[])[0], codeOf))
+  const questions = Array.from(
+    { length: 75 },
+    (_, i) => beta.ask('alpha', i, { timeoutMs: 2_000 }).then((answer) => (answer as Json[])[0], codeOf)
+  )
   t.deepEqual(await Promise.all(questions), questions.map((_, i) => i))
 })
 
@@ -66,15 +69,27 @@ test('frees the room of a large question when it is answered', async (t) => {
 test('emits a process warning when an answerer fails and error has no listener', async (t) => {
   const [alpha, beta] = await pair(t)
   const warned: string[] = []
-  const warn = ({ message }: Error): void => { warned.push(message.split('\n', 1)[0] ?? '') }
+  const warn = ({ message }: Error): void => {
+    warned.push(message.split('\n', 1)[0] ?? '')
+  }
   process.on('warning', warn)
   t.teardown(() => process.off('warning', warn))
-  const asked = [(): Json => { throw new Error('oh') }, () => ({ at: new Date(0) }) as unknown as Json, () => ({ a: [undefined] }) as unknown as Json]
+  const asked = [
+    (): Json => {
+      throw new Error('oh')
+    },
+    () => ({ at: new Date(0) }) as unknown as Json,
+    () => ({ a: [undefined] }) as unknown as Json
+  ]
   for (const answerer of asked) {
     alpha.answer(answerer)
     t.equal(await beta.ask('alpha', 1).catch(codeOf), 'ERR_ANSWER')
   }
-  t.deepEqual(warned, ['Error: oh', 'GossipError: ERR_OPTION: packet.at is a Date; nothing was changed.', 'GossipError: ERR_OPTION: packet.a[0] is undefined; nothing was changed.'])
+  t.deepEqual(warned, [
+    'Error: oh',
+    'GossipError: ERR_OPTION: packet.at is a Date; nothing was changed.',
+    'GossipError: ERR_OPTION: packet.a[0] is undefined; nothing was changed.'
+  ])
   alpha.answer(() => 'still here')
   t.equal(await beta.ask('alpha', 1), 'still here')
 })
@@ -85,7 +100,9 @@ test('rejects with the reason when there is no answer', async (t) => {
   alpha.on('error', (error) => errors.push(String(error)))
   const why = (question: Promise<unknown>): Promise<string> => question.then(() => 'answered', codeOf)
   t.equal(await why(beta.ask('alpha', 1)), 'ERR_ANSWER', 'without an answerer')
-  alpha.answer(() => { throw new Error('oh') })
+  alpha.answer(() => {
+    throw new Error('oh')
+  })
   t.equal(await why(beta.ask('alpha', 1)), 'ERR_ANSWER', 'it fails')
   t.deepEqual(errors, ['Error: oh'], 'the answering node reports the error')
   alpha.answer((packet) => 'x'.repeat(Number(packet)))
@@ -122,7 +139,9 @@ test('does not send a question that timed out in the queue, and frees its room',
   t.equal(beta.send('alpha', 'a packet'), true)
   const alpha = memberOf(t, network, 'alpha')
   const heard: unknown[] = []
-  alpha.answer((packet) => { heard.push(packet) })
+  alpha.answer((packet) => {
+    heard.push(packet)
+  })
   alpha.on('message', (_, packet) => heard.push(packet))
   await listening(alpha)
   await until('the packet arrived', () => heard.length > 0)
@@ -134,7 +153,11 @@ test('does not give a restarted host the answer to a question of its earlier pro
   const alpha = memberOf(t, network, 'alpha')
   await listening(alpha)
   const answers: ((answer: Json) => void)[] = []
-  alpha.answer(() => new Promise((resolve) => { answers.push(resolve) }))
+  alpha.answer(() =>
+    new Promise((resolve) => {
+      answers.push(resolve)
+    })
+  )
   const questions: Promise<unknown>[] = []
   for (const text of ['earlier', 'later']) {
     const beta = memberOf(t, network, 'beta', { connect: 'memory://alpha' })

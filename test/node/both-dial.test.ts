@@ -33,8 +33,13 @@ async function counted(t: Test, host: string): Promise<{ node: GossipNode; uris:
   node.on('listening', (uri) => uris.push(uri))
   await next(node, 'listening')
   await until('it listens twice', () => uris.length === 2)
-  node.store.on('change', (_, from) => { if (from !== null) count.changes += 1 })
-  for (const event of ['connect', 'disconnect', 'reconnect'] as const) node.on(event, () => { count[event] += 1 })
+  node.store.on('change', (_, from) => {
+    if (from !== null) count.changes += 1
+  })
+  for (const event of ['connect', 'disconnect', 'reconnect'] as const)
+    node.on(event, () => {
+      count[event] += 1
+    })
   return { node, uris, count }
 }
 

@@ -2,7 +2,18 @@
  * Tests the bus that listens and dials.
  */
 import test from 'tape'
-import { createBus, createNode, memory, tcp, tls, unix, ws, type GossipNode, type NodeBus, type Transport } from '../../lib/node/index.js'
+import {
+  createBus,
+  createNode,
+  memory,
+  tcp,
+  tls,
+  unix,
+  ws,
+  type GossipNode,
+  type NodeBus,
+  type Transport
+} from '../../lib/node/index.js'
 import { Authority, skip } from '../support/certificates.js'
 import { until } from '../support/nodes.js'
 
@@ -31,7 +42,9 @@ for (const [name, transportOf] of Object.entries(transports)) {
   test(`accepts the built-in transport ${name}()`, { skip }, async (t) => {
     const [alpha, beta] = ['alpha', 'beta'].map((host) => createBus({ host, transport: transportOf(host) })) as [NodeBus, NodeBus]
     t.teardown(() => Promise.all([alpha.end(), beta.end()]))
-    const uri = await new Promise<string>((resolve) => { alpha.listen(0, '127.0.0.1', resolve) })
+    const uri = await new Promise<string>((resolve) => {
+      alpha.listen(0, '127.0.0.1', resolve)
+    })
     t.match(uri, new RegExp(`^${name}://127.0.0.1:`))
     const heard: unknown[] = []
     alpha.on('call', (...args) => heard.push(args))
@@ -70,7 +83,9 @@ test('refuses a transport whose addresses have no port, and names the alternativ
 
 test('types the events of node.bus by the type argument of createNode', async (t) => {
   const transports = { memory: memory() }
-  interface Order { id: number }
+  interface Order {
+    id: number
+  }
   const alpha = createNode<{ order: [order: Order] }>({ host: 'alpha', listen: 'memory://alpha', transports })
   const beta = createNode<{ order: [order: Order] }>({ host: 'beta', connect: 'memory://alpha', transports })
   t.teardown(() => Promise.all([alpha.close(), beta.close()]))

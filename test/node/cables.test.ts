@@ -31,7 +31,11 @@ class Cable {
     const path = /^unix:\/\/(.*)/.exec(this.to)?.[1]
     const port = /:(\d+)/.exec(this.to)?.[1]
     const server = net.createServer({ allowHalfOpen: true }, (near) => {
-      if (this.isOpen) this.join(near, net.connect({ allowHalfOpen: true, ...(path === undefined ? { host: '127.0.0.1', port: Number(port) } : { path }) }))
+      if (this.isOpen)
+        this.join(
+          near,
+          net.connect({ allowHalfOpen: true, ...(path === undefined ? { host: '127.0.0.1', port: Number(port) } : { path }) })
+        )
       else near.destroy()
     })
     this.t.teardown(() => {
@@ -67,7 +71,10 @@ class Cable {
 
   reset(): void {
     // A Unix socket cannot be reset.
-    for (const link of this.links) for (const socket of link) if (socket.remoteFamily === undefined) socket.destroy(); else socket.resetAndDestroy()
+    for (const link of this.links)
+      for (const socket of link)
+        if (socket.remoteFamily === undefined) socket.destroy()
+        else socket.resetAndDestroy()
   }
 
   /** Stops forwarding, without closing either end. */
@@ -84,7 +91,9 @@ class Cable {
     const links = [...this.links]
     this.stall()
     this.isOpen = false
-    return () => { for (const [near, far] of links) far.pipe(near) }
+    return () => {
+      for (const [near, far] of links) far.pipe(near)
+    }
   }
 
   /** Closes only the dialler's end. */
@@ -96,14 +105,28 @@ class Cable {
 }
 
 /** Creates two hosts with a cable between them. */
-async function cabled(t: Test, scheme: string, options: Partial<NodeOptions>, idleMs?: number): Promise<{ cable: Cable; nodes: [GossipNode, GossipNode] }> {
+async function cabled(
+  t: Test,
+  scheme: string,
+  options: Partial<NodeOptions>,
+  idleMs?: number
+): Promise<{ cable: Cable; nodes: [GossipNode, GossipNode] }> {
   const { listen, of } = carriers[scheme] as (typeof carriers)[string]
   // The hosts must not bypass the cable.
-  const cableOnly = (transport: Transport): Transport => ({ ...transport, reach: () => { throw new Error('not this way') } })
+  const cableOnly = (transport: Transport): Transport => ({
+    ...transport,
+    reach: () => {
+      throw new Error('not this way')
+    }
+  })
   const left = nodeOf(t, `left-${scheme}`, { ...options, listen: listen(t), transports: { [scheme]: of(`left-${scheme}`) } })
   const [uri] = await next(left, 'listening')
   const cable = await new Cable(t, uri, idleMs).open()
-  const right = nodeOf(t, `right-${scheme}`, { ...options, connect: cable.uri, transports: { [scheme]: cableOnly(of(`right-${scheme}`)) } })
+  const right = nodeOf(t, `right-${scheme}`, {
+    ...options,
+    connect: cable.uri,
+    transports: { [scheme]: cableOnly(of(`right-${scheme}`)) }
+  })
   await right.ready()
   return { cable, nodes: [left, right] }
 }
@@ -152,20 +175,24 @@ for (const [scheme, { skip = false, listen, of }] of Object.entries(carriers)) {
 
 test('keeps links open through a proxy whose idle timeout is longer than pingMs', async (t) => {
   t.ok(silentPings * limits.pingMs < 30_000, 'with the defaults, one that does so after 30 seconds')
-  await Promise.all(Object.entries(carriers).filter(([, { skip = false }]) => skip === false).map(async ([scheme]) => {
-    const { cable, nodes } = await cabled(t, scheme, quick, 1_000)
-    await wait(1_500)
-    t.equal(cable.idled, 0, scheme)
-    await count(t, nodes, 2, 'and all is replicated')
-  }))
+  await Promise.all(
+    Object.entries(carriers).filter(([, { skip = false }]) => skip === false).map(async ([scheme]) => {
+      const { cable, nodes } = await cabled(t, scheme, quick, 1_000)
+      await wait(1_500)
+      t.equal(cable.idled, 0, scheme)
+      await count(t, nodes, 2, 'and all is replicated')
+    })
+  )
 })
 
 test('reconnects and loses nothing when a proxy cuts links before the next ping', async (t) => {
-  await Promise.all(Object.entries(carriers).filter(([, { skip = false }]) => skip === false).map(async ([scheme]) => {
-    const { cable, nodes } = await cabled(t, scheme, { limits: { backoffMsMin: 1, backoffMsMax: 20 } }, 100)
-    await until(`${scheme} was cut often`, () => cable.idled > 5)
-    for (let i = 1; i <= 5; i += 1) await count(t, nodes, 2 * i, `${scheme}: ${2 * i}`)
-  }))
+  await Promise.all(
+    Object.entries(carriers).filter(([, { skip = false }]) => skip === false).map(async ([scheme]) => {
+      const { cable, nodes } = await cabled(t, scheme, { limits: { backoffMsMin: 1, backoffMsMax: 20 } }, 100)
+      await until(`${scheme} was cut often`, () => cable.idled > 5)
+      for (let i = 1; i <= 5; i += 1) await count(t, nodes, 2 * i, `${scheme}: ${2 * i}`)
+    })
+  )
 })
 
 test('keeps dialling when a link works again in only one direction', async (t) => {
@@ -175,13 +202,17 @@ test('keeps dialling when a link works again in only one direction', async (t) =
   const { of } = carriers['tcp'] as (typeof carriers)[string]
   const { cable, nodes: [server, whole] } = await cabled(t, 'tcp', { limits: patient })
   // A small node drops its link as soon as a dial succeeds.
-  const dial: Dial = (uri, signal) => (cable.isOpen ? of('small').connect(uri, signal) : Promise.reject(new Error('nobody answers')))
+  const dial: Dial = (
+    uri,
+    signal
+  ) => (cable.isOpen ? of('small').connect(uri, signal) : Promise.reject(new Error('nobody answers')))
   const small = new SmallNode(createSmallStore({ host: 'small', limits: patient }, { bounds }), String, dial, () => () => {})
   t.teardown(() => small.close())
   small.connect(cable.uri)
   await small.ready()
   const stores = [whole.store, small.store]
-  const allSilent = (isSo: boolean): boolean => stores.every((store) => store.peers().some(({ connected, silent }) => connected && silent === isSo))
+  const allSilent = (isSo: boolean): boolean =>
+    stores.every((store) => store.peers().some(({ connected, silent }) => connected && silent === isSo))
   const passOn = cable.block()
   await until('both fell silent', () => allSilent(true))
   passOn()

@@ -11,7 +11,17 @@ import { connect as connectTls } from 'node:tls'
 import pull from 'pull-stream'
 import test from 'tape'
 import { WebSocket } from 'ws'
-import { createNode, memory, tls, unix, ws, type Connection, type GossipNode, type NodeOptions, type TlsOptions } from '../../lib/node/index.js'
+import {
+  createNode,
+  memory,
+  tls,
+  unix,
+  ws,
+  type Connection,
+  type GossipNode,
+  type NodeOptions,
+  type TlsOptions
+} from '../../lib/node/index.js'
 import { Certificates } from '../../program/host/certificates.js'
 import { duplexFaults, type DuplexSubject } from '../../lib/sim/index.js'
 import { unreached } from '../../lib/transport/connection.js'
@@ -33,7 +43,8 @@ for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
   test(`counts together over ${scheme}:// across a restart of one host`, { skip }, async (t) => {
     const left = nodeOf(t, 'left', { listen: listen(t), transports: { [scheme]: of('left') } })
     const [uri] = await next(left, 'listening')
-    const start = (): GossipNode => createNode({ host: 'right', connect: uri, limits: { backoffMsMin: 1 }, transports: { [scheme]: of('right') } })
+    const start = (): GossipNode =>
+      createNode({ host: 'right', connect: uri, limits: { backoffMsMin: 1 }, transports: { [scheme]: of('right') } })
     let right = start()
     await right.ready()
     // More data than fits into one message or one socket write.
@@ -41,7 +52,10 @@ for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
     left.store.counter('calls').increment(2)
     right.store.counter('calls').increment(3)
     await Promise.all([left.store.settled(), right.store.settled()])
-    t.deepEqual([left, right].map(({ store }) => store.counter('calls').read()), [{ coherent: true, value: 5 }, { coherent: true, value: 5 }])
+    t.deepEqual([left, right].map(({ store }) => store.counter('calls').read()), [
+      { coherent: true, value: 5 },
+      { coherent: true, value: 5 }
+    ])
     t.equal(right.store.names().length, 5_001)
     await right.close()
     right = start()
@@ -51,29 +65,45 @@ for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
   })
 }
 
-test('refuses a TLS certificate that is expired, foreign or for another name, and reports why at both ends', { skip }, async (t) => {
-  const expected = /expired|not valid/
-  const cases: [string, string, TlsOptions, RegExp][] = [
-    ['an expired one', 'beta', authority.of('beta', { days: -1 }), expected],
-    ['one of another authority', 'beta', { ...new Authority().of('beta'), ca: authority.of('alpha').ca }, /signed by another authority/]
-  ]
-  for (const [what, host, options, why] of cases) {
-    // A node reports each reason once for each address, so each case needs its own listener.
-    const alpha = nodeOf(t, 'alpha', { listen: 'tls://127.0.0.1:0', ...secured(authority.of('alpha')) })
-    const [uri] = await next(alpha, 'listening')
-    const refused = next(alpha, 'refused')
-    const beta = createNode({ host, connect: uri, ...secured(options) })
-    const [[reason, address, error], [, { error: there }]] = await Promise.all([refused, next(beta, 'backoff')])
-    await beta.close()
-    t.deepEqual([reason, address, codeOf(error), codeOf(there)], ['certificate', '127.0.0.1', 'ERR_CERTIFICATE', 'ERR_CERTIFICATE'], what)
-    t.match(String(error), why)
-    t.deepEqual(alpha.peers(), [])
+test(
+  'refuses a TLS certificate that is expired, foreign or for another name, and reports why at both ends',
+  { skip },
+  async (t) => {
+    const expected = /expired|not valid/
+    const cases: [string, string, TlsOptions, RegExp][] = [
+      ['an expired one', 'beta', authority.of('beta', { days: -1 }), expected],
+      [
+        'one of another authority',
+        'beta',
+        { ...new Authority().of('beta'), ca: authority.of('alpha').ca },
+        /signed by another authority/
+      ]
+    ]
+    for (const [what, host, options, why] of cases) {
+      // A node reports each reason once for each address, so each case needs its own listener.
+      const alpha = nodeOf(t, 'alpha', { listen: 'tls://127.0.0.1:0', ...secured(authority.of('alpha')) })
+      const [uri] = await next(alpha, 'listening')
+      const refused = next(alpha, 'refused')
+      const beta = createNode({ host, connect: uri, ...secured(options) })
+      const [[reason, address, error], [, { error: there }]] = await Promise.all([refused, next(beta, 'backoff')])
+      await beta.close()
+      t.deepEqual(
+        [reason, address, codeOf(error), codeOf(there)],
+        ['certificate', '127.0.0.1', 'ERR_CERTIFICATE', 'ERR_CERTIFICATE'],
+        what
+      )
+      t.match(String(error), why)
+      t.deepEqual(alpha.peers(), [])
+    }
+    t.throws(() => nodeOf(t, 'gamma', secured(authority.of('beta'))), /is of the host "beta", not of "gamma"/, 'another name')
   }
-  t.throws(() => nodeOf(t, 'gamma', secured(authority.of('beta'))), /is of the host "beta", not of "gamma"/, 'another name')
-})
+)
 
 test('sends no data when the dialled host has a certificate of another authority', { skip }, async (t) => {
-  const alpha = nodeOf(t, 'alpha', { listen: 'tls://127.0.0.1:0', ...secured({ ...new Authority().of('alpha'), ca: authority.of('beta').ca }) })
+  const alpha = nodeOf(t, 'alpha', {
+    listen: 'tls://127.0.0.1:0',
+    ...secured({ ...new Authority().of('alpha'), ca: authority.of('beta').ca })
+  })
   const [uri] = await next(alpha, 'listening')
   const beta = nodeOf(t, 'beta', { connect: uri, ...secured(authority.of('beta')) })
   const [[reason, , error], [, { error: there }]] = await Promise.all([next(alpha, 'refused'), next(beta, 'backoff')])
@@ -129,7 +159,9 @@ test('presents a renewed certificate at wss://', { skip }, async (t) => {
 
 test('rereads certificate files, and keeps the old ones while the new ones do not match', { skip }, (t) => {
   const folder = folderOf(t)
-  const put = (pem: TlsOptions, ...names: ('cert' | 'key' | 'ca')[]): void => { for (const name of names) writeFileSync(join(folder, name), pem[name] as Buffer) }
+  const put = (pem: TlsOptions, ...names: ('cert' | 'key' | 'ca')[]): void => {
+    for (const name of names) writeFileSync(join(folder, name), pem[name] as Buffer)
+  }
   put(authority.of('alpha'), 'cert', 'key', 'ca')
   const [tlsCert, tlsKey, tlsCa] = ['cert', 'key', 'ca'].map((name) => join(folder, name)) as [string, string, string]
   const certificates = new Certificates({ listen: ['tls://127.0.0.1:0'], tlsCert, tlsKey, tlsCa })
@@ -171,7 +203,10 @@ test('replaces the Unix socket of a dead host, but neither a live socket nor ano
 /** Connects as a page of this origin. Returns `let in`, or the close code and reason. */
 async function pageFrom(uri: string, origin: string, host = ''): Promise<string> {
   const socket = new WebSocket(uri, { origin, ...(host === '' ? {} : { headers: { host } }) })
-  const said = Promise.race([once(socket, 'message').then(() => 'let in'), once(socket, 'close').then(([code, reason]) => `${code} ${String(reason)}`)])
+  const said = Promise.race([
+    once(socket, 'message').then(() => 'let in'),
+    once(socket, 'close').then(([code, reason]) => `${code} ${String(reason)}`)
+  ])
   const how = await said
   socket.terminate()
   return how
@@ -184,7 +219,10 @@ test('accepts pages from the same address or a listed origin, and refuses all ot
   t.equal(await pageFrom(uri, 'http://localhost:5173'), 'let in', 'from this machine by its other name')
   t.equal(await pageFrom(uri, 'https://example.org'), 'let in')
   const refused = next(node, 'refused')
-  t.equal(await pageFrom(uri, 'https://example.com'), '4403 pages of https://example.com may not connect: add the site to origins')
+  t.equal(
+    await pageFrom(uri, 'https://example.com'),
+    '4403 pages of https://example.com may not connect: add the site to origins'
+  )
   const [why, , error] = await refused
   t.equal(why, 'right')
   t.match(String(error), /https:\/\/example\.com/)
@@ -194,7 +232,16 @@ test('accepts pages from the same address or a listed origin, and refuses all ot
 })
 
 test('sends a refused page the reason immediately', async (t) => {
-  const node = nodeOf(t, 'node', { listen: 'ws://127.0.0.1:0', transports: { ws: ws({ admit: () => { throw new Error('Log in first.') } }) } })
+  const node = nodeOf(t, 'node', {
+    listen: 'ws://127.0.0.1:0',
+    transports: {
+      ws: ws({
+        admit: () => {
+          throw new Error('Log in first.')
+        }
+      })
+    }
+  })
   const [uri] = await next(node, 'listening')
   const connect = (to: string, signal: AbortSignal): Promise<Connection> => opened(new WebSocket(to), signal, unreached)
   const page = nodeOf(t, 'page', { connect: uri, transports: { ws: { ...ws(), connect } } })
@@ -207,7 +254,10 @@ test('emits a process warning for the first refused page when refused has no lis
   const [uri] = await next(node, 'listening')
   const warned = once(process, 'warning') as Promise<[Error]>
   t.match(await pageFrom(uri, 'http://shop.lan'), /^4403/)
-  t.match((await warned)[0].message, /^node refused 127\.0\.0\.1: ERR_RIGHT: pages of http:\/\/shop\.lan may not connect: add the site to origins/)
+  t.match(
+    (await warned)[0].message,
+    /^node refused 127\.0\.0\.1: ERR_RIGHT: pages of http:\/\/shop\.lan may not connect: add the site to origins/
+  )
 })
 
 test('grants rights by the user from admit, whatever the host name is', async (t) => {
@@ -216,10 +266,15 @@ test('grants rights by the user from admit, whatever the host name is', async (t
     if (user === undefined) throw new Error('log in first')
     return user
   }
-  const site = nodeOf(t, 'site', { listen: 'ws://127.0.0.1:0', transports: { ws: ws({ admit }) }, authorize: ({ id }) => ({ write: id === 'ann' }) })
+  const site = nodeOf(t, 'site', {
+    listen: 'ws://127.0.0.1:0',
+    transports: { ws: ws({ admit }) },
+    authorize: ({ id }) => ({ write: id === 'ann' })
+  })
   const [uri] = await next(site, 'listening')
   const visit = (host: string, user: string): GossipNode => {
-    const connect = (to: string, signal: AbortSignal): Promise<Connection> => opened(new WebSocket(to, { headers: { cookie: `user=${user}` } }), signal, unreached)
+    const connect = (to: string, signal: AbortSignal): Promise<Connection> =>
+      opened(new WebSocket(to, { headers: { cookie: `user=${user}` } }), signal, unreached)
     return nodeOf(t, host, { connect: uri, transports: { ws: { ...ws(), connect } } })
   }
   const [ann, bob] = [visit('page 1', 'ann'), visit('ann', 'bob')]
@@ -229,11 +284,20 @@ test('grants rights by the user from admit, whatever the host name is', async (t
   const refused = new Promise((resolve) => bob.store.once('refused', ({ code }) => resolve(code)))
   bob.store.counter('calls').increment()
   t.equal(await refused, 'right')
-  t.deepEqual([site.store.counter('calls').value, site.store.peers().map(({ host, id }) => [host, id]).sort()], [2, [['ann', 'bob'], ['page 1', 'ann']]])
+  t.deepEqual(
+    [site.store.counter('calls').value, site.store.peers().map(({ host, id }) => [host, id]).sort()],
+    [2, [['ann', 'bob'], ['page 1', 'ann']]]
+  )
 })
 
 test('waits for an asynchronous admit before it starts a session', async (t) => {
-  const answers: Record<string, () => unknown> = { ann: () => 'ann', bob: () => false, eve: () => { throw new Error('log in first') } }
+  const answers: Record<string, () => unknown> = {
+    ann: () => 'ann',
+    bob: () => false,
+    eve: () => {
+      throw new Error('log in first')
+    }
+  }
   const admit = async ({ headers }: IncomingMessage): Promise<unknown> => {
     await ms(20)
     return answers[headers.cookie ?? '']?.()
@@ -242,10 +306,19 @@ test('waits for an asynchronous admit before it starts a session', async (t) => 
   const [uri] = await next(site, 'listening')
   const visit = async (cookie: string): Promise<string> => {
     const socket = new WebSocket(uri, { headers: { cookie } })
-    t.teardown(() => { socket.terminate() })
-    return Promise.race([once(socket, 'message').then(() => 'let in'), once(socket, 'close').then(([code, reason]) => `${code} ${reason}`)])
+    t.teardown(() => {
+      socket.terminate()
+    })
+    return Promise.race([
+      once(socket, 'message').then(() => 'let in'),
+      once(socket, 'close').then(([code, reason]) => `${code} ${reason}`)
+    ])
   }
-  t.deepEqual(await Promise.all(['ann', 'bob', 'eve'].map(visit)), ['let in', '4403 this page may not connect', '4403 log in first'])
+  t.deepEqual(await Promise.all(['ann', 'bob', 'eve'].map(visit)), [
+    'let in',
+    '4403 this page may not connect',
+    '4403 log in first'
+  ])
 })
 
 test('closes promptly when a refused client has already sent data', async (t) => {
@@ -258,7 +331,13 @@ test('closes promptly when a refused client has already sent data', async (t) =>
   const guest = new WebSocket(uri)
   t.teardown(() => guest.terminate())
   guest.on('open', () => guest.send('a hello, for example'))
-  t.deepEqual(await Promise.race([once(guest, 'close').then(([code, reason]) => [code, String(reason)]), ms(deadlineMs, 'never', { ref: false })]), [4403, 'nobody knows you'])
+  t.deepEqual(
+    await Promise.race([
+      once(guest, 'close').then(([code, reason]) => [code, String(reason)]),
+      ms(deadlineMs, 'never', { ref: false })
+    ]),
+    [4403, 'nobody knows you']
+  )
 })
 
 test('reports what a custom transport lacks, without a crash', async (t) => {
@@ -267,16 +346,27 @@ test('reports what a custom transport lacks, without a crash', async (t) => {
     const { source, sink } = await bare.connect(uri, signal)
     return { source, sink } as Connection
   }
-  const hub = nodeOf(t, 'hub', { listen: 'own://hub', transports: { own: { ...bare, listen: (uri, accept) => bare.listen(uri, ({ source, sink }, from) => accept({ source, sink }, from)) } } })
+  const hub = nodeOf(t, 'hub', {
+    listen: 'own://hub',
+    transports: {
+      own: { ...bare, listen: (uri, accept) => bare.listen(uri, ({ source, sink }, from) => accept({ source, sink }, from)) }
+    }
+  })
   await hub.ready()
   const plain = nodeOf(t, 'plain', { connect: 'own://hub', transports: { own: { ...bare, connect: duplex } } })
   await plain.ready()
   await plain.close()
-  const wrong = nodeOf(t, 'wrong', { connect: 'own://hub', transports: { own: { ...bare, connect: () => Promise.resolve({} as Connection) } } })
+  const wrong = nodeOf(t, 'wrong', {
+    connect: 'own://hub',
+    transports: { own: { ...bare, connect: () => Promise.resolve({} as Connection) } }
+  })
   t.match(String((await next(wrong, 'backoff'))[1].error), /ERR_OPTION: a connection of a transport has a source and a sink/)
   const deaf = nodeOf(t, 'deaf', { transports: { own: { ...bare, listen: () => Promise.resolve(undefined as never) } } })
   deaf.listen('own://deaf')
-  t.match(String(await deaf.ready().catch((error: unknown) => error)), /ERR_OPTION: listen of a transport must give \{ uri, close \}/)
+  t.match(
+    String(await deaf.ready().catch((error: unknown) => error)),
+    /ERR_OPTION: listen of a transport must give \{ uri, close \}/
+  )
 })
 
 test('limits each client of a local proxy by its own address', async (t) => {
@@ -284,7 +374,9 @@ test('limits each client of a local proxy by its own address', async (t) => {
   const [uri] = await next(node, 'listening')
   const join = async (client: string): Promise<unknown> => {
     const socket = new WebSocket(uri, { headers: { 'x-forwarded-for': client } })
-    t.teardown(() => { socket.terminate() })
+    t.teardown(() => {
+      socket.terminate()
+    })
     const refused = new Promise((resolve) => node.once('refused', (...args) => resolve(args.slice(0, 2))))
     return Promise.race([refused, once(socket, 'message').then(() => 'let in')])
   }
@@ -296,7 +388,7 @@ test('limits each client of a local proxy by its own address', async (t) => {
   t.deepEqual(await join(''), ['inboundAddressMax', '127.0.0.1'])
 })
 
-test('accepts WebSockets at one path of the user\'s server, which still serves other requests', async (t) => {
+test("accepts WebSockets at one path of the user's server, which still serves other requests", async (t) => {
   const server = createServer((_, response) => response.end('mine')).listen(0, '127.0.0.1')
   t.teardown(() => server.close())
   await once(server, 'listening')
@@ -313,11 +405,15 @@ test('accepts WebSockets at one path of the user\'s server, which still serves o
 
 test('refuses an invalid WebSocket address, and wss:// without a certificate', async (t) => {
   t.throws(() => nodeOf(t, 'a', { connect: 'ws://' }), /ERR_OPTION.*wss:\/\/example\.org\/gossip/)
-  t.match(String(await ws().listen('wss://127.0.0.1:0', () => {}).catch((error: unknown) => error)), /ERR_OPTION.*without a certificate/)
+  t.match(
+    String(await ws().listen('wss://127.0.0.1:0', () => {}).catch((error: unknown) => error)),
+    /ERR_OPTION.*without a certificate/
+  )
   const web = createServer().listen(0, '127.0.0.1')
   t.teardown(() => web.close())
   await once(web, 'listening')
-  const error: unknown = await ws().connect(`ws://127.0.0.1:${(web.address() as AddressInfo).port}`, AbortSignal.timeout(1_000)).catch((error: unknown) => error)
+  const error: unknown = await ws().connect(`ws://127.0.0.1:${(web.address() as AddressInfo).port}`, AbortSignal.timeout(1_000))
+    .catch((error: unknown) => error)
   t.equal(codeOf(error), 'ERR_RESET')
 })
 
@@ -329,15 +425,25 @@ for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
     t.teardown(() => listener.close())
     const transport = of('right')
     const make = async (): Promise<DuplexSubject> => {
-      const accepted = new Promise<Connection>((resolve) => { accept = resolve })
+      const accepted = new Promise<Connection>((resolve) => {
+        accept = resolve
+      })
       const near = await transport.connect(listener.uri, AbortSignal.timeout(deadlineMs))
       const far = await accepted
       // The peer sends nothing, and reads everything.
-      far.sink((abort, cb) => { if (abort) cb(abort) })
+      far.sink((abort, cb) => {
+        if (abort) cb(abort)
+      })
       pull(far.source, pull.drain(() => {}, () => {}))
       return {
-        duplex: near, settle: () => new Promise((resolve) => { setImmediate(resolve) }),
-        close: () => { for (const one of [near, far]) one.destroy() }
+        duplex: near,
+        settle: () =>
+          new Promise((resolve) => {
+            setImmediate(resolve)
+          }),
+        close: () => {
+          for (const one of [near, far]) one.destroy()
+        }
       }
     }
     t.deepEqual(await duplexFaults(make, { halfOpen: true, item: () => bytes, items: 100_000 }), [])

@@ -27,8 +27,12 @@ function peerOf(t: Test, node: GossipNode, features: string[]): { say(frame: unk
   const socket = net.connect(Number(node.info()?.split(':')[2]), '127.0.0.1').on('error', () => {})
   t.teardown(() => socket.destroy())
   let text = ''
-  socket.on('data', (data) => { text += String(data) })
-  const say = (frame: unknown): void => { socket.write(`${JSON.stringify(frame)}\n\n`) }
+  socket.on('data', (data) => {
+    text += String(data)
+  })
+  const say = (frame: unknown): void => {
+    socket.write(`${JSON.stringify(frame)}\n\n`)
+  }
   say({ v: 1, h: 'a peer', i: '1', x: 'nothing', f: features })
   say({ l: 1, keep: true })
   return { say, heard: () => text }
@@ -69,7 +73,9 @@ test('emits lost on the channel of the packet', async (t) => {
 test('emits the error of a listener on the node when the channel has no listener for it', async (t) => {
   const [a, b] = await pairOf(t)
   const error = new Error('from a listener')
-  b.channel('chat').on('message', () => { throw error })
+  b.channel('chat').on('message', () => {
+    throw error
+  })
   a.channel('chat').send('b', 1)
   t.deepEqual(await next(b, 'error'), [error])
 })

@@ -11,7 +11,13 @@ import { listening, loopback, next, nodeOf, until } from '../support/nodes.js'
 
 const key = '0123456789abcdef'
 
-const cases: { what: string; why: string; hub: Partial<NodeOptions>; other: Partial<NodeOptions> & { host?: string }; code?: string }[] = [
+const cases: {
+  what: string
+  why: string
+  hub: Partial<NodeOptions>
+  other: Partial<NodeOptions> & { host?: string }
+  code?: string
+}[] = [
   { what: 'another net', why: 'net', hub: { net: 'one' }, other: { net: 'two' } },
   { what: 'another key', why: 'key', hub: { key }, other: { key: `${key}!` } },
   { what: 'no key where one is wanted', why: 'key', hub: { key }, other: {} },
@@ -52,7 +58,9 @@ for (const name of ['hub', 'a hub']) {
   })
 }
 
-for (const [protocol, begins] of [['HTTP', Buffer.from('GET /gossip HTTP/1.1\r\n')], ['TLS', Buffer.from([0x16, 3, 1, 2])]] as const) {
+for (
+  const [protocol, begins] of [['HTTP', Buffer.from('GET /gossip HTTP/1.1\r\n')], ['TLS', Buffer.from([0x16, 3, 1, 2])]] as const
+) {
   test(`refuses ${protocol} at a tcp:// address after its first bytes, with the reason`, async (t) => {
     const hub = nodeOf(t, 'hub', { listen: loopback })
     await listening(hub)
@@ -79,7 +87,16 @@ test('does not treat a restarted host as a second host with the same name', asyn
 
 test('reports a reason once in ten minutes for each address', (t) => {
   const told = new RepeatFilter()
-  t.deepEqual([told.take('key', 'a', 0), told.take('key', 'a', 599_999), told.take('key', 'b', 1), told.take('net', 'a', 1), told.take('key', 'a', 600_000)], [true, false, true, true, true])
+  t.deepEqual(
+    [
+      told.take('key', 'a', 0),
+      told.take('key', 'a', 599_999),
+      told.take('key', 'b', 1),
+      told.take('net', 'a', 1),
+      told.take('key', 'a', 600_000)
+    ],
+    [true, false, true, true, true]
+  )
   for (let i = 0; i < 1_000; i += 1) told.take('key', `${i}`, 600_001)
   t.ok(told.take('key', 'a', 600_002), 'of many addresses the oldest is forgotten')
   t.end()
@@ -87,20 +104,31 @@ test('reports a reason once in ten minutes for each address', (t) => {
 
 test('warns the process once when a node cannot join and backoff has no listener, and explains it in ready', async (t) => {
   const warnings: string[] = []
-  const warn = ({ name, message }: Error): void => { if (name === 'PullGossipWarning') warnings.push(message) }
+  const warn = ({ name, message }: Error): void => {
+    if (name === 'PullGossipWarning') warnings.push(message)
+  }
   process.on('warning', warn)
-  t.teardown(() => { process.off('warning', warn) })
+  t.teardown(() => {
+    process.off('warning', warn)
+  })
   const hub = nodeOf(t, 'hub', { key, listen: loopback })
   await listening(hub)
   const uri = hub.info() ?? ''
   const limits = { backoffMsMin: 1, backoffMsMax: 20 }
   const [deaf, told] = ['deaf', 'told'].map((host) => nodeOf(t, host, { connect: uri, limits })) as [GossipNode, GossipNode]
   let failures = 0
-  told.on('backoff', () => { failures += 1 })
+  told.on('backoff', () => {
+    failures += 1
+  })
   const error = await deaf.ready({ timeoutMs: 500 }).then(() => null, String)
-  t.match(error ?? '', /^GossipError: ERR_TIMEOUT: the node was not ready within 500 ms \(tcp:\S+ disconnected\); it goes on\. No link to tcp:\S+: ERR_KEY: /)
+  t.match(
+    error ?? '',
+    /^GossipError: ERR_TIMEOUT: the node was not ready within 500 ms \(tcp:\S+ disconnected\); it goes on\. No link to tcp:\S+: ERR_KEY: /
+  )
   await until('it has tried often', () => failures >= 5)
-  t.deepEqual(warnings.map((text) => text.replace(/:\d+/, '').replace(/ asks.*/, '')), ['deaf has no link to tcp://127.0.0.1: ERR_KEY: hub'])
+  t.deepEqual(warnings.map((text) => text.replace(/:\d+/, '').replace(/ asks.*/, '')), [
+    'deaf has no link to tcp://127.0.0.1: ERR_KEY: hub'
+  ])
   const bus = createBus({ host: 'bus' })
   t.teardown(() => bus.end())
   bus.connect(Number(new URL(uri).port), '127.0.0.1')

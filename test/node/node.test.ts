@@ -30,7 +30,15 @@ test('links two nodes, replicates and becomes coherent when one has the address 
   left.store.counter('x').increment(2)
   right.store.counter('x').increment(3)
   await until('both have all', () => left.store.counter('x').value === 5 && right.store.counter('x').value === 5)
-  t.deepEqual([peerOf(right, 'left')?.kept, peerOf(right, 'left')?.keptThere, peerOf(left, 'right')?.kept, peerOf(left, 'right')?.keptThere], [true, false, false, true])
+  t.deepEqual(
+    [
+      peerOf(right, 'left')?.kept,
+      peerOf(right, 'left')?.keptThere,
+      peerOf(left, 'right')?.kept,
+      peerOf(left, 'right')?.keptThere
+    ],
+    [true, false, false, true]
+  )
   t.deepEqual([left.peers().length, right.peers().length, left.store.statistics().peers], [1, 1, 1])
 })
 
@@ -52,7 +60,10 @@ test('keeps a link while either end keeps it, and closes it when neither does', 
   await next(left, 'connect')
   left.keep('right')
   right.keep('left', false)
-  await until('right has heard that it is kept', () => peerOf(right, 'left')?.keptThere === true && peerOf(left, 'right')?.keptThere === false)
+  await until(
+    'right has heard that it is kept',
+    () => peerOf(right, 'left')?.keptThere === true && peerOf(left, 'right')?.keptThere === false
+  )
   left.store.counter('x').increment()
   await until('the link still carries', () => right.store.counter('x').value === 1)
   t.deepEqual([right.store.doubts(), right.store.coherent], [[], true], 'right expects no host any more')
@@ -148,20 +159,24 @@ test('replaces a half-open link without waiting for a timeout', async (t) => {
   await until('and all is replicated', () => anew.store.counter('x').value === 1)
 })
 
-test('tries the addresses of a host in turn, including IPv6', { skip: hasIPv6 ? false : 'this machine has no IPv6' }, async (t) => {
-  const left = nodeOf(t, 'left', { listen: 'tcp://[::1]:0' })
-  await listening(left)
-  t.match(left.info() ?? '', /^tcp:\/\/\[::1\]:\d+$/)
-  const closed = nodeOf(t, 'closed', { listen: loopback })
-  await listening(closed)
-  const nobody = closed.info() ?? ''
-  await closed.close()
-  const right = nodeOf(t, 'right', { connect: [[nobody, left.info() ?? '']] })
-  const failures = told(right, 'backoff')
-  await right.ready()
-  t.equal(failures.length, 1)
-  t.equal(peerOf(right, 'left')?.uri, left.info())
-})
+test(
+  'tries the addresses of a host in turn, including IPv6',
+  { skip: hasIPv6 ? false : 'this machine has no IPv6' },
+  async (t) => {
+    const left = nodeOf(t, 'left', { listen: 'tcp://[::1]:0' })
+    await listening(left)
+    t.match(left.info() ?? '', /^tcp:\/\/\[::1\]:\d+$/)
+    const closed = nodeOf(t, 'closed', { listen: loopback })
+    await listening(closed)
+    const nobody = closed.info() ?? ''
+    await closed.close()
+    const right = nodeOf(t, 'right', { connect: [[nobody, left.info() ?? '']] })
+    const failures = told(right, 'backoff')
+    await right.ready()
+    t.equal(failures.length, 1)
+    t.equal(peerOf(right, 'left')?.uri, left.info())
+  }
+)
 
 test('does not treat its own address as a peer', async (t) => {
   const node = nodeOf(t, 'a', { listen: loopback })
@@ -188,11 +203,22 @@ test('is unharmed when a peer lies about links, choices and confirmations', asyn
   const liar = net.connect(Number(hub.info()?.split(':')[2]), '127.0.0.1')
   t.teardown(() => liar.destroy())
   liar.on('error', () => {})
-  const say = (...frames: unknown[]): void => { liar.write(frames.map((frame) => `${JSON.stringify(frame)}\n\n`).join('')) }
+  const say = (...frames: unknown[]): void => {
+    liar.write(frames.map((frame) => `${JSON.stringify(frame)}\n\n`).join(''))
+  }
   const most = Number.MAX_SAFE_INTEGER
-  say({ v: 1, h: 'a liar', i: '1', x: 'nothing', f: ['node'] }, { l: most, keep: true, uris: ['file:///etc', 'tcp://127.0.0.1:1', 'tcp://'] })
+  say(
+    { v: 1, h: 'a liar', i: '1', x: 'nothing', f: ['node'] },
+    { l: most, keep: true, uris: ['file:///etc', 'tcp://127.0.0.1:1', 'tcp://'] }
+  )
   await next(hub, 'connect')
-  say({ l: 0, keep: true }, { l: most, keep: true, uris: ['file:///etc', 'tcp://127.0.0.1:1'] }, { t: [most, most, 0] }, { m: { __proto__: null, constructor: 1 } }, [{ m: 1 }, { m: [] }])
+  say(
+    { l: 0, keep: true },
+    { l: most, keep: true, uris: ['file:///etc', 'tcp://127.0.0.1:1'] },
+    { t: [most, most, 0] },
+    { m: { __proto__: null, constructor: 1 } },
+    [{ m: 1 }, { m: [] }]
+  )
   await until('packets are heard', () => heard.length === 3)
   t.equal(hub.send('a liar', 'x'.repeat(1_000)), true)
   t.deepEqual(peerOf(hub, 'a liar')?.uri, 'tcp://127.0.0.1:1', 'addresses without a transport are left out')
@@ -221,7 +247,9 @@ test('refuses connections beyond a limit, and reports that at both ends', async 
   await listening(hub)
   const silent = net.connect(Number(hub.info()?.split(':')[2]), '127.0.0.1')
   const other = net.connect(Number(hub.info()?.split(':')[2]), '127.0.0.1')
-  t.teardown(() => { for (const socket of [silent, other]) socket.destroy() })
+  t.teardown(() => {
+    for (const socket of [silent, other]) socket.destroy()
+  })
   t.deepEqual(await next(hub, 'refused'), ['pendingMax', '127.0.0.1'])
 })
 
@@ -250,10 +278,20 @@ test('leaves the journal unlocked when createNode refuses an option', async (t) 
 test('refuses invalid options, addresses and host names', (t) => {
   const node = nodeOf(t, 'a')
   const wrong: (() => unknown)[] = [
-    () => nodeOf(t, 'a', { port: 4_000 } as never), () => nodeOf(t, 'a', { listen: 'udp://x' }), () => nodeOf(t, 'a', { connect: ['tcp://'] }),
-    () => nodeOf(t, 'a', { transports: { tcp: {} } as never }), () => nodeOf(t, 'a', { transports: 1 as never }), () => nodeOf(t, ''),
-    () => node.connect('localhost'), () => node.connect([]), () => node.connect(4_000 as never), () => node.connect('tcp://x:70000'),
-    () => node.connect('tcp://[x]:1'), () => node.keep('a'), () => node.keep('a~b'), () => node.connect('memory://b')
+    () => nodeOf(t, 'a', { port: 4_000 } as never),
+    () => nodeOf(t, 'a', { listen: 'udp://x' }),
+    () => nodeOf(t, 'a', { connect: ['tcp://'] }),
+    () => nodeOf(t, 'a', { transports: { tcp: {} } as never }),
+    () => nodeOf(t, 'a', { transports: 1 as never }),
+    () => nodeOf(t, ''),
+    () => node.connect('localhost'),
+    () => node.connect([]),
+    () => node.connect(4_000 as never),
+    () => node.connect('tcp://x:70000'),
+    () => node.connect('tcp://[x]:1'),
+    () => node.keep('a'),
+    () => node.keep('a~b'),
+    () => node.connect('memory://b')
   ]
   for (const call of wrong) t.throws(call, /ERR_OPTION/, String(call))
   t.end()
@@ -262,12 +300,19 @@ test('refuses invalid options, addresses and host names', (t) => {
 test('says what is expected when a call gets an invalid argument', (t) => {
   const node = nodeOf(t, 'a')
   const calls: [() => unknown, RegExp][] = [
-    [() => nodeOf(t, 'a', { connect: 4_000 as never }), /connect must be an address like "tcp:/], [() => nodeOf(t, 'a', { listen: null as never }), /listen must be an address/],
-    [() => nodeOf(t, 'a', { listen: '4000' }), /tcp:\/\/127\.0\.0\.1:4000/], [() => nodeOf(t, 'a', { connect: [null as never] }), /is a string/],
-    [() => node.disconnect(undefined as never), /a host or an address/], [() => node.keep('b', 1 as never), /true or false/], [() => node.close({ leaf: true } as never), /"leaf"/],
-    [() => node.send(['b', 1 as never], 1), /array of hosts/], [() => node.on('connect', undefined as never), /a listener must be a function/], [() => node.connect('tcp://a:0'), /port 0/]
+    [() => nodeOf(t, 'a', { connect: 4_000 as never }), /connect must be an address like "tcp:/],
+    [() => nodeOf(t, 'a', { listen: null as never }), /listen must be an address/],
+    [() => nodeOf(t, 'a', { listen: '4000' }), /tcp:\/\/127\.0\.0\.1:4000/],
+    [() => nodeOf(t, 'a', { connect: [null as never] }), /is a string/],
+    [() => node.disconnect(undefined as never), /a host or an address/],
+    [() => node.keep('b', 1 as never), /true or false/],
+    [() => node.close({ leaf: true } as never), /"leaf"/],
+    [() => node.send(['b', 1 as never], 1), /array of hosts/],
+    [() => node.on('connect', undefined as never), /a listener must be a function/],
+    [() => node.connect('tcp://a:0'), /port 0/]
   ]
-  for (const [call, why] of calls) t.throws(call, (error: unknown) => codeOf(error) === 'ERR_OPTION' && why.test(String(error)), String(call))
+  for (const [call, why] of calls)
+    t.throws(call, (error: unknown) => codeOf(error) === 'ERR_OPTION' && why.test(String(error)), String(call))
   t.equal(node.send('b', 1), false, 'and nothing was changed: it is open')
   t.end()
 })
@@ -292,9 +337,12 @@ test('goes on expecting a host that is named in expect, whether it is kept or no
 })
 
 test('aborts a dial after dialMs, and reports that', async (t) => {
-  const nowhere = { listen: () => Promise.reject(new Error('no')), connect: (_: string, signal: AbortSignal) => new Promise<never>((_, reject) => {
-    signal.addEventListener('abort', () => reject(new Error('aborted')))
-  }) }
+  const nowhere = {
+    listen: () => Promise.reject(new Error('no')),
+    connect: (_: string, signal: AbortSignal) => new Promise<never>((_, reject) => {
+      signal.addEventListener('abort', () => reject(new Error('aborted')))
+    })
+  }
   const node = nodeOf(t, 'a', { transports: { nowhere }, connect: 'nowhere://x', limits: { dialMs: 50 } })
   const [whom, { error, failures }] = await next(node, 'backoff')
   t.deepEqual([whom, codeOf(error), failures], ['nowhere://x', 'ERR_TIMEOUT', 1])
@@ -312,7 +360,10 @@ test('rejects ready when the node is closed before its kept hosts answer', async
 
 test('rejects ready after timeoutMs, and names the missing hosts', async (t) => {
   const node = nodeOf(t, 'patient', { connect: 'tcp://127.0.0.1:1', expect: ['beta'] })
-  t.match(String(await node.ready({ timeoutMs: 20 }).catch((error: unknown) => error)), /ERR_TIMEOUT: .* within 20 ms \(.*beta disconnected.*\)/)
+  t.match(
+    String(await node.ready({ timeoutMs: 20 }).catch((error: unknown) => error)),
+    /ERR_TIMEOUT: .* within 20 ms \(.*beta disconnected.*\)/
+  )
   t.match(String(await node.ready({ timeout: 20 } as object).catch((error: unknown) => error)), /ERR_OPTION/)
   const alone = nodeOf(t, 'alone')
   await alone.ready({ timeoutMs: 60_000 })
@@ -332,7 +383,9 @@ test('emits error and keeps its links when a listener throws', async (t) => {
   const network = memory()
   const [a, b] = [memberOf(t, network, 'a'), memberOf(t, network, 'b')]
   await listening(a, b)
-  a.on('connect', () => { throw new Error('mine') })
+  a.on('connect', () => {
+    throw new Error('mine')
+  })
   const failed = next(a, 'error')
   a.connect('memory://b')
   t.deepEqual((await failed).map(String), ['Error: mine'])
@@ -380,7 +433,9 @@ test('closes within closeMs when peers are dead', async (t) => {
   await until('all are there', () => node.store.statistics().sent >= 5)
   for (const socket of dead) socket.pause()
   let late = false
-  const timer = setTimeout(() => { late = true }, 20 * closeMs)
+  const timer = setTimeout(() => {
+    late = true
+  }, 20 * closeMs)
   await node.close()
   clearTimeout(timer)
   t.notOk(late)
@@ -392,7 +447,12 @@ test('carries links over a custom transport with only listen and connect', async
     listen: async (uri: string, accept: (connection: ReturnType<typeof duplexOf>, from: string | null) => void) => {
       const server = net.createServer({ allowHalfOpen: true }, (socket) => accept(duplexOf(socket), null))
       await new Promise<void>((resolve) => server.listen(uri.slice('unix://'.length), resolve))
-      return { uri, close: () => { server.close() } }
+      return {
+        uri,
+        close: () => {
+          server.close()
+        }
+      }
     },
     connect: (uri: string) => Promise.resolve(duplexOf(net.connect(uri.slice('unix://'.length))))
   }

@@ -16,7 +16,9 @@ test('delivers packets to connected hosts in order, as they were when sent', asy
   a.connect('memory://c')
   await a.ready()
   const heard: unknown[] = []
-  b.on('message', function (host, packet) { heard.push([this === b, host, packet]) })
+  b.on('message', function(host, packet) {
+    heard.push([this === b, host, packet])
+  })
   const packet = { n: [1, null, 'é'] }
   t.equal(a.send('b', packet), true)
   packet.n[0] = 2
@@ -101,7 +103,9 @@ test('reports queued packets as lost when their host is disconnected', async (t)
 test('reports queued packets as lost however their host stops being kept', async (t) => {
   const network = memory()
   const ends: Record<string, (node: GossipNode) => unknown> = {
-    'disconnect': (node) => node.disconnect('ghost'), 'keep with false': (node) => node.keep('ghost', false), 'close': (node) => node.close(),
+    'disconnect': (node) => node.disconnect('ghost'),
+    'keep with false': (node) => node.keep('ghost', false),
+    'close': (node) => node.close(),
     'it left': async (node) => {
       // The host comes back as a peer that accepts no packets, and then leaves.
       const ghost = createStore({ host: 'ghost' })
@@ -134,8 +138,10 @@ test('emits drain once each time that a full queue has room again', async (t) =>
   await a.ready()
   const heard = told(b, 'message')
   let [sent, pauses] = [0, 0]
-  const burst = (): void => { while (sent < 1_000 && a.send('b', sent)) sent += 1 }
-  a.on('drain', function (host) {
+  const burst = (): void => {
+    while (sent < 1_000 && a.send('b', sent)) sent += 1
+  }
+  a.on('drain', function(host) {
     t.equal(this === a && host, 'b')
     pauses += 1
     burst()
@@ -190,7 +196,9 @@ test('delivers each packet once or reports it as lost, whenever either end close
     node.on('lost', (_, packet) => lost.add(packet))
   }
   let sent = 0
-  const send = (from: GossipNode, to: string, count: number): void => { for (let i = 0; i < count; i += 1) if (from.send(to, sent)) sent += 1 }
+  const send = (from: GossipNode, to: string, count: number): void => {
+    for (let i = 0; i < count; i += 1) if (from.send(to, sent)) sent += 1
+  }
   for (let round = 0; round < 60; round += 1) {
     a.connect(b.info() ?? '')
     await until('a link', () => peerOf(a, 'b')?.connected === true && peerOf(b, 'a')?.connected === true)

@@ -29,7 +29,12 @@ async function siteOf(t: Test, options: Partial<NodeOptions> = {}): Promise<Site
   const { key } = options
   const server = nodeOf(t, 'server', { connect: site.info() ?? [], key })
   const page = nodeOf(t, 'page', {
-    connect: uri, key, transports: { ws: browser }, debug: (...args) => { frames.push(JSON.stringify(args)) }
+    connect: uri,
+    key,
+    transports: { ws: browser },
+    debug: (...args) => {
+      frames.push(JSON.stringify(args))
+    }
   })
   await Promise.all([server.ready(), page.ready()])
   return { site, server, page, frames }
@@ -100,7 +105,9 @@ test('names the peers that cannot confirm when settled times out', async (t) => 
 test('sends the names of servers by WebSocket when authorize grants the right', async (t) => {
   const transports = { ws: ws({ admit: ({ url }) => (url === '/?token=4f1c' ? 'a server' : 'a visitor') }) }
   const site = nodeOf(t, 'site', {
-    listen: 'ws://127.0.0.1:0', transports, authorize: ({ id }) => ({ server: id === 'a server' })
+    listen: 'ws://127.0.0.1:0',
+    transports,
+    authorize: ({ id }) => ({ server: id === 'a server' })
   })
   site.store.counter('_server/hits').increment()
   await listening(site)
@@ -171,7 +178,9 @@ for (const call of ['send', 'ask'] as const) {
   test(`ends the link when a peer calls ${call} without the right`, async (t) => {
     const [site, guest] = await pairOf(t, { packets: false })
     const heard = told(site, 'message')
-    site.answer(() => { heard.push('a question') })
+    site.answer(() => {
+      heard.push('a question')
+    })
     const ends = Promise.all([next(site, 'disconnect'), next(guest, 'backoff')])
     Promise.resolve(guest[call]('site', 1)).catch(() => {})
     const [[, here], [, { error: there }]] = await ends

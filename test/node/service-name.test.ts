@@ -11,17 +11,25 @@ import { next, nodeOf, until } from '../support/nodes.js'
 function service(): Transport & { hosts: string[] } {
   const network = memory()
   const hosts: string[] = []
-  return { ...network, hosts, places: (uri) => Promise.resolve(uri === 'memory://service' ? hosts.map((host) => `memory://${host}`) : [uri]) }
+  return {
+    ...network,
+    hosts,
+    places: (uri) => Promise.resolve(uri === 'memory://service' ? hosts.map((host) => `memory://${host}`) : [uri])
+  }
 }
 
 function replica(t: Test, network: Transport & { hosts: string[] }, host: string): GossipNode {
   network.hosts.push(host)
   return nodeOf(t, host, {
-    listen: `memory://${host}`, connect: 'memory://service', transports: { memory: network }, limits: { backoffMsMin: 10, backoffMsMax: 100 }
+    listen: `memory://${host}`,
+    connect: 'memory://service',
+    transports: { memory: network },
+    limits: { backoffMsMin: 10, backoffMsMax: 100 }
   })
 }
 
-const hostsOf = (node: GossipNode): string => node.peers().filter(({ connected }) => connected).map(({ host }) => host).sort().join()
+const hostsOf = (node: GossipNode): string =>
+  node.peers().filter(({ connected }) => connected).map(({ host }) => host).sort().join()
 
 test('connects and keeps all replicas behind a service name, whichever starts first', async (t) => {
   const network = service()
@@ -55,23 +63,33 @@ test('forms one network behind a load balancer that first pairs the replicas up'
     // The first dials pair a with b, and c with d. Later dials go round robin.
     let turn = i % 2 === 0 ? i + 1 : i - 1
     const balanced: Transport = {
-      ...network, places: (uri) => Promise.resolve([uri.replace('service', 'balancer')]),
-      connect: (uri, signal) => network.connect(uri === 'memory://balancer' ? `memory://${hosts[turn++ % hosts.length]}` : uri, signal)
+      ...network,
+      places: (uri) => Promise.resolve([uri.replace('service', 'balancer')]),
+      connect: (uri, signal) =>
+        network.connect(uri === 'memory://balancer' ? `memory://${hosts[turn++ % hosts.length]}` : uri, signal)
     }
-    return nodeOf(t, host, { listen: `memory://${host}`, connect: 'memory://service', transports: { memory: balanced }, limits: { backoffMsMin: 10, backoffMsMax: 100 } })
+    return nodeOf(t, host, {
+      listen: `memory://${host}`,
+      connect: 'memory://service',
+      transports: { memory: balanced },
+      limits: { backoffMsMin: 10, backoffMsMax: 100 }
+    })
   })
   for (const { store } of nodes) store.counter('starts').increment()
   await until('each knows of all', () => nodes.every(({ store }) => store.counter('starts').value === 4))
   t.ok(nodes.every(({ store }) => store.counter('starts').value === 4))
 })
 
-test('connects to the host at each TCP address that a name resolves to', { skip: process.platform === 'linux' ? false : 'only Linux has all of 127.0.0.0/8' }, async (t) => {
+test('connects to the host at each TCP address that a name resolves to', {
+  skip: process.platform === 'linux' ? false : 'only Linux has all of 127.0.0.0/8'
+}, async (t) => {
   const first = nodeOf(t, 'a', { listen: 'tcp://127.0.0.2:0' })
   const [uri] = await next(first, 'listening')
   const port = uri.split(':').at(-1)
   const second = nodeOf(t, 'b', { listen: `tcp://127.0.0.3:${port}` })
   await next(second, 'listening')
-  const lookup: Lookup = (_name, _options, cb) => cb(null, ['127.0.0.2', '127.0.0.3', '127.0.0.4'].map((address) => ({ address, family: 4 })))
+  const lookup: Lookup = (_name, _options, cb) =>
+    cb(null, ['127.0.0.2', '127.0.0.3', '127.0.0.4'].map((address) => ({ address, family: 4 })))
   const client = nodeOf(t, 'client', { transports: { tcp: tcp({ lookup }) }, connect: `tcp://service.test:${port}` })
   await until('both are linked', () => hostsOf(client) === 'a,b')
   client.disconnect(`service.test:${port}`)

@@ -17,15 +17,23 @@ const quick = { backoffMsMin: 10, backoffMsMax: 20, closeMs: 200 }
 type Small = { node: SmallNode; wake: () => void; told: string[] }
 
 /** A small node that keeps whoever is at `memory://server`, and what it told. */
-function smallOf(t: Test, network: Transport, limits: Partial<Limits> = quick, dial: Dial = (uri, signal) => network.connect(uri, signal)): Small {
+function smallOf(
+  t: Test,
+  network: Transport,
+  limits: Partial<Limits> = quick,
+  dial: Dial = (uri, signal) => network.connect(uri, signal)
+): Small {
   let wake = (): void => {}
   const store = createSmallStore({ host: 'small', limits }, { bounds })
   const node = new SmallNode(store, String, dial, (call) => {
     wake = call
-    return () => { wake = () => {} }
+    return () => {
+      wake = () => {}
+    }
   })
   const told: string[] = []
-  const note = <E extends keyof SmallNodeEvents>(event: E): unknown => node.on(event, (...args) => told.push([event, args[0]].join(' ')))
+  const note = <E extends keyof SmallNodeEvents>(event: E): unknown =>
+    node.on(event, (...args) => told.push([event, args[0]].join(' ')))
   for (const event of ['connect', 'disconnect', 'backoff'] as const) note(event)
   t.teardown(() => node.close())
   node.connect('memory://server')
@@ -48,7 +56,11 @@ test('replicates with a full node, and redials until the server is back', async 
   await first.close()
   await until('it noticed', () => told.includes('disconnect server'))
   calls.increment(2)
-  t.deepEqual(node.store.doubts().map(({ host, why }) => [host, why]), [['server', 'disconnected']], 'the host that was met is missed, and not the address')
+  t.deepEqual(
+    node.store.doubts().map(({ host, why }) => [host, why]),
+    [['server', 'disconnected']],
+    'the host that was met is missed, and not the address'
+  )
 
   const second = memberOf(t, network, 'server')
   second.store.counter('calls').increment(4)
@@ -97,7 +109,7 @@ test('dials immediately when the network is back, and replaces a dead link', asy
   t.deepEqual(told, ['backoff memory://server', 'disconnect server', 'connect server'])
 })
 
-test('dials with the user\'s transports from a full node in a page, and names the supported addresses', async (t) => {
+test("dials with the user's transports from a full node in a page, and names the supported addresses", async (t) => {
   const network = frozen()
   const server = memberOf(t, network, 'server')
   await listening(server)
@@ -105,14 +117,19 @@ test('dials with the user\'s transports from a full node in a page, and names th
   t.teardown(() => node.close())
   await node.ready()
   t.deepEqual(node.peers().map(({ host, uri }) => [host, uri]), [['server', 'memory://server']])
-  t.throws(() => node.connect('tcp://127.0.0.1:4000'), /ERR_OPTION: an address must begin with one of ws:\/\/, wss:\/\/, memory:\/\/, not "tcp:/)
+  t.throws(
+    () => node.connect('tcp://127.0.0.1:4000'),
+    /ERR_OPTION: an address must begin with one of ws:\/\/, wss:\/\/, memory:\/\/, not "tcp:/
+  )
   t.throws(() => node.connect('localhost:4000'), /ERR_OPTION: connect takes an address like "wss:/)
   t.doesNotThrow(() => node.connect('WS://nobody'), 'also in capitals')
 })
 
 test('resets the backoff of both kinds of nodes when the network may be back', async (t) => {
   const document = new EventTarget()
-  t.teardown(() => { Reflect.deleteProperty(globalThis, 'document') })
+  t.teardown(() => {
+    Reflect.deleteProperty(globalThis, 'document')
+  })
   Object.assign(globalThis, { document })
   const full = createFullNode({ connect: 'memory://server', transports: { memory: frozen() }, limits: quick })
   t.teardown(() => full.close())
@@ -161,10 +178,12 @@ test('closes a connection for which there is no room, and reconnects later', asy
     const connection = await network.connect(uri, signal)
     open.add(connection)
     const destroy = connection.destroy.bind(connection)
-    return Object.assign(connection, { destroy: (error?: Error) => {
-      open.delete(connection)
-      destroy(error)
-    } })
+    return Object.assign(connection, {
+      destroy: (error?: Error) => {
+        open.delete(connection)
+        destroy(error)
+      }
+    })
   })
   const other = node.store.createStream()
   await until('it dialled several times', () => told.length > 3)
@@ -184,8 +203,11 @@ test('stops dialling when the store is closed', async (t) => {
 })
 
 test('refuses a misspelt option, and lists the valid ones', (t) => {
-  const options = 'host, expect, net, key, authorize, pingMs, numbers, kinds, journal, audit, debug, now, random, limits, time, expireDefault, parts'
-  const [wrong, port] = [{ hots: 'page' } as never, (): never => { throw new Error('no worker is asked') }]
+  const options =
+    'host, expect, net, key, authorize, pingMs, numbers, kinds, journal, audit, debug, now, random, limits, time, expireDefault, parts'
+  const [wrong, port] = [{ hots: 'page' } as never, (): never => {
+    throw new Error('no worker is asked')
+  }]
   t.throws(() => createStore(wrong), new RegExp(`createStore has no option "hots"; it has ${options};`))
   t.throws(() => createNode(wrong), new RegExp(`createNode has no option "hots"; it has ${options}, connect;`))
   t.throws(() => createTab(port, wrong), new RegExp(`createStore has no option "hots"; it has ${options};`))
@@ -193,13 +215,18 @@ test('refuses a misspelt option, and lists the valid ones', (t) => {
 })
 
 test('refuses an invalid journal like any other invalid option', (t) => {
-  for (const journal of ['./data', null, 1, {}]) t.throws(() => createNode({ journal: journal as never }), /ERR_OPTION/, JSON.stringify(journal))
+  for (const journal of ['./data', null, 1, {}])
+    t.throws(() => createNode({ journal: journal as never }), /ERR_OPTION/, JSON.stringify(journal))
   t.end()
 })
 
 test('creates the nodes of pages during server-side rendering, even without WebSocket', async (t) => {
   const before = Object.getOwnPropertyDescriptor(globalThis, 'WebSocket')
-  t.teardown(() => before === undefined ? Reflect.deleteProperty(globalThis, 'WebSocket') : Object.defineProperty(globalThis, 'WebSocket', before))
+  t.teardown(() =>
+    before === undefined
+      ? Reflect.deleteProperty(globalThis, 'WebSocket')
+      : Object.defineProperty(globalThis, 'WebSocket', before)
+  )
   Reflect.deleteProperty(globalThis, 'WebSocket')
   const connect = 'wss://example.org/gossip'
   const [small, full] = [createNode({ connect }), createFullNode({ connect })]

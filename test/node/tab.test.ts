@@ -4,11 +4,23 @@
  */
 import { MessageChannel } from 'node:worker_threads'
 import test, { type Test } from 'tape'
-import { bounds, createStore, createTab, joinTab, type BasicStore, type BrowserStoreOptions, type Port, type SmallNode } from '../../lib/node/browser/index.js'
+import {
+  bounds,
+  createStore,
+  createTab,
+  joinTab,
+  type BasicStore,
+  type BrowserStoreOptions,
+  type Port,
+  type SmallNode
+} from '../../lib/node/browser/index.js'
 import { register } from '../../lib/host/store/handles/index.js'
 import { until } from '../support/nodes.js'
 
-const quick: BrowserStoreOptions = { parts: { bounds }, limits: { pingMs: 20, timeoutMs: 200, helloMs: 100, backoffMsMin: 10, backoffMsMax: 20, closeMs: 200 } }
+const quick: BrowserStoreOptions = {
+  parts: { bounds },
+  limits: { pingMs: 20, timeoutMs: 200, helloMs: 100, backoffMsMin: 10, backoffMsMax: 20, closeMs: 200 }
+}
 
 /** A simulated shared worker. With `isDeaf` it ignores new tabs. */
 class Worker {
@@ -33,9 +45,14 @@ class Worker {
     const isOpen = (): boolean => number >= this.silentBefore
     if (!this.isDeaf) joinTab(this.store, port2)
     return {
-      postMessage: (message) => { if (isOpen()) port1.postMessage(message) },
+      postMessage: (message) => {
+        if (isOpen()) port1.postMessage(message)
+      },
       addEventListener: (type: string, listen: (event: { data: unknown }) => void) => {
-        if (type === 'message') port1.addEventListener(type, (event) => { if (isOpen()) listen(event) })
+        if (type === 'message')
+          port1.addEventListener(type, (event) => {
+            if (isOpen()) listen(event)
+          })
       },
       start: () => port1.start(),
       close: () => {}
@@ -88,7 +105,9 @@ test('asks for a new port when the worker is late or dead, or when the link time
   tab.store.counter('calls').increment()
   await until('the worker had all', () => valueOf(worker.store) === 3)
   t.pass('a machine that slept')
-  t.throws(() => { tab.connect('/gossip') }, /ERR_OPTION: a tab connects only to its "worker"/)
+  t.throws(() => {
+    tab.connect('/gossip')
+  }, /ERR_OPTION: a tab connects only to its "worker"/)
 })
 
 test('uses the clock of the worker, so both accept the writes of the other when the system clock is wrong', async (t) => {
@@ -111,7 +130,9 @@ test('uses the clock of the worker, so both accept the writes of the other when 
 
 test('follows the clock of the worker when that clock is adjusted later', async (t) => {
   const { setInterval } = globalThis
-  t.teardown(() => { globalThis.setInterval = setInterval })
+  t.teardown(() => {
+    globalThis.setInterval = setInterval
+  })
   // Minutes take 60 ms.
   globalThis.setInterval = ((run: () => void, ms: number) => setInterval(run, ms / 1_000)) as typeof setInterval
   const worker = new Worker(t)
@@ -131,7 +152,9 @@ test('follows the clock of the worker when that clock is adjusted later', async 
 test('fires online in the worker when the network may be back, because Chrome does so only in pages', async (t) => {
   const document = new EventTarget()
   const fired: string[] = []
-  t.teardown(() => { for (const name of ['document', 'dispatchEvent']) Reflect.deleteProperty(globalThis, name) })
+  t.teardown(() => {
+    for (const name of ['document', 'dispatchEvent']) Reflect.deleteProperty(globalThis, name)
+  })
   Object.assign(globalThis, { document, dispatchEvent: ({ type }: Event) => fired.push(type) })
   // Default limits: each dial wakes the worker too, and short limits cause redials on a busy
   // machine.

@@ -24,16 +24,27 @@ test('explains a refused spend when other hosts hold the rights, but not when th
     const { code, out, err } = await run(['budget', 'spend', 'ann', ...args, '--host', 'beta'])
     return [code, out, err]
   }
-  const frozen = 'after a crash or a loss of power an earlier life of a host may hold it: `pull-gossip budget reclaim NAME` at that host takes it back\n'
+  const frozen =
+    'after a crash or a loss of power an earlier life of a host may hold it: `pull-gossip budget reclaim NAME` at that host takes it back\n'
   t.deepEqual(await spend('4'), [1, 'no\n', `other hosts hold the rest: --wait 2s waits for it\n${frozen}`])
-  t.deepEqual(await spend('4', '--wait', '10ms'), [1, 'no\n', `other hosts hold the rest, and did not hand it over in time\n${frozen}`])
+  t.deepEqual(await spend('4', '--wait', '10ms'), [
+    1,
+    'no\n',
+    `other hosts hold the rest, and did not hand it over in time\n${frozen}`
+  ])
   t.deepEqual(await spend('11'), [1, 'no\n', ''])
-  for (const wrong of ['1O', '0', '-4']) t.equal((await run(['budget', 'spend', '--host', 'beta', '--', 'ann', wrong])).code, 2, `${wrong} is no "no"`)
+  for (const wrong of ['1O', '0', '-4'])
+    t.equal((await run(['budget', 'spend', '--host', 'beta', '--', 'ann', wrong])).code, 2, `${wrong} is no "no"`)
 })
 
 test('applies a write once when it is repeated with --once', async (t) => {
   await hosted(t, 'alpha')
-  const commands = [['budget', 'grant', 'ann', '10'], ['budget', 'spend', 'ann', '4'], ['counter', 'incr', 'calls', '3'], ['counter', 'decr', 'calls']]
+  const commands = [
+    ['budget', 'grant', 'ann', '10'],
+    ['budget', 'spend', 'ann', '4'],
+    ['counter', 'incr', 'calls', '3'],
+    ['counter', 'decr', 'calls']
+  ]
   const answers = ['10', 'yes', '3', '2']
   for (const [i, command] of commands.entries()) {
     const again = async (): Promise<unknown[]> => {
@@ -79,25 +90,43 @@ test('hands over its rights when a host with --leave and a journal stops', async
 test('lists granted, spent and left amounts of all budgets at every host', async (t) => {
   const { uri } = await listening(t, 'beta')
   await hosted(t, 'alpha', '--connect', uri)
-  for (const [name, n] of [['credit/ann, Ltd', '9007199254740991'], ['credit/bob', '1500'], ['test/cy', '1']] as const) await says(t, ['budget', 'grant', name, n, '--host', 'alpha'])
+  for (const [name, n] of [['credit/ann, Ltd', '9007199254740991'], ['credit/bob', '1500'], ['test/cy', '1']] as const)
+    await says(t, ['budget', 'grant', name, n, '--host', 'alpha'])
   await says(t, ['counter', 'incr', 'credit/calls', '--host', 'alpha'])
   await holds(t, 'beta', '/budgets/test%2Fcy', { available: 0, left: 1 })
   await says(t, ['budget', 'spend', 'credit/bob', '400', '--wait', '5s', '--host', 'beta'])
   await says(t, ['budget', 'spend', 'credit/ann, Ltd', '1', '--host', 'alpha'])
   await holds(t, 'alpha', '/budgets/credit%2Fbob', (value: { left: number }) => value.left === 1_100)
-  await holds(t, 'beta', '/budgets/credit%2Fann%2C%20Ltd', (value: { left: number }) => value.left === Number.MAX_SAFE_INTEGER - 1)
+  await holds(
+    t,
+    'beta',
+    '/budgets/credit%2Fann%2C%20Ltd',
+    (value: { left: number }) => value.left === Number.MAX_SAFE_INTEGER - 1
+  )
   for (const host of ['alpha', 'beta']) {
-    t.equal(await says(t, ['budget', 'ls', '--prefix', 'credit/', '--csv', '--host', host]), 'name,granted,spent,left\n"credit/ann, Ltd",9007199254740991,1,9007199254740990\ncredit/bob,1500,400,1100')
+    t.equal(
+      await says(t, ['budget', 'ls', '--prefix', 'credit/', '--csv', '--host', host]),
+      'name,granted,spent,left\n"credit/ann, Ltd",9007199254740991,1,9007199254740990\ncredit/bob,1500,400,1100'
+    )
   }
-  t.equal(await says(t, ['budget', 'ls', 'BOB', '--json', '--host', 'beta']), '{"name":"credit/bob","granted":1500,"spent":400,"left":1100}')
+  t.equal(
+    await says(t, ['budget', 'ls', 'BOB', '--json', '--host', 'beta']),
+    '{"name":"credit/bob","granted":1500,"spent":400,"left":1100}'
+  )
   t.equal(await says(t, ['budget', 'ls', 'c', '--prefix', 'test', '--host', 'beta']), 'test/cy  1 left of 1, 0 spent')
 })
 
 test('adds nothing to a window and exits with 1 when --max would be exceeded', async (t) => {
   await hosted(t, 'door')
   const login = (n: string): ReturnType<typeof run> => run(['window', 'add', 'logins/ann', n, '--max', '5', '--host', 'door'])
-  t.deepEqual([await login('3'), await login('3'), await login('2'), await login('1')].map(({ code, out, err }) => [code, out, err]), [
-    [0, '3\n', ''], [1, '3\n', ''], [0, '5\n', ''], [1, '5\n', '']
-  ])
+  t.deepEqual(
+    [await login('3'), await login('3'), await login('2'), await login('1')].map(({ code, out, err }) => [code, out, err]),
+    [
+      [0, '3\n', ''],
+      [1, '3\n', ''],
+      [0, '5\n', ''],
+      [1, '5\n', '']
+    ]
+  )
   t.equal((await run(['window', 'add', 'logins/ann', '--max', '-1', '--host', 'door'])).code, 2)
 })

@@ -17,7 +17,9 @@ async function ear(t: Test, ...args: string[]): Promise<Program> {
 
 /** What a listener heard: names and arguments, with whose they were. */
 function heard({ out }: Program): unknown[] {
-  const told = out.trim().split('\n').map((line) => JSON.parse(line) as { event: string; name: string; args: unknown; host: string })
+  const told = out.trim().split('\n').map((line) =>
+    JSON.parse(line) as { event: string; name: string; args: unknown; host: string }
+  )
   return told.filter(({ event }) => event === 'heard').map(({ name, args, host }) => [name, args, host])
 }
 
@@ -25,7 +27,11 @@ test('delivers an event to all hosts, including one that was killed and restarte
   const { host: alpha, uri } = await listening(t, 'alpha')
   const beta = await hosted(t, 'beta', '--connect', uri)
   await alpha.says(/connected to beta/)
-  const [here, there, few] = await Promise.all([ear(t, '--host', 'alpha'), ear(t, '--host', 'beta'), ear(t, 'dep*', '--host', 'beta', '--count', '2')])
+  const [here, there, few] = await Promise.all([
+    ear(t, '--host', 'alpha'),
+    ear(t, '--host', 'beta'),
+    ear(t, 'dep*', '--host', 'beta', '--count', '2')
+  ])
   const settled = await run(['emit', 'deploy', '"v1"', '{"by":"alice"}', '--host', 'alpha', '--settle', '10s'])
   t.deepEqual(settled, { code: 0, signal: null, out: '1 host is connected\n', err: '' })
   t.equal((await run(['emit', 'other', '--host', 'alpha'])).code, 0)
@@ -55,7 +61,10 @@ test('delivers an event to all hosts, including one that was killed and restarte
   here.signal('SIGINT')
   t.deepEqual(await here.end, { code: 130, signal: null })
   const old = await run(['listen', '--old', '--count', '6', '--host', 'alpha'])
-  t.equal(old.out, 'deploy "v1" {"by":"alice"}  (alpha)\nother  (alpha)\ndepart "any text"  (beta)\nmeanwhile  (alpha)\nnever  (alpha)\nagain 1  (alpha)\n')
+  t.equal(
+    old.out,
+    'deploy "v1" {"by":"alice"}  (alpha)\nother  (alpha)\ndepart "any text"  (beta)\nmeanwhile  (alpha)\nnever  (alpha)\nagain 1  (alpha)\n'
+  )
   t.equal(old.err, 'listening at alpha\n')
 })
 
@@ -63,7 +72,10 @@ test('names the hosts that did not acknowledge an event when --settle times out'
   await hosted(t, 'alpha', '--expect', 'beta', '--expect', 'gamma')
   const { code, err } = await run(['emit', 'deploy', '--host', 'alpha', '--settle', '100ms'])
   t.equal(code, 1)
-  t.match(err, /not acknowledged by all hosts in time; the event was emitted: 0 of all peers confirmed within 100 ms \(missing: beta, gamma\)$/m)
+  t.match(
+    err,
+    /not acknowledged by all hosts in time; the event was emitted: 0 of all peers confirmed within 100 ms \(missing: beta, gamma\)$/m
+  )
   const { out } = await run(['emit', 'deploy', '--host', 'alpha', '--settle', '100ms', '--json'])
   const { settled, why } = JSON.parse(out) as { settled: boolean; why: string }
   t.deepEqual([settled, why], [false, '0 of all peers confirmed within 100 ms (missing: beta, gamma)'])
@@ -79,7 +91,11 @@ test('refuses invalid, oversized and forbidden events with a reason that is safe
     [['emit', 'x', '--settle', 'soon'], 2, /It takes a span like/],
     [['emit', 'x', '--settle', '1h'], 1, /settleMs must be a whole number from 1 to/],
     [['emit', ''], 1, /an event needs a name/],
-    [['emit', 'x', JSON.stringify('y'.repeat(20_000))], 1, /args is over 16384 bytes of JSON \(bodyBytesMax, which can be raised at every host\)/],
+    [
+      ['emit', 'x', JSON.stringify('y'.repeat(20_000))],
+      1,
+      /args is over 16384 bytes of JSON \(bodyBytesMax, which can be raised at every host\)/
+    ],
     [['emit', 'x', JSON.stringify('y'.repeat(3_000))], 1, /bufferBytesMax 2000 allows no more; nothing was emitted/],
     [['emit', 'x', '--url', url], 1, /writes are off here/],
     [['emit', 'x', '--socket', '/nowhere'], 4, /no host answers/],
@@ -101,7 +117,8 @@ test('refuses invalid, oversized and forbidden events with a reason that is safe
 test('emits one event per line of stdin, and skips lines that were sent before', async (t) => {
   await hosted(t, 'lined')
   const listener = await ear(t, '--host', 'lined', '--count', '5')
-  const emit = (input: string, ...flags: string[]): ReturnType<typeof run> => run(['emit', 'order', '--lines', '--host', 'lined', ...flags], { input })
+  const emit = (input: string, ...flags: string[]): ReturnType<typeof run> =>
+    run(['emit', 'order', '--lines', '--host', 'lined', ...flags], { input })
   const nobody = 'no host is connected: the event is kept for hosts that come back\n'
   t.deepEqual(await emit('\ufeff{"id":1}\r\n\n["\u2028é"]'), { code: 0, signal: null, out: '2 emitted\n', err: nobody })
   t.deepEqual(await emit('', '--json'), { code: 0, signal: null, out: '{"emitted":0,"repeated":0}\n', err: '' })
@@ -110,20 +127,39 @@ test('emits one event per line of stdin, and skips lines that were sent before',
   t.match(failed.err, /^pull-gossip: line 2: "\{"id":" is not JSON; .* 1 event was emitted before it\.\n$/)
   t.equal((await emit('{"id":2}\n{"id":3}\n', '--once', 'day/7')).out, '1 emitted, 1 before\n')
   t.equal((await emit('any text', '--text')).out, '1 emitted\n')
-  t.match((await emit(`${'['.repeat(70)}${']'.repeat(70)}\n`)).err, /^pull-gossip: line 1: the host refused: .* 0 events were emitted before it\.\n$/)
+  t.match(
+    (await emit(`${'['.repeat(70)}${']'.repeat(70)}\n`)).err,
+    /^pull-gossip: line 1: the host refused: .* 0 events were emitted before it\.\n$/
+  )
   t.deepEqual(await run(['emit', 'order', '1', '--lines', '--host', 'lined']), {
-    code: 2, signal: null, out: '', err: 'pull-gossip: with --lines the arguments come from stdin; nothing was emitted.\n'
+    code: 2,
+    signal: null,
+    out: '',
+    err: 'pull-gossip: with --lines the arguments come from stdin; nothing was emitted.\n'
   })
   await listener.end
-  t.deepEqual(heard(listener).map((event) => (event as unknown[])[1]), [[{ id: 1 }], [['\u2028é']], [{ id: 2 }], [{ id: 3 }], ['any text']])
+  t.deepEqual(heard(listener).map((event) => (event as unknown[])[1]), [
+    [{ id: 1 }],
+    [['\u2028é']],
+    [{ id: 2 }],
+    [{ id: 3 }],
+    ['any text']
+  ])
 })
 
 test('exits silently when the reader of listen closes', async (t) => {
   await hosted(t, 'piped')
-  const shell = spawn('bash', ['-c', `${process.execPath} ${program} listen | head -1; echo "\${PIPESTATUS[0]}"`], { env, stdio: ['ignore', 'pipe', 'pipe'] })
+  const shell = spawn('bash', ['-c', `${process.execPath} ${program} listen | head -1; echo "\${PIPESTATUS[0]}"`], {
+    env,
+    stdio: ['ignore', 'pipe', 'pipe']
+  })
   let [text, err] = ['', '']
-  shell.stdout.on('data', (chunk) => { text += String(chunk) })
-  shell.stderr.on('data', (chunk) => { err += String(chunk) })
+  shell.stdout.on('data', (chunk) => {
+    text += String(chunk)
+  })
+  shell.stderr.on('data', (chunk) => {
+    err += String(chunk)
+  })
   await new Promise((resolve) => shell.stderr.once('data', resolve))
   const ended = new Promise((resolve) => shell.on('close', resolve))
   // The first is read; the pipe breaks at a later one.
@@ -139,16 +175,31 @@ test('docs/bus.md shows the real output of its commands, and docs/http.md the bo
   const { host: alpha, uri } = await listening(t, 'alpha')
   await hosted(t, 'beta', '--connect', uri)
   await alpha.says(/connected to beta/)
-  const shell = spawn('bash', ['-c', `pull-gossip() { '${process.execPath}' '${program}' "$@"; }\n${listen ?? ''}\nread\n${emits.join('\n')}\nwait`], { env, stdio: 'pipe' })
+  const shell = spawn('bash', [
+    '-c',
+    `pull-gossip() { '${process.execPath}' '${program}' "$@"; }\n${listen ?? ''}\nread\n${emits.join('\n')}\nwait`
+  ], { env, stdio: 'pipe' })
   let [text, err] = ['', '']
-  shell.stdout.on('data', (chunk) => { text += String(chunk) })
+  shell.stdout.on('data', (chunk) => {
+    text += String(chunk)
+  })
   // The listener is there: the shell may go on.
-  shell.stderr.on('data', (chunk) => { err += String(chunk) }).once('data', () => shell.stdin.end('\n'))
+  shell.stderr.on('data', (chunk) => {
+    err += String(chunk)
+  }).once('data', () => shell.stdin.end('\n'))
   await new Promise((resolve) => shell.on('close', resolve))
   const deploy = 'deploy "v1.2.3" {"by":"alice"}  (alpha)'
-  t.deepEqual(text.trimEnd().split('\n').sort(), ['1 host is connected', '1 host is connected', deploy, deploy, 'say "any text"  (alpha)'])
+  t.deepEqual(text.trimEnd().split('\n').sort(), [
+    '1 host is connected',
+    '1 host is connected',
+    deploy,
+    deploy,
+    'say "any text"  (alpha)'
+  ])
   t.equal(err, 'listening at beta\nlistening at alpha\n')
-  const { args } = JSON.parse((await run(['listen', '--json', '--old', '--count', '1', '--host', 'alpha'])).out.split('\n')[1] ?? '') as { args: unknown }
+  const { args } = JSON.parse(
+    (await run(['listen', '--json', '--old', '--count', '1', '--host', 'alpha'])).out.split('\n')[1] ?? ''
+  ) as { args: unknown }
   t.deepEqual(args, ['v1.2.3', { by: 'alice' }])
   const http = readFileSync(new URL('../../docs/http.md', import.meta.url), 'utf8')
   t.ok(http.includes(heardMax.toLocaleString('en')) && http.includes(`${heardCharsMax >> 20} MiB`), 'and the bounds')
@@ -172,7 +223,10 @@ test('a command that emits with --once can be repeated', async (t) => {
   const emit = (): ReturnType<typeof run> => run(['emit', 'order', '17', '--once', 'orders/17', '--host', 'alpha'])
   const [first, again] = [await emit(), await emit()]
   t.deepEqual([first.code, again.code], [0, 0])
-  t.deepEqual([first.err, again.err].map((text) => text.includes('this was written before, and was not written again')), [false, true])
+  t.deepEqual([first.err, again.err].map((text) => text.includes('this was written before, and was not written again')), [
+    false,
+    true
+  ])
   await run(['emit', 'last', '--host', 'alpha'])
   t.equal((await run(['listen', '--old', '--count', '2', '--host', 'alpha'])).out, 'order 17  (alpha)\nlast  (alpha)\n')
 })

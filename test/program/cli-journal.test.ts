@@ -3,7 +3,20 @@
  * check, export and import it.
  */
 import { spawn, spawnSync } from 'node:child_process'
-import { cpSync, createReadStream, existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  createReadStream,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync
+} from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import test, { type Test } from 'tape'
@@ -19,13 +32,22 @@ import { env, folderOf, holds, hosted, listening, program, run, says } from '../
 import { Program } from '../support/program.js'
 
 /** The fields of `journal check --json` that these tests read. */
-type Found = { state: string; host: string; life: string; pid: number | null; closed: boolean; durable: string; kinds: Record<string, number> }
+type Found = {
+  state: string
+  host: string
+  life: string
+  pid: number | null
+  closed: boolean
+  durable: string
+  kinds: Record<string, number>
+}
 
 const head = '{"pullGossip":"changes","version":1,"host":"x"}\n'
 
 /** Returns the lines of an export of `count` counters, without the header line. */
 function linesOf(count: number): string {
-  return Array.from({ length: count }, (_, i) => `{"author":"x~1","seq":${i + 1},"kind":"counter","name":"n${i}","body":[1,0]}\n`).join('')
+  return Array.from({ length: count }, (_, i) => `{"author":"x~1","seq":${i + 1},"kind":"counter","name":"n${i}","body":[1,0]}\n`)
+    .join('')
 }
 
 test('a killed host resumes from its journal as the same author', async (t) => {
@@ -40,8 +62,16 @@ test('a killed host resumes from its journal as the same author', async (t) => {
   t.equal((await says(t, ['explain', 'calls', ...at])).match(/kept~\w+ wrote/g)?.length, 1)
 
   const found = JSON.parse(await says(t, ['journal', 'check', data, '--json'])) as Found
-  t.deepEqual([found.state, found.host, found.pid, found.kinds], ['whole', 'kept', second.pid, { counter: 1 }], 'check works while a host uses the journal')
-  for (const args of [['journal', 'export', data], ['journal', 'import', data], ['host', '--host', 'kept', '--journal', data, '--no-socket']]) {
+  t.deepEqual(
+    [found.state, found.host, found.pid, found.kinds],
+    ['whole', 'kept', second.pid, { counter: 1 }],
+    'check works while a host uses the journal'
+  )
+  for (const args of [
+    ['journal', 'export', data],
+    ['journal', 'import', data],
+    ['host', '--host', 'kept', '--journal', data, '--no-socket']
+  ]) {
     const { code, out, err } = await run(args)
     t.deepEqual([code, out, /    at /.test(err)], [1, '', false], args.join(' '))
     t.match(err, new RegExp(`ERR_LOCKED: the journal in .* is open in process ${second.pid}; it was left as it is`))
@@ -49,15 +79,30 @@ test('a killed host resumes from its journal as the same author', async (t) => {
   }
   second.signal('SIGTERM')
   t.deepEqual(await second.end, { code: 0, signal: null })
-  t.match(await says(t, ['journal', 'check', data]), /^state +whole\nhost +kept\nlife +\w+\nsize .*\ncells +1 counter\nwritten +in batches, and closed$/)
+  t.match(
+    await says(t, ['journal', 'check', data]),
+    /^state +whole\nhost +kept\nlife +\w+\nsize .*\ncells +1 counter\nwritten +in batches, and closed$/
+  )
   const other = await run(['host', '--host', 'other', '--journal', data, '--no-socket'])
-  t.deepEqual([other.code, /the journal belongs to the host "kept", but this host is "other"; nothing was changed\. Start as "kept", or with another journal/.test(other.err)], [1, true])
+  t.deepEqual(
+    [
+      other.code,
+      /the journal belongs to the host "kept", but this host is "other"; nothing was changed\. Start as "kept", or with another journal/
+        .test(other.err)
+    ],
+    [1, true]
+  )
   t.notOk(existsSync(join(data, 'lock')), 'a refused host leaves no lock')
 })
 
 test('a host prints the reason and advice on budgets once when it becomes a new author after a power loss', async (t) => {
   const data = folderOf(t)
-  const journal = new FileJournal(new Folder(data), { durable: 'batch', boot: 'before the loss of power', limits: withLimits({}), after: () => () => {} })
+  const journal = new FileJournal(new Folder(data), {
+    durable: 'batch',
+    boot: 'before the loss of power',
+    limits: withLimits({}),
+    after: () => () => {}
+  })
   const lost = createStore({ host: 'power', journal, kinds: [budget] })
   lost.use(budget, 'ann').grant(10)
   await lost.settled({ disk: true })
@@ -66,12 +111,18 @@ test('a host prints the reason and advice on budgets once when it becomes a new 
   const first = await hosted(t, 'power', '--journal', data, '--quiet')
   const lines = [...first.out.matchAll(begins)].map(([, why = '']) => why)
   t.equal(lines.length, 1, first.out)
-  t.match(lines[0] ?? '', /^(the system went down before the journal was closed|the journal was not closed, and it cannot be known whether the system went on)\. /)
+  t.match(
+    lines[0] ?? '',
+    /^(the system went down before the journal was closed|the journal was not closed, and it cannot be known whether the system went on)\. /
+  )
   t.match(lines[0] ?? '', /`pull-gossip budget reclaim`/)
   const at = ['--host', 'power']
   const refused = await run(['budget', 'spend', 'ann', '4', ...at])
   t.deepEqual([refused.code, refused.out], [1, 'no\n'])
-  t.match(refused.err, /^other hosts hold the rest: --wait 2s waits for it\n.*earlier life of a host.*`pull-gossip budget reclaim NAME`/)
+  t.match(
+    refused.err,
+    /^other hosts hold the rest: --wait 2s waits for it\n.*earlier life of a host.*`pull-gossip budget reclaim NAME`/
+  )
   t.equal(await says(t, ['budget', 'reclaim', 'ann', ...at]), '10')
   t.equal(await says(t, ['budget', 'spend', 'ann', '4', ...at]), 'yes')
   first.signal('SIGKILL')
@@ -85,9 +136,13 @@ test('a host prints the reason and advice on budgets once when it becomes a new 
   cpSync(data, copy, { recursive: true })
   const third = new Program(t, program, 'host', '--host', 'power', '--journal', copy, '--json')
   await third.says(/"event":"socket"/)
-  const told = third.out.trim().split('\n').map((line) => JSON.parse(line) as { event: string; author: string; why: string }).filter(({ event }) => event === 'new-author')
+  const told = third.out.trim().split('\n').map((line) => JSON.parse(line) as { event: string; author: string; why: string })
+    .filter(({ event }) => event === 'new-author')
   t.deepEqual(told.map(({ why }) => why), ['the journal is a copy, or was put back from one'])
-  t.notOk((await hosted(t, 'fresh', '--journal', join(copy, 'fresh'))).out.match(begins), 'a host with a new journal prints no notice')
+  t.notOk(
+    (await hosted(t, 'fresh', '--journal', join(copy, 'fresh'))).out.match(begins),
+    'a host with a new journal prints no notice'
+  )
 })
 
 test('every write that a host answered survives a kill', async (t) => {
@@ -105,13 +160,19 @@ test('every write that a host answered survives a kill', async (t) => {
   }
 })
 
-test('a host exits with an error when its journal cannot be created', { skip: existsSync('/proc/self') ? false : 'there is no /proc' }, async (t) => {
+test('a host exits with an error when its journal cannot be created', {
+  skip: existsSync('/proc/self') ? false : 'there is no /proc'
+}, async (t) => {
   const file = join(folderOf(t), 'file')
   writeFileSync(file, '')
   // Creating a folder in /proc fails with ENOENT, as it does in an automounted folder.
   for (const path of [file, join(file, 'below'), '/proc/pull-gossip/data']) {
     const { code, err } = await run(['host', '--host', 'nowhere', '--journal', path])
-    t.deepEqual([code, /^pull-gossip: ERR_DISK: the journal in .* cannot be opened: E.*; nothing was changed\.\n$/.test(err)], [1, true], err)
+    t.deepEqual(
+      [code, /^pull-gossip: ERR_DISK: the journal in .* cannot be opened: E.*; nothing was changed\.\n$/.test(err)],
+      [1, true],
+      err
+    )
   }
 })
 
@@ -119,20 +180,36 @@ test('exports a journal as lines, and imports each change once into another jour
   const folder = folderOf(t)
   const [data, copy, file] = [join(folder, 'data'), join(folder, 'copy'), join(folder, 'lines.ndjson')]
   const host = await hosted(t, 'full', '--journal', data)
-  await says(t, ['count', '--by', '1', '--name', 'n', '--host', 'full'], Array.from({ length: 3_000 }, (_, i) => `${i % 1_500}\n`).join(''))
+  await says(
+    t,
+    ['count', '--by', '1', '--name', 'n', '--host', 'full'],
+    Array.from({ length: 3_000 }, (_, i) => `${i % 1_500}\n`).join('')
+  )
   host.signal('SIGTERM')
   await host.end
   const before = readdirSync(data).map((name) => [name, readFileSync(join(data, name))])
   const lines = await says(t, ['journal', 'export', data])
   t.equal(lines.split('\n').length, 1_501)
   const { code, out, err } = await run(['journal', 'export', data, '--output', file])
-  t.deepEqual([code, out, err, readFileSync(file, 'utf8').trimEnd() === lines, readdirSync(folder)], [0, '', '1,500 changes\n', true, ['data', 'lines.ndjson']])
+  t.deepEqual(
+    [code, out, err, readFileSync(file, 'utf8').trimEnd() === lines, readdirSync(folder)],
+    [0, '', '1,500 changes\n', true, ['data', 'lines.ndjson']]
+  )
   t.deepEqual(readdirSync(data).map((name) => [name, readFileSync(join(data, name))]), before, 'the journal is unchanged')
 
   t.match((await run(['journal', 'import', copy, file])).err, /has no host name; pass --host NAME/)
-  t.equal(await says(t, ['journal', 'import', copy, '--host', 'full'], `${lines.split('\n').slice(0, 500).join('\n')}\n`), '500 lines: 499 new, 0 known')
+  t.equal(
+    await says(t, ['journal', 'import', copy, '--host', 'full'], `${lines.split('\n').slice(0, 500).join('\n')}\n`),
+    '500 lines: 499 new, 0 known'
+  )
   t.equal(await says(t, ['journal', 'import', copy, file, '--after', '400']), '1,501 lines: 1,001 new, 100 known')
-  t.deepEqual(JSON.parse(await says(t, ['journal', 'import', copy, file, '--json', '--durable', 'sync'])), { lines: 1_501, kept: 0, duplicates: 1_500, past: 0, refused: {} })
+  t.deepEqual(JSON.parse(await says(t, ['journal', 'import', copy, file, '--json', '--durable', 'sync'])), {
+    lines: 1_501,
+    kept: 0,
+    duplicates: 1_500,
+    past: 0,
+    refused: {}
+  })
   await hosted(t, 'full', '--journal', copy)
   t.equal(await says(t, ['counter', 'incr', 'n/7', '--host', 'full']), '3', 'a host starts from the imported journal')
 })
@@ -147,38 +224,62 @@ test('an export refuses to overwrite its own journal', async (t) => {
   t.ok(readFileSync(file).equals(before))
 })
 
-test('an export writes through a symbolic link and into a pipe, and replaces neither', { skip: process.platform === 'win32' }, async (t) => {
-  const folder = folderOf(t)
-  const [data, file, link, pipe] = ['data', 'file', 'link', 'pipe'].map((name) => join(folder, name)) as [string, string, string, string]
-  await says(t, ['journal', 'import', data, '--host', 'x'], head + linesOf(3))
-  writeFileSync(file, 'what was there')
-  symlinkSync(file, link)
-  await says(t, ['journal', 'export', data, '--output', link])
-  t.deepEqual([readlinkSync(link), readFileSync(file, 'utf8').split('\n').length], [file, 5])
-  symlinkSync('later', join(folder, 'next'))
-  await says(t, ['journal', 'export', data, '--output', join(folder, 'next')])
-  t.equal(readFileSync(join(folder, 'later'), 'utf8'), readFileSync(file, 'utf8'), 'also through a link whose target does not exist yet')
-  symlinkSync('loop', join(folder, 'loop'))
-  const looped = await run(['journal', 'export', data, '--output', join(folder, 'loop')])
-  t.deepEqual([looped.code, /cannot write .*loop: ELOOP/.test(looped.err), looped.err.trimEnd().split('\n').length], [1, true, 1], looped.err)
-  spawnSync('mkfifo', [pipe])
-  const reader = createReadStream(pipe, 'utf8')
-  const [read] = await Promise.all([reader.toArray(), says(t, ['journal', 'export', data, '--output', pipe])])
-  t.deepEqual([read.join(''), statSync(pipe).isFIFO()], [readFileSync(file, 'utf8'), true])
-})
+test(
+  'an export writes through a symbolic link and into a pipe, and replaces neither',
+  { skip: process.platform === 'win32' },
+  async (t) => {
+    const folder = folderOf(t)
+    const [data, file, link, pipe] = ['data', 'file', 'link', 'pipe'].map((name) => join(folder, name)) as [
+      string,
+      string,
+      string,
+      string
+    ]
+    await says(t, ['journal', 'import', data, '--host', 'x'], head + linesOf(3))
+    writeFileSync(file, 'what was there')
+    symlinkSync(file, link)
+    await says(t, ['journal', 'export', data, '--output', link])
+    t.deepEqual([readlinkSync(link), readFileSync(file, 'utf8').split('\n').length], [file, 5])
+    symlinkSync('later', join(folder, 'next'))
+    await says(t, ['journal', 'export', data, '--output', join(folder, 'next')])
+    t.equal(
+      readFileSync(join(folder, 'later'), 'utf8'),
+      readFileSync(file, 'utf8'),
+      'also through a link whose target does not exist yet'
+    )
+    symlinkSync('loop', join(folder, 'loop'))
+    const looped = await run(['journal', 'export', data, '--output', join(folder, 'loop')])
+    t.deepEqual(
+      [looped.code, /cannot write .*loop: ELOOP/.test(looped.err), looped.err.trimEnd().split('\n').length],
+      [1, true, 1],
+      looped.err
+    )
+    spawnSync('mkfifo', [pipe])
+    const reader = createReadStream(pipe, 'utf8')
+    const [read] = await Promise.all([reader.toArray(), says(t, ['journal', 'export', data, '--output', pipe])])
+    t.deepEqual([read.join(''), statSync(pipe).isFIFO()], [readFileSync(file, 'utf8'), true])
+  }
+)
 
 test('an import reads UTF-16 from PowerShell and gzip, and refuses other encodings', async (t) => {
   const folder = folderOf(t)
   const change = '{"author":"x~1","seq":1,"kind":"counter","name":"café","body":[1,0]}\r\n'
   const utf16 = Buffer.from(`\ufeff${head.replace('\n', '\r\n')}${change}\r\n`, 'utf16le')
-  for (const [form, input, told] of [['utf16', utf16, /in UTF-16LE/], ['gzip', gzipSync(`${head}${change}`), /compressed with gzip/]] as const) {
+  for (
+    const [form, input, told] of [
+      ['utf16', utf16, /in UTF-16LE/],
+      ['gzip', gzipSync(`${head}${change}`), /compressed with gzip/]
+    ] as const
+  ) {
     const { code, out, err } = await run(['journal', 'import', join(folder, form), '--host', 'y'], { input })
     t.equal(code, 0, form)
     t.match(out, /lines: 1 new, 0 known\n$/)
     t.match(err, told)
     t.match(await says(t, ['journal', 'export', join(folder, form)]), /"name":"café"/)
   }
-  const latin = await run(['journal', 'import', join(folder, 'latin'), '--host', 'y'], { input: Buffer.from(`${head}${change}`, 'latin1') })
+  const latin = await run(['journal', 'import', join(folder, 'latin'), '--host', 'y'], {
+    input: Buffer.from(`${head}${change}`, 'latin1')
+  })
   t.equal(latin.code, 2)
   t.match(latin.err, /line 2 is not text in UTF-8/)
 })
@@ -186,10 +287,15 @@ test('an import reads UTF-16 from PowerShell and gzip, and refuses other encodin
 test('an interrupted import keeps the lines it read, prints where to continue, and exits with code 130', async (t) => {
   const data = join(folderOf(t), 'data')
   const lines = linesOf(4_500)
-  const importing = spawn(process.execPath, [program, 'journal', 'import', data, '--host', 'y'], { env, stdio: ['pipe', 'pipe', 'pipe'] })
+  const importing = spawn(process.execPath, [program, 'journal', 'import', data, '--host', 'y'], {
+    env,
+    stdio: ['pipe', 'pipe', 'pipe']
+  })
   t.teardown(() => importing.kill('SIGKILL'))
   let err = ''
-  importing.stderr.setEncoding('utf8').on('data', (text: string) => { err += text })
+  importing.stderr.setEncoding('utf8').on('data', (text: string) => {
+    err += text
+  })
   const end = new Promise<number | null>((resolve) => importing.on('close', resolve))
   importing.stdin.write(head + lines)
   // The journal file exists once the first lines are imported.
@@ -210,7 +316,10 @@ test('accepts a torn journal, reports a damaged one, and exports the data before
   const path = join(data, 'journal')
   const bytes = readFileSync(path)
   truncateSync(path, bytes.length - 5)
-  t.match(await says(t, ['journal', 'check', data]), /^state +torn in its last record, which is normal after a crash: the next write removes \d+ B/)
+  t.match(
+    await says(t, ['journal', 'check', data]),
+    /^state +torn in its last record, which is normal after a crash: the next write removes \d+ B/
+  )
   bytes.writeUInt8(bytes.readUInt8(bytes.length - 300) ^ 1, bytes.length - 300)
   writeFileSync(path, bytes)
   const damaged = await run(['journal', 'check', data])
@@ -235,17 +344,28 @@ test('accepts a torn journal, reports a damaged one, and exports the data before
 test('reports invalid input and invalid lines with exit codes', async (t) => {
   const folder = folderOf(t)
   const data = join(folder, 'data')
-  for (const [input, pattern] of [['hello\n', /ERR_IMPORT: line 1 says that this is no export/], ['', /the input is empty/], ['{"pullGossip":"changes","version":2}', /export of version 2/]] as const) {
+  for (
+    const [input, pattern] of [
+      ['hello\n', /ERR_IMPORT: line 1 says that this is no export/],
+      ['', /the input is empty/],
+      ['{"pullGossip":"changes","version":2}', /export of version 2/]
+    ] as const
+  ) {
     const { code, err } = await run(['journal', 'import', data, '--host', 'y'], { input })
     t.deepEqual([code, pattern.test(err)], [2, true], err)
   }
   t.equal((await run(['journal', 'import', data, join(folder, 'nothing'), '--host', 'y'])).code, 2)
-  const mixed = await run(['journal', 'import', data, '--host', 'y'], { input: `${head}nonsense\n{"author":"x~1","seq":1,"kind":"counter","name":"n","body":[1,0]}\n${'{}\n'.repeat(40)}` })
+  const mixed = await run(['journal', 'import', data, '--host', 'y'], {
+    input: `${head}nonsense\n{"author":"x~1","seq":1,"kind":"counter","name":"n","body":[1,0]}\n${'{}\n'.repeat(40)}`
+  })
   t.deepEqual([mixed.code, mixed.out], [1, '43 lines: 1 new, 0 known, 41 refused as line\n'])
   t.match(mixed.err, /^line 2 was refused: it is not an exported change\n/)
   t.deepEqual([mixed.err.trimEnd().split('\n').length, /further refused lines are only counted/.test(mixed.err)], [21, true])
   t.equal((await run(['journal', 'export', data, '--output', join(folder, 'no', 'such')])).code, 1)
-  t.match((await run(['host', '--host', 'z', '--journal', join(data, 'journal')])).err, /ERR_DISK: the journal in .* cannot be opened: EEXIST: \S+ is a file, and a folder is needed/)
+  t.match(
+    (await run(['host', '--host', 'z', '--journal', join(data, 'journal')])).err,
+    /ERR_DISK: the journal in .* cannot be opened: EEXIST: \S+ is a file, and a folder is needed/
+  )
 })
 
 test('count misses no line when its host dies, and counts at most the last batches twice', async (t) => {
@@ -274,7 +394,9 @@ test('count misses no line when its host dies, and counts at most the last batch
 function smallDisk(t: Test, size: string): string | null {
   let data = ''
   // Registered first, so that the disk is unmounted before the folder is removed.
-  t.teardown(() => { spawnSync('umount', ['-l', data]) })
+  t.teardown(() => {
+    spawnSync('umount', ['-l', data])
+  })
   data = folderOf(t)
   const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', data], { encoding: 'utf8' })
   if (mounted.status === 0) return data
@@ -287,7 +409,13 @@ test('an import reports a full disk, and succeeds when it is run again with free
   if (data === null) return
   const into = ['journal', 'import', join(data, 'journal'), '--host', 'tight']
   const { code, err } = await run(into, { input: `${head}${linesOf(5_000)}` })
-  t.deepEqual([code, err], [1, 'pull-gossip: the journal cannot be written (ENOSPC: no space left on device, write); its content is kept. Free disk space and run the import again.\n'])
+  t.deepEqual(
+    [code, err],
+    [
+      1,
+      'pull-gossip: the journal cannot be written (ENOSPC: no space left on device, write); its content is kept. Free disk space and run the import again.\n'
+    ]
+  )
   t.equal(spawnSync('mount', ['-o', 'remount,size=4m', data]).status, 0)
   t.match(await says(t, into, `${head}${linesOf(5_000)}`), /^5,001 lines: [\d,]+ new, [\d,]+ known$/)
 })
@@ -295,11 +423,25 @@ test('an import reports a full disk, and succeeds when it is run again with free
 test('a host with a full disk reports it, refuses writes with a code, serves reads, and recovers when space is freed', async (t) => {
   const data = smallDisk(t, '128k')
   if (data === null) return
-  const { host, uri } = await listening(t, 'tight', '--journal', data, '--http', '0', '--http-write', '--limit', 'diskRetryMs=100')
+  const { host, uri } = await listening(
+    t,
+    'tight',
+    '--journal',
+    data,
+    '--http',
+    '0',
+    '--http-write',
+    '--limit',
+    'diskRetryMs=100'
+  )
   await hosted(t, 'beside', '--connect', uri)
   const [, url = ''] = await host.says(/its page is (\S+)/)
   const write = async (name: string, value: string): Promise<[number, string]> => {
-    const answer = await fetch(`${url}/registers/${name}`, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ value }) })
+    const answer = await fetch(`${url}/registers/${name}`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ value })
+    })
     return [answer.status, (await answer.json() as { code?: string }).code ?? '']
   }
   t.deepEqual(await write('first', 'kept'), [200, ''])
@@ -312,11 +454,18 @@ test('a host with a full disk reports it, refuses writes with a code, serves rea
   }
   await fill(60_000)
   await host.says(/nothing more is taken in: ERR_DISK.*no space left.* Make room on the disk of the journal\.$/m)
-  t.match((await run(['health', '--host', 'tight'])).out, /writes are refused: ERR_DISK.* Make room on the disk of the journal\.$/m)
+  t.match(
+    (await run(['health', '--host', 'tight'])).out,
+    /writes are refused: ERR_DISK.* Make room on the disk of the journal\.$/m
+  )
   t.equal(await says(t, ['register', 'get', 'first', '--host', 'tight']), 'kept')
   let health = ''
   for (let i = 0; i < 100 && !health.includes('unclaimed'); i += 1) health = (await run(['health', '--host', 'beside'])).out
-  t.match(health, /tight: unclaimed since .*: its journal cannot be written; see its own log/, 'a peer says why that host is in doubt')
+  t.match(
+    health,
+    /tight: unclaimed since .*: its journal cannot be written; see its own log/,
+    'a peer says why that host is in doubt'
+  )
   rmSync(join(data, 'filler'))
   await host.says(/the journal can be written again/)
   t.deepEqual(await write('last', 'kept'), [200, ''])

@@ -24,22 +24,65 @@ function commandOf(leaf: string): Command {
 /** The help of a command. */
 function helpOf(leaf: string): string {
   let text = ''
-  commandOf(leaf).configureOutput({ writeOut: (more) => { text += more } }).outputHelp()
+  commandOf(leaf).configureOutput({
+    writeOut: (more) => {
+      text += more
+    }
+  }).outputHelp()
   return text
 }
 
 test('every command has help with an example, and the program names all of them and its exit codes', async (t) => {
   const help = await says(t, ['--help'])
-  const commands = 'host counter register set budget window distinct names peers members stats health explain watch emit listen count journal demo sim bench decode'.split(' ')
+  const commands =
+    'host counter register set budget window distinct names peers members stats health explain watch emit listen count journal demo sim bench decode'
+      .split(' ')
   for (const command of commands) t.match(help, new RegExp(`^  ${command} `, 'm'), command)
   for (const code of [0, 1, 2, 3, 4]) t.match(help, new RegExp(`^  ${code}  `, 'm'), `exit code ${code}`)
   t.notOk(help.includes('demo-host'), 'what is for itself is not shown')
-  const below = ['counter incr', 'counter decr', 'counter get', 'register set', 'register clear', 'register get', 'set add', 'set rm', 'set clear', 'set has', 'set ls', 'journal check', 'journal export', 'journal import']
+  const below = [
+    'counter incr',
+    'counter decr',
+    'counter get',
+    'register set',
+    'register clear',
+    'register get',
+    'set add',
+    'set rm',
+    'set clear',
+    'set has',
+    'set ls',
+    'journal check',
+    'journal export',
+    'journal import'
+  ]
     .concat(['members ls', 'members rm'])
-    .concat(['budget grant', 'budget spend', 'budget reclaim', 'budget get', 'window add', 'window get', 'distinct add', 'distinct get'])
-  const leaves = [...commands.filter((command) => !['counter', 'register', 'set', 'budget', 'window', 'distinct', 'journal', 'members'].includes(command)), ...below]
-  t.deepEqual(leaves.filter((leaf) => !/Examples?:\n  \$ pull-gossip|Examples?:\n  \$ tail|Examples?:\n  \$ tcpflow/.test(helpOf(leaf))), [], 'all have examples')
-  t.deepEqual(leaves.filter((leaf) => commandOf(leaf).description().includes('\n')), [], 'lines are as long as the terminal is wide')
+    .concat([
+      'budget grant',
+      'budget spend',
+      'budget reclaim',
+      'budget get',
+      'window add',
+      'window get',
+      'distinct add',
+      'distinct get'
+    ])
+  const leaves = [
+    ...commands.filter((command) =>
+      !['counter', 'register', 'set', 'budget', 'window', 'distinct', 'journal', 'members'].includes(command)
+    ),
+    ...below
+  ]
+  t.deepEqual(
+    leaves.filter((leaf) => !/Examples?:\n  \$ pull-gossip|Examples?:\n  \$ tail|Examples?:\n  \$ tcpflow/.test(helpOf(leaf))),
+    [],
+    'all have examples'
+  )
+  t.deepEqual(
+    leaves.filter((leaf) => commandOf(leaf).description().includes('\n')),
+    [],
+    'lines are as long as the terminal is wide'
+  )
   const { code, out, err } = await run(['counter', 'get', '--help'])
   t.deepEqual([code, out, err], [0, helpOf('counter get'), ''], 'help is no error')
   t.equal(await says(t, ['--version']), manifest.version)
@@ -51,10 +94,18 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
     [['host', '--lisen', 'x'], {}, /Did you mean --listen\?/],
     [['counter', 'get'], {}, /missing required argument 'name'\n\(pull-gossip counter get --help says what it takes\)/],
     [['counter', 'increment', 'calls'], {}, /unknown command 'increment'\n\(pull-gossip counter --help lists the commands\)/],
-    [['counter', '--host', 'alpha', 'get', 'calls'], {}, /unknown option '--host'\n\(Write --host at the end, behind the command\.\)\n\(pull-gossip counter --help/],
+    [
+      ['counter', '--host', 'alpha', 'get', 'calls'],
+      {},
+      /unknown option '--host'\n\(Write --host at the end, behind the command\.\)\n\(pull-gossip counter --help/
+    ],
     [['--host=alpha', 'names'], {}, /unknown option '--host=alpha'\n\(Write --host at the end, behind the command\.\)\n/],
     [['names', '--limit', '5'], {}, /^error: unknown option '--limit'\n\(pull-gossip names --help says what it takes\)\n$/],
-    [['get', 'calls'], {}, /unknown command 'get'\n\(Did you mean one of counter get, register get, budget get, .*\?\)\n\(pull-gossip --help lists the commands\)/],
+    [
+      ['get', 'calls'],
+      {},
+      /unknown command 'get'\n\(Did you mean one of counter get, register get, budget get, .*\?\)\n\(pull-gossip --help lists the commands\)/
+    ],
     [['has'], {}, /Did you mean set has\?/],
     [['ls'], {}, /Did you mean one of set ls, budget ls, members ls\?/],
     [['bus'], {}, /unknown command 'bus'\n\(Did you mean one of emit, listen\?\)/],
@@ -76,8 +127,16 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
     [['count', 'a.log', 'b.log'], {}, /each file is counted by a run of its own/],
     [['decode', 'capture'], {}, /frames come from stdin: pull-gossip decode < capture/],
     [['bench', 'all'], {}, /but got 1\.\n\(pull-gossip bench --help says what it takes\)\n$/],
-    [['count', '', '--follow'], {}, /^pull-gossip: the name of the file is empty; nothing was counted\. Is a variable not set\?$/m],
-    [['journal', 'export', 'data', '--output', ''], {}, /'--output <file>' argument '' is invalid\. Give it a value, or leave it out\./],
+    [
+      ['count', '', '--follow'],
+      {},
+      /^pull-gossip: the name of the file is empty; nothing was counted\. Is a variable not set\?$/m
+    ],
+    [
+      ['journal', 'export', 'data', '--output', ''],
+      {},
+      /'--output <file>' argument '' is invalid\. Give it a value, or leave it out\./
+    ],
     [['sim', '--topology', 'knot'], {}, /there is no topology "knot"/],
     [['demo-host', '{}'], {}, /demo-host is started by demo/]
   ]
@@ -101,8 +160,15 @@ test('two hosts replicate, and every command asks either', async (t) => {
   t.equal(await says(t, ['counter', 'incr', 'calls', '5', ...at]), '5')
   t.equal(await says(t, ['counter', 'decr', 'calls', ...there]), '4')
   await holds(t, 'alpha', '/counters/calls', 4)
-  t.deepEqual(JSON.parse(await says(t, ['counter', 'get', 'calls', '--json', ...there])), { name: 'calls', value: 4, coherent: true })
-  t.equal(await says(t, ['counter', 'incr', 'big', '99999999999999999999', '--bigint', '--expire', '1h', ...at]), '99999999999999999999')
+  t.deepEqual(JSON.parse(await says(t, ['counter', 'get', 'calls', '--json', ...there])), {
+    name: 'calls',
+    value: 4,
+    coherent: true
+  })
+  t.equal(
+    await says(t, ['counter', 'incr', 'big', '99999999999999999999', '--bigint', '--expire', '1h', ...at]),
+    '99999999999999999999'
+  )
   t.equal(await says(t, ['register', 'set', 'level', '{"debug":true}', ...at]), '')
   await holds(t, 'gamma', '/registers/level', { debug: true })
   t.equal(await says(t, ['register', 'set', 'motto', 'any text', '--text', ...at]), '')
@@ -117,7 +183,11 @@ test('two hosts replicate, and every command asks either', async (t) => {
   t.equal(await says(t, ['set', 'clear', 'online', ...at]), '1')
 
   t.match(await says(t, ['names', ...at]), /^counter +calls  4\n/m)
-  t.deepEqual(JSON.parse(await says(t, ['names', 'cal', '--kind', 'counter', '--json', ...at])), { kind: 'counter', name: 'calls', value: '4' })
+  t.deepEqual(JSON.parse(await says(t, ['names', 'cal', '--kind', 'counter', '--json', ...at])), {
+    kind: 'counter',
+    name: 'calls',
+    value: '4'
+  })
   t.match(await says(t, ['peers', ...at]), /^gamma +in step/m)
   t.match(await says(t, ['stats', ...at]), /^peers +1$/m)
   t.match(await says(t, ['health', ...there]), /^gamma is coherent since /)
@@ -138,11 +208,18 @@ test('two hosts replicate, and every command asks either', async (t) => {
 test('watch describes events other than changes in words', (t) => {
   const doubts = [{ host: 'beta', why: 'disconnected', since: 1 }, { host: 'gam\u001bma', why: 'silent', since: 2 }]
   const told: [string, object, string][] = [
-    ['host', { host: 'alpha', coherent: false, since: 1, doubts }, 'watching at alpha, which is not coherent: beta disconnected, gam\\u001bma silent'],
-    ['connect', { host: 'beta' }, 'connect beta'], ['coherent', {}, 'coherent'], ['incoherent', { doubts }, 'not coherent: beta disconnected, gam\\u001bma silent'],
+    [
+      'host',
+      { host: 'alpha', coherent: false, since: 1, doubts },
+      'watching at alpha, which is not coherent: beta disconnected, gam\\u001bma silent'
+    ],
+    ['connect', { host: 'beta' }, 'connect beta'],
+    ['coherent', {}, 'coherent'],
+    ['incoherent', { doubts }, 'not coherent: beta disconnected, gam\\u001bma silent'],
     ['refused', { host: 'beta', code: 'full', count: 1_200, by: 'us' }, 'refused here, from beta: full (1,200)'],
     ['refused', { host: 'beta', code: 'full', count: 1, by: 'peer' }, 'refused by beta: full (1)'],
-    ['expire', { kind: 'counter', name: 'calls' }, 'counter calls has ended'], ['skipped', { news: 5 }, 'skipped {"news":5}']
+    ['expire', { kind: 'counter', name: 'calls' }, 'counter calls has ended'],
+    ['skipped', { news: 5 }, 'skipped {"news":5}']
   ]
   for (const [event, data, text] of told) t.equal(happened(event, data), text)
   t.end()
@@ -166,7 +243,9 @@ test('warns when a read is not coherent, and fails with --require-coherent', asy
 
 test('hosts are found by socket, by name and by address, and a command says so when there is none or more than one', async (t) => {
   // Each waits for a host that may be about to start.
-  const [named, none, away] = await Promise.all([['--host', 'nobody is called so'], [], ['--url', 'http://127.0.0.1:1']].map((whom) => run(['names', ...whom])))
+  const [named, none, away] = await Promise.all(
+    [['--host', 'nobody is called so'], [], ['--url', 'http://127.0.0.1:1']].map((whom) => run(['names', ...whom]))
+  )
   t.deepEqual([named?.code, away?.code], [4, 4])
   t.match(named?.err ?? '', /no host "nobody is called so" runs here .* start it with `pull-gossip host --host NAME`/)
   // Commands find a host that this user runs without an environment of its own, too.
@@ -181,7 +260,10 @@ test('hosts are found by socket, by name and by address, and a command says so w
   t.equal(await says(t, ['counter', 'get', 'calls']), '0')
   const refused = await run(['counter', 'get', 'calls', '--url', url])
   t.deepEqual([refused.code, /a bearer token is needed/.test(refused.err)], [1, true])
-  t.match((await run(['counter', 'get', 'calls', '--url', url, '--token', 'old'])).err, /the bearer token is not that of this host/)
+  t.match(
+    (await run(['counter', 'get', 'calls', '--url', url, '--token', 'old'])).err,
+    /the bearer token is not that of this host/
+  )
   t.equal((await run(['counter', 'get', 'calls', '--url', url], { more: { PULL_GOSSIP_TOKEN: 'secret' } })).out, '0\n')
   t.match((await run(['counter', 'incr', 'calls', '--url', url, '--token', 'secret'])).err, /writes are off here/)
   await hosted(t, 'two/with ~slash'.replace('~', ''))
@@ -197,7 +279,7 @@ test('stops cleanly on a signal, removes its socket, and replaces the socket of 
   const sockets = join(env['XDG_RUNTIME_DIR'] ?? '', 'pull-gossip')
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     const host = await hosted(t, 'mortal')
-    t.equal(statSync(join(sockets, 'mortal.sock')).mode & 0o777, 0o600, 'its socket is its user\'s alone')
+    t.equal(statSync(join(sockets, 'mortal.sock')).mode & 0o777, 0o600, "its socket is its user's alone")
     t.equal(statSync(sockets).mode & 0o777, 0o700, 'and so is the folder')
     host.signal(signal)
     t.deepEqual(await host.end, { code: 0, signal: null })
@@ -230,10 +312,17 @@ test('escapes control characters in lists, and exits silently when the reader cl
   t.ok(out.includes('\\u001b[2Jwiped\\u202eout'), out)
   t.notOk(/[\u001b\u202e]/.test(out + await says(t, ['explain', 'r']) + await says(t, ['explain', '\u001b[2Jwiped\u202eout'])))
   await says(t, ['count', '--by', '1', '--name', 'many'], Array.from({ length: 8_000 }, (_, i) => `word${i}\n`).join(''))
-  const shell = spawn('bash', ['-c', `${process.execPath} ${program} names | head -1; echo "\${PIPESTATUS[0]}"`], { env, stdio: ['ignore', 'pipe', 'pipe'] })
+  const shell = spawn('bash', ['-c', `${process.execPath} ${program} names | head -1; echo "\${PIPESTATUS[0]}"`], {
+    env,
+    stdio: ['ignore', 'pipe', 'pipe']
+  })
   let [text, err] = ['', '']
-  shell.stdout.on('data', (chunk) => { text += String(chunk) })
-  shell.stderr.on('data', (chunk) => { err += String(chunk) })
+  shell.stdout.on('data', (chunk) => {
+    text += String(chunk)
+  })
+  shell.stderr.on('data', (chunk) => {
+    err += String(chunk)
+  })
   await new Promise((resolve) => shell.on('close', resolve))
   t.match(text, /\n0\n$/)
   t.equal(err, '')
@@ -247,20 +336,37 @@ test('names are CSV for a spreadsheet, also where a variable asks for JSON', asy
   await says(t, ['counter', 'decr', '=calls/2030-01/!A1', '3'])
   await says(t, ['register', 'set', 'calls/2030-01/note', '{"by":"\\u001b"}'])
   const told = await run(['names', 'calls/2030-01/', '--csv', '--require-coherent'], { more: { PULL_GOSSIP_JSON: '1' } })
-  t.equal(told.out, `kind,name,value
+  t.equal(
+    told.out,
+    `kind,name,value
 counter,'=calls/2030-01/!A1,-3
 counter,"calls/2030-01/ann ""the first"", Ltd",1200000
 counter,calls/2030-01/bob,1
 register,calls/2030-01/note,"{""by"":""\\u001b""}"
-`)
+`
+  )
   t.deepEqual([told.code, told.err], [3, 'not coherent: nobody disconnected\n'])
-  t.equal((await run(['names', '--prefix', 'calls/2030-01/', '--kind', 'counter', '--csv'])).out, 'kind,name,value\ncounter,"calls/2030-01/ann ""the first"", Ltd",1200000\ncounter,calls/2030-01/bob,1\n')
+  t.equal(
+    (await run(['names', '--prefix', 'calls/2030-01/', '--kind', 'counter', '--csv'])).out,
+    'kind,name,value\ncounter,"calls/2030-01/ann ""the first"", Ltd",1200000\ncounter,calls/2030-01/bob,1\n'
+  )
   const pattern = await run(['names', 'calls/2030-*'])
-  t.deepEqual([pattern.code, pattern.out, pattern.err.split('\n')[0]], [0, '', 'no name has "calls/2030-*" in it: names takes a text, not a pattern. --prefix calls/2030- lists the names with that prefix'])
-  t.equal((await run(['names', 'BOB', '--prefix', 'calls/2030-02', '--json'])).out, '{"kind":"counter","name":"calls/2030-02/bob","value":"7"}\n')
+  t.deepEqual(
+    [pattern.code, pattern.out, pattern.err.split('\n')[0]],
+    [
+      0,
+      '',
+      'no name has "calls/2030-*" in it: names takes a text, not a pattern. --prefix calls/2030- lists the names with that prefix'
+    ]
+  )
+  t.equal(
+    (await run(['names', 'BOB', '--prefix', 'calls/2030-02', '--json'])).out,
+    '{"kind":"counter","name":"calls/2030-02/bob","value":"7"}\n'
+  )
 })
 
-const access = (i: number): string => `10.0.0.${i % 7} - - [10/Oct/2026:13:55:36 +0000] "GET /page/${i % 3} HTTP/1.1" ${i % 10 === 0 ? 404 : 200} 2326 "-" "curl"\n`
+const access = (i: number): string =>
+  `10.0.0.${i % 7} - - [10/Oct/2026:13:55:36 +0000] "GET /page/${i % 3} HTTP/1.1" ${i % 10 === 0 ? 404 : 200} 2326 "-" "curl"\n`
 const log = (from: number, to: number): string => Array.from({ length: to - from }, (_, i) => access(from + i)).join('')
 
 test('lines are counted by fields of access logs, columns and JSON, and each once', async (t) => {
@@ -273,7 +379,10 @@ test('lines are counted by fields of access logs, columns and JSON, and each onc
   writeFileSync(file, log(1_000, 1_100) + 'no line of a log', { flag: 'a' })
   t.equal(await says(t, ['count', file, '--by', 'status']), '101 lines', 'what was added, and the last line without its end')
   t.equal(await says(t, ['counter', 'get', 'lines/(none)']), '1')
-  t.equal(await says(t, ['count', '--by', 'a.b', '--name', 'json', '--json'], '{"a":{"b":"x"}}\n{"a":{"b":"x"}}\n{"a":1}\n[1]\n{\n'), '{"lines":5}')
+  t.equal(
+    await says(t, ['count', '--by', 'a.b', '--name', 'json', '--json'], '{"a":{"b":"x"}}\n{"a":{"b":"x"}}\n{"a":1}\n[1]\n{\n'),
+    '{"lines":5}'
+  )
   t.match(await says(t, ['names', 'json/']), /json\/\(none\)  3\n.*json\/x  2$/)
   t.equal(await says(t, ['count', '--name', 'all'], 'a\r\nb\n\nc'), '4 lines')
   t.equal((await run(['count', '/nowhere'])).code, 2)
@@ -312,12 +421,16 @@ test('count resumes after a kill, rotation and truncation, and two runs count ea
 
 test('decodes captured frames, and exits with 2 when the input is not a capture', async (t) => {
   const lines = readFileSync(new URL('../golden/session-1.ndjson', import.meta.url), 'utf8').trim().split('\n')
-  const frames = lines.map((line) => JSON.parse(line) as { from: string; text: string }).filter(({ from }) => from === 'α').map(({ text }) => text)
+  const frames = lines.map((line) => JSON.parse(line) as { from: string; text: string }).filter(({ from }) => from === 'α').map((
+    { text }
+  ) => text)
   const out = await says(t, ['decode'], frames.join('\n\n') + '\n\n')
   t.match(out, /^ +1  hello   α~\w+, version 1, digest \w+/)
   t.match(out, /^ +\d+  change  α~\w+ 2: counter minutes 30$/m)
   t.match(out, /^ +\d+  have    claims /m)
-  const json = (await says(t, ['decode', '--json'], frames.join('\n\n') + '\n\n')).split('\n').map((line) => JSON.parse(line) as { type: string })
+  const json = (await says(t, ['decode', '--json'], frames.join('\n\n') + '\n\n')).split('\n').map((line) =>
+    JSON.parse(line) as { type: string }
+  )
   t.equal(json[0]?.type, 'hello')
   const bad = await run(['decode'], { input: `${frames[0]}\n\nno json\n\n` })
   t.equal(bad.code, 2)
@@ -335,13 +448,18 @@ test('a simulation ends with a report, and a measurement with figures', async (t
 test('warns that a write may have been applied when it gets no answer, but not for a read', async (t) => {
   const socket = join(folderOf(t), 'mute.sock')
   // A host that is killed amid a request, again and again.
-  const mute = createServer((connection) => connection.on('error', () => {}).once('data', () => connection.destroy())).listen(socket)
+  const mute = createServer((connection) => connection.on('error', () => {}).once('data', () => connection.destroy())).listen(
+    socket
+  )
   t.teardown(() => mute.close())
   await once(mute, 'listening')
   await Promise.all([['counter', 'incr', 'calls'], ['budget', 'spend', 'ann', '5'], ['emit', 'greet']].map(async (write) => {
     const { code, err } = await run([...write, '--socket', socket])
     t.equal(code, 1, write.join(' '))
-    t.match(err, /^pull-gossip: the host at \S+ did not answer \(.*\); the command may have been done, or be done later\. Check before you repeat it\.\n$/)
+    t.match(
+      err,
+      /^pull-gossip: the host at \S+ did not answer \(.*\); the command may have been done, or be done later\. Check before you repeat it\.\n$/
+    )
     const noted = await run([...write, '--once', 'jobs/17', '--socket', socket])
     t.match(noted.err, /or be done later\. Repeat it with the same --once: it is not done twice\.\n$/)
   }))

@@ -19,27 +19,38 @@ async function answering(t: Test, answer: (response: ServerResponse, path: strin
     server.closeAllConnections()
     server.close()
   })
-  await new Promise<void>((resolve) => { server.listen(0, '127.0.0.1', resolve) })
+  await new Promise<void>((resolve) => {
+    server.listen(0, '127.0.0.1', resolve)
+  })
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
 test('reports a write as not sent when the TLS handshake fails', async (t) => {
-  const plain = (await answering(t, (response) => { response.end('{}') })).replace('http:', 'https:')
+  const plain = (await answering(t, (response) => {
+    response.end('{}')
+  })).replace('http:', 'https:')
   const { code, err } = await run(['counter', 'incr', 'calls', '--url', plain])
   t.deepEqual([code, err], [4, `pull-gossip: no host answers at ${plain} (the server does not use TLS: use http://).\n`])
 })
 
 test('reports an unreachable host when a proxy answers that it is down', async (t) => {
   for (const status of [502, 503, 504]) {
-    const url = await answering(t, (response) => { response.writeHead(status).end('<html>Bad Gateway</html>') })
+    const url = await answering(t, (response) => {
+      response.writeHead(status).end('<html>Bad Gateway</html>')
+    })
     const { code, err } = await run(['counter', 'get', 'calls', '--url', url])
     t.deepEqual([code, err.includes(`no host answers behind ${url} (status ${status})`)], [4, true], err)
   }
 })
 
 test('reports an unreachable host when the host has no free connection', async (t) => {
-  const busy = { code: 'refused', message: '256 connections wait for an answer here; nothing was changed. Try again in a second.' }
-  const url = await answering(t, (response) => { response.writeHead(503, { 'retry-after': '1' }).end(JSON.stringify(busy)) })
+  const busy = {
+    code: 'refused',
+    message: '256 connections wait for an answer here; nothing was changed. Try again in a second.'
+  }
+  const url = await answering(t, (response) => {
+    response.writeHead(503, { 'retry-after': '1' }).end(JSON.stringify(busy))
+  })
   for (const command of [['counter', 'incr', 'calls'], ['health']]) {
     const { code, err } = await run([...command, '--url', url])
     t.deepEqual([code, err.includes(busy.message)], [4, true], err)
@@ -52,8 +63,15 @@ test('sends requests below the path of --url when a proxy serves the host there'
     asked.push(path)
     response.end('{"name":"calls","value":5,"coherent":true}')
   })
-  for (const path of ['', '/', '/alpha', '/alpha/', '/eu/alpha/?token=x#top']) t.equal((await run(['counter', 'get', 'calls', '--url', `${url}${path}`])).out, '5\n')
-  t.deepEqual(asked, ['/counters/calls', '/counters/calls', '/alpha/counters/calls', '/alpha/counters/calls', '/eu/alpha/counters/calls'])
+  for (const path of ['', '/', '/alpha', '/alpha/', '/eu/alpha/?token=x#top'])
+    t.equal((await run(['counter', 'get', 'calls', '--url', `${url}${path}`])).out, '5\n')
+  t.deepEqual(asked, [
+    '/counters/calls',
+    '/counters/calls',
+    '/alpha/counters/calls',
+    '/alpha/counters/calls',
+    '/eu/alpha/counters/calls'
+  ])
 })
 
 test('reports a wrong path in --url, instead of an old or empty host', async (t) => {
@@ -63,12 +81,17 @@ test('reports a wrong path in --url, instead of an old or empty host', async (t)
   for (const path of ['/counters', '/sets/', '/index.html']) {
     for (const command of commands) {
       const { code, out, err } = await run([...command, '--url', `${url}${path}`])
-      const said = `pull-gossip: no host answers below ${path.replace(/\/$/, '')} of --url: leave that path out, unless a proxy serves the host there.\n`
+      const said = `pull-gossip: no host answers below ${
+        path.replace(/\/$/, '')
+      } of --url: leave that path out, unless a proxy serves the host there.\n`
       t.deepEqual([code, out, err], [2, '', said], `${command.join(' ')} at ${path}`)
     }
   }
   const proxy = await answering(t, (response, path) => {
-    void ask(port, path.replace('/alpha', '')).then(({ status, body }) => response.writeHead(status).end(body), () => response.destroy())
+    void ask(port, path.replace('/alpha', '')).then(
+      ({ status, body }) => response.writeHead(status).end(body),
+      () => response.destroy()
+    )
   })
   t.equal((await run(['peers', '--url', `${proxy}/alpha`])).out, 'nobody\n', 'a host may be called as a route is')
   t.match((await run(['names', '--kind', 'none', '--url', `${proxy}/alpha`])).err, /^pull-gossip: the host refused: kind/)
@@ -91,7 +114,7 @@ test('budget reclaim asks for several budgets at once, because each answer waits
   const url = await answering(t, (response, path) => {
     if (path.startsWith('/names')) response.end(JSON.stringify({ rows, coherent: true }))
     // A host whose journal writes once eight wait for it.
-    else if (waiting.push(response) === 8) for (const one of waiting.splice(0)) one.end('{"reclaimed":2,"coherent":true}')
+    else if (waiting.push(response) === 8) { for (const one of waiting.splice(0)) one.end('{"reclaimed":2,"coherent":true}') }
   })
   const { code, out, err } = await run(['budget', 'reclaim', '--url', url])
   t.deepEqual([code, out, err], [0, '32\n', ''])
@@ -99,7 +122,12 @@ test('budget reclaim asks for several budgets at once, because each answer waits
 
 test('names --prefix filters by itself when an older host returns all names', async (t) => {
   const url = await answering(t, (response) => {
-    response.end(JSON.stringify({ rows: ['a/1', 'a/17/x', 'b/a/17/x'].map((name) => ({ kind: 'counter', name, value: '1' })), coherent: true }))
+    response.end(
+      JSON.stringify({
+        rows: ['a/1', 'a/17/x', 'b/a/17/x'].map((name) => ({ kind: 'counter', name, value: '1' })),
+        coherent: true
+      })
+    )
   })
   t.equal((await run(['names', '--prefix', 'a/17/', '--csv', '--url', url])).out, 'kind,name,value\ncounter,a/17/x,1\n')
 })
@@ -111,7 +139,10 @@ test('reports an incomplete list when the host stops answering', async (t) => {
     else response.end(JSON.stringify({ rows, coherent: true }))
   })
   const { code, err } = await run(['names', '--csv', '--url', url])
-  t.deepEqual([code, err], [4, `pull-gossip: no host answers behind ${url} (status 502). The list is not whole: it ends after 500 names.\n`])
+  t.deepEqual(
+    [code, err],
+    [4, `pull-gossip: no host answers behind ${url} (status 502). The list is not whole: it ends after 500 names.\n`]
+  )
 })
 
 test('resumes a list of names after a restart only when the host has a journal', async (t) => {
@@ -135,7 +166,8 @@ test('resumes a list of names after a restart only when the host has a journal',
     const { code, out, err } = await run(['names', '--csv', '--url', url])
     const told = out.trimEnd().split('\n').slice(1)
     if (host === 'kept') t.deepEqual([code, err, told], [0, '', names.map((name) => `counter,${name},1`)])
-    else t.deepEqual([code, told.length, err.replace(/^.*\)\./, '')], [4, 500, ' The list is not whole: it ends after 500 names.\n'])
+    else
+      t.deepEqual([code, told.length, err.replace(/^.*\)\./, '')], [4, 500, ' The list is not whole: it ends after 500 names.\n'])
   }
 })
 
@@ -157,7 +189,11 @@ test('resends a write with --once after a kill when the host has a journal, and 
     const forward = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       if (port === null) return void response.destroy()
       const { method = '', url = '' } = request
-      const { status, body } = await ask(port, url, { method, headers: { 'content-type': 'application/json' }, body: await text(request) })
+      const { status, body } = await ask(port, url, {
+        method,
+        headers: { 'content-type': 'application/json' },
+        body: await text(request)
+      })
       if (method === 'GET' || port !== first.port) return void response.writeHead(status).end(body)
       port = null
       response.destroy()
@@ -166,11 +202,17 @@ test('resends a write with --once after a kill when the host has a journal, and 
       port = (await served(t, host, '--http-write', ...flags)).port
     }
     const socket = join(folderOf(t), 'host.sock')
-    const server = createServer((request, response) => void forward(request, response).catch(() => response.destroy())).listen(socket)
+    const server = createServer((request, response) => void forward(request, response).catch(() => response.destroy())).listen(
+      socket
+    )
     t.teardown(() => server.close())
     const { code, out, err } = await run(['counter', 'incr', 'calls', '3', '--once', 'jobs/17', '--socket', socket])
     if (host === 'kept') t.deepEqual([code, out, err], [0, '3\n', 'this was written before, and was not written again\n'])
-    else t.deepEqual([code, out, err.replace(/^.*; /, '')], [1, '', 'the command may have been done, or be done later. Repeat it with the same --once: it is not done twice.\n'])
+    else
+      t.deepEqual(
+        [code, out, err.replace(/^.*; /, '')],
+        [1, '', 'the command may have been done, or be done later. Repeat it with the same --once: it is not done twice.\n']
+      )
   }
 })
 
@@ -190,7 +232,9 @@ test('waits a bounded time for the host to return and be coherent when a list is
     }
     return coherent
   }
-  const gone = (): never => { throw new Failure('no host answers.', exits.unreachable) }
+  const gone = (): never => {
+    throw new Failure('no host answers.', exits.unreachable)
+  }
   const alone = (): object => ({ rows: [row], coherent: false })
   const met = (): object => ({ rows: [row], coherent: true })
   t.deepEqual(await rows([gone, gone, alone, met], 10_000), [true, true])
@@ -206,12 +250,19 @@ test('treats a truncated answer as no answer, for reads and for writes', async (
   const outcomes = await Promise.all([['names'], ['counter', 'incr', 'calls']].map((command) => run([...command, '--url', url])))
   t.deepEqual(outcomes.map(({ code, err }) => [code, err.replace(url, 'URL').replace(/\(.*?\)/, '(why)')]), [
     [4, 'pull-gossip: no host answers at URL (why).\n'],
-    [1, 'pull-gossip: the host at URL did not answer (why); the command may have been done, or be done later. Check before you repeat it.\n']
+    [
+      1,
+      'pull-gossip: the host at URL did not answer (why); the command may have been done, or be done later. Check before you repeat it.\n'
+    ]
   ])
 })
 
 test('hides a password or token of --url when the host is unreachable', async (t) => {
-  const urls = [['http://ann:s3cret@127.0.0.1:1', 'http://ann:***@127.0.0.1:1'], ['http://127.0.0.1:1/?token=s3cret', '?token=***'], ['ftp://ann:s3cret@a', 'ftp://ann:***@a']] as const
+  const urls = [
+    ['http://ann:s3cret@127.0.0.1:1', 'http://ann:***@127.0.0.1:1'],
+    ['http://127.0.0.1:1/?token=s3cret', '?token=***'],
+    ['ftp://ann:s3cret@a', 'ftp://ann:***@a']
+  ] as const
   await Promise.all(urls.map(async ([url, shown]) => {
     const { err } = await run(['counter', 'get', 'calls', '--url', url])
     t.deepEqual([err.includes(shown), err.includes('s3cret')], [true, false], err)
@@ -226,7 +277,9 @@ test('ends a stream cleanly when it is aborted before the first answer', async (
 })
 
 test('fails a stream when its host hangs', async (t) => {
-  const url = await answering(t, (response) => { response.writeHead(200, { 'content-type': 'text/event-stream' }).write('event: change\ndata: 1\n\n') })
+  const url = await answering(t, (response) => {
+    response.writeHead(200, { 'content-type': 'text/event-stream' }).write('event: change\ndata: 1\n\n')
+  })
   const client = await Client.find({ url })
   const told: unknown[] = []
   try {

@@ -42,7 +42,10 @@ async function metricOf(port: number, name: string, label = ''): Promise<number>
 
 /** Gives a node counters that an author wrote. A thousand of them take about 0.4 MB. */
 async function fill(node: GossipNode, author: string, names: number): Promise<void> {
-  const changes = Array.from({ length: names }, (_, i) => JSON.stringify({ author, seq: i + 1, kind: 'counter', name: `n${i}`, body: 1 }))
+  const changes = Array.from(
+    { length: names },
+    (_, i) => JSON.stringify({ author, seq: i + 1, kind: 'counter', name: `n${i}`, body: 1 })
+  )
   await node.store.importFrom(['{"pullGossip":"changes","version":1}', ...changes].join('\n'))
 }
 
@@ -54,7 +57,8 @@ function pass(departed: DepartedAuthors, ms: number): [authors: number, isAlarmi
 
 test('applies the rules for origins, tokens and writing to clients', async (t) => {
   const [{ port }, reader] = await Promise.all([
-    served(t, 'web', '--http-write', '--http-token', 'sesame', '--http-origin', 'https://shop.example'), served(t, 'reader')
+    served(t, 'web', '--http-write', '--http-token', 'sesame', '--http-origin', 'https://shop.example'),
+    served(t, 'reader')
   ])
   t.match(await outcomeOf(clientOf(t, port)), /ERR_RIGHT.*a bearer token is needed/)
   t.match(await outcomeOf(clientOf(t, port, '?token=wrong')), /the bearer token is not that of this host/)
@@ -133,8 +137,11 @@ test('counts no quiet peer or member as departed, but their earlier lives and cl
 
 test('warns once in the log, and by a metric, when departed authors take more than half', async (t) => {
   const hurry = join(folderOf(t), 'hurry.mjs')
-  writeFileSync(hurry, `const every = setInterval
-    globalThis.setInterval = (run, ms) => every(run, ms === ${departedReviewMs} ? 2 : ms)`)
+  writeFileSync(
+    hurry,
+    `const every = setInterval
+    globalThis.setInterval = (run, ms) => every(run, ms === ${departedReviewMs} ? 2 : ms)`
+  )
   Program.env = { ...env, NODE_OPTIONS: `--import=${pathToFileURL(hurry).href}` }
   const starting = served(t, 'web', '--listen', 'tcp://127.0.0.1:0')
   Program.env = env

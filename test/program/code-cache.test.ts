@@ -12,7 +12,10 @@ function setUp(t: Test) {
   const runtime = folderOf(t)
   const folder = join(runtime, 'pull-gossip-code')
   const help = (file = program, more = {}): string => {
-    const { status, stdout, stderr } = spawnSync(process.execPath, [file, '--help'], { env: { ...env, XDG_RUNTIME_DIR: runtime, ...more }, encoding: 'utf8' })
+    const { status, stdout, stderr } = spawnSync(process.execPath, [file, '--help'], {
+      env: { ...env, XDG_RUNTIME_DIR: runtime, ...more },
+      encoding: 'utf8'
+    })
     t.deepEqual([status, stderr], [0, ''])
     return stdout
   }
@@ -36,7 +39,10 @@ test('runs the new code after an upgrade to a program of the same length', (t) =
   const upgraded = folderOf(t)
   cpSync(dirname(program), upgraded, { recursive: true })
   const main = join(upgraded, 'main.js')
-  writeFileSync(main, readFileSync(main, 'utf8').replace(/^\/\/ ./, '// x').replace('A network in two terminals', 'A NETWORK IN TWO TERMINALS'))
+  writeFileSync(
+    main,
+    readFileSync(main, 'utf8').replace(/^\/\/ ./, '// x').replace('A network in two terminals', 'A NETWORK IN TWO TERMINALS')
+  )
   t.match(help(), /A network in two terminals/)
   t.match(help(join(upgraded, basename(program))), /A NETWORK IN TWO TERMINALS/)
   t.end()

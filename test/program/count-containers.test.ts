@@ -60,7 +60,9 @@ class CountedLog implements Host {
   /** Appends the records, runs `count` once, and returns all counters that are not zero. */
   async count(records: readonly Buffer[]): Promise<Record<string, number>> {
     appendFileSync(this.path, Buffer.concat(records))
-    const note = (text: string): void => { this.notes.push(text) }
+    const note = (text: string): void => {
+      this.notes.push(text)
+    }
     const plan = { prefix: 'n', by: this.by, format: 'auto' as const, notes: new Notes(note) }
     const options = { plan, follow: false, evenSo: false, patienceMs: 0, pause: async () => {} }
     const place = await inputOf(this.path, { name: 'n', by: this.by }) as LogPath
@@ -81,13 +83,17 @@ for (const [format, recordsOf] of [['Docker', docker], ['CRI', cri]] as const) {
   })
 
   test(`${format}: joins the parts of each stream when stdout and stderr alternate, wherever a run ends`, async (t) => {
-    const [out, err] = [recordsOf(json(404, 40_000)), [json(503, 5), json(500, 20_000)].flatMap((line) => recordsOf(line, 'stderr'))]
+    const [out, err] = [
+      recordsOf(json(404, 40_000)),
+      [json(503, 5), json(500, 20_000)].flatMap((line) => recordsOf(line, 'stderr'))
+    ]
     const mixed = [...recordsOf(json(200, 5)), ...out.flatMap((record, i) => [record, ...err.slice(i, i + 1)])]
     const expected = { 'n/200': 1, 'n/404': 1, 'n/500': 1, 'n/503': 1 }
     t.deepEqual(await new CountedLog(t, 'status').count(mixed), expected, 'in one run')
     for (const [by, sums] of [['status', expected], [null, { n: 4 }]] as const) {
       const log = new CountedLog(t, by)
-      for (const record of mixed) for (const piece of [record.subarray(0, 20), record.subarray(20, -1), record.subarray(-1)]) await log.count([piece])
+      for (const record of mixed)
+        for (const piece of [record.subarray(0, 20), record.subarray(20, -1), record.subarray(-1)]) await log.count([piece])
       t.deepEqual(await log.count([]), sums, 'with runs inside and after each record')
     }
   })

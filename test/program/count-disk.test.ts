@@ -17,7 +17,11 @@ type Batch = { counts: [string, number][]; position: { after: unknown } | null }
 class FullHost implements Host {
   lines = 0
   private position = 'null'
-  private readonly answers = [new Failure('the write was made', 1, 'written'), new Failure('the disk is full', 1, 'ERR_DISK'), new Failure('the disk is full', 1, 'ERR_DISK')]
+  private readonly answers = [
+    new Failure('the write was made', 1, 'written'),
+    new Failure('the disk is full', 1, 'ERR_DISK'),
+    new Failure('the disk is full', 1, 'ERR_DISK')
+  ]
 
   refuse(code: string): void {
     this.answers.push(new Failure(`refused with ${code}.`, 1, code))
@@ -45,7 +49,9 @@ class FullHost implements Host {
 /** Polls a followed log twice, and calls `between` between the polls. */
 function countingInto(host: Host, follow: boolean, notes: string[], between = (): void => {}): Counting {
   const ending = new AbortController()
-  const note = (text: string): void => { notes.push(text) }
+  const note = (text: string): void => {
+    notes.push(text)
+  }
   const plan = { prefix: 'n', by: null, format: 'text' as const, notes: new Notes(note) }
   let polls = 0
   const pause = async (): Promise<void> => {

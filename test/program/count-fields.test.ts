@@ -34,7 +34,14 @@ async function counted(text: string | Buffer, by: string, format: Format = 'auto
   return { counts: Object.fromEntries(counts), warnings }
 }
 
-async function counts(t: Test, what: string, text: string | Buffer, by: string, expected: Record<string, number>, format?: Format): Promise<void> {
+async function counts(
+  t: Test,
+  what: string,
+  text: string | Buffer,
+  by: string,
+  expected: Record<string, number>,
+  format?: Format
+): Promise<void> {
   const { counts: actual, warnings } = await counted(text, by, format)
   t.deepEqual([actual, warnings], [expected, []], what)
 }
@@ -53,7 +60,14 @@ test('reads the fields of access logs in every variant, including empty requests
     `crawler.example.org - - ${time} "GET /c" 200 5`
   ].join('\n')
   await counts(t, 'status', lines, 'status', { 200: 4, 400: 2, 404: 1, 408: 1 })
-  await counts(t, 'remote', lines, 'remote', { '192.0.2.1': 1, '::1': 1, '192.0.2.2': 2, '192.0.2.3': 1, '192.0.2.4': 2, 'crawler.example.org': 1 })
+  await counts(t, 'remote', lines, 'remote', {
+    '192.0.2.1': 1,
+    '::1': 1,
+    '192.0.2.2': 2,
+    '192.0.2.3': 1,
+    '192.0.2.4': 2,
+    'crawler.example.org': 1
+  })
   await counts(t, 'user', lines, 'user', { '-': 6, 'zoë smith': 1, alice: 1 })
   await counts(t, 'method', lines, 'method', { GET: 4, POST: 1, '(none)': 3 })
   await counts(t, 'path', lines, 'path', { '/a b?c=\\"d\\"': 1, '/b': 1, '/c': 3, '(none)': 3 })
@@ -67,7 +81,12 @@ test('reads an access log when its lines have a prefix from syslog, journald or 
   const line = `192.0.2.1 - zoë smith ${time} "GET /a HTTP/1.1" 200 45 "-" "curl"`
   const listed = `"192.0.2.1, 203.0.113.1" 10.0.0.2 - zoë smith ${time} "GET /a HTTP/1.1" 200 45`
   const before = [
-    'Dec 21 22:00:00 web1 nginx: ', 'Dec  1 22:00:00 10.0.0.5 nginx[123]: ', '<190>1 2026-12-21T22:00:00Z 10.0.0.5 nginx 123 - - ', 'web-1  | ', '2026-12-21T22:00:00.1Z ', 'www.example.net:443 '
+    'Dec 21 22:00:00 web1 nginx: ',
+    'Dec  1 22:00:00 10.0.0.5 nginx[123]: ',
+    '<190>1 2026-12-21T22:00:00Z 10.0.0.5 nginx 123 - - ',
+    'web-1  | ',
+    '2026-12-21T22:00:00.1Z ',
+    'www.example.net:443 '
   ]
   const all = before.map((text) => `${text}${line}\n${text}${listed}\n`).join('')
   await counts(t, 'remote', all, 'remote', { '192.0.2.1': 12 })
@@ -82,14 +101,16 @@ test('counts the last line when it has no line end', async (t) => {
   await counts(t, 'of a format of its own', `${timed}\n${timed}`, '10', { 200: 2 })
   for (const line of [proxy, timed, `a ${time.slice(1)} "GET`]) t.notOk(isTruncated(line), line)
   const common = `192.0.2.1 - - ${time} "GET / HTTP/1.1" 200 `
-  for (let end = common.indexOf('Oct/') + 4; end <= common.length; end += 1) t.ok(isTruncated(common.slice(0, end)), common.slice(0, end))
+  for (let end = common.indexOf('Oct/') + 4; end <= common.length; end += 1)
+    t.ok(isTruncated(common.slice(0, end)), common.slice(0, end))
   await counts(t, 'a truncated line', `${common}5\n${common}`, '1', { '192.0.2.1': 2 })
 })
 
 test('takes linear time when a line is long and repetitive', (t) => {
   const long = 1 << 20
   const lines = ['"', '",', ' ', '\\', ' [', '] "', '1.1.1.1, ', '1.1.1.1 '].map((piece) => piece.repeat(long / piece.length))
-  for (const line of lines) for (const field of ['remote', 'path'] as const) accessField(`${line} ${time} "GET ${line}" 200 5`, field)
+  for (const line of lines)
+    for (const field of ['remote', 'path'] as const) accessField(`${line} ${time} "GET ${line}" 200 5`, field)
   for (const line of [...lines, 'a="'.repeat(long / 3), 'xa='.repeat(long / 3)]) {
     // Measures CPU time, because other processes may delay this one.
     const begun = process.cpuUsage()
@@ -102,8 +123,10 @@ test('takes linear time when a line is long and repetitive', (t) => {
 
 test('finds a logfmt field among other pairs, and inside a Docker record', async (t) => {
   const pairs = [
-    'time=2030-01-01T00:00:00Z level=info msg="status=500 \\"x\\"" status=200 path=/a?status=1', '2030-01-01T00:00:00Z heroku[router]: at=info path="/b c" host= status=404',
-    'level=warn xstatus=1', 'status=200, user=zoë;'
+    'time=2030-01-01T00:00:00Z level=info msg="status=500 \\"x\\"" status=200 path=/a?status=1',
+    '2030-01-01T00:00:00Z heroku[router]: at=info path="/b c" host= status=404',
+    'level=warn xstatus=1',
+    'status=200, user=zoë;'
   ].join('\n')
   await counts(t, 'a field that access logs have as well', pairs, 'status', { 200: 2, 404: 1, '(none)': 1 })
   await counts(t, 'quoted values', pairs, 'path', { '/a?status=1': 1, '/b c': 1, '(none)': 2 })
@@ -114,27 +137,60 @@ test('finds a logfmt field among other pairs, and inside a Docker record', async
   await counts(t, 'which has a status of its own', access, 'status', { 200: 1 })
   t.match((await counted(pairs, 'stauts')).warnings.join(), /no line has the field stauts/)
 
-  const docker = [access, '{"level":"info","status":404}', 'a status=500'].map((line) => JSON.stringify({ log: `${line}\n`, stream: 'stdout', time: '2030-01-01T00:00:00Z' })).join('\n')
+  const docker = [access, '{"level":"info","status":404}', 'a status=500'].map((line) =>
+    JSON.stringify({ log: `${line}\n`, stream: 'stdout', time: '2030-01-01T00:00:00Z' })
+  ).join('\n')
   await counts(t, 'lines within the JSON of Docker', docker, 'status', { 200: 1, 404: 1, 500: 1 })
   await counts(t, 'a field of Docker', docker, 'stream', { stdout: 3 })
-  t.deepEqual((await counted('{"log":"status=500","id":1}', 'status')).counts, { '(none)': 1 }, 'other JSON that has a text of this name')
+  t.deepEqual(
+    (await counted('{"log":"status=500","id":1}', 'status')).counts,
+    { '(none)': 1 },
+    'other JSON that has a text of this name'
+  )
 })
 
 test('finds a JSON field after a prefix from Kubernetes, journald or Caddy', async (t) => {
-  const before = ['2030-01-01T00:00:00.123456789Z stdout F ', 'Dec 21 22:00:00 web1 gateway[12]: ', '2030/01/01 00:00:00.123\tINFO\thttp.log.access\thandled request\t']
+  const before = [
+    '2030-01-01T00:00:00.123456789Z stdout F ',
+    'Dec 21 22:00:00 web1 gateway[12]: ',
+    '2030/01/01 00:00:00.123\tINFO\thttp.log.access\thandled request\t'
+  ]
   const lines = before.map((text, i) => `${text}{"user":"ann","msg":"a user=bob","status":20${i}}\n`).join('')
   await counts(t, 'a field that access logs have as well', lines, 'status', { 200: 1, 201: 1, 202: 1 })
   await counts(t, 'a text that has a pair', lines, 'user', { ann: 3 })
 })
 
 test('finds a JSON field when keys have dots, numbers are long, or the value is not a scalar', async (t) => {
-  await counts(t, 'a key with a dot', '{"log.level":"INFO"}\n{"log":{"level":"WARN"}}\n{"log":{"level.x":1},"log.level":"INFO"}', 'log.level', { INFO: 2, WARN: 1 })
-  await counts(t, 'a dot on each level', '{"a.b":{"c.d":1}}\n{"a":{"b.c":{"d":1}}}\n{"a":1,"a.b.c":{"d":2}}', 'a.b.c.d', { 1: 2, 2: 1 })
-  await counts(t, 'an element of an array, as Caddy writes headers', '{"headers":{"User-Agent":["curl/8.0"]}}\n', 'headers.User-Agent.0', { 'curl/8.0': 1 })
+  await counts(
+    t,
+    'a key with a dot',
+    '{"log.level":"INFO"}\n{"log":{"level":"WARN"}}\n{"log":{"level.x":1},"log.level":"INFO"}',
+    'log.level',
+    { INFO: 2, WARN: 1 }
+  )
+  await counts(t, 'a dot on each level', '{"a.b":{"c.d":1}}\n{"a":{"b.c":{"d":1}}}\n{"a":1,"a.b.c":{"d":2}}', 'a.b.c.d', {
+    1: 2,
+    2: 1
+  })
+  await counts(
+    t,
+    'an element of an array, as Caddy writes headers',
+    '{"headers":{"User-Agent":["curl/8.0"]}}\n',
+    'headers.User-Agent.0',
+    { 'curl/8.0': 1 }
+  )
   await counts(t, 'empty lines', '\ufeff\n{"a":1}\r\n\r\n \n{"a":1}\n\n\n', 'a', { 1: 2 })
-  await counts(t, 'long ids', '{"id":1234567890123456789}\n{"id":1234567890123456790}\n{"id":-1234567890123456790}', 'id', { '1234567890123456789': 1, '1234567890123456790': 1, '-1234567890123456790': 1 })
+  await counts(t, 'long ids', '{"id":1234567890123456789}\n{"id":1234567890123456790}\n{"id":-1234567890123456790}', 'id', {
+    '1234567890123456789': 1,
+    '1234567890123456790': 1,
+    '-1234567890123456790': 1
+  })
   await counts(t, 'digits in text', '{"t":"a\\"1234567890123456789","id":7}\n{"t":"\\\\","id":7.0}', 'id', { 7: 2 })
-  await counts(t, 'other values', '{"a":true}\n{"a":null}\n{"a":[1]}\n{"a":{}}\n  {"a":false}', 'a', { true: 1, false: 1, '(none)': 3 })
+  await counts(t, 'other values', '{"a":true}\n{"a":null}\n{"a":[1]}\n{"a":{}}\n  {"a":false}', 'a', {
+    true: 1,
+    false: 1,
+    '(none)': 3
+  })
   const { warnings } = await counted('{"a":1}\n{"a":1,}\n', 'a')
   t.match(warnings.join(), /not JSON.* The first is: \{"a":1,\}/)
   t.match((await counted('{"status":200}\n', 'staus')).warnings.join(), /no line has the field staus/)
@@ -146,13 +202,37 @@ test('finds a column of CSV, TSV or text by number or by name', async (t) => {
   await counts(t, 'by its name', csv, 'user', { 'Smith, Zoë': 1, 'a "b"\nc': 1, '5" pipe': 1 }, 'csv')
   await counts(t, 'semicolons, as spreadsheets write', '\ufeff"a b";c\n1,5;x\n', 'a b', { '1,5': 1 }, 'csv')
   await counts(t, 'a delimiter that Excel names', 'sep=;\na;b\n1,5;x\n', 'a', { '1,5': 1 }, 'csv')
-  await counts(t, 'decimal commas without a header', '12,50;-3,20 €;1.204,40;Bern\n1,5;2;3;Rome\n', '4', { Bern: 1, Rome: 1 }, 'csv')
+  await counts(
+    t,
+    'decimal commas without a header',
+    '12,50;-3,20 €;1.204,40;Bern\n1,5;2;3;Rome\n',
+    '4',
+    { Bern: 1, Rome: 1 },
+    'csv'
+  )
   await counts(t, 'as many decimal commas as semicolons', '12,50;Bern\n', '2', { Bern: 1 }, 'csv')
   await counts(t, 'decimal commas between tabs', '12,50\t3,20\tBern;CH\n', '3', { 'Bern;CH': 1 }, 'csv')
   await counts(t, 'semicolons within cells', '1,a;b,2\n7,5,c;d;e;f\n', '3', { 2: 1, 'c;d;e;f': 1 }, 'csv')
-  await counts(t, 'as people type it', 'ID, City\n1, "Zürich, CH"\n2,Bern\n3, Bern\n,\n\n', 'city', { 'Zürich, CH': 1, Bern: 2 }, 'csv')
-  await counts(t, 'a TSV with an empty cell', 'a\tb\tc\n1\t\t/x\n2\tZoë Smith\t/x\nq"\t"r, s"\t/y\n', 'c', { '/x': 2, '/y': 1 }, 'tsv')
-  await counts(t, 'a spreadsheet export with tabs', 'id\tcity\tnote\n1\tRome\t"a\nb"\n2\tParis\tc\n3\t"Rome"\t"d\te"\n', 'city', { Rome: 2, Paris: 1 }, 'csv')
+  await counts(
+    t,
+    'as people type it',
+    'ID, City\n1, "Zürich, CH"\n2,Bern\n3, Bern\n,\n\n',
+    'city',
+    { 'Zürich, CH': 1, Bern: 2 },
+    'csv'
+  )
+  await counts(
+    t,
+    'a TSV with an empty cell',
+    'a\tb\tc\n1\t\t/x\n2\tZoë Smith\t/x\nq"\t"r, s"\t/y\n',
+    'c',
+    { '/x': 2, '/y': 1 },
+    'tsv'
+  )
+  await counts(t, 'a spreadsheet export with tabs', 'id\tcity\tnote\n1\tRome\t"a\nb"\n2\tParis\tc\n3\t"Rome"\t"d\te"\n', 'city', {
+    Rome: 2,
+    Paris: 1
+  }, 'csv')
   await counts(t, 'white space', '  a  b\tc\n\n d e\n \t\r\n', '2', { b: 1, e: 1 }, 'text')
   for (const title of ['Report,,\n\n', '# made on 2026-03-01\n', ',Place,\n,,\n"of\nthis year",,\n']) {
     const { counts: actual, warnings } = await counted(`${title}id;"city";n\n1;Bern;2\n`, 'city', 'csv')
@@ -162,25 +242,43 @@ test('finds a column of CSV, TSV or text by number or by name', async (t) => {
   t.match((await counted('a\tb\n1\t"x\ny"\n', 'b', 'tsv')).warnings.join(), /--format csv/)
   t.match((await counted('a\t\tb\n', '2')).warnings.join(), /--format tsv/)
   const access = '192.0.2.1 - - [10/Oct/2030:13:55:36 +0000] "GET / HTTP/1.1" 200 45\n'
-  t.match((await counted(access, 'stauts')).warnings.join(), /--by takes remote, user, method, path, status or bytes of an access log/)
-  for (const by of ['city', 'status']) t.match((await counted('city,status\nRome,200\n', by)).warnings.join(), /"\(none\)"\. A table needs --format csv or --format tsv\. The first is: city,status/)
+  t.match(
+    (await counted(access, 'stauts')).warnings.join(),
+    /--by takes remote, user, method, path, status or bytes of an access log/
+  )
+  for (const by of ['city', 'status'])
+    t.match(
+      (await counted('city,status\nRome,200\n', by)).warnings.join(),
+      /"\(none\)"\. A table needs --format csv or --format tsv\. The first is: city,status/
+    )
   t.match((await counted('200,alice\n', '1')).warnings.join(), /--format csv/)
-  for (const [text, by, message] of [
-    ['a,b\n1,2\n', 'c', /no column "c"; the first row has a, b/], [`a,b\n${'1,2\n'.repeat(100)}c,d\n`, 'c', /no column "c"; the first row has a, b/],
-    ['a,b\r1,2\r', 'b', /carriage returns/], ['a,b\n"1,2\n3,4\n', '1', /no closing quote/]
-  ] as const) {
+  for (
+    const [text, by, message] of [
+      ['a,b\n1,2\n', 'c', /no column "c"; the first row has a, b/],
+      [`a,b\n${'1,2\n'.repeat(100)}c,d\n`, 'c', /no column "c"; the first row has a, b/],
+      ['a,b\r1,2\r', 'b', /carriage returns/],
+      ['a,b\n"1,2\n3,4\n', '1', /no closing quote/]
+    ] as const
+  ) {
     await counted(text, by, 'csv').then(() => t.fail('it did not throw'), (error: Error) => t.match(error.message, message))
   }
 })
 
 test('uses the latest #Fields line when a log has the W3C extended format', async (t) => {
   const head = '#Software: Microsoft Internet Information Services 10.0\r\n#Version: 1.0\r\n#Date: 2026-05-02 17:42:15\r\n'
-  const iis = `${head}#Fields: date time cs-method cs(User-Agent) sc-status\r\n2026-05-02 17:42:15 GET Mozilla/4.0+(MSIE+5.5) 200\r\n2026-05-02 17:42:15 GET - 404\r\n`
+  const iis =
+    `${head}#Fields: date time cs-method cs(User-Agent) sc-status\r\n2026-05-02 17:42:15 GET Mozilla/4.0+(MSIE+5.5) 200\r\n2026-05-02 17:42:15 GET - 404\r\n`
   const changed = `${head}#Fields: date time sc-status sc-bytes\r\n2026-05-02 17:42:15 200 17\r\n`
   await counts(t, 'of IIS', iis + iis + changed, 'sc-status', { 200: 3, 404: 2 })
   await counts(t, 'in other letters', iis, 'CS(user-agent)', { 'Mozilla/4.0+(MSIE+5.5)': 1, '-': 1 })
   await counts(t, 'by a number', iis + iis, '5', { 200: 2, 404: 2 })
-  await counts(t, 'of CloudFront, with tabs', '#Version: 1.0\n#Fields: date time x-edge-location sc-bytes\n2026-12-04\t21:02:31\tLAX1\t392\n', 'x-edge-location', { LAX1: 1 })
+  await counts(
+    t,
+    'of CloudFront, with tabs',
+    '#Version: 1.0\n#Fields: date time x-edge-location sc-bytes\n2026-12-04\t21:02:31\tLAX1\t392\n',
+    'x-edge-location',
+    { LAX1: 1 }
+  )
   const { warnings, counts: actual } = await counted(iis, 'status')
   t.deepEqual(actual, { '(none)': 2 })
   t.match(warnings.join(), /no field status.* date time cs-method cs\(User-Agent\) sc-status/)
@@ -189,7 +287,14 @@ test('uses the latest #Fields line when a log has the W3C extended format', asyn
 test('skips repeated headers when tables are concatenated', async (t) => {
   const excel = '\ufeffsep=;\r\nid;city\r\n1;Bern\r\n'
   await counts(t, 'of Excel', excel.repeat(3), 'city', { Bern: 3 }, 'csv')
-  await counts(t, 'with quotes or without, and a record that names the column', 'id,city\n1,Rome\n"id","city"\n2,city\n', 'city', { Rome: 1, city: 1 }, 'csv')
+  await counts(
+    t,
+    'with quotes or without, and a record that names the column',
+    'id,city\n1,Rome\n"id","city"\n2,city\n',
+    'city',
+    { Rome: 1, city: 1 },
+    'csv'
+  )
   await counts(t, 'of TSV', 'id\tcity\n1\tRome\n'.repeat(2), 'city', { Rome: 2 }, 'tsv')
 })
 
@@ -212,7 +317,10 @@ test('keeps long values distinct, and yields the same names in each encoding', a
   const stray = Buffer.concat([Buffer.from('{"city":"Zürich '), Buffer.from([0xe8]), Buffer.from('"}\n')])
   t.deepEqual((await counted(stray, 'city')).counts, { 'Zürich è': 1 }, 'one stray byte')
   t.match((await counted('a b\ra c\r', '1')).warnings.join(), /carriage returns/)
-  await counted(Buffer.from('28b52ffd0000', 'hex'), 'a').then(() => t.fail('it did not throw'), (error: Error) => t.match(error.message, /zstd.*zstdcat/))
+  await counted(Buffer.from('28b52ffd0000', 'hex'), 'a').then(
+    () => t.fail('it did not throw'),
+    (error: Error) => t.match(error.message, /zstd.*zstdcat/)
+  )
 })
 
 test('reads plain and gzip data when they alternate, as in `cat app.log*`', async (t) => {
@@ -221,16 +329,37 @@ test('reads plain and gzip data when they alternate, as in `cat app.log*`', asyn
   const named = Buffer.from(packed(2))
   named[3] = 0x08
   const all = Buffer.concat([
-    Buffer.from(line(1) + line(1)), packed(1), named.subarray(0, 10), Buffer.from('app.log\0'), named.subarray(10), Buffer.from(`${line(3)}{"a":`), gzipSync('4}\n'), Buffer.alloc(512)
+    Buffer.from(line(1) + line(1)),
+    packed(1),
+    named.subarray(0, 10),
+    Buffer.from('app.log\0'),
+    named.subarray(10),
+    Buffer.from(`${line(3)}{"a":`),
+    gzipSync('4}\n'),
+    Buffer.alloc(512)
   ])
-  for (const size of [1, 2, 3, 7, 64, 65_536]) t.deepEqual(await counted(all, 'a', 'auto', size), { counts: { 1: 3, 2: 1, 3: 1, 4: 1 }, warnings: [] }, `in pieces of ${size}`)
+  for (const size of [1, 2, 3, 7, 64, 65_536])
+    t.deepEqual(
+      await counted(all, 'a', 'auto', size),
+      { counts: { 1: 3, 2: 1, 3: 1, 4: 1 }, warnings: [] },
+      `in pieces of ${size}`
+    )
   const text = Array.from({ length: 50_000 }, (_, i) => line(i % 2)).join('')
-  await counts(t, 'none is lost at the end of what was compressed', Buffer.concat([gzipSync(text), Buffer.from(line(0))]), 'a', { 0: 25_001, 1: 25_000 })
+  await counts(t, 'none is lost at the end of what was compressed', Buffer.concat([gzipSync(text), Buffer.from(line(0))]), 'a', {
+    0: 25_001,
+    1: 25_000
+  })
   const torn = gzipSync(text)
   torn.writeUInt8(torn.readUInt8(torn.length - 8) ^ 1, torn.length - 8)
-  await counted(torn, 'a').then(() => t.fail('it did not throw'), (error: Error) => t.match(error.message, /cannot be unpacked to its end: .*check/))
+  await counted(torn, 'a').then(
+    () => t.fail('it did not throw'),
+    (error: Error) => t.match(error.message, /cannot be unpacked to its end: .*check/)
+  )
   for (const end of [5, 12, 500, torn.length - 3]) {
-    await counted(torn.subarray(0, end), 'a').then(() => t.fail('it did not throw'), (error: Error) => t.match(error.message, /cannot be unpacked to its end: unexpected end of file/, `${end} bytes`))
+    await counted(torn.subarray(0, end), 'a').then(
+      () => t.fail('it did not throw'),
+      (error: Error) => t.match(error.message, /cannot be unpacked to its end: unexpected end of file/, `${end} bytes`)
+    )
   }
 })
 
@@ -249,24 +378,56 @@ test('yields no line when a log has only a byte-order mark', (t) => {
 test('yields the same rows however the input is split into chunks', async (t) => {
   const cell = fc.string({ unit: fc.constantFrom('a', '"', ',', '\n', ' ', 'é'), maxLength: 6 })
   const rows = fc.array(fc.array(cell, { minLength: 1, maxLength: 4 }), { maxLength: 6 })
-  holds(t, 'rows of quoted cells', fc.property(rows, (table) => {
-    const reader = new Rows(',')
-    const text = table.map((row) => row.map((one) => `"${one.replaceAll('"', '""')}"`).join(',')).join('\n')
-    const found = text === '' ? [] : text.split('\n').flatMap((line) => [reader.take(line) ?? []]).filter((row) => row.length > 0)
-    return JSON.stringify(found) === JSON.stringify(table)
-  }))
+  holds(
+    t,
+    'rows of quoted cells',
+    fc.property(rows, (table) => {
+      const reader = new Rows(',')
+      const text = table.map((row) => row.map((one) => `"${one.replaceAll('"', '""')}"`).join(',')).join('\n')
+      const found = text === ''
+        ? []
+        : text.split('\n').flatMap((line) => [reader.take(line) ?? []]).filter((row) => row.length > 0)
+      return JSON.stringify(found) === JSON.stringify(table)
+    })
+  )
   const text = 'a,b\r\n1,"x\ny"\r\n2,é\n3,"""z"\n'
   const whole = await counted(text, 'b', 'csv')
   t.deepEqual(whole.counts, { 'x\ny': 1, é: 1, '"z': 1 })
-  for (let size = 1; size < text.length; size += 1) t.deepEqual(await counted(text, 'b', 'csv', size), whole, `in pieces of ${size}`)
+  for (let size = 1; size < text.length; size += 1)
+    t.deepEqual(await counted(text, 'b', 'csv', size), whole, `in pieces of ${size}`)
 })
 
-test('recognises the names of a log\'s older files, and rejects those of other logs', (t) => {
-  const older = ['app.log.1', 'app.log.12.gz', 'app.log-20300101', 'app.log-20300101.zst', 'app.1.log', 'app-2030-01-01.log', 'app-2030-01-01T10-00-00.000.log.gz', 'app.log.old', 'app.log.gz', 'app_2030.log']
-  const others = ['app.log', 'app-error.log', 'app.log~', 'app.log.swp', 'app1.log', 'application.log', 'app.log.json', 'app.txt', 'my-app.log.1', 'app.log.bak']
+test("recognises the names of a log's older files, and rejects those of other logs", (t) => {
+  const older = [
+    'app.log.1',
+    'app.log.12.gz',
+    'app.log-20300101',
+    'app.log-20300101.zst',
+    'app.1.log',
+    'app-2030-01-01.log',
+    'app-2030-01-01T10-00-00.000.log.gz',
+    'app.log.old',
+    'app.log.gz',
+    'app_2030.log'
+  ]
+  const others = [
+    'app.log',
+    'app-error.log',
+    'app.log~',
+    'app.log.swp',
+    'app1.log',
+    'application.log',
+    'app.log.json',
+    'app.txt',
+    'my-app.log.1',
+    'app.log.bak'
+  ]
   t.deepEqual(older.filter((name) => !isRotated(name, 'app.log')), [])
   t.deepEqual(others.filter((name) => isRotated(name, 'app.log')), [])
-  t.ok(isRotated('0.log.20300101-101500', '0.log') && isRotated('messages-20300101', 'messages') && !isRotated('worker2.log.1', 'worker1.log'))
+  t.ok(
+    isRotated('0.log.20300101-101500', '0.log') && isRotated('messages-20300101', 'messages') &&
+      !isRotated('worker2.log.1', 'worker1.log')
+  )
   t.ok(isAlike('day1.log', 'day2.log.gz') && !isAlike('day1.log', 'night2.log'))
   t.end()
 })

@@ -27,7 +27,10 @@ test('continues at the position of another host when a host was renamed or machi
     return err
   }
   t.equal(await counted('first', 100), '')
-  t.match(await counted('second', 10), /^count: first has counted \S+app.log before; those lines are skipped\. Let one host at a time count a log\.$/m)
+  t.match(
+    await counted('second', 10),
+    /^count: first has counted \S+app.log before; those lines are skipped\. Let one host at a time count a log\.$/m
+  )
   renameSync(log, `${log}.1`)
   t.match(await counted('first', 5), /^count: second has counted/m)
   t.equal(await counted('first', 1), '')
@@ -136,6 +139,10 @@ test('warns when two hosts count one log at the same time and lines count twice'
     const runs = await Promise.all(['left', 'right'].map((host) => run(['count', log, '--name', `lines${i}`, '--host', host])))
     t.deepEqual(runs.map(({ code }) => code), [0, 0])
     const sum = runs.reduce((all, { out }) => all + Number(out.replace(/\D/g, '')), 0)
-    t.equal(runs.some(({ err }) => /lines count twice\. Let one host at a time count a log\./.test(err)), sum > 20_000, `${sum} lines: ${runs.map(({ err }) => err).join('')}`)
+    t.equal(
+      runs.some(({ err }) => /lines count twice\. Let one host at a time count a log\./.test(err)),
+      sum > 20_000,
+      `${sum} lines: ${runs.map(({ err }) => err).join('')}`
+    )
   }
 })

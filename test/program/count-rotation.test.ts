@@ -4,7 +4,21 @@
  *
  * Files and the batch route are real. The host is a store in this process, so a history is fast.
  */
-import { appendFileSync, chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync
+} from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,8 +49,10 @@ class Killed extends Error {}
 
 /** Naming schemes: by age, where each rotation renames all files, or by date. */
 const schemes: { isAge: boolean; name: (n: number) => string }[] = [
-  { isAge: true, name: (n) => `app.log.${n}` }, { isAge: true, name: (n) => `app.${n}.log` },
-  { isAge: false, name: (n) => `app.log-${20300100 + n}` }, { isAge: false, name: (n) => `app-2030-01-${n}.log` }
+  { isAge: true, name: (n) => `app.log.${n}` },
+  { isAge: true, name: (n) => `app.${n}.log` },
+  { isAge: false, name: (n) => `app.log-${20300100 + n}` },
+  { isAge: false, name: (n) => `app-2030-01-${n}.log` }
 ]
 
 class History {
@@ -156,7 +172,19 @@ class History {
 
   /** Performs a random action. */
   private act(): void {
-    const actions = [this.write, this.write, this.write, this.rotate, this.rotate, this.pack, this.replace, this.rewrite, this.late, this.begin, this.back]
+    const actions = [
+      this.write,
+      this.write,
+      this.write,
+      this.rotate,
+      this.rotate,
+      this.pack,
+      this.replace,
+      this.rewrite,
+      this.late,
+      this.begin,
+      this.back
+    ]
     const action = actions[this.draw(actions.length)] as () => void
     this.actions.push(action.name)
     action.call(this)
@@ -180,7 +208,10 @@ class History {
   }
 
   private lines(): string {
-    return Array.from({ length: 1 + this.draw(this.draw(4) === 0 ? 200 : 4) }, () => `at 12:00 ${numbered(this.written += 1)} was written\n`).join('')
+    return Array.from(
+      { length: 1 + this.draw(this.draw(4) === 0 ? 200 : 4) },
+      () => `at 12:00 ${numbered(this.written += 1)} was written\n`
+    ).join('')
   }
 
   private finish(): void {
@@ -204,9 +235,12 @@ class History {
   private async follow(): Promise<void> {
     this.actions.push('follow')
     this.isFollowed = true
-    await this.run(true, Array.from({ length: 1 + this.draw(6) }, () => () => {
-      for (let actions = this.draw(4); actions > 0; actions -= 1) this.act()
-    }))
+    await this.run(
+      true,
+      Array.from({ length: 1 + this.draw(6) }, () => () => {
+        for (let actions = this.draw(4); actions > 0; actions -= 1) this.act()
+      })
+    )
     this.isFollowed = false
     this.actions.push('stop')
   }
@@ -274,7 +308,8 @@ class History {
   /** Appends to an older file, like a program that has not noticed the rotation. */
   private late(): void {
     const [newest] = this.older
-    if (newest !== undefined && this.way !== 'copy' && !newest.endsWith('.gz') && statSync(newest).size > 0) appendFileSync(newest, this.lines())
+    if (newest !== undefined && this.way !== 'copy' && !newest.endsWith('.gz') && statSync(newest).size > 0)
+      appendFileSync(newest, this.lines())
   }
 
   /** Makes a backup with a name that looks rotated. */
@@ -302,7 +337,11 @@ class History {
 
   /** Marks the uncounted lines of a file as lost. */
   private lose(path: string): { lost: number; lines: number } {
-    const text = !existsSync(path) ? '' : path.endsWith('.gz') ? String(gunzipSync(readFileSync(path))) : readFileSync(path, 'utf8')
+    const text = !existsSync(path)
+      ? ''
+      : path.endsWith('.gz')
+      ? String(gunzipSync(readFileSync(path)))
+      : readFileSync(path, 'utf8')
     const lines = [...text.matchAll(/^at 12:00 (\d+) /gm)].map(([, i]) => Number(i))
     const lost = lines.filter((i) => this.store.counter(`n/${numbered(i)}`).value === 0)
     for (const i of lost) this.lost.add(i)
@@ -327,7 +366,13 @@ class History {
       if (happens === undefined) ending.abort()
       else happens()
     }
-    const counting = new Counting(this.host(canCrash), screen, { plan, follow: between.length > 0, evenSo: false, patienceMs: 0, pause }, ending.signal)
+    const counting = new Counting(this.host(canCrash), screen, {
+      plan,
+      follow: between.length > 0,
+      evenSo: false,
+      patienceMs: 0,
+      pause
+    }, ending.signal)
     await counting.log(input).catch((error: unknown) => {
       if (!(error instanceof Killed)) throw error
     })
@@ -348,7 +393,16 @@ class History {
       post: async (_, body) => {
         dies()
         try {
-          await route({ method: 'POST', path: ['batch'], query: new URLSearchParams(), writer: true, isServer: true, body: async () => JSON.parse(JSON.stringify(body)) as unknown, raw: {} as IncomingMessage, signal: new AbortController().signal })
+          await route({
+            method: 'POST',
+            path: ['batch'],
+            query: new URLSearchParams(),
+            writer: true,
+            isServer: true,
+            body: async () => JSON.parse(JSON.stringify(body)) as unknown,
+            raw: {} as IncomingMessage,
+            signal: new AbortController().signal
+          })
         } catch (error) {
           throw error instanceof Refusal ? new Failure(error.message, 1, error.code) : error
         }
@@ -458,7 +512,10 @@ test('counts a missed file when an uncounted backup has the same text', async (t
       await history.run(false)
       t.deepEqual(history.wrong(), [], `${name}, seed ${seed}`)
       // With only a long header, a new file looks like a copy.
-      t.ok(history.lost.size === 0 || history.warnings.some((text) => text.includes('is taken for a copy')), 'and nothing was lost')
+      t.ok(
+        history.lost.size === 0 || history.warnings.some((text) => text.includes('is taken for a copy')),
+        'and nothing was lost'
+      )
       await history.close()
     }
   }
@@ -488,7 +545,7 @@ test('counts late lines when a missed file had only a header', async (t) => {
   }
 })
 
-test('warns of a file that may be another program\'s log, even when it has only a header', async (t) => {
+test("warns of a file that may be another program's log, even when it has only a header", async (t) => {
   const warnings: string[] = []
   for (let seed = 1; seed <= 12; seed += 1) {
     const history = new History(seed, 'rename')
@@ -557,7 +614,8 @@ test('counts a line that an older file gets during a scan', async (t) => {
 
 test('keeps following a log when an older file is compressed in an unsupported format', async (t) => {
   const history = new History(1, 'rename')
-  const older = (): string => join(history.folder, readdirSync(history.folder).find((name) => /^app.*\d/.test(name) && !name.endsWith('.xz')) ?? '')
+  const older = (): string =>
+    join(history.folder, readdirSync(history.folder).find((name) => /^app.*\d/.test(name) && !name.endsWith('.xz')) ?? '')
   const begin = (): void => {
     writeFileSync(`${older()}.xz`, '')
     history.do('write')
@@ -568,7 +626,14 @@ test('keeps following a log when an older file is compressed in an unsupported f
     writeFileSync(`${older()}.xz`, Buffer.from('fd377a585a00', 'hex'))
     rmSync(older())
   }
-  await history.run(false, [() => history.do('write', 'rotate'), begin, () => history.do('write'), end, () => history.do('write', 'finish'), () => {}])
+  await history.run(false, [
+    () => history.do('write', 'rotate'),
+    begin,
+    () => history.do('write'),
+    end,
+    () => history.do('write', 'finish'),
+    () => {}
+  ])
   t.deepEqual(history.wrong(), [])
   await history.close()
 })
@@ -579,7 +644,14 @@ test('continues with the new column when the log changed its #Fields line', asyn
   const plan = { prefix: 'n', by: 'sc-status', format: 'auto' as const, notes: new Notes(() => {}) }
   writeFileSync(path, '#Fields: time sc-status\n17:42:15 200\n#Fields: sc-status time\n')
   let position: FilePosition | null = null
-  for (const [text, names] of [['', ['n/200']], ['404 17:42:16\n', ['n/404']], ['500 17:42:17', ['n/500']], ['\n200 17:42:18\n', ['n/500', 'n/200']]] as const) {
+  for (
+    const [text, names] of [
+      ['', ['n/200']],
+      ['404 17:42:16\n', ['n/404']],
+      ['500 17:42:17', ['n/500']],
+      ['\n200 17:42:18\n', ['n/500', 'n/200']]
+    ] as const
+  ) {
     appendFileSync(path, text)
     const reader = await FileReader.from(await TextFile.open(path), plan, position)
     t.deepEqual([...await reader.next() ?? [], ...reader.last(true)].map(({ name }) => name), names)
@@ -618,8 +690,14 @@ test('counts each line once, or reports its loss, through random rotations and c
     await history.play()
     const wrong = history.wrong()
     lost += history.lost.size
-    if (wrong.length > 0) t.fail(`SEED=${seed}: ${wrong.slice(0, 5).join(', ')} (${wrong.length}); ${history.actions.join(' ')}; warnings: ${history.warnings.join(' | ')}`)
-    if (history.mustWarn && history.warnings.length === 0) t.fail(`SEED=${seed}: ${history.lost.size} lines were lost without a warning`)
+    if (wrong.length > 0)
+      t.fail(
+        `SEED=${seed}: ${wrong.slice(0, 5).join(', ')} (${wrong.length}); ${history.actions.join(' ')}; warnings: ${
+          history.warnings.join(' | ')
+        }`
+      )
+    if (history.mustWarn && history.warnings.length === 0)
+      t.fail(`SEED=${seed}: ${history.lost.size} lines were lost without a warning`)
     await history.close()
   }
   t.pass(`${toldOf(seeds)}; ${lost} lines were lost with files that were emptied, and reported`)

@@ -2,7 +2,21 @@
  * Tests `pull-gossip count` as a program, with real logs that are rotated, replaced and deleted.
  */
 import { spawnSync } from 'node:child_process'
-import { appendFileSync, closeSync, copyFileSync, openSync, readFileSync, realpathSync, renameSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync, writeSync } from 'node:fs'
+import {
+  appendFileSync,
+  closeSync,
+  copyFileSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+  writeSync
+} from 'node:fs'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
@@ -20,7 +34,11 @@ let written = 0
 const lines = (count: number): string => Array.from({ length: count }, () => `13:55 line ${written += 1}\n`).join('')
 
 /** Starts `count --follow`. `counts` waits until the counter has the value `n`. */
-async function following(t: Test, log: string, name: string): Promise<{ follower: Program; counts: (n: number) => Promise<void> }> {
+async function following(
+  t: Test,
+  log: string,
+  name: string
+): Promise<{ follower: Program; counts: (n: number) => Promise<void> }> {
   const follower = new Program(t, program, 'count', log, '--follow', '--name', name, '--host', 'counting')
   return { follower, counts: (n) => holds(t, 'counting', `/counters/${name}`, n) }
 }
@@ -82,7 +100,11 @@ test('counts each line once, including late lines, when a followed log is rotate
   await counts(61)
   follower.signal('SIGTERM')
   t.deepEqual(await follower.end, { code: 143, signal: null })
-  t.equal(await says(t, ['counter', 'get', 'n', '--host', 'counting']), '61', 'the same text counts again where the log was seen to be empty')
+  t.equal(
+    await says(t, ['counter', 'get', 'n', '--host', 'counting']),
+    '61',
+    'the same text counts again where the log was seen to be empty'
+  )
 })
 
 test('follows a link to its next target, and counts targets that it missed between runs', async (t) => {
@@ -115,7 +137,8 @@ test('catches up when the log grew or was rotated between runs', async (t) => {
   await hosted(t, 'counting')
   const folder = folderOf(t)
   const log = join(folder, 'app.log')
-  const count = (...more: string[]): Promise<string> => says(t, ['count', log, '--by', '3', '--name', 'w', '--host', 'counting', ...more])
+  const count = (...more: string[]): Promise<string> =>
+    says(t, ['count', log, '--by', '3', '--name', 'w', '--host', 'counting', ...more])
   writeFileSync(log, lines(2) + '13:55 line cut')
   t.equal(await count(), '3 lines')
   appendFileSync(log, 'ting\n' + lines(1))
@@ -154,7 +177,11 @@ test('skips an older file and warns when a loop names every file of a folder', a
   renameSync(log, `${log}.1`)
   writeFileSync(log, lines(2))
   for (const more of ['5 lines\n', '0 lines\n']) {
-    t.match(await count(`${log}.1`), /^0 lines\ncount: app\.log\.1 was counted as an older file of app\.log.* Count app\.log alone/, 'before the log, and after it')
+    t.match(
+      await count(`${log}.1`),
+      /^0 lines\ncount: app\.log\.1 was counted as an older file of app\.log.* Count app\.log alone/,
+      'before the log, and after it'
+    )
     t.equal(await count(log), more)
   }
   writeFileSync(`${log}.2`, lines(4))
@@ -232,7 +259,11 @@ test('continues from a position that version 0.1.0 stored', async (t) => {
   writeFileSync(cut, lines(50))
   await says(t, positionOf(cut, statSync(cut).size - 5))
   appendFileSync(cut, lines(2))
-  t.equal(await says(t, ['count', cut, '--name', 'r', '--host', 'counting']), '2 lines', 'skips a partial line that 0.1.0 counted')
+  t.equal(
+    await says(t, ['count', cut, '--name', 'r', '--host', 'counting']),
+    '2 lines',
+    'skips a partial line that 0.1.0 counted'
+  )
   const turned = join(folder, 'turned.log')
   writeFileSync(turned, lines(50))
   await says(t, positionOf(turned, statSync(turned).size))
@@ -250,7 +281,11 @@ test('continues from a position that version 0.1.0 stored', async (t) => {
     if (way === 'copied') truncateSync(log)
     else rmSync(log)
     appendFileSync(log, lines(3))
-    t.equal(await says(t, ['count', log, '--name', 'r', '--host', 'counting']), '5 lines', `the rest of what was ${way} before the first run of this version`)
+    t.equal(
+      await says(t, ['count', log, '--name', 'r', '--host', 'counting']),
+      '5 lines',
+      `the rest of what was ${way} before the first run of this version`
+    )
   }
 })
 
@@ -284,14 +319,27 @@ test('reads pipes as streams, and reports in one line when the input cannot be c
   writeFileSync(two, 'a\nb\n')
   const at = ['--name', 's', '--host', 'counting']
   const shell = (command: string): string => {
-    const { stdout, stderr } = spawnSync('bash', ['-c', command.replaceAll('COUNT', `'${process.execPath}' '${program}' count --name s --host counting`)], { env, cwd: folder, encoding: 'utf8', timeout: 30_000 })
+    const { stdout, stderr } = spawnSync('bash', [
+      '-c',
+      command.replaceAll('COUNT', `'${process.execPath}' '${program}' count --name s --host counting`)
+    ], { env, cwd: folder, encoding: 'utf8', timeout: 30_000 })
     return stdout + stderr
   }
-  t.equal(shell('COUNT <(cat two.txt); mkfifo pipe; cat two.txt > pipe & COUNT pipe; COUNT - < two.txt; cat two.txt | COUNT /dev/stdin; gzip -c two.txt | COUNT'), '2 lines\n'.repeat(5))
-  for (const [args, sentence] of [
-    [[folder], /is a folder; name a file/], [[join(folder, 'none')], /there is no file .*; --follow waits for one/],
-    [['-', '--follow'], /--follow needs a file/], [['/dev/null', '--follow'], /--follow needs a file/], [[join(two, 'x')], /cannot read/]
-  ] as const) {
+  t.equal(
+    shell(
+      'COUNT <(cat two.txt); mkfifo pipe; cat two.txt > pipe & COUNT pipe; COUNT - < two.txt; cat two.txt | COUNT /dev/stdin; gzip -c two.txt | COUNT'
+    ),
+    '2 lines\n'.repeat(5)
+  )
+  for (
+    const [args, sentence] of [
+      [[folder], /is a folder; name a file/],
+      [[join(folder, 'none')], /there is no file .*; --follow waits for one/],
+      [['-', '--follow'], /--follow needs a file/],
+      [['/dev/null', '--follow'], /--follow needs a file/],
+      [[join(two, 'x')], /cannot read/]
+    ] as const
+  ) {
     const { code, out, err } = await run(['count', ...args, ...at])
     t.deepEqual([code, out, err.trim().split('\n').length], [2, '', 1], args.join(' '))
     t.match(err, sentence)
@@ -313,7 +361,8 @@ test('sends a batch again when the host stops before accepting it', async (t) =>
   const ending = createServer((request, response) => {
     asked += 1
     // Answers like a stopping host, then like a killed host, then like a restarted host.
-    if (asked === 1) response.writeHead(503).end('{"code":"ERR_CLOSED","message":"ERR_CLOSED: this host ends; nothing was changed."}')
+    if (asked === 1)
+      response.writeHead(503).end('{"code":"ERR_CLOSED","message":"ERR_CLOSED: this host ends; nothing was changed."}')
     else if (asked === 2) request.resume().once('end', () => request.socket.destroy())
     else response.end('{"taken":true,"coherent":true}')
   }).listen(socket)

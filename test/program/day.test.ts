@@ -18,12 +18,24 @@ const rounds = Number(process.env['ROUNDS'] ?? 10)
 const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1e9))
 
 /** A replica with a journal in a folder of its own. */
-function replicaOf(t: Test, name: string, around: readonly string[], data: string, [tcp = 0, http = 0]: readonly number[], uri: string): Replica {
+function replicaOf(
+  t: Test,
+  name: string,
+  around: readonly string[],
+  data: string,
+  [tcp = 0, http = 0]: readonly number[],
+  uri: string
+): Replica {
   mkdirSync(data)
   if (around === container) chownSync(data, uid, uid)
   return new Replica(t, name, [...around, ...(around === container ? [data] : []), ...host, name], {
-    ...env, PULL_GOSSIP_HTTP: String(http), PULL_GOSSIP_HTTP_WRITE: '1', PULL_GOSSIP_LISTEN: `tcp://127.0.0.1:${tcp}`, PULL_GOSSIP_CONNECT: uri,
-    PULL_GOSSIP_JOURNAL: join(data, 'journal'), PULL_GOSSIP_PING_MS: '500'
+    ...env,
+    PULL_GOSSIP_HTTP: String(http),
+    PULL_GOSSIP_HTTP_WRITE: '1',
+    PULL_GOSSIP_LISTEN: `tcp://127.0.0.1:${tcp}`,
+    PULL_GOSSIP_CONNECT: uri,
+    PULL_GOSSIP_JOURNAL: join(data, 'journal'),
+    PULL_GOSSIP_PING_MS: '500'
   })
 }
 
@@ -34,17 +46,21 @@ function openFolder(t: Test): string {
   return folder
 }
 
-test('a host is the first process of a container, on a read-only disk, for a user without a name', { skip: lack(noContainer) }, async (t) => {
-  const ports = await freePorts(2)
-  const alone = replicaOf(t, 'alone', container, join(openFolder(t), 'alone'), ports, `tcp://127.0.0.1:${ports[0]}`)
-  await alone.start()
-  const status = readFileSync(`/proc/${alone.pid}/status`, 'utf8')
-  t.ok(new RegExp(`^Uid:\\s+${uid}\\s[^]*^NSpid:.*\\s1$`, 'm').test(status), 'the user and the number of its process')
-  t.ok(/^\S+ \S+ \S+ \S+ \/ ro\b/m.test(readFileSync(`/proc/${alone.pid}/mountinfo`, 'utf8')), 'its disk')
-  await alone.add(5)
-  t.equal(await alone.count(), 5)
-  t.equal(await alone.end('SIGTERM'), 0)
-})
+test(
+  'a host is the first process of a container, on a read-only disk, for a user without a name',
+  { skip: lack(noContainer) },
+  async (t) => {
+    const ports = await freePorts(2)
+    const alone = replicaOf(t, 'alone', container, join(openFolder(t), 'alone'), ports, `tcp://127.0.0.1:${ports[0]}`)
+    await alone.start()
+    const status = readFileSync(`/proc/${alone.pid}/status`, 'utf8')
+    t.ok(new RegExp(`^Uid:\\s+${uid}\\s[^]*^NSpid:.*\\s1$`, 'm').test(status), 'the user and the number of its process')
+    t.ok(/^\S+ \S+ \S+ \S+ \/ ro\b/m.test(readFileSync(`/proc/${alone.pid}/mountinfo`, 'utf8')), 'its disk')
+    await alone.add(5)
+    t.equal(await alone.count(), 5)
+    t.equal(await alone.end('SIGTERM'), 0)
+  }
+)
 
 test(`three replicas behind one address count exactly through ${rounds} updates, kills, lost links and restarts of a log's reader`, async (t) => {
   const chance = new Chance(seed)
@@ -53,7 +69,9 @@ test(`three replicas behind one address count exactly through ${rounds} updates,
   const service = await Service.open(t, ports.slice(0, 3), chance)
   const log = new PipeReader(t, join(folder, 'log'))
   const around = [noContainer === null ? container : [], ['sh', '-c', 'exec "$@" > "$0"', log.path], []]
-  const replicas = around.map((one, i) => replicaOf(t, `r${i}`, one, join(folder, `r${i}`), [ports[i] ?? 0, ports[i + 3] ?? 0], service.uri))
+  const replicas = around.map((one, i) =>
+    replicaOf(t, `r${i}`, one, join(folder, `r${i}`), [ports[i] ?? 0, ports[i + 3] ?? 0], service.uri)
+  )
   let total = 0
 
   /** Writes to some of them. */

@@ -19,7 +19,12 @@ test('prints one sentence for each host and reason when peers lack changes', asy
   const codesOf = (value: Explanation[]): string[][] => (
     value.flatMap(({ cells }) => cells.map(({ pending }) => pending.map(({ host, why }) => `${host} ${why}`).sort()))
   )
-  await holds(t, 'explains', '/explain/online', (value: Explanation[]) => codesOf(value).every((codes) => codes.join() === expected.join()))
+  await holds(
+    t,
+    'explains',
+    '/explain/online',
+    (value: Explanation[]) => codesOf(value).every((codes) => codes.join() === expected.join())
+  )
   t.deepEqual(reasonsIn(await says(t, ['explain', 'online', '--host', 'explains'])), [
     '  <b>away</b>\\u202e has not acknowledged 3 of 3 changes: The peer is expected, but it is not connected. (disconnected)',
     '  full has not acknowledged 3 of 3 changes: The change was sent, but the peer refused changes, perhaps this one. (refused)'
@@ -32,7 +37,14 @@ test('prints one sentence for each host and reason when peers lack changes', asy
 /** Runs the command against a server whose answer has one cell for each of `cells`. */
 async function explainedFrom(t: Test, cells: object[]): Promise<string[]> {
   const cell = { author: 'alpha~1', seq: 1, part: '', expire: null, body: [1, 0], heldBy: [], lackedBy: ['beta'] }
-  const value = [{ kind: 'counter', name: 'calls', phase: 'live', expire: null, cells: cells.map((more) => ({ ...cell, ...more })), refused: [] }]
+  const value = [{
+    kind: 'counter',
+    name: 'calls',
+    phase: 'live',
+    expire: null,
+    cells: cells.map((more) => ({ ...cell, ...more })),
+    refused: []
+  }]
   const server = createServer((_, response) => {
     response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ name: 'calls', value, coherent: true }))
   }).listen(0, '127.0.0.1')
@@ -42,7 +54,9 @@ async function explainedFrom(t: Test, cells: object[]): Promise<string[]> {
 }
 
 test('names the lacking hosts when the host is of 0.2.0, which sends no reasons', async (t) => {
-  t.deepEqual(await explainedFrom(t, [{}]), ['  beta has not acknowledged the change: This host is too old to report the reason. (unknown)'])
+  t.deepEqual(await explainedFrom(t, [{}]), [
+    '  beta has not acknowledged the change: This host is too old to report the reason. (unknown)'
+  ])
 })
 
 test('prints each reason of a host, and the code alone when a later version added it', async (t) => {

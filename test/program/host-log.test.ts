@@ -15,20 +15,37 @@ import { folderOf, hosted, run } from '../support/built.js'
 test('logs an impostor but no links when the log is quiet', async (t) => {
   const node = createNode({ host: 'alpha' })
   let text = ''
-  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const out = {
+    write: (more: string) => {
+      text += more
+      return true
+    },
+    isTTY: false,
+    columns: 80
+  }
   const log = new HostLog(node, new Terminal(false, out), true)
   const core = node.core as unknown as { notify(event: string, data: unknown): void }
   core.notify('connect', { host: 'beta' })
   core.notify('impostor', { author: 'alpha~1', seq: 1, peer: { host: 'beta' } })
   log.end()
   await node.close()
-  t.match(text, /^\S+  beta sends changes under this host.s name \(alpha~1\) that this host never made: a copy of this host may run; start it with an empty folder\n$/)
+  t.match(
+    text,
+    /^\S+  beta sends changes under this host.s name \(alpha~1\) that this host never made: a copy of this host may run; start it with an empty folder\n$/
+  )
 })
 
 test('logs once when a peer refuses each link after its hello', async (t) => {
   const node = createNode({ host: 'alpha' })
   let text = ''
-  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const out = {
+    write: (more: string) => {
+      text += more
+      return true
+    },
+    isTTY: false,
+    columns: 80
+  }
   const log = new HostLog(node, new Terminal(false, out), false)
   const links = node as unknown as { emit(event: string, ...told: unknown[]): void }
   const error = new GossipError('ERR_NAME', 'beta refused us: another host of our name is connected to it.')
@@ -39,13 +56,23 @@ test('logs once when a peer refuses each link after its hello', async (t) => {
   await new Promise((resolve) => setTimeout(resolve, 400))
   log.end()
   await node.close()
-  t.deepEqual(text.split('\n').slice(0, -2).map((line) => line.slice(26, 60)), ['connected to beta', 'no link to beta: ERR_NAME: beta re'], text)
+  t.deepEqual(text.split('\n').slice(0, -2).map((line) => line.slice(26, 60)), [
+    'connected to beta',
+    'no link to beta: ERR_NAME: beta re'
+  ], text)
 })
 
 test('does not log coherence when it lasts only an instant at each retry', async (t) => {
   const node = createNode({ host: 'alpha' })
   let text = ''
-  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const out = {
+    write: (more: string) => {
+      text += more
+      return true
+    },
+    isTTY: false,
+    columns: 80
+  }
   let coherent = false
   Object.defineProperty(node.store, 'coherent', { get: () => coherent })
   node.peers = () => [{ host: 'beta', connected: true }] as ReturnType<typeof node.peers>
@@ -70,21 +97,41 @@ test('does not log coherence when it lasts only an instant at each retry', async
 })
 
 test('the reason of a failed link fits into a sentence', (t) => {
-  t.deepEqual(reasonOf('beta', new Error('a bearer token is needed.')), { kind: 'a bearer token is needed.', why: 'a bearer token is needed' })
+  t.deepEqual(reasonOf('beta', new Error('a bearer token is needed.')), {
+    kind: 'a bearer token is needed.',
+    why: 'a bearer token is needed'
+  })
   t.end()
 })
 
 test('logs each renewal of certificates and key, and logs an invalid file once', async (t) => {
   const node = createNode({ host: 'alpha' })
   let text = ''
-  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const out = {
+    write: (more: string) => {
+      text += more
+      return true
+    },
+    isTTY: false,
+    columns: 80
+  }
   const log = new HostLog(node, new Terminal(false, out), true)
   for (const fault of [null, null, 'no key', 'no key', null, 'no key']) log.noteRenewal(fault)
   for (const fault of ['it is empty', 'it is empty', null]) log.noteRenewal(fault, 'key')
   await node.close()
-  const [renewed, unused] = ['the certificates were replaced: new connections use them', 'the new certificates are not used: no key']
+  const [renewed, unused] = [
+    'the certificates were replaced: new connections use them',
+    'the new certificates are not used: no key'
+  ]
   t.deepEqual(text.split('\n').map((line) => line.slice(26)), [
-    renewed, renewed, unused, renewed, unused, 'the new key is not used: it is empty', 'the key was replaced: new links need a key from the new file', ''
+    renewed,
+    renewed,
+    unused,
+    renewed,
+    unused,
+    'the new key is not used: it is empty',
+    'the key was replaced: new links need a key from the new file',
+    ''
   ])
 })
 
@@ -104,7 +151,12 @@ test('logs when the journal cannot be compacted', async (t) => {
 })
 
 test('logs where unacknowledged writes are kept when a host stops', async (t) => {
-  for (const [flags, place] of [[[], 'What no other host has is lost'], [['--journal', join(folderOf(t), 'data')], 'The journal has it: start this host again before you remove its folder']] as const) {
+  for (
+    const [flags, place] of [
+      [[], 'What no other host has is lost'],
+      [['--journal', join(folderOf(t), 'data')], 'The journal has it: start this host again before you remove its folder']
+    ] as const
+  ) {
     const host = await hosted(t, 'last', '--expect', 'away', ...flags)
     await run(['counter', 'incr', 'n', '--host', 'last'])
     host.signal('SIGTERM')
@@ -116,13 +168,22 @@ test('logs where unacknowledged writes are kept when a host stops', async (t) =>
 test('sums up lost events in the log, with the hosts that emitted them', async (t) => {
   const node = createNode({ host: 'alpha', limits: { bufferMax: 10 } })
   let text = ''
-  const out = { write: (more: string) => { text += more; return true }, isTTY: false, columns: 80 }
+  const out = {
+    write: (more: string) => {
+      text += more
+      return true
+    },
+    isTTY: false,
+    columns: 80
+  }
   const log = new HostLog(node, new Terminal(false, out), true)
   log.noteLosses(node.bus.stream)
   const [links, stream] = [node, node.bus.stream] as unknown as { emit(event: string, ...told: unknown[]): void }[]
   const emit = async (): Promise<void> => {
     for (let i = 0; i < 30; i += 1) node.bus.emit('order', i)
-    await new Promise((resolve) => { setTimeout(resolve, 400) })
+    await new Promise((resolve) => {
+      setTimeout(resolve, 400)
+    })
   }
   await emit()
   t.equal(text, '', 'nobody was there to hear them')

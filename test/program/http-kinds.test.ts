@@ -17,7 +17,17 @@ test('budgets, windows and distinct counts are read and written', async (t) => {
   t.deepEqual(await told(post(port, '/budgets/ann', { spend: 4 })), [true, { available: 6, left: 6 }])
   t.deepEqual(await told(post(port, '/budgets/ann', { spend: 7, waitMs: 10 })), [false, { available: 6, left: 6 }])
   t.deepEqual(await told(ask(port, '/budgets/ann')), { available: 6, left: 6 })
-  for (const body of [{}, { grant: 1, spend: 1 }, { grant: -1 }, { spend: 0 }, { spend: 1, expire: 1 }, { grant: 1, waitMs: 1 }, { spent: 1 }, { reclaim: 1 }, { reclaim: true, spend: 1 }]) {
+  for (const body of [
+    {},
+    { grant: 1, spend: 1 },
+    { grant: -1 },
+    { spend: 0 },
+    { spend: 1, expire: 1 },
+    { grant: 1, waitMs: 1 },
+    { spent: 1 },
+    { reclaim: 1 },
+    { reclaim: true, spend: 1 }
+  ]) {
     t.equal(((await told(post(port, '/budgets/ann', body))) as number[])[0], 400, JSON.stringify(body))
   }
   t.deepEqual(await told(post(port, '/windows/calls', { add: 3 })), 3)
@@ -27,7 +37,11 @@ test('budgets, windows and distinct counts are read and written', async (t) => {
   t.deepEqual(await told(post(port, '/distinct/callers', { add: ['ann', 'bob', 'ann'] })), 2)
   t.deepEqual(await told(post(port, '/distinct/callers', { add: [1] })), [400, 'refused'])
   const { rows } = await read<{ rows: unknown[] }>(port, '/names')
-  t.deepEqual(rows, [{ kind: 'budget', name: 'ann', value: '6', granted: 10 }, { kind: 'distinct', name: 'callers', value: '2' }, { kind: 'window', name: 'calls', value: '3' }])
+  t.deepEqual(rows, [
+    { kind: 'budget', name: 'ann', value: '6', granted: 10 },
+    { kind: 'distinct', name: 'callers', value: '2' },
+    { kind: 'window', name: 'calls', value: '3' }
+  ])
   const { rows: found } = await read<{ rows: unknown[] }>(port, '/names?kind=window')
   t.equal(found.length, 1)
 })
@@ -35,7 +49,11 @@ test('budgets, windows and distinct counts are read and written', async (t) => {
 test('keeps a window within max when many requests arrive concurrently', async (t) => {
   const { port } = await served(t, 'alpha', '--http-write')
   const add = async (body: object): Promise<unknown> => {
-    const { value, added, code } = JSON.parse((await post(port, '/windows/ann', body)).body) as { value?: number; added?: boolean; code?: string }
+    const { value, added, code } = JSON.parse((await post(port, '/windows/ann', body)).body) as {
+      value?: number
+      added?: boolean
+      code?: string
+    }
     return code ?? [value, added]
   }
   const answers = await Promise.all(Array.from({ length: 30 }, () => add({ add: 1, max: 10 }))) as [number, boolean][]
@@ -44,13 +62,20 @@ test('keeps a window within max when many requests arrive concurrently', async (
   t.deepEqual(await add({ add: 2, max: 12 }), [12, true])
   t.deepEqual(await add({ max: 13 }), [13, true], 'one if nothing is said')
   t.deepEqual(await add({ add: 1 }), [14, undefined])
-  for (const body of [{ max: -1 }, { max: '5' }, { max: 1.5 }, { add: '1', max: 0 }, { add: 0, max: 99 }]) t.match(String(await add(body)), /refused|ERR_OPTION/, JSON.stringify(body))
+  for (const body of [{ max: -1 }, { max: '5' }, { max: 1.5 }, { add: '1', max: 0 }, { add: 0, max: 99 }])
+    t.match(String(await add(body)), /refused|ERR_OPTION/, JSON.stringify(body))
   t.equal(await told(ask(port, '/windows/ann')), 14)
 })
 
 /** Begins a POST, and hangs up once the host has it: a host reads what came first before it answers what came later. */
 async function abandon(port: number, path: string, body: string, length = body.length): Promise<void> {
-  const sent = request({ port, host: '127.0.0.1', path, method: 'POST', headers: { 'content-type': 'application/json', 'content-length': length } }).on('error', () => {})
+  const sent = request({
+    port,
+    host: '127.0.0.1',
+    path,
+    method: 'POST',
+    headers: { 'content-type': 'application/json', 'content-length': length }
+  }).on('error', () => {})
   await new Promise<void>((resolve) => sent.write(body, () => resolve()))
   await ask(port, '/alive')
   await new Promise((resolve) => sent.once('close', resolve).destroy())

@@ -9,7 +9,12 @@ import { ask, events, post, read, served, until, type Answer } from '../support/
 
 async function told(answer: Promise<Answer>): Promise<unknown> {
   const { status, body } = await answer
-  const { code, value, spent, repeated = false } = JSON.parse(body) as { code?: string; value: { left: number } | number; spent?: boolean; repeated?: boolean }
+  const { code, value, spent, repeated = false } = JSON.parse(body) as {
+    code?: string
+    value: { left: number } | number
+    spent?: boolean
+    repeated?: boolean
+  }
   if (status !== 200) return [status, code]
   return [typeof value === 'number' ? value : value.left, repeated, ...(spent === undefined ? [] : [spent])]
 }
@@ -22,13 +27,20 @@ function folder(t: Test): string {
 
 test('applies a write once when it is repeated with `once`', async (t) => {
   const { port } = await served(t, 'alpha', '--http-write')
-  const again = async (path: string, body: object): Promise<unknown[]> => [await told(post(port, path, body)), await told(post(port, path, body))]
+  const again = async (path: string, body: object): Promise<unknown[]> => [
+    await told(post(port, path, body)),
+    await told(post(port, path, body))
+  ]
   t.deepEqual(await again('/budgets/ann', { grant: 500, once: 'payments/1' }), [[500, false], [500, true]])
   t.deepEqual(await again('/budgets/ann', { spend: 30, once: 'charges/1' }), [[470, false, true], [470, true, true]])
   t.deepEqual(await again('/budgets/ann', { spend: 30, once: 'charges/2', waitMs: 10 }), [[440, false, true], [440, true, true]])
   t.deepEqual(await again('/counters/calls', { increment: 2, once: 'calls/1' }), [[2, false], [2, true]])
   t.deepEqual(await again('/counters/calls', { decrement: 1, once: 'calls/2' }), [[1, false], [1, true]])
-  t.deepEqual((await read<{ value: unknown }>(port, '/registers/payments%2F1')).value, { budget: 'ann', grant: 500 }, 'its note can be read')
+  t.deepEqual(
+    (await read<{ value: unknown }>(port, '/registers/payments%2F1')).value,
+    { budget: 'ann', grant: 500 },
+    'its note can be read'
+  )
 })
 
 test('leaves no note when a write fails, and refuses the same note for another write', async (t) => {
@@ -97,14 +109,20 @@ test('gives the same answer to an emit with or without a journal when the host s
   await ask(port, '/alive')
   host.signal('SIGTERM')
   const { message, written } = JSON.parse((await waiting).body) as { message: string; written: boolean }
-  t.deepEqual([message, written], ['the event was emitted, but this host ended before all hosts acknowledged it; do not repeat it.', true])
+  t.deepEqual(
+    [message, written],
+    ['the event was emitted, but this host ended before all hosts acknowledged it; do not repeat it.', true]
+  )
 })
 
 test('remembers notes of writes after a crash', async (t) => {
   const data = folder(t)
   for (let i = 0; i < 5; i += 1) {
     const { host, port } = await served(t, 'alpha', '--http-write', '--journal', data)
-    const sent = Array.from({ length: 20 }, (_, j) => post(port, '/budgets/ann', { grant: 1, once: `payments/${i}/${j}` }).catch(() => null))
+    const sent = Array.from(
+      { length: 20 },
+      (_, j) => post(port, '/budgets/ann', { grant: 1, once: `payments/${i}/${j}` }).catch(() => null)
+    )
     await sent[i]
     host.signal('SIGKILL')
     await Promise.all([host.end, ...sent])
@@ -141,18 +159,30 @@ test('emits an event once when it is posted repeatedly with `once`', async (t) =
   t.deepEqual(await emit({ args: [1, { to: 'ann' }], once: 'orders/1' }), [200, true])
   t.deepEqual(await emit({ args: [2], once: 'orders/1' }), [409, 'once'], 'another event needs another note')
   t.deepEqual(await emit({ args: ['x'.repeat(16_000)], once: 'orders/2' }), [200, false], 'the note of a large event is small')
-  for (const wrong of [{ once: 1 }, { once: '' }, { once: 'x'.repeat(300) }, { onceMs: 5 }, { once: 'a', onceMs: 0 }, { once: 'a', args: ['x'.repeat(20_000)] }]) {
+  for (const wrong of [
+    { once: 1 },
+    { once: '' },
+    { once: 'x'.repeat(300) },
+    { onceMs: 5 },
+    { once: 'a', onceMs: 0 },
+    { once: 'a', args: ['x'.repeat(20_000)] }
+  ]) {
     t.equal((await emit({ args: [3], ...wrong }))[0], 400, JSON.stringify(wrong).slice(0, 40))
   }
   t.deepEqual(await emit({ args: [4], once: 'a' }), [200, false], 'and what was refused has left no note')
-  t.deepEqual((await emitted(t, port)).map((args) => (args as unknown[])[0]).map((arg) => String(arg).slice(0, 3)), ['1', 'xxx', '4'])
+  t.deepEqual((await emitted(t, port)).map((args) => (args as unknown[])[0]).map((arg) => String(arg).slice(0, 3)), [
+    '1',
+    'xxx',
+    '4'
+  ])
 })
 
 test('remembers notes of events after a crash', async (t) => {
   const data = folder(t)
   const listen = `unix://${join(data, 'link')}`
   const beta = await served(t, 'beta', '--http-write', '--listen', listen)
-  const start = (): ReturnType<typeof served> => served(t, 'alpha', '--http-write', '--journal', join(data, 'alpha'), '--connect', listen)
+  const start = (): ReturnType<typeof served> =>
+    served(t, 'alpha', '--http-write', '--journal', join(data, 'alpha'), '--connect', listen)
   const send = (port: number, i: number): Promise<unknown> => post(port, '/bus/order', { args: [i], once: `orders/${i}` })
   const first = await start()
   const sent = Array.from({ length: 50 }, (_, i) => send(first.port, i).catch(() => null))

@@ -22,10 +22,15 @@ test('a name of any characters is reached over HTTP, by fetch and by the program
   for (const name of [...names, '.', '..']) {
     // Clients take `.` and `..` out of paths, however they are written.
     const path = name === '.' || name === '..' ? `/counters?name=${name}` : `/counters/${encodeURIComponent(name)}`
-    const answer = await fetch(`${url}${path}`, { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"increment":1}' })
+    const answer = await fetch(`${url}${path}`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{"increment":1}'
+    })
     t.deepEqual([answer.status, (await answer.json() as { name: string }).name], [200, name], JSON.stringify(name))
   }
-  for (const path of ['/registers?name=..', '/sets?name=..', '/explain?name=..']) t.equal((await read<{ name: string }>(port, path)).name, '..', path)
+  for (const path of ['/registers?name=..', '/sets?name=..', '/explain?name=..'])
+    t.equal((await read<{ name: string }>(port, path)).name, '..', path)
   t.equal((await read<{ total: number }>(port, '/names')).total, names.length + 2)
   t.equal((await post(port, '/bus?name=..', { args: [1] })).status, 200)
   t.equal((await run(['counter', 'get', '--host', 'α', '--', '..'])).out, '1\n')
@@ -37,8 +42,13 @@ test('escapes control characters in all answers, without changing their JSON', a
   const [name, steering] = [encodeURIComponent(text), /[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u2028-\u202e]/]
   const streams = ['/bus?old=1', '/events?old=1', '/view'].map((path) => events(t, port, path))
   const answers = [
-    await post(port, `/registers/${name}`, { value: { [text]: text } }), await post(port, `/sets/${name}`, { add: [text] }), await post(port, `/bus/${name}`, { args: [text] }),
-    await post(port, `/registers/${name}`, { [text]: 1 }), ...await Promise.all([`/registers/${name}`, `/sets/${name}`, `/explain/${name}`, '/names', `/names?kind=${name}`].map((path) => ask(port, path)))
+    await post(port, `/registers/${name}`, { value: { [text]: text } }),
+    await post(port, `/sets/${name}`, { add: [text] }),
+    await post(port, `/bus/${name}`, { args: [text] }),
+    await post(port, `/registers/${name}`, { [text]: 1 }),
+    ...await Promise.all(
+      [`/registers/${name}`, `/sets/${name}`, `/explain/${name}`, '/names', `/names?kind=${name}`].map((path) => ask(port, path))
+    )
   ]
   for (const { body } of answers) {
     t.notOk(steering.test(body), JSON.stringify(body.slice(0, 80)))
@@ -59,8 +69,13 @@ test('refuses text that is not UTF-8, unless the request names its charset', asy
   t.deepEqual([await has('%C3%A9'), await has('100%'), await has('100%25'), await has('a+b')], [true, true, true, true])
   const latin1 = Buffer.from('GET /sets/s?has=é HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n', 'latin1')
   t.match(await raw(port, latin1), /^HTTP\/1\.1 400 [^]*the query is not encoded properly/)
-  for (const path of ['/sets/s?has=%E9', '/counters/%E9', '/counters/100%']) t.match(refusal(await ask(port, path)).join(' '), /^400 the (address|query|path) is not encoded properly/)
-  t.match(await raw(port, 'GET http://localhost/sets/s?has=%C3%A9 HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n'), /"value":true/, 'as a proxy is asked')
+  for (const path of ['/sets/s?has=%E9', '/counters/%E9', '/counters/100%'])
+    t.match(refusal(await ask(port, path)).join(' '), /^400 the (address|query|path) is not encoded properly/)
+  t.match(
+    await raw(port, 'GET http://localhost/sets/s?has=%C3%A9 HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n'),
+    /"value":true/,
+    'as a proxy is asked'
+  )
 
   const write = async (body: Buffer, type: string): Promise<[number, unknown]> => {
     const { status } = await ask(port, '/registers/r', { method: 'POST', headers: { 'content-type': type }, body })
@@ -69,7 +84,11 @@ test('refuses text that is not UTF-8, unless the request names its charset', asy
   const json = '{"value":"é"}'
   t.deepEqual(await write(Buffer.from(json, 'latin1'), 'application/json'), [400, null], 'nothing is guessed')
   t.deepEqual(await write(Buffer.from(json, 'latin1'), 'application/json; charset=ISO-8859-1'), [200, 'é'])
-  t.deepEqual(await write(Buffer.from(`\ufeff${json.replace('é', 'è')}`), 'Application/JSON;charset="UTF-8"'), [200, 'è'], 'with a byte-order mark')
+  t.deepEqual(
+    await write(Buffer.from(`\ufeff${json.replace('é', 'è')}`), 'Application/JSON;charset="UTF-8"'),
+    [200, 'è'],
+    'with a byte-order mark'
+  )
   t.deepEqual(await write(Buffer.from(`\ufeff${json}`, 'utf16le'), 'application/json'), [200, 'é'])
   t.deepEqual(await write(Buffer.from(json), 'application/json; charset=klingon'), [415, 'é'])
 })
@@ -94,7 +113,11 @@ test('reads, writes and streams when the URL has unencoded UTF-8, as curl sends 
 test('a compressed body is refused as such', async (t) => {
   const { port } = await served(t, 'α', '--http-write')
   const send = (encoding: string, body: string | Buffer): Promise<Answer> => (
-    ask(port, '/counters/calls', { method: 'POST', headers: { 'content-type': 'application/json', 'content-encoding': encoding }, body })
+    ask(port, '/counters/calls', {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'content-encoding': encoding },
+      body
+    })
   )
   t.match(refusal(await send('gzip', gzipSync('{"increment":1}'))).join(' '), /^415 the body is compressed \(gzip\)/)
   t.equal((await send('identity', '{"increment":1}')).status, 200)
@@ -102,15 +125,24 @@ test('a compressed body is refused as such', async (t) => {
 
 test('refuses and names a number that JSON would round, and accepts exact numbers', async (t) => {
   const { port } = await served(t, 'α', '--http-write')
-  const send = async (path: string, body: string): Promise<[number, string]> => refusal(await ask(port, path, { method: 'POST', headers: { 'content-type': 'application/json' }, body }))
+  const send = async (path: string, body: string): Promise<[number, string]> =>
+    refusal(await ask(port, path, { method: 'POST', headers: { 'content-type': 'application/json' }, body }))
   const id = '1234567890123456789'
   const rounded: [string, string, string][] = [
-    ['/registers/r', `{"value":${id}}`, id], ['/registers/r', `{"value":{"a\\"":["1",-${id}]}}`, `-${id}`], ['/registers/r', `{"value":${id}.0}`, `${id}.0`],
-    ['/counters/c', `{"increment":${id}}`, id], ['/counters/c?numbers=bigint', `{"increment":${id}}`, id], ['/bus/e', `{"args":[${id}]}`, id],
-    ['/batch', `{"counts":[["c",${id}]]}`, id], ['/registers/r', `{"value":1${'0'.repeat(400)}}`, `1${'0'.repeat(400)}`]
+    ['/registers/r', `{"value":${id}}`, id],
+    ['/registers/r', `{"value":{"a\\"":["1",-${id}]}}`, `-${id}`],
+    ['/registers/r', `{"value":${id}.0}`, `${id}.0`],
+    ['/counters/c', `{"increment":${id}}`, id],
+    ['/counters/c?numbers=bigint', `{"increment":${id}}`, id],
+    ['/bus/e', `{"args":[${id}]}`, id],
+    ['/batch', `{"counts":[["c",${id}]]}`, id],
+    ['/registers/r', `{"value":1${'0'.repeat(400)}}`, `1${'0'.repeat(400)}`]
   ]
   for (const [path, body, number] of rounded) {
-    t.deepEqual(await send(path, body), [400, `${number} cannot be held exactly as a number; nothing was changed. Write it as text, "${number}".`], `${path} ${body.slice(0, 40)}`)
+    t.deepEqual(await send(path, body), [
+      400,
+      `${number} cannot be held exactly as a number; nothing was changed. Write it as text, "${number}".`
+    ], `${path} ${body.slice(0, 40)}`)
   }
   t.equal((await read<{ total: number }>(port, '/names')).total, 0)
   for (const json of ['9007199254740991', '1000000000000000000000', '12345678901234567000', `"${id}"`, '0.1', '1.5e3']) {
@@ -122,7 +154,10 @@ test('refuses and names a number that JSON would round, and accepts exact number
 test('answers 405 with the allowed methods, and accepts HEAD and health checks on reads', async (t) => {
   const { port } = await served(t, 'α', '--http-write')
   const taken: [string[], string][] = [
-    [['/', '/page.js'], 'GET, HEAD'], [['/counters/x', '/registers/x', '/sets/x'], 'GET, HEAD, POST'], [['/bus'], 'GET'], [['/batch', '/bus/x'], 'POST']
+    [['/', '/page.js'], 'GET, HEAD'],
+    [['/counters/x', '/registers/x', '/sets/x'], 'GET, HEAD, POST'],
+    [['/bus'], 'GET'],
+    [['/batch', '/bus/x'], 'POST']
   ]
   for (const [paths, methods] of taken) {
     for (const path of paths) {
@@ -133,21 +168,32 @@ test('answers 405 with the allowed methods, and accepts HEAD and health checks o
       }
     }
   }
-  for (const path of ['/alive', '/ready', '/health', '/stats', '/names', '/peers', '/metrics', '/explain/x', '/events', '/view']) {
+  for (
+    const path of ['/alive', '/ready', '/health', '/stats', '/names', '/peers', '/metrics', '/explain/x', '/events', '/view']
+  ) {
     t.equal((await ask(port, path, { method: 'HEAD' })).status, 200, path)
     if (path === '/alive' || path === '/ready') continue
     // Streams have no end.
-    if (path !== '/events' && path !== '/view') t.equal((await ask(port, path, { method: 'POST' })).status, 200, `POST ${path}, as a monitor may ask`)
+    if (path !== '/events' && path !== '/view')
+      t.equal((await ask(port, path, { method: 'POST' })).status, 200, `POST ${path}, as a monitor may ask`)
     for (const method of ['PUT', 'PATCH', 'DELETE']) {
       const { status, headers } = await ask(port, path, { method })
       t.deepEqual([status, headers.allow], [405, 'GET, HEAD'], `${method} ${path}`)
     }
   }
-  for (const path of ['/alive', '/ready', '/health']) t.equal((await ask(port, path, { method: 'OPTIONS' })).status, 200, `${path}, as HAProxy asks`)
-  t.equal((await ask(port, '/alive', { headers: { connection: 'keep-alive' } })).headers['keep-alive'], 'timeout=75', 'a connection is open for longer than proxies keep it')
+  for (const path of ['/alive', '/ready', '/health'])
+    t.equal((await ask(port, path, { method: 'OPTIONS' })).status, 200, `${path}, as HAProxy asks`)
+  t.equal(
+    (await ask(port, '/alive', { headers: { connection: 'keep-alive' } })).headers['keep-alive'],
+    'timeout=75',
+    'a connection is open for longer than proxies keep it'
+  )
   t.match(await raw(port, 'OPTIONS /alive HTTP/1.0\r\n\r\n'), /^HTTP\/1\.1 200 /, 'without a name')
   t.deepEqual(refusal(await ask(port, '/batch', { method: 'DELETE' })), [405, 'this takes POST, not DELETE.'])
-  t.deepEqual(refusal(await ask(port, '/counters/x/')), [404, 'there is no such page with a slash at its end. Leave it out, or write %2F if it belongs to a name.'])
+  t.deepEqual(refusal(await ask(port, '/counters/x/')), [
+    404,
+    'there is no such page with a slash at its end. Leave it out, or write %2F if it belongs to a name.'
+  ])
   t.deepEqual(refusal(await ask(port, '/counter/x')), [404, 'there is no /counter; did you mean /counters?'])
   t.deepEqual(refusal(await ask(port, '/budget/ann')), [404, 'there is no /budget; did you mean /budgets?'])
   t.deepEqual(refusal(await ask(port, '/windows')), [404, 'a name is missing: /windows/NAME.'])
@@ -164,14 +210,24 @@ test('suggests the nearest parameter when one is misspelt, and accepts unambiguo
   await post(port, '/counters/c?numbers=bigint', { increment: '5' })
   await post(port, '/counters/c', { increment: 3 })
   const value = async (query: string): Promise<unknown> => (await read<{ value: unknown }>(port, `/counters/c?${query}`)).value
-  for (const query of ['numbers=bigint', 'number=bigint', 'Numbers=BigInt', 'NUMBERS=big-int']) t.equal(await value(query), '5', query)
+  for (const query of ['numbers=bigint', 'number=bigint', 'Numbers=BigInt', 'NUMBERS=big-int'])
+    t.equal(await value(query), '5', query)
   for (const query of ['', 'numbers=integer', '_=1699', 'cb=17']) t.equal(await value(query), 3, query)
   const found = async (query: string): Promise<number> => (await read<{ found: number }>(port, `/names?${query}`)).found
-  t.deepEqual([await found('kind=counter'), await found('kind=counters'), await found('kind=Counter:BigInt'), await found('kind=set')], [1, 1, 1, 0])
+  t.deepEqual(
+    [await found('kind=counter'), await found('kind=counters'), await found('kind=Counter:BigInt'), await found('kind=set')],
+    [1, 1, 1, 0]
+  )
   const wrong: [string, RegExp][] = [
-    ['/counters/c?nubmers=bigint', /there is no parameter "nubmers"; did you mean numbers\?/], ['/counters/c?numbers=float', /numbers is integer or bigint, not "float"/],
-    ['/names?knid=set', /did you mean kind\?/], ['/names?kind=list', /kind is counter or counter:bigint or register or set/], ['/names?serach=x', /did you mean search\?/],
-    ['/names?lmit=5', /did you mean limit\?/], ['/events?old=maybe', /old is 1 or 0, not "maybe"/], ['/bus?nams=x', /did you mean names\?/], ['/sets/s?hsa=x', /did you mean has\?/]
+    ['/counters/c?nubmers=bigint', /there is no parameter "nubmers"; did you mean numbers\?/],
+    ['/counters/c?numbers=float', /numbers is integer or bigint, not "float"/],
+    ['/names?knid=set', /did you mean kind\?/],
+    ['/names?kind=list', /kind is counter or counter:bigint or register or set/],
+    ['/names?serach=x', /did you mean search\?/],
+    ['/names?lmit=5', /did you mean limit\?/],
+    ['/events?old=maybe', /old is 1 or 0, not "maybe"/],
+    ['/bus?nams=x', /did you mean names\?/],
+    ['/sets/s?hsa=x', /did you mean has\?/]
   ]
   for (const [path, message] of wrong) {
     const [status, said] = refusal(await ask(port, path))
@@ -202,7 +258,11 @@ test('pages through all names by `after` when the list changes meanwhile', async
   t.equal(odd.length, 401, 'each name that was there all the time is told')
   t.equal(new Set(seen).size, seen.length, 'and none twice')
   const { rows, offset } = await read<Rows>(port, '/names?after=n0099&limit=1')
-  t.deepEqual([rows[0]?.name, rows[0]?.kind, offset], ['n0100', 'counter', 101], 'without a kind it goes on after all of that name')
+  t.deepEqual(
+    [rows[0]?.name, rows[0]?.kind, offset],
+    ['n0100', 'counter', 101],
+    'without a kind it goes on after all of that name'
+  )
 })
 
 test('pages through names by prefix, also with a kind and a search text', async (t) => {
@@ -231,7 +291,8 @@ test('pages through names by prefix, also with a kind and a search text', async 
 
 test('a name that ended and is written again is in the list again', async (t) => {
   const { port } = await served(t, 'α', '--http-write', '--limit', 'graceMs=900', '--limit', 'skewMsMax=60')
-  const names = async (): Promise<string[]> => (await read<{ rows: { name: string }[] }>(port, '/names')).rows.map((row) => row.name)
+  const names = async (): Promise<string[]> =>
+    (await read<{ rows: { name: string }[] }>(port, '/names')).rows.map((row) => row.name)
   t.deepEqual(await names(), [])
   // Long enough for a busy machine to look before it ends.
   await post(port, '/counters/backups', { increment: 1, expire: Date.now() + 4_000 })
@@ -251,7 +312,9 @@ test('answers waiting requests and exits promptly when the host is stopped', asy
     post(port, '/budgets/ann', { spend: 1, waitMs }),
     post(port, '/bus/greet', { settleMs: waitMs }),
     ask(port, '/counters/calls', { method: 'POST', headers: { 'content-type': 'application/json', 'content-length': '100' } })
-  ].map((answer) => answer.then(({ status, body }) => [status, JSON.parse(body) as unknown], (error: unknown) => [String(error), {}]))
+  ].map((answer) =>
+    answer.then(({ status, body }) => [status, JSON.parse(body) as unknown], (error: unknown) => [String(error), {}])
+  )
   await ask(port, '/alive')
   const begunAt = performance.now()
   host.signal('SIGTERM')
@@ -291,8 +354,14 @@ test('a host that is stopped while it is busy answers the connections that it ha
   const answers = await Promise.all(Array.from({ length: 20 }, async () => {
     const socket = connect(port, '127.0.0.1')
     let text = ''
-    socket.on('data', (chunk) => { text += String(chunk) })
-    const closed = new Promise<string>((resolve) => socket.on('error', (error) => { text = String(error) }).on('close', () => resolve(text)))
+    socket.on('data', (chunk) => {
+      text += String(chunk)
+    })
+    const closed = new Promise<string>((resolve) =>
+      socket.on('error', (error) => {
+        text = String(error)
+      }).on('close', () => resolve(text))
+    )
     await once(socket, 'connect')
     await new Promise((resolve) => socket.write('GET /counters/calls HTTP/1.1\r\nhost: localhost\r\n\r\n', resolve))
     return { closed }

@@ -30,7 +30,8 @@ test('sends only the newest change of each name when a reader stalls', async (t)
     const counts = Array.from({ length: names }, (_, i) => [`n${i}-${sign.repeat(80)}`, 1])
     for (let round = 0; round < rounds; round += 1) await post(port, '/batch', { counts: [...counts, ['other', 1]] })
     answer.resume()
-    const values = (): Map<string, string> => new Map([...text().matchAll(/"name":"(n\d+)-.*?".*?"value":"(\d+)"/g)].map(([, name = '', value = '']) => [name, value]))
+    const values = (): Map<string, string> =>
+      new Map([...text().matchAll(/"name":"(n\d+)-.*?".*?"value":"(\d+)"/g)].map(([, name = '', value = '']) => [name, value]))
     const newest = (): number => [...values().values()].filter((value) => value === String(rounds)).length
     await until(() => newest() === names)
     t.equal(newest(), names, 'the newest of every name came')
@@ -56,16 +57,29 @@ test('streams posted events by pattern, and buffered events with `old`', async (
   await until(() => [all, some].every(({ text }) => text().endsWith('event: host\ndata: {"host":"α"}\n\n')))
   const { status, body } = await post(port, '/bus/call', { args: ['é\n\u2028', { __proto__: 1, deep: [null] }] })
   t.deepEqual([status, JSON.parse(body)], [200, { name: 'call', connected: 0, drained: true, settled: null, coherent: true }])
-  for (const name of ['a/b', '__proto__', 'error', '<img src=x onerror=alert(1)>', 'ä\u0000\n', 'cool']) t.equal((await post(port, `/bus/${encodeURIComponent(name)}`, {})).status, 200)
+  for (const name of ['a/b', '__proto__', 'error', '<img src=x onerror=alert(1)>', 'ä\u0000\n', 'cool'])
+    t.equal((await post(port, `/bus/${encodeURIComponent(name)}`, {})).status, 200)
   await until(() => heardIn(all.text()).length === 7 && heardIn(some.text()).length === 2)
-  t.deepEqual(heardIn(all.text()).map(({ name }) => name), ['call', 'a/b', '__proto__', 'error', '<img src=x onerror=alert(1)>', 'ä\u0000\n', 'cool'])
-  t.deepEqual(heardIn(some.text()).map(({ name, args, host }) => [name, args, host]), [['call', ['é\n\u2028', { deep: [null] }], 'α'], ['cool', [], 'α']])
+  t.deepEqual(heardIn(all.text()).map(({ name }) => name), [
+    'call',
+    'a/b',
+    '__proto__',
+    'error',
+    '<img src=x onerror=alert(1)>',
+    'ä\u0000\n',
+    'cool'
+  ])
+  t.deepEqual(heardIn(some.text()).map(({ name, args, host }) => [name, args, host]), [
+    ['call', ['é\n\u2028', { deep: [null] }], 'α'],
+    ['cool', [], 'α']
+  ])
   const old = events(t, port, '/bus?old=1&names=cool')
   await until(() => heardIn(old.text()).length === 1)
   t.equal(heardIn(old.text())[0]?.name, 'cool')
   t.equal((await read<{ total: number }>(port, '/names')).total, 0, 'and no name of the store came of it')
   const { body: figures } = await ask(port, '/metrics')
-  const figure = (name: string): string | undefined => new RegExp(`^pull_gossip_bus_${name}_events_total.* (\\d+)$`, 'm').exec(figures)?.[1]
+  const figure = (name: string): string | undefined =>
+    new RegExp(`^pull_gossip_bus_${name}_events_total.* (\\d+)$`, 'm').exec(figures)?.[1]
   t.deepEqual(['emitted', 'heard', 'missed', 'dropped'].map(figure), ['7', '7', '0', '0'])
 })
 
@@ -73,12 +87,25 @@ test('refuses invalid events, and emits none of them', async (t) => {
   const { port } = await served(t, 'α', '--http-write')
   const deep = JSON.parse('['.repeat(100) + ']'.repeat(100)) as unknown
   const improper: [string, unknown, number][] = [
-    ['/bus/x', [], 400], ['/bus/x', null, 400], ['/bus/x', { args: {} }, 400], ['/bus/x', { args: 'a' }, 400], ['/bus/x', { arg: [] }, 400],
-    ['/bus/x', { args: ['x'.repeat(20_000)] }, 400], ['/bus/x', { args: [deep] }, 400], ['/bus/x', { args: Array.from({ length: argsMax + 1 }, () => 1) }, 400],
-    [`/bus/${'x'.repeat(16_384)}`, { args: [] }, 431], ['/bus/', { args: [] }, 400], ['/bus/x', { settleMs: 0 }, 400], ['/bus/x', { settleMs: settleMsMax + 1 }, 400],
-    ['/bus/x', { settleMs: '5' }, 400], ['/bus', { args: [] }, 405], ['/bus/x/y', { args: [] }, 404], ['/bus/x', { args: ['x'.repeat(requestBytesMax)] }, 413]
+    ['/bus/x', [], 400],
+    ['/bus/x', null, 400],
+    ['/bus/x', { args: {} }, 400],
+    ['/bus/x', { args: 'a' }, 400],
+    ['/bus/x', { arg: [] }, 400],
+    ['/bus/x', { args: ['x'.repeat(20_000)] }, 400],
+    ['/bus/x', { args: [deep] }, 400],
+    ['/bus/x', { args: Array.from({ length: argsMax + 1 }, () => 1) }, 400],
+    [`/bus/${'x'.repeat(16_384)}`, { args: [] }, 431],
+    ['/bus/', { args: [] }, 400],
+    ['/bus/x', { settleMs: 0 }, 400],
+    ['/bus/x', { settleMs: settleMsMax + 1 }, 400],
+    ['/bus/x', { settleMs: '5' }, 400],
+    ['/bus', { args: [] }, 405],
+    ['/bus/x/y', { args: [] }, 404],
+    ['/bus/x', { args: ['x'.repeat(requestBytesMax)] }, 413]
   ]
-  for (const [path, body, status] of improper) t.equal((await post(port, path, body)).status, status, `${path.slice(0, 20)} ${JSON.stringify(body).slice(0, 40)}`)
+  for (const [path, body, status] of improper)
+    t.equal((await post(port, path, body)).status, status, `${path.slice(0, 20)} ${JSON.stringify(body).slice(0, 40)}`)
   t.equal((await ask(port, '/bus/x')).status, 405, 'one event is not read')
   t.equal((await ask(port, `/bus?names=${'*'.repeat(patternMax + 1)}`)).status, 400)
   t.equal((await ask(port, '/bus/x', { method: 'DELETE' })).status, 405)
@@ -148,7 +175,8 @@ test('resumes /bus by the last event id, and reports what is lost', async (t) =>
   await post(port, '/bus/n', { args: [4] })
 
   const [next, whole, asked] = [
-    events(t, port, '/bus?names=n', { 'last-event-id': idOf(first.text()) }), events(t, port, '/bus', { 'last-event-id': before }),
+    events(t, port, '/bus?names=n', { 'last-event-id': idOf(first.text()) }),
+    events(t, port, '/bus', { 'last-event-id': before }),
     events(t, port, `/bus?lastEventId=${before}`)
   ]
   await post(port, '/bus/n', { args: [5] })
@@ -172,7 +200,10 @@ test('resumes /bus by the last event id, and reports what is lost', async (t) =>
 test('resumes /events by the last event id, and reports what is lost', async (t) => {
   const { port } = await served(t, 'α', '--http-write', '--limit', 'graceMs=900', '--limit', 'skewMsMax=60')
   const idOf = (text: string): string => [...text.matchAll(/^id: (.*)$/gm)].at(-1)?.[1] ?? ''
-  const told = (text: string): string[] => [...text.matchAll(/^event: change\ndata: .*"name":"(.*?)".*"value":"(.*?)"/gm)].map(([, name = '', value = '']) => `${name} ${value}`)
+  const told = (text: string): string[] =>
+    [...text.matchAll(/^event: change\ndata: .*"name":"(.*?)".*"value":"(.*?)"/gm)].map(([, name = '', value = '']) =>
+      `${name} ${value}`
+    )
   const add = (name: string): Promise<unknown> => post(port, `/counters/${name}`, { increment: 1 })
   await add('c0')
   const first = events(t, port, '/events?names=c*')
@@ -183,13 +214,18 @@ test('resumes /events by the last event id, and reports what is lost', async (t)
   ;(await first.response).destroy()
   for (const name of ['c2', 'c2', 'c3', 'more']) await add(name)
   const [next, whole, asked] = [
-    events(t, port, '/events?names=c*', { 'last-event-id': idOf(first.text()) }), events(t, port, '/events?old=1', { 'last-event-id': before }),
+    events(t, port, '/events?names=c*', { 'last-event-id': idOf(first.text()) }),
+    events(t, port, '/events?old=1', { 'last-event-id': before }),
     events(t, port, `/events?names=c*&lastEventId=${before}`)
   ]
   await until(() => [next, whole, asked].every(({ text }) => told(text()).length >= 2))
   await add('c4')
   await until(() => [next, whole, asked].every(({ text }) => text().includes('"c4"')))
-  t.deepEqual([next, whole, asked].map(({ text }) => told(text())), [['c2 3', 'c3 1', 'c4 1'], ['c1 1', 'other 1', 'c2 3', 'c3 1', 'more 1', 'c4 1'], ['c1 1', 'c2 3', 'c3 1', 'c4 1']])
+  t.deepEqual([next, whole, asked].map(({ text }) => told(text())), [
+    ['c2 3', 'c3 1', 'c4 1'],
+    ['c1 1', 'other 1', 'c2 3', 'c3 1', 'more 1', 'c4 1'],
+    ['c1 1', 'c2 3', 'c3 1', 'c4 1']
+  ])
   t.notOk([next, whole, asked].some(({ text }) => text().includes('skipped')))
 
   for (const id of ['another-7-0', 'nonsense', `${idOf(next.text())}9`]) {
@@ -201,7 +237,8 @@ test('resumes /events by the last event id, and reports what is lost', async (t)
   const ends = newsMax + 6
   // Long enough for each write to arrive before its end, on a busy machine too.
   for (let i = 0; i < ends; i += 1) await post(port, `/counters/end${i}`, { increment: 1, expire: Date.now() + 4_000 })
-  while ((await read<{ found: number }>(port, '/names?search=end')).found > 0) await new Promise((resolve) => setTimeout(resolve, 50))
+  while ((await read<{ found: number }>(port, '/names?search=end')).found > 0)
+    await new Promise((resolve) => setTimeout(resolve, 50))
   const late = events(t, port, '/events', { 'last-event-id': before })
   await until(() => (late.text().match(/event: expire/g)?.length ?? 0) >= newsMax)
   t.match(late.text(), /event: skipped\ndata: \{"news":6\}/, 'news that are not held any longer are counted')
@@ -241,6 +278,10 @@ test('sends headers that stop proxies from buffering events', async (t) => {
   const { port } = await served(t, 'α')
   for (const path of ['/events', '/view', '/bus']) {
     const { headers } = await events(t, port, path).response
-    t.deepEqual([headers['content-type'], headers['cache-control'], headers['x-accel-buffering']], ['text/event-stream; charset=utf-8', 'no-store, no-transform', 'no'], path)
+    t.deepEqual(
+      [headers['content-type'], headers['cache-control'], headers['x-accel-buffering']],
+      ['text/event-stream; charset=utf-8', 'no-store, no-transform', 'no'],
+      path
+    )
   }
 })

@@ -16,9 +16,16 @@ test('a key is the same whatever way its file was saved', (t) => {
   const path = join(folderOf(t), 'net.key')
   const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
   const ways: [string, string | Buffer][] = [
-    ['as it is', key], ['with a line end', `${key}\n`], ['with the line end of Windows', `${key}\r\n`], ['with that of old Macs', `${key}\r`],
-    ['with blanks and empty lines', `\n  ${key} \t\n\n`], ['with a byte-order mark', `\ufeff${key}\n`], ['in UTF-16', utf16(`\ufeff${key}\r\n`)],
-    ['in UTF-16 without a mark', utf16(key)], ['in UTF-16 of the other order', utf16(`\ufeff${key}\n`).swap16()], ['below a comment', `# key of the staging network, 2026\n${key}\n`]
+    ['as it is', key],
+    ['with a line end', `${key}\n`],
+    ['with the line end of Windows', `${key}\r\n`],
+    ['with that of old Macs', `${key}\r`],
+    ['with blanks and empty lines', `\n  ${key} \t\n\n`],
+    ['with a byte-order mark', `\ufeff${key}\n`],
+    ['in UTF-16', utf16(`\ufeff${key}\r\n`)],
+    ['in UTF-16 without a mark', utf16(key)],
+    ['in UTF-16 of the other order', utf16(`\ufeff${key}\n`).swap16()],
+    ['below a comment', `# key of the staging network, 2026\n${key}\n`]
   ]
   for (const [how, content] of ways) {
     writeFileSync(path, content)
@@ -47,8 +54,12 @@ test('reads the same key as version 0.1.0 when the file is binary', (t) => {
 test('refuses a file with no key or more than two, without printing a key', (t) => {
   const path = join(folderOf(t), 'net.key')
   const wrong: [string | Buffer, RegExp][] = [
-    ['', /is empty/], ['# key of the staging network, 2026\n', /has comments only/], ['too short', /has 9 bytes in line 1/], [`${key}\n\nshort`, /has 5 bytes in line 3/],
-    [`${key}\n${other}\n${key}\n`, /has 3 keys/], [`${key}\0${key}`, /has a control character in line 1/],
+    ['', /is empty/],
+    ['# key of the staging network, 2026\n', /has comments only/],
+    ['too short', /has 9 bytes in line 1/],
+    [`${key}\n\nshort`, /has 5 bytes in line 3/],
+    [`${key}\n${other}\n${key}\n`, /has 3 keys/],
+    [`${key}\0${key}`, /has a control character in line 1/],
     [`\u001b[32m# key of the staging network\u001b[0m\n${key}\n`, /has a control character in line 1/],
     ['x'.repeat(70_000), /has 70000 bytes/]
   ]

@@ -14,7 +14,8 @@ const anyPort = ['--listen', 'tcp://127.0.0.1:0']
 test('stays one network, and names the missing member, when the only known host is killed', async (t) => {
   const { host: first, uri } = await listening(t, 'm1')
   const [{ host, port }] = await Promise.all([
-    served(t, 'm2', ...anyPort, '--connect', uri, '--http-write', '--expect-all'), hosted(t, 'm3', ...anyPort, '--connect', uri)
+    served(t, 'm2', ...anyPort, '--connect', uri, '--http-write', '--expect-all'),
+    hosted(t, 'm3', ...anyPort, '--connect', uri)
   ])
   await holds(t, 'm2', '/members', states('m1 there, m2 there, m3 there'))
   t.match(await says(t, ['members', '--host', 'm3']), new RegExp(`^host +state +since +addresses\nm1 +there .* ${uri}\n`))
@@ -33,7 +34,14 @@ test('stays one network, and names the missing member, when the only known host 
   t.equal((await run(['health', '--host', 'm2'])).code, 3)
 
   const refusals = [{ remove: 'm9' }, { remove: 'm3' }, { remove: 'm2' }, { remove: 1 }, {}, { rm: 'm1' }]
-  t.deepEqual(await Promise.all(refusals.map(async (body) => (await post(port, '/members', body)).status)), [404, 409, 409, 400, 400, 400])
+  t.deepEqual(await Promise.all(refusals.map(async (body) => (await post(port, '/members', body)).status)), [
+    404,
+    409,
+    409,
+    400,
+    400,
+    400
+  ])
   await holds(t, 'm3', '/members', states('m1 missing, m2 there, m3 there'))
   t.equal(await says(t, ['members', 'rm', 'm1', '--host', 'm3']), 'removed m1')
   await holds(t, 'm2', '/members', states('m2 there, m3 there'))
@@ -44,7 +52,8 @@ test('stays one network, and names the missing member, when the only known host 
 test('is incoherent with --expect-all when a member without a link is missing, and makes no links with --no-mesh', async (t) => {
   const { uri } = await listening(t, 'l2', '--advertise', 'tcp://127.0.0.1:9')
   const [{ port }, far] = await Promise.all([
-    served(t, 'l1', ...anyPort, '--connect', uri, '--no-mesh', '--expect-all'), hosted(t, 'l3', '--connect', uri, '--no-mesh')
+    served(t, 'l1', ...anyPort, '--connect', uri, '--no-mesh', '--expect-all'),
+    hosted(t, 'l3', '--connect', uri, '--no-mesh')
   ])
   await holds(t, 'l1', '/members', states('l1 there, l2 there, l3 there'))
   t.deepEqual((await read<{ value: Member[] }>(port, '/members')).value.map(({ uris }) => uris), [[], ['tcp://127.0.0.1:9'], []])
@@ -64,5 +73,8 @@ test('expects a named host that is no member when --expect comes with --expect-a
 
 test('refuses to advertise an address with a token', async (t) => {
   const { code, out, err } = await run(['host', '--host', 'a1', '--advertise', 'ws://127.0.0.1:9/gossip?token=sesame'])
-  t.deepEqual([code, /advertise takes no token or password, because every peer and page sees it/.test(err), /sesame/.test(out + err)], [2, true, false])
+  t.deepEqual(
+    [code, /advertise takes no token or password, because every peer and page sees it/.test(err), /sesame/.test(out + err)],
+    [2, true, false]
+  )
 })

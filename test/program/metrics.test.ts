@@ -12,7 +12,17 @@ import { folderOf, run } from '../support/built.js'
 import { ask, post, read, served, until } from '../support/requests.js'
 
 test('metrics are in the text format of Prometheus, with the figures of each peer', async (t) => {
-  const { host, port } = await served(t, 'α', '--http-write', '--listen', 'tcp://127.0.0.1:0', '--expect', 'β', '--limit', 'cellsMax=1000')
+  const { host, port } = await served(
+    t,
+    'α',
+    '--http-write',
+    '--listen',
+    'tcp://127.0.0.1:0',
+    '--expect',
+    'β',
+    '--limit',
+    'cellsMax=1000'
+  )
   const [, uri = ''] = await host.says(/ listens at (tcp:\S+)/)
   const other = createNode({ host: 'β', connect: [uri] })
   t.teardown(() => other.close())
@@ -32,11 +42,16 @@ test('metrics are in the text format of Prometheus, with the figures of each pee
   t.ok(value('pull_gossip_sent_bytes_total{host="α"}') > 100)
   t.match(body, /^# TYPE pull_gossip_sent_bytes_total counter$/m)
   t.equal(value('pull_gossip_held_bytes{host="α"}'), (await read<{ bytes: number }>(port, '/stats')).bytes)
-  t.deepEqual(['pull_gossip_max_cells', 'pull_gossip_held_max_bytes'].map((name) => value(`${name}{host="α"}`)), [1_000, limits.bytesMax], 'what alarms compare with')
+  t.deepEqual(['pull_gossip_max_cells', 'pull_gossip_held_max_bytes'].map((name) => value(`${name}{host="α"}`)), [
+    1_000,
+    limits.bytesMax
+  ], 'what alarms compare with')
   const { version } = await read<{ version: string }>(port, '/stats')
   t.equal(version, (await run(['--version'])).out.trim())
   t.equal(value(`pull_gossip_info{version="${version}",host="α"}`), 1)
-  const lines = body.trim().split('\n').filter((line) => line !== '' && !/^(# (HELP|TYPE) [a-z\d_:]+ .+|[a-z\d_]+(\{.*\})? (NaN|[-+]Inf|[-+.e\d]+))$/.test(line))
+  const lines = body.trim().split('\n').filter((line) =>
+    line !== '' && !/^(# (HELP|TYPE) [a-z\d_:]+ .+|[a-z\d_]+(\{.*\})? (NaN|[-+]Inf|[-+.e\d]+))$/.test(line)
+  )
   t.deepEqual(lines, [], 'every line is a comment or a figure')
 })
 
@@ -95,14 +110,23 @@ test('refused links are counted from 0 on, each of them, however often one host 
   writeFileSync(file, 'a key that nobody can guess')
   const { host, port } = await served(t, 'α', '--key-file', file, '--listen', 'tcp://127.0.0.1:0')
   const [, uri = ''] = await host.says(/ listens at (tcp:\S+)/)
-  const refusedBy = async (bound: string): Promise<number | undefined> => (await counters(port)).get(`pull_gossip_links_refused_total{bound="${bound}",host="α"}`)
-  for (const bound of ['key', 'net', 'name', 'peersMax', 'inboundMax', 'pendingMax']) t.equal(await refusedBy(bound), 0, `${bound} is there before the first refusal`)
+  const refusedBy = async (bound: string): Promise<number | undefined> =>
+    (await counters(port)).get(`pull_gossip_links_refused_total{bound="${bound}",host="α"}`)
+  for (const bound of ['key', 'net', 'name', 'peersMax', 'inboundMax', 'pendingMax'])
+    t.equal(await refusedBy(bound), 0, `${bound} is there before the first refusal`)
   for (const start of ['first', 'second']) {
     const before = await refusedBy('key') ?? 0
-    const other = createNode({ host: 'β', connect: [uri], key: 'another key, which is wrong', limits: { backoffMsMin: 1, backoffMsMax: 20 } })
+    const other = createNode({
+      host: 'β',
+      connect: [uri],
+      key: 'another key, which is wrong',
+      limits: { backoffMsMin: 1, backoffMsMax: 20 }
+    })
     t.teardown(() => other.close())
     let failures = 0
-    other.on('backoff', () => { failures += 1 })
+    other.on('backoff', () => {
+      failures += 1
+    })
     await until(() => failures >= 3)
     await other.close()
     await until(async () => (await refusedBy('key') ?? 0) >= before + failures)

@@ -20,7 +20,8 @@ const blockOf = (language: string): string => new RegExp(`^\`\`\`${language}\\n(
 function isTaken(env: NodeJS.ProcessEnv, flags: readonly string[] = []): boolean {
   checkEnvironment(programOf(), env)
   const known = programOf().commands.find((command) => command.name() === 'host')?.options ?? []
-  return flags.every((flag) => known.some(({ long }) => long === flag)) && Object.keys(env).every((name) => known.some(({ envVar }) => envVar === name))
+  return flags.every((flag) => known.some(({ long }) => long === flag)) &&
+    Object.keys(env).every((name) => known.some(({ envVar }) => envVar === name))
 }
 
 test('systemd accepts the unit of the docs, and the program accepts its settings', (t) => {
@@ -54,15 +55,29 @@ function serviceScript(unit: string, command: string): string {
     for folder in /run /var/lib; do mount -t tmpfs tmpfs $folder; mkdir -m 700 $folder/pull-gossip; chown ${uid}:${uid} $folder/pull-gossip; done
     cp -r "$2" /run/program
     echo 'a key that nobody can guess' > /run/network.key
-    unshare -m sh -c "mount -t tmpfs tmpfs /tmp; mount -o remount,bind,ro /; exec ${as} ${env} '$1' /run/program/pull-gossip.js ${flags.replace('${CREDENTIALS_DIRECTORY}', '/run')}" >&2 &
+    unshare -m sh -c "mount -t tmpfs tmpfs /tmp; mount -o remount,bind,ro /; exec ${as} ${env} '$1' /run/program/pull-gossip.js ${
+      flags.replace('${CREDENTIALS_DIRECTORY}', '/run')
+    }" >&2 &
     ${as} "$1" /run/program/pull-gossip.js ${command}
     kill $!
     wait $!`
 }
 
-test('keeps a journal and is found by commands when it has only the rights of the unit', { skip: lack(noContainer ?? lacks(['ip', '-V'])) }, (t) => {
+test('keeps a journal and is found by commands when it has only the rights of the unit', {
+  skip: lack(noContainer ?? lacks(['ip', '-V']))
+}, (t) => {
   const script = serviceScript(blockOf('ini'), 'counter incr calls 5')
-  const { status, stdout, stderr } = spawnSync('unshare', ['-mnpf', '--mount-proc', '--kill-child', 'sh', '-c', script, 'sh', process.execPath, dirname(program)], { encoding: 'utf8', timeout: 60_000 })
+  const { status, stdout, stderr } = spawnSync('unshare', [
+    '-mnpf',
+    '--mount-proc',
+    '--kill-child',
+    'sh',
+    '-c',
+    script,
+    'sh',
+    process.execPath,
+    dirname(program)
+  ], { encoding: 'utf8', timeout: 60_000 })
   t.deepEqual([status, stdout], [0, '5\n'], stderr)
   t.end()
 })
@@ -72,11 +87,24 @@ test('the Dockerfile uses only existing variables and routes', async (t) => {
   const [, set = ''] = /^ENV (.*)$/m.exec(image) ?? []
   const env = Object.fromEntries(set.split(' ').map((one) => one.split('=') as [string, string]))
   t.ok(isTaken(env))
-  t.deepEqual(image.match(/^[A-Z]+/gm), ['FROM', 'COPY', 'RUN', 'USER', 'VOLUME', 'EXPOSE', 'ENV', 'HEALTHCHECK', 'ENTRYPOINT', 'CMD'])
+  t.deepEqual(image.match(/^[A-Z]+/gm), [
+    'FROM',
+    'COPY',
+    'RUN',
+    'USER',
+    'VOLUME',
+    'EXPOSE',
+    'ENV',
+    'HEALTHCHECK',
+    'ENTRYPOINT',
+    'CMD'
+  ])
   const check = JSON.parse(/^HEALTHCHECK CMD (.*)$/m.exec(image)?.[1] ?? '') as string[]
   const alpha = await hosted(t, 'alpha', '--http', '0')
   const [, port = ''] = await alpha.says(/its page is http:\S+:(\d+)/)
-  const statuses = [port, '1'].map((at) => spawnSync(process.execPath, check.slice(1).map((part) => part.replace('8080', at))).status)
+  const statuses = [port, '1'].map((at) =>
+    spawnSync(process.execPath, check.slice(1).map((part) => part.replace('8080', at))).status
+  )
   t.deepEqual(statuses, [0, 1], 'a host that runs, and none')
 })
 
@@ -87,16 +115,25 @@ test('the manifest is YAML, and its probes, ports and variables are those of the
     return t.end()
   }
   const script = 'import json, sys, yaml; print(json.dumps(list(yaml.safe_load_all(sys.stdin))))'
-  const [service, set] = JSON.parse(spawnSync('python3', ['-c', script], { input: blockOf('yaml'), encoding: 'utf8' }).stdout) as [Service, StatefulSet]
+  const [service, set] = JSON.parse(
+    spawnSync('python3', ['-c', script], { input: blockOf('yaml'), encoding: 'utf8' }).stdout
+  ) as [Service, StatefulSet]
   const { template, serviceName, volumeClaimTemplates } = set.spec
   const { containers: [host], volumes } = template.spec
   t.deepEqual([service.kind, set.kind, serviceName], ['Service', 'StatefulSet', service.metadata.name])
   t.ok(isTaken(Object.fromEntries(host.env.map(({ name, value }) => [name, value]))))
   t.deepEqual([host.livenessProbe.httpGet.path, host.readinessProbe.httpGet.path], ['/alive', '/ready'])
-  t.deepEqual(host.ports.map(({ name, containerPort }) => [name, containerPort]), service.spec.ports.map(({ name, port }) => [name, port]))
+  t.deepEqual(
+    host.ports.map(({ name, containerPort }) => [name, containerPort]),
+    service.spec.ports.map(({ name, port }) => [name, port])
+  )
   const mesh = [`tcp://${service.metadata.name}:${service.spec.ports[0]?.port}`, '1']
   const valueOf = (variable: string): string | undefined => host.env.find(({ name }) => name === variable)?.value
-  t.deepEqual(['PULL_GOSSIP_CONNECT', 'PULL_GOSSIP_EXPECT_ALL'].map(valueOf), mesh, 'each host dials the service, and expects all')
+  t.deepEqual(
+    ['PULL_GOSSIP_CONNECT', 'PULL_GOSSIP_EXPECT_ALL'].map(valueOf),
+    mesh,
+    'each host dials the service, and expects all'
+  )
   const names = [...volumes, ...volumeClaimTemplates.map(({ metadata }) => metadata)].map(({ name }) => name)
   t.deepEqual(host.volumeMounts.map(({ name }) => name).filter((name) => !names.includes(name)), [])
   t.end()
@@ -108,8 +145,22 @@ type Service = { kind: string; metadata: Named; spec: { ports: (Named & { port: 
 type StatefulSet = {
   kind: string
   spec: {
-    serviceName: string; volumeClaimTemplates: { metadata: Named }[]
-    template: { spec: { volumes: Named[]; containers: [{ env: (Named & { value: string })[]; ports: (Named & { containerPort: number })[]; volumeMounts: Named[]; livenessProbe: Probe; readinessProbe: Probe }] } }
+    serviceName: string
+    volumeClaimTemplates: { metadata: Named }[]
+    template: {
+      spec: {
+        volumes: Named[]
+        containers: [
+          {
+            env: (Named & { value: string })[]
+            ports: (Named & { containerPort: number })[]
+            volumeMounts: Named[]
+            livenessProbe: Probe
+            readinessProbe: Probe
+          }
+        ]
+      }
+    }
   }
 }
 

@@ -14,7 +14,8 @@ test('tells of the full disk of a peer until it is in sync, also when a duplicat
   const server = new HttpServer({ routes: routesOf(new Watch(node)), writer: false, guard: null })
   t.teardown(() => server.close())
   const port = await server.listen('127.0.0.1', 0)
-  const causes = async (): Promise<unknown[]> => (await read<{ doubts: { cause?: string }[] }>(port, '/health')).doubts.map(({ cause }) => cause)
+  const causes = async (): Promise<unknown[]> =>
+    (await read<{ doubts: { cause?: string }[] }>(port, '/health')).doubts.map(({ cause }) => cause)
   const connect = (): FakePeer => new FakePeer(node.store.createStream()).hello('tight')
   connect().say({ b: 'disk' })
   const kept = connect()

@@ -50,7 +50,11 @@ test('a host of a login session is found by cron and services, and the other way
   t.match(ask(login, 'health').out, /^cron is coherent/, 'or else the only one there is')
   ofCron.signal('SIGTERM')
   await ofCron.end()
-  t.deepEqual([readdirSync(`/tmp/pull-gossip-${uid}`), readdirSync(join(login.XDG_RUNTIME_DIR, 'pull-gossip'))], [[], []], 'nothing is left')
+  t.deepEqual(
+    [readdirSync(`/tmp/pull-gossip-${uid}`), readdirSync(join(login.XDG_RUNTIME_DIR, 'pull-gossip'))],
+    [[], []],
+    'nothing is left'
+  )
 })
 
 test('a host whose TMPDIR is too long for a socket has one in /tmp, where commands find it', async (t) => {
@@ -109,12 +113,16 @@ test('root finds the host of a service that runs as another user, after those of
   t.deepEqual(root.text.match(/^(\d|over|.*no host.*)$/gm), ['1', '0', 'over'])
 })
 
-test('ignores an XDG_RUNTIME_DIR that cannot be created', { skip: existsSync('/proc/self') ? false : 'there is no /proc' }, async (t) => {
-  const elsewhere = new Process(t, [...host, 'elsewhere'], { ...plainEnv, XDG_RUNTIME_DIR: '/proc/pull-gossip/nothing' })
-  await elsewhere.says(/its socket is /)
-  elsewhere.signal('SIGTERM')
-  t.deepEqual(await elsewhere.end(), { code: 0, signal: null })
-})
+test(
+  'ignores an XDG_RUNTIME_DIR that cannot be created',
+  { skip: existsSync('/proc/self') ? false : 'there is no /proc' },
+  async (t) => {
+    const elsewhere = new Process(t, [...host, 'elsewhere'], { ...plainEnv, XDG_RUNTIME_DIR: '/proc/pull-gossip/nothing' })
+    await elsewhere.says(/its socket is /)
+    elsewhere.signal('SIGTERM')
+    t.deepEqual(await elsewhere.end(), { code: 0, signal: null })
+  }
+)
 
 test('a host starts where a folder for its sockets is on a disk that is read-only or full', async (t) => {
   if (missing !== null) return t.skip(missing)
@@ -144,11 +152,18 @@ test('a host that is too busy to accept connections keeps its socket', async (t)
   t.teardown(() => rmSync(folder, { recursive: true, force: true }))
   const path = join(folder, 'busy')
   // A process that is stopped accepts nothing: its queue is full after a few connections.
-  const script = `const server = require('net').createServer().listen({ path: ${JSON.stringify(path)}, backlog: 1 }, () => console.log('up'))`
+  const script = `const server = require('net').createServer().listen({ path: ${
+    JSON.stringify(path)
+  }, backlog: 1 }, () => console.log('up'))`
   const busy = new Process(t, [process.execPath, '-e', script], plainEnv)
   await busy.says(/up/)
   busy.signal('SIGSTOP')
-  const filler = spawn(process.execPath, ['-e', `for (let i = 0; i < 8; i++) require('net').connect(${JSON.stringify(path)}).on('error', () => {}); setTimeout(() => {}, 60000); console.log('full')`], { stdio: ['ignore', 'pipe', 'ignore'] })
+  const filler = spawn(process.execPath, [
+    '-e',
+    `for (let i = 0; i < 8; i++) require('net').connect(${
+      JSON.stringify(path)
+    }).on('error', () => {}); setTimeout(() => {}, 60000); console.log('full')`
+  ], { stdio: ['ignore', 'pipe', 'ignore'] })
   t.teardown(() => filler.kill('SIGKILL'))
   await new Promise((resolve) => filler.stdout.once('data', resolve))
   const { code, err } = await run(['host', '--host', 'new', '--socket', path])

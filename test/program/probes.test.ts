@@ -27,11 +27,15 @@ test('is alive and ready but not coherent when no peer was met yet', async (t) =
 test('probes need neither a token nor a known name; all else does', async (t) => {
   const { port } = await served(t, 'locked', '--http-token', 'sesame')
   for (const path of ['/alive', '/ready']) {
-    for (const host of ['10.1.2.3:8080', 'pull-gossip.default.svc']) t.equal((await ask(port, path, { headers: { host } })).status, 200, `${path} at ${host}`)
+    for (const host of ['10.1.2.3:8080', 'pull-gossip.default.svc'])
+      t.equal((await ask(port, path, { headers: { host } })).status, 200, `${path} at ${host}`)
     t.equal((await ask(port, path, { method: 'POST' })).status, 200, `${path} is asked by whatever method a load balancer sends`)
   }
   t.equal((await ask(port, '/health')).status, 401)
-  t.equal((await ask(port, '/health', { headers: { host: 'pull-gossip.default.svc', authorization: 'Bearer sesame' } })).status, 421)
+  t.equal(
+    (await ask(port, '/health', { headers: { host: 'pull-gossip.default.svc', authorization: 'Bearer sesame' } })).status,
+    421
+  )
 })
 
 test('answers a health check that has no Host header, and still asks it for the token', async (t) => {
@@ -44,13 +48,17 @@ test('answers a health check that has no Host header, and still asks it for the 
 test('a host whose disk is full is alive and not ready, until there is room', async (t) => {
   let data = ''
   // Before the folder is taken away.
-  t.teardown(() => { spawnSync('umount', ['-l', data]) })
+  t.teardown(() => {
+    spawnSync('umount', ['-l', data])
+  })
   data = folderOf(t)
   const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=128k', 'tmpfs', data], { encoding: 'utf8' })
-  if (mounted.status !== 0) return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  if (mounted.status !== 0)
+    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
   const { host, port } = await served(t, 'full', '--journal', data, '--http-write', '--limit', 'diskRetryMs=100')
   t.deepEqual(await told(port, '/ready'), [200, { ready: true }])
-  const writable = async (): Promise<string | undefined> => /^pull_gossip_writable\{host="full"\} (.*)$/m.exec((await ask(port, '/metrics')).body)?.[1]
+  const writable = async (): Promise<string | undefined> =>
+    /^pull_gossip_writable\{host="full"\} (.*)$/m.exec((await ask(port, '/metrics')).body)?.[1]
   const health = async (...flags: string[]): Promise<[number | null, string]> => {
     const { code, out } = await run(['health', '--host', 'full', ...flags])
     return [code, out]
@@ -58,14 +66,21 @@ test('a host whose disk is full is alive and not ready, until there is room', as
   t.equal(await writable(), '1')
   t.match((await health()).join(' '), /^0 full is coherent since [^\n]+\n$/)
   writeFileSync(join(data, 'filler'), new Uint8Array(60_000))
-  for (let i = 0, status = 200; status === 200 && i < 200; i += 1) ({ status } = await post(port, `/registers/r${i}`, { value: 'x'.repeat(5_000) }))
+  for (let i = 0, status = 200; status === 200 && i < 200; i += 1)
+    ({ status } = await post(port, `/registers/r${i}`, { value: 'x'.repeat(5_000) }))
   t.deepEqual(await told(port, '/ready'), [503, { ready: false, why: 'the journal cannot be written' }])
   t.deepEqual(await told(port, '/alive'), [200, { alive: true }])
   t.equal(await writable(), '0')
-  const [status, { coherent, doubts, unwritable }] = await told(port, '/health') as [number, { coherent: boolean; doubts: unknown[]; unwritable: string }]
+  const [status, { coherent, doubts, unwritable }] = await told(port, '/health') as [
+    number,
+    { coherent: boolean; doubts: unknown[]; unwritable: string }
+  ]
   t.deepEqual([status, coherent, doubts], [200, true, []], 'peers are heard, which is all that the status says')
   t.match(unwritable, /no space left on device/)
-  t.match((await health()).join(' '), /^1 full is coherent since .*\n {2}writes are refused: .*the journal could not be written: .*no space left on device/)
+  t.match(
+    (await health()).join(' '),
+    /^1 full is coherent since .*\n {2}writes are refused: .*the journal could not be written: .*no space left on device/
+  )
   const [code, json] = await health('--json')
   t.deepEqual([code, (JSON.parse(json) as { unwritable: string }).unwritable], [1, unwritable])
   rmSync(join(data, 'filler'))

@@ -24,7 +24,11 @@ test('a host whose port is taken ends with exit code 1, and leaves no socket', a
   await new Promise((resolve) => other.once('listening', resolve))
   t.teardown(() => other.close())
   const { port } = other.address() as AddressInfo
-  for (const flags of [['--listen', `tcp://127.0.0.1:${port}`], ['--http', String(port)], ['--listen', 'tcp://127.0.0.1:0', '--http', String(port)]]) {
+  for (const flags of [
+    ['--listen', `tcp://127.0.0.1:${port}`],
+    ['--http', String(port)],
+    ['--listen', 'tcp://127.0.0.1:0', '--http', String(port)]
+  ]) {
     const { code, err } = await run(['host', '--host', 'late', ...flags])
     t.equal(code, 1, flags.join(' '))
     t.match(err, /^pull-gossip: .*EADDRINUSE.*\n$/, 'in one line')
@@ -35,7 +39,11 @@ test('a host whose port is taken ends with exit code 1, and leaves no socket', a
 test('keeps running without a log reader, and delivers waiting lines to the next reader', async (t) => {
   if (lacks(['sh', '-c', 'command -v mkfifo']) !== null) return t.skip('there is no mkfifo here')
   const log = new PipeReader(t, join(folderOf(t), 'log'))
-  const alpha = new Process(t, ['sh', '-c', 'exec "$@" > "$0" 2>&1', log.path, ...host, 'alpha', '--listen', 'tcp://127.0.0.1:0'], env)
+  const alpha = new Process(
+    t,
+    ['sh', '-c', 'exec "$@" > "$0" 2>&1', log.path, ...host, 'alpha', '--listen', 'tcp://127.0.0.1:0'],
+    env
+  )
   const text = await until('it listens', () => /listens at (\S+)[^]*its socket/.exec(log.read()))
   log.close()
   const beta = await hosted(t, 'beta', '--connect', text[1] ?? '')
@@ -71,11 +79,16 @@ test('a log that is not read does not stop a host: the oldest lines are dropped,
 test('a host answers while its terminal is stopped, and writes its log once that goes on', async (t) => {
   const lacking = lacks(['script', '-qc', 'true', '/dev/null'])
   if (lacking !== null) return t.skip(lacking)
-  const terminal = spawn('script', ['-qc', `exec ${host.join(' ')} shown --listen tcp://127.0.0.1:0`, '/dev/null'], { env: { ...env, SHELL: '/bin/sh' }, stdio: ['pipe', 'pipe', 'ignore'] })
+  const terminal = spawn('script', ['-qc', `exec ${host.join(' ')} shown --listen tcp://127.0.0.1:0`, '/dev/null'], {
+    env: { ...env, SHELL: '/bin/sh' },
+    stdio: ['pipe', 'pipe', 'ignore']
+  })
   // The host ends with its terminal.
   t.teardown(() => terminal.kill('SIGKILL'))
   let text = ''
-  terminal.stdout.setEncoding('utf8').on('data', (more: string) => { text += more })
+  terminal.stdout.setEncoding('utf8').on('data', (more: string) => {
+    text += more
+  })
   const [, uri = ''] = await until('it listens', () => /listens at (\S+)[^]*its socket/.exec(text))
   terminal.stdin.write('\u0013')
   const other = await hosted(t, 'other', '--connect', uri)
@@ -141,10 +154,25 @@ test('a host whose log is piped ends with the terminal that it was started in', 
 })
 
 test('keeps running when any number of connections cannot be accepted', async (t) => {
-  const limited = new Process(t, ['sh', '-c', 'ulimit -n 40; exec "$@"', 'sh', ...host, 'limited', '--http', '0', '--listen', 'tcp://127.0.0.1:0'], env)
-  const ports = [(await limited.says(/its page is http:\S+:(\d+)/))[1], (await limited.says(/listens at tcp:\S+:(\d+)/))[1]].map(Number)
+  const limited = new Process(t, [
+    'sh',
+    '-c',
+    'ulimit -n 40; exec "$@"',
+    'sh',
+    ...host,
+    'limited',
+    '--http',
+    '0',
+    '--listen',
+    'tcp://127.0.0.1:0'
+  ], env)
+  const ports = [(await limited.says(/its page is http:\S+:(\d+)/))[1], (await limited.says(/listens at tcp:\S+:(\d+)/))[1]].map(
+    Number
+  )
   const open: Socket[] = []
-  t.teardown(() => { for (const socket of open) socket.destroy() })
+  t.teardown(() => {
+    for (const socket of open) socket.destroy()
+  })
   for (let i = 0; i < 120; i += 1) open.push(connect(ports[i % 2] ?? 0, '127.0.0.1').on('error', () => {}))
   await new Promise((resolve) => setTimeout(resolve, 500))
   for (const socket of open.splice(0)) socket.destroy()
@@ -169,12 +197,26 @@ test('a host that can open no more files says so once, and what to do', async (t
 })
 
 test('a host that can open no more files still takes writes into its journal', async (t) => {
-  const few = new Process(t, ['sh', '-c', 'ulimit -n 48; exec "$@"', 'sh', ...host, 'crowded', '--http', '0', '--http-write', '--journal', join(folderOf(t), 'data')], env)
+  const few = new Process(t, [
+    'sh',
+    '-c',
+    'ulimit -n 48; exec "$@"',
+    'sh',
+    ...host,
+    'crowded',
+    '--http',
+    '0',
+    '--http-write',
+    '--journal',
+    join(folderOf(t), 'data')
+  ], env)
   const port = Number((await few.says(/its page is http:\S+:(\d+)/))[1])
   const count = counterOver(t, port)
   await count()
   const open = Array.from({ length: 60 }, () => connect(port, '127.0.0.1').on('error', () => {}))
-  t.teardown(() => { for (const socket of open) socket.destroy() })
+  t.teardown(() => {
+    for (const socket of open) socket.destroy()
+  })
   await few.says(/new connections are closed: EMFILE/)
   t.equal((await count()).body, '{"name":"calls","value":2,"coherent":true}\n')
   t.notOk(few.text.includes('nothing more is taken in'), few.text)
@@ -183,7 +225,17 @@ test('a host that can open no more files still takes writes into its journal', a
 test('a program that may open too few files to start says so in one line, and what to do', async (t) => {
   // Node's own need differs between versions, so the limit is lowered until the start fails.
   const startWith = async (limit: number): Promise<Process> => {
-    const one = new Process(t, ['sh', '-c', `ulimit -n ${limit}; exec "$@"`, 'sh', ...host, 'fewest', '--no-socket', '--journal', folderOf(t)], env)
+    const one = new Process(t, [
+      'sh',
+      '-c',
+      `ulimit -n ${limit}; exec "$@"`,
+      'sh',
+      ...host,
+      'fewest',
+      '--no-socket',
+      '--journal',
+      folderOf(t)
+    ], env)
     return await one.says(/its journal is/).then(() => startWith(limit - 1), () => one)
   }
   const few = await startWith(26)
@@ -213,24 +265,37 @@ test('a host without any address or socket runs until it is stopped', async (t) 
 test('listens for accept errors on every server, because Node would end the process', async (t) => {
   const servers: Server[] = []
   const { listen } = Server.prototype
-  Server.prototype.listen = function (this: Server, ...args: unknown[]): Server {
+  Server.prototype.listen = function(this: Server, ...args: unknown[]): Server {
     servers.push(this)
     return Reflect.apply(listen, this, args) as Server
   }
   const node = createNode({ host: 'alpha', mesh: true, listen: 'tcp://127.0.0.1:0' })
   const alpha = new Host(node)
-  await alpha.open({ socket: [join(folderOf(t), 'socket')], http: { address: '127.0.0.1', port: 0, write: false, names: [] } }, null)
+  await alpha.open(
+    { socket: [join(folderOf(t), 'socket')], http: { address: '127.0.0.1', port: 0, write: false, names: [] } },
+    null
+  )
   await node.ready()
   Server.prototype.listen = listen
   t.equal(servers.length, 3)
-  for (const server of servers) for (let i = 0; i < 3; i += 1) t.doesNotThrow(() => server.emit('error', new Error('accept EMFILE')))
+  for (const server of servers)
+    for (let i = 0; i < 3; i += 1) t.doesNotThrow(() => server.emit('error', new Error('accept EMFILE')))
   await alpha.close()
 })
 
 test('prints one sentence when the disk is full at shutdown', async (t) => {
   const folder = folderOf(t)
   // A bound on the size of files stands for the disk: four kilobytes, which the journal passes soon.
-  const full = new Process(t, ['bash', '-c', 'trap "" XFSZ; ulimit -S -f 4; exec "$@"', 'bash', ...host, 'full', '--journal', join(folder, 'data')], env)
+  const full = new Process(t, [
+    'bash',
+    '-c',
+    'trap "" XFSZ; ulimit -S -f 4; exec "$@"',
+    'bash',
+    ...host,
+    'full',
+    '--journal',
+    join(folder, 'data')
+  ], env)
   await full.says(/its socket is/)
   await until('the disk is full', async () => {
     const { code } = await run(['register', 'set', `r${Math.random()}`, JSON.stringify('x'.repeat(3_000)), '--host', 'full'])
@@ -245,7 +310,16 @@ test('prints one sentence when the disk is full at shutdown', async (t) => {
 
 test('a host that cannot start on a full disk leaves no file behind, however often it is started', async (t) => {
   const data = folderOf(t)
-  const full = new Process(t, ['bash', '-c', 'trap "" XFSZ; ulimit -S -f 0; exec "$@"', 'bash', ...host, 'late', '--journal', data], env)
+  const full = new Process(t, [
+    'bash',
+    '-c',
+    'trap "" XFSZ; ulimit -S -f 0; exec "$@"',
+    'bash',
+    ...host,
+    'late',
+    '--journal',
+    data
+  ], env)
   t.deepEqual(await full.end(), { code: 1, signal: null })
   t.match(full.text, /ERR_DISK: the journal in .* cannot be opened: EFBIG/)
   t.deepEqual(readdirSync(data), [])
@@ -253,12 +327,25 @@ test('a host that cannot start on a full disk leaves no file behind, however oft
 
 test('distinguishes a write that the full disk lacks from a refused write', async (t) => {
   // As above, a bound on the size of files stands for the disk.
-  const full = new Process(t, ['bash', '-c', 'trap "" XFSZ; ulimit -S -f 4; exec "$@"', 'bash', ...host, 'brim', '--journal', join(folderOf(t), 'data')], env)
+  const full = new Process(t, [
+    'bash',
+    '-c',
+    'trap "" XFSZ; ulimit -S -f 4; exec "$@"',
+    'bash',
+    ...host,
+    'brim',
+    '--journal',
+    join(folderOf(t), 'data')
+  ], env)
   await full.says(/its socket is/)
-  const write = (name: string): ReturnType<typeof run> => run(['register', 'set', name, JSON.stringify('x'.repeat(1_000)), '--host', 'brim'])
+  const write = (name: string): ReturnType<typeof run> =>
+    run(['register', 'set', name, JSON.stringify('x'.repeat(1_000)), '--host', 'brim'])
   let [last, ended] = [0, await write('r0')]
   while (ended.code === 0) ended = await write(`r${last += 1}`)
-  t.match(ended.err, /^pull-gossip: the write was made, but the journal does not have it yet\. It counts, unless this host stops before: do not repeat it, but check it later\. ERR_DISK: .*\n$/)
+  t.match(
+    ended.err,
+    /^pull-gossip: the write was made, but the journal does not have it yet\. It counts, unless this host stops before: do not repeat it, but check it later\. ERR_DISK: .*\n$/
+  )
   t.match(await says(t, ['register', 'get', `r${last}`, '--host', 'brim']), /x/)
   t.match((await write('next')).err, /^pull-gossip: the host refused: ERR_DISK: .*nothing was changed\.\n$/)
   t.equal((await run(['register', 'get', 'next', '--host', 'brim'])).code, 1)
@@ -270,7 +357,11 @@ test('reports a write as applied and a refused spend as not spent when the journ
   await alpha.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)
   node.store.settled = () => Promise.reject(new Error('the disk is full'))
   const post = async (path: string, body: unknown): Promise<unknown[]> => {
-    const answer = await fetch(`${alpha.url}${path}`, { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) })
+    const answer = await fetch(`${alpha.url}${path}`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body)
+    })
     const { written, spent } = await answer.json() as Record<string, unknown>
     return [answer.status, written, spent]
   }
@@ -284,10 +375,26 @@ test('reports a write as applied and a refused spend as not spent when the journ
 test('prints one line and fails when stdout cannot be written', async (t) => {
   if (!existsSync('/dev/full')) return t.skip('there is no /dev/full here')
   await hosted(t, 'one')
-  const names = new Process(t, ['sh', '-c', 'exec "$@" > /dev/full', 'sh', process.execPath, program, 'stats', '--host', 'one'], env)
+  const names = new Process(
+    t,
+    ['sh', '-c', 'exec "$@" > /dev/full', 'sh', process.execPath, program, 'stats', '--host', 'one'],
+    env
+  )
   t.deepEqual(await names.end(), { code: 1, signal: null })
   t.match(names.text, /^pull-gossip: the answer cannot be written: ENOSPC.*\n$/)
-  const counter = new Process(t, ['sh', '-c', 'exec "$@" > /dev/full', 'sh', process.execPath, program, 'counter', 'incr', 'calls', '--host', 'one'], env)
+  const counter = new Process(t, [
+    'sh',
+    '-c',
+    'exec "$@" > /dev/full',
+    'sh',
+    process.execPath,
+    program,
+    'counter',
+    'incr',
+    'calls',
+    '--host',
+    'one'
+  ], env)
   t.deepEqual(await counter.end(), { code: 1, signal: null })
   t.match(counter.text, /If the command was to change something, that may have been done: check before you repeat it\.\n$/)
   await holds(t, 'one', '/counters/calls', 1)

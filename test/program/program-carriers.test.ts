@@ -51,7 +51,10 @@ test('reports the first certificate expiry in the metrics, and in the log two we
   await other.host.says(/the certificate in \S+early\.pem expires at 20\S+: put a new one in its place/)
   // OpenSSL skips an authority that it cannot read.
   appendFileSync(join(authority.folder, 'ca.pem'), '-----BEGIN CERTIFICATE-----\nbm9uZQ==\n-----END CERTIFICATE-----\n')
-  t.ok(Math.abs(await expiryOf((await served(t, 'odd', ...odd)).port) - 365 * daySeconds) < daySeconds, 'also with an unreadable authority')
+  t.ok(
+    Math.abs(await expiryOf((await served(t, 'odd', ...odd)).port) - 365 * daySeconds) < daySeconds,
+    'also with an unreadable authority'
+  )
   t.notOk(one.host.out.includes('expires'), 'no warning for a certificate that is valid for a year')
   const { body } = await ask((await served(t, 'plain')).port, '/metrics')
   t.notOk(/^pull_gossip_certificate_expires_seconds/m.test(body), 'without a certificate there is no such figure')
@@ -92,7 +95,12 @@ test('accepts pages as peers at the HTTP port, under the access rules of HTTP', 
 
 test('counts a POST that offers an upgrade to HTTP/2, as Java and curl --http2 send it', async (t) => {
   const { port } = await served(t, 'web', '--http-write')
-  const headers = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': '', 'content-type': 'application/json' }
+  const headers = {
+    connection: 'Upgrade, HTTP2-Settings',
+    upgrade: 'h2c',
+    'http2-settings': '',
+    'content-type': 'application/json'
+  }
   const post = request({ host: '127.0.0.1', port, method: 'POST', path: '/counters/calls', headers, agent: false })
   const [response] = await once(post.end('{"increment":3}'), 'response') as [IncomingMessage]
   t.equal(response.resume().statusCode, 200)
@@ -100,7 +108,17 @@ test('counts a POST that offers an upgrade to HTTP/2, as Java and curl --http2 s
 })
 
 test('accepts pages of other origins only with --http-origin', async (t) => {
-  const host = await hosted(t, 'web', '--http', '0', '--http-write', '--http-origin', 'http://localhost:5173/', '--http-origin', 'https://App.example:443')
+  const host = await hosted(
+    t,
+    'web',
+    '--http',
+    '0',
+    '--http-write',
+    '--http-origin',
+    'http://localhost:5173/',
+    '--http-origin',
+    'https://App.example:443'
+  )
   const [, url = ''] = await host.says(/page is (http:\S+)/)
   const uri = `${url.replace('http:', 'ws:')}/gossip`
   const isLetIn = async (headers: Record<string, string>): Promise<boolean> => {
@@ -111,27 +129,46 @@ test('accepts pages of other origins only with --http-origin', async (t) => {
   }
   t.ok(await isLetIn({ origin: 'http://localhost:5173', 'sec-fetch-site': 'same-site' }))
   t.ok(await isLetIn({ origin: 'https://app.example', 'sec-fetch-site': 'cross-site' }))
-  for (const origin of ['http://localhost:5174', 'https://localhost:5173', 'http://localhost', 'http://app.example', 'https://app.example.org', 'null']) t.notOk(await isLetIn({ origin }), origin)
+  for (const origin of [
+    'http://localhost:5174',
+    'https://localhost:5173',
+    'http://localhost',
+    'http://app.example',
+    'https://app.example.org',
+    'null'
+  ]) t.notOk(await isLetIn({ origin }), origin)
   await host.says(/refused 127\.0\.0\.1: ERR_RIGHT: pages of http:\/\/localhost:5174 have no access; --http-origin lets them in/)
   t.notOk(await isLetIn({ origin: 'http://localhost:5173', host: 'evil.example' }), 'DNS rebinding is refused')
-  t.equal((await fetch(`${url}/stats`, { headers: { origin: 'http://localhost:5173' } })).status, 403, 'requests for values stay with the own page')
+  t.equal(
+    (await fetch(`${url}/stats`, { headers: { origin: 'http://localhost:5173' } })).status,
+    403,
+    'requests for values stay with the own page'
+  )
 })
 
-test('accepts pages through a dev server\'s proxy, configured as in docs/browsers.md', async (t) => {
+test("accepts pages through a dev server's proxy, configured as in docs/browsers.md", async (t) => {
   const host = await hosted(t, 'web', '--http', '0', '--http-write')
   const [, port = ''] = await host.says(/page is http:\S+:(\d+)/)
-  const [, code = ''] = /`vite\.config\.js`:\n\n```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../docs/browsers.md', import.meta.url), 'utf8')) ?? []
-  const { default: config } = await import(`data:text/javascript,${encodeURIComponent(code)}`) as { default: { server: { proxy: Record<string, { target: string; ws: boolean; changeOrigin?: boolean }> } } }
+  const [, code = ''] =
+    /`vite\.config\.js`:\n\n```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../docs/browsers.md', import.meta.url), 'utf8')) ??
+      []
+  const { default: config } = await import(`data:text/javascript,${encodeURIComponent(code)}`) as {
+    default: { server: { proxy: Record<string, { target: string; ws: boolean; changeOrigin?: boolean }> } }
+  }
   // Mimics Vite: it forwards `Host` and `Origin` unchanged, unless `changeOrigin` replaces `Host`.
   const site = createServer().on('upgrade', ({ url = '', headers }, socket) => {
     const { target = '', ws = false, changeOrigin = false } = config.server.proxy[url] ?? {}
     if (!ws) return void socket.destroy()
     const passed = { ...headers, ...(changeOrigin ? { host: new URL(target).host } : {}) }
     const behind = connect(Number(port), '127.0.0.1')
-    behind.write(`GET ${url} HTTP/1.1\r\n${Object.entries(passed).map(([name, value]) => `${name}: ${String(value)}\r\n`).join('')}\r\n`)
+    behind.write(
+      `GET ${url} HTTP/1.1\r\n${Object.entries(passed).map(([name, value]) => `${name}: ${String(value)}\r\n`).join('')}\r\n`
+    )
     socket.on('error', () => behind.destroy()).pipe(behind).on('error', () => socket.destroy()).pipe(socket)
   })
-  await new Promise<void>((resolve) => { site.listen(0, '127.0.0.1', resolve) })
+  await new Promise<void>((resolve) => {
+    site.listen(0, '127.0.0.1', resolve)
+  })
   t.teardown(() => site.close())
   const own = `localhost:${(site.address() as AddressInfo).port}`
   const page = new WebSocket(`ws://${own}/gossip`, { origin: `http://${own}` })
@@ -166,7 +203,9 @@ test('logs a wrong authority for a name with several addresses, and tcp:// diall
   const other = await hosted(t, 'other', '--connect', `tls://localhost:${port}`, ...flagsOf(theirs, 'other'))
   await other.says(/no link to tls:\/\/localhost:\d+: ERR_CERTIFICATE: the certificate at \S+ is signed by another authority/)
   const plain = await hosted(t, 'plain', '--connect', `tcp://localhost:${port}`)
-  await plain.says(/no link to tcp:\/\/localhost:\d+: whoever answers there closes the connection without a word; a host that listens at tls:\/\/ does that/)
+  await plain.says(
+    /no link to tcp:\/\/localhost:\d+: whoever answers there closes the connection without a word; a host that listens at tls:\/\/ does that/
+  )
   t.match((await run(['health', '--host', 'plain'])).out, /disconnected since \S+: whoever answers there closes/)
 })
 
@@ -182,8 +221,14 @@ test('reports unusable certificates at the start', { skip }, async (t) => {
   const locked = join(ours.folder, 'locked.key')
   execFileSync('openssl', ['pkey', '-in', join(ours.folder, 'alpha.key'), '-aes256', '-passout', 'pass:word', '-out', locked])
   const wrong: [string[], RegExp][] = [
-    [['--listen', 'wss://127.0.0.1:0', '--tls-cert', join(ours.folder, 'alpha.pem'), '--tls-key', locked], /locked.key has a passphrase; `openssl pkey -in/],
-    [['--tls-cert', join(ours.folder, 'alpha.key'), '--tls-key', join(ours.folder, 'alpha.pem')], /there is no certificate in PEM in \S+alpha.key\./],
+    [
+      ['--listen', 'wss://127.0.0.1:0', '--tls-cert', join(ours.folder, 'alpha.pem'), '--tls-key', locked],
+      /locked.key has a passphrase; `openssl pkey -in/
+    ],
+    [
+      ['--tls-cert', join(ours.folder, 'alpha.key'), '--tls-key', join(ours.folder, 'alpha.pem')],
+      /there is no certificate in PEM in \S+alpha.key\./
+    ],
     [['--tls-cert', join(ours.folder, 'alpha.pem'), '--tls-key', foreign], /there is no private key in PEM in \S+ca.pem\./],
     [['--listen', 'wss://127.0.0.1:0'], /wss:\/\/127.0.0.1:0 needs --tls-cert and --tls-key/]
   ]
@@ -197,11 +242,22 @@ test('never shows the token of a dialled address, connected or not', async (t) =
   const hub = await hosted(t, 'hub', '--http', '127.0.0.1:0', '--http-write', '--http-token', 'open-sesame')
   const [, address = ''] = await hub.says(/its page is http:\/\/(\S+)/)
   const [port = 0] = await freePorts(1)
-  const other = await hosted(t, 'other', '--http', '127.0.0.1:0', '--connect', `ws://${address}/gossip?token=open-sesame`, '--connect', `ws://any:open-sesame@127.0.0.1:${port}/?x=1&access_token=open-sesame`)
+  const other = await hosted(
+    t,
+    'other',
+    '--http',
+    '127.0.0.1:0',
+    '--connect',
+    `ws://${address}/gossip?token=open-sesame`,
+    '--connect',
+    `ws://any:open-sesame@127.0.0.1:${port}/?x=1&access_token=open-sesame`
+  )
   const [, url = ''] = await other.says(/its page is (http:\/\/\S+)/)
   await other.says(/connected to hub/)
   await other.says(/no link to ws:\/\/any:\*\*\*@127\.0\.0\.1:\d+\/\?x=1&access_token=\*\*\*:/)
-  const shown = await Promise.all(['peers', 'health', 'metrics', 'state'].map(async (path) => (await fetch(`${url}/${path}`)).text()))
+  const shown = await Promise.all(
+    ['peers', 'health', 'metrics', 'state'].map(async (path) => (await fetch(`${url}/${path}`)).text())
+  )
   t.match(shown.join(''), /\/gossip\?token=\*\*\*/)
   t.doesNotMatch([...shown, other.out].join(''), /open-sesame/)
 })

@@ -16,7 +16,11 @@ test('logs a wrong key or network once at both ends, and not as an unreachable h
   const folder = folderOf(t)
   for (const year of [2026, 2027]) writeFileSync(join(folder, String(year)), `a key that nobody can guess, ${year}`)
   const key = (year: number): string[] => ['--key-file', join(folder, String(year))]
-  const cases: [string, string[], string[]][] = [['ERR_KEY', key(2026), key(2027)], ['ERR_KEY', key(2026), []], ['ERR_NET', ['--net', 'prod'], ['--net', 'Prod']]]
+  const cases: [string, string[], string[]][] = [
+    ['ERR_KEY', key(2026), key(2027)],
+    ['ERR_KEY', key(2026), []],
+    ['ERR_NET', ['--net', 'prod'], ['--net', 'Prod']]
+  ]
   await Promise.all(cases.map(async ([code, ours, theirs], i) => {
     const { host, uri } = await listening(t, `hub${i}`, ...ours)
     const other = await hosted(t, `other${i}`, '--connect', uri, ...theirs)
@@ -24,7 +28,11 @@ test('logs a wrong key or network once at both ends, and not as an unreachable h
     await host.says(new RegExp(`refused 127.0.0.1: ${code}`))
     // Its backoff begins at 200 ms: there were several tries by then.
     await new Promise((resolve) => setTimeout(resolve, 2_000))
-    t.deepEqual([lines(other, /no link to/), lines(host, /refused/), lines(other, /does not answer|a connection was ended/)], [1, 1, 0], `${code}\n${other.out}${host.out}`)
+    t.deepEqual(
+      [lines(other, /no link to/), lines(host, /refused/), lines(other, /does not answer|a connection was ended/)],
+      [1, 1, 0],
+      `${code}\n${other.out}${host.out}`
+    )
   }))
 })
 
@@ -46,7 +54,10 @@ test('logs that an address is its own when all hosts share one address list', as
   const [port = 0] = await freePorts(1)
   const own = `tcp://127.0.0.1:${port}`
   const host = await hosted(t, 'same', '--listen', own, '--connect', own)
-  t.match((await host.says(/.* leads .*/))[0], /tcp:\S+ leads back to this host, or to another one called "same": no link is made/)
+  t.match(
+    (await host.says(/.* leads .*/))[0],
+    /tcp:\S+ leads back to this host, or to another one called "same": no link is made/
+  )
   t.equal(lines(host, /no link to|tried again/), 0, host.out)
 })
 
@@ -56,7 +67,10 @@ test('health says why there is no link to a host', async (t) => {
   await other.says(/no link to tcp:\/\/127\.0\.0\.1:1/)
   await other.says(/connected to near/)
   const asked = async (): Promise<{ out: string; causes: Record<string, string> }> => {
-    const [{ out }, { out: json }] = await Promise.all([run(['health', '--host', 'asks']), run(['health', '--host', 'asks', '--json'])])
+    const [{ out }, { out: json }] = await Promise.all([
+      run(['health', '--host', 'asks']),
+      run(['health', '--host', 'asks', '--json'])
+    ])
     const { doubts } = JSON.parse(json) as { doubts: { host: string; cause?: string }[] }
     return { out, causes: Object.fromEntries(doubts.map(({ host, cause = '' }) => [host, cause])) }
   }
@@ -91,7 +105,12 @@ test('a host that is restarted is lost and then connected again in the log of a 
   await other.says(/no link to hub: connect ECONNREFUSED/)
   await hosted(t, 'hub', '--listen', uri)
   await other.says(/connected to hub again/)
-  t.deepEqual(other.out.match(/(lost|no link|connected) .*?(?=:|$)/gm), ['connected to hub', 'lost hub; it is dialled until it is back', 'no link to hub', 'connected to hub again'])
+  t.deepEqual(other.out.match(/(lost|no link|connected) .*?(?=:|$)/gm), [
+    'connected to hub',
+    'lost hub; it is dialled until it is back',
+    'no link to hub',
+    'connected to hub again'
+  ])
 })
 
 test('logs why a link broke, without claiming that data was lost', async (t) => {
@@ -104,7 +123,9 @@ test('logs why a link broke, without claiming that data was lost', async (t) => 
     line.once('cut', () => near.resetAndDestroy())
   })
   t.teardown(() => line.close())
-  await new Promise<void>((resolve) => { line.listen(0, '127.0.0.1', resolve) })
+  await new Promise<void>((resolve) => {
+    line.listen(0, '127.0.0.1', resolve)
+  })
   const other = createNode({ host: 'breaks', connect: `tcp://127.0.0.1:${(line.address() as AddressInfo).port}` })
   t.teardown(() => other.close())
   await hub.says(/connected to breaks/)

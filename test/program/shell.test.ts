@@ -19,7 +19,9 @@ const has = (command: string): boolean => spawnSync(command, ['--version']).erro
 test('bash completes commands, their commands, and flags', { skip: lack(has('bash') ? null : 'there is no bash') }, (t) => {
   const complete = (...words: string[]): string[] => {
     const typed = words.map((word) => `'${word}'`).join(' ')
-    const script = `${made('completion', 'bash')}\nCOMP_WORDS=(pull-gossip ${typed})\nCOMP_CWORD=${words.length}\n_pull_gossip\necho "\${COMPREPLY[@]}"`
+    const script = `${
+      made('completion', 'bash')
+    }\nCOMP_WORDS=(pull-gossip ${typed})\nCOMP_CWORD=${words.length}\n_pull_gossip\necho "\${COMPREPLY[@]}"`
     const { stdout, stderr } = spawnSync('bash', ['-c', script], { encoding: 'utf8' })
     t.equal(stderr, '')
     return stdout.trim().split(' ')
@@ -38,11 +40,17 @@ test('bash completes commands, their commands, and flags', { skip: lack(has('bas
 test('fish completes them as well', { skip: lack(has('fish') ? null : 'there is no fish') }, (t) => {
   const script = made('completion', 'fish')
   const complete = (typed: string): string[] => {
-    const { stdout, stderr } = spawnSync('fish', ['--no-config', '-c', `${script}\ncomplete -C 'pull-gossip ${typed}'`], { encoding: 'utf8' })
+    const { stdout, stderr } = spawnSync('fish', ['--no-config', '-c', `${script}\ncomplete -C 'pull-gossip ${typed}'`], {
+      encoding: 'utf8'
+    })
     t.equal(stderr, '')
     return stdout.trim().split('\n')
   }
-  t.deepEqual(complete('co'), ['completion\tcomplete commands in a shell', 'count\tcount lines into replicated counters', 'counter\tcount'])
+  t.deepEqual(complete('co'), [
+    'completion\tcomplete commands in a shell',
+    'count\tcount lines into replicated counters',
+    'counter\tcount'
+  ])
   t.deepEqual(complete('journal ').map((line) => line.split('\t')[0]), ['check', 'export', 'import'])
   t.deepEqual(complete('completion ').map((line) => line.split('\t')[0]), ['bash', 'fish', 'zsh'])
   t.equal(complete('counter incr set --bi').length, 1, 'a name is no command')
@@ -63,7 +71,12 @@ test('zsh completes them as well', { skip: lack(has('zsh') ? null : 'there is no
     zpty -r -m inner line '*<*>*'
     print -r -- "$line"`
   const complete = (typed: string): string | undefined => {
-    const { stdout } = spawnSync('zsh', ['-f', '-c', script, 'zsh', typed], { env: { ...env, ZDOTDIR: folder }, encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL' })
+    const { stdout } = spawnSync('zsh', ['-f', '-c', script, 'zsh', typed], {
+      env: { ...env, ZDOTDIR: folder },
+      encoding: 'utf8',
+      timeout: 60_000,
+      killSignal: 'SIGKILL'
+    })
     return /<pull-gossip (.*)>/.exec(stdout)?.[1]
   }
   t.equal(complete('compl'), 'completion ')
@@ -76,9 +89,17 @@ test('a shell that is not known is refused', (t) => {
   t.end()
 })
 
-test('the man page has all commands, and formats without warnings', { skip: lack(has('groff') ? null : 'there is no groff') }, (t) => {
-  const { stdout, stderr } = spawnSync('groff', ['-man', '-Tutf8', '-ww', '-P-cbou'], { input: made('man'), encoding: 'utf8' })
-  t.equal(stderr, '')
-  for (const text of ['pull-gossip budget spend', '--require-coherent', "$ pull-gossip watch 'calls/*' --kind counter --json | jq 'select(.event == \"change\").value'"]) t.ok(stdout.includes(text), text)
-  t.end()
-})
+test(
+  'the man page has all commands, and formats without warnings',
+  { skip: lack(has('groff') ? null : 'there is no groff') },
+  (t) => {
+    const { stdout, stderr } = spawnSync('groff', ['-man', '-Tutf8', '-ww', '-P-cbou'], { input: made('man'), encoding: 'utf8' })
+    t.equal(stderr, '')
+    for (const text of [
+      'pull-gossip budget spend',
+      '--require-coherent',
+      "$ pull-gossip watch 'calls/*' --kind counter --json | jq 'select(.event == \"change\").value'"
+    ]) t.ok(stdout.includes(text), text)
+    t.end()
+  }
+)

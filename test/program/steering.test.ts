@@ -29,15 +29,26 @@ test('escapes control characters on terminals, in logs and in JSON', async (t) =
   const listen = new Program(t, program, 'listen', '--old')
   await says(t, ['emit', evil, evil, '--text'])
   const commands = [
-    ['names'], ['register', 'get', evil], ['peers'], ['stats'], ['health'], ['explain', evil], ['counter', 'get', evil],
-    ['set', 'has', evil, evil], ['journal', 'check', `${folder}/j`], ['names', '--kind', evil], ['counter', 'incr', evil, evil]
+    ['names'],
+    ['register', 'get', evil],
+    ['peers'],
+    ['stats'],
+    ['health'],
+    ['explain', evil],
+    ['counter', 'get', evil],
+    ['set', 'has', evil, evil],
+    ['journal', 'check', `${folder}/j`],
+    ['names', '--kind', evil],
+    ['counter', 'incr', evil, evil]
   ]
   for (const command of commands) {
     for (const more of [[], ['--json']]) {
       const { out, err } = await run([...command, ...more])
       const sign = steering.exec(out + err)
       t.equal(sign, null, [...command, ...more].map((one) => JSON.stringify(one)).join(' '))
-      if (more.length > 0) for (const line of out.split('\n').filter((one) => one !== '')) t.doesNotThrow(() => JSON.parse(line))
+      if (more.length > 0) {
+        for (const line of out.split('\n').filter((one) => one !== '')) t.doesNotThrow(() => JSON.parse(line))
+      }
     }
   }
   for (const command of [['register', 'get', 'text'], ['set', 'ls', evil], ['names', '--csv']]) {
@@ -50,7 +61,8 @@ test('escapes control characters on terminals, in logs and in JSON', async (t) =
   t.equal((await run(['set', 'ls', evil])).out.split('\n').length, 2, 'an element is a line')
   await watch.says(/register text/)
   await listen.says(/\(α\)/)
-  for (const [name, text] of [['watch', watch.out], ['listen', listen.out], ['host', alpha.out]] as const) t.equal(steering.exec(text), null, name)
+  for (const [name, text] of [['watch', watch.out], ['listen', listen.out], ['host', alpha.out]] as const)
+    t.equal(steering.exec(text), null, name)
 })
 
 test('a text that was cut inside an emoji does not end a reader of JSON lines such as jq', (t) => {

@@ -17,8 +17,14 @@ import { host, Process } from '../support/processes.js'
 function ofService(name: string): NodeJS.ProcessEnv {
   const prefix = name.toUpperCase().replaceAll('-', '_')
   return {
-    [`${prefix}_SERVICE_HOST`]: '10.96.0.7', [`${prefix}_SERVICE_PORT`]: '4000', [`${prefix}_SERVICE_PORT_GOSSIP`]: '4000', [`${prefix}_PORT`]: 'tcp://10.96.0.7:4000',
-    [`${prefix}_PORT_4000_TCP`]: 'tcp://10.96.0.7:4000', [`${prefix}_PORT_4000_TCP_PROTO`]: 'tcp', [`${prefix}_PORT_4000_TCP_PORT`]: '4000', [`${prefix}_PORT_4000_TCP_ADDR`]: '10.96.0.7'
+    [`${prefix}_SERVICE_HOST`]: '10.96.0.7',
+    [`${prefix}_SERVICE_PORT`]: '4000',
+    [`${prefix}_SERVICE_PORT_GOSSIP`]: '4000',
+    [`${prefix}_PORT`]: 'tcp://10.96.0.7:4000',
+    [`${prefix}_PORT_4000_TCP`]: 'tcp://10.96.0.7:4000',
+    [`${prefix}_PORT_4000_TCP_PROTO`]: 'tcp',
+    [`${prefix}_PORT_4000_TCP_PORT`]: '4000',
+    [`${prefix}_PORT_4000_TCP_ADDR`]: '10.96.0.7'
   }
 }
 
@@ -27,13 +33,26 @@ test('skips the variables of a Kubernetes service called pull-gossip, but refuse
   const pod = new Process(t, [...host, 'pod'], { ...env, ...services })
   await pod.says(/its socket is/)
   t.equal((await run(['counter', 'incr', 'calls', '--host', 'pod'], { more: services })).out, '1\n')
-  for (const [name, value, nearest] of [['PULL_GOSSIP_PORT', '4000', ''], ['PULL_GOSSIP_LISEN', 'tcp://0.0.0.0:4000', '; did you mean PULL_GOSSIP_LISTEN?'], ['PULL_GOSSIP_HTTP_PORT', '8080', '; did you mean']] as const) {
-    t.throws(() => checkEnvironment(programOf(), { [name]: value }), new RegExp(`there is no variable ${name}${nearest.replace('?', '\\?')}`))
+  for (
+    const [name, value, nearest] of [
+      ['PULL_GOSSIP_PORT', '4000', ''],
+      ['PULL_GOSSIP_LISEN', 'tcp://0.0.0.0:4000', '; did you mean PULL_GOSSIP_LISTEN?'],
+      ['PULL_GOSSIP_HTTP_PORT', '8080', '; did you mean']
+    ] as const
+  ) {
+    t.throws(
+      () => checkEnvironment(programOf(), { [name]: value }),
+      new RegExp(`there is no variable ${name}${nearest.replace('?', '\\?')}`)
+    )
   }
 })
 
 test('skips the variables of a Docker link to pull-gossip, including one that matches a flag', (t) => {
-  const given: NodeJS.ProcessEnv = { PULL_GOSSIP_NAME: '/web/pull-gossip', PULL_GOSSIP_ENV_NODE_VERSION: '22.1.0', PULL_GOSSIP_PORT: 'tcp://172.17.0.2:4000' }
+  const given: NodeJS.ProcessEnv = {
+    PULL_GOSSIP_NAME: '/web/pull-gossip',
+    PULL_GOSSIP_ENV_NODE_VERSION: '22.1.0',
+    PULL_GOSSIP_PORT: 'tcp://172.17.0.2:4000'
+  }
   checkEnvironment(programOf(), given)
   t.equal(given['PULL_GOSSIP_NAME'], undefined)
   const meant = { PULL_GOSSIP_NAME: '/api/hits' }
@@ -50,10 +69,19 @@ test('prefers the host on the command line to environment variables', async (t) 
   for (const more of [{ PULL_GOSSIP_URL: url }, { PULL_GOSSIP_SOCKET: path }, { PULL_GOSSIP_HOST: 'alpha' }]) {
     t.equal((await run(['counter', 'incr', 'calls', '--host', 'beta'], { more })).code, 0)
   }
-  t.equal((await run(['counter', 'incr', 'calls', '--socket', path], { more: { PULL_GOSSIP_URL: 'http://127.0.0.1:1', PULL_GOSSIP_HOST: 'beta' } })).out, '1\n')
+  t.equal(
+    (await run(['counter', 'incr', 'calls', '--socket', path], {
+      more: { PULL_GOSSIP_URL: 'http://127.0.0.1:1', PULL_GOSSIP_HOST: 'beta' }
+    })).out,
+    '1\n'
+  )
   t.equal((await run(['counter', 'incr', 'calls', '--url', url], { more: { PULL_GOSSIP_HOST: 'beta' } })).out, '2\n')
   t.equal(await says(t, ['counter', 'get', 'calls', '--host', 'beta']), '3')
-  t.equal((await run(['counter', 'get', 'calls'], { more: { PULL_GOSSIP_URL: url } })).out, '2\n', 'where the command line names none, a variable does')
+  t.equal(
+    (await run(['counter', 'get', 'calls'], { more: { PULL_GOSSIP_URL: url } })).out,
+    '2\n',
+    'where the command line names none, a variable does'
+  )
 })
 
 test('PULL_GOSSIP_SOCKET is the path of the socket for a host and for commands, and 0 means none', async (t) => {
@@ -75,12 +103,16 @@ test('PULL_GOSSIP_SOCKET is the path of the socket for a host and for commands, 
 test('accepts a token from an env file saved on Windows, in hosts and in commands', async (t) => {
   const locked = new Process(t, [...host, 'locked', '--http', '0'], { ...env, PULL_GOSSIP_HTTP_TOKEN: 'secret\r' })
   const [, url = ''] = await locked.says(/its page is (\S+)/)
-  for (const token of ['secret', 'secret\r', 'secret\r\n']) t.equal((await run(['stats', '--url', url], { more: { PULL_GOSSIP_TOKEN: token } })).code, 0, JSON.stringify(token))
+  for (const token of ['secret', 'secret\r', 'secret\r\n'])
+    t.equal((await run(['stats', '--url', url], { more: { PULL_GOSSIP_TOKEN: token } })).code, 0, JSON.stringify(token))
   t.equal((await run(['stats', '--url', url, '--token', 'secret \r'])).code, 0)
   t.equal((await run(['stats', '--url', url, '--token', 'other'])).code, 1)
   for (const args of [['host', '--http', '0', '--http-token', 'geh€im'], ['stats', '--url', url, '--token', 'geh€im']]) {
     const { code, err } = await run(args)
-    t.deepEqual([code, /has a character at place 4 that no HTTP header can carry/.test(err), err.includes('geh')], [2, true, false])
+    t.deepEqual(
+      [code, /has a character at place 4 that no HTTP header can carry/.test(err), err.includes('geh')],
+      [2, true, false]
+    )
   }
 })
 
@@ -98,7 +130,13 @@ test('a variable that is a switch takes any usual word for on and off', (t) => {
 
 test('parses --limit as a name and a number without commas', (t) => {
   t.deepEqual(limitsOf(['cellsMax=1000', 'peersMax = 5']), { cellsMax: 1_000, peersMax: 5 })
-  for (const [said, pattern] of [[['cellsMax=1', '000'], /not "000": numbers are written without commas/], [['cellsMax='], /like cellsMax=1000000, not "cellsMax="/], [['cellsMax'], /not "cellsMax"/]] as const) {
+  for (
+    const [said, pattern] of [
+      [['cellsMax=1', '000'], /not "000": numbers are written without commas/],
+      [['cellsMax='], /like cellsMax=1000000, not "cellsMax="/],
+      [['cellsMax'], /not "cellsMax"/]
+    ] as const
+  ) {
     t.throws(() => limitsOf(said), pattern)
   }
   t.end()
@@ -113,10 +151,13 @@ test('a list that a shell variable left empty does not stop a host, and its log 
     return alone.text.split('\n').filter((line) => line.includes('empty')).map((line) => line.replace(/^\d\S+ +/, ''))
   }
   t.deepEqual(await told(['--connect', '', '--expect', ' ', '--quiet']), [
-    '--connect is empty: the host runs without it', '--expect is empty: the host runs without it'
+    '--connect is empty: the host runs without it',
+    '--expect is empty: the host runs without it'
   ])
   t.deepEqual(await told(['--expect', 'beta', '--expect', '']), ['one --expect is empty, and is ignored'])
-  t.deepEqual(await told([], { PULL_GOSSIP_CONNECT: '', PULL_GOSSIP_LISTEN: '' }), ['PULL_GOSSIP_CONNECT is empty: the host runs without it'], 'a variable that a flag overrides is not named')
+  t.deepEqual(await told([], { PULL_GOSSIP_CONNECT: '', PULL_GOSSIP_LISTEN: '' }), [
+    'PULL_GOSSIP_CONNECT is empty: the host runs without it'
+  ], 'a variable that a flag overrides is not named')
   t.deepEqual(await told(['--limit', 'cellsMax=1000']), [])
   const [line = ''] = await told(['--connect', '', '--json'])
   t.match(line, /"event":"warning","why":"--connect is empty/)
@@ -124,12 +165,20 @@ test('a list that a shell variable left empty does not stop a host, and its log 
 
 test('warns in the log when docker run --env-file leaves quotes or comments in a variable', async (t) => {
   const folder = folderOf(t)
-  const more = { PULL_GOSSIP_JOURNAL: `${folder}/journal # on the volume`, PULL_GOSSIP_EXPECT: '"beta"', PULL_GOSSIP_NET: "it's", PULL_GOSSIP_HTTP_TOKEN: "'secret'", PULL_GOSSIP_HTTP: '0' }
+  const more = {
+    PULL_GOSSIP_JOURNAL: `${folder}/journal # on the volume`,
+    PULL_GOSSIP_EXPECT: '"beta"',
+    PULL_GOSSIP_NET: "it's",
+    PULL_GOSSIP_HTTP_TOKEN: "'secret'",
+    PULL_GOSSIP_HTTP: '0'
+  }
   const marked = new Process(t, [...host, 'marked'], { ...env, ...more })
   await marked.says(/its page is/)
   const told = marked.text.split('\n').filter((line) => line.includes('env-file'))
   t.deepEqual(told.map((line) => line.replace(/^\S+ +(.*), as .*$/, '$1')), [
-    'PULL_GOSSIP_EXPECT is taken with the quotation marks around it', 'PULL_GOSSIP_JOURNAL is taken with the comment behind it', 'PULL_GOSSIP_HTTP_TOKEN is taken with the quotation marks around it'
+    'PULL_GOSSIP_EXPECT is taken with the quotation marks around it',
+    'PULL_GOSSIP_JOURNAL is taken with the comment behind it',
+    'PULL_GOSSIP_HTTP_TOKEN is taken with the quotation marks around it'
   ])
   t.notOk(marked.text.includes('secret'))
 })
@@ -138,7 +187,14 @@ test('names the folder when Docker created one in place of a key or certificate 
   const folder = folderOf(t)
   for (const flag of ['--key-file', '--tls-cert']) {
     const { code, err } = await run(['host', flag, folder])
-    t.deepEqual([code, err.includes(`${folder} is a folder, and a file is needed. Docker makes a folder where the file of a mount is missing.`)], [2, true], err)
+    t.deepEqual(
+      [
+        code,
+        err.includes(`${folder} is a folder, and a file is needed. Docker makes a folder where the file of a mount is missing.`)
+      ],
+      [2, true],
+      err
+    )
   }
 })
 
@@ -147,14 +203,20 @@ test('a key, journal or address that a shell variable left empty is refused, and
     const name = `PULL_GOSSIP_${flag.replace('-', '_').toUpperCase()}`
     const [said, set] = await Promise.all([run(['host', `--${flag}`, '']), run(['host'], { more: { [name]: '' } })])
     t.deepEqual([said.code, set.code], [2, 2])
-    t.match(said.err, new RegExp(`^error: option '--${flag} <\\w+>' argument '' is invalid\\. Give it a value, or leave it out\\.`))
+    t.match(
+      said.err,
+      new RegExp(`^error: option '--${flag} <\\w+>' argument '' is invalid\\. Give it a value, or leave it out\\.`)
+    )
     t.match(set.err, new RegExp(`value '' from env '${name}' is invalid\\. Give it a value, or leave it out\\.`))
   }
 })
 
 test('refuses an empty flag for the host immediately, and ignores an empty variable', async (t) => {
   for (const flag of ['host', 'socket', 'url']) {
-    await Client.find({ [flag]: '' }).then(() => t.fail(`--${flag} is taken`), (error: unknown) => t.equal(messageOf(error), `--${flag} is empty: give it a value, or leave it out.`))
+    await Client.find({ [flag]: '' }).then(
+      () => t.fail(`--${flag} is taken`),
+      (error: unknown) => t.equal(messageOf(error), `--${flag} is empty: give it a value, or leave it out.`)
+    )
   }
   const only = await hosted(t, 'only')
   const { code, err } = await run(['counter', 'get', 'calls', '--host', ''])

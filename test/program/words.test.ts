@@ -10,7 +10,17 @@ import test, { type Test } from 'tape'
 import type { Report } from '../../program/demo/messages.js'
 import { makeSocketFolder } from '../../program/demo/network.js'
 import { differencesOf, linesOf, verdictOf } from '../../program/demo/report.js'
-import { deal, elementOf, isFoundWord, longer, countExpected, textFiles, wordsOf, type FoundWord, type Expected } from '../../program/demo/words.js'
+import {
+  deal,
+  elementOf,
+  isFoundWord,
+  longer,
+  countExpected,
+  textFiles,
+  wordsOf,
+  type FoundWord,
+  type Expected
+} from '../../program/demo/words.js'
 import { limits } from '../../index.js'
 import { program } from '../support/built.js'
 import { lives, Program } from '../support/program.js'
@@ -57,20 +67,37 @@ test('five processes count alike to the last word, through a cut link and a kill
   const job = new Program(t, program, ...once, '--corpus', corpus(t), ...pace)
   t.deepEqual(await job.end, { code: 0, signal: null }, 'it ended well')
   t.equal(job.err, '', 'nothing went to stderr')
-  const story = ['the mesh is complete', 'CUT', 'all of it claimed by', 'KILLED γ', 'RESTARTED γ', 'HEALED', 'all hosts hold', 'EQUAL: ']
+  const story = [
+    'the mesh is complete',
+    'CUT',
+    'all of it claimed by',
+    'KILLED γ',
+    'RESTARTED γ',
+    'HEALED',
+    'all hosts hold',
+    'EQUAL: '
+  ]
   const places = story.map((what) => job.out.indexOf(what))
   t.ok(places.every((place, i) => place > (places[i - 1] ?? -1)), 'everything happened, one after the other')
   const total = (filesMax * wordsPerFile).toLocaleString('en')
   for (const host of hosts) t.match(job.out, new RegExp(`^${host}  ${total} words, \\d+ distinct, coherent$`, 'm'))
   t.equal(job.out.match(/top: the 1,800,/g)?.length, 5, 'each host says what occurs most')
-  t.equal(job.out.match(new RegExp(`^ +${filesMax} files, the last of them package\\d+/`, 'gm'))?.length, 5, 'which files have words, and which came last')
+  t.equal(
+    job.out.match(new RegExp(`^ +${filesMax} files, the last of them package\\d+/`, 'gm'))?.length,
+    5,
+    'which files have words, and which came last'
+  )
   t.equal(job.out.match(/^ +longest: größe112 \(8 in package0\/README\.md\)$/gm)?.length, 5, 'and what is longest')
   t.match(job.out, new RegExp(`^EQUAL: every counter .*, and so are the set of ${filesMax} files and the longest words\\.$`, 'm'))
   t.equal(job.out.match(/^ +link to /gm)?.length, 20, 'each host has found the four others')
   const reports = hosts.map((host) => job.out.split('\n\n').find((report) => report.startsWith(`${host}  `)) ?? '')
   const again = /link to (.), [2-9] connections: in [\d,]+ bytes, [\d,]+ changes, out [\d,]+ bytes/g
   const reconnected = hosts.flatMap((host, i) => [...reports[i]?.matchAll(again) ?? []].map(([, peer]) => `${host}${peer}`))
-  t.deepEqual(['αβ', 'βα', 'αγ', 'βγ', 'δγ', 'εγ'].filter((link) => !reconnected.includes(link)), [], 'each link that broke says so')
+  t.deepEqual(
+    ['αβ', 'βα', 'αγ', 'βγ', 'δγ', 'εγ'].filter((link) => !reconnected.includes(link)),
+    [],
+    'each link that broke says so'
+  )
   t.match(job.out, /s  α [\d,]+ words, lag [\d,]+/, 'it told how far it was')
   t.equal(new Set(pids(job.out)).size, 6, 'the host that was killed came back as another process')
   t.deepEqual(pids(job.out).filter(lives), [], 'no process is left')
@@ -127,11 +154,18 @@ test('reports a folder without text instead of counting it', async (t) => {
 
 test('where another program has the port of the page, the demo says how to take a free one', async (t) => {
   const other = createServer()
-  t.teardown(() => { other.close() })
-  await new Promise<void>((resolve) => { other.listen(0, '127.0.0.1', resolve) })
+  t.teardown(() => {
+    other.close()
+  })
+  await new Promise<void>((resolve) => {
+    other.listen(0, '127.0.0.1', resolve)
+  })
   const job = new Program(t, program, 'demo', '--corpus', corpus(t), '--http', String((other.address() as AddressInfo).port))
   t.deepEqual(await job.end, { code: 1, signal: null })
-  t.match(job.out, /FAILED: the page cannot be served at 127\.0\.0\.1:\d+: listen EADDRINUSE.*; say --http 0 for any free port\.$/m)
+  t.match(
+    job.out,
+    /FAILED: the page cannot be served at 127\.0\.0\.1:\d+: listen EADDRINUSE.*; say --http 0 for any free port\.$/m
+  )
   t.deepEqual(pids(job.out).filter(lives), [])
 })
 
@@ -155,14 +189,27 @@ test('an option that makes no sense makes the job fail before it begins', async 
 
 const find: FoundWord = { word: 'constructor', file: 'a/README' }
 const expected: Expected = {
-  counts: new Map([['the', 3], ['of', 2], ['constructor', 1]]), files: new Set(['a/README', 'LICENSE']), longest: new Map([['α', find]])
+  counts: new Map([['the', 3], ['of', 2], ['constructor', 1]]),
+  files: new Set(['a/README', 'LICENSE']),
+  longest: new Map([['α', find]])
 }
 const right: [string, number][] = [['of', 2], ['constructor', 1], ['the', 3]]
 
 function report(counts: [string, number][], more: Partial<Report> = {}): Report {
   const files = ['LICENSE', 'a/README']
   const total = counts.reduce((sum, [, count]) => sum + count, 0)
-  return { host: 'α', coherent: true, counts, total, files, todo: [], longest: [['α', find]], last: 'LICENSE', links: [], ...more }
+  return {
+    host: 'α',
+    coherent: true,
+    counts,
+    total,
+    files,
+    todo: [],
+    longest: [['α', find]],
+    last: 'LICENSE',
+    links: [],
+    ...more
+  }
 }
 
 test('every kind of difference from the expected count is found', (t) => {
@@ -186,7 +233,8 @@ test('every kind of difference from the expected count is found', (t) => {
 test('every kind of difference in sets and registers is found', (t) => {
   const told = (more: Partial<Report>): string[] => differencesOf(report(right, more), expected)
   t.deepEqual(told({ files: ['LICENSE', 'b/README'] }), [
-    'α lacks "a/README" among the files counted.', 'α has "b/README" among the files counted, and it has no words.'
+    'α lacks "a/README" among the files counted.',
+    'α has "b/README" among the files counted, and it has no words.'
   ])
   t.deepEqual(told({ todo: ['LICENSE'] }), ['α holds that "LICENSE" is still to be counted.'])
   t.deepEqual(told({ longest: [['α', { word: 'of', file: 'LICENSE' }], ['β', find]] }), [
@@ -204,13 +252,16 @@ test('the longest word of some files is the same, in whatever order they are rea
   const finds = [{ word: 'ab', file: 'x' }, { word: 'ab', file: 'y' }, { word: 'ac', file: 'a' }, { word: 'z', file: 'a' }]
   for (const turned of [finds, finds.toReversed()]) t.deepEqual(turned.reduce<FoundWord | undefined>(longer, undefined), finds[0])
   t.ok(isFoundWord({ word: '', file: '' }))
-  for (const value of [null, 1, 'word', [], {}, { word: 'x' }, { word: 'x', file: 1 }]) t.notOk(isFoundWord(value), JSON.stringify(value))
+  for (const value of [null, 1, 'word', [], {}, { word: 'x' }, { word: 'x', file: 1 }])
+    t.notOk(isFoundWord(value), JSON.stringify(value))
   t.end()
 })
 
 test('the corpus is every README and LICENSE, in one order, dealt out to the last file', (t) => {
   const base = folder(t)
-  const paths = ['LICENCE', 'a/README', 'a/license-MIT.txt', 'b/Readme.rst', 'b/c/readme.markdown'].map((path) => write(base, path, 'x'))
+  const paths = ['LICENCE', 'a/README', 'a/license-MIT.txt', 'b/Readme.rst', 'b/c/readme.markdown'].map((path) =>
+    write(base, path, 'x')
+  )
   for (const path of ['a/index.js', 'b/not-a-README', 'readme.d/other']) write(base, path, 'x')
   t.deepEqual(textFiles(base), paths)
   const hands = deal(paths, 3)

@@ -3,7 +3,15 @@ import pull from 'pull-stream'
 import { createBus, createFlood, createGossip, createStore, link } from 'pull-gossip'
 import { createBus as createNodeBus } from 'pull-gossip/node'
 
-const options = { channel: 'calls', timeout: 60_000, bufferMax: 3, bufferTimeout: 900_000, bufferBytesMax: 100_000, acknowledgeInterval: 20, maxPeers: 10 }
+const options = {
+  channel: 'calls',
+  timeout: 60_000,
+  bufferMax: 3,
+  bufferTimeout: 900_000,
+  bufferBytesMax: 100_000,
+  acknowledgeInterval: 20,
+  maxPeers: 10
+}
 const alpha = createBus({ host: 'alpha', ...options, echo: true })
 const beta = createBus({ host: 'beta', ...options, replay: true })
 const [here, there, happened] = [[], [], []]
@@ -16,14 +24,31 @@ beta.off('call', never)
 beta.onAny(never)
 beta.offAny(never)
 for (const name of ['call', '__proto__', 'error']) alpha.on(name, (...args) => here.push([name, ...args]))
-for (const event of ['connect', 'peerid', 'initialized', 'acknowledge', 'disconnect', 'hear', 'gap', 'drop', 'overflow', 'error', 'end']) {
+for (const event of [
+  'connect',
+  'peerid',
+  'initialized',
+  'acknowledge',
+  'disconnect',
+  'hear',
+  'gap',
+  'drop',
+  'overflow',
+  'error',
+  'end'
+]) {
   for (const bus of [alpha, beta]) bus.stream.on(event, () => happened.push(event))
 }
 say('emit to nobody', alpha.emit('call', 0))
 const cut = link(alpha, beta)
 await until(() => alpha.coherent && beta.coherent)
 say('emit', alpha.emit('call', 'ann', { seconds: 30 }))
-say('settled', [await alpha.settled({ peers: 1, timeoutMs: 10_000 }), alpha.coherent, beta.doubts(), alpha.peers().map(({ host }) => host)])
+say('settled', [
+  await alpha.settled({ peers: 1, timeoutMs: 10_000 }),
+  alpha.coherent,
+  beta.doubts(),
+  alpha.peers().map(({ host }) => host)
+])
 await alpha.drained()
 beta.emit('__proto__', null)
 beta.emit('error', 'text')
@@ -68,10 +93,20 @@ await Promise.all([server.end(), client.end()])
 
 const messages = []
 const flood = { capacity: 2, timeout: 900_000, replay: true, id: (message) => String(message.id) }
-const one = createFlood({ host: 'one', ...flood, onMessage: (message) => messages.push(['one', message.id]), onDrop: (message) => messages.push(['dropped', message.id]) })
+const one = createFlood({
+  host: 'one',
+  ...flood,
+  onMessage: (message) => messages.push(['one', message.id]),
+  onDrop: (message) => messages.push(['dropped', message.id])
+})
 const two = createFlood({
-  host: 'two', ...flood, echo: false, onMessage: (message) => messages.push(['two', message.id]), onConnect: (id) => messages.push(['connect', id]),
-  onDisconnect: (id) => messages.push(['disconnect', id]), onGap: () => messages.push(['gap'])
+  host: 'two',
+  ...flood,
+  echo: false,
+  onMessage: (message) => messages.push(['two', message.id]),
+  onConnect: (id) => messages.push(['connect', id]),
+  onDisconnect: (id) => messages.push(['disconnect', id]),
+  onGap: () => messages.push(['gap'])
 })
 const unplug = link(one, two)
 for (const id of [1, 2, 2, 3]) one.append({ id })
@@ -79,7 +114,10 @@ say('flood', [await one.settled({ peers: 1 }), Object.values(two.data), two.peer
 await one.drained()
 unplug()
 await until(() => messages.some(([what]) => what === 'disconnect'))
-say('messages', ['one', 'two', 'connect', 'disconnect', 'dropped', 'gap'].map((what) => messages.filter(([other]) => other === what)))
+say(
+  'messages',
+  ['one', 'two', 'connect', 'disconnect', 'dropped', 'gap'].map((what) => messages.filter(([other]) => other === what))
+)
 await Promise.all([one.close(), two.close()])
 
 const cores = ['left', 'right'].map((host) => createGossip({ host, net: 'n', pingMs: 1_000, limits: { cellsMax: 100 } }))
@@ -98,7 +136,17 @@ bus.emit('x', 1)
 wave.append('w')
 await left.settled({ peers: 1 })
 await until(() => ears.length > 0)
-say('one core', [mirror.counter('c').value, ears, Object.values(shore.data), events, left.coherent, left.doubts(), left.peers().length, typeof left.statistics().recv, left.host])
+say('one core', [
+  mirror.counter('c').value,
+  ears,
+  Object.values(shore.data),
+  events,
+  left.coherent,
+  left.doubts(),
+  left.peers().length,
+  typeof left.statistics().recv,
+  left.host
+])
 left.forget('right')
 left.expect('right')
 await Promise.all(cores.map((core) => core.close()))

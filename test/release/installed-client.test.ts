@@ -59,7 +59,10 @@ async function addressOf(): Promise<string> {
 }
 
 test('counts each write once when two servers behind a balancer are killed at random', async (t) => {
-  const [chance, folder, urls] = [new Chance(Number(process.env['SEED'] ?? 1)), folderOf(t), [await addressOf(), await addressOf()]]
+  const [chance, folder, urls] = [new Chance(Number(process.env['SEED'] ?? 1)), folderOf(t), [
+    await addressOf(),
+    await addressOf()
+  ]]
   const serve = async (i: number): Promise<Process> => {
     const one = start(t, today, server, `s${i}`, join(folder, `${i}`), urls[i] ?? '', urls[1 - i] ?? '')
     return one.says(/listening/).then(() => one)
@@ -75,7 +78,11 @@ test('counts each write once when two servers behind a balancer are killed at ra
   }
   pages.signal('SIGINT')
   const [line, made, shown] = await pages.says(/made (\d+) shown (.*)\n/)
-  t.deepEqual([shown, pages.text.includes('unsure'), await pages.end()], [Array(4).fill(made).join(), false, { code: 0, signal: null }], line)
+  t.deepEqual(
+    [shown, pages.text.includes('unsure'), await pages.end()],
+    [Array(4).fill(made).join(), false, { code: 0, signal: null }],
+    line
+  )
 })
 
 forEachRelease('a server', (released, version) => {

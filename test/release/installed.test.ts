@@ -10,7 +10,9 @@ import { fileURLToPath } from 'node:url'
 import { freePort } from '../support/loopback.js'
 
 // By its address: what is compiled elsewhere does not have it beside itself.
-const { install, pack, sh } = await import(new URL('../support/package.mjs', import.meta.url).href) as typeof import('../support/package.mjs')
+const { install, pack, sh } = await import(
+  new URL('../support/package.mjs', import.meta.url).href
+) as typeof import('../support/package.mjs')
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-installed-'))

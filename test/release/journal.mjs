@@ -10,10 +10,14 @@ import { journalFaults as levelFaults, openLevel } from 'pull-gossip/level'
 import { createNode } from 'pull-gossip/node'
 
 const data = mkdtempSync(`${tmpdir()}/released-`)
-const typesOf = (view) => Object.fromEntries(Object.entries(view).map(([key, value]) => [key, value === null ? 'null' : typeof value]))
+const typesOf = (view) =>
+  Object.fromEntries(Object.entries(view).map(([key, value]) => [key, value === null ? 'null' : typeof value]))
 const events = []
 for (const durable of ['batch', 'sync']) {
-  const store = createStore({ host: 'alpha', journal: await openJournal(`${data}/${durable}`, { durable, limits: { syncMs: 50 } }) })
+  const store = createStore({
+    host: 'alpha',
+    journal: await openJournal(`${data}/${durable}`, { durable, limits: { syncMs: 50 } })
+  })
   for (const event of ['life', 'unwritable', 'writable']) store.on(event, () => events.push(event))
   store.counter('calls').increment(10)
   store.register('level').write({ debug: true })
@@ -54,7 +58,15 @@ say('level', relevelled.counter('calls').increment().value)
 
 const lines = []
 const progress = []
-const { changes, position } = await relevelled.exportTo(new Writable({ write: (chunk, _, done) => { lines.push(String(chunk)); done() } }), { onProgress: (...args) => progress.push(args.length) })
+const { changes, position } = await relevelled.exportTo(
+  new Writable({
+    write: (chunk, _, done) => {
+      lines.push(String(chunk))
+      done()
+    }
+  }),
+  { onProgress: (...args) => progress.push(args.length) }
+)
 relevelled.counter('more').increment()
 const more = []
 await relevelled.exportTo(pull.drain((line) => more.push(String(line))), { after: position })
@@ -62,9 +74,23 @@ await relevelled.close()
 await db.close()
 const store = createStore({ host: 'gamma' })
 const refused = []
-const first = await store.importFrom([lines.join('')], { onProgress: () => {}, onRefused: (...args) => refused.push(args.length) })
-const second = await store.importFrom(pull.values([lines.join(''), more.join(''), 'no line\n']), { onRefused: (...args) => refused.push(args.length) })
-say('exported and imported', [changes, typesOf(first), first.kept, second.kept, second.refused, refused, store.counter('calls').value, store.counter('more').value])
+const first = await store.importFrom([lines.join('')], {
+  onProgress: () => {},
+  onRefused: (...args) => refused.push(args.length)
+})
+const second = await store.importFrom(pull.values([lines.join(''), more.join(''), 'no line\n']), {
+  onRefused: (...args) => refused.push(args.length)
+})
+say('exported and imported', [
+  changes,
+  typesOf(first),
+  first.kept,
+  second.kept,
+  second.refused,
+  refused,
+  store.counter('calls').value,
+  store.counter('more').value
+])
 try {
   await store.importFrom(['no export'])
 } catch (error) {

@@ -21,7 +21,10 @@ async function survives(t: Test, optionsOf: (host: string) => Partial<NodeOption
   const a = nodeOf(t, 'a', { mesh: true, ...optionsOf('a') })
   await a.ready()
   const connect = (a.info() ?? '').replace('0.0.0.0', '127.0.0.1')
-  const [b, c] = ['b', 'c'].map((host) => nodeOf(t, host, { mesh: true, connect, ...optionsOf(host) })) as [GossipNode, GossipNode]
+  const [b, c] = ['b', 'c'].map((host) => nodeOf(t, host, { mesh: true, connect, ...optionsOf(host) })) as [
+    GossipNode,
+    GossipNode
+  ]
   await until('b and c have a link', () => b.peers().some(({ host, synced }) => host === 'c' && synced))
   await a.close({ leave: true })
   b.store.counter('calls').increment(3)
@@ -65,7 +68,11 @@ test('asks authorize for the links of the mesh, and does not call their peers pr
   await a.ready()
   const connect = a.info() ?? ''
   nodeOf(t, 'b', { mesh: true, listen: loopback, connect })
-  const c = nodeOf(t, 'c', { mesh: true, connect, authorize: ({ host, proven }) => asked.push(`${host} ${proven}`) > 0 && host === 'a' })
+  const c = nodeOf(t, 'c', {
+    mesh: true,
+    connect,
+    authorize: ({ host, proven }) => asked.push(`${host} ${proven}`) > 0 && host === 'a'
+  })
   c.store.on('error', () => {})
   await until('c has dialled b', () => asked.length > 1)
   t.deepEqual([asked.slice(0, 2), c.peers().map(({ host }) => host)], [['a false', 'b false'], ['a']])
@@ -78,17 +85,27 @@ forEachRelease('a mesh with hosts', (project, version) => {
     await first.ready()
     const a = nodeOf(t, 'a', { mesh: true, expect: 'all', listen: loopback, connect: first.info() ?? '' })
     await listening(a)
-    const [b, c] = ['b', 'c'].map((host) => nodeOf(t, host, { mesh: true, listen: loopback, connect: a.info() ?? '' })) as [GossipNode, GossipNode]
+    const [b, c] = ['b', 'c'].map((host) => nodeOf(t, host, { mesh: true, listen: loopback, connect: a.info() ?? '' })) as [
+      GossipNode,
+      GossipNode
+    ]
     await listening(c)
     const last = released.createNode({ host: 'last', listen: loopback, connect: c.info() ?? '' })
     t.teardown(() => Promise.all([first.close(), last.close()]).then(() => {}))
     const nodes = [first, a, b, c, last]
     await Promise.all(nodes.map((node) => node.ready()))
     for (const node of nodes) node.store.counter('calls').increment()
-    await until('all agree', () => nodes.every((node) => node.store.counter('calls').value === 5) && b.peers().length === 2 && there(a) === 'a,b,c')
-    t.deepEqual([first, last].map((node) => [node.peers().map(({ host }) => host), node.store.coherent, node.store.statistics().unknown]), [
-      [['a'], true, 0], [['c'], true, 0]
-    ])
+    await until(
+      'all agree',
+      () => nodes.every((node) => node.store.counter('calls').value === 5) && b.peers().length === 2 && there(a) === 'a,b,c'
+    )
+    t.deepEqual(
+      [first, last].map((node) => [node.peers().map(({ host }) => host), node.store.coherent, node.store.statistics().unknown]),
+      [
+        [['a'], true, 0],
+        [['c'], true, 0]
+      ]
+    )
     t.deepEqual(a.store.doubts().map(({ host, why }) => `${host} ${why}`), ['first unlisted'])
   })
 })

@@ -15,7 +15,9 @@ const hear = (node) => {
 const left = hear(createNode({ host: 'left', listen: ['tcp://127.0.0.1:0'], net: 'n', limits: { backoffMsMin: 10 } }))
 await left.ready()
 const uri = left.info()
-const right = hear(createNode({ host: 'right', connect: [[uri]], net: 'n', transports: { tcp: tcp() }, limits: { backoffMsMin: 10 } }))
+const right = hear(
+  createNode({ host: 'right', connect: [[uri]], net: 'n', transports: { tcp: tcp() }, limits: { backoffMsMin: 10 } })
+)
 await right.ready()
 left.store.counter('calls').increment(2)
 await left.store.settled()
@@ -49,7 +51,9 @@ await Promise.all([here.close(), there.close()])
 
 const server = createStore({ host: 'server' })
 const client = createStore({ host: 'client' })
-const listener = createServer((stream) => pull(stream, doubleline.parse({ frameBytesMax: 100_000 }), server.createStream(), doubleline.stringify(), stream))
+const listener = createServer((stream) =>
+  pull(stream, doubleline.parse({ frameBytesMax: 100_000 }), server.createStream(), doubleline.stringify(), stream)
+)
 await new Promise((resolve) => listener.listen(0, '127.0.0.1', resolve))
 const stream = await new Promise((resolve) => {
   const dialled = connect(listener.address().port, '127.0.0.1', () => resolve(dialled))
@@ -60,5 +64,7 @@ await client.settled({ peers: 1 })
 say('streams', [server.counter('c').value, typeof duplexOf])
 await Promise.all([client.close(), server.close()])
 await new Promise((resolve) => listener.close(resolve))
-const frames = await new Promise((resolve) => pull(pull.values([{ a: 1 }, { b: [] }]), doubleline.stringify(), pull.collect((_, all) => resolve(all))))
+const frames = await new Promise((resolve) =>
+  pull(pull.values([{ a: 1 }, { b: [] }]), doubleline.stringify(), pull.collect((_, all) => resolve(all)))
+)
 say('codec', frames.map((frame) => Buffer.from(frame).toString()))

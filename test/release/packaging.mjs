@@ -23,18 +23,30 @@ const entries = Object.keys(packageJson.exports).filter((entry) => entry !== './
 
 /** Runs a tool of ours, without an npm around it. */
 function tool(path, ...args) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...engine, join(root, 'node_modules', path), ...args], { cwd: root, env: cleanEnv, encoding: 'utf8', timeout: 120_000 })
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...engine, join(root, 'node_modules', path), ...args], {
+    cwd: root,
+    env: cleanEnv,
+    encoding: 'utf8',
+    timeout: 120_000
+  })
   assert.equal(status, 0, `${path}\n${stdout}${stderr}`)
 }
 
 /** The files of a folder, with slashes. */
 function filesOf(folder) {
-  return readdirSync(folder, { recursive: true }).filter((path) => statSync(join(folder, path)).isFile()).map((path) => path.split(sep).join('/'))
+  return readdirSync(folder, { recursive: true }).filter((path) => statSync(join(folder, path)).isFile()).map((path) =>
+    path.split(sep).join('/')
+  )
 }
 
 function checkFiles(files) {
-  const allowed = /^(dist\/(esm|cjs)\/(lib\/(?!cli\/)|index\.|package\.json$)|dist\/node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md)$)/
-  assert.deepEqual(files.filter((path) => !allowed.test(path) || path.includes('.test.')), [], 'the tarball holds what it should not')
+  const allowed =
+    /^(dist\/(esm|cjs)\/(lib\/(?!cli\/)|index\.|package\.json$)|dist\/node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md)$)/
+  assert.deepEqual(
+    files.filter((path) => !allowed.test(path) || path.includes('.test.')),
+    [],
+    'the tarball holds what it should not'
+  )
   for (const path of ['LICENSE', 'dist/esm/package.json', 'dist/cjs/package.json']) {
     assert.ok(files.includes(path), `the tarball lacks ${path}`)
   }
@@ -46,7 +58,11 @@ function checkManifest(manifest) {
     assert.deepEqual(Object.keys(manifest[field] ?? {}), [], `package.json has ${field}`)
   }
   const optional = { optional: true }
-  assert.deepEqual(manifest.peerDependenciesMeta, { react: optional, 'socket.io-adapter': optional, ws: optional }, 'package.json names other optional packages')
+  assert.deepEqual(
+    manifest.peerDependenciesMeta,
+    { react: optional, 'socket.io-adapter': optional, ws: optional },
+    'package.json names other optional packages'
+  )
   for (const script of ['preinstall', 'install', 'postinstall', 'prepublish', 'preprepare', 'postprepare']) {
     assert.equal(manifest.scripts?.[script], undefined, `package.json has the script ${script}`)
   }
@@ -78,7 +94,11 @@ const bothBuilds = `
 
 function checkErrors(folder) {
   writeFileSync(join(folder, 'both.mjs'), bothBuilds)
-  assert.deepEqual(JSON.parse(sh('node both.mjs', folder)), [[true, false], [true, false]], 'one build does not know the errors of the other')
+  assert.deepEqual(
+    JSON.parse(sh('node both.mjs', folder)),
+    [[true, false], [true, false]],
+    'one build does not know the errors of the other'
+  )
 }
 
 /** Makes the project one of this type; gives what each entry resolves to there and exports. */
@@ -91,19 +111,26 @@ function load(type, folder) {
 
 /** Only their own entries need `socket.io-adapter` and `react`. The project gets these packages afterwards. */
 function addOptionalPackages(project) {
-  const others = JSON.stringify(entries.filter((entry) => !['./socket.io', './react'].includes(entry)).map((entry) => `pull-gossip${entry.slice(1)}`))
+  const others = JSON.stringify(
+    entries.filter((entry) => !['./socket.io', './react'].includes(entry)).map((entry) => `pull-gossip${entry.slice(1)}`)
+  )
   for (const [type, file] of [['module', 'others.mjs'], ['commonjs', 'others.cjs']]) {
     writeFileSync(join(project, file), programs[type](others))
     sh(`node ${file}`, project)
   }
-  for (const name of ['socket.io-adapter', 'react']) symlinkSync(join(root, 'node_modules', name), join(project, 'node_modules', name), 'junction')
+  for (const name of ['socket.io-adapter', 'react'])
+    symlinkSync(join(root, 'node_modules', name), join(project, 'node_modules', name), 'junction')
 }
 
 function checkNames(esm, cjs) {
   for (const [specifier, { file, names }] of Object.entries(esm)) {
     console.log(`${specifier}: ${names.join(' ')}`)
     assert.match(file, /\/dist\/node\//, `${specifier}: import does not get the modules for Node, which share their classes`)
-    assert.match(cjs[specifier].file.replaceAll('\\', '/'), /\/dist\/cjs\//, `${specifier}: require does not get the CommonJS build`)
+    assert.match(
+      cjs[specifier].file.replaceAll('\\', '/'),
+      /\/dist\/cjs\//,
+      `${specifier}: require does not get the CommonJS build`
+    )
     assert.ok(names.length > 0, `${specifier} exports nothing`)
     assert.ok(!names.includes('default'), `${specifier} has a default export`)
     assert.deepEqual(cjs[specifier].names, names, `${specifier} exports other names to require than to import`)
@@ -125,8 +152,19 @@ function checkPageTypes(project) {
   const entries = ['', '/browser', '/kinds', '/codec', '/level', '/sim', '/react']
   const ports = `import { createTab, joinTab } from 'pull-gossip/browser'
     joinTab(createTab(() => new SharedWorker('worker.js').port).store, new MessageChannel().port1)\n`
-  writeFileSync(join(project, 'page.ts'), ports + entries.map((entry, i) => `export * as entry${i} from 'pull-gossip${entry}'\n`).join(''))
-  const compilerOptions = { strict: true, noEmit: true, module: 'esnext', moduleResolution: 'bundler', target: 'es2022', lib: ['es2022', 'dom'], types: [] }
+  writeFileSync(
+    join(project, 'page.ts'),
+    ports + entries.map((entry, i) => `export * as entry${i} from 'pull-gossip${entry}'\n`).join('')
+  )
+  const compilerOptions = {
+    strict: true,
+    noEmit: true,
+    module: 'esnext',
+    moduleResolution: 'bundler',
+    target: 'es2022',
+    lib: ['es2022', 'dom'],
+    types: []
+  }
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['page.ts'] }))
   tool('typescript-7/bin/tsc', '-p', project)
 }
@@ -140,17 +178,23 @@ function addNodeTypes(project) {
 
 /** Compiles a module of ESM that gives what it made to one of CommonJS: a service may have both. */
 function checkSharedTypes(project) {
-  writeFileSync(join(project, 'old.cts'), `
+  writeFileSync(
+    join(project, 'old.cts'),
+    `
     import type { Store } from 'pull-gossip'
     import type { GossipNode } from 'pull-gossip/node'
     import type { VirtualClock } from 'pull-gossip/sim'
-    export function take(store: Store, node: GossipNode, clock: VirtualClock): void {}`)
-  writeFileSync(join(project, 'new.mts'), `
+    export function take(store: Store, node: GossipNode, clock: VirtualClock): void {}`
+  )
+  writeFileSync(
+    join(project, 'new.mts'),
+    `
     import { createStore } from 'pull-gossip'
     import { createNode } from 'pull-gossip/node'
     import { VirtualClock } from 'pull-gossip/sim'
     import { take } from './old.cjs'
-    take(createStore({ host: 'a' }), createNode({ host: 'b' }), new VirtualClock())`)
+    take(createStore({ host: 'a' }), createNode({ host: 'b' }), new VirtualClock())`
+  )
   const compilerOptions = { strict: true, noEmit: true, module: 'nodenext', target: 'es2022', types: ['node'] }
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['new.mts'] }))
   tool('typescript-7/bin/tsc', '-p', project)
@@ -158,14 +202,17 @@ function checkSharedTypes(project) {
 
 /** Compiles a library that gives away what it made with ours, with declarations: the types of all that need names that it can import. */
 function checkTypeNames(project) {
-  writeFileSync(join(project, 'library.mts'), `
+  writeFileSync(
+    join(project, 'library.mts'),
+    `
     import { createBus, createStore } from 'pull-gossip'
     import { budget } from 'pull-gossip/kinds'
     import { createNode, memory, tls, ws } from 'pull-gossip/node'
     export const [store, bus, node] = [createStore({ host: 'a' }), createBus({ host: 'b' }), createNode({ host: 'c' })]
     export const [calls, level, tags, account] = [store.counter('calls'), store.register('level'), store.set('tags'), store.use(budget, 'ann')]
     export const transports = { memory: memory(), tls: tls({ cert: '', key: '', ca: '' }), ws: ws() }
-    export const [on, peers, doubts] = [store.on.bind(store), node.peers(), store.doubts()]`)
+    export const [on, peers, doubts] = [store.on.bind(store), node.peers(), store.doubts()]`
+  )
   const compilerOptions = { strict: true, noEmit: true, declaration: true, module: 'nodenext', target: 'es2022', types: ['node'] }
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['library.mts'] }))
   tool('typescript-7/bin/tsc', '-p', project)
@@ -173,14 +220,32 @@ function checkTypeNames(project) {
 
 /** Compiles a module that imports every entry as projects did before there was an exports map. Compilers before 5.7 know no generic typed arrays. */
 function checkOldTypes(project, files) {
-  const specifiers = Object.entries(packageJson.exports).flatMap(([path, target]) => (typeof target === 'string' ? [] : [path.replace('.', 'pull-gossip')]))
-  writeFileSync(join(project, 'older.ts'), specifiers.map((specifier, i) => `export * as entry${i} from '${specifier}'\n`).join(''))
+  const specifiers = Object.entries(packageJson.exports).flatMap((
+    [path, target]
+  ) => (typeof target === 'string' ? [] : [path.replace('.', 'pull-gossip')]))
+  writeFileSync(
+    join(project, 'older.ts'),
+    specifiers.map((specifier, i) => `export * as entry${i} from '${specifier}'\n`).join('')
+  )
   // The compiler's own declarations are a third of what it would check.
-  const compilerOptions = { strict: true, noEmit: true, module: 'commonjs', moduleResolution: 'node10', target: 'es2022', types: ['node'], skipDefaultLibCheck: true }
+  const compilerOptions = {
+    strict: true,
+    noEmit: true,
+    module: 'commonjs',
+    moduleResolution: 'node10',
+    target: 'es2022',
+    types: ['node'],
+    skipDefaultLibCheck: true
+  }
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['older.ts'] }))
   tool('typescript-5/bin/tsc', '-p', project)
-  const isGeneric = (path) => /\b(Int|Uint|Float)\d+(Clamped)?Array</.test(readFileSync(join(project, 'node_modules/pull-gossip', path), 'utf8'))
-  assert.deepEqual(files.filter((path) => path.endsWith('.d.ts') && isGeneric(path)), [], 'types that older compilers cannot read')
+  const isGeneric = (path) =>
+    /\b(Int|Uint|Float)\d+(Clamped)?Array</.test(readFileSync(join(project, 'node_modules/pull-gossip', path), 'utf8'))
+  assert.deepEqual(
+    files.filter((path) => path.endsWith('.d.ts') && isGeneric(path)),
+    [],
+    'types that older compilers cannot read'
+  )
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-'))

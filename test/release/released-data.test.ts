@@ -106,28 +106,37 @@ const today = openToday()
 
 /** How a journal is written, and how its writer ends. Each case starts three processes, so only the first release runs all of them. */
 function journalCases(version: Version): Record<string, string[]> {
-  if (version === versions[0]) return { batch: ['close', 'kill', 'torn'], sync: ['close', 'kill', 'torn'], level: ['close', 'kill'] }
+  if (version === versions[0])
+    return { batch: ['close', 'kill', 'torn'], sync: ['close', 'kill', 'torn'], level: ['close', 'kill'] }
   return { batch: ['torn'], sync: ['close'], level: ['kill'] }
 }
 
 function play(project: Project, version: Version): void {
-  const ways = [[project, today, version, 'today\'s version'], [today, project, 'today\'s version', version]] as const
-  for (const [from, to, source, target] of ways) for (const [durable, ends] of Object.entries(journalCases(version))) {
-    for (const end of ends) {
-      test(`${target} opens a journal of ${source}: ${durable}, after ${end}`, async (t) => {
-        const folder = folderOf(t)
-        for (const [starts, how] of [['1,2,3', 'close'], ['4', end === 'close' ? 'close' : 'kill']] as const) {
-          const { err } = await from.run(writer, { args: [folder, durable, starts, how] })
-          t.equal(err, '', `start ${starts}`)
-        }
-        if (end === 'torn') appendFileSync(join(folder, 'journal'), Buffer.from([40, 0, 0, 0, 1, 2, 3]))
-        const { code, out, err } = await to.run(reader, { args: [folder, durable] })
-        t.deepEqual({ code, err }, { code: 0, err: '' })
-        const held = [96, String(4n * 2n ** 80n + 10n), { start: 4, text: 'ä €\n' }, 4, ['a', 'c1', 'c2', 'c3', 'c4'], 0, 10, ['calls', 'ends', 'level', 'minutes', 'other', 'tags']]
-        t.deepEqual(JSON.parse(out), { held, more: 97, cells: 1, heard: [1, 2, 3, 4, 'again'] })
-      })
+  const ways = [[project, today, version, "today's version"], [today, project, "today's version", version]] as const
+  for (const [from, to, source, target] of ways)
+    for (const [durable, ends] of Object.entries(journalCases(version))) {
+      for (const end of ends) {
+        test(`${target} opens a journal of ${source}: ${durable}, after ${end}`, async (t) => {
+          const folder = folderOf(t)
+          for (const [starts, how] of [['1,2,3', 'close'], ['4', end === 'close' ? 'close' : 'kill']] as const) {
+            const { err } = await from.run(writer, { args: [folder, durable, starts, how] })
+            t.equal(err, '', `start ${starts}`)
+          }
+          if (end === 'torn') appendFileSync(join(folder, 'journal'), Buffer.from([40, 0, 0, 0, 1, 2, 3]))
+          const { code, out, err } = await to.run(reader, { args: [folder, durable] })
+          t.deepEqual({ code, err }, { code: 0, err: '' })
+          const held = [96, String(4n * 2n ** 80n + 10n), { start: 4, text: 'ä €\n' }, 4, ['a', 'c1', 'c2', 'c3', 'c4'], 0, 10, [
+            'calls',
+            'ends',
+            'level',
+            'minutes',
+            'other',
+            'tags'
+          ]]
+          t.deepEqual(JSON.parse(out), { held, more: 97, cells: 1, heard: [1, 2, 3, 4, 'again'] })
+        })
+      }
     }
-  }
 
   test(`today's program exports a journal of ${version}, and the program of ${version} imports that`, async (t) => {
     const folder = folderOf(t)
@@ -150,7 +159,12 @@ function play(project: Project, version: Version): void {
       const alpha = createOld({ host: 'alpha' })
       for (let n = 1; n <= 20; n += 1) write(alpha, n)
       const lines: string[] = []
-      await alpha.exportTo(new Writable({ write: (chunk, _, done) => { lines.push(String(chunk)); done() } }))
+      await alpha.exportTo(new Writable({
+        write: (chunk, _, done) => {
+          lines.push(String(chunk))
+          done()
+        }
+      }))
       const beta = createNew({ host: 'beta' })
       const { refused } = await beta.importFrom([lines.join('')])
       t.deepEqual(refused, {}, 'no line is refused')
@@ -161,13 +175,24 @@ function play(project: Project, version: Version): void {
 
   for (const [listening, dialling, listener, dialler] of ways) {
     test(`two hosts converge over TCP when ${dialler} dials ${listener}`, async (t) => {
-      const [{ createNode: createLeft }, { createNode: createRight }] = [await listening.load<Nodes>('./node'), await dialling.load<Nodes>('./node')]
+      const [{ createNode: createLeft }, { createNode: createRight }] = [
+        await listening.load<Nodes>('./node'),
+        await dialling.load<Nodes>('./node')
+      ]
       const [left, right] = [createLeft({ host: 'left', listen: 'tcp://127.0.0.1:0' }), createRight({ host: 'right' })]
       const told: unknown[] = []
-      left.bus.on('event', (...args) => { told.push(['left', ...args]) })
-      right.bus.on('event', (...args) => { told.push(['right', ...args]) })
-      left.on('message', (host, packet) => { told.push(['left', host, packet]) })
-      right.on('message', (host, packet) => { told.push(['right', host, packet]) })
+      left.bus.on('event', (...args) => {
+        told.push(['left', ...args])
+      })
+      right.bus.on('event', (...args) => {
+        told.push(['right', ...args])
+      })
+      left.on('message', (host, packet) => {
+        told.push(['left', host, packet])
+      })
+      right.on('message', (host, packet) => {
+        told.push(['right', host, packet])
+      })
       await left.ready()
       const uri = left.info() ?? ''
       for (const node of [left, right]) write(node.store, 3)
@@ -178,7 +203,12 @@ function play(project: Project, version: Version): void {
       right.bus.emit('event', 2)
       t.ok(left.send('right', { n: 3 }) && right.send('left', [4]), 'packets are taken')
       t.ok(await until(() => told.length === 4), 'and all arrives')
-      t.deepEqual(told.map((one) => JSON.stringify(one)).sort(), ['["left","right",[4]]', '["left",2]', '["right","left",{"n":3}]', '["right",1]'])
+      t.deepEqual(told.map((one) => JSON.stringify(one)).sort(), [
+        '["left","right",[4]]',
+        '["left",2]',
+        '["right","left",{"n":3}]',
+        '["right",1]'
+      ])
 
       right.disconnect('left')
       await until(() => left.peers().length === 0)
@@ -194,7 +224,13 @@ function play(project: Project, version: Version): void {
       const again = createRight({ host: 'right', connect: uri, journal: folderOf(t) })
       write(again.store, 100)
       await again.ready()
-      t.ok(await until(() => again.store.counter('calls').value === 2 * (39 * 40 / 2 - 3) + 100 && left.store.counter('calls').value === again.store.counter('calls').value), 'a host that starts empty gets its counts back')
+      t.ok(
+        await until(() =>
+          again.store.counter('calls').value === 2 * (39 * 40 / 2 - 3) + 100 &&
+          left.store.counter('calls').value === again.store.counter('calls').value
+        ),
+        'a host that starts empty gets its counts back'
+      )
       t.ok(await until(() => left.store.coherent && again.store.coherent), 'proven to hold the same')
       t.deepEqual(heldBy(left.store), heldBy(again.store))
       await Promise.all([left.close(), again.close()])

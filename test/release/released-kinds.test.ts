@@ -21,13 +21,15 @@ type Kinds = typeof import('../../lib/host/store/handles/index.js')
 async function playUnknown(project: Project): Promise<void> {
   const old = await project.load<Main>('.')
 
-  test('today\'s hosts share the newer kinds when a host of 0.1.0 is between them', (t) => {
+  test("today's hosts share the newer kinds when a host of 0.1.0 is between them", (t) => {
     const clock = new Clock()
     const options = { time: clock, now: clock.date, kinds: [budget, distinct, slidingWindow] }
     const [alpha, beta] = [createStore({ host: 'alpha', ...options }), createStore({ host: 'beta', ...options })]
     const between = old.createStore({ host: 'between', time: clock, now: clock.date })
     const errors: unknown[] = []
-    for (const store of [alpha, beta, between]) for (const event of ['error', 'refused', 'impostor'] as const) store.on(event, (what: unknown) => errors.push([store.host, event, what]))
+    for (const store of [alpha, beta, between])
+      for (const event of ['error', 'refused', 'impostor'] as const)
+        store.on(event, (what: unknown) => errors.push([store.host, event, what]))
     link(alpha, between)
     link(between, beta)
 
@@ -43,19 +45,31 @@ async function playUnknown(project: Project): Promise<void> {
     for (let i = 40; i < 60; i += 1) beta.use(distinct, 'callers').add(`caller ${i}`)
     clock.run(30_000)
     for (const { host, use } of [alpha, beta].map((store) => ({ host: store.host, use: store.use.bind(store) }))) {
-      t.deepEqual([use(budget, 'quota').left, use(slidingWindow, 'calls').value, Math.round(use(distinct, 'callers').value / 3)], [30, 7, 20], host)
+      t.deepEqual(
+        [use(budget, 'quota').left, use(slidingWindow, 'calls').value, Math.round(use(distinct, 'callers').value / 3)],
+        [30, 7, 20],
+        host
+      )
     }
     t.deepEqual([alpha, beta, between].map((store) => store.counter('calls').value), [3, 3, 3])
     t.deepEqual([alpha.coherent, beta.coherent, between.coherent], [true, true, true], 'all are in step')
     t.deepEqual(errors, [])
-    t.deepEqual(between.names().map(({ kind }) => kind).sort(), ['budget', 'counter', 'distinct', 'window'], 'it holds what it passes on')
+    t.deepEqual(
+      between.names().map(({ kind }) => kind).sort(),
+      ['budget', 'counter', 'distinct', 'window'],
+      'it holds what it passes on'
+    )
 
     clock.run(60 * 60_000)
-    t.deepEqual(between.names().map(({ kind }) => kind).sort(), ['budget', 'counter', 'distinct'], 'and forgets windows that are over')
+    t.deepEqual(
+      between.names().map(({ kind }) => kind).sort(),
+      ['budget', 'counter', 'distinct'],
+      'and forgets windows that are over'
+    )
     t.end()
   })
 
-  test('a host of 0.1.0 keeps the newer kinds in its journal, and today\'s host reads them there', async (t) => {
+  test("a host of 0.1.0 keeps the newer kinds in its journal, and today's host reads them there", async (t) => {
     const journals = await project.load<Journals>('./journal')
     const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-kinds-'))
     t.teardown(() => rmSync(folder, { recursive: true }))
@@ -71,7 +85,11 @@ async function playUnknown(project: Project): Promise<void> {
 
     const again = old.createStore({ host: 'old', journal: await journals.openJournal(folder) })
     const beta = createStore({ host: 'beta', ...options })
-    const values = (store: Store): unknown => [store.use(budget, 'quota').left, store.use(slidingWindow, 'calls').value, store.use(distinct, 'callers').value]
+    const values = (store: Store): unknown => [
+      store.use(budget, 'quota').left,
+      store.use(slidingWindow, 'calls').value,
+      store.use(distinct, 'callers').value
+    ]
     const synced = new Promise((resolve) => beta.once('sync', resolve))
     link(again, beta)
     await synced
@@ -85,13 +103,30 @@ async function playUnknown(project: Project): Promise<void> {
 }
 
 async function playKnown(project: Project): Promise<void> {
-  const old = { ...await project.load<Main>('.'), ...await project.load<Journals>('./journal'), ...await project.load<Kinds>('./kinds') }
+  const old = {
+    ...await project.load<Main>('.'),
+    ...await project.load<Journals>('./journal'),
+    ...await project.load<Kinds>('./kinds')
+  }
   const today = { createStore, openJournal, budget, distinct, slidingWindow }
   type Api = typeof today
-  const kindsOf = (api: Api): [Api['budget'], Api['distinct'], Api['slidingWindow']] => [api.budget, api.distinct, api.slidingWindow]
-  const valuesOf = (api: Api, store: Store): number[] => [store.use(api.budget, 'quota').left, store.use(api.slidingWindow, 'calls').value, store.use(api.distinct, 'callers').value]
+  const kindsOf = (api: Api): [Api['budget'], Api['distinct'], Api['slidingWindow']] => [
+    api.budget,
+    api.distinct,
+    api.slidingWindow
+  ]
+  const valuesOf = (api: Api, store: Store): number[] => [
+    store.use(api.budget, 'quota').left,
+    store.use(api.slidingWindow, 'calls').value,
+    store.use(api.distinct, 'callers').value
+  ]
 
-  for (const [from, to, source, target] of [[old, today, '0.2.0', 'today\'s version'], [today, old, 'today\'s version', '0.2.0']] as const) {
+  for (
+    const [from, to, source, target] of [
+      [old, today, '0.2.0', "today's version"],
+      [today, old, "today's version", '0.2.0']
+    ] as const
+  ) {
     test(`${target} spends a budget that ${source} granted, and both count together`, (t) => {
       const clock = new Clock()
       const alpha = from.createStore({ host: 'alpha', time: clock, now: clock.date, kinds: kindsOf(from) })
@@ -100,7 +135,8 @@ async function playKnown(project: Project): Promise<void> {
       link(alpha, beta)
       alpha.use(from.budget, 'quota').grant(100)
       for (const [api, store] of [[from, alpha], [to, beta]] as const) {
-        for (const event of ['error', 'refused', 'impostor'] as const) store.on(event, (what: unknown) => errors.push([store.host, event, what]))
+        for (const event of ['error', 'refused', 'impostor'] as const)
+          store.on(event, (what: unknown) => errors.push([store.host, event, what]))
         store.use(api.slidingWindow, 'calls').add(2)
         for (const caller of ['ann', store.host]) store.use(api.distinct, 'callers').add(caller)
       }
@@ -127,7 +163,12 @@ async function playKnown(project: Project): Promise<void> {
       before.use(from.slidingWindow, 'calls').add(3)
       before.use(from.distinct, 'callers').add('ann')
       let lines = ''
-      await before.exportTo(new Writable({ write: (chunk, _, done) => { lines += String(chunk); done() } }))
+      await before.exportTo(new Writable({
+        write: (chunk, _, done) => {
+          lines += String(chunk)
+          done()
+        }
+      }))
       await before.close()
 
       const after = to.createStore({ host: 'alpha', journal: await to.openJournal(folder), kinds: kindsOf(to) })
@@ -166,7 +207,9 @@ function playExpiring(project: Project, version: string): void {
 
 // Tape ends when it runs out of tests. So the first test waits until all others are defined.
 let onDefined = (): void => {}
-const defined = new Promise<void>((resolve) => { onDefined = resolve })
+const defined = new Promise<void>((resolve) => {
+  onDefined = resolve
+})
 test('loads the released versions', () => defined)
 
 for (const [version, play] of [['0.1.0', playUnknown], ['0.2.0', playKnown]] as const) {

@@ -17,15 +17,47 @@ import { openRelease, versions, type Ran, type Version } from '../support/releas
 import { inThread } from '../support/thread.js'
 
 type Answer = { status: number; type: string; body: unknown }
-type Said = { flags: Record<string, string[]>; commands: Record<string, { code: number; out: unknown }>; requests: Record<string, Answer>; streams: Record<string, string[]>; metrics: string[] }
+type Said = {
+  flags: Record<string, string[]>
+  commands: Record<string, { code: number; out: unknown }>
+  requests: Record<string, Answer>
+  streams: Record<string, string[]>
+  metrics: string[]
+}
 type Request = [method: string, path: string, body?: unknown]
 
 const fileOf = (version: Version): string => fileURLToPath(new URL(`program-${version}.json`, import.meta.url))
 /** How many sorts of events each of the streams begins with. */
 const sorts = 2
 const groups = [
-  'host', 'counter incr', 'counter decr', 'counter get', 'register set', 'register get', 'register clear', 'set add', 'set rm', 'set has', 'set ls', 'set clear', 'names', 'peers', 'stats', 'health',
-  'explain', 'watch', 'emit', 'listen', 'count', 'journal check', 'journal export', 'journal import', 'demo', 'sim', 'bench', 'decode'
+  'host',
+  'counter incr',
+  'counter decr',
+  'counter get',
+  'register set',
+  'register get',
+  'register clear',
+  'set add',
+  'set rm',
+  'set has',
+  'set ls',
+  'set clear',
+  'names',
+  'peers',
+  'stats',
+  'health',
+  'explain',
+  'watch',
+  'emit',
+  'listen',
+  'count',
+  'journal check',
+  'journal export',
+  'journal import',
+  'demo',
+  'sim',
+  'bench',
+  'decode'
 ]
 
 /** Commands in their order; % stands for a folder with files, and every command asks the host alpha. */
@@ -75,16 +107,44 @@ explain calls --json
 `.trim().split('\n')
 
 const requests: Request[] = [
-  ['POST', '/counters/hits', { increment: 3 }], ['POST', '/counters/hits', { decrement: 1 }], ['GET', '/counters/hits'], ['GET', '/counters/hits?numbers=bigint'], ['POST', '/counters/hits', { multiply: 3 }],
-  ['POST', '/counters/hits', { increment: 1.5 }], ['POST', '/registers/state', { value: [1, { a: null }] }], ['GET', '/registers/state'], ['POST', '/registers/state', { clear: true }],
-  ['POST', '/sets/who', { add: ['a', 'b'], delete: ['c'] }], ['GET', '/sets/who'], ['GET', '/sets/who?has=a'], ['POST', '/sets/who', { clear: true }], ['GET', '/names?search=hi&kind=counter&offset=0&limit=10'],
-  ['GET', '/peers'], ['GET', '/stats'], ['GET', '/explain/hits'], ['GET', '/health'], ['POST', '/bus/deploy', { args: [1] }], ['POST', '/counters/ends', { increment: 1, expire: 4102444800000 }],
-  ['GET', '/nowhere'], ['GET', '/'], ['GET', '/counters/a%2Fb']
+  ['POST', '/counters/hits', { increment: 3 }],
+  ['POST', '/counters/hits', { decrement: 1 }],
+  ['GET', '/counters/hits'],
+  ['GET', '/counters/hits?numbers=bigint'],
+  ['POST', '/counters/hits', { multiply: 3 }],
+  ['POST', '/counters/hits', { increment: 1.5 }],
+  ['POST', '/registers/state', { value: [1, { a: null }] }],
+  ['GET', '/registers/state'],
+  ['POST', '/registers/state', { clear: true }],
+  ['POST', '/sets/who', { add: ['a', 'b'], delete: ['c'] }],
+  ['GET', '/sets/who'],
+  ['GET', '/sets/who?has=a'],
+  ['POST', '/sets/who', { clear: true }],
+  ['GET', '/names?search=hi&kind=counter&offset=0&limit=10'],
+  ['GET', '/peers'],
+  ['GET', '/stats'],
+  ['GET', '/explain/hits'],
+  ['GET', '/health'],
+  ['POST', '/bus/deploy', { args: [1] }],
+  ['POST', '/counters/ends', { increment: 1, expire: 4102444800000 }],
+  ['GET', '/nowhere'],
+  ['GET', '/'],
+  ['GET', '/counters/a%2Fb']
 ]
 
 /** What 0.2.0 added. It is asked last, so that it does not change the earlier answers. */
 const newer = {
-  groups: ['budget grant', 'budget spend', 'budget get', 'budget reclaim', 'budget ls', 'window add', 'window get', 'distinct add', 'distinct get'],
+  groups: [
+    'budget grant',
+    'budget spend',
+    'budget get',
+    'budget reclaim',
+    'budget ls',
+    'window add',
+    'window get',
+    'distinct add',
+    'distinct get'
+  ],
   commands: `
 budget grant ann 10
 budget spend ann 4
@@ -102,9 +162,17 @@ names --prefix jo --csv
 completion tcsh
 `.trim().split('\n'),
   requests: [
-    ['POST', '/budgets/bob', { grant: 10 }], ['POST', '/budgets/bob', { spend: 4, waitMs: 2_000 }], ['GET', '/budgets/bob'], ['POST', '/windows/rate?spanMs=600000', { add: 2, max: 60 }],
-    ['GET', '/windows/rate?spanMs=600000'], ['POST', '/distinct/users', { add: ['ann', 'bob'] }], ['GET', '/distinct/users'], ['POST', '/batch', { counts: [['batch/a', 1], ['batch/b', 2]] }],
-    ['GET', '/names?prefix=batch/&after=batch/a&afterKind=counter'], ['GET', '/alive'], ['GET', '/ready']
+    ['POST', '/budgets/bob', { grant: 10 }],
+    ['POST', '/budgets/bob', { spend: 4, waitMs: 2_000 }],
+    ['GET', '/budgets/bob'],
+    ['POST', '/windows/rate?spanMs=600000', { add: 2, max: 60 }],
+    ['GET', '/windows/rate?spanMs=600000'],
+    ['POST', '/distinct/users', { add: ['ann', 'bob'] }],
+    ['GET', '/distinct/users'],
+    ['POST', '/batch', { counts: [['batch/a', 1], ['batch/b', 2]] }],
+    ['GET', '/names?prefix=batch/&after=batch/a&afterKind=counter'],
+    ['GET', '/alive'],
+    ['GET', '/ready']
   ] as Request[]
 }
 
@@ -118,8 +186,11 @@ function shape(value: unknown): unknown {
   if (typeof value === 'string') return /[~]|^\w{8,}$|:\/\/|\/tmp\//.test(value) ? 'text' : value
   if (Array.isArray(value)) return value.map(shape)
   if (typeof value !== 'object' || value === null) return value
-  const varying = /^(at|since|message|rttMs|.*[bB]ytes.*|recv.*|sent.*|changesIn|changesOut|lag|rounds|audits|differences|mended|duplicates|paced|uptime.*|id|pid|life|records|entries|seq|cells|version)$/
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, varying.test(key) && !Array.isArray(one) ? typeof one : shape(one)]))
+  const varying =
+    /^(at|since|message|rttMs|.*[bB]ytes.*|recv.*|sent.*|changesIn|changesOut|lag|rounds|audits|differences|mended|duplicates|paced|uptime.*|id|pid|life|records|entries|seq|cells|version)$/
+  return Object.fromEntries(
+    Object.entries(value).map(([key, one]) => [key, varying.test(key) && !Array.isArray(one) ? typeof one : shape(one)])
+  )
 }
 
 function shapeOf(text: string): unknown {
@@ -133,7 +204,8 @@ function shapeOf(text: string): unknown {
 /** Whether `whole` contains `part`. It may have more fields. */
 function contains(whole: unknown, part: unknown): boolean {
   if (typeof part !== 'object' || part === null || typeof whole !== 'object' || whole === null) return whole === part
-  if (Array.isArray(part)) return Array.isArray(whole) && whole.length === part.length && part.every((one, i) => contains(whole[i], one))
+  if (Array.isArray(part))
+    return Array.isArray(whole) && whole.length === part.length && part.every((one, i) => contains(whole[i], one))
   return Object.entries(part).every(([key, value]) => contains((whole as Record<string, unknown>)[key], value))
 }
 
@@ -154,31 +226,78 @@ async function ask(t: Test, path: string): Promise<Said> {
   writeFileSync(join(folder, 'key'), 'a key that nobody can guess, 2026\n')
   const [tcp, http] = [await freePort(), await freePort()]
   const start = (args: string[], more: NodeJS.ProcessEnv): Promise<void> => {
-    const child = spawn(process.execPath, [path, 'host', ...args], { env: { ...env, ...more }, stdio: ['ignore', 'pipe', 'inherit'] })
+    const child = spawn(process.execPath, [path, 'host', ...args], {
+      env: { ...env, ...more },
+      stdio: ['ignore', 'pipe', 'inherit']
+    })
     t.teardown(() => child.kill('SIGKILL'))
     return new Promise((resolve, reject) => {
-      child.stdout.on('data', (text) => { if (String(text).includes('socket')) resolve() })
+      child.stdout.on('data', (text) => {
+        if (String(text).includes('socket')) resolve()
+      })
       child.on('exit', (code) => reject(new Error(`a host ended with ${code}`)))
     })
   }
   const flags = [
-    '--host', 'alpha', '--listen', `tcp://127.0.0.1:${tcp}`, '--net', 'n', '--key-file', `${folder}/key`, '--journal', `${folder}/journal`, '--durable', 'sync', '--http', `127.0.0.1:${http}`, '--http-write',
-    '--http-token', 'token', '--http-name', 'name', '--socket', `${folder}/alpha.sock`, '--expire-default', '2h', '--ping-ms', '1000', '--limit', 'cellsMax=1000', '--json', '--quiet', '--expect', 'beta'
+    '--host',
+    'alpha',
+    '--listen',
+    `tcp://127.0.0.1:${tcp}`,
+    '--net',
+    'n',
+    '--key-file',
+    `${folder}/key`,
+    '--journal',
+    `${folder}/journal`,
+    '--durable',
+    'sync',
+    '--http',
+    `127.0.0.1:${http}`,
+    '--http-write',
+    '--http-token',
+    'token',
+    '--http-name',
+    'name',
+    '--socket',
+    `${folder}/alpha.sock`,
+    '--expire-default',
+    '2h',
+    '--ping-ms',
+    '1000',
+    '--limit',
+    'cellsMax=1000',
+    '--json',
+    '--quiet',
+    '--expect',
+    'beta'
   ]
   await start(flags, {})
   await start([], {
-    PULL_GOSSIP_HOST: 'beta', PULL_GOSSIP_CONNECT: `tcp://127.0.0.1:${tcp}`, PULL_GOSSIP_NET: 'n', PULL_GOSSIP_KEY_FILE: `${folder}/key`, PULL_GOSSIP_PING_MS: '1000', PULL_GOSSIP_EXPIRE_DEFAULT: '2h',
-    PULL_GOSSIP_QUIET: '1', PULL_GOSSIP_EXPECT: 'alpha', PULL_GOSSIP_LIMIT: 'cellsMax=1000,graceMs=900000', PULL_GOSSIP_JSON: '1'
+    PULL_GOSSIP_HOST: 'beta',
+    PULL_GOSSIP_CONNECT: `tcp://127.0.0.1:${tcp}`,
+    PULL_GOSSIP_NET: 'n',
+    PULL_GOSSIP_KEY_FILE: `${folder}/key`,
+    PULL_GOSSIP_PING_MS: '1000',
+    PULL_GOSSIP_EXPIRE_DEFAULT: '2h',
+    PULL_GOSSIP_QUIET: '1',
+    PULL_GOSSIP_EXPECT: 'alpha',
+    PULL_GOSSIP_LIMIT: 'cellsMax=1000,graceMs=900000',
+    PULL_GOSSIP_JSON: '1'
   })
 
   const call = async ([method, route, body]: Request): Promise<Answer> => {
-    const init = { method, headers: { authorization: 'Bearer token', 'content-type': 'application/json' }, ...(body === undefined ? {} : { body: JSON.stringify(body) }) }
+    const init = {
+      method,
+      headers: { authorization: 'Bearer token', 'content-type': 'application/json' },
+      ...(body === undefined ? {} : { body: JSON.stringify(body) })
+    }
     const answer = await fetch(`http://127.0.0.1:${http}${route}`, init)
     const text = await answer.text()
     const type = (answer.headers.get('content-type') ?? '').split(';')[0] ?? ''
     return { status: answer.status, type, body: type === 'application/json' ? shape(JSON.parse(text)) : '' }
   }
-  for (let i = 0; i < 400 && (await call(['GET', '/health'])).status !== 200; i += 1) await new Promise((resolve) => setTimeout(resolve, 50))
+  for (let i = 0; i < 400 && (await call(['GET', '/health'])).status !== 200; i += 1)
+    await new Promise((resolve) => setTimeout(resolve, 50))
 
   /** The first sorts of events, each with the fields of its data. */
   const listen = async (route: string): Promise<string[]> => {
@@ -186,11 +305,12 @@ async function ask(t: Test, path: string): Promise<Said> {
     const reader = (body as ReadableStream<Uint8Array>).getReader()
     const events = new Set<string>()
     const late = setTimeout(() => void reader.cancel(), deadlineMs)
-    for (let text = ''; events.size < sorts; ) {
+    for (let text = ''; events.size < sorts;) {
       const part = await reader.read()
       if (part.done) break
       text += Buffer.from(part.value).toString()
-      for (const [, event, data = ''] of text.matchAll(/^event: (.*)\n(?:id: .*\n)?data: (.*)\n/gm)) events.add(`${event} ${Object.keys(JSON.parse(data) as object).sort().join()}`)
+      for (const [, event, data = ''] of text.matchAll(/^event: (.*)\n(?:id: .*\n)?data: (.*)\n/gm))
+        events.add(`${event} ${Object.keys(JSON.parse(data) as object).sort().join()}`)
     }
     clearTimeout(late)
     await reader.cancel()
@@ -199,13 +319,17 @@ async function ask(t: Test, path: string): Promise<Said> {
 
   /** The same of a command that goes on until it is ended. */
   const watch = async (command: string): Promise<string[]> => {
-    const child = spawn(process.execPath, [path, ...command.split(' ')], { env: { ...env, PULL_GOSSIP_SOCKET: `${folder}/alpha.sock` }, stdio: ['ignore', 'pipe', 'inherit'] })
+    const child = spawn(process.execPath, [path, ...command.split(' ')], {
+      env: { ...env, PULL_GOSSIP_SOCKET: `${folder}/alpha.sock` },
+      stdio: ['ignore', 'pipe', 'inherit']
+    })
     const events = new Set<string>()
     const late = setTimeout(() => child.kill(), deadlineMs)
     let text = ''
     child.stdout.on('data', (part) => {
       text += String(part)
-      for (const line of text.split('\n').slice(0, -1)) events.add(`line ${Object.keys(JSON.parse(line) as object).sort().join()}`)
+      for (const line of text.split('\n').slice(0, -1))
+        events.add(`line ${Object.keys(JSON.parse(line) as object).sort().join()}`)
       if (events.size >= sorts) child.kill()
     })
     await new Promise((resolve) => child.once('close', resolve))
@@ -214,10 +338,13 @@ async function ask(t: Test, path: string): Promise<Said> {
   }
 
   const said: Said = { flags: {}, commands: {}, requests: {}, streams: {}, metrics: [] }
-  const run = (args: string[]): Promise<Ran> => inThread(path, { args, env: { ...env, PULL_GOSSIP_SOCKET: `${folder}/alpha.sock` } })
+  const run = (args: string[]): Promise<Ran> =>
+    inThread(path, { args, env: { ...env, PULL_GOSSIP_SOCKET: `${folder}/alpha.sock` } })
   for (const group of [...groups, ...newer.groups]) {
     const { out } = await run([...group.split(' '), '--help'])
-    said.flags[group] = [...out.matchAll(/^ +(?:-\w, )?(--[a-z-]+)|(PULL_GOSSIP_\w+)\)/gm)].map(([, flag, twin]) => flag ?? twin ?? '').sort()
+    said.flags[group] = [...out.matchAll(/^ +(?:-\w, )?(--[a-z-]+)|(PULL_GOSSIP_\w+)\)/gm)].map(([, flag, twin]) =>
+      flag ?? twin ?? ''
+    ).sort()
   }
   const record = async (command: string): Promise<void> => {
     const { code, out } = await run(command.replaceAll('%', folder).split(' '))
@@ -226,7 +353,8 @@ async function ask(t: Test, path: string): Promise<Said> {
   for (const command of commands) await record(command)
   for (const request of requests) {
     // Beta acknowledges what was written within `haveMs`: then it is known to hold that.
-    const isKnown = async (): Promise<boolean> => !request[1].startsWith('/explain') || JSON.stringify((await call(request)).body).includes('"heldBy":["beta"]')
+    const isKnown = async (): Promise<boolean> =>
+      !request[1].startsWith('/explain') || JSON.stringify((await call(request)).body).includes('"heldBy":["beta"]')
     for (let i = 0; i < 100 && !await isKnown(); i += 1) await new Promise((resolve) => setTimeout(resolve, 20))
     said.requests[JSON.stringify(request)] = await call(request)
   }
@@ -249,7 +377,8 @@ for (const version of versions.slice(1).filter((one) => one === process.env['REL
 }
 
 function compare(t: Test, before: Said, now: Said): void {
-  for (const [group, flags] of Object.entries(before.flags)) t.deepEqual(flags.filter((flag) => !now.flags[group]?.includes(flag)), [], `no flag or variable of ${group} is gone`)
+  for (const [group, flags] of Object.entries(before.flags))
+    t.deepEqual(flags.filter((flag) => !now.flags[group]?.includes(flag)), [], `no flag or variable of ${group} is gone`)
   for (const part of ['commands', 'requests'] as const) {
     for (const [what, said] of Object.entries(before[part])) {
       const isSame = contains(now[part][what], said)
@@ -259,10 +388,20 @@ function compare(t: Test, before: Said, now: Said): void {
   }
   const fields = (line: string): string[] => line.split(/[ ,]/)
   for (const [route, events] of Object.entries(before.streams)) {
-    for (const event of events) t.ok(now.streams[route]?.some((one) => fields(one)[0] === fields(event)[0] && fields(event).every((field) => fields(one).includes(field))), `${route}: ${event}`)
+    for (const event of events)
+      t.ok(
+        now.streams[route]?.some((one) =>
+          fields(one)[0] === fields(event)[0] && fields(event).every((field) => fields(one).includes(field))
+        ),
+        `${route}: ${event}`
+      )
   }
   // For a metric without a sample, only the name and the type are recorded.
-  t.deepEqual(before.metrics.filter((line) => !now.metrics.some((one) => `${one} `.startsWith(`${line} `))), [], `none of ${before.metrics.length} metrics is gone`)
+  t.deepEqual(
+    before.metrics.filter((line) => !now.metrics.some((one) => `${one} `.startsWith(`${line} `))),
+    [],
+    `none of ${before.metrics.length} metrics is gone`
+  )
 }
 
 test('the program has each flag, answer, exit code and metric that a released one has', async (t) => {

@@ -39,6 +39,13 @@ forEachRelease('routes beside hosts', (project, version) => {
       t.deepEqual(heard.toSpliced(i, 1), new Array<number[]>(5).fill(turns), `h${i} hears each event once and in order`)
     }
     clock.run(1_000)
-    t.deepEqual(hosts.map(({ store }) => store.peers().filter(({ connected, lag }) => connected && lag === 0).length), [2, 1, 4, 2, 2, 3])
+    t.deepEqual(hosts.map(({ store }) => store.peers().filter(({ connected, lag }) => connected && lag === 0).length), [
+      2,
+      1,
+      4,
+      2,
+      2,
+      3
+    ])
   })
 })

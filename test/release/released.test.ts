@@ -25,12 +25,16 @@ const until = async (holds) => {
 /** Whether `whole` contains `part`. It may have more fields, but no other value, and no other order. */
 function contains(whole: unknown, part: unknown): boolean {
   if (typeof part !== 'object' || part === null || typeof whole !== 'object' || whole === null) return Object.is(whole, part)
-  if (Array.isArray(part)) return Array.isArray(whole) && whole.length === part.length && part.every((one, i) => contains(whole[i], one))
+  if (Array.isArray(part))
+    return Array.isArray(whole) && whole.length === part.length && part.every((one, i) => contains(whole[i], one))
   return Object.entries(part).every(([key, value]) => contains((whole as Record<string, unknown>)[key], value))
 }
 
 function pagesOf(folder: string): string[] {
-  return ['README.md', ...readdirSync(join(folder, 'docs')).filter((name) => name.endsWith('.md')).sort().map((name) => `docs/${name}`)]
+  return [
+    'README.md',
+    ...readdirSync(join(folder, 'docs')).filter((name) => name.endsWith('.md')).sort().map((name) => `docs/${name}`)
+  ]
 }
 
 /** The TypeScript blocks of a page. */
@@ -47,7 +51,9 @@ function entriesOf(project: Project): { name: string; types: string }[] {
 /** For each entry, a module that imports every name that the entry's types export. */
 function typeImportsOf(project: Project): string[] {
   return entriesOf(project).map(({ name, types }) => {
-    const exported = project.text(types).matchAll(/^export (?:type )?\{([^}]*)\}|^export (?:declare )?(?:type|interface|class|function|const) (\w+)/gm)
+    const exported = project.text(types).matchAll(
+      /^export (?:type )?\{([^}]*)\}|^export (?:declare )?(?:type|interface|class|function|const) (\w+)/gm
+    )
     const names = [...exported].flatMap(([, list, one]) => one ?? list?.match(/\w+(?=\s*(,|$))/g) ?? [])
     return `export type { ${[...new Set(names)].join(', ')} } from '${name}'\n`
   })
@@ -55,7 +61,10 @@ function typeImportsOf(project: Project): string[] {
 
 async function outputOf(project: Project, program: string, format: Format): Promise<Output> {
   const { code, out, err } = await project.run(tools + program, { format })
-  return { lines: out.trimEnd().split('\n').map((line) => JSON.parse(line) as Line), err: code === 0 ? err : `exit code ${code}\n${err}` }
+  return {
+    lines: out.trimEnd().split('\n').map((line) => JSON.parse(line) as Line),
+    err: code === 0 ? err : `exit code ${code}\n${err}`
+  }
 }
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -116,14 +125,27 @@ say('${name}', Object.fromEntries(Object.entries(entry${i}).map(([name, one]) =>
 
 forEachRelease('programs', play)
 
-test('released examples and type names compile with today\'s types, and a wrong line beside them does not', async (t) => {
+test("released examples and type names compile with today's types, and a wrong line beside them does not", async (t) => {
   const folder = join(today.folder, 'typed')
   mkdirSync(folder)
   const planted = "import { createStore } from 'pull-gossip'\ncreateStore({ host: 1 })\n"
   ;[planted, ...typed].forEach((code, i) => writeFileSync(join(folder, `example-${i}.ts`), code))
-  const compilerOptions = { target: 'es2022', module: 'nodenext', strict: true, exactOptionalPropertyTypes: true, noUncheckedIndexedAccess: true, noEmit: true, skipLibCheck: true, types: ['node'] }
+  const compilerOptions = {
+    target: 'es2022',
+    module: 'nodenext',
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    noUncheckedIndexedAccess: true,
+    noEmit: true,
+    skipLibCheck: true,
+    types: ['node']
+  }
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['*.ts'] }))
   const { out } = await node([join(root, 'node_modules/typescript-7/bin/tsc'), '-p', folder, '--pretty', 'false'])
-  t.deepEqual(out.trim().split('\n').filter((line) => /^\S/.test(line)).map((line) => /[^/]*$/.exec(line.replace(/: .*/, ''))?.[0]), ['example-0.ts(2,15)'], out)
+  t.deepEqual(
+    out.trim().split('\n').filter((line) => /^\S/.test(line)).map((line) => /[^/]*$/.exec(line.replace(/: .*/, ''))?.[0]),
+    ['example-0.ts(2,15)'],
+    out
+  )
 })

@@ -1,7 +1,8 @@
 // What docs/simulation.md of the released version shows beside its examples, and what pull-gossip/sim gives away.
 import * as sim from 'pull-gossip/sim'
 
-const keysOf = (view) => Object.fromEntries(Object.entries(view).map(([key, value]) => [key, value === null ? 'null' : typeof value]))
+const keysOf = (view) =>
+  Object.fromEntries(Object.entries(view).map(([key, value]) => [key, value === null ? 'null' : typeof value]))
 for (const topology of ['line', 'ring', 'star', 'mesh', 'sites', 'random:3', 'world:4']) {
   const links = { latencyMs: { mean: 20 }, bytesPerMs: 1_000, windowBytes: 100_000, redialMs: 100 }
   const report = sim.simulate({ hosts: 8, topology, seed: 7, seconds: 2, writers: 3, rate: 5, links })

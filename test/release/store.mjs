@@ -10,9 +10,16 @@ const codeOf = (write) => {
     return [error instanceof GossipError, isGossipError(error), error.code, error.message]
   }
 }
-const typesOf = (view) => Object.fromEntries(Object.entries(view).map(([key, value]) => [key, value === null ? 'null' : typeof value]))
+const typesOf = (view) =>
+  Object.fromEntries(Object.entries(view).map(([key, value]) => [key, value === null ? 'null' : typeof value]))
 const evens = {
-  name: 'evens', zero: 0, add: (a, b) => a + b, subtract: (a, b) => a - b, compare: (a, b) => a - b, encode: (n) => n / 2, decode: (json) => (Number.isSafeInteger(json) ? json * 2 : undefined)
+  name: 'evens',
+  zero: 0,
+  add: (a, b) => a + b,
+  subtract: (a, b) => a - b,
+  compare: (a, b) => a - b,
+  encode: (n) => n / 2,
+  decode: (json) => (Number.isSafeInteger(json) ? json * 2 : undefined)
 }
 
 let now = Date.parse('2030-01-01T12:00:00Z')
@@ -20,12 +27,42 @@ const clock = { now: () => now }
 const debugged = []
 const told = []
 const alpha = createStore({
-  host: 'alpha', expect: ['beta'], net: 'net', key: 'a key of sixteen bytes or more', authorize: () => true, pingMs: 200, expireDefault: 3_600_000, numbers: [evens], audit: true,
-  debug: (...args) => debugged.push(args.length), limits: { cellsMax: 1_000 }, random: () => 0.5, ...clock
+  host: 'alpha',
+  expect: ['beta'],
+  net: 'net',
+  key: 'a key of sixteen bytes or more',
+  authorize: () => true,
+  pingMs: 200,
+  expireDefault: 3_600_000,
+  numbers: [evens],
+  audit: true,
+  debug: (...args) => debugged.push(args.length),
+  limits: { cellsMax: 1_000 },
+  random: () => 0.5,
+  ...clock
 })
-const beta = createStore({ host: 'beta', net: 'net', key: ['a key of sixteen bytes or more', 'another key of sixteen bytes'], numbers: [evens], limits: { pingMs: 200 }, ...clock })
-for (const event of ['change', 'expire', 'connect', 'sync', 'disconnect', 'coherent', 'incoherent', 'refused', 'differs', 'impostor', 'error']) {
-  alpha.on(event, function (...args) {
+const beta = createStore({
+  host: 'beta',
+  net: 'net',
+  key: ['a key of sixteen bytes or more', 'another key of sixteen bytes'],
+  numbers: [evens],
+  limits: { pingMs: 200 },
+  ...clock
+})
+for (const event of [
+  'change',
+  'expire',
+  'connect',
+  'sync',
+  'disconnect',
+  'coherent',
+  'incoherent',
+  'refused',
+  'differs',
+  'impostor',
+  'error'
+]) {
+  alpha.on(event, function(...args) {
     told.push([event, this === alpha, args.length])
   })
 }
@@ -40,7 +77,17 @@ say('integer', [integer.name, alpha.counter('calls', integer).value])
 const level = alpha.register('level', { check: (value) => typeof value === 'string' })
 say('register', [level.write('low'), level.value, level.read(), level.clear(), level.value === undefined, level.write('high')])
 const tags = alpha.set('tags')
-say('set', [tags.add('red'), tags.add('red'), tags.add('blue'), tags.delete('blue'), tags.delete('blue'), tags.has('red'), tags.size, tags.values(), tags.read()])
+say('set', [
+  tags.add('red'),
+  tags.add('red'),
+  tags.add('blue'),
+  tags.delete('blue'),
+  tags.delete('blue'),
+  tags.has('red'),
+  tags.size,
+  tags.values(),
+  tags.read()
+])
 tags.clear()
 say('cleared', [tags.size, tags.add('green')])
 say('expire', [typeof calls.expire, calls.extend(now + 7_200_000) === undefined || true, calls.expire - now])
@@ -50,13 +97,30 @@ say('for ever', [alpha.counter('ever', { expire: 'never' }).increment().value, S
 const cut = link(alpha, beta)
 const { value, confirmed } = await calls.read({ peers: 1, timeoutMs: 10_000 })
 say('read of peers', [value, confirmed])
-say('settled', [await alpha.settled(), await alpha.settled({ peers: 1, timeoutMs: 10_000 }), await alpha.settled({ peers: 'all' })])
-say('values there', [beta.counter('calls').value, beta.counter('calls', bigint).value, beta.counter('pairs', evens).value, beta.register('level').value, beta.set('tags').values()])
+say('settled', [
+  await alpha.settled(),
+  await alpha.settled({ peers: 1, timeoutMs: 10_000 }),
+  await alpha.settled({ peers: 'all' })
+])
+say('values there', [
+  beta.counter('calls').value,
+  beta.counter('calls', bigint).value,
+  beta.counter('pairs', evens).value,
+  beta.register('level').value,
+  beta.set('tags').values()
+])
 say('prove', (await alpha.prove('calls', { timeoutMs: 10_000 })).map(({ host, equal, at }) => [host, equal, typeof at]))
 say('peers', alpha.peers().map(({ rttMs, ...view }) => typesOf(view)))
 say('statistics', typesOf(alpha.statistics()))
-say('explain', alpha.explain('level').map(({ kind, name, phase, cells, refused }) => [kind, name, phase, cells.map((cell) => [typesOf(cell), cell.heldBy, cell.lackedBy]), refused]))
-const held = await new Promise((resolve) => pull(alpha.changes({ old: true, live: false }), pull.collect((_, all) => resolve(all))))
+say(
+  'explain',
+  alpha.explain('level').map((
+    { kind, name, phase, cells, refused }
+  ) => [kind, name, phase, cells.map((cell) => [typesOf(cell), cell.heldBy, cell.lackedBy]), refused])
+)
+const held = await new Promise((resolve) =>
+  pull(alpha.changes({ old: true, live: false }), pull.collect((_, all) => resolve(all)))
+)
 say('changes', held.map(({ host, kind, name, part }) => [host, kind, name, part ?? null]))
 const live = []
 pull(alpha.changes({ old: false, live: true }), pull.drain(({ name }) => live.push(name)))
@@ -93,7 +157,14 @@ const time = new VirtualClock()
 const [meter, display] = ['meter', 'display'].map((host) => createStore({ host, time, now: time.date, expireDefault: 1_000 }))
 const ends = []
 const happened = []
-const out = meter.createStream({ id: 'cable', host: 'display', expected: false, receive: false, delayMs: 500, onEnd: (error) => ends.push(error) })
+const out = meter.createStream({
+  id: 'cable',
+  host: 'display',
+  expected: false,
+  receive: false,
+  delayMs: 500,
+  onEnd: (error) => ends.push(error)
+})
 const into = display.createStream({ host: 'meter', send: false })
 say('a stream by its label', [typeof display.createStream('label').source, typeof display.createStream('label').sink])
 out.sink(into.source)

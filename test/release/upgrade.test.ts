@@ -11,81 +11,106 @@ import { lack } from '../support/lack.js'
 import { node, openRelease, versions } from '../support/released.js'
 import { Process, until } from '../support/processes.js'
 
-const releases = versions.map(openRelease).map(({ version, project, why }) => ({ version, old: project?.path('dist/cli/pull-gossip.js') ?? '', skip: lack(why) }))
+const releases = versions.map(openRelease).map(({ version, project, why }) => ({
+  version,
+  old: project?.path('dist/cli/pull-gossip.js') ?? '',
+  skip: lack(why)
+}))
 
-for (const { version, old, skip } of releases) test(`a fleet keeps exact counts when it is upgraded from ${version} and downgraded, host by host`, { skip }, async (t) => {
-  t.ok(existsSync(old), 'the released program')
-  const ports = await freePorts(6)
-  const [tcp, http] = [ports.slice(0, 3).map((port) => `tcp://127.0.0.1:${port}`), ports.slice(3)]
-  const folder = folderOf(t)
-  const replicaOf = (file: string, i: number): Replica => new Replica(t, `r${i}`, [process.execPath, file, 'host', '--host', `r${i}`], {
-    ...env, PULL_GOSSIP_HTTP: String(http[i]), PULL_GOSSIP_HTTP_WRITE: '1', PULL_GOSSIP_LISTEN: tcp[i], PULL_GOSSIP_CONNECT: tcp.filter((uri) => uri !== tcp[i]).join(),
-    PULL_GOSSIP_JOURNAL: join(folder, `r${i}`)
-  })
-  const fleet = [0, 1, 2].map((i) => replicaOf(old, i))
-  let total = 0
-  const write = async (to: readonly Replica[]): Promise<void> => {
-    for (let i = 0; i < 20; i += 1) {
-      await to[i % to.length]?.add(i)
-      total += i
-    }
-  }
-  const agree = async (when: string): Promise<void> => {
-    let counts: number[] = []
-    await until('all agree', async () => {
-      counts = await Promise.all(fleet.map((replica) => replica.count()))
-      return counts.every((count) => count === total) ? true : null
-    }).catch(() => null)
-    t.deepEqual(counts, [total, total, total], when)
-  }
-  await Promise.all(fleet.map((replica) => replica.start()))
-  await write(fleet)
-  for (const file of [program, old]) {
-    for (const [i, before] of [...fleet.entries()]) {
-      t.equal(await before.end('SIGTERM'), 0)
-      const others = fleet.filter((one) => one !== before)
-      const after = fleet[i] = replicaOf(file, i)
-      await Promise.all([after.start(), write(others)])
-      await write([after])
-      await agree(`r${i} ${file === old ? 'goes back' : 'is upgraded'}`)
-    }
-  }
-  for (const replica of fleet) t.equal(await replica.end('SIGTERM'), 0)
-})
-
-for (const { version, old, skip } of releases) test(`each line of a rotating log is counted once when ${version} and today's version take turns`, { skip }, async (t) => {
-  const folder = folderOf(t)
-  const log = join(folder, 'app.log')
-  let lines = 0
-  for (const [i, [of, by]] of ([[old, old], [program, old], [program, program], [old, program], [old, old]] as const).entries()) {
-    const counting = new Process(t, [process.execPath, of, 'host', '--host', 'counting', '--journal', join(folder, 'journal')], env)
-    await counting.says(/its socket is/)
-    for (const rotates of [false, true]) {
-      appendFileSync(log, '{"status":200}\n'.repeat(i + 2))
-      lines += i + 2
-      if (rotates) {
-        renameSync(log, `${log}.1`)
-        appendFileSync(log, '{"status":200}\n')
-        lines += 1
+for (const { version, old, skip } of releases)
+  test(`a fleet keeps exact counts when it is upgraded from ${version} and downgraded, host by host`, { skip }, async (t) => {
+    t.ok(existsSync(old), 'the released program')
+    const ports = await freePorts(6)
+    const [tcp, http] = [ports.slice(0, 3).map((port) => `tcp://127.0.0.1:${port}`), ports.slice(3)]
+    const folder = folderOf(t)
+    const replicaOf = (file: string, i: number): Replica =>
+      new Replica(t, `r${i}`, [process.execPath, file, 'host', '--host', `r${i}`], {
+        ...env,
+        PULL_GOSSIP_HTTP: String(http[i]),
+        PULL_GOSSIP_HTTP_WRITE: '1',
+        PULL_GOSSIP_LISTEN: tcp[i],
+        PULL_GOSSIP_CONNECT: tcp.filter((uri) => uri !== tcp[i]).join(),
+        PULL_GOSSIP_JOURNAL: join(folder, `r${i}`)
+      })
+    const fleet = [0, 1, 2].map((i) => replicaOf(old, i))
+    let total = 0
+    const write = async (to: readonly Replica[]): Promise<void> => {
+      for (let i = 0; i < 20; i += 1) {
+        await to[i % to.length]?.add(i)
+        total += i
       }
-      const { code, err } = await node([by, 'count', log, '--by', 'status', '--name', 'app', '--host', 'counting'], env)
-      t.equal(code, 0, err)
     }
-    t.equal((await run(['counter', 'get', 'app/200', '--host', 'counting'])).out, `${lines}\n`, `${of === old ? 'released' : 'today\'s'} host, ${by === old ? 'released' : 'today\'s'} command`)
-    counting.signal('SIGTERM')
-    t.deepEqual(await counting.end(), { code: 0, signal: null })
-  }
-})
+    const agree = async (when: string): Promise<void> => {
+      let counts: number[] = []
+      await until('all agree', async () => {
+        counts = await Promise.all(fleet.map((replica) => replica.count()))
+        return counts.every((count) => count === total) ? true : null
+      }).catch(() => null)
+      t.deepEqual(counts, [total, total, total], when)
+    }
+    await Promise.all(fleet.map((replica) => replica.start()))
+    await write(fleet)
+    for (const file of [program, old]) {
+      for (const [i, before] of [...fleet.entries()]) {
+        t.equal(await before.end('SIGTERM'), 0)
+        const others = fleet.filter((one) => one !== before)
+        const after = fleet[i] = replicaOf(file, i)
+        await Promise.all([after.start(), write(others)])
+        await write([after])
+        await agree(`r${i} ${file === old ? 'goes back' : 'is upgraded'}`)
+      }
+    }
+    for (const replica of fleet) t.equal(await replica.end('SIGTERM'), 0)
+  })
 
-for (const { version, old, skip } of releases.slice(0, 1)) test(`a command says that the host is older when a host of ${version} does not know the request`, { skip }, async (t) => {
-  const before = new Process(t, [process.execPath, old, 'host', '--host', 'before'], env)
-  await before.says(/its socket is/)
-  for (const command of ['budget grant ann 10', 'window add hits', 'counter incr calls --once jobs/1']) {
-    const { code, out, err } = await run([...command.split(' '), '--host', 'before'])
-    t.deepEqual([code, out], [1, ''], command)
-    t.match(err, /the host refused: .* The host runs an older version, .* restart the host/)
-  }
-  const { err } = await run(['counter', 'incr', 'calls', String(2 ** 53 - 1), '--host', 'before'])
-  t.equal(err, '')
-  t.notOk(/older version/.test((await run(['counter', 'incr', 'calls', '--host', 'before'])).err), 'what every version refuses has a reason of its own')
-})
+for (const { version, old, skip } of releases)
+  test(`each line of a rotating log is counted once when ${version} and today's version take turns`, { skip }, async (t) => {
+    const folder = folderOf(t)
+    const log = join(folder, 'app.log')
+    let lines = 0
+    for (
+      const [i, [of, by]] of ([[old, old], [program, old], [program, program], [old, program], [old, old]] as const).entries()
+    ) {
+      const counting = new Process(
+        t,
+        [process.execPath, of, 'host', '--host', 'counting', '--journal', join(folder, 'journal')],
+        env
+      )
+      await counting.says(/its socket is/)
+      for (const rotates of [false, true]) {
+        appendFileSync(log, '{"status":200}\n'.repeat(i + 2))
+        lines += i + 2
+        if (rotates) {
+          renameSync(log, `${log}.1`)
+          appendFileSync(log, '{"status":200}\n')
+          lines += 1
+        }
+        const { code, err } = await node([by, 'count', log, '--by', 'status', '--name', 'app', '--host', 'counting'], env)
+        t.equal(code, 0, err)
+      }
+      t.equal(
+        (await run(['counter', 'get', 'app/200', '--host', 'counting'])).out,
+        `${lines}\n`,
+        `${of === old ? 'released' : "today's"} host, ${by === old ? 'released' : "today's"} command`
+      )
+      counting.signal('SIGTERM')
+      t.deepEqual(await counting.end(), { code: 0, signal: null })
+    }
+  })
+
+for (const { version, old, skip } of releases.slice(0, 1))
+  test(`a command says that the host is older when a host of ${version} does not know the request`, { skip }, async (t) => {
+    const before = new Process(t, [process.execPath, old, 'host', '--host', 'before'], env)
+    await before.says(/its socket is/)
+    for (const command of ['budget grant ann 10', 'window add hits', 'counter incr calls --once jobs/1']) {
+      const { code, out, err } = await run([...command.split(' '), '--host', 'before'])
+      t.deepEqual([code, out], [1, ''], command)
+      t.match(err, /the host refused: .* The host runs an older version, .* restart the host/)
+    }
+    const { err } = await run(['counter', 'incr', 'calls', String(2 ** 53 - 1), '--host', 'before'])
+    t.equal(err, '')
+    t.notOk(
+      /older version/.test((await run(['counter', 'incr', 'calls', '--host', 'before'])).err),
+      'what every version refuses has a reason of its own'
+    )
+  })

@@ -28,10 +28,19 @@ function vector(text: string): Record<string, string> {
 
 test('accepts every form of import from a lower layer', (t) => {
   each(t, [], {
-    'one layer down': { 'lib/kinds/set.ts': "import { put } from '../log/log.js'\nput()", 'lib/log/log.ts': 'export const put = () => 1' },
+    'one layer down': {
+      'lib/kinds/set.ts': "import { put } from '../log/log.js'\nput()",
+      'lib/log/log.ts': 'export const put = () => 1'
+    },
     'several layers down': { 'lib/store.ts': "export * from './errors.js'", 'lib/errors.ts': 'export {}' },
-    'within a folder': { 'lib/log/log.ts': "import { a } from './vector.js'\na()", 'lib/log/vector.ts': 'export const a = () => 1' },
-    'a file and the folder of its name': { 'lib/store.ts': "export * from './store/names.js'", 'lib/store/names.ts': 'export {}' },
+    'within a folder': {
+      'lib/log/log.ts': "import { a } from './vector.js'\na()",
+      'lib/log/vector.ts': 'export const a = () => 1'
+    },
+    'a file and the folder of its name': {
+      'lib/store.ts': "export * from './store/names.js'",
+      'lib/store/names.ts': 'export {}'
+    },
     'within the lowest layer': { 'lib/limits.ts': "import './errors.js'", 'lib/errors.ts': 'export {}' },
     'from the top': { 'index.ts': "export { limits } from './lib/limits.js'", 'lib/limits.ts': 'export const limits = 1' },
     'Node where it is allowed': { 'lib/transport/tcp.ts': "import net from 'node:net'\nnet.connect(1)" }
@@ -40,7 +49,10 @@ test('accepts every form of import from a lower layer', (t) => {
 })
 
 test('reports every form of import from a higher layer', (t) => {
-  const up = (text: string) => ({ 'lib/log/log.ts': text, 'lib/gossip/session.ts': 'export type Session = 1\nexport const session = 1' })
+  const up = (text: string) => ({
+    'lib/log/log.ts': text,
+    'lib/gossip/session.ts': 'export type Session = 1\nexport const session = 1'
+  })
   each(t, ['up'], {
     'a value': up("import { session } from '../gossip/session.js'\nsession"),
     'a type': up("import type { Session } from '../gossip/session.js'\nexport type A = Session"),
@@ -144,7 +156,9 @@ test('reports every form of time, randomness and environment below the layer of 
     'a member': vector('export class A { now = Date }'),
     'through globalThis': vector('export const a = globalThis.setTimeout'),
     'hidden by declare': vector('declare const process: { env: object }\nexport const a = process.env'),
-    'the same name in another scope': vector('export function a(process: string) { return process }\nexport const b = () => process'),
+    'the same name in another scope': vector(
+      'export function a(process: string) { return process }\nexport const b = () => process'
+    ),
     'in gossip': { 'lib/gossip/session.ts': 'export const a = setTimeout(() => 1, 1)' },
     'in a dial': { 'lib/dial/link.ts': 'export const a = setTimeout(() => 1, 1)' }
   })
@@ -157,7 +171,9 @@ test('accepts code that only looks like time, randomness or environment', (t) =>
     'a string': vector("export const a = 'Date.now()'"),
     'a property': vector('export const a = (b: { process: { console: number } }) => b.process.console'),
     'the name of a property': vector('export const a = { process: 1, console() { return 1 } }'),
-    'a member of a class': vector('export class A { process = 1\n  crypto() { return this.process }\n  get console() { return 1 } }'),
+    'a member of a class': vector(
+      'export class A { process = 1\n  crypto() { return this.process }\n  get console() { return 1 } }'
+    ),
     'a property destructured': vector('export const a = ({ process: b }: { process: number }) => b'),
     'a parameter': vector('export const a = (self: number, process = 1) => self + process'),
     'a local': vector('export function a() { const process = 1\n  return { process } }'),
@@ -185,7 +201,10 @@ test('reports Node code that the main entry imports', (t) => {
     'process': { 'index.ts': top, 'lib/store.ts': 'export const a = () => process.pid' }
   })
   each(t, [], {
-    'a file that it does not import': { 'index.ts': 'export {}', 'lib/transport/tcp.ts': "import 'node:net'\nexport const a = Buffer" },
+    'a file that it does not import': {
+      'index.ts': 'export {}',
+      'lib/transport/tcp.ts': "import 'node:net'\nexport const a = Buffer"
+    },
     'a timer': { 'index.ts': top, 'lib/store.ts': 'export const a = () => setTimeout(() => 1, 1)' }
   })
   t.end()

@@ -17,15 +17,23 @@ import { posix } from 'node:path'
 export type Sources = ReadonlyMap<string, string>
 
 export type Rule =
-  | 'place' // the file is in no layer
-  | 'missing' // it imports a file that does not exist, or a path that is not a literal
-  | 'outside' // it imports a package that is not listed, or a file outside lib
-  | 'up' // it imports from a higher layer
-  | 'sibling' // it imports from another module of its own layer
-  | 'cycle' // files import each other in a cycle
-  | 'node' // it imports a Node module, which its folder may not
-  | 'impure' // it uses time, randomness or the environment below the layer of streams
-  | 'browser' // an entry for browsers imports code that would not run there
+  'place' // the file is in no layer
+   |
+  'missing' // it imports a file that does not exist, or a path that is not a literal
+   |
+  'outside' // it imports a package that is not listed, or a file outside lib
+   |
+  'up' // it imports from a higher layer
+   |
+  'sibling' // it imports from another module of its own layer
+   |
+  'cycle' // files import each other in a cycle
+   |
+  'node' // it imports a Node module, which its folder may not
+   |
+  'impure' // it uses time, randomness or the environment below the layer of streams
+   |
+  'browser' // an entry for browsers imports code that would not run there
 
 export interface Fault {
   rule: Rule
@@ -190,7 +198,9 @@ function browserFaults(files: ReadonlyMap<string, File>): Fault[] {
  * global.
  */
 function read(sources: Sources): Map<string, File> {
-  const parsed = new Map([...sources].map(([path, text]) => [path, ts.createSourceFile(path, text, ts.ScriptTarget.ES2022, true)]))
+  const parsed = new Map(
+    [...sources].map(([path, text]) => [path, ts.createSourceFile(path, text, ts.ScriptTarget.ES2022, true)])
+  )
   const host: ts.CompilerHost = {
     getSourceFile: (path) => parsed.get(path),
     fileExists: (path) => parsed.has(path),
@@ -248,7 +258,8 @@ function importsTypes(clause: ts.ImportClause | undefined): boolean {
 function exportsTypes(node: ts.ExportDeclaration): boolean {
   if (node.isTypeOnly) return true
   const clause = node.exportClause
-  return clause !== undefined && ts.isNamedExports(clause) && clause.elements.length > 0 && clause.elements.every((e) => e.isTypeOnly)
+  return clause !== undefined && ts.isNamedExports(clause) && clause.elements.length > 0 &&
+    clause.elements.every((e) => e.isTypeOnly)
 }
 
 /**
@@ -263,7 +274,9 @@ function resolve(specifier: ts.Node | undefined, from: string): string | null {
 /** Whether a name is used as a value that its file does not define. `declare` defines nothing. */
 function isGlobal(node: ts.Identifier, checker: ts.TypeChecker): boolean {
   if (!isValue(node)) return false
-  const local = checker.getSymbolsInScope(node, ts.SymbolFlags.Value | ts.SymbolFlags.Alias).find((symbol) => symbol.name === node.text)
+  const local = checker.getSymbolsInScope(node, ts.SymbolFlags.Value | ts.SymbolFlags.Alias).find((symbol) =>
+    symbol.name === node.text
+  )
   const declarations = local?.declarations ?? []
   return !declarations.some((declaration) => (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Ambient) === 0)
 }

@@ -4,13 +4,19 @@
 import test from 'tape'
 
 // By its address: what is compiled elsewhere does not have it beside itself.
-const { begins, readAlone, readTogether } = await import(new URL('../runner/tap.mjs', import.meta.url).href) as typeof import('../runner/tap.mjs')
+const { begins, readAlone, readTogether } = await import(
+  new URL('../runner/tap.mjs', import.meta.url).href
+) as typeof import('../runner/tap.mjs')
 
 const ended = { err: '', ms: 900, code: 0, late: false }
-const summary = (tests: number, fail = 0): string => `\n1..${tests}\n# tests ${tests}\n# pass  ${tests - fail}\n${fail > 0 ? `# fail  ${fail}\n` : '\n# ok\n'}`
+const summary = (tests: number, fail = 0): string =>
+  `\n1..${tests}\n# tests ${tests}\n# pass  ${tests - fail}\n${fail > 0 ? `# fail  ${fail}\n` : '\n# ok\n'}`
 
 test('a file passes and names the missing requirement when all its tests were skipped', (t) => {
-  const all = `TAP version 13\n# SKIP a page shows hosts not tried: there is no Chromium\n# SKIP a page turns not tried: there is no Chromium\n${summary(0)}`
+  const all =
+    `TAP version 13\n# SKIP a page shows hosts not tried: there is no Chromium\n# SKIP a page turns not tried: there is no Chromium\n${
+      summary(0)
+    }`
   const [result] = readAlone(['test/a.test.ts'], { ...ended, all })
   t.deepEqual([result?.failed, result?.skipped, result?.why], [0, 2, ''])
   t.deepEqual([...new Set(result?.lacks)], ['there is no Chromium'])
@@ -18,7 +24,8 @@ test('a file passes and names the missing requirement when all its tests were sk
 })
 
 test('a file fails when it ran no test, stopped early, or exited with an error code', (t) => {
-  const why = (all: string, end = {}): unknown[] => readAlone(['test/a.test.ts'], { ...ended, ...end, all }).map(({ failed, why }) => [failed, why])
+  const why = (all: string, end = {}): unknown[] =>
+    readAlone(['test/a.test.ts'], { ...ended, ...end, all }).map(({ failed, why }) => [failed, why])
   t.deepEqual(why(summary(0)), [[1, 'no assertion']])
   t.deepEqual(why('ok 1 one\n'), [[1, 'no summary']])
   t.deepEqual(why(`ok 1 one${summary(1)}`, { code: 3 }), [[1, 'exit code 3']])
@@ -32,7 +39,11 @@ test('a file fails when it ends a shared process, and the files that had not sta
   const out = 'TAP version 13\n# test/a.test.ts\n# at 10 ms\nok 1 one\n# test/b.test.ts\n# at 30 ms\nok 2 two\n'
   const results = readTogether(names, { ...ended, out, code: null, late: true })
   t.deepEqual(results.map((result) => result && [result.failed, result.why]), [[0, ''], [1, 'killed at its deadline'], null])
-  t.deepEqual(readTogether(names, { ...ended, out: '', code: 1 }).map((result) => result?.why ?? null), ['it did not begin', null, null], 'where none began, the first has failed')
+  t.deepEqual(readTogether(names, { ...ended, out: '', code: 1 }).map((result) => result?.why ?? null), [
+    'it did not begin',
+    null,
+    null
+  ], 'where none began, the first has failed')
   t.ok(begins('ok 1 one\n# test/b.test.ts\n# at 30 ms\n'))
   t.notOk(begins('ok 1 one\n'))
   t.end()

@@ -11,7 +11,17 @@ import { pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 
 /** What tests start beside themselves. */
-const started = ['test/host/bus/flood-peer.ts', 'test/system/heap/heap.ts', 'test/system/network/leaks.ts', 'test/system/network/host.ts', 'test/system/network/lost.ts', 'test/system/network/member.ts', 'test/system/network/node.ts', 'test/system/network/wire.ts', 'test/sim/run.ts']
+const started = [
+  'test/host/bus/flood-peer.ts',
+  'test/system/heap/heap.ts',
+  'test/system/network/leaks.ts',
+  'test/system/network/host.ts',
+  'test/system/network/lost.ts',
+  'test/system/network/member.ts',
+  'test/system/network/node.ts',
+  'test/system/network/wire.ts',
+  'test/sim/run.ts'
+]
 
 /** Compiles all of it into a new folder within `place`; gives that folder. */
 export async function compile(root, place) {
@@ -19,11 +29,28 @@ export async function compile(root, place) {
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
   const shared = { absWorkingDir: root, bundle: true, platform: 'node', target: 'es2022', logLevel: 'warning' }
-  const ours = { ...shared, outdir: folder, outbase: '.', splitting: true, format: 'esm', packages: 'external', sourcemap: true, sourcesContent: false }
+  const ours = {
+    ...shared,
+    outdir: folder,
+    outbase: '.',
+    splitting: true,
+    format: 'esm',
+    packages: 'external',
+    sourcemap: true,
+    sourcesContent: false
+  }
   const tape = join(folder, 'tape/index.cjs')
   await build({ ...shared, stdin: { contents: "module.exports = require('tape')", resolveDir: root }, outfile: tape })
-  const tests = readdirSync(join(root, 'test'), { recursive: true }).filter((path) => path.endsWith('.test.ts') && !path.includes('node_modules')).map((path) => join('test', path))
-  await build({ ...ours, entryPoints: [...tests, ...started], chunkNames: 'part-[hash]', define: { 'import.meta.url': 'sourceUrl' }, plugins: [placed(tape)] })
+  const tests = readdirSync(join(root, 'test'), { recursive: true }).filter((path) =>
+    path.endsWith('.test.ts') && !path.includes('node_modules')
+  ).map((path) => join('test', path))
+  await build({
+    ...ours,
+    entryPoints: [...tests, ...started],
+    chunkNames: 'part-[hash]',
+    define: { 'import.meta.url': 'sourceUrl' },
+    plugins: [placed(tape)]
+  })
   // Examples name each other as they are run. Of errors a test loads a second copy.
   const examples = readdirSync(join(root, 'example')).filter((path) => path.endsWith('.ts')).map((path) => join('example', path))
   await build({ ...ours, entryPoints: [...examples, 'lib/base/errors.ts'], chunkNames: 'example/part-[hash]' })
@@ -41,7 +68,10 @@ function placed(tape) {
     setup({ onLoad, onResolve }) {
       onResolve({ filter: /^tape$/ }, () => ({ path: pathToFileURL(tape).href, external: true }))
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        return { loader: 'ts', contents: `const sourceUrl = ${JSON.stringify(pathToFileURL(path).href)};${readFileSync(path, 'utf8')}` }
+        return {
+          loader: 'ts',
+          contents: `const sourceUrl = ${JSON.stringify(pathToFileURL(path).href)};${readFileSync(path, 'utf8')}`
+        }
       })
     }
   }
@@ -58,7 +88,9 @@ export function traced(folder, text) {
   return text.replace(new RegExp(`(?:file://)?(${escaped}[^\\s:()]*\\.js):(\\d+):(\\d+)`, 'g'), (place, file, line, column) => {
     try {
       const { originalSource, originalLine, originalColumn } = mapOf(file).findEntry(line - 1, column - 1)
-      return originalSource === undefined ? place : `${join(dirname(file), originalSource)}:${originalLine + 1}:${originalColumn + 1}`
+      return originalSource === undefined
+        ? place
+        : `${join(dirname(file), originalSource)}:${originalLine + 1}:${originalColumn + 1}`
     } catch {
       return place
     }

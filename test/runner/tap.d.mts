@@ -1,5 +1,14 @@
 /** What came of a file of tests. */
-export type Result = { name: string; text: string; ms: number; passed: number; failed: number; skipped: number; lacks?: string[]; why: string }
+export type Result = {
+  name: string
+  text: string
+  ms: number
+  passed: number
+  failed: number
+  skipped: number
+  lacks?: string[]
+  why: string
+}
 
 type End = { err: string; ms: number; code: number | null; late: boolean }
 

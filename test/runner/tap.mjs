@@ -28,14 +28,16 @@ export function readAlone([name], { all, ms, ...end }) {
 export function readTogether(names, { out, err, ms, ...end }) {
   const [, ...parts] = out.split(beginning)
   const begun = []
-  for (let i = 0; i < parts.length; i += 3) begun.push({ name: parts[i], at: Number(parts[i + 1]), text: parts[i + 2], counts: countsOf(parts[i + 2]) })
+  for (let i = 0; i < parts.length; i += 3)
+    begun.push({ name: parts[i], at: Number(parts[i + 1]), text: parts[i + 2], counts: countsOf(parts[i + 2]) })
   const written = begun.reduce((sum, { counts }) => sum + counts.passed + counts.failed + counts.skippedHere, 0)
   const whole = summed(out, 'tests') === written
   // A failure that was told makes an exit code, too, which is nobody else's.
   const told = whole && begun.some(({ counts }) => counts.failed > 0)
   return names.map((name, i) => {
     const place = begun.findIndex((one) => one.name === name)
-    if (place < 0) return begun.length > 0 || i > 0 ? null : { name, text: err, ms, passed: 0, failed: 1, skipped: 0, why: 'it did not begin' }
+    if (place < 0)
+      return begun.length > 0 || i > 0 ? null : { name, text: err, ms, passed: 0, failed: 1, skipped: 0, why: 'it did not begin' }
     const { at, text, counts } = begun[place]
     const next = begun[place + 1]
     const judgement = next === undefined && !told ? judged(counts, end, whole) : judged(counts, { code: 0, late: false }, true)
@@ -59,11 +61,19 @@ function countsOf(output) {
   const skippedHere = lines(/^ok .*# SKIP/gm)
   // Tests say why they are skipped behind these words (test/support/lack.ts); tape writes the test's name before them.
   const lacks = [...output.matchAll(/# SKIP (?:.*?\bnot tried: )?(.*)$/gm)].map(([, lack]) => lack)
-  return { passed: lines(/^ok /gm) - skippedHere, failed: lines(/^not ok /gm), skippedHere, skipped: skippedHere + lines(/^# SKIP /gm), lacks }
+  return {
+    passed: lines(/^ok /gm) - skippedHere,
+    failed: lines(/^not ok /gm),
+    skippedHere,
+    skipped: skippedHere + lines(/^# SKIP /gm),
+    lacks
+  }
 }
 
 /** The counts of a file, and what is wrong with it; nothing, when all is well. */
 function judged({ passed, failed, skipped, lacks }, end, whole) {
-  const why = end.late || failed === 0 ? reason(end) || (passed + skipped === 0 ? 'no assertion' : whole ? '' : 'no summary') : `${failed} failed`
+  const why = end.late || failed === 0
+    ? reason(end) || (passed + skipped === 0 ? 'no assertion' : whole ? '' : 'no summary')
+    : `${failed} failed`
   return { passed, failed: failed === 0 && why !== '' ? 1 : failed, skipped, lacks, why }
 }

@@ -59,7 +59,10 @@ export function doubtsWriters(): boolean {
   for (const name of ['α', 'β']) host(name)
   link('α', 'β')
   wait(3_000)
-  for (const { store } of network.hosts) store.on('incoherent', () => { doubted = true })
+  for (const { store } of network.hosts)
+    store.on('incoherent', () => {
+      doubted = true
+    })
   for (let i = 0; i < 300; i += 1) {
     for (const { store } of network.hosts) store.counter(`calls-${i % 10}`).increment()
     wait(100)

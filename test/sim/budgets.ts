@@ -51,7 +51,9 @@ export class Budgets {
     const { chance } = this.network
     const count = chance.whole(2, 4)
     for (let i = 0; i < count; i += 1) {
-      const journal = options.hidden === true || options.strays === true || (options.reclaims === true ? i > 0 : chance.odds(0.7)) ? { writeMs: chance.pick([0.5, 5, 40]) } : undefined
+      const journal = options.hidden === true || options.strays === true || (options.reclaims === true ? i > 0 : chance.odds(0.7))
+        ? { writeMs: chance.pick([0.5, 5, 40]) }
+        : undefined
       this.network.add(`h${i}`, { limits, kinds: [budget], journal })
     }
     for (let i = 1; i < count; i += 1) this.network.link(`h${chance.whole(0, i - 1)}`, `h${i}`)
@@ -99,16 +101,18 @@ export class Budgets {
     if (this.isCareful && !this.ready.has(host)) return
     if (!budgetOf(host).spend(amount)) return
     const { writer, own } = replicaOf(host.store)
-    if (this.isCareful) this.pending.set(host, [...(this.pending.get(host) ?? []), { amount, author: own.id, seq: own.held.have }])
+    if (this.isCareful)
+      this.pending.set(host, [...(this.pending.get(host) ?? []), { amount, author: own.id, seq: own.held.have }])
     else if (writer === null) this.deliver(amount)
     else writer.flush((error) => {
-      if (error === null) this.deliver(amount)
-    })
+        if (error === null) this.deliver(amount)
+      })
   }
 
   private deliver(amount: number): void {
     this.delivered += amount
-    if (this.delivered > this.granted && this.options.strays !== true) this.faults.push(`${this.delivered} are delivered of ${this.granted}`)
+    if (this.delivered > this.granted && this.options.strays !== true)
+      this.faults.push(`${this.delivered} are delivered of ${this.granted}`)
   }
 
   /** What a peer confirmed is delivered; and who is in step with all its neighbours may spend. */
@@ -136,7 +140,8 @@ export class Budgets {
     this.ready.delete(host)
     this.pending.delete(host)
     network.crash(host.name)
-    if (backup !== undefined && options.reclaims !== true && network.chance.odds(0.5)) host.shelf?.putBack(backup, options.hidden === true)
+    if (backup !== undefined && options.reclaims !== true && network.chance.odds(0.5))
+      host.shelf?.putBack(backup, options.hidden === true)
     if (options.strays === true) this.stray(host)
     network.restart(host.name)
   }

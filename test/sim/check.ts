@@ -20,7 +20,15 @@ type Cells = ReadonlyMap<Host, ReadonlyMap<string, Cell>>
 
 export function verdict(seed: number, world: Schedule): Verdict {
   const held = new Map(world.living.map((host) => [host, host.cells()]))
-  const faults = [...disagreements(held), ...miscounts(held), ...losses(world, held), ...removals(world), ...excessSends(world), ...excesses(world), ...world.failures()]
+  const faults = [
+    ...disagreements(held),
+    ...miscounts(held),
+    ...losses(world, held),
+    ...removals(world),
+    ...excessSends(world),
+    ...excesses(world),
+    ...world.failures()
+  ]
   return { seed, faults, resent: reconnect(world) }
 }
 
@@ -73,7 +81,8 @@ function losses({ living, promised }: Schedule, all: Cells): string[] {
     if (!lives.has(by)) continue
     for (const [host, cells] of all) {
       const held = cells.get(key)
-      if (held === undefined || held.seq < seq) faults.push(`${by} acknowledged seq ${seq} of ${author} at ${key}; ${host.name} holds ${text(held)}`)
+      if (held === undefined || held.seq < seq)
+        faults.push(`${by} acknowledged seq ${seq} of ${author} at ${key}; ${host.name} holds ${text(held)}`)
     }
   }
   return faults
@@ -86,7 +95,9 @@ function removals({ hosts, living }: Schedule): string[] {
   for (const { id, added } of living) {
     for (const { name, element, seq } of added.values()) {
       if (removed.has(`${id} ${seq}`)) continue
-      for (const host of living) if (!host.elements(name).includes(element)) faults.push(`${id} added ${element} to ${name}, nobody saw and removed it, and ${host.name} lacks it`)
+      for (const host of living)
+        if (!host.elements(name).includes(element))
+          faults.push(`${id} added ${element} to ${name}, nobody saw and removed it, and ${host.name} lacks it`)
     }
   }
   const gone = new Set(living.flatMap((host) => [...host.removedNow]))
@@ -95,7 +106,8 @@ function removals({ hosts, living }: Schedule): string[] {
       for (const { part } of name.cells()) {
         if (part === clearPart) continue
         for (const { author, body } of host.set.standing(name, part)) {
-          if (gone.has(`${author.id} ${addedOf(body)}`)) faults.push(`${author.id} added ${part.slice(1)} to ${name.text}, that was removed, and it is in at ${host.name}`)
+          if (gone.has(`${author.id} ${addedOf(body)}`))
+            faults.push(`${author.id} added ${part.slice(1)} to ${name.text}, that was removed, and it is in at ${host.name}`)
         }
       }
     }

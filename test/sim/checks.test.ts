@@ -63,8 +63,16 @@ testOnce('finds the planted bug of each check', (t) => {
     const undo = plant(mutation.patches)
     // An audit starts only after a quiet period.
     const first = check === 'alarms' ? mutation.seed : foundAt[check]
-    const faults = (seed: number): string[] => (check === 'events' ? eventfulNetwork(seed) : check === 'alarms' ? faultsAt(seed, mutation) : checkedNetwork(seed, 5_000))
-    const isFound = (seed: number): boolean => (check === 'stamps' ? tooFarAhead() : faults(seed).some((fault) => fault.startsWith(`${check}: `)))
+    const faults = (
+      seed: number
+    ): string[] => (check === 'events'
+      ? eventfulNetwork(seed)
+      : check === 'alarms'
+      ? faultsAt(seed, mutation)
+      : checkedNetwork(seed, 5_000))
+    const isFound = (
+      seed: number
+    ): boolean => (check === 'stamps' ? tooFarAhead() : faults(seed).some((fault) => fault.startsWith(`${check}: `)))
     const seed = [...(first === undefined ? [] : [first]), ...Array.from({ length: 40 }, (_, i) => i + 1)].find(isFound)
     undo()
     t.notEqual(seed, undefined, `${check}: ${name}, at seed ${seed}`)
@@ -92,7 +100,11 @@ testOnce('reports no fault when a host falls silent while another host is alread
 testOnce('counts every entry of a session, except in objects that all sessions share', (t) => {
   const shared = Object.assign(new Log([0, 0]).names.add('counter', 'calls'), { more: [1, 2, 3] })
   const key = { list: [1, 2] }
-  const session = { map: new Map<unknown, unknown>([[key, new Set([1, 2, 3])], [shared, 5]]), list: [shared, [[4]]], alone: 5 } as unknown as Session
+  const session = {
+    map: new Map<unknown, unknown>([[key, new Set([1, 2, 3])], [shared, 5]]),
+    list: [shared, [[4]]],
+    alone: 5
+  } as unknown as Session
   t.equal(entriesIn(session), 2 + 2 + 3 + 2 + 1 + 1, 'a map, the list in its key, the set in it, and three lists in each other')
   t.end()
 })

@@ -33,7 +33,8 @@ export function mesh({ hosts, seed = 1, latencyMs = ({ chance }) => 1 + chance.s
     const others = names.filter((other) => other !== name).map((other) => ({ other, rank: network.chance.next() }))
     for (const { other } of others.sort((a, b) => a.rank - b.rank).slice(0, 8)) {
       const link = network.links.length
-      if (network.between(name, other).length === 0) network.link(name, other)['pipeOptions'].latencyMs = () => latencyMs(network, link)
+      if (network.between(name, other).length === 0)
+        network.link(name, other)['pipeOptions'].latencyMs = () => latencyMs(network, link)
     }
   }
   network.run(6_000)
@@ -49,7 +50,8 @@ export function warmUp(network: Network, { writers, what }: Pick<Load, 'writers'
 export function measure(network: Network, { rate, turns, writers, what }: Load, onTurn = (_turn: number): void => {}): Figures {
   const { clock, chance, hosts, links } = network
   const total = (): [number, number] => [
-    hosts.reduce((sum, { store }) => sum + store.statistics().recvChanges, 0), links.reduce((sum, { bytes }) => sum + bytes, 0)
+    hosts.reduce((sum, { store }) => sum + store.statistics().recvChanges, 0),
+    links.reduce((sum, { bytes }) => sum + bytes, 0)
   ]
   const [copiesBefore, bytesBefore] = total()
   const writtenAt = new Map<string, number>()
@@ -73,7 +75,9 @@ export function measure(network: Network, { rate, turns, writers, what }: Load, 
     const name = `${turn} at ${clock.now()}`
     if (what === 'events') writer.bus.emit(name)
     else writer.store.counter(name).increment()
-    if (what === 'bursts') for (let i = 0; i < 9; i += 1) writer.store.counter(`hot ${chance.whole(1, 10)}`).increment()
+    if (what === 'bursts') {
+      for (let i = 0; i < 9; i += 1) writer.store.counter(`hot ${chance.whole(1, 10)}`).increment()
+    }
     writtenAt.set(name, clock.now())
     network.run(chance.span(1_000 / rate))
   }
@@ -83,7 +87,11 @@ export function measure(network: Network, { rate, turns, writers, what }: Load, 
   const at = (share: number): number => sorted[Math.floor(share * (sorted.length - 1))] ?? NaN
   const needed = what === 'events' ? sorted.length : kept
   return {
-    copies: (copies - copiesBefore) / needed, bytes: (bytes - bytesBefore) / needed, p50Ms: at(0.5), p99Ms: at(0.99),
-    maxMs: at(1), missed: turns * (network.running.length - 1) - sorted.length
+    copies: (copies - copiesBefore) / needed,
+    bytes: (bytes - bytesBefore) / needed,
+    p50Ms: at(0.5),
+    p99Ms: at(0.99),
+    maxMs: at(1),
+    missed: turns * (network.running.length - 1) - sorted.length
   }
 }

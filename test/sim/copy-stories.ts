@@ -152,7 +152,9 @@ export function eventsLostBehindSilence(): number {
   const network = ring(5, 5)
   network.between('h1', 'h2')[0]?.silence(true, true)
   let heard = 0
-  network.host('h2').bus.on('n', () => { heard += 1 })
+  network.host('h2').bus.on('n', () => {
+    heard += 1
+  })
   for (let i = 0; i < 50; i += 1) {
     network.host('h0').bus.emit('n', i)
     network.run(2)

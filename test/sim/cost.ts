@@ -38,7 +38,10 @@ export function frame(writes: number): { bytes: number; bytesEach: number } {
   for (let i = 0; i < writes; i += 1) left.increment(`name-${String(i).padStart(11, '0')}`, 1)
   world.run(2_000)
   // Two more than the JSON: the codec ends each frame so.
-  const bytes = link.sent.slice(before).reduce((sum, { from, frame, length }) => sum + (from === 'left' && Array.isArray(frame) ? length + 2 : 0), 0)
+  const bytes = link.sent.slice(before).reduce(
+    (sum, { from, frame, length }) => sum + (from === 'left' && Array.isArray(frame) ? length + 2 : 0),
+    0
+  )
   return { bytes, bytesEach: bytes / writes }
 }
 
@@ -47,7 +50,9 @@ export function flood(together: boolean): { perWrite: number; most: number } {
   // Without audits, whose words would make one link slower than another for a moment.
   const world = new World({ hosts: { audit: false } })
   const hosts = Array.from({ length: 8 }, (_, i) => world.host(`h${i}`))
-  const links = hosts.flatMap((host, i) => [1, 3].map((step) => world.link(host, hosts[(i + step) % 8] as Host, { latencyMs: 5, bytesPerMs: 1_000 })))
+  const links = hosts.flatMap((host, i) =>
+    [1, 3].map((step) => world.link(host, hosts[(i + step) % 8] as Host, { latencyMs: 5, bytesPerMs: 1_000 }))
+  )
   // Until both ends know how long a round trip takes: hosts hold nothing back before that.
   world.run(12_000)
   const writes = 160

@@ -60,7 +60,15 @@ class Town extends History {
     const { chance } = this
     this.peaceful = chance.odds(0.3)
     const limits: Partial<Limits> = {
-      pingMs, graceMs, skewMsMax: 400, timeoutMs: 60_000, haveMs: 20, roundMs: 150, askMs: 200, rangesMax: chance.pick([3, 32]), batchBytes: chance.pick([100, 65_536])
+      pingMs,
+      graceMs,
+      skewMsMax: 400,
+      timeoutMs: 60_000,
+      haveMs: 20,
+      roundMs: 150,
+      askMs: 200,
+      rangesMax: chance.pick([3, 32]),
+      batchBytes: chance.pick([100, 65_536])
     }
     const count = chance.whole(2, 5)
     for (let i = 0; i < count; i += 1) {
@@ -90,7 +98,8 @@ class Town extends History {
   look(): void {
     if (!this.peaceful) return
     for (const { name, replica } of this.hosts) {
-      for (const { audit, name: peer } of replica.sessions) if (audit.doubt === 'differs') this.faults.push(`${name} thinks that ${peer} holds something else at ${this.clock.now()}`)
+      for (const { audit, name: peer } of replica.sessions)
+        if (audit.doubt === 'differs') this.faults.push(`${name} thinks that ${peer} holds something else at ${this.clock.now()}`)
     }
   }
 
@@ -116,9 +125,18 @@ class Town extends History {
   private equivocate(): void {
     const { chance } = this
     this.foes += 1
-    const [kind, name, part] = chance.pick([['counter', 'n0', ''], ['counter', 'lease1', ''], ['register', 'n1', ''], ['set', 'n2', '=e1']] as const)
+    const [kind, name, part] = chance.pick(
+      [['counter', 'n0', ''], ['counter', 'lease1', ''], ['register', 'n1', ''], ['set', 'n2', '=e1']] as const
+    )
     for (const host of chance.shuffled(this.hosts).slice(0, 2)) {
-      this.tell(host, `foe${this.foes}~x`, { k: kind, q: [1], n: [name], p: [part], c: [this.other(kind, 1)], ...(chance.odds(0.3) ? { e: [chance.pick([null, 2_000_000])] } : {}) })
+      this.tell(host, `foe${this.foes}~x`, {
+        k: kind,
+        q: [1],
+        n: [name],
+        p: [part],
+        c: [this.other(kind, 1)],
+        ...(chance.odds(0.3) ? { e: [chance.pick([null, 2_000_000])] } : {})
+      })
     }
   }
 
@@ -127,7 +145,14 @@ class Town extends History {
     const cells = [...holder.replica.log.cells()]
     if (cells.length === 0) return
     const { author, seq, name, part, expire } = this.chance.pick(cells)
-    this.tell(victim, author.id, { k: name.kind, q: [seq], n: [name.text], p: [part], e: [expire], c: [this.other(name.kind, seq)] })
+    this.tell(victim, author.id, {
+      k: name.kind,
+      q: [seq],
+      n: [name.text],
+      p: [part],
+      e: [expire],
+      c: [this.other(name.kind, seq)]
+    })
   }
 
   /** Tells a host of what another is about to write, but with another body. */
@@ -166,7 +191,9 @@ class Town extends History {
     const { replica } = host
     const seen = new Map<string, Change>()
     this.seen.set(replica, seen)
-    const { listener } = replica as unknown as { listener: { change: (change: Change) => void; differ: (session: Session, count: number) => void } }
+    const { listener } = replica as unknown as {
+      listener: { change: (change: Change) => void; differ: (session: Session, count: number) => void }
+    }
     listener.change = (change) => {
       const before = seen.get(cellOf(change))
       seen.set(cellOf(change), copyOf(change))
@@ -175,16 +202,23 @@ class Town extends History {
       if (!isGreater) this.faults.push(`${host.name} held seq ${before.seq} at ${keyOf(change)}, then seq ${change.seq}`)
     }
     listener.differ = (session, count) => {
-      if (this.peaceful) this.faults.push(`${host.name} found that ${session.name} holds something else in ${count} places at ${this.clock.now()}`)
+      if (this.peaceful)
+        this.faults.push(`${host.name} found that ${session.name} holds something else in ${count} places at ${this.clock.now()}`)
     }
   }
 
   differences(): string[] {
-    const [first, ...others] = this.hosts.map((host) => ({ host, cells: host.cells() })) as [{ host: Host; cells: ReturnType<Host['cells']> }]
-    return others.flatMap(({ host, cells }: typeof first) => [...new Set([...first.cells.keys(), ...cells.keys()])].flatMap((key) => {
-      const [here, there] = [first.cells.get(key), cells.get(key)].map((cell) => (cell === undefined ? 'nothing' : `${cell.body} of seq ${cell.seq}`))
-      return here === there ? [] : [`${first.host.name} holds ${here} at ${key}, ${host.name} ${there}`]
-    }))
+    const [first, ...others] = this.hosts.map((host) => ({ host, cells: host.cells() })) as [
+      { host: Host; cells: ReturnType<Host['cells']> }
+    ]
+    return others.flatMap(({ host, cells }: typeof first) =>
+      [...new Set([...first.cells.keys(), ...cells.keys()])].flatMap((key) => {
+        const [here, there] = [first.cells.get(key), cells.get(key)].map((
+          cell
+        ) => (cell === undefined ? 'nothing' : `${cell.body} of seq ${cell.seq}`))
+        return here === there ? [] : [`${first.host.name} holds ${here} at ${key}, ${host.name} ${there}`]
+      })
+    )
   }
 
   /** What the present lives wrote is held in full, everywhere. */
@@ -197,7 +231,9 @@ class Town extends History {
 
   /** Who has not counted all that is said in cells. */
   uncounted(): string[] {
-    return this.hosts.flatMap(({ name, replica: { checksums } }) => (checksums?.embodiesAll === true ? [] : [`${name} has not counted all that is said in cells`]))
+    return this.hosts.flatMap((
+      { name, replica: { checksums } }
+    ) => (checksums?.embodiesAll === true ? [] : [`${name} has not counted all that is said in cells`]))
   }
 
   /** Whose count of that is another than what is said. */

@@ -11,9 +11,13 @@ const graceMs = 12_000
 export function eventfulNetwork(seed: number): string[] {
   const roomy = seed % 2 === 0
   const options = rough(seed)
-  const bounds = roomy ? {} : { bufferMax: [5, 30][(seed >> 1) % 2] as number, ...(seed % 5 === 0 ? { bufferBytesMax: 12_000 } : {}) }
+  const bounds = roomy
+    ? {}
+    : { bufferMax: [5, 30][(seed >> 1) % 2] as number, ...(seed % 5 === 0 ? { bufferBytesMax: 12_000 } : {}) }
   const simulation = new Simulation({
-    ...options, work: { ...options.work, weights: { ...options.work?.weights, emit: 20 } }, limits: { ...options.limits, ...bounds, graceMs, batchBytes: [100, 1_000, 4_000][seed % 3] as number },
+    ...options,
+    work: { ...options.work, weights: { ...options.work?.weights, emit: 20 } },
+    limits: { ...options.limits, ...bounds, graceMs, batchBytes: [100, 1_000, 4_000][seed % 3] as number },
     links: { ...options.links, streams: [{ expected: true }, { expected: true }] }
   })
   // Doubts are looked at where links carry less: here one frame may take longer than a peer may be silent.

@@ -23,25 +23,30 @@ const mutations: Mutation[] = [
   },
   {
     name: 'an entry is superseded only by a floor, not by its end',
-    patches: [replace('whether an expiring entry supersedes another', (real) => function (change, old) {
-      return entryOf(old).stamp <= entryOf(change).floor && real.call(this, change, old)
-    })]
+    patches: [replace('whether an expiring entry supersedes another', (real) =>
+      function(change, old) {
+        return entryOf(old).stamp <= entryOf(change).floor && real.call(this, change, old)
+      })]
   },
   {
     name: 'a later period supersedes a concurrent one',
-    patches: [replace('whether an expiring entry supersedes another', () => (change, old) => entryOf(old).stamp < entryOf(change).stamp)]
+    patches: [
+      replace('whether an expiring entry supersedes another', () => (change, old) => entryOf(old).stamp < entryOf(change).stamp)
+    ]
   },
   {
     name: 'an entry is dropped although it set the later expiry',
-    patches: [replace('whether an expiring entry supersedes another', (real) => function (change, old) {
-      return entryOf(old).stamp <= entryOf(change).floor || real.call(this, change, old)
-    })]
+    patches: [replace('whether an expiring entry supersedes another', (real) =>
+      function(change, old) {
+        return entryOf(old).stamp <= entryOf(change).floor || real.call(this, change, old)
+      })]
   },
   {
     name: 'entries count until their name expires',
-    patches: [replace('which expiring entries count', (real) => function (cells) {
-      return real.call(this, cells, 0)
-    })]
+    patches: [replace('which expiring entries count', (real) =>
+      function(cells) {
+        return real.call(this, cells, 0)
+      })]
   }
 ]
 

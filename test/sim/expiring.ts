@@ -17,7 +17,16 @@ export type ExpiringOptions = {
 
 /** The most by which clocks differ. */
 const skewMs = 100
-const limits = { skewMsMax: 1_500, graceMs: 2_000, pingMs: 400, timeoutMs: 4_000, helloMs: 2_000, haveMs: 20, roundMs: 150, askMs: 200 }
+const limits = {
+  skewMsMax: 1_500,
+  graceMs: 2_000,
+  pingMs: 400,
+  timeoutMs: 4_000,
+  helloMs: 2_000,
+  haveMs: 20,
+  roundMs: 150,
+  askMs: 200
+}
 const ttls = [1, 50, 400, 1_500, 4_000, 12_000]
 
 /** What one Redis would hold of a key. The end is the true time, which hosts miss by up to `skewMs`. */
@@ -139,7 +148,8 @@ class Expirings {
   }
 
   private expect(what: string, expected: unknown, actual: unknown): void {
-    if (actual !== expected) this.faults.push(`at ${this.network.clock.now()} ${what}: ${String(actual)}, not ${String(expected)}`)
+    if (actual !== expected)
+      this.faults.push(`at ${this.network.clock.now()} ${what}: ${String(actual)}, not ${String(expected)}`)
   }
 }
 
@@ -160,7 +170,13 @@ function viewOf(host: SimHost): string {
   const { log, lifetimes } = replicaOf(host.store)
   const live = [...log.names].filter((name) => lifetimes.phase(name) === 'live')
   const cells = live.flatMap((name) => name.cells().map(({ author, seq }) => `${name.kind} ${author.id}:${seq}`))
-  return JSON.stringify([counterOf(host).value, counterOf(host).expire, registerOf(host).value, windowOf(host).value, cells.sort()])
+  return JSON.stringify([
+    counterOf(host).value,
+    counterOf(host).expire,
+    registerOf(host).value,
+    windowOf(host).value,
+    cells.sort()
+  ])
 }
 
 export function expiringHistory(seed: number, { audit }: ExpiringOptions): string[] {

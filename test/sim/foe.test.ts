@@ -22,7 +22,6 @@ import { faultsIn, from, seedsOf, toldOf } from './seeds.js'
 import { codeOf } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
 
-
 /**
  * Adversaries that cause justified doubts: they impersonate a host, or cause permanent refusals.
  */
@@ -37,10 +36,18 @@ class Siege {
   readonly all: Record<string, Check>
   readonly gang: Foes
 
-  constructor(seed: number, kinds: readonly FoeKind[], { limits = {}, ...options }: FoesOptions & { limits?: Partial<Limits> } = {}) {
+  constructor(
+    seed: number,
+    kinds: readonly FoeKind[],
+    { limits = {}, ...options }: FoesOptions & { limits?: Partial<Limits> } = {}
+  ) {
     this.chance = new Chance(seed)
     const { chance } = this
-    this.network = new Network({ seed, hosts: { limits: { ...short, ...limits } }, links: { latencyMs: { mean: 10 }, streams: [{ expected: true }, { expected: true }] } })
+    this.network = new Network({
+      seed,
+      hosts: { limits: { ...short, ...limits } },
+      links: { latencyMs: { mean: 10 }, streams: [{ expected: true }, { expected: true }] }
+    })
     this.all = checks(this.network, { spares: (place) => this.gang.spares(place), authorsMax: limits.authorsMax ?? 1_000 })
     if (kinds.some((kind) => doubtful.includes(kind))) delete this.all['doubts']
     // Audits correctly raise alarms about forged and withheld changes.
@@ -59,10 +66,15 @@ class Siege {
     for (let i = 0; i < writes; i += 1) {
       const { store } = chance.pick(network.running)
       const name = `n${chance.whole(0, 3)}`
-      attempt(() => chance.pick([
-        () => store.counter(name).increment(chance.whole(1, 9)), () => store.counter(name).decrement(), () => store.register(name).write(i),
-        () => store.set(name).add(`e${chance.whole(0, 3)}`), () => store.set(name).delete(`e${chance.whole(0, 3)}`)
-      ])())
+      attempt(() =>
+        chance.pick([
+          () => store.counter(name).increment(chance.whole(1, 9)),
+          () => store.counter(name).decrement(),
+          () => store.register(name).write(i),
+          () => store.set(name).add(`e${chance.whole(0, 3)}`),
+          () => store.set(name).delete(`e${chance.whole(0, 3)}`)
+        ])()
+      )
       network.run(chance.whole(0, 60))
     }
   }
@@ -77,9 +89,15 @@ class Siege {
     network.run(1_500)
     const spared = (by: SimHost, kind: string): boolean => gang.deeds.touched.has(`${kind} ${when} ${by.name}`)
     return hosts.flatMap((by) => hosts.flatMap(({ name, store }) => [
-      ...(spared(by, 'counter') || store.counter(`${when} ${by.name}`).value === 1 ? [] : [`${name} does not know what ${by.name} counted ${when}`]),
-      ...(spared(by, 'register') || store.register(`${when} ${by.name}`).value === by.name ? [] : [`${name} does not know what ${by.name} wrote ${when}`]),
-      ...(spared(by, 'set') || store.set(`${when} ${by.name}`).has(by.name) ? [] : [`${name} does not know what ${by.name} added ${when}`])
+      ...(spared(by, 'counter') || store.counter(`${when} ${by.name}`).value === 1
+        ? []
+        : [`${name} does not know what ${by.name} counted ${when}`]),
+      ...(spared(by, 'register') || store.register(`${when} ${by.name}`).value === by.name
+        ? []
+        : [`${name} does not know what ${by.name} wrote ${when}`]),
+      ...(spared(by, 'set') || store.set(`${when} ${by.name}`).has(by.name)
+        ? []
+        : [`${name} does not know what ${by.name} added ${when}`])
     ]))
   }
 
@@ -145,9 +163,13 @@ test('converges on one body, and on the true one for running authors, when a dou
     network.run(60_000)
     const cells = network.hosts.map(({ store }) => cellsOf(store))
     const faults = [...agreement(network).faults(), ...merge(network).faults()]
-    for (const [author, { name, cells: own }] of written) for (const [key, body] of own) {
-      cells.forEach((all, i) => { if (JSON.stringify(all.get(key)?.body) !== body) faults.push(`h${i} holds ${JSON.stringify(all.get(key)?.body)} of ${author} at ${key}, ${name} wrote ${body}`) })
-    }
+    for (const [author, { name, cells: own }] of written)
+      for (const [key, body] of own) {
+        cells.forEach((all, i) => {
+          if (JSON.stringify(all.get(key)?.body) !== body)
+            faults.push(`h${i} holds ${JSON.stringify(all.get(key)?.body)} of ${author} at ${key}, ${name} wrote ${body}`)
+        })
+      }
     t.deepEqual(faults.slice(0, 5), [], `seed ${seed}`)
   }
   t.ok(doubled > 20, `${doubled} cells held one body here and another there`)
@@ -157,22 +179,34 @@ test('converges on one body, and on the true one for running authors, when a dou
 /** Returns the bodies of a host's own counter cells, by key. */
 function ownOf(store: SimHost['store']): Map<string, string> {
   const { own } = replicaOf(store)
-  return new Map([...cellsOf(store)].filter(([, { author, kind }]) => author === own.id && kind === 'counter').map(([key, { body }]) => [key, JSON.stringify(body)]))
+  return new Map(
+    [...cellsOf(store)].filter(([, { author, kind }]) => author === own.id && kind === 'counter').map((
+      [key, { body }]
+    ) => [key, JSON.stringify(body)])
+  )
 }
 
 /** Counts the cells that have different bodies under one sequence number. */
 function differing({ hosts }: Network): number {
   const bodies = new Map<string, Set<string>>()
-  for (const { store } of hosts) for (const [key, { seq, body }] of cellsOf(store)) {
-    bodies.set(`${key} ${seq}`, (bodies.get(`${key} ${seq}`) ?? new Set()).add(JSON.stringify(body)))
-  }
+  for (const { store } of hosts)
+    for (const [key, { seq, body }] of cellsOf(store)) {
+      bodies.set(`${key} ${seq}`, (bodies.get(`${key} ${seq}`) ?? new Set()).add(JSON.stringify(body)))
+    }
   return [...bodies.values()].filter(({ size }) => size > 1).length
 }
 
 for (const [what, bytesMax] of [['more cells and authors than fit', limits.bytesMax], ['more than bytesMax', 100_000]] as const) {
   test(`stays within its limits and keeps replicating known names when a flood brings ${what}`, (t) => {
     t.comment(`seed ${from}`)
-    const bounds = { cellsMax: 400, authorsMax: 60, elementsMax: 150, unknownBytesMax: 20_000, bytesMax, authorBytesMax: bytesMax >> 1 }
+    const bounds = {
+      cellsMax: 400,
+      authorsMax: 60,
+      elementsMax: 150,
+      unknownBytesMax: 20_000,
+      bytesMax,
+      authorBytesMax: bytesMax >> 1
+    }
     const { network, gang, all } = new Siege(from, [], { limits: bounds, actMs: 50 })
     for (const { name, store } of network.hosts) store.counter(`of ${name}`).increment()
     network.run(1_000)
@@ -180,10 +214,16 @@ for (const [what, bytesMax] of [['more cells and authors than fit', limits.bytes
     network.run(5_000)
     for (const { name, store } of network.hosts) store.counter(`of ${name}`).increment()
     network.run(2_000)
-    t.ok(network.hosts.filter(({ store }) => store.statistics().refused > 0).length > 1, 'some of the flood was refused, by more hosts than one')
+    t.ok(
+      network.hosts.filter(({ store }) => store.statistics().refused > 0).length > 1,
+      'some of the flood was refused, by more hosts than one'
+    )
     for (const { name, store } of network.hosts) {
       const { cells, authors, bytes } = store.statistics()
-      t.ok(cells <= 400 + spareFor(400) && authors <= 60 && bytes <= bytesMax + spareFor(bytesMax), `${name} holds ${cells} cells of ${authors} authors, ${bytes} bytes`)
+      t.ok(
+        cells <= 400 + spareFor(400) && authors <= 60 && bytes <= bytesMax + spareFor(bytesMax),
+        `${name} holds ${cells} cells of ${authors} authors, ${bytes} bytes`
+      )
       // If the flood fills the table of authors first, the host refuses the rest for that reason.
       t.ok(cells >= 400 || authors === 60 || bytes >= 0.8 * bytesMax, `${name} is full`)
       t.deepEqual(network.hosts.map((host) => store.counter(`of ${host.name}`).value), network.hosts.map(() => 2))
@@ -195,7 +235,9 @@ for (const [what, bytesMax] of [['more cells and authors than fit', limits.bytes
 }
 
 /** Builds three hosts in a line, at rest, with a scripted adversary at the last one. */
-function line(limits: Partial<Limits> = {}): { network: Network; α: SimHost; β: SimHost; γ: SimHost; gang: Foes; hand: AdversaryLink } {
+function line(
+  limits: Partial<Limits> = {}
+): { network: Network; α: SimHost; β: SimHost; γ: SimHost; gang: Foes; hand: AdversaryLink } {
   const network = new Network({ seed: from, hosts: { limits }, links: { streams: [{ expected: true }, { expected: true }] } })
   const [α, β, γ] = ['α', 'β', 'γ'].map((name) => network.add(name)) as [SimHost, SimHost, SimHost]
   network.link('α', 'β')
@@ -258,10 +300,15 @@ test('lets an adversary expire a name that has no expiry, but not a name that is
   α.store.counter('for ever').increment(1, { expire: 'never' })
   network.run(1_000)
   const end = Math.floor(network.clock.date()) + 500
-  for (const [i, name] of ['calls', 'for ever'].entries()) hand.say({ s: [1, 'hand~1'], k: 'counter', q: [i + 1], n: [name], c: [[0, 0]], e: [end] })
+  for (const [i, name] of ['calls', 'for ever'].entries())
+    hand.say({ s: [1, 'hand~1'], k: 'counter', q: [i + 1], n: [name], c: [[0, 0]], e: [end] })
   hand.say({ s: [1, 'hand~1'], k: 'counter', q: [3], n: ['for ever'], c: [[0, 0]], e: [1] })
   network.run(2_000)
-  t.deepEqual([α, β, γ].map(({ store }) => [store.counter('calls').value, store.counter('for ever').value]), [[0, 1], [0, 1], [0, 1]])
+  t.deepEqual([α, β, γ].map(({ store }) => [store.counter('calls').value, store.counter('for ever').value]), [
+    [0, 1],
+    [0, 1],
+    [0, 1]
+  ])
   t.equal(thrown(() => α.store.counter('calls').increment()), 'ERR_EXPIRED')
   α.store.counter('calls').extend('never')
   network.run(1_000)
@@ -302,7 +349,8 @@ test('accepts changes of any number of authors over one session when few exist a
   const { network, α, β, γ, hand } = line({ authorsMax: 50, graceMs: 1_000, skewMsMax: 100 })
   for (let round = 0; round < 2; round += 1) {
     const e = [Math.floor(network.clock.date() + 1_000)]
-    for (let i = round * 30; i < round * 30 + 30; i += 1) hand.say({ s: [i, `x${i}~1`], k: 'counter', q: [1], n: [`n${i}`], c: [[1, 0]], e })
+    for (let i = round * 30; i < round * 30 + 30; i += 1)
+      hand.say({ s: [i, `x${i}~1`], k: 'counter', q: [1], n: [`n${i}`], c: [[1, 0]], e })
     network.run(10_000)
   }
   network.restart('γ')

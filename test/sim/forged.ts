@@ -16,7 +16,14 @@ const greeting = [hello('foe'), { a: {}, u: 0 }]
 export function clearedTwice(): number {
   const world = new World({ hosts: { limits: { pingMs: 500 } } })
   const [left, right] = [world.host('left'), world.host('right')]
-  const clear = (upto: number): object => ({ s: [1, 'foe~x'], k: 'set', q: [1], n: ['tags'], p: [''], c: [[0, { 'gone~x': upto }, {}]] })
+  const clear = (upto: number): object => ({
+    s: [1, 'foe~x'],
+    k: 'set',
+    q: [1],
+    n: ['tags'],
+    p: [''],
+    c: [[0, { 'gone~x': upto }, {}]]
+  })
   world.visit(left, ...greeting, { s: [2, 'gone~x'], k: 'set', q: [5], n: ['tags'], p: ['=element'], c: [[5, {}]] }, clear(4))
   world.visit(right, ...greeting, clear(10))
   world.link(left, right, fast)
@@ -45,7 +52,12 @@ export function endsLost(): number {
   let lost = 0
   for (let cutMs = 1; cutMs < 60; cutMs += 1) {
     const world = new World({ startAt: 0, hosts: { limits: { batchBytes: 1 } } })
-    const [author, last, neighbour, other] = ['author', 'last', 'neighbour', 'other'].map((name) => world.host(name)) as [Host, Host, Host, Host]
+    const [author, last, neighbour, other] = ['author', 'last', 'neighbour', 'other'].map((name) => world.host(name)) as [
+      Host,
+      Host,
+      Host,
+      Host
+    ]
     for (let i = 0; i < 10; i += 1) author.increment(`lease${i}`, 1)
     const first = [world.link(author, last, fast), world.link(author, other, fast)]
     world.run(1_000)
@@ -57,7 +69,9 @@ export function endsLost(): number {
     between.cut([0, 0])
     world.link(neighbour, other, fast)
     world.run(1_000)
-    const [here, there] = [neighbour, other].map(({ replica: { log } }) => [...log.cells()].map(({ name }) => `${name.text} ${name.expiry?.expire ?? null}`))
+    const [here, there] = [neighbour, other].map(({ replica: { log } }) =>
+      [...log.cells()].map(({ name }) => `${name.text} ${name.expiry?.expire ?? null}`)
+    )
     if (here?.some((end) => there?.includes(end) !== true)) lost += 1
   }
   return lost

@@ -37,5 +37,7 @@ export function servesTrueAfterForged(): boolean {
   world.visit(b, hello('x'), made([1, 'x~1'], [1], ['true']))
   const probe = world.probe(b).say(hello('a'))
   probe.hear()
-  return probe.say(made([1, 'x~1'], [1], ['forged']), { a: {}, u: 1 }).hear().some(({ n }) => Array.isArray(n) && n.includes('true'))
+  return probe.say(made([1, 'x~1'], [1], ['forged']), { a: {}, u: 1 }).hear().some(({ n }) =>
+    Array.isArray(n) && n.includes('true')
+  )
 }

@@ -21,8 +21,14 @@ export class Heards {
   private readonly lives = new Map<string, string>()
   private readonly heard = new Map<string, Heard>()
 
-  constructor(private readonly network: Network, private readonly options: { tight?: boolean | undefined; brief?: boolean | undefined; power?: boolean | undefined }) {
-    network.watch({ hear: (host, _, args) => this.hear(host, args), gap: (host, { author, from, to }) => this.gap(host, author, from, to) })
+  constructor(
+    private readonly network: Network,
+    private readonly options: { tight?: boolean | undefined; brief?: boolean | undefined; power?: boolean | undefined }
+  ) {
+    network.watch({
+      hear: (host, _, args) => this.hear(host, args),
+      gap: (host, { author, from, to }) => this.gap(host, author, from, to)
+    })
   }
 
   /** Some events of a host, and whether the last of them is kept. */
@@ -53,15 +59,22 @@ export class Heards {
   /** All that is wrong, at rest. */
   judge(): string[] {
     // Who heard an event may have crashed before it was kept, and who emitted it have lost it with the power.
-    if (this.options.power !== true) for (const [author] of this.emitted) for (const host of this.network.hosts) {
-      if (host === author) continue
-      const ever = this.everOf(host, author)
-      const due = new Set(this.setOf(this.sure, author))
-      for (const other of this.network.hosts) if (other !== author) for (const one of this.everOf(other, author)) due.add(one)
-      // What ends before anything comes after it is missed by nobody's account.
-      const last = this.options.brief === true ? Math.max(0, ...ever) : Infinity
-      const missed = [...due].filter((one) => one < last && !ever.has(one))
-      if (missed.length > 0) this.faults.add(`events: ${host.name} never heard ${missed.slice(0, 5).join()} of ${author.name}`)
+    if (this.options.power !== true) {
+      for (const [author] of this.emitted)
+        for (const host of this.network.hosts) {
+          if (host === author) continue
+          const ever = this.everOf(host, author)
+          const due = new Set(this.setOf(this.sure, author))
+          for (const other of this.network.hosts)
+            if (other !== author) {
+              for (const one of this.everOf(other, author)) due.add(one)
+            }
+          // What ends before anything comes after it is missed by nobody's account.
+          const last = this.options.brief === true ? Math.max(0, ...ever) : Infinity
+          const missed = [...due].filter((one) => one < last && !ever.has(one))
+          if (missed.length > 0)
+            this.faults.add(`events: ${host.name} never heard ${missed.slice(0, 5).join()} of ${author.name}`)
+        }
     }
     return [...this.faults]
   }
@@ -73,19 +86,24 @@ export class Heards {
     heard.last = number
     heard.ever.add(number)
     // The mark is made when the listeners have returned.
-    host.soon(() => replicaOf(host.store).writer?.flush((error) => {
-      if (error === null) heard.marked = Math.max(heard.marked, number)
-    }))
+    host.soon(() =>
+      replicaOf(host.store).writer?.flush((error) => {
+        if (error === null) heard.marked = Math.max(heard.marked, number)
+      })
+    )
   }
 
   private gap(host: SimHost, author: string, from: number, to: number): void {
     const name = author.slice(0, author.indexOf('~'))
-    if (this.options.tight !== true && this.options.brief !== true) this.faults.add(`events: ${host.name} was told of a gap from ${from} to ${to} of ${author}`)
+    if (this.options.tight !== true && this.options.brief !== true)
+      this.faults.add(`events: ${host.name} was told of a gap from ${from} to ${to} of ${author}`)
     for (let i = from; i <= to; i += 1) {
       const number = this.numbers.get(`${author} ${i}`)
       const heard = this.of(host, author)
-      if (number === undefined) this.faults.add(`events: ${host.name} was told of a gap at ${i} of ${author}, which was never emitted`)
-      else if (number <= heard.marked) this.faults.add(`events: ${host.name} was told that it will not hear ${number} of ${name}, which it had`)
+      if (number === undefined)
+        this.faults.add(`events: ${host.name} was told of a gap at ${i} of ${author}, which was never emitted`)
+      else if (number <= heard.marked)
+        this.faults.add(`events: ${host.name} was told that it will not hear ${number} of ${name}, which it had`)
       else {
         heard.last = Math.max(heard.last, number)
         heard.ever.add(number)

@@ -41,6 +41,8 @@ export class History extends World {
 
   /** Sessions that ended by an error, in words. */
   failures(): string[] {
-    return this.hosts.flatMap(({ name, endings }) => endings.flatMap((error) => (error === null ? [] : [`a session of ${name} failed: ${error.message}`])))
+    return this.hosts.flatMap(({ name, endings }) =>
+      endings.flatMap((error) => (error === null ? [] : [`a session of ${name} failed: ${error.message}`]))
+    )
   }
 }

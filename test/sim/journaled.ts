@@ -42,22 +42,40 @@ export class Journaled {
   private readonly lost = new Map<string, Cell>()
 
   constructor(seed: number, private readonly options: JournaledOptions = {}) {
-    const limits = { pingMs: 500, timeoutMs: 4_000, helloMs: 2_000, haveMs: 20, roundMs: 150, askMs: 200, diskRetryMs: 50, graceMs: 10_000, skewMsMax: 400, bufferMax: options.tight === true ? 5 : 1_000, bufferMs: options.brief === true ? 1_000 : 900_000 }
+    const limits = {
+      pingMs: 500,
+      timeoutMs: 4_000,
+      helloMs: 2_000,
+      haveMs: 20,
+      roundMs: 150,
+      askMs: 200,
+      diskRetryMs: 50,
+      graceMs: 10_000,
+      skewMsMax: 400,
+      bufferMax: options.tight === true ? 5 : 1_000,
+      bufferMs: options.brief === true ? 1_000 : 900_000
+    }
     this.network = new Network({ seed, links: { latencyMs: { mean: 8 }, redialMs: 30 } })
     const { chance } = this.network
     const batchBytes = chance.pick([100, 1_000, 65_536])
     const count = chance.whole(2, 4)
     for (let i = 0; i < count; i += 1) {
       const durable = options.power === true ? 'batch' : chance.pick(['sync', 'batch'] as const)
-      const host = this.network.add(`h${i}`, { audit: options.audit ?? true, limits: { ...limits, batchBytes }, journal: { durable, writeMs: chance.pick([0.5, 5, 40]), syncMs: 100 } })
+      const host = this.network.add(`h${i}`, {
+        audit: options.audit ?? true,
+        limits: { ...limits, batchBytes },
+        journal: { durable, writeMs: chance.pick([0.5, 5, 40]), syncMs: 100 }
+      })
       this.books.set(host, { counted: new Map(), sure: new Map() })
     }
     for (let i = 1; i < count; i += 1) this.network.link(`h${chance.whole(0, i - 1)}`, `h${i}`)
     if (chance.odds(0.5)) this.network.link('h0', `h${count - 1}`)
     this.heards = new Heards(this.network, options)
-    this.network.watch({ change: (_, { author, seq, kind, name, part, body }, from) => {
-      if (from !== null) this.hear(`${author} ${seq}`, JSON.stringify([kind, name, part, body]))
-    } })
+    this.network.watch({
+      change: (_, { author, seq, kind, name, part, body }, from) => {
+        if (from !== null) this.hear(`${author} ${seq}`, JSON.stringify([kind, name, part, body]))
+      }
+    })
   }
 
   run(): string[] {
@@ -83,7 +101,8 @@ export class Journaled {
     const host = chance.pick(hosts)
     if (roll < 0.7) this.write(host)
     else if (roll < 0.8) this.restart(host)
-    else if (roll < 0.86 && links.length > 0) chance.pick(links).cut(chance.pick(['both', 'none', 'first', 'second']), chance.odds(0.5))
+    else if (roll < 0.86 && links.length > 0)
+      chance.pick(links).cut(chance.pick(['both', 'none', 'first', 'second']), chance.odds(0.5))
     else if (roll < 0.94 && links.length > 0) chance.pick(links).heal()
     else if (options.full === true && host.shelf !== null) host.shelf.full = !host.shelf.full
   }
@@ -120,7 +139,8 @@ export class Journaled {
     const { network } = this
     const { counted, sure } = this.bookOf(host)
     const before = new Map(counted)
-    const isClean = this.options.events === true && this.options.power !== true && host.shelf?.full === false && network.chance.odds(0.4)
+    const isClean = this.options.events === true && this.options.power !== true && host.shelf?.full === false &&
+      network.chance.odds(0.4)
     if (isClean) {
       for (const link of network.between(host.name)) link.cut()
       network.run(1_000)
@@ -138,11 +158,13 @@ export class Journaled {
     const cells = cellsOf(host.store)
     for (const { key, seq, by } of receipts) {
       if (this.lost.has(key)) continue
-      if ((cells.get(key)?.seq ?? 0) < seq) this.faults.add(`acknowledged: ${host.name} had told ${by} that it holds seq ${seq} of ${key}`)
+      if ((cells.get(key)?.seq ?? 0) < seq)
+        this.faults.add(`acknowledged: ${host.name} had told ${by} that it holds seq ${seq} of ${key}`)
     }
     for (const [name, most] of before) {
       const held = this.shareOf(host, host.name, name) + this.away(host, name)
-      if (this.options.power !== true && held < (sure.get(name) ?? 0)) this.faults.add(`lost: ${host.name} was told that ${sure.get(name)} of ${name} is kept, and starts with ${held}`)
+      if (this.options.power !== true && held < (sure.get(name) ?? 0))
+        this.faults.add(`lost: ${host.name} was told that ${sure.get(name)} of ${name} is kept, and starts with ${held}`)
       if (held > most) this.faults.add(`invented: ${host.name} counted ${most} of ${name}, and starts with ${held}`)
       if (this.options.power !== true) counted.set(name, held)
     }
@@ -152,7 +174,9 @@ export class Journaled {
   private confirmed({ store }: SimHost): Cell[] {
     const { sessions, own } = replicaOf(store)
     const peers = [...sessions].flatMap(({ peer }) => peer ?? [])
-    return [...cellsOf(store).values()].filter(({ author, seq }) => author === own.id && peers.some((peer) => peer.covers(own, seq)))
+    return [...cellsOf(store).values()].filter(({ author, seq }) =>
+      author === own.id && peers.some((peer) => peer.covers(own, seq))
+    )
   }
 
   /** A disk loses some of those, or how far its host was. Where a batch was cut short it is not known how many there were. */
@@ -172,7 +196,9 @@ export class Journaled {
   /** What a host counted of a name in cells that its disk lost, as far as it has not come back. A peer may bring an older change of such a cell first. */
   private away({ name: host, store }: SimHost, name: string): number {
     const held = cellsOf(store)
-    const gone = [...this.lost].filter(([key, { author, kind, name: text, seq }]) => author.startsWith(`${host}~`) && kind === 'counter' && text === name && (held.get(key)?.seq ?? 0) < seq)
+    const gone = [...this.lost].filter(([key, { author, kind, name: text, seq }]) =>
+      author.startsWith(`${host}~`) && kind === 'counter' && text === name && (held.get(key)?.seq ?? 0) < seq
+    )
     const plusOf = (cell: Cell | undefined): number => (cell === undefined ? 0 : (cell.body as [number, number])[0])
     return gone.reduce((sum, [key, cell]) => sum + plusOf(cell) - plusOf(held.get(key)), 0)
   }
@@ -192,7 +218,8 @@ export class Journaled {
   private shareOf(at: SimHost, host: string, name: string): number {
     let share = 0
     for (const cell of cellsOf(at.store).values()) {
-      if (cell.kind === 'counter' && cell.name === name && cell.author.startsWith(`${host}~`)) share += (cell.body as [number, number])[0]
+      if (cell.kind === 'counter' && cell.name === name && cell.author.startsWith(`${host}~`))
+        share += (cell.body as [number, number])[0]
     }
     return share
   }
@@ -208,16 +235,21 @@ export class Journaled {
     if (groupsOf(network).length > 1) faults.add('the hosts do not hear of each other')
     for (const fault of [...agreement(network).faults(), ...echoes(network).faults()]) faults.add(fault)
     for (const [host, { counted }] of this.books) {
-      for (const [name, sum] of counted) for (const at of network.hosts) {
-        const held = this.shareOf(at, host.name, name)
-        if (this.options.power === true ? held > sum : held !== sum) faults.add(`sums: ${host.name} counted ${sum} of ${name}, and ${at.name} holds ${held}`)
-      }
+      for (const [name, sum] of counted)
+        for (const at of network.hosts) {
+          const held = this.shareOf(at, host.name, name)
+          if (this.options.power === true ? held > sum : held !== sum)
+            faults.add(`sums: ${host.name} counted ${sum} of ${name}, and ${at.name} holds ${held}`)
+        }
       const lives = [...replicaOf(host.store).log.everyAuthor()].filter((author) => author.host === host.name).length
-      if (this.options.power !== true && lives > 1 + (this.losses.get(host.name) ?? 0)) faults.add(`${host.name} has ${lives} lives`)
+      if (this.options.power !== true && lives > 1 + (this.losses.get(host.name) ?? 0))
+        faults.add(`${host.name} has ${lives} lives`)
     }
-    for (const host of network.hosts) for (const error of host.errors) {
-      if (!isGossipError(error) || !['ERR_RESET', 'ERR_BYE', 'ERR_HELLO', 'ERR_CUT'].includes(error.code)) faults.add(`error: ${String(error)}`)
-    }
+    for (const host of network.hosts)
+      for (const error of host.errors) {
+        if (!isGossipError(error) || !['ERR_RESET', 'ERR_BYE', 'ERR_HELLO', 'ERR_CUT'].includes(error.code))
+          faults.add(`error: ${String(error)}`)
+      }
   }
 
   private bookOf(host: SimHost): Book {

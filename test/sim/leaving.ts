@@ -9,16 +9,29 @@ const peerNames = ['near', 'far', 'narrow', 'gone']
 /** A host of a few peers writes, perhaps in the middle of older traffic, and stops in the same turn; one of its peers no longer answers. */
 export function leavingHost(seed: number): string[] {
   const chance = new Chance(seed)
-  const network = new Network({ seed, hosts: { limits: { haveMs: chance.pick([20, 1_000]), batchBytes: chance.pick([200, 65_536]) } } })
+  const network = new Network({
+    seed,
+    hosts: { limits: { haveMs: chance.pick([20, 1_000]), batchBytes: chance.pick([200, 65_536]) } }
+  })
   const leaver = network.add('leaver')
-  const streams = (host: string): [object, object] => [{ host, expected: true, delayMs: chance.pick([0, 0, 5_000]) }, { host: 'leaver' }]
+  const streams = (host: string): [object, object] => [
+    { host, expected: true, delayMs: chance.pick([0, 0, 5_000]) },
+    { host: 'leaver' }
+  ]
   for (const name of peerNames) network.add(name)
   network.link('leaver', 'near', { latencyMs: 1, streams: streams('near') })
   network.link('leaver', 'far', { latencyMs: { mean: 20 }, streams: streams('far') })
-  network.link('narrow', 'leaver', { latencyMs: 5, bytesPerMs: 20, windowBytes: 400, streams: [{ host: 'leaver' }, { host: 'narrow' }] })
+  network.link('narrow', 'leaver', {
+    latencyMs: 5,
+    bytesPerMs: 20,
+    windowBytes: 400,
+    streams: [{ host: 'leaver' }, { host: 'narrow' }]
+  })
   const lost = network.link('leaver', 'gone', { streams: streams('gone') })
   let missing: string[] = []
-  leaver.core.on('undelivered', (hosts) => { missing = hosts })
+  leaver.core.on('undelivered', (hosts) => {
+    missing = hosts
+  })
   const counts = chance.whole(0, 19)
   for (let i = 0; i < counts; i += 1) network.host(chance.pick(['near', 'far'])).store.counter(`before ${i}`).increment()
   network.run(chance.pick([10, 500, 2_000]))
@@ -31,7 +44,8 @@ export function leavingHost(seed: number): string[] {
     const { store } = network.host(name)
     const holds = store.counter(`last ${counts}`).value === 1 && store.counter('last 0').value === 1
     if (!holds && name !== 'gone') return [`${name} lacks what was written before the stop`]
-    if (holds === missing.includes(name)) return [`${name} ${holds ? 'holds all, and was' : 'lacks something, and was not'} told as undelivered`]
+    if (holds === missing.includes(name))
+      return [`${name} ${holds ? 'holds all, and was' : 'lacks something, and was not'} told as undelivered`]
     return []
   })
 }

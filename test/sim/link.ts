@@ -42,7 +42,13 @@ export class Link {
 
   constructor(private readonly clock: VirtualClock, left: Host, right: Host, private readonly options: LinkOptions = {}) {
     const endOf = (host: Host, more?: Partial<SessionOptions>): End => {
-      return { host, session: new Session(host.replica, { ...plain, ...more }, clock.now()), due: false, busy: false, alarmAt: Infinity }
+      return {
+        host,
+        session: new Session(host.replica, { ...plain, ...more }, clock.now()),
+        due: false,
+        busy: false,
+        alarmAt: Infinity
+      }
     }
     this.ends = [endOf(left, options.left), endOf(right, options.right)]
     for (const end of this.ends) {
@@ -84,7 +90,9 @@ export class Link {
 
   /** The messages of one host, or of both. */
   messages(from?: Host): Message[] {
-    return this.sent.filter((one) => from === undefined || one.from === from.name).flatMap(({ frame }) => frame as Message | readonly Message[])
+    return this.sent.filter((one) => from === undefined || one.from === from.name).flatMap(({ frame }) =>
+      frame as Message | readonly Message[]
+    )
   }
 
   /** How many changes one host sent, or both. */

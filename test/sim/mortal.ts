@@ -31,7 +31,10 @@ const latencyMsMax = 20
 const restMs = 5 * graceMs
 
 /** What hosts differ in, in words; empty if they agree. */
-export function mortalHistory(seed: number, { cuts = 0.7, eager = false, audit = true, rests = false }: MortalOptions = {}): string[] {
+export function mortalHistory(
+  seed: number,
+  { cuts = 0.7, eager = false, audit = true, rests = false }: MortalOptions = {}
+): string[] {
   const world = new Mortals(seed, eager, audit)
   const { chance } = world
   const rounds = chance.whole(4, 12)
@@ -64,7 +67,14 @@ class Mortals extends History {
     super(seed, 1_000_000, { audit })
     const { chance } = this
     const limits: Partial<Limits> = {
-      graceMs, skewMsMax, pingMs: 100, haveMs: 20, roundMs: 150, askMs: 200, rangesMax: chance.pick([3, 32]), batchBytes: chance.pick([100, 65_536])
+      graceMs,
+      skewMsMax,
+      pingMs: 100,
+      haveMs: 20,
+      roundMs: 150,
+      askMs: 200,
+      rangesMax: chance.pick([3, 32]),
+      batchBytes: chance.pick([100, 65_536])
     }
     const count = chance.whole(2, 5)
     for (let i = 0; i < count; i += 1) {

@@ -63,7 +63,9 @@ export type Mutation = {
 
 /** Returns the seed of a history that finds the bug, or `story`; null if no seed up to `seedMax` does. */
 export function find(
-  mutation: Mutation, seedMax: number, faults = (seed: number): string[] => faultsAt(seed, mutation)
+  mutation: Mutation,
+  seedMax: number,
+  faults = (seed: number): string[] => faultsAt(seed, mutation)
 ): number | 'story' | null {
   const undo = plant(mutation.patches)
   try {
@@ -92,6 +94,12 @@ export function faultsAt(seed: number, { history, options }: Pick<Mutation, 'his
 }
 
 export const mutations: readonly Mutation[] = [
-  ...syncMutations, ...replicaMutations, ...logMutations, ...kindMutations, ...eventMutations, ...auditMutations,
-  ...conflictMutations, ...copyMutations
+  ...syncMutations,
+  ...replicaMutations,
+  ...logMutations,
+  ...kindMutations,
+  ...eventMutations,
+  ...auditMutations,
+  ...conflictMutations,
+  ...copyMutations
 ]

@@ -51,12 +51,14 @@ export class Needless {
 function changesOf(frame: Frame, authors: Map<number, string>): Carried[] {
   const changes: Carried[] = []
   for (const message of Array.isArray(frame) ? frame : [frame]) {
-    if ('a' in message) for (const key of Object.keys(message.a)) meet(key, authors)
+    if ('a' in message) {
+      for (const key of Object.keys(message.a)) meet(key, authors)
+    }
     if (!isChanges(message)) continue
     if (Array.isArray(message.s)) authors.set(message.s[0], message.s[1])
     const author = authors.get(Array.isArray(message.s) ? message.s[0] : message.s) as string
     let seq = 0
-    for (const step of message.q) changes.push({ author, seq: (seq += step), kind: message.k })
+    for (const step of message.q) changes.push({ author, seq: seq += step, kind: message.k })
   }
   return changes
 }

@@ -69,7 +69,7 @@ export type Place<Code> = {
   code?: Code
 }
 
-type Class<This> = (abstract new (...args: never[]) => This) & { prototype: object }
+type Class<This> = (abstract new(...args: never[]) => This) & { prototype: object }
 
 /** Returns the name of the member that `read` reads, without running any real code. */
 function memberOf<This>(read: (it: This) => unknown): string {
@@ -77,14 +77,16 @@ function memberOf<This>(read: (it: This) => unknown): string {
 }
 
 function method<This, Args extends unknown[], Result>(
-  owner: Class<This>, read: (it: This) => (...args: Args) => Result
+  owner: Class<This>,
+  read: (it: This) => (...args: Args) => Result
 ): Place<(this: This, ...args: Args) => Result> {
   return { owner, member: memberOf(read), field: 'value' }
 }
 
 /** Only getters of plain values are places. A getter that becomes a method therefore fails the type check. */
 function getter<This, Value extends boolean | number | Set<string>>(
-  owner: Class<This>, read: (it: This) => Value
+  owner: Class<This>,
+  read: (it: This) => Value
 ): Place<(this: This) => Value> {
   return { owner, member: memberOf(read), field: 'get' }
 }

@@ -26,7 +26,9 @@ test('replaces the code at every place, and restores it after two patches of one
 test('throws an error that names the place, and plants nothing, when a place is gone', (t) => {
   const place = places['whether a claim is believed']
   const { member } = place
-  t.teardown(() => { place.member = member })
+  t.teardown(() => {
+    place.member = member
+  })
   place.member = 'moved'
   const before = descriptorAt('whether a claim can be made')
   const patches = [

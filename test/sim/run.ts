@@ -19,12 +19,23 @@ import type { ScheduleOptions } from './schedule.js'
 
 const { values } = parseArgs({
   options: {
-    seed: { type: 'string' }, from: { type: 'string', default: '1' }, count: { type: 'string', default: '1000' },
-    ranges: { type: 'string', default: '32' }, liar: { type: 'boolean', default: false }, kinds: { type: 'boolean', default: false },
-    history: { type: 'string' }, mutation: { type: 'string' },
-    hosts: { type: 'string' }, topology: { type: 'string' }, seconds: { type: 'string' }, writers: { type: 'string' }, rate: { type: 'string' },
-    faults: { type: 'boolean', default: false }, limit: { type: 'string', multiple: true, default: [] },
-    json: { type: 'boolean', default: false }, svg: { type: 'string' }
+    seed: { type: 'string' },
+    from: { type: 'string', default: '1' },
+    count: { type: 'string', default: '1000' },
+    ranges: { type: 'string', default: '32' },
+    liar: { type: 'boolean', default: false },
+    kinds: { type: 'boolean', default: false },
+    history: { type: 'string' },
+    mutation: { type: 'string' },
+    hosts: { type: 'string' },
+    topology: { type: 'string' },
+    seconds: { type: 'string' },
+    writers: { type: 'string' },
+    rate: { type: 'string' },
+    faults: { type: 'boolean', default: false },
+    limit: { type: 'string', multiple: true, default: [] },
+    json: { type: 'boolean', default: false },
+    svg: { type: 'string' }
   }
 })
 
@@ -36,8 +47,14 @@ function number(said: string | undefined): number | undefined {
 function runNetwork(): boolean {
   const limits = Object.fromEntries(values.limit.map((one) => one.split('=')).map(([name, value]) => [name, Number(value)]))
   const options: SimulationOptions = {
-    hosts: number(values.hosts) ?? 5, topology: values.topology === undefined ? undefined : topologyOf(values.topology), seed: number(values.seed),
-    seconds: number(values.seconds), writers: number(values.writers), rate: number(values.rate), faults: values.faults, limits
+    hosts: number(values.hosts) ?? 5,
+    topology: values.topology === undefined ? undefined : topologyOf(values.topology),
+    seed: number(values.seed),
+    seconds: number(values.seconds),
+    writers: number(values.writers),
+    rate: number(values.rate),
+    faults: values.faults,
+    limits
   }
   const simulation = new Simulation(options)
   const report = simulation.run()
@@ -62,10 +79,16 @@ function runHistories(): boolean {
   const from = Number(values.seed ?? values.from)
   const count = values.seed === undefined ? Number(values.count) : 1
   const mutation = mutations.find(({ name }) => name === values.mutation)
-  if (values.mutation !== undefined && mutation === undefined) throw new Error(`there is no mutation "${values.mutation}"; there are: ${mutations.map(({ name }) => name).join(', ')}`)
+  if (values.mutation !== undefined && mutation === undefined)
+    throw new Error(`there is no mutation "${values.mutation}"; there are: ${mutations.map(({ name }) => name).join(', ')}`)
   if (mutation !== undefined) plant(mutation.patches)
   // A mutation says which sort of history finds it.
-  const options: ScheduleOptions = { rangesMax: Number(values.ranges), liar: values.liar, kinds: values.kinds, ...mutation?.options }
+  const options: ScheduleOptions = {
+    rangesMax: Number(values.ranges),
+    liar: values.liar,
+    kinds: values.kinds,
+    ...mutation?.options
+  }
   const history = values.history ?? mutation?.history
 
   let failed = 0

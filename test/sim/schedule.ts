@@ -44,7 +44,13 @@ export class Schedule extends History {
   ) {
     super(seed, 0, { audit: options.audit ?? true })
     const { chance } = this
-    const limits: Partial<Limits> = { rangesMax: options.rangesMax ?? (options.kinds === true ? 64 : 32), haveMs: 20, roundMs: 150, askMs: 200, batchBytes: chance.pick([100, 400, 65_536]) }
+    const limits: Partial<Limits> = {
+      rangesMax: options.rangesMax ?? (options.kinds === true ? 64 : 32),
+      haveMs: 20,
+      roundMs: 150,
+      askMs: 200,
+      batchBytes: chance.pick([100, 400, 65_536])
+    }
     if (options.brisk === true) limits.pingMs = 200
     const count = chance.whole(2, 7)
     for (let i = 0; i < count; i += 1) {
@@ -63,9 +69,13 @@ export class Schedule extends History {
   join(left: Host, right: Host, plain: boolean): Link {
     const { chance } = this
     const slow = this.busy ? chance.whole(1, 10) / 10 : chance.whole(1, 4)
-    const options: LinkOptions = { latencyMs: chance.whole(0, 30), bytesPerMs: chance.odds(this.busy ? 0.7 : 0.25) ? slow : 1_000 }
+    const options: LinkOptions = {
+      latencyMs: chance.whole(0, 30),
+      bytesPerMs: chance.odds(this.busy ? 0.7 : 0.25) ? slow : 1_000
+    }
     if (plain) options.bytesPerMs = 1_000
-    else if (chance.odds(0.1)) Object.assign(options, chance.pick([{ left: { send: false } }, { left: { receive: false } }, { right: { delayMs: 40 } }]))
+    else if (chance.odds(0.1))
+      Object.assign(options, chance.pick([{ left: { send: false } }, { left: { receive: false } }, { right: { delayMs: 40 } }]))
     const link = this.link(left, right, options)
     this.needless.attend(link)
     return link
@@ -76,7 +86,9 @@ export class Schedule extends History {
     const living = this.living
     const roll = chance.next()
     if (this.options.liar === true && chance.odds(0.1)) lie(this, chance.pick(living))
-    if (this.busy) for (let i = 0; i < 4; i += 1) chance.pick(living).increment(chance.pick(this.names), 1)
+    if (this.busy) {
+      for (let i = 0; i < 4; i += 1) chance.pick(living).increment(chance.pick(this.names), 1)
+    }
     if (this.options.kinds === true && chance.odds(0.7)) this.writeSome(chance.pick(living))
     if (roll < 0.62) chance.pick(living).increment(chance.pick(this.names), chance.whole(1, 9))
     else if (roll < 0.79) this.joinSome(living)
@@ -97,8 +109,7 @@ export class Schedule extends History {
     else if (roll < 0.94) {
       host.delete(name, element)
       if (this.options.sweeps === true && chance.odds(0.3)) host.sweep(name, chance.odds(0.3))
-    }
-    else host.clear(name)
+    } else host.clear(name)
   }
 
   /** A host is gone; what others know of its life is all there will be. */

@@ -22,7 +22,8 @@ function copied(value: unknown, meter: { length: number }): unknown {
     meter.length += escaped.test(value) ? JSON.stringify(value).length : value.length + 2
     return value
   }
-  if (typeof value === 'object' && value !== null && !('toJSON' in value)) return Array.isArray(value) ? copiedList(value, meter) : copiedObject(value, meter)
+  if (typeof value === 'object' && value !== null && !('toJSON' in value))
+    return Array.isArray(value) ? copiedList(value, meter) : copiedObject(value, meter)
   const text = JSON.stringify(value) as string | undefined
   if (text === undefined) throw new Error('a frame has what JSON does not know')
   meter.length += text.length
@@ -57,7 +58,8 @@ function copiedObject(value: object, meter: { length: number }): object {
     count += 1
     meter.length += (escaped.test(key) ? JSON.stringify(key).length : key.length + 2) + 1
     const own = copied(part, meter)
-    if (key === '__proto__') Object.defineProperty(copy, key, { value: own, enumerable: true, configurable: true, writable: true })
+    if (key === '__proto__')
+      Object.defineProperty(copy, key, { value: own, enumerable: true, configurable: true, writable: true })
     else copy[key] = own
   }
   meter.length += count === 0 ? 2 : 1 + count

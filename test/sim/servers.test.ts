@@ -31,10 +31,11 @@ function history(seed: number): string[] {
     network.run(chance.span(100))
   }
   network.heal()
-  const faultsAt = ({ name: host, store }: SimHost): string[] => [...sums].flatMap(([name, sum]) => {
-    const [held, due] = [store.counter(name).value, pages.includes(host) && name.startsWith('_server/') ? 0 : sum]
-    return held === due ? [] : [`${host} has ${held} in ${name}, not ${due}`]
-  }).concat(store.coherent ? [] : [`${host} is not coherent`])
+  const faultsAt = ({ name: host, store }: SimHost): string[] =>
+    [...sums].flatMap(([name, sum]) => {
+      const [held, due] = [store.counter(name).value, pages.includes(host) && name.startsWith('_server/') ? 0 : sum]
+      return held === due ? [] : [`${host} has ${held} in ${name}, not ${due}`]
+    }).concat(store.coherent ? [] : [`${host} is not coherent`])
   network.run(3_000)
   return network.hosts.flatMap(faultsAt)
 }
@@ -47,7 +48,11 @@ test('keeps the names of servers from pages, and brings them to all servers', (t
 
 const bugs: Record<string, Patch> = {
   'a server makes claims to a page from which it withholds names': replace(
-    'whether this host filters what the peer reads', () => function () { return this.permit?.partial === true }
+    'whether this host filters what the peer reads',
+    () =>
+      function() {
+        return this.permit?.partial === true
+      }
   ),
   'a page may read the names of servers': replace('whether a peer may read a change', () => () => true)
 }

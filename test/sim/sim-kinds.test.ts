@@ -11,7 +11,15 @@ import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
 
 function history(seed: number): string[] {
   const work = { names: 3, weights: { spend: 5, recent: 5, visit: 10 } }
-  const simulation = new Simulation({ hosts: 4, topology: 'ring', seed, seconds: 20, rate: 40, faults: { cuts: 30, crashes: 6, flaps: 10 }, work })
+  const simulation = new Simulation({
+    hosts: 4,
+    topology: 'ring',
+    seed,
+    seconds: 20,
+    rate: 40,
+    faults: { cuts: 30, crashes: 6, flaps: 10 },
+    work
+  })
   const all = checks(simulation.network)
   simulation.run()
   return faultsOf(all)
@@ -26,9 +34,10 @@ test('hosts agree on budgets, windows and distinct counts, and on a merge of the
 const mutations: Mutation[] = [
   {
     name: 'a sketch supersedes all other sketches',
-    patches: [replace('which cells of a distinct count are superseded', () => function (change) {
-      return change.name.cells().filter((other) => !isSame(other, change))
-    })]
+    patches: [replace('which cells of a distinct count are superseded', () =>
+      function(change) {
+        return change.name.cells().filter((other) => !isSame(other, change))
+      })]
   },
   {
     name: 'a window is encoded with its counts in the wrong step',

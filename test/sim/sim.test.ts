@@ -22,20 +22,34 @@ function run(t: Test, count: number, options: ScheduleOptions = {}): { failed: n
   t.comment(toldOf(seeds))
   const verdicts = seeds.map((seed) => runSchedule(seed, options))
   return {
-    failed: verdicts.filter(({ faults }) => faults.length > 0).length, resending: verdicts.filter(({ resent }) => resent > 0).length,
+    failed: verdicts.filter(({ faults }) => faults.length > 0).length,
+    resending: verdicts.filter(({ resent }) => resent > 0).length,
     faults: faultsIn(seeds, (seed) => verdicts.find((one) => one.seed === seed)?.faults ?? [])
   }
 }
 
 testOnce('a simulated link delivers a copy of a frame, with the content and length of its JSON', (t) => {
-  const odd = fc.oneof(fc.double(), fc.integer(), fc.constantFrom(undefined, -0, 1e15, 1e15 - 1, 999, 1_000, 2 ** 53, '\ud800', '"\n', new Date(0)))
+  const odd = fc.oneof(
+    fc.double(),
+    fc.integer(),
+    fc.constantFrom(undefined, -0, 1e15, 1e15 - 1, 999, 1_000, 2 ** 53, '\ud800', '"\n', new Date(0))
+  )
   const text = fc.string({ unit: character })
-  const part = fc.anything({ key: fc.oneof(text, fc.constant('__proto__')), values: [odd, text, fc.boolean(), fc.constant(null)] })
-  holds(t, 'whatever JSON can carry', fc.property(fc.array(part), (whole) => {
-    const json = JSON.stringify(whole)
-    const { frame, length } = sent(whole)
-    return JSON.stringify(frame) === json && isDeepStrictEqual(frame, JSON.parse(json)) && length === json.length && !sharesAny(whole, frame)
-  }), 500)
+  const part = fc.anything({
+    key: fc.oneof(text, fc.constant('__proto__')),
+    values: [odd, text, fc.boolean(), fc.constant(null)]
+  })
+  holds(
+    t,
+    'whatever JSON can carry',
+    fc.property(fc.array(part), (whole) => {
+      const json = JSON.stringify(whole)
+      const { frame, length } = sent(whole)
+      return JSON.stringify(frame) === json && isDeepStrictEqual(frame, JSON.parse(json)) && length === json.length &&
+        !sharesAny(whole, frame)
+    }),
+    500
+  )
   t.end()
 })
 
@@ -43,9 +57,13 @@ testOnce('a simulated link delivers a copy of a frame, with the content and leng
 function sharesAny(one: unknown, other: unknown): boolean {
   const all = new Set<unknown>()
   const within = (value: unknown, found: (part: object) => boolean): boolean => {
-    return typeof value === 'object' && value !== null && (found(value) || Object.values(value).some((part) => within(part, found)))
+    return typeof value === 'object' && value !== null &&
+      (found(value) || Object.values(value).some((part) => within(part, found)))
   }
-  within(one, (part) => { all.add(part); return false })
+  within(one, (part) => {
+    all.add(part)
+    return false
+  })
   return within(other, (part) => all.has(part))
 }
 
@@ -87,7 +105,8 @@ test('a peer that lies in have breaks far fewer histories when claims are capped
   const capped = run(t, 200, { liar: true }).failed
   const undo = plant(uncapped.patches)
   let [believed, of] = [0, 0]
-  for (; of < 200 && believed <= Math.max(50, 10 * capped); of += 1) believed += runSchedule(from + of, { liar: true }).faults.length > 0 ? 1 : 0
+  for (; of < 200 && believed <= Math.max(50, 10 * capped); of += 1)
+    believed += runSchedule(from + of, { liar: true }).faults.length > 0 ? 1 : 0
   undo()
   t.comment(`capped ${capped}, not capped ${believed} of ${of}`)
   t.ok(believed > 50, 'the lie would do harm')

@@ -15,7 +15,12 @@ import { thrown } from '../support/thrown.js'
 import { brisk, shapes } from './checked.js'
 
 /** Builds a network with one host per character of `names`, and links such as `a-b`. */
-function networkOf(names: string, links: readonly string[], options: LinkOptions = {}, audit = true): { network: Network; reporter: Reporter } {
+function networkOf(
+  names: string,
+  links: readonly string[],
+  options: LinkOptions = {},
+  audit = true
+): { network: Network; reporter: Reporter } {
   const network = new Network({ seed: 1, links: options })
   for (const name of names) network.add(name, { audit })
   for (const link of links) network.link(...(link.split('-') as [string, string]))
@@ -39,7 +44,14 @@ function fine(t: Test, report: Report, sentence: string): void {
 
 test('produces the same trace and report for the same seed, and others for another seed', (t) => {
   for (const faults of [false, true]) {
-    const options = { hosts: 6, topology: 'random:3', seconds: 5, faults, limits: brisk, links: { latencyMs: { mean: 10 } } } as const
+    const options = {
+      hosts: 6,
+      topology: 'random:3',
+      seconds: 5,
+      faults,
+      limits: brisk,
+      links: { latencyMs: { mean: 10 } }
+    } as const
     const [one, again, other] = [7, 7, 8].map((seed) => simulate({ ...options, seed })) as [Report, Report, Report]
     t.deepEqual(one, again, faults ? 'with faults' : 'without')
     t.notEqual(one.trace, other.trace)
@@ -51,13 +63,22 @@ test('produces the same trace and report for the same seed, and others for anoth
 test('connects all hosts in every topology, without self-links or duplicate links', (t) => {
   const counts = fc.integer({ min: 1, max: 60 })
   const degrees = fc.integer({ min: 2, max: 9 })
-  const any = fc.oneof(fc.constantFrom('line', 'ring', 'star', 'mesh', 'sites'), degrees.map((k) => `random:${k}`), degrees.map((k) => `world:${k}`))
-  holds(t, 'whatever their number', fc.property(any, counts, fc.integer({ min: 0, max: 1e6 }), (shape, count, seed) => {
-    const pairs = pairsOf(topologyOf(shape), count, new Chance(seed))
-    const keys = pairs.map(([i, j]) => `${Math.min(i, j)} ${Math.max(i, j)}`)
-    return new Set(keys).size === pairs.length && pairs.every(([i, j]) => i !== j && i >= 0 && j >= 0 && i < count && j < count) &&
-      reached(pairs, count) === count
-  }))
+  const any = fc.oneof(
+    fc.constantFrom('line', 'ring', 'star', 'mesh', 'sites'),
+    degrees.map((k) => `random:${k}`),
+    degrees.map((k) => `world:${k}`)
+  )
+  holds(
+    t,
+    'whatever their number',
+    fc.property(any, counts, fc.integer({ min: 0, max: 1e6 }), (shape, count, seed) => {
+      const pairs = pairsOf(topologyOf(shape), count, new Chance(seed))
+      const keys = pairs.map(([i, j]) => `${Math.min(i, j)} ${Math.max(i, j)}`)
+      return new Set(keys).size === pairs.length &&
+        pairs.every(([i, j]) => i !== j && i >= 0 && j >= 0 && i < count && j < count) &&
+        reached(pairs, count) === count
+    })
+  )
   t.end()
 })
 
@@ -86,16 +107,24 @@ test('gives each host the number of links that its topology specifies', (t) => {
   t.deepEqual(degreesOf('mesh', 4), [3, 3, 3, 3])
   t.deepEqual(degreesOf('sites', 6), [2, 2, 2, 2, 3, 3])
   t.deepEqual(degreesOf('random:8', 6), [5, 5, 5, 5, 5, 5], 'where there are too few hosts each is linked to all')
-  holds(t, 'random:k gives k, in all hardly fewer', fc.property(fc.integer({ min: 10, max: 80 }), fc.integer({ min: 1, max: 4 }), (count, half) => {
-    const degrees = degreesOf(`random:${2 * half}`, count)
-    const sum = degrees.reduce((all, one) => all + one, 0)
-    return degrees.every((one) => one >= 2 && one <= 2 * half) && sum >= 0.9 * 2 * half * count
-  }))
-  holds(t, 'world:k moves some links, and loses few', fc.property(fc.integer({ min: 20, max: 80 }), (count) => {
-    const degrees = degreesOf('world:6', count)
-    const sum = degrees.reduce((all, one) => all + one, 0)
-    return degrees.every((one) => one >= 2) && sum > 5 * count && sum <= 6 * count
-  }))
+  holds(
+    t,
+    'random:k gives k, in all hardly fewer',
+    fc.property(fc.integer({ min: 10, max: 80 }), fc.integer({ min: 1, max: 4 }), (count, half) => {
+      const degrees = degreesOf(`random:${2 * half}`, count)
+      const sum = degrees.reduce((all, one) => all + one, 0)
+      return degrees.every((one) => one >= 2 && one <= 2 * half) && sum >= 0.9 * 2 * half * count
+    })
+  )
+  holds(
+    t,
+    'world:k moves some links, and loses few',
+    fc.property(fc.integer({ min: 20, max: 80 }), (count) => {
+      const degrees = degreesOf('world:6', count)
+      const sum = degrees.reduce((all, one) => all + one, 0)
+      return degrees.every((one) => one >= 2) && sum > 5 * count && sum <= 6 * count
+    })
+  )
   t.end()
 })
 
@@ -106,7 +135,10 @@ test('misses nothing in any topology when no fault is enabled', (t) => {
       fine(t, report, `${topology} of ${hosts}: ${report.writes} writes`)
       t.deepEqual([report.ends, report.errors, report.refused], [{}, {}, {}], 'and nothing went wrong on the way')
       const { received, kept, links } = report
-      t.ok(kept <= report.writes * (hosts - 1) && received <= report.writes * (2 * links - hosts + 1), 'a write is sent at most 2E − (N − 1) times')
+      t.ok(
+        kept <= report.writes * (hosts - 1) && received <= report.writes * (2 * links - hosts + 1),
+        'a write is sent at most 2E − (N − 1) times'
+      )
     }
   }
   t.end()
@@ -149,7 +181,11 @@ test('runs delayed callbacks first when another callback is due just as a host r
 test('reports one and two hops and no duplicates for a line of three hosts', (t) => {
   const world = networkOf('abc', ['a-b', 'b-c'])
   const before = rested(world)
-  t.deepEqual([before.writes, before.received, before.redundancy, before.hops], [0, 0, 0, { median: 0, lastMedian: 0, greatest: 0 }], 'before, nothing')
+  t.deepEqual(
+    [before.writes, before.received, before.redundancy, before.hops],
+    [0, 0, 0, { median: 0, lastMedian: 0, greatest: 0 }],
+    'before, nothing'
+  )
   world.network.host('a').store.counter('calls').increment()
   const { writes, writers, hops, received, kept, redundancy, missed, cells, lag, memory, coherentMs } = rested(world)
   t.deepEqual([writes, writers, received, kept, redundancy, missed, cells, lag], [1, 1, 2, 2, 0, 0, 1, 1])
@@ -165,7 +201,10 @@ test('reports a redundancy of 1 for a ring of three hosts', (t) => {
   const world = networkOf('abc', ['a-b', 'b-c', 'c-a'])
   world.network.host('a').store.counter('calls').increment()
   const { hops, received, kept, redundancy, running, lives, links } = rested(world)
-  t.deepEqual({ received, kept, redundancy, running, lives, links }, { received: 4, kept: 2, redundancy: 1, running: 3, lives: 3, links: 3 })
+  t.deepEqual(
+    { received, kept, redundancy, running, lives, links },
+    { received: 4, kept: 2, redundancy: 1, running: 3, lives: 3, links: 3 }
+  )
   t.deepEqual(hops, { median: 1, lastMedian: 1, greatest: 1 })
   t.end()
 })
@@ -284,9 +323,24 @@ test('reports a miscount when an increment is unplanned or lost', (t) => {
 
 test('writes according to the options weights, rate and writers', (t) => {
   const none = { count: 0, write: 0, add: 0, delete: 0, clear: 0, mortal: 0, brief: 0 }
-  const run = (weights: object, names = 8): { kinds: Set<string>; names: Set<string>; report: Report; writers: number; hosts: Set<string> } => {
-    const simulation = new Simulation({ hosts: 6, topology: 'ring', seconds: 20, rate: 30, writers: 3, work: { weights: { ...none, ...weights }, names } })
-    const seen = { kinds: new Set<string>(), names: new Set<string>(), hosts: new Set<string>(), writers: simulation.work.writers.length }
+  const run = (
+    weights: object,
+    names = 8
+  ): { kinds: Set<string>; names: Set<string>; report: Report; writers: number; hosts: Set<string> } => {
+    const simulation = new Simulation({
+      hosts: 6,
+      topology: 'ring',
+      seconds: 20,
+      rate: 30,
+      writers: 3,
+      work: { weights: { ...none, ...weights }, names }
+    })
+    const seen = {
+      kinds: new Set<string>(),
+      names: new Set<string>(),
+      hosts: new Set<string>(),
+      writers: simulation.work.writers.length
+    }
     simulation.network.watch({
       change: (host, change, from) => {
         if (from !== null) return
@@ -310,14 +364,30 @@ test('writes according to the options weights, rate and writers', (t) => {
 })
 
 test('expires names, and counts refused writes when they come too late or the store is full', (t) => {
-  const simulation = new Simulation({ hosts: 4, topology: 'ring', seconds: 60, rate: 10, seed: 5, limits: brisk, faults: { clocks: true, cuts: true } })
+  const simulation = new Simulation({
+    hosts: 4,
+    topology: 'ring',
+    seconds: 60,
+    rate: 10,
+    seed: 5,
+    limits: brisk,
+    faults: { clocks: true, cuts: true }
+  })
   let ended = 0
   for (const { store } of simulation.network.hosts) store.on('expire', () => (ended += 1))
   const report = simulation.run()
   fine(t, report, `${report.writes} writes, ${ended} ends`)
   t.ok(ended > 100, 'names came to their ends')
   t.ok((report.refusedWrites['ERR_EXPIRED'] ?? 0) > 0, `${report.refusedWrites['ERR_EXPIRED']} writes came too late`)
-  const full = simulate({ hosts: 3, topology: 'line', seconds: 5, rate: 50, links: { latencyMs: 300 }, limits: { cellsMax: 9 }, settleMs: 1_000 })
+  const full = simulate({
+    hosts: 3,
+    topology: 'line',
+    seconds: 5,
+    rate: 50,
+    links: { latencyMs: 300 },
+    limits: { cellsMax: 9 },
+    settleMs: 1_000
+  })
   t.ok((full.refusedWrites['ERR_FULL'] ?? 0) > 0, 'and where there is no room')
   t.ok(full.cells < 20 && full.missed > 0 && full.coherentMs === null, 'what is refused at others is missed there')
   t.ok((full.refused['room'] ?? 0) > 0)
@@ -353,7 +423,10 @@ function isWellFormed(xml: string): boolean {
 }
 
 test('draws a well-formed SVG with the hops of each host when names contain special characters', (t) => {
-  t.notOk(isWellFormed('<a><b></a></b>') || isWellFormed('<a>&</a>') || isWellFormed('<a b="<"/>') || isWellFormed('<a>'), 'the check can fail')
+  t.notOk(
+    isWellFormed('<a><b></a></b>') || isWellFormed('<a>&</a>') || isWellFormed('<a b="<"/>') || isWellFormed('<a>'),
+    'the check can fail'
+  )
   const network = new Network({ seed: 1 })
   const names = ['<a>', 'b&"c"', "d'e", 'éß\u2028', 'alone']
   for (const name of names) network.add(name)
@@ -366,9 +439,15 @@ test('draws a well-formed SVG with the hops of each host when names contain spec
   for (const by of ['hop', 'time'] as const) {
     const picture = drawing(network, reporter.report(), reporter.spreads.widest, by)
     t.ok(isWellFormed(picture), by)
-    t.ok(picture.includes('&lt;a&gt;') && picture.includes('b&amp;&quot;c&quot;') && picture.includes('d&#39;e'), 'names are escaped')
+    t.ok(
+      picture.includes('&lt;a&gt;') && picture.includes('b&amp;&quot;c&quot;') && picture.includes('d&#39;e'),
+      'names are escaped'
+    )
     t.notOk(picture.includes('\u0000'))
-    t.ok(picture.includes('not reached: 1') && picture.includes('éß\u2028: hop 3 at 530 ms, down'.replace('530', String(atOf(picture)))))
+    t.ok(
+      picture.includes('not reached: 1') &&
+        picture.includes('éß\u2028: hop 3 at 530 ms, down'.replace('530', String(atOf(picture))))
+    )
     t.ok(by === 'time' || [0, 1, 2, 3].every((hop) => picture.includes(`hop ${hop}: 1<`)))
   }
   t.ok(isWellFormed(drawing(network, reporter.report(), null)), 'without a change as well')
@@ -394,16 +473,42 @@ test('draws a small, complete and repeatable SVG when there are many hosts', (t)
 
 test('throws ERR_OPTION when an option is unknown or invalid', (t) => {
   const wrong: Record<string, unknown>[] = [
-    { hosts: 0 }, { hosts: 1.5 }, { hosts: '5' }, { hosts: 100_001 }, {}, { hosts: 2, host: 1 }, { hosts: 2, topology: 'blob' },
-    { hosts: 2, topology: 'random:1' }, { hosts: 2, topology: 'ring:2' }, { hosts: 2, seed: -1 }, { hosts: 2, seed: 0.5 }, { hosts: 2, seconds: -1 },
-    { hosts: 2, seconds: NaN }, { hosts: 2, writers: 3 }, { hosts: 2, writers: -1 }, { hosts: 2, rate: -1 }, { hosts: 2, rate: Infinity },
-    { hosts: 2, settleMs: -1 }, { hosts: 2, faults: { cut: true } }, { hosts: 2, faults: { cuts: -1 } }, { hosts: 2, faults: { cuts: 'often' } },
-    { hosts: 2, faults: 'all' }, { hosts: 2, limits: { graceMz: 1 } }, { hosts: 2, limits: { graceMs: 0 } }, { hosts: 2, links: { latencyMs: -1 } },
-    { hosts: 2, links: { latency: 1 } }, { hosts: 2, links: { latencyMs: { mean: -1 } } }, { hosts: 2, links: { bytesPerMs: 0 } },
-    { hosts: 2, work: { names: 0 } }, { hosts: 2, work: { hot: 2 } }, { hosts: 2, work: { weights: { counts: 1 } } }, { hosts: 2, work: { weights: { count: -1 } } },
+    { hosts: 0 },
+    { hosts: 1.5 },
+    { hosts: '5' },
+    { hosts: 100_001 },
+    {},
+    { hosts: 2, host: 1 },
+    { hosts: 2, topology: 'blob' },
+    { hosts: 2, topology: 'random:1' },
+    { hosts: 2, topology: 'ring:2' },
+    { hosts: 2, seed: -1 },
+    { hosts: 2, seed: 0.5 },
+    { hosts: 2, seconds: -1 },
+    { hosts: 2, seconds: NaN },
+    { hosts: 2, writers: 3 },
+    { hosts: 2, writers: -1 },
+    { hosts: 2, rate: -1 },
+    { hosts: 2, rate: Infinity },
+    { hosts: 2, settleMs: -1 },
+    { hosts: 2, faults: { cut: true } },
+    { hosts: 2, faults: { cuts: -1 } },
+    { hosts: 2, faults: { cuts: 'often' } },
+    { hosts: 2, faults: 'all' },
+    { hosts: 2, limits: { graceMz: 1 } },
+    { hosts: 2, limits: { graceMs: 0 } },
+    { hosts: 2, links: { latencyMs: -1 } },
+    { hosts: 2, links: { latency: 1 } },
+    { hosts: 2, links: { latencyMs: { mean: -1 } } },
+    { hosts: 2, links: { bytesPerMs: 0 } },
+    { hosts: 2, work: { names: 0 } },
+    { hosts: 2, work: { hot: 2 } },
+    { hosts: 2, work: { weights: { counts: 1 } } },
+    { hosts: 2, work: { weights: { count: -1 } } },
     { hosts: 2, work: { name: 3 } }
   ]
-  for (const options of wrong) t.equal(thrown(() => simulate(options as SimulationOptions)), 'ERR_OPTION', JSON.stringify(options))
+  for (const options of wrong)
+    t.equal(thrown(() => simulate(options as SimulationOptions)), 'ERR_OPTION', JSON.stringify(options))
   t.equal(thrown(() => new Work(new Network(), { writers: -1 })), 'ERR_OPTION')
   t.equal(simulate({ hosts: 1, topology: 'line', seconds: 1 }).missed, 0, 'one host is a network')
   t.equal(simulate({ hosts: 2, seconds: 0 }).writes, 0, 'and no time is a time')

@@ -40,7 +40,11 @@ export function cutShort(ranges: number, run: number, rangesMax: number): number
   for (let i = 0; i < 2 * ranges; i += 1) author.increment(`twice${i >> 1}`, 1)
   for (let i = 0; i < run; i += 1) author.increment(`once${i}`, 1)
   const cells = [...author.cells().values()].sort((a, b) => a.seq - b.seq)
-  world.visit(reader, hello('gone'), ...cells.map(({ name, seq, body }) => made([1, author.id], [seq], [name], [JSON.parse(body)])))
+  world.visit(
+    reader,
+    hello('gone'),
+    ...cells.map(({ name, seq, body }) => made([1, author.id], [seq], [name], [JSON.parse(body)]))
+  )
   const link = world.link(author, reader, fast)
   world.run(1_000)
   return link.changes(author)
@@ -274,7 +278,9 @@ export function servesAll(): boolean {
   let heard = 0
   host('α', { limits: { bufferMax: 10, batchBytes: 1_000 } })
   host('β')
-  network.host('β').bus.on('n', () => { heard += 1 })
+  network.host('β').bus.on('n', () => {
+    heard += 1
+  })
   link('α', 'β', { bytesPerMs: 10 })
   wait(1_000)
   for (let i = 0; i < 200; i += 1) network.host('α').bus.emit('n', i)
@@ -301,7 +307,9 @@ export function keptAgain(): number {
   const before = log.end
   for (const session of network.host('γ').core.replica.sessions) {
     if (session.peer?.host !== 'α') continue
-    for (const author of log.everyAuthor()) if (author.host === 'β') session.sender.backlog.ask(network.host('γ').core.replica.log.author(author.id) as Author, new SeqSet())
+    for (const author of log.everyAuthor())
+      if (author.host === 'β')
+        session.sender.backlog.ask(network.host('γ').core.replica.log.author(author.id) as Author, new SeqSet())
     session.wake()
   }
   wait(3_000)
@@ -315,7 +323,10 @@ export function heldByPeerAtSync(hosts: HostOptions = {}): number | undefined {
   laptop.counter('orders').increment(3)
   laptop.expect('office')
   let held: number | undefined
-  for (const event of ['sync', 'coherent'] as const) laptop.on(event, () => { held ??= office.counter('orders').value })
+  for (const event of ['sync', 'coherent'] as const)
+    laptop.on(event, () => {
+      held ??= office.counter('orders').value
+    })
   network.link('laptop', 'office')
   network.run(1_000)
   return held

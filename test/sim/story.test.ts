@@ -49,20 +49,23 @@ tale('adds up the increments of both sides when a cut heals', ({ host, link, cut
   expect('everyone', calls, 111)
 })
 
-tale('restores the increments of a host from its peers when it restarts without a journal', ({ host, link, crash, restart, write, wait, expect }) => {
-  host('α', 'β')
-  link('α', 'β')
-  write('α', (store) => store.counter('calls').increment(5))
-  wait(1_000)
-  crash('α')
-  write('β', (store) => store.counter('calls').increment())
-  wait(10_000)
-  expect('everyone', calls, 6)
-  restart('α')
-  write('α', (store) => store.counter('calls').increment(100))
-  wait(2_000)
-  expect('everyone', calls, 106)
-})
+tale(
+  'restores the increments of a host from its peers when it restarts without a journal',
+  ({ host, link, crash, restart, write, wait, expect }) => {
+    host('α', 'β')
+    link('α', 'β')
+    write('α', (store) => store.counter('calls').increment(5))
+    wait(1_000)
+    crash('α')
+    write('β', (store) => store.counter('calls').increment())
+    wait(10_000)
+    expect('everyone', calls, 6)
+    restart('α')
+    write('α', (store) => store.counter('calls').increment(100))
+    wait(2_000)
+    expect('everyone', calls, 106)
+  }
+)
 
 tale('doubts a connected host as silent until it sends data again', ({ host, link, silence, heal, wait, expect }) => {
   host('α', 'β')
@@ -77,39 +80,45 @@ tale('doubts a connected host as silent until it sends data again', ({ host, lin
   expect('everyone', doubts, [])
 })
 
-tale('keeps a concurrent add and removes an observed add when elements are deleted during a cut', ({ host, link, cut, heal, write, wait, expect }) => {
-  host('α', 'β')
-  link('α', 'β')
-  write('β', (store) => {
-    store.set('members').add('ada')
-    store.set('members').add('bob')
-  })
-  wait(500)
-  cut('α', 'β')
-  write('α', (store) => store.set('members').add('ada'))
-  write('β', (store) => {
-    store.set('members').delete('ada')
-    store.set('members').delete('bob')
-  })
-  expect('β', members, [])
-  heal()
-  wait(2_000)
-  expect('everyone', members, ['ada'])
-})
+tale(
+  'keeps a concurrent add and removes an observed add when elements are deleted during a cut',
+  ({ host, link, cut, heal, write, wait, expect }) => {
+    host('α', 'β')
+    link('α', 'β')
+    write('β', (store) => {
+      store.set('members').add('ada')
+      store.set('members').add('bob')
+    })
+    wait(500)
+    cut('α', 'β')
+    write('α', (store) => store.set('members').add('ada'))
+    write('β', (store) => {
+      store.set('members').delete('ada')
+      store.set('members').delete('bob')
+    })
+    expect('β', members, [])
+    heal()
+    wait(2_000)
+    expect('everyone', members, ['ada'])
+  }
+)
 
-tale('delivers a write to a paused host when it resumes, and the later write wins', ({ host, link, pause, write, wait, expect }) => {
-  host('α', 'β')
-  link('α', 'β')
-  wait(1_000)
-  write('α', (store) => store.register('motd').write('early'))
-  wait(100)
-  pause('β', 2_000)
-  write('α', (store) => store.register('motd').write('late'))
-  wait(1_000)
-  expect('β', motd, 'early')
-  wait(2_000)
-  expect('everyone', motd, 'late')
-})
+tale(
+  'delivers a write to a paused host when it resumes, and the later write wins',
+  ({ host, link, pause, write, wait, expect }) => {
+    host('α', 'β')
+    link('α', 'β')
+    wait(1_000)
+    write('α', (store) => store.register('motd').write('early'))
+    wait(100)
+    pause('β', 2_000)
+    write('α', (store) => store.register('motd').write('late'))
+    wait(1_000)
+    expect('β', motd, 'early')
+    wait(2_000)
+    expect('everyone', motd, 'late')
+  }
+)
 
 tale('lets a later write win when the clock of its host is behind', ({ host, link, write, wait, expect }) => {
   host('fast', { aheadMs: 300, limits: brisk })
@@ -122,26 +131,32 @@ tale('lets a later write win when the clock of its host is behind', ({ host, lin
   expect('everyone', motd, 'second')
 })
 
-tale('keeps a name expired when hosts reconnect after it expired during a cut', ({ network, host, link, cut, heal, write, wait, expect }) => {
-  host('α', 'β')
-  link('α', 'β')
-  write('α', (store) => store.register('motd').write('for a second', { expire: network.clock.date() + 1_000 }))
-  wait(500)
-  expect('everyone', motd, 'for a second')
-  cut('α', 'β')
-  wait(1_500)
-  expect('everyone', motd, null)
-  heal()
-  wait(20_000)
-  expect('everyone', (store) => store.statistics().cells, 0)
-})
+tale(
+  'keeps a name expired when hosts reconnect after it expired during a cut',
+  ({ network, host, link, cut, heal, write, wait, expect }) => {
+    host('α', 'β')
+    link('α', 'β')
+    write('α', (store) => store.register('motd').write('for a second', { expire: network.clock.date() + 1_000 }))
+    wait(500)
+    expect('everyone', motd, 'for a second')
+    cut('α', 'β')
+    wait(1_500)
+    expect('everyone', motd, null)
+    heal()
+    wait(20_000)
+    expect('everyone', (store) => store.statistics().cells, 0)
+  }
+)
 
 test('throws with host, values, time and seed when an expectation fails', (t) => {
   const { host, write, expect } = story({ seed: 9 })
   host('α')
   write('α', (store) => store.counter('calls').increment())
   t.throws(() => expect('α', calls, 2), /^Error: α was expected to give 2 and gave 1 \(at 0 ms, with seed 9\)\.$/)
-  t.throws(() => expect('α', () => { throw new Error('no') }, 2), /α was expected to give 2 and failed: "no"/)
+  t.throws(() =>
+    expect('α', () => {
+      throw new Error('no')
+    }, 2), /α was expected to give 2 and failed: "no"/)
   t.throws(() => expect('everyone', () => undefined, null), /was expected to give null and gave nothing/)
   t.end()
 })
@@ -151,11 +166,21 @@ test('throws ERR_OPTION when a step names a missing host or link, or has an inva
   host('α', 'β', 'γ')
   link('α', 'β')
   const wrong: Record<string, () => void> = {
-    'a host twice': () => host('α'), 'a link to nobody': () => link('α', 'δ'), 'a cut where no link is': () => cut('α', 'γ'),
-    'a silence where none is': () => silence('γ', 'α'), 'a heal where none is': () => heal('γ'), 'a crash of nobody': () => crash('δ'),
-    'a restart of nobody': () => restart('δ'), 'a pause of nobody': () => pause('δ', 1), 'a write by nobody': () => write('δ', calls),
-    'an expectation of nobody': () => expect('δ', calls, 0), 'a link with itself': () => link('α', 'α'), 'a link that is misspelt': () => link('β', 'γ', { latency: 5 } as object),
-    'a wait of text': () => wait('5' as unknown as number), 'a wait for the past': () => wait(-1), 'a story that is misspelt': () => story({ sed: 7 } as object)
+    'a host twice': () => host('α'),
+    'a link to nobody': () => link('α', 'δ'),
+    'a cut where no link is': () => cut('α', 'γ'),
+    'a silence where none is': () => silence('γ', 'α'),
+    'a heal where none is': () => heal('γ'),
+    'a crash of nobody': () => crash('δ'),
+    'a restart of nobody': () => restart('δ'),
+    'a pause of nobody': () => pause('δ', 1),
+    'a write by nobody': () => write('δ', calls),
+    'an expectation of nobody': () => expect('δ', calls, 0),
+    'a link with itself': () => link('α', 'α'),
+    'a link that is misspelt': () => link('β', 'γ', { latency: 5 } as object),
+    'a wait of text': () => wait('5' as unknown as number),
+    'a wait for the past': () => wait(-1),
+    'a story that is misspelt': () => story({ sed: 7 } as object)
   }
   const tell = (sentence: () => void): unknown => {
     try {
@@ -166,7 +191,8 @@ test('throws ERR_OPTION when a step names a missing host or link, or has an inva
   }
   for (const [name, sentence] of Object.entries(wrong)) t.equal(tell(sentence), 'ERR_OPTION', name)
   crash('α')
-  for (const late of [() => write('α', calls), () => pause('α', 1), () => expect('α', calls, 0)]) t.equal(tell(late), 'ERR_OPTION', 'who has crashed')
+  for (const late of [() => write('α', calls), () => pause('α', 1), () => expect('α', calls, 0)])
+    t.equal(tell(late), 'ERR_OPTION', 'who has crashed')
   t.equal(tell(() => crash('α')), undefined, 'to crash again is no more than to have crashed')
   t.end()
 })

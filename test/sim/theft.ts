@@ -34,7 +34,15 @@ class Town extends History {
   constructor(seed: number, audit: boolean) {
     super(seed, 0, { audit })
     const { chance } = this
-    const limits = { pingMs: 400, timeoutMs: 60_000, haveMs: 20, roundMs: 150, askMs: 200, rangesMax: chance.pick([3, 32]), batchBytes: chance.pick([100, 65_536]) }
+    const limits = {
+      pingMs: 400,
+      timeoutMs: 60_000,
+      haveMs: 20,
+      roundMs: 150,
+      askMs: 200,
+      rangesMax: chance.pick([3, 32]),
+      batchBytes: chance.pick([100, 65_536])
+    }
     const count = chance.whole(2, 6)
     for (let i = 0; i < count; i += 1) {
       const host = this.host(`h${i}`, { limits })
@@ -60,15 +68,21 @@ class Town extends History {
     const seq = Math.max(1, own.held.have + chance.pick([-2, 0, 1, 1, 2, 7, 1_000, 2 ** 40]))
     const names = Array.from({ length: chance.pick([1, 1, 40]) }, (_, i) => `junk${i}`)
     const changes = names.map((name) => made([1, own.id], [seq], [name], [[0, 0]]))
-    this.visit(victim, hello('thief'), { a: {}, u: 0 }, ...changes, { a: { [own.id]: seq }, u: names.length, y: chance.pick([true, 'these']) })
+    this.visit(victim, hello('thief'), { a: {}, u: 0 }, ...changes, {
+      a: { [own.id]: seq },
+      u: names.length,
+      y: chance.pick([true, 'these'])
+    })
   }
 
   /** Every host writes something new: who has not heard of it a while later. */
   unheard(name: string): string[] {
     for (const host of this.hosts) host.increment(name, 1)
     this.run(spreadMs)
-    return this.hosts.flatMap((by) => this.hosts.filter((host) => host.cells().get(`${by.id} counter ${name} `)?.body !== '[1,0]')
-      .map((host) => `${host.name} has not heard of the ${name} that ${by.name} wrote`))
+    return this.hosts.flatMap((by) =>
+      this.hosts.filter((host) => host.cells().get(`${by.id} counter ${name} `)?.body !== '[1,0]')
+        .map((host) => `${host.name} has not heard of the ${name} that ${by.name} wrote`)
+    )
   }
 
   /** What two hosts that are linked hold of a third one differently. */

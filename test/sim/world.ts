@@ -104,7 +104,13 @@ export function hello(h: string, x = 'other', more: object = {}): object {
 }
 
 /** Changes of a peer that is made up: the seqs themselves, not their differences. */
-export function made(s: unknown, seqs: number[], names: string[], bodies: unknown[] = seqs.map(() => [1, 0]), k = 'counter'): object {
+export function made(
+  s: unknown,
+  seqs: number[],
+  names: string[],
+  bodies: unknown[] = seqs.map(() => [1, 0]),
+  k = 'counter'
+): object {
   return { s, k, q: seqs.map((seq, i) => seq - (seqs[i - 1] ?? 0)), n: names, c: bodies }
 }
 

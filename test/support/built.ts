@@ -15,7 +15,9 @@ import { Program } from './program.js'
 import { inThread } from './thread.js'
 
 // Imported by URL, because compiled tests run from another folder.
-const { buildProgram } = await import(new URL('../../scripts/program.mjs', import.meta.url).href) as typeof import('../../scripts/program.mjs')
+const { buildProgram } = await import(
+  new URL('../../scripts/program.mjs', import.meta.url).href
+) as typeof import('../../scripts/program.mjs')
 
 const cache = fileURLToPath(new URL('../../node_modules/.cache', import.meta.url))
 
@@ -38,7 +40,8 @@ function built(): string {
 
 /** The environment of the programs, without the user's own PULL_GOSSIP_ variables. */
 export const env: NodeJS.ProcessEnv = {
-  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('PULL_GOSSIP_'))), XDG_RUNTIME_DIR: runtime
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('PULL_GOSSIP_'))),
+  XDG_RUNTIME_DIR: runtime
 }
 
 /** Commands that need a process: they use signals or locks, or stop reading stdin early. Others run in a thread. */
@@ -46,12 +49,19 @@ const processes = new Set(['host', 'demo', 'journal', 'decode'])
 const needsProcess = ([command = '', ...flags]: readonly string[]): boolean => processes.has(command) || flags.includes('--lines')
 
 /** Runs a command to its end. */
-export async function run(args: readonly string[], { input = '', more = {} }: { input?: string | Buffer; more?: NodeJS.ProcessEnv } = {}): Promise<Ran> {
+export async function run(
+  args: readonly string[],
+  { input = '', more = {} }: { input?: string | Buffer; more?: NodeJS.ProcessEnv } = {}
+): Promise<Ran> {
   if (!needsProcess(args)) return { signal: null, ...await inThread(program, { args, env: { ...env, ...more }, input }) }
   const child = spawn(process.execPath, [program, ...args], { env: { ...env, ...more }, stdio: 'pipe' })
   const ran: Ran = { code: null, signal: null, out: '', err: '' }
-  child.stdout.setEncoding('utf8').on('data', (text: string) => { ran.out += text })
-  child.stderr.setEncoding('utf8').on('data', (text: string) => { ran.err += text })
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    ran.out += text
+  })
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    ran.err += text
+  })
   child.stdin.on('error', () => {})
   child.stdin.end(input)
   return new Promise((resolve, reject) => {
@@ -96,7 +106,8 @@ export async function holds(t: Test, host: string, path: string, value: unknown)
   for (let i = 0; i < 600; i += 1) {
     // A restarting host does not answer yet.
     last = (await client.get(path).catch(() => ({ value: null })) as { value: unknown }).value
-    if (typeof value === 'function' ? (value as (last: unknown) => boolean)(last) : isDeepStrictEqual(last, value)) return t.pass(`${host} comes to hold ${path}`)
+    if (typeof value === 'function' ? (value as (last: unknown) => boolean)(last) : isDeepStrictEqual(last, value))
+      return t.pass(`${host} comes to hold ${path}`)
     await wait(50)
   }
   t.fail(`${host} never held ${path}, but ${JSON.stringify(last)}`)

@@ -24,7 +24,8 @@ export const carriers: Record<string, Carrier> = {
   unix: { listen: (t) => `unix://${folderOf(t)}/a.sock`, of: () => unix() },
   ws: { listen: () => 'ws://127.0.0.1:0', of: () => ws() },
   wss: {
-    skip, listen: () => 'wss://127.0.0.1:0/gossip',
+    skip,
+    listen: () => 'wss://127.0.0.1:0/gossip',
     // As for a web site, the certificate names the address.
     of: () => {
       const { cert, key, ca } = authority.of('127.0.0.1', { address: '127.0.0.1' })

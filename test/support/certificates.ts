@@ -45,7 +45,12 @@ export class Authority {
     const extensions = address === undefined ? extension : `subjectAltName=IP:${address}`
     if (extensions !== undefined) writeFileSync(join(this.folder, 'names'), extensions)
     const options = `-days ${days}${extensions === undefined ? '' : ' -extfile names'}`
-    this.run(ofHost.replace('/CN=alpha', subject).replaceAll('alpha', host).replaceAll(' ca.', ` ${signer}.`).replace('-days 365', options))
+    this.run(
+      ofHost.replace('/CN=alpha', subject).replaceAll('alpha', host).replaceAll(' ca.', ` ${signer}.`).replace(
+        '-days 365',
+        options
+      )
+    )
     return { cert: this.read(`${host}.pem`), key: this.read(`${host}.key`), ca: this.read(`${signer}.pem`) }
   }
 

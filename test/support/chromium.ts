@@ -25,17 +25,32 @@ export const executablePath = process.env['PULL_GOSSIP_CHROMIUM'] ??
 export const skip = lack(executablePath === '' ? 'there is no Chromium; PULL_GOSSIP_CHROMIUM may name one' : null)
 
 export const args = [
-  '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update',
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--disable-background-networking',
+  '--disable-component-update',
   '--disable-sync',
   // The browser's own errands find nobody: what is tested is here.
   `--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE ${host}`
 ]
 
 /** A module and all that it draws in, as a browser would load it, and which files that were. */
-export async function bundle(from: string | StdinOptions): Promise<{ code: string; files: string[]; complaints: string[]; imports: string[] }> {
+export async function bundle(
+  from: string | StdinOptions
+): Promise<{ code: string; files: string[]; complaints: string[]; imports: string[] }> {
   const { outputFiles, metafile, errors, warnings } = await build({
-    ...(typeof from === 'string' ? { entryPoints: [from] } : { stdin: from }), absWorkingDir: root, platform: 'browser', format: 'esm', target: 'es2022',
-    bundle: true, minify: true, metafile: true, write: false, logLevel: 'silent'
+    ...(typeof from === 'string' ? { entryPoints: [from] } : { stdin: from }),
+    absWorkingDir: root,
+    platform: 'browser',
+    format: 'esm',
+    target: 'es2022',
+    bundle: true,
+    minify: true,
+    metafile: true,
+    write: false,
+    logLevel: 'silent'
   })
   return {
     code: outputFiles.map(({ text }) => text).join(''),
@@ -96,6 +111,8 @@ export async function served(t: Test, pages: Pages, onSocket: (socket: WebSocket
 export async function pageOf(t: Test, context: BrowserContext): Promise<Page> {
   const page = await inTime('a page was there', context.newPage())
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
-  page.on('console', (message) => { if (message.type() === 'error') t.fail(`the page complained: ${message.text()}`) })
+  page.on('console', (message) => {
+    if (message.type() === 'error') t.fail(`the page complained: ${message.text()}`)
+  })
   return page
 }

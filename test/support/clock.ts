@@ -13,7 +13,9 @@ export async function runPromises(): Promise<void> {
 /** Whether a promise is kept after so much of virtual time. */
 export async function doneIn(clock: VirtualClock, ms: number, promise: Promise<unknown>): Promise<boolean> {
   let done = false
-  void promise.then(() => { done = true })
+  void promise.then(() => {
+    done = true
+  })
   clock.run(ms)
   await runPromises()
   return done

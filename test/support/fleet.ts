@@ -18,7 +18,8 @@ export const uid = 54_321
  * `first` is run in it by a shell before.
  */
 export function containerOf(first = 'true'): readonly string[] {
-  const script = `${first} && mount --bind "$0" "$0" && mount -o remount,bind,ro / && exec setpriv --reuid ${uid} --regid ${uid} --clear-groups "$@"`
+  const script =
+    `${first} && mount --bind "$0" "$0" && mount -o remount,bind,ro / && exec setpriv --reuid ${uid} --regid ${uid} --clear-groups "$@"`
   return ['unshare', '-mpf', '--mount-proc', '--kill-child', 'sh', '-c', script]
 }
 
@@ -34,7 +35,12 @@ export class Replica {
   private process: Process | null = null
   private client: Client | null = null
 
-  constructor(private readonly t: Test, readonly name: string, private readonly command: readonly string[], private readonly env: NodeJS.ProcessEnv) {}
+  constructor(
+    private readonly t: Test,
+    readonly name: string,
+    private readonly command: readonly string[],
+    private readonly env: NodeJS.ProcessEnv
+  ) {}
 
   /** Resolves once it takes reads and writes. */
   async start(): Promise<void> {

@@ -25,7 +25,10 @@ export async function pair(t: test.Test): Promise<{ peer: net.Socket; socket: ne
   const [[socket]] = await Promise.all([once(server, 'connection') as Promise<[net.Socket]>, once(peer, 'connect')])
   server.close()
   peer.on('error', () => {})
-  t.teardown(() => { peer.destroy(); socket.destroy() })
+  t.teardown(() => {
+    peer.destroy()
+    socket.destroy()
+  })
   return { peer, socket }
 }
 
@@ -61,13 +64,23 @@ export async function freePort(): Promise<number> {
 export function soon<T>(promise: Promise<T>): Promise<T> {
   const { promise: late, resolve } = deferred<Error>()
   const timer = setTimeout(() => resolve(new Error('the deadline passed')), deadlineMs)
-  return Promise.race([promise, late.then((e): never => { throw e })]).finally(() => clearTimeout(timer))
+  return Promise.race([
+    promise,
+    late.then((e): never => {
+      throw e
+    })
+  ]).finally(() => clearTimeout(timer))
 }
 
 /** A promise and what resolves it. */
 export function deferred<T>(): { promise: Promise<T>; resolve: (value: T) => void } {
   let resolve: (value: T) => void = () => {}
-  return { promise: new Promise<T>((r) => { resolve = r }), resolve }
+  return {
+    promise: new Promise<T>((r) => {
+      resolve = r
+    }),
+    resolve
+  }
 }
 
 /** One read, or an abort. */

@@ -29,10 +29,10 @@ export type Fact = { author: string; seq: number; kind: string; name: string; pa
 
 /** What an author meant by a change. */
 export type Meaning =
-  | { act: 'count'; n: bigint }
-  | { act: 'assign'; value: Json }
-  | { act: 'add' | 'delete'; element: string }
-  | { act: 'clear' | 'extend' }
+  { act: 'count'; n: bigint } |
+  { act: 'assign'; value: Json } |
+  { act: 'add' | 'delete'; element: string } |
+  { act: 'clear' | 'extend' }
 
 /** One change, what was meant by it, and which deeds of the history its author had heard of or done before. */
 export type Deed = { fact: Fact; meaning: Meaning; seen: ReadonlySet<number> }
@@ -43,9 +43,20 @@ export type KindName = (typeof kindNames)[number]
 export const epoch = 1_700_000_000_000
 
 const silence: GossipListener = {
-  change: () => {}, expire: () => {}, life: () => {}, connect: () => {}, sync: () => {}, disconnect: () => {}, refused: () => {}, impostor: () => {},
-  acknowledge: () => {}, differ: () => {}, review: () => {},
-  fault: (error) => { throw error }
+  change: () => {},
+  expire: () => {},
+  life: () => {},
+  connect: () => {},
+  sync: () => {},
+  disconnect: () => {},
+  refused: () => {},
+  impostor: () => {},
+  acknowledge: () => {},
+  differ: () => {},
+  review: () => {},
+  fault: (error) => {
+    throw error
+  }
 }
 
 /** Those of most replicas, of which there are hundreds of thousands. */
@@ -64,9 +75,24 @@ export class ModelHost {
     const limits = bounds === undefined ? usual : withLimits(bounds)
     this.register = new RegisterKind(new StampClock(limits), limits)
     this.set = new SetKind(limits)
-    const listener: GossipListener = { ...silence, change: (change) => { if (change.from === 0) this.facts.push(this.factOf(change)) } }
+    const listener: GossipListener = {
+      ...silence,
+      change: (change) => {
+        if (change.from === 0) this.facts.push(this.factOf(change))
+      }
+    }
     this.replica = new Replica({
-      host, life: () => '1', net: null, limits, kinds: [this.counter, this.big, this.register, this.set], listener, clock, hashKey: [0, 0], digest: (log) => new VectorDigest(log), parseOther, soon: () => {}
+      host,
+      life: () => '1',
+      net: null,
+      limits,
+      kinds: [this.counter, this.big, this.register, this.set],
+      listener,
+      clock,
+      hashKey: [0, 0],
+      digest: (log) => new VectorDigest(log),
+      parseOther,
+      soon: () => {}
     })
   }
 
@@ -75,7 +101,19 @@ export class ModelHost {
     const met = replica.log.meet(author)
     if (met === null) throw new Error(`${author} is no author`)
     const [own] = sent([body]).frame as [unknown]
-    return replica.learn({ author: met, seq, kind: replica.kind(kind), text: name, part, expire, known, body: own, from: 1, repairs: null, permit: null })
+    return replica.learn({
+      author: met,
+      seq,
+      kind: replica.kind(kind),
+      text: name,
+      part,
+      expire,
+      known,
+      body: own,
+      from: 1,
+      repairs: null,
+      permit: null
+    })
   }
 
   learnAll(facts: Iterable<Fact>): this {
@@ -133,7 +171,13 @@ export class ModelHost {
     const { set, replica } = this
     const found = this.find('set', name)
     if (found === undefined || (found.size === 1 && found.find(replica.own, clearPart) !== undefined)) return false
-    replica.write(set, name, clearPart, found.expiry?.expire ?? null, set.clear(found, (id) => replica.log.author(id)?.held.have ?? 0))
+    replica.write(
+      set,
+      name,
+      clearPart,
+      found.expiry?.expire ?? null,
+      set.clear(found, (id) => replica.log.author(id)?.held.have ?? 0)
+    )
     return true
   }
 
@@ -170,7 +214,9 @@ export class ModelHost {
 
   /** All that can be told apart: every cell, and every name's end. */
   state(): string {
-    const ends = [...this.replica.log.names].filter(({ size }) => size > 0).map(({ kind, text, expiry }) => `${kind} ${text} until ${expiry?.expire ?? 'nobody says'}`)
+    const ends = [...this.replica.log.names].filter(({ size }) => size > 0).map(({ kind, text, expiry }) =>
+      `${kind} ${text} until ${expiry?.expire ?? 'nobody says'}`
+    )
     return [...this.live().map((fact) => JSON.stringify(fact)), ...ends].sort().join('\n')
   }
 
@@ -249,7 +295,9 @@ export class History {
 
 /** What a name ought to read as where these deeds, and no others, are known. */
 export function reading(history: History, known: Iterable<number>, kind: KindName, name: string): string {
-  const deeds = [...known].map((i) => ({ i, ...history.deedAt(i) })).filter(({ fact }) => fact.kind === kind && fact.name === name)
+  const deeds = [...known].map((i) => ({ i, ...history.deedAt(i) })).filter(({ fact }) =>
+    fact.kind === kind && fact.name === name
+  )
   if (kind === 'register') return latestOf(deeds)
   if (kind === 'set') return elementsOf(history, deeds)
   let sum = 0n
@@ -262,7 +310,8 @@ function latestOf(deeds: Deed[]): string {
   for (const { fact, meaning } of deeds) {
     if (meaning.act !== 'assign') continue
     const [stamp] = fact.body as [number]
-    const later = last === null || stamp > last.stamp || (stamp === last.stamp && Buffer.compare(Buffer.from(fact.author), Buffer.from(last.author)) > 0)
+    const later = last === null || stamp > last.stamp ||
+      (stamp === last.stamp && Buffer.compare(Buffer.from(fact.author), Buffer.from(last.author)) > 0)
     if (later) last = { stamp, author: fact.author, value: meaning.value }
   }
   return last === null || last.value === null ? 'nothing' : JSON.stringify(last.value)
@@ -271,7 +320,10 @@ function latestOf(deeds: Deed[]): string {
 /** An add stands unless somebody who had heard of it took its element out, or everything. */
 function elementsOf(history: History, deeds: (Deed & { i: number })[]): string {
   const removers = deeds.filter(({ meaning }) => meaning.act === 'delete' || meaning.act === 'clear')
-    .map(({ meaning, seen }) => ({ element: meaning.act === 'delete' ? meaning.element : null, seen: withEarlier(history, seen) }))
+    .map(({ meaning, seen }) => ({
+      element: meaning.act === 'delete' ? meaning.element : null,
+      seen: withEarlier(history, seen)
+    }))
   const elements = new Set<string>()
   for (const { i, meaning } of deeds) {
     if (meaning.act !== 'add') continue

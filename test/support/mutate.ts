@@ -17,18 +17,89 @@ const utf8 = new TextEncoder()
 
 /** Numbers as text: some of them are none of JSON. */
 const edgeNumbers = [
-  '0', '-0', '1', '-1', '2', '3', '0.5', '1e309', '-1e309', '1e-400', 'NaN', 'Infinity', '01', '9007199254740991', '9007199254740992',
-  '9007199254740993', '-9007199254740992', '1e300', '4294967296', '4294967295', '2147483648', '1700000000000', '1740800000000000', '9'.repeat(400)
+  '0',
+  '-0',
+  '1',
+  '-1',
+  '2',
+  '3',
+  '0.5',
+  '1e309',
+  '-1e309',
+  '1e-400',
+  'NaN',
+  'Infinity',
+  '01',
+  '9007199254740991',
+  '9007199254740992',
+  '9007199254740993',
+  '-9007199254740992',
+  '1e300',
+  '4294967296',
+  '4294967295',
+  '2147483648',
+  '1700000000000',
+  '1740800000000000',
+  '9'.repeat(400)
 ]
 
 const edgeStrings = [
-  '""', '"__proto__"', '"constructor"', '"toString"', '"\\ud800"', '"\\udc00x"', '"\\u0000"', '"~"', '"a~1"', '"1~a~1"', '"__proto__~1"', '"=e"', '"="',
-  '"0"', '"9007199254740993"', '"these"', '"\u{1f600}"', `"${'x'.repeat(300)}"`, `"${'é'.repeat(129)}"`, '"\\n\\n"'
+  '""',
+  '"__proto__"',
+  '"constructor"',
+  '"toString"',
+  '"\\ud800"',
+  '"\\udc00x"',
+  '"\\u0000"',
+  '"~"',
+  '"a~1"',
+  '"1~a~1"',
+  '"__proto__~1"',
+  '"=e"',
+  '"="',
+  '"0"',
+  '"9007199254740993"',
+  '"these"',
+  '"\u{1f600}"',
+  `"${'x'.repeat(300)}"`,
+  `"${'é'.repeat(129)}"`,
+  '"\\n\\n"'
 ]
 
 const tokens = [
-  '{', '}', '[', ']', '"', ',', ':', 'null', 'true', 'false', '0', '-', '.', 'e', '\\', '\\u', '\n', '\n\n', ' ', '{}', '[]', '[[]]', '{"v":1}', '"a":{}', ',"b":"close"',
-  ',"y":true', ',"o":true', ',"e":[1]', ',"p":["=e"]', '"__proto__":', '"d":{"1":[[5,9]]}', '\ufeff', '\u0000'
+  '{',
+  '}',
+  '[',
+  ']',
+  '"',
+  ',',
+  ':',
+  'null',
+  'true',
+  'false',
+  '0',
+  '-',
+  '.',
+  'e',
+  '\\',
+  '\\u',
+  '\n',
+  '\n\n',
+  ' ',
+  '{}',
+  '[]',
+  '[[]]',
+  '{"v":1}',
+  '"a":{}',
+  ',"b":"close"',
+  ',"y":true',
+  ',"o":true',
+  ',"e":[1]',
+  ',"p":["=e"]',
+  '"__proto__":',
+  '"d":{"1":[[5,9]]}',
+  '\ufeff',
+  '\u0000'
 ]
 
 /** One way for text to go wrong; `other` is another frame. */
@@ -117,7 +188,13 @@ export function grafted(text: string, dice: Dice, other: string): string {
   if (parent === null) return textOf(dice.odds(0.5) ? [frame, donor].flat() : graft, text)
   if (!Array.isArray(parent)) {
     if (dice.odds(0.2)) Reflect.deleteProperty(parent, key)
-    else Object.defineProperty(parent, dice.odds(0.3) ? String(keyOf(donor, dice) ?? key) : key, { value: graft, enumerable: true, configurable: true, writable: true })
+    else
+      Object.defineProperty(parent, dice.odds(0.3) ? String(keyOf(donor, dice) ?? key) : key, {
+        value: graft,
+        enumerable: true,
+        configurable: true,
+        writable: true
+      })
   } else if (dice.odds(0.3)) parent.splice(Number(key), 1)
   else parent.splice(Number(key), dice.below(2), dice.odds(0.5) ? graft : value)
   return textOf(frame, text)
@@ -139,7 +216,8 @@ function keyOf(donor: unknown, dice: Dice): string | undefined {
 /** A frame gone wrong in one to three ways, as bytes. `other` is another frame. */
 export function mutated(text: string, dice: Dice, other: string): Uint8Array {
   let wrong = text
-  for (let left = 1 + dice.below(3); left > 0; left -= 1) wrong = dice.odds(0.5) ? grafted(wrong, dice, other) : dice.pick(wrecks)(wrong, dice, other)
+  for (let left = 1 + dice.below(3); left > 0; left -= 1)
+    wrong = dice.odds(0.5) ? grafted(wrong, dice, other) : dice.pick(wrecks)(wrong, dice, other)
   const bytes = utf8.encode(`${wrong}\n\n`)
   return dice.odds(0.1) ? flipped(bytes, dice) : bytes
 }
@@ -149,7 +227,7 @@ export function pieces(bytes: Uint8Array, dice: Dice): Uint8Array[] {
   const longest = dice.pick([1, 3, 20, 300, bytes.length])
   if (bytes.length > 2_000 && longest < 20) return [bytes]
   const cut: Uint8Array[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = 1 + dice.below(longest)
     cut.push(bytes.subarray(at, at + length))
     at += length
@@ -158,7 +236,13 @@ export function pieces(bytes: Uint8Array, dice: Dice): Uint8Array[] {
 }
 
 /** What made-up frames are made of: few of each, so that they meet in the same places. */
-export type Universe = { authors: readonly string[]; kinds: readonly string[]; names: readonly string[]; elements: readonly string[]; nowMs: number }
+export type Universe = {
+  authors: readonly string[]
+  kinds: readonly string[]
+  names: readonly string[]
+  elements: readonly string[]
+  nowMs: number
+}
 
 /** A frame that has the shape of one, and says anything. */
 export function madeUp(dice: Dice, universe: Universe): unknown {
@@ -174,17 +258,36 @@ class Maker {
     const roll = dice.next()
     if (roll < 0.55) return this.changes()
     if (roll < 0.85) return this.have()
-    if (roll < 0.95) return { w: this.vector(), n: Array.from({ length: dice.below(3) }, () => [dice.pick(this.universe.kinds), dice.pick(this.universe.names)]) }
-    return dice.pick([{ t: [this.universe.nowMs, dice.below(2), 0] }, { m: { any: 1 } }, { z: 1 }, { t: [this.seq(), this.seq(), this.seq()] }])
+    if (roll < 0.95)
+      return {
+        w: this.vector(),
+        n: Array.from({ length: dice.below(3) }, () => [dice.pick(this.universe.kinds), dice.pick(this.universe.names)])
+      }
+    return dice.pick([
+      { t: [this.universe.nowMs, dice.below(2), 0] },
+      { m: { any: 1 } },
+      { z: 1 },
+      { t: [this.seq(), this.seq(), this.seq()] }
+    ])
   }
 
   private changes(): object {
     const { dice, universe } = this
     const kind = dice.pick(universe.kinds)
     const rows = Array.from({ length: 1 + dice.below(4) }, () => ({ part: this.part(kind), name: dice.pick(universe.names) }))
-    const more = { ...(kind === 'set' || dice.odds(0.1) ? { p: rows.map(({ part }) => part) } : {}), ...(dice.odds(0.3) ? { e: rows.map(() => this.end()) } : {}) }
+    const more = {
+      ...(kind === 'set' || dice.odds(0.1) ? { p: rows.map(({ part }) => part) } : {}),
+      ...(dice.odds(0.3) ? { e: rows.map(() => this.end()) } : {})
+    }
     const q = rows.map((_, i) => (i === 0 ? this.seq() : 1 + dice.below(2)))
-    return { s: this.author(), k: kind, q, n: rows.map(({ name }) => name), c: rows.map(({ part }) => this.body(kind, part)), ...more }
+    return {
+      s: this.author(),
+      k: kind,
+      q,
+      n: rows.map(({ name }) => name),
+      c: rows.map(({ part }) => this.body(kind, part)),
+      ...more
+    }
   }
 
   private have(): object {
@@ -192,7 +295,11 @@ class Maker {
     const a = this.vector()
     const d = Object.fromEntries(Object.entries(a).filter(() => dice.odds(0.3)).map(([key, have]) => [key, this.ranges(have)]))
     return {
-      a, u: 0, ...(dice.odds(0.3) ? { d } : {}), ...(dice.odds(0.5) ? { y: dice.pick([true, true, 'these']) } : {}), ...(dice.odds(0.1) ? { o: true } : {}),
+      a,
+      u: 0,
+      ...(dice.odds(0.3) ? { d } : {}),
+      ...(dice.odds(0.5) ? { y: dice.pick([true, true, 'these']) } : {}),
+      ...(dice.odds(0.1) ? { o: true } : {}),
       ...(dice.odds(0.1) ? { r: { room: dice.below(3) } } : {})
     }
   }
@@ -224,7 +331,8 @@ class Maker {
 
   private end(): unknown {
     const { dice, universe } = this
-    const one = (): number | null => dice.pick([null, 0, 1, universe.nowMs - dice.below(3_000_000), universe.nowMs + dice.below(2_000_000), 2 ** 53 - 1])
+    const one = (): number | null =>
+      dice.pick([null, 0, 1, universe.nowMs - dice.below(3_000_000), universe.nowMs + dice.below(2_000_000), 2 ** 53 - 1])
     return dice.odds(0.7) ? one() : [one(), one()]
   }
 
@@ -238,10 +346,13 @@ class Maker {
     if (dice.odds(0.05)) return dice.pick([null, [], [1], {}, 'x', [-1, 0], ['0', 0], [0, {}], [0, {}, {}], [1, { x: 1 }]])
     if (kind === 'counter') return [n, dice.below(3)]
     if (kind === 'counter:bigint') return [String(n), '7'.repeat(dice.pick([1, 40]))]
-    if (kind === 'register') return [universe.nowMs * 1_024 + dice.below(100) - (dice.odds(0.05) ? -(2 ** 40) : 50), ...(dice.odds(0.8) ? [{ n }] : [])]
+    if (kind === 'register')
+      return [universe.nowMs * 1_024 + dice.below(100) - (dice.odds(0.05) ? -(2 ** 40) : 50), ...(dice.odds(0.8) ? [{ n }] : [])]
     if (kind !== 'set') return { n, part }
     const removed = this.vectorOfIds(() => this.seq())
-    return part === '' ? [0, removed, this.vectorOfIds(() => [this.seq()])] : [dice.odds(0.4) ? 0 : this.seq(), dice.odds(0.5) ? {} : removed]
+    return part === ''
+      ? [0, removed, this.vectorOfIds(() => [this.seq()])]
+      : [dice.odds(0.4) ? 0 : this.seq(), dice.odds(0.5) ? {} : removed]
   }
 
   private vectorOfIds(value: () => unknown): Record<string, unknown> {

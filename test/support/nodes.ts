@@ -3,12 +3,23 @@
  */
 import { networkInterfaces } from 'node:os'
 import { type Test } from 'tape'
-import { createNode, memory, type Connection, type GossipNode, type NodeEvents, type NodeOptions, type NodePeer, type Transport } from '../../lib/node/index.js'
+import {
+  createNode,
+  memory,
+  type Connection,
+  type GossipNode,
+  type NodeEvents,
+  type NodeOptions,
+  type NodePeer,
+  type Transport
+} from '../../lib/node/index.js'
 import type { Source } from '../../lib/base/pull.js'
 import { deadlineMs } from './deadline.js'
 
 export const loopback = 'tcp://127.0.0.1:0'
-export const hasIPv6 = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === '::1') === true)
+export const hasIPv6 = Object.values(networkInterfaces()).some((addresses) =>
+  addresses?.some(({ address }) => address === '::1') === true
+)
 
 /** Creates a node that is closed when the test ends. */
 export function nodeOf(t: Test, host: string, options: Partial<NodeOptions> = {}): GossipNode {
@@ -50,7 +61,10 @@ export async function until(what: string, holds: () => boolean): Promise<void> {
 /** Collects these events of a node, as lines of text. */
 export function told(node: GossipNode, ...events: (keyof NodeEvents)[]): string[] {
   const lines: string[] = []
-  for (const event of events) node.on(event, (...args: unknown[]) => { lines.push([event, ...args.map((arg) => (typeof arg === 'string' ? arg : JSON.stringify(arg)))].join(' ')) })
+  for (const event of events)
+    node.on(event, (...args: unknown[]) => {
+      lines.push([event, ...args.map((arg) => (typeof arg === 'string' ? arg : JSON.stringify(arg)))].join(' '))
+    })
   return lines
 }
 
@@ -69,13 +83,22 @@ export function frozen(): Transport & { freeze: (dials?: boolean) => void; thaw:
   const freezers = new Set<() => void>()
   const freezable = (connection: Connection): Connection => {
     let isFrozen = false
-    const freeze = (): void => { isFrozen = true }
+    const freeze = (): void => {
+      isFrozen = true
+    }
     freezers.add(freeze)
     const gated = <T>(read: Source<T>): Source<T> => (abort, cb) => {
       if (abort) return isFrozen ? cb(abort) : read(abort, cb)
-      if (!isFrozen) read(null, (end, data) => { if (!isFrozen) cb(end, data) })
+      if (!isFrozen)
+        read(null, (end, data) => {
+          if (!isFrozen) cb(end, data)
+        })
     }
-    return { source: gated(connection.source), sink: (read) => connection.sink(gated(read)), destroy: (error) => connection.destroy(error) }
+    return {
+      source: gated(connection.source),
+      sink: (read) => connection.sink(gated(read)),
+      destroy: (error) => connection.destroy(error)
+    }
   }
   return {
     listen: (uri, accept) => network.listen(uri, (connection, from) => accept(freezable(connection), from)),
@@ -83,7 +106,9 @@ export function frozen(): Transport & { freeze: (dials?: boolean) => void; thaw:
       if (isCut) throw new Error('the network is cut')
       return freezable(await network.connect(uri, signal))
     },
-    thaw: () => { isCut = false },
+    thaw: () => {
+      isCut = false
+    },
     freeze: (dials = false) => {
       isCut = dials
       for (const freeze of freezers) freeze()

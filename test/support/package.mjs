@@ -37,7 +37,11 @@ export function install(what, project, options = '--offline') {
     return installed
   }
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true }))
-  sh(`npm install ${options} --no-audit --no-fund ${JSON.stringify(what)}`, project, certificates ? { ...cleanEnv, NODE_EXTRA_CA_CERTS: certificates } : cleanEnv)
+  sh(
+    `npm install ${options} --no-audit --no-fund ${JSON.stringify(what)}`,
+    project,
+    certificates ? { ...cleanEnv, NODE_EXTRA_CA_CERTS: certificates } : cleanEnv
+  )
   const { packages } = JSON.parse(readFileSync(join(project, 'node_modules/.package-lock.json'), 'utf8'))
   assert.deepEqual(Object.keys(packages), ['node_modules/pull-gossip'], 'more was installed than this package')
   return installed

@@ -18,11 +18,23 @@ export class Process {
   result: Ended | null = null
   private readonly child: ChildProcess
 
-  constructor(t: Test, [command = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, stdio: StdioOptions = ['ignore', 'pipe', 'pipe']) {
+  constructor(
+    t: Test,
+    [command = '', ...args]: readonly string[],
+    env: NodeJS.ProcessEnv,
+    stdio: StdioOptions = ['ignore', 'pipe', 'pipe']
+  ) {
     this.child = spawn(command, args, { env, stdio })
-    for (const stream of [this.child.stdout, this.child.stderr]) stream?.setEncoding('utf8').on('data', (text: string) => { this.text += text })
-    this.child.on('close', (code, signal) => { this.result = { code, signal } })
-    t.teardown(() => { if (this.result === null) this.child.kill('SIGKILL') })
+    for (const stream of [this.child.stdout, this.child.stderr])
+      stream?.setEncoding('utf8').on('data', (text: string) => {
+        this.text += text
+      })
+    this.child.on('close', (code, signal) => {
+      this.result = { code, signal }
+    })
+    t.teardown(() => {
+      if (this.result === null) this.child.kill('SIGKILL')
+    })
   }
 
   get pid(): number {

@@ -33,10 +33,22 @@ export class Program {
     const isExample = file.endsWith('.ts')
     const runs = isExample ? argsOf(file) : file.endsWith('.js') ? [file] : ['--import', 'tsx', file]
     // Examples get a stdin to write to. Commands get an empty one.
-    this.child = spawn(process.execPath, [...runs, ...args], { cwd: root, env: Program.env, stdio: [isExample ? 'pipe' : 'ignore', 'pipe', 'pipe'] })
-    this.child.stdout?.setEncoding('utf8').on('data', (text: string) => { this.out += text; this.notify() })
-    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => { this.err += text })
-    this.child.on('close', (code, signal) => { this.over = { code, signal }; this.notify() })
+    this.child = spawn(process.execPath, [...runs, ...args], {
+      cwd: root,
+      env: Program.env,
+      stdio: [isExample ? 'pipe' : 'ignore', 'pipe', 'pipe']
+    })
+    this.child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+      this.out += text
+      this.notify()
+    })
+    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      this.err += text
+    })
+    this.child.on('close', (code, signal) => {
+      this.over = { code, signal }
+      this.notify()
+    })
     t.teardown(async () => {
       if (this.over !== null) return
       this.child.kill('SIGKILL')

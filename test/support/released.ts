@@ -61,7 +61,10 @@ export class Project {
    * Runs users' programs, in TypeScript or plain, one after the other: they load the package by import or by require. Those with arguments have a process
    * of their own, which they may kill; the others share a thread.
    */
-  async run(texts: string | readonly string[], { format = 'import', args }: { format?: Format; args?: readonly string[] } = {}): Promise<Ran> {
+  async run(
+    texts: string | readonly string[],
+    { format = 'import', args }: { format?: Format; args?: readonly string[] } = {}
+  ): Promise<Ran> {
     this.count += 1
     const extension = format === 'import' ? 'mjs' : 'cjs'
     const name = `program-${process.pid}-${this.count}`
@@ -81,7 +84,9 @@ export class Project {
 /** The same program as CommonJS: its imports are calls of require, and all that awaits stands in a function. */
 function requiring(code: string): string {
   const imports = /^import (?:(\w+)|(\{[^}]*\})|\* as (\w+)) from ("[^"]*");$/gm
-  const lines = [...code.matchAll(imports)].map(([, one, several, all, from]) => `const ${one ?? all ?? several?.replaceAll(' as ', ': ')} = require(${from})`)
+  const lines = [...code.matchAll(imports)].map(([, one, several, all, from]) =>
+    `const ${one ?? all ?? several?.replaceAll(' as ', ': ')} = require(${from})`
+  )
   return `${lines.join('\n')}\nmodule.exports = (async () => {\n${code.replace(imports, '')}\n})()\n`
 }
 
@@ -96,7 +101,13 @@ export function node(args: readonly string[], surroundings: NodeJS.ProcessEnv = 
 }
 
 function run(cwd: string, file: string, ...args: string[]): string {
-  return execFileSync(file, args, { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], shell: process.platform === 'win32' })
+  return execFileSync(file, args, {
+    cwd,
+    env,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'pipe'],
+    shell: process.platform === 'win32'
+  })
 }
 
 /** Why the released version cannot be built here; null if it can. */
@@ -202,9 +213,17 @@ export function openToday(): Project {
 function buildInto(project: Project): void {
   mkdirSync(project.path('dist'), { recursive: true })
   // dist/node has the modules of dist/esm in other files, which are not needed here.
-  writeFileSync(project.path('package.json'), readFileSync(join(root, 'package.json'), 'utf8').replaceAll(/^ *"node": "\.\/dist\/node\/.*\n/gm, ''))
+  writeFileSync(
+    project.path('package.json'),
+    readFileSync(join(root, 'package.json'), 'utf8').replaceAll(/^ *"node": "\.\/dist\/node\/.*\n/gm, '')
+  )
   const compiler = join(root, 'node_modules/typescript-7/bin/tsc')
-  for (const [config, folder, type] of [['tsconfig.build.json', 'dist/esm', 'module'], ['tsconfig.cjs.json', 'dist/cjs', 'commonjs']] as const) {
+  for (
+    const [config, folder, type] of [
+      ['tsconfig.build.json', 'dist/esm', 'module'],
+      ['tsconfig.cjs.json', 'dist/cjs', 'commonjs']
+    ] as const
+  ) {
     const checks = type === 'module' ? [] : ['--noCheck']
     run(root, process.execPath, compiler, '-p', config, '--outDir', project.path(folder), ...checks)
     writeFileSync(join(project.path(folder), 'package.json'), JSON.stringify({ type }))

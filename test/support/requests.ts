@@ -25,7 +25,9 @@ export function ask(port: number, path: string, { method = 'GET', headers = {}, 
   return new Promise((resolve, reject) => {
     const sent = request({ port, host: '127.0.0.1', path, method, headers, ...(agent && { agent }) }, (response) => {
       let text = ''
-      response.setEncoding('utf8').on('data', (chunk: string) => { text += chunk })
+      response.setEncoding('utf8').on('data', (chunk: string) => {
+        text += chunk
+      })
       response.on('end', () => resolve({ status: response.statusCode ?? 0, body: text, headers: response.headers }))
       response.on('error', reject)
     })
@@ -40,14 +42,24 @@ export async function read<T>(port: number, path: string): Promise<T> {
 }
 
 export function post(port: number, path: string, body: unknown, headers: Record<string, string> = {}): Promise<Answer> {
-  return ask(port, path, { method: 'POST', headers: { 'content-type': 'application/json', ...headers }, body: JSON.stringify(body) })
+  return ask(port, path, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', ...headers },
+    body: JSON.stringify(body)
+  })
 }
 
 /** Counts calls over one connection that stays open, as clients do. Rejects if that breaks before the answer. */
 export function counterOver(t: Test, port: number): () => Promise<Answer> {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
   t.teardown(() => agent.destroy())
-  return () => ask(port, '/counters/calls', { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"increment":1}', agent })
+  return () =>
+    ask(port, '/counters/calls', {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{"increment":1}',
+      agent
+    })
 }
 
 /** Sends raw bytes, and returns everything received until the server closes. */
@@ -55,7 +67,9 @@ export function raw(port: number, bytes: string | Buffer): Promise<string> {
   return new Promise((resolve) => {
     let text = ''
     const socket = connect(port, '127.0.0.1', () => socket.write(bytes))
-    socket.on('data', (chunk) => { text += String(chunk) })
+    socket.on('data', (chunk) => {
+      text += String(chunk)
+    })
     socket.on('close', () => resolve(text))
     socket.on('error', () => {})
   })
@@ -70,7 +84,9 @@ export async function relayed(t: Test, port: number): Promise<{ url: string; cut
     near.pipe(far).pipe(near)
   }).listen(0, '127.0.0.1')
   await once(relay, 'listening')
-  const cut = (): void => { for (const socket of sockets) socket.destroy() }
+  const cut = (): void => {
+    for (const socket of sockets) socket.destroy()
+  }
   t.teardown(() => {
     cut()
     relay.close()
@@ -89,7 +105,11 @@ export function events(t: Test, port: number, path: string, headers: Record<stri
     sent.end()
     t.teardown(() => sent.destroy())
   })
-  void response.then((answer) => answer.setEncoding('utf8').on('data', (chunk: string) => { text += chunk }).on('error', () => {}))
+  void response.then((answer) =>
+    answer.setEncoding('utf8').on('data', (chunk: string) => {
+      text += chunk
+    }).on('error', () => {})
+  )
   return { response, text: () => text }
 }
 
@@ -98,7 +118,7 @@ export function events(t: Test, port: number, path: string, headers: Record<stri
  * megabytes.
  */
 export async function until(what: () => boolean | Promise<boolean>): Promise<void> {
-  for (let waitedMs = 0; waitedMs < deadlineMs; ) {
+  for (let waitedMs = 0; waitedMs < deadlineMs;) {
     const began = performance.now()
     if (await what()) return
     const pauseMs = 10 + 4 * (performance.now() - began)

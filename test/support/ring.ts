@@ -12,7 +12,9 @@ import { createBus, link, type Bus } from '../../index.js'
 export type Ring = { heard: number[]; faults: string[]; keptMax: number; heapMaxMb: number }
 
 export async function ring(count: number, bufferMax = 1_000): Promise<Ring> {
-  const buses = ['a', 'b', 'c'].map((host) => createBus({ host, bufferMax, expect: ['a', 'b', 'c'].filter((other) => other !== host) }))
+  const buses = ['a', 'b', 'c'].map((host) =>
+    createBus({ host, bufferMax, expect: ['a', 'b', 'c'].filter((other) => other !== host) })
+  )
   const [a, b, c] = buses as [Bus, Bus, Bus]
   for (const [left, right] of [[a, b], [b, c], [c, a]] as const) link(left, right)
   const heard = [0, 0]
@@ -45,6 +47,10 @@ function keptBy(bus: Bus): number {
 if (isMainThread && process.argv[1]?.endsWith('ring.ts') === true) {
   const count = Number(process.argv[2] ?? 1_000_000)
   const { heard, faults, keptMax, heapMaxMb } = await ring(count)
-  console.log(`${count} events; heard ${heard.join(' and ')}; at most ${keptMax} kept; heap at most ${heapMaxMb} MB; ${faults.length === 0 ? 'all well' : faults.join('\n')}`)
+  console.log(
+    `${count} events; heard ${heard.join(' and ')}; at most ${keptMax} kept; heap at most ${heapMaxMb} MB; ${
+      faults.length === 0 ? 'all well' : faults.join('\n')
+    }`
+  )
   process.exitCode = faults.length === 0 && heard.every((one) => one === count) ? 0 : 1
 }

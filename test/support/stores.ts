@@ -2,7 +2,14 @@
  * Stores in virtual time, and a peer played by hand, frame by frame.
  */
 import {
-  createStore, type Abort, type Duplex, type Frame, type Source, type SourceCallback, type Store, type StoreOptions
+  createStore,
+  type Abort,
+  type Duplex,
+  type Frame,
+  type Source,
+  type SourceCallback,
+  type Store,
+  type StoreOptions
 } from '../../index.js'
 import type { Clock } from './clock.js'
 

@@ -7,11 +7,18 @@ import { deadlineMs } from './deadline.js'
 export type ThreadOptions = { args?: readonly string[]; env?: NodeJS.ProcessEnv; input?: string | Buffer }
 
 /** Runs a file of JavaScript; gives its exit code and what it wrote. Rejects if it has not ended by the deadline. */
-export function inThread(file: string, { args = [], env = process.env, input = '' }: ThreadOptions = {}): Promise<{ code: number; out: string; err: string }> {
+export function inThread(
+  file: string,
+  { args = [], env = process.env, input = '' }: ThreadOptions = {}
+): Promise<{ code: number; out: string; err: string }> {
   const thread = new Worker(file, { argv: [...args], env, execArgv: [], stdin: true, stdout: true, stderr: true })
   let [out, err] = ['', '']
-  thread.stdout.setEncoding('utf8').on('data', (text: string) => { out += text })
-  thread.stderr.setEncoding('utf8').on('data', (text: string) => { err += text })
+  thread.stdout.setEncoding('utf8').on('data', (text: string) => {
+    out += text
+  })
+  thread.stderr.setEncoding('utf8').on('data', (text: string) => {
+    err += text
+  })
   if (input.length > 0) thread.stdin?.write(input)
   thread.stdin?.end()
   return new Promise((resolve, reject) => {
@@ -19,7 +26,9 @@ export function inThread(file: string, { args = [], env = process.env, input = '
       void thread.terminate()
       reject(new Error(`the deadline passed before ${[file, ...args].join(' ')} ended; it wrote:\n${out}${err}`))
     }, deadlineMs)
-    thread.on('error', (error) => { err += String(error) })
+    thread.on('error', (error) => {
+      err += String(error)
+    })
     // What it wrote last comes a turn later.
     thread.on('exit', (code) => {
       clearTimeout(timer)

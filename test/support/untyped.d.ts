@@ -12,7 +12,10 @@ declare module 'stream-to-pull-stream' {
   import type { Duplex as NodeDuplex } from 'node:stream'
   import type { Sink, Source } from 'pull-stream'
   const toPull: {
-    duplex(stream: NodeDuplex, cb?: (error: Error | null) => void): { source: Source<Uint8Array>; sink: Sink<Uint8Array | string> }
+    duplex(
+      stream: NodeDuplex,
+      cb?: (error: Error | null) => void
+    ): { source: Source<Uint8Array>; sink: Sink<Uint8Array | string> }
     sink(stream: NodeDuplex, cb?: (error: Error | null) => void): Sink<Uint8Array | string>
   }
   export = toPull
@@ -20,8 +23,9 @@ declare module 'stream-to-pull-stream' {
 
 declare module 'pull-stream-protocol-checker' {
   interface Probe {
-    <T>(read: (abort: Error | boolean | null, cb: (end: Error | boolean | null, data?: T) => void) => void):
-      (abort: Error | boolean | null, cb: (end: Error | boolean | null, data?: T) => void) => void
+    <T>(
+      read: (abort: Error | boolean | null, cb: (end: Error | boolean | null, data?: T) => void) => void
+    ): (abort: Error | boolean | null, cb: (end: Error | boolean | null, data?: T) => void) => void
     terminate(): Error[]
   }
   function checker(forbidExtraRequests?: boolean, enforceStreamTermination?: boolean, notifyEagerly?: boolean): Probe

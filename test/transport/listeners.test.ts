@@ -50,7 +50,8 @@ async function site(t: Test, ...paths: string[]): Promise<{ server: Server; uri:
   t.teardown(() => server.close())
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const uri = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`
-  for (const path of paths) await next(nodeOf(t, path.slice(1), { listen: uri + path, transports: { ws: ws({ server }) } }), 'listening')
+  for (const path of paths)
+    await next(nodeOf(t, path.slice(1), { listen: uri + path, transports: { ws: ws({ server }) } }), 'listening')
   return { server, uri }
 }
 
@@ -62,7 +63,9 @@ test('answers 404 when the target of a handshake is malformed or unknown, also w
 
 test('leaves other paths and protocols to the upgrade listener of the user', async (t) => {
   const { server, uri } = await site(t, '/gossip')
-  server.on('upgrade', ({ url }, socket) => { if (url === '/chat') socket.end('HTTP/1.1 418 Teapot\r\n\r\n') })
+  server.on('upgrade', ({ url }, socket) => {
+    if (url === '/chat') socket.end('HTTP/1.1 418 Teapot\r\n\r\n')
+  })
   t.deepEqual([await statusOf(t, uri, '/chat'), await statusOf(t, uri, '/gossip')], ['418', '101'])
   const socket = await client(t, uri)
   socket.write('GET /chat HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: upgrade\r\nupgrade: chat\r\n\r\n')
@@ -74,7 +77,9 @@ test('serves a request as usual when it offers an upgrade to HTTP/2, with or wit
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
   t.teardown(() => agent.destroy())
   let connections = 0
-  server.on('connection', () => { connections += 1 })
+  server.on('connection', () => {
+    connections += 1
+  })
   const large = 'x'.repeat(300_000)
   const cases = [['GET', '', {}], ['POST', 'small', {}], ['POST', large, { 'transfer-encoding': 'chunked' }]] as const
   for (const [method, body, more] of cases) {
@@ -86,22 +91,33 @@ test('serves a request as usual when it offers an upgrade to HTTP/2, with or wit
 })
 
 for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
-  test(`keeps listening at ${scheme}:// when clients drop their connections, whether accepted or refused`, { skip }, async (t) => {
-    const address = listen(t).replace(/^ws:.*/, '$&/gossip')
-    const node = nodeOf(t, 'left', { listen: address, limits: { pendingMax: 2 }, transports: { [scheme]: of('left') } })
-    node.on('refused', () => {}).store.on('error', () => {})
-    const [uri] = await next(node, 'listening')
-    const texts = ['x', 'GET /', '\x16\x03\x01', handshake('/other'), handshake('/gossip'), handshake('/gossip', 'origin: null\r\n')]
-    await Promise.all([false, /^(tls|wss)$/.test(scheme)].flatMap((isSecure) => texts.map(async (bytes) => {
-      const raw = await client(t, uri)
-      const socket = isSecure ? connectTls({ socket: raw, rejectUnauthorized: false }).on('error', () => {}) : raw
-      await new Promise((resolve) => socket.write(bytes, resolve))
-      if (scheme === 'unix') raw.destroy()
-      else raw.resetAndDestroy()
-    })))
-    await nodeOf(t, 'right', { connect: uri, limits: { backoffMsMin: 1 }, transports: { [scheme]: of('right') } }).ready()
-    t.pass('a host connects afterwards')
-  })
+  test(
+    `keeps listening at ${scheme}:// when clients drop their connections, whether accepted or refused`,
+    { skip },
+    async (t) => {
+      const address = listen(t).replace(/^ws:.*/, '$&/gossip')
+      const node = nodeOf(t, 'left', { listen: address, limits: { pendingMax: 2 }, transports: { [scheme]: of('left') } })
+      node.on('refused', () => {}).store.on('error', () => {})
+      const [uri] = await next(node, 'listening')
+      const texts = [
+        'x',
+        'GET /',
+        '\x16\x03\x01',
+        handshake('/other'),
+        handshake('/gossip'),
+        handshake('/gossip', 'origin: null\r\n')
+      ]
+      await Promise.all([false, /^(tls|wss)$/.test(scheme)].flatMap((isSecure) => texts.map(async (bytes) => {
+        const raw = await client(t, uri)
+        const socket = isSecure ? connectTls({ socket: raw, rejectUnauthorized: false }).on('error', () => {}) : raw
+        await new Promise((resolve) => socket.write(bytes, resolve))
+        if (scheme === 'unix') raw.destroy()
+        else raw.resetAndDestroy()
+      })))
+      await nodeOf(t, 'right', { connect: uri, limits: { backoffMsMin: 1 }, transports: { [scheme]: of('right') } }).ready()
+      t.pass('a host connects afterwards')
+    }
+  )
 }
 
 test('lets the process exit after close() when clients stay silent or never close', { skip }, async (t) => {
@@ -114,7 +130,9 @@ test('lets the process exit after close() when clients stay silent or never clos
     const uris = []
     node.on('refused', () => {}).on('listening', (uri) => { if (uris.push(uri) === 3) console.log(uris.sort().join(' ')) })
     process.stdin.on('end', () => node.close()).resume()`
-  const child = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script], { stdio: ['pipe', 'pipe', 'inherit'] })
+  const child = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script], {
+    stdio: ['pipe', 'pipe', 'inherit']
+  })
   t.teardown(() => child.kill())
   const uris = String(await once(child.stdout, 'data')).trim().split(' ')
   for (const uri of uris) await client(t, uri)

@@ -72,7 +72,11 @@ test('uses a proxy only when it is switched on and NO_PROXY does not cover the a
   t.notOk(isProxied('wss://a.test', { NODE_USE_ENV_PROXY: '' }))
   const cases: [string, string[], string[]][] = [
     ['wss://a.b.test', ['*', 'a.b.test', 'x, B.test', '.b.test', '*.b.test', 'a.b.test:443'], ['', 'est', 'a.b', 'a.b.test:80']],
-    ['wss://10.0.0.7:8', ['10.0.0.7', '10.0.0.7:8', '10.0.0.0/8', '10.0.0.1-10.0.0.9'], ['10.0.0.70', '10.1.0.0/16', '10.0.0.0/99']],
+    [
+      'wss://10.0.0.7:8',
+      ['10.0.0.7', '10.0.0.7:8', '10.0.0.0/8', '10.0.0.1-10.0.0.9'],
+      ['10.0.0.70', '10.1.0.0/16', '10.0.0.0/99']
+    ],
     ['wss://[::1]', ['::1', '[::1]', '[::1]:443'], ['::2']]
   ]
   for (const [uri, direct, proxied] of cases) {

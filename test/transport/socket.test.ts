@@ -16,7 +16,10 @@ import { codeOf } from '../support/thrown.js'
 
 test('carries bytes both ways, and closes both ends', async (t) => {
   const { peer, socket, ours } = await connected(t)
-  pull(pull.values<Uint8Array | string>(['to ', Buffer.from('the '), new Uint8Array(0), '', new TextEncoder().encode('peer')]), ours.sink)
+  pull(
+    pull.values<Uint8Array | string>(['to ', Buffer.from('the '), new Uint8Array(0), '', new TextEncoder().encode('peer')]),
+    ours.sink
+  )
   peer.end('from the peer')
   t.deepEqual(await readAll(ours.source), { end: true, bytes: 13, text: 'from the peer' })
   t.equal(Buffer.concat(await soon(peer.toArray()) as Buffer[]).toString(), 'to the peer')
@@ -34,7 +37,7 @@ test('wraps a duplex stream of Node that is not a socket', async (t) => {
   await closed(stream)
 })
 
-test('keeps the peer\'s address after the close', async (t) => {
+test("keeps the peer's address after the close", async (t) => {
   const { peer, socket, ours } = await connected(t)
   const port = peer.localPort
   socket.destroy()
@@ -157,12 +160,22 @@ test('stops pulling while the peer does not read, and resumes when it does', asy
   const size = 65_536
   const total = 1_000
   let given = 0
-  pull(((abort, cb) => (abort || given === total ? cb(abort || true) : cb(null, new Uint8Array(size).fill(++given % 256)))) as Source<Uint8Array>, ours.sink)
+  pull(
+    ((
+      abort,
+      cb
+    ) => (abort || given === total ? cb(abort || true) : cb(null, new Uint8Array(size).fill(++given % 256)))) as Source<
+      Uint8Array
+    >,
+    ours.sink
+  )
   t.ok(socket.writableNeedDrain, 'it waits')
   t.ok(socket.writableLength < 2 * size + socket.writableHighWaterMark, 'and holds no more than what it was given last')
   t.ok(given < total)
   let bytes = 0
-  peer.on('data', (data: Buffer) => { bytes += data.length })
+  peer.on('data', (data: Buffer) => {
+    bytes += data.length
+  })
   await soon(once(peer, 'end'))
   t.equal(bytes, size * total)
 })
@@ -188,7 +201,10 @@ test('sends synchronous chunks in one write', async (t) => {
   const handle = socket as unknown as { _writev: (...args: unknown[]) => unknown; _write: (...args: unknown[]) => unknown }
   for (const name of ['_write', '_writev'] as const) {
     const method = handle[name]
-    handle[name] = function (...args) { writes += 1; return method.apply(this, args) }
+    handle[name] = function(...args) {
+      writes += 1
+      return method.apply(this, args)
+    }
   }
   // The first chunk is asynchronous, and the others follow synchronously.
   let left = 100

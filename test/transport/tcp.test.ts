@@ -18,17 +18,23 @@ const root = new URL('../..', import.meta.url)
 /** Starts a server, and closes it when the test ends. */
 async function listening(t: test.Test, onStream: (stream: Connection) => void): Promise<{ server: Server; port: number }> {
   const server = createServer(onStream)
-  t.teardown(() => { server.close() })
+  t.teardown(() => {
+    server.close()
+  })
   t.error(await listen(server, 0))
   return { server, port: server.address()?.port ?? 0 }
 }
 
 function listen(server: Server, port: number): Promise<GossipError | null> {
-  return soon(new Promise((resolve) => { server.listen(port, host, resolve) }))
+  return soon(new Promise((resolve) => {
+    server.listen(port, host, resolve)
+  }))
 }
 
 function close(server: Server): Promise<GossipError | null> {
-  return soon(new Promise((resolve) => { server.close(resolve) }))
+  return soon(new Promise((resolve) => {
+    server.close(resolve)
+  }))
 }
 
 function echo(stream: Connection): void {
@@ -39,7 +45,9 @@ function echo(stream: Connection): void {
 async function run(args: string[]): Promise<{ code: number | null; stderr: string }> {
   const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'ignore', 'pipe'], timeout: 20_000 })
   let stderr = ''
-  child.stderr.on('data', (data: Buffer) => { stderr += data.toString() })
+  child.stderr.on('data', (data: Buffer) => {
+    stderr += data.toString()
+  })
   const [code] = await once(child, 'close') as [number | null]
   return { code, stderr }
 }
@@ -76,7 +84,9 @@ test('delays reads and writes until connected, and pulls nothing before', async 
 test('listens and dials without a host', async (t) => {
   const listened = deferred<GossipError | null>()
   const server = createServer(echo).listen(0, listened.resolve)
-  t.teardown(() => { server.close() })
+  t.teardown(() => {
+    server.close()
+  })
   t.error(await soon(listened.promise))
   const connected = deferred<GossipError | null>()
   const stream = connect(server.address()?.port ?? 0, connected.resolve)
@@ -85,7 +95,7 @@ test('listens and dials without a host', async (t) => {
   t.equal((await ask(stream.source)).end, true)
 })
 
-test('reports the peer\'s address at both ends', async (t) => {
+test("reports the peer's address at both ends", async (t) => {
   const accepted = deferred<Connection>()
   const { port } = await listening(t, accepted.resolve)
   const opened = deferred<Connection | undefined>()
@@ -161,11 +171,18 @@ test('stops listening on close, keeps connections, and calls back when all have 
   const stream = connect(port, host)
   const upstream = new Manual()
   const opened = ask(stream.source)
-  await new Promise<void>((resolve) => stream.sink((abort, cb) => { upstream.source(abort, cb); resolve() }))
+  await new Promise<void>((resolve) =>
+    stream.sink((abort, cb) => {
+      upstream.source(abort, cb)
+      resolve()
+    })
+  )
   upstream.open(null, 'before')
   t.equal((await opened).text, 'before')
   let gone = false
-  const closing = close(server).then(() => { gone = true })
+  const closing = close(server).then(() => {
+    gone = true
+  })
   t.equal(server.address(), null)
   t.equal(codeOf((await ask(connect(port, host).source)).end), 'ERR_RESET', 'nobody new')
   upstream.open(null, 'after')
@@ -201,11 +218,15 @@ test('PINNED: pull-net has no main file', async (t) => {
 })
 
 test('PINNED: pull-net/server crashes at the first byte', async (t) => {
-  const { code, stderr } = await run(['--no-deprecation', '-e', `
+  const { code, stderr } = await run([
+    '--no-deprecation',
+    '-e',
+    `
     const net = require('net')
     const server = require('pull-net/server')((stream) => stream.sink(stream.source))
     server.listen(0, '127.0.0.1', () => {})
-    net.connect(server.address().port, '127.0.0.1').on('error', () => {}).on('data', () => process.exit(0)).write('x')`])
+    net.connect(server.address().port, '127.0.0.1').on('error', () => {}).on('data', () => process.exit(0)).write('x')`
+  ])
   // By an exception, or since Node 24 by an internal assertion, which leaves no exit code.
   t.notEqual(code, 0, 'fails once that package is fixed')
   t.match(stderr, /pull-net.handle\.js/)

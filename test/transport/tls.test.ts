@@ -12,7 +12,11 @@ import { deferred } from '../support/loopback.js'
 /** Connects a plain TLS client. Returns the listener's error, or the host that it accepted. */
 async function verdict(t: Test, own: TlsOptions, client: Partial<TlsOptions>): Promise<string> {
   const { promise, resolve } = deferred<string>()
-  const listener = await tls(own).listen('tls://127.0.0.1:0', ({ host = '' }) => resolve(host), (_, error) => resolve(error.message))
+  const listener = await tls(own).listen(
+    'tls://127.0.0.1:0',
+    ({ host = '' }) => resolve(host),
+    (_, error) => resolve(error.message)
+  )
   const { cert, key } = client as { cert?: Buffer; key?: Buffer }
   const socket = connect({ host: '127.0.0.1', port: Number(new URL(listener.uri).port), cert, key, rejectUnauthorized: false })
   socket.on('error', () => {})
@@ -37,8 +41,12 @@ test('names extendedKeyUsage at both ends when a certificate is for servers only
   t.match(await verdict(t, both, server), /both serverAuth and clientAuth/)
   const listener = await tls(both).listen('tls://127.0.0.1:0', (connection) => connection.sink((abort, cb) => cb(abort || true)))
   t.teardown(() => listener.close())
-  const dial = (own: TlsOptions): Promise<unknown> => tls(own).connect(listener.uri, AbortSignal.timeout(deadlineMs))
-    .then((connection) => { connection.destroy(); return connection.host }, String)
+  const dial = (own: TlsOptions): Promise<unknown> =>
+    tls(own).connect(listener.uri, AbortSignal.timeout(deadlineMs))
+      .then((connection) => {
+        connection.destroy()
+        return connection.host
+      }, String)
   t.match(String(await dial(server)), /ERR_CERTIFICATE: the certificate of this host cannot dial.*clientAuth/)
   t.equal(await dial(both), 'alpha')
 })

@@ -27,7 +27,9 @@ test('parses and formats TCP addresses, with the default port 4000', (t) => {
     const { host, port } = readIp(uri, 'tcp')
     t.equal(writeIp('tcp', host, port), uri)
   }
-  for (const uri of ['tcp://', 'tcp://:1', 'tcp://a:65536', 'tcp://::1', 'tcp://[a]:1', 'tcp://a:1/b', 'http://a', 'a:1', ' tcp://a']) {
+  for (
+    const uri of ['tcp://', 'tcp://:1', 'tcp://a:65536', 'tcp://::1', 'tcp://[a]:1', 'tcp://a:1/b', 'http://a', 'a:1', ' tcp://a']
+  ) {
     t.throws(() => readIp(uri, 'tcp'), /ERR_OPTION/, uri)
   }
   t.end()
@@ -35,17 +37,36 @@ test('parses and formats TCP addresses, with the default port 4000', (t) => {
 
 test('accepts every unambiguous short form of an address', (t) => {
   const dialled = {
-    'tcp://a:1': 'tcp://a:1', ' TCP://a:1\n': 'tcp://a:1', 'a.lan:4001': 'tcp://a.lan:4001', 'localhost:4000': 'tcp://localhost:4000', '[::1]:4000': 'tcp://[::1]:4000',
-    '[::1]': 'tcp://[::1]', '10.0.0.7': 'tcp://10.0.0.7', '10.0.0.7:1': 'tcp://10.0.0.7:1', '4000': 'tcp://localhost:4000', ':8080': 'tcp://localhost:8080', 'memory://a': 'memory://a'
+    'tcp://a:1': 'tcp://a:1',
+    ' TCP://a:1\n': 'tcp://a:1',
+    'a.lan:4001': 'tcp://a.lan:4001',
+    'localhost:4000': 'tcp://localhost:4000',
+    '[::1]:4000': 'tcp://[::1]:4000',
+    '[::1]': 'tcp://[::1]',
+    '10.0.0.7': 'tcp://10.0.0.7',
+    '10.0.0.7:1': 'tcp://10.0.0.7:1',
+    '4000': 'tcp://localhost:4000',
+    ':8080': 'tcp://localhost:8080',
+    'memory://a': 'memory://a'
   }
   for (const [given, meant] of Object.entries(dialled)) t.equal(readAddress(given, 'dial'), meant, given)
   t.equal(readAddress('localhost:4000', 'listen'), 'tcp://localhost:4000')
   const refused: [unknown, 'dial' | 'listen', RegExp][] = [
-    ['4000', 'listen', /tcp:\/\/127\.0\.0\.1:4000.*tcp:\/\/0\.0\.0\.0:4000/], [':8080', 'listen', /tcp:\/\/0\.0\.0\.0:8080/], ['beta', 'dial', /tcp:\/\/beta:4000/],
-    ['::1', 'dial', /tcp:\/\/\[::1\]:4000/], ['', 'dial', /is not an address/], [4_000, 'dial', /is a string/], [undefined, 'listen', /is a string/], ['a b:1', 'dial', /is not an address/]
+    ['4000', 'listen', /tcp:\/\/127\.0\.0\.1:4000.*tcp:\/\/0\.0\.0\.0:4000/],
+    [':8080', 'listen', /tcp:\/\/0\.0\.0\.0:8080/],
+    ['beta', 'dial', /tcp:\/\/beta:4000/],
+    ['::1', 'dial', /tcp:\/\/\[::1\]:4000/],
+    ['', 'dial', /is not an address/],
+    [4_000, 'dial', /is a string/],
+    [undefined, 'listen', /is a string/],
+    ['a b:1', 'dial', /is not an address/]
   ]
   for (const [given, use, why] of refused) {
-    t.throws(() => readAddress(given, use), (error: unknown) => codeOf(error) === 'ERR_OPTION' && why.test(String(error)), String(given))
+    t.throws(
+      () => readAddress(given, use),
+      (error: unknown) => codeOf(error) === 'ERR_OPTION' && why.test(String(error)),
+      String(given)
+    )
   }
   t.end()
 })
@@ -62,13 +83,24 @@ test('dials a peer that listens on all interfaces at its remote address', (t) =>
 
 test('refuses a loopback address that another machine advertises', (t) => {
   const from = (remoteAddress: string): Connection => ({ source: () => {}, sink: () => {}, destroy: () => {}, remoteAddress })
-  const own = [[tcp(), 'tcp://127.0.0.1:5'], [tcp(), 'tcp://[::1]:5'], [tcp(), 'tcp://localhost:5'], [ws(), 'ws://127.0.0.1:8080/gossip'], [ws(), 'ws://[::1]:8080'], [unix(), 'unix:///run/a.sock']] as const
+  const own = [
+    [tcp(), 'tcp://127.0.0.1:5'],
+    [tcp(), 'tcp://[::1]:5'],
+    [tcp(), 'tcp://localhost:5'],
+    [ws(), 'ws://127.0.0.1:8080/gossip'],
+    [ws(), 'ws://[::1]:8080'],
+    [unix(), 'unix:///run/a.sock']
+  ] as const
   for (const [transport, told] of own) {
     t.throws(() => transport.reach?.(told, from('10.0.0.7')), /ERR_OPTION/, told)
     const ours = Object.values(networkInterfaces()).flatMap((all) => all?.map(({ address }) => address) ?? [])
     for (const here of ['127.0.0.1', '::1', '::ffff:127.0.0.1', ...ours]) t.equal(transport.reach?.(told, from(here)), told)
   }
-  t.throws(() => pageSocket().reach?.('ws://10.0.0.7:8080', from('10.0.0.7')), /ERR_OPTION/, 'a page dials only its configured address')
+  t.throws(
+    () => pageSocket().reach?.('ws://10.0.0.7:8080', from('10.0.0.7')),
+    /ERR_OPTION/,
+    'a page dials only its configured address'
+  )
   t.equal(ws().reach?.('ws://0.0.0.0:8080/gossip', from('10.0.0.7')), 'ws://10.0.0.7:8080/gossip')
   t.end()
 })
@@ -85,7 +117,9 @@ test('resolves a name again at every dial', async (t) => {
     else cb(null, found.address, found.family)
   }
   const client = nodeOf(t, 'client', {
-    transports: { tcp: tcp({ lookup }) }, connect: uri.replace('127.0.0.1', 'server.test'), limits: { backoffMsMin: 1 }
+    transports: { tcp: tcp({ lookup }) },
+    connect: uri.replace('127.0.0.1', 'server.test'),
+    limits: { backoffMsMin: 1 }
   })
   await client.ready()
   t.deepEqual(asked, ['server.test', 'server.test', 'server.test'])
@@ -102,22 +136,28 @@ test('reaches a slow address of a name among dead ones', async (t) => {
     if (place === 'refused') return Promise.reject(new Error('refused'))
     // The slow address answers long after the next attempt has started.
     if (place === 'last') arrive(left)
-    return new Promise((resolve) => { if (place === 'slow') arrive = resolve })
+    return new Promise((resolve) => {
+      if (place === 'slow') arrive = resolve
+    })
   }
   const won = await race(['dead', 'refused', 'slow', 'last'], connect, new AbortController().signal)
   t.deepEqual([won, begun, given], [{ connection: left, place: 'slow' }, ['dead', 'refused', 'slow', 'last'], ['dead', 'last']])
 })
 
 test('names each reason when no address of a name answers', async (t) => {
-  const lookup: Lookup = (_name, _options, cb) => cb(null, [{ address: '127.0.0.98', family: 4 }, { address: '127.0.0.99', family: 4 }])
-  const error: unknown = await tcp({ lookup }).connect('tcp://server.test:1', new AbortController().signal).catch((error: unknown) => error)
+  const lookup: Lookup = (_name, _options, cb) =>
+    cb(null, [{ address: '127.0.0.98', family: 4 }, { address: '127.0.0.99', family: 4 }])
+  const error: unknown = await tcp({ lookup }).connect('tcp://server.test:1', new AbortController().signal).catch((
+    error: unknown
+  ) => error)
   t.equal(codeOf(error), 'ERR_RESET')
   t.match(String(error), /127\.0\.0\.98:1.*127\.0\.0\.99:1/)
 })
 
 test('resolves a name to all its addresses, and an IP address to itself', async (t) => {
   const { signal } = new AbortController()
-  const lookup: Lookup = (_name, _options, cb) => cb(null, [{ address: '10.0.0.1', family: 4 }, { address: '::2', family: 6 }, { address: '10.0.0.1', family: 4 }])
+  const lookup: Lookup = (_name, _options, cb) =>
+    cb(null, [{ address: '10.0.0.1', family: 4 }, { address: '::2', family: 6 }, { address: '10.0.0.1', family: 4 }])
   t.deepEqual(await tcp({ lookup }).places?.('tcp://server.test:7', signal), ['tcp://10.0.0.1:7', 'tcp://[::2]:7'])
   t.deepEqual(await tcp({ lookup }).places?.('tcp://10.0.0.9:7', signal), ['tcp://10.0.0.9:7'])
   t.deepEqual(await tcp().places?.('tcp://localhost:7', signal), ['tcp://localhost:7'])
@@ -133,22 +173,34 @@ test('listens on both loopback addresses for localhost', { skip: hasIPv6 ? false
   t.match(listener.uri, /^tcp:\/\/127\.0\.0\.1:\d+$/)
   const { port } = readIp(listener.uri, 'tcp')
   for (const host of ['127.0.0.1', '[::1]', 'localhost']) (await tcp().connect(`tcp://${host}:${port}`, signal)).destroy()
-  t.equal(codeOf(await tcp().listen(`tcp://localhost:${port}`, () => {}).catch((error: unknown) => error)), 'ERR_OPTION', 'a port in use is refused')
+  t.equal(
+    codeOf(await tcp().listen(`tcp://localhost:${port}`, () => {}).catch((error: unknown) => error)),
+    'ERR_OPTION',
+    'a port in use is refused'
+  )
   listener.close()
   for (const host of ['127.0.0.1', '[::1]']) {
-    t.equal(codeOf(await tcp().connect(`tcp://${host}:${port}`, signal).catch((error: unknown) => error)), 'ERR_RESET', `${host} is closed again`)
+    t.equal(
+      codeOf(await tcp().connect(`tcp://${host}:${port}`, signal).catch((error: unknown) => error)),
+      'ERR_RESET',
+      `${host} is closed again`
+    )
   }
 })
 
-test('reaches either loopback address when dialling localhost', { skip: hasIPv6 ? false : 'this machine has no IPv6' }, async (t) => {
-  for (const host of ['127.0.0.1', '[::1]']) {
-    const listener = await tcp().listen(`tcp://${host}:0`, (connection) => connection.destroy())
-    const connection = await tcp().connect(`tcp://localhost:${readIp(listener.uri, 'tcp').port}`, new AbortController().signal)
-    t.equal(connection.remoteAddress, host.replace(/[[\]]/g, ''))
-    connection.destroy()
-    listener.close()
+test(
+  'reaches either loopback address when dialling localhost',
+  { skip: hasIPv6 ? false : 'this machine has no IPv6' },
+  async (t) => {
+    for (const host of ['127.0.0.1', '[::1]']) {
+      const listener = await tcp().listen(`tcp://${host}:0`, (connection) => connection.destroy())
+      const connection = await tcp().connect(`tcp://localhost:${readIp(listener.uri, 'tcp').port}`, new AbortController().signal)
+      t.equal(connection.remoteAddress, host.replace(/[[\]]/g, ''))
+      connection.destroy()
+      listener.close()
+    }
   }
-})
+)
 
 test('cancels a dial by its signal, before or during the dial, and leaves no socket', async (t) => {
   const sockets = (): number => process.getActiveResourcesInfo().filter((kind) => /TCP/.test(kind)).length
@@ -171,13 +223,20 @@ test('names the reason when no process listens at an address', async (t) => {
   const [uri] = await next(server, 'listening')
   await server.close()
   for (const dial of [() => tcp().connect(uri, signal), () => memory().connect('memory://a', signal)]) {
-    t.match(String(await dial().catch((error: unknown) => error)), /ERR_RESET: no connection was made \((connect ECONNREFUSED .*|no node listens at memory:\/\/a)\); nothing was changed\.$/)
+    t.match(
+      String(await dial().catch((error: unknown) => error)),
+      /ERR_RESET: no connection was made \((connect ECONNREFUSED .*|no node listens at memory:\/\/a)\); nothing was changed\.$/
+    )
   }
 })
 
 test('names the cause of a broken connection, also for a plain object or an error of another realm', (t) => {
   const foreign = runInNewContext("new AggregateError([new Error('refused'), new Error('refused'), new TypeError()])") as Error
-  for (const [cause, why] of [[foreign, 'refused, TypeError'], [{ name: 'Error', message: 'mine' }, 'mine'], [undefined, 'it was closed']]) {
+  for (const [cause, why] of [
+    [foreign, 'refused, TypeError'],
+    [{ name: 'Error', message: 'mine' }, 'mine'],
+    [undefined, 'it was closed']
+  ]) {
     t.equal(broken(cause).message, `ERR_RESET: the connection broke (${String(why)}); data in transit may be lost.`)
   }
   t.end()
@@ -197,7 +256,14 @@ test('carries bytes both ways in memory, ends each direction separately, and rep
   const heard: string[] = []
   const ends: Abort[] = []
   const hear = (connection: Connection): void => {
-    pull(connection.source, pull.drain((bytes: Uint8Array) => { heard.push(new TextDecoder().decode(bytes)) }, (end) => { ends.push(end) }))
+    pull(
+      connection.source,
+      pull.drain((bytes: Uint8Array) => {
+        heard.push(new TextDecoder().decode(bytes))
+      }, (end) => {
+        ends.push(end)
+      })
+    )
   }
   hear(left)
   pull(pull.values(['a', 'é']), right.sink)
@@ -220,7 +286,9 @@ test('refuses a second read or source of an in-memory connection, and keeps the 
   left.source(null, (end) => answers.push(`first ${codeOf(end)}`))
   left.source(null, (end) => answers.push(`second ${codeOf(end)}`))
   t.deepEqual(answers, ['second ERR_BUSY'])
-  right.sink((abort, cb) => { if (abort) cb(abort) })
+  right.sink((abort, cb) => {
+    if (abort) cb(abort)
+  })
   right.sink((abort, cb) => {
     answers.push(`third ${codeOf(abort)}`)
     cb(abort)
@@ -236,9 +304,17 @@ test('follows the pull-stream protocol in memory', async (t) => {
   const make = (): DuplexSubject => {
     const [left, right] = joined()
     // The peer sends nothing, and reads everything.
-    right.sink((abort, cb) => { if (abort) cb(abort) })
+    right.sink((abort, cb) => {
+      if (abort) cb(abort)
+    })
     pull(right.source, pull.drain(() => {}, () => {}))
-    return { duplex: left, settle: () => new Promise((resolve) => { setImmediate(resolve) }) }
+    return {
+      duplex: left,
+      settle: () =>
+        new Promise((resolve) => {
+          setImmediate(resolve)
+        })
+    }
   }
   t.deepEqual(await duplexFaults(make, { halfOpen: true, item: () => bytes, items: 100_000 }), [])
 })

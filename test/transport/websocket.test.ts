@@ -18,7 +18,9 @@ import { codeOf } from '../support/thrown.js'
 async function pair(t: Test): Promise<{ near: WebSocket; far: WebSocket }> {
   const accepted = deferred<WebSocket>()
   const near = new WebSocket(`ws://${host}:${await served(t, {}, accepted.resolve)}`)
-  t.teardown(() => { near.terminate() })
+  t.teardown(() => {
+    near.terminate()
+  })
   await inTime('a WebSocket was open', once(near, 'open'))
   return { near, far: await accepted.promise }
 }
@@ -27,20 +29,25 @@ function read({ source }: Connection): ReturnType<typeof ask> {
   return ask(source)
 }
 
-test('resolves a path against the page\'s address, also in a worker created from a string', (t) => {
-  t.teardown(() => { Reflect.deleteProperty(globalThis, 'location') })
+test("resolves a path against the page's address, also in a worker created from a string", (t) => {
+  t.teardown(() => {
+    Reflect.deleteProperty(globalThis, 'location')
+  })
   const given = ['http://127.0.0.1:1/a/b', 'blob:http://127.0.0.1:1/4dcf9f56'].map((href) => {
     Object.assign(globalThis, { location: { href } })
     return pageAddress('/gossip')
   })
   t.deepEqual(given, ['ws://127.0.0.1:1/gossip', 'ws://127.0.0.1:1/gossip'])
-  for (const bad of ['', '127.0.0.1:4006/gossip', 'localhost:4006/gossip', 'tcp://127.0.0.1:4006']) t.throws(() => pageAddress(bad), /ERR_OPTION.*like "wss:/, bad)
+  for (const bad of ['', '127.0.0.1:4006/gossip', 'localhost:4006/gossip', 'tcp://127.0.0.1:4006'])
+    t.throws(() => pageAddress(bad), /ERR_OPTION.*like "wss:/, bad)
   t.end()
 })
 
 test('parses addresses without URL.canParse, as in Safari 16', (t) => {
   const { canParse } = URL
-  t.teardown(() => { Object.assign(URL, { canParse }) })
+  t.teardown(() => {
+    Object.assign(URL, { canParse })
+  })
   Reflect.deleteProperty(URL, 'canParse')
   t.equal(pageAddress('wss://example.org/gossip'), 'wss://example.org/gossip')
   t.throws(() => pageAddress('ws://[::'), /ERR_OPTION.*like "wss:/)
@@ -106,9 +113,13 @@ test('pauses sending while bufferedAmount is high', async (t) => {
     binaryType: '',
     readyState: 0,
     bufferedAmount: 0,
-    send: ({ length }: Uint8Array) => { socket.bufferedAmount += length },
+    send: ({ length }: Uint8Array) => {
+      socket.bufferedAmount += length
+    },
     close: () => {},
-    addEventListener: (type: string, listener: Listener) => { listeners.set(type, listener) }
+    addEventListener: (type: string, listener: Listener) => {
+      listeners.set(type, listener)
+    }
   }
   const emit = (type: string): void => listeners.get(type)?.({ code: 1000, reason: '', data: null })
   let asked = 0
@@ -138,18 +149,27 @@ test('refuses a package ws older than version 8', async (t) => {
 })
 
 test('names the remedy when a bundler has replaced bufferutil with an empty module', (t) => {
-  const Sender = { frame: () => { throw new TypeError('b.mask is not a function') } }
+  const Sender = {
+    frame: () => {
+      throw new TypeError('b.mask is not a function')
+    }
+  }
   t.throws(() => checkWs({ WebSocketServer: {}, Sender }), /empty bufferutil.*serverExternalPackages/)
   t.end()
 })
 
 test('distinguishes a missing package ws from one that a bundler has broken', (t) => {
   const remedies = [
-    "Cannot find package 'ws' imported from /app/node_modules/pull-gossip/dist/node/node.js", "Cannot find module 'ws'\nRequire stack:\n- /app/main.js",
-    "Cannot find module './572.main.cjs'\nRequire stack:\n- /app/main.cjs", 'Dynamic require of "events" is not supported'
+    "Cannot find package 'ws' imported from /app/node_modules/pull-gossip/dist/node/node.js",
+    "Cannot find module 'ws'\nRequire stack:\n- /app/main.js",
+    "Cannot find module './572.main.cjs'\nRequire stack:\n- /app/main.cjs",
+    'Dynamic require of "events" is not supported'
   ].map((message) => remedyOf(new Error(message)))
   t.deepEqual(remedies, [
-    'npm install ws', 'npm install ws', "it failed to load: Cannot find module './572.main.cjs'", 'it failed to load: Dynamic require of "events" is not supported'
+    'npm install ws',
+    'npm install ws',
+    "it failed to load: Cannot find module './572.main.cjs'",
+    'it failed to load: Dynamic require of "events" is not supported'
   ])
   t.end()
 })

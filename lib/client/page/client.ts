@@ -69,8 +69,12 @@ export type ClientEvents = Events & {
   backoff: [address: string, wait: Backoff]
 }
 
-type HandleClass = new (
-  name: string, topic: Topic, context: Replicator, initial: never, compute: (rows: Row[]) => unknown
+type HandleClass = new(
+  name: string,
+  topic: Topic,
+  context: Replicator,
+  initial: never,
+  compute: (rows: Row[]) => unknown
 ) => Value<unknown>
 
 /** How long `close` waits for answers. */
@@ -104,15 +108,19 @@ export class Client extends Emitter<ClientEvents> {
     if (Socket !== undefined && typeof Socket !== 'function') throw wrongOption('WebSocket', 'a class', Socket)
     const canKeep = scope.indexedDB !== undefined && scope.navigator?.locks !== undefined
     const url = urlOf(connect, scope)
-    const replicator = this.replicator = new Replicator({ url, Socket, keep: canKeep ? keep : undefined, scope, time }, {
-      refused: (write, code) => this.emit('refused', write, code),
-      unsure: (writes) => this.emit('unsure', writes),
-      backoff: (backoff) => this.emit('backoff', connect, backoff),
-      error: (error) => this.reportError(error),
-      review: () => this.review()
-    })
+    const replicator = this.replicator = new Replicator(
+      { url, Socket, keep: canKeep ? keep : undefined, scope, time },
+      {
+        refused: (write, code) => this.emit('refused', write, code),
+        unsure: (writes) => this.emit('unsure', writes),
+        backoff: (backoff) => this.emit('backoff', connect, backoff),
+        error: (error) => this.reportError(error),
+        review: () => this.review()
+      }
+    )
     this.status = new Value('status', null, replicator, { coherent: false, pending: 0 }, () => ({
-      coherent: this.coherent, pending: replicator.outbox.size
+      coherent: this.coherent,
+      pending: replicator.outbox.size
     }))
     // Outside of a page, the first write, subscription or wait dials. Server rendering only reads.
     if (scope.location === undefined) return

@@ -14,7 +14,9 @@ export class Keep {
   #keys: string[]
   readonly #locked: Promise<unknown>
   #unlock = (): void => {}
-  readonly #unlocked = new Promise<void>((resolve) => { this.#unlock = resolve })
+  readonly #unlocked = new Promise<void>((resolve) => {
+    this.#unlock = resolve
+  })
   #db: Promise<Db> | null = null
   /** Whether the database was ever open. If not, this page has no record. */
   #wasOpen = false

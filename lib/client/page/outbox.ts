@@ -10,8 +10,8 @@ import { windowMax, type Did, type Do, type Hello, type WireWrite } from '../../
 
 /** A write of a client, as its events show it. A cleared register has the value undefined. */
 export type Write =
-  | { kind: 'counter'; name: string; amount: number }
-  | { kind: 'register'; name: string; value: Json | undefined }
+  { kind: 'counter'; name: string; amount: number } |
+  { kind: 'register'; name: string; value: Json | undefined }
 
 /** A write without an answer. `keep` stores these objects, so fields may only be added. */
 export type Pending = {
@@ -80,7 +80,7 @@ export class WriteOutbox {
       if (one.write?.kind === 'register') one.stamp ||= nextStamp()
       if (one.sent || room === 0) continue
       room -= 1
-      one.sent = { visit, server, number: (this.#count += 1), at }
+      one.sent = { visit, server, number: this.#count += 1, at }
     }
     return this.#count > count
   }

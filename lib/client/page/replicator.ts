@@ -27,7 +27,11 @@ export interface ReplicatorEvents {
 
 /** `url` and `Socket` are missing while a server renders. `keep` is missing without IndexedDB. */
 export type ReplicatorOptions = {
-  url: string | undefined; Socket: ClientSocketClass | undefined; keep: string | undefined; scope: Scope; time: Time
+  url: string | undefined
+  Socket: ClientSocketClass | undefined
+  keep: string | undefined
+  scope: Scope
+  time: Time
 }
 
 const pendingMax = 10_000
@@ -76,8 +80,12 @@ export class Replicator implements ValueContext {
   #cancelRetry = (): void => {}
   readonly #pageListeners = Object.entries({
     pagehide: (): void => void this.#pause('hidden'),
-    pageshow: () => { if (this.#state === 'hidden') this.#run() },
-    offline: () => { if (this.link?.hello) this.link.fail('ERR_RESET', 'was lost, because the browser is offline') },
+    pageshow: () => {
+      if (this.#state === 'hidden') this.#run()
+    },
+    offline: () => {
+      if (this.link?.hello) this.link.fail('ERR_RESET', 'was lost, because the browser is offline')
+    },
     online: () => this.#hurry(),
     visibilitychange: () => this.#hurry()
   })
@@ -89,8 +97,13 @@ export class Replicator implements ValueContext {
     this.#events = events
     const { url, Socket, scope, time } = options
     this.link = url === undefined || Socket === undefined ? null : new ServerLink({
-      url, Socket, scope, time,
-      hello: (hello) => this.#onHello(hello), answer: (answer) => this.#onAnswer(answer), end: (backoff) => this.#onEnd(backoff)
+      url,
+      Socket,
+      scope,
+      time,
+      hello: (hello) => this.#onHello(hello),
+      answer: (answer) => this.#onAnswer(answer),
+      end: (backoff) => this.#onEnd(backoff)
     })
   }
 
@@ -245,7 +258,9 @@ export class Replicator implements ValueContext {
       return this.#keep === keep && keep.save([]).then(() => true, () => false)
     })
     this.#isSaving = false
-    if (isSaved) for (const sent of numbered) this.#stored.add(sent)
+    if (isSaved) {
+      for (const sent of numbered) this.#stored.add(sent)
+    }
     if (isSaved || this.#keep !== keep) this.#flush()
     else this.#isUnsaved = true
   }

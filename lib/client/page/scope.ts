@@ -13,7 +13,7 @@ export interface ClientSocket {
 }
 
 /** A WebSocket class: the browser's, Node's, or that of the package `ws`. */
-export type ClientSocketClass = new (url: string, protocol: string) => ClientSocket
+export type ClientSocketClass = new(url: string, protocol: string) => ClientSocket
 
 export interface DbRequest<Result> {
   readonly result: Result

@@ -116,7 +116,7 @@ export class ServerLink {
     const [address] = this.#context.url.split('?')
     const error = new GossipError(code, `the server at ${address} ${what}; writes wait for the next dial.`, { cause })
     this.#setTimer(waitMs, () => this.dial())
-    this.stop({ waitMs, failures: (this.#failures += 1), error })
+    this.stop({ waitMs, failures: this.#failures += 1, error })
   }
 
   #receive(text: string): void {

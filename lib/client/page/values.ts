@@ -86,7 +86,7 @@ export class Value<T> extends Shown {
    *
    * @throws GossipError `ERR_FULL` beyond 2,000 subscribed names or 100 lists; `ERR_OPTION`.
    */
-  readonly subscribe = (listener: () => void): (() => void) => {
+  readonly subscribe = (listener: () => void): () => void => {
     if (typeof listener !== 'function') throw wrongOption('a listener', 'a function', listener)
     const { listeners, context } = this
     // The wrapper lets one function be subscribed twice.

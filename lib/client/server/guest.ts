@@ -1,7 +1,17 @@
 /**
  * Holds the server's state of one connected client, handles its requests, and builds its messages.
  */
-import { lastMax, listsMax, topicsMax, type Did, type Do, type Hello, type Kind, type Request, type Topic } from '../../protocol/wire/client-messages.js'
+import {
+  lastMax,
+  listsMax,
+  topicsMax,
+  type Did,
+  type Do,
+  type Hello,
+  type Kind,
+  type Request,
+  type Topic
+} from '../../protocol/wire/client-messages.js'
 import type { Link } from '../../protocol/dial/link.js'
 import { isGossipError, sessionError } from '../../base/errors.js'
 import type { Store } from '../../host/store/store.js'
@@ -69,7 +79,9 @@ export class Guest implements RowReader {
     this.presence = new Presence(server.store)
     this.socket = new ClientSocket(connection, server.store.core, {
       frame: (frame) => this.#onFrame(frame),
-      drain: () => { if (this.isSkipped) server.schedule(this, this.#did.size > 0) },
+      drain: () => {
+        if (this.isSkipped) server.schedule(this, this.#did.size > 0)
+      },
       pause: () => server.schedule(this, true),
       end: (error) => server.fail(this, error)
     })

@@ -84,7 +84,9 @@ export class Passing {
     const did = this.visits.take(writes, new Writes(store, session.permit)) as Json
     const answer = { id, did, author: replica.own.id, seq: replica.own.held.have }
     if (replica.writer === null) return this.links.send(host, answer)
-    replica.writer.flush((error) => { if (error === null) this.links.send(host, answer) })
+    replica.writer.flush((error) => {
+      if (error === null) this.links.send(host, answer)
+    })
   }
 
   /**

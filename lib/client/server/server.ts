@@ -108,7 +108,10 @@ export class ClientServer implements GuestContext {
     const [target = ''] = writes[1].split('~')
     if (target !== host) return this.passing.pass(target, writes, guest)
     if (replica.writer === null) {
-      this.#warnOnce('journal', `${host} confirms the writes of clients without a journal, so a crash can lose them. Give it one.`)
+      this.#warnOnce(
+        'journal',
+        `${host} confirms the writes of clients without a journal, so a crash can lose them. Give it one.`
+      )
     }
     guest.answer(this.#visits.take(writes, guest.writes))
   }

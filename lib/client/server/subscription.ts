@@ -25,7 +25,7 @@ export class Subscription implements Subscriber {
 
   /** `key` is the topic as JSON. */
   constructor(readonly key: string, readonly topic: Topic, private readonly view: KindView, private readonly reader: RowReader) {
-    (this.isList ? view.byPrefix : view.byName).join(topic[1], this)
+    ;(this.isList ? view.byPrefix : view.byName).join(topic[1], this)
     this.resend()
   }
 
@@ -48,7 +48,7 @@ export class Subscription implements Subscriber {
   }
 
   end(): void {
-    (this.isList ? this.view.byPrefix : this.view.byName).leave(this.topic[1], this)
+    ;(this.isList ? this.view.byPrefix : this.view.byName).leave(this.topic[1], this)
   }
 
   /** Returns the rows to send as JSON, and whether they replace all earlier ones. */

@@ -49,7 +49,8 @@ class StampedRegister extends Handle<RegisterKind, undefined> {
     const until = this.beginWrite(undefined)
     const [name, now] = [this.known(), replica.clock()]
     // Peers would refuse a stamp that is too far ahead.
-    if (kind.aheadMs(new Written(stamp, text), now) > 0) this.put('', new Written(kind.issue(name, replica.own, now), text), until)
+    if (kind.aheadMs(new Written(stamp, text), now) > 0)
+      this.put('', new Written(kind.issue(name, replica.own, now), text), until)
     else if (stamp > stampOf(name)) this.put('', new Written(stamp, text), until)
   }
 }

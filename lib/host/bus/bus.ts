@@ -57,11 +57,18 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
     this.host = host
     const { bufferMax: max = limits.bufferMax, bufferTimeout: lifeMs = limits.bufferMs, replay = false, echo = false } = options
     this.stream = new BusStream(host, this as unknown as Bus, max)
-    this.channel = new TopicChannel(core, 'bus', { max, lifeMs, replay, echo }, {
-      hear: ({ author, body }) => this.receive(argsOf(body), author.host),
-      gap: (gap) => this.stream.emit('gap', gap),
-      drop: ({ author, body }, isLost) => { if (isLost) this.stream.emit('drop', argsOf(body) as Emitted, author.host) }
-    })
+    this.channel = new TopicChannel(
+      core,
+      'bus',
+      { max, lifeMs, replay, echo },
+      {
+        hear: ({ author, body }) => this.receive(argsOf(body), author.host),
+        gap: (gap) => this.stream.emit('gap', gap),
+        drop: ({ author, body }, isLost) => {
+          if (isLost) this.stream.emit('drop', argsOf(body) as Emitted, author.host)
+        }
+      }
+    )
     this.detach = core.attach(this.reader())
   }
 

@@ -69,11 +69,21 @@ export type SharedFloodOptions<Message = Json> = MessageOptions<Message> & {
 export type AnyFloodOptions<Message> = OwnOrShared<FloodOptions<Message>, SharedFloodOptions<Message>>
 
 const messageRules = {
-  onMessage: call, onDrop: call, onConnect: call, onDisconnect: call, onGap: call, id: call,
-  capacity: whole, timeout: whole, replay: flag, echo: flag
+  onMessage: call,
+  onDrop: call,
+  onConnect: call,
+  onDisconnect: call,
+  onGap: call,
+  id: call,
+  capacity: whole,
+  timeout: whole,
+  replay: flag,
+  echo: flag
 }
 
 /** The tables of options of `createFlood`. */
 export const floodFactory: Factory<FloodOptions, SharedFloodOptions> = {
-  name: 'createFlood', own: { ...messageRules, ...without(coreRules, 'numbers', 'kinds') }, shared: messageRules
+  name: 'createFlood',
+  own: { ...messageRules, ...without(coreRules, 'numbers', 'kinds') },
+  shared: messageRules
 }

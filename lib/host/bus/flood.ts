@@ -133,7 +133,10 @@ export class Flood<Message = Json> extends Attached<FloodEvents> {
   private idOf(message: Json): string | null {
     const { id } = this.messageOptions
     let text: string | null = null
-    if (id !== undefined) this.call(() => { text = String(id(message)) })
+    if (id !== undefined)
+      this.call(() => {
+        text = String(id(message))
+      })
     return text
   }
 }

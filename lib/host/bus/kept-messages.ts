@@ -18,7 +18,11 @@ export class KeptMessages {
   constructor(private readonly clock: () => number) {
     const refuse = (): boolean => false
     this.data = new Proxy(this.messages, {
-      set: refuse, defineProperty: refuse, deleteProperty: refuse, setPrototypeOf: refuse, preventExtensions: refuse
+      set: refuse,
+      defineProperty: refuse,
+      deleteProperty: refuse,
+      setPrototypeOf: refuse,
+      preventExtensions: refuse
     })
   }
 

@@ -56,12 +56,19 @@ const hostRules = /* @__PURE__ */ without(coreRules, 'net', 'numbers', 'kinds')
 
 /** The options of a bus beyond those of every host. */
 const busRules = {
-  ...hearRules, channel: coreRules.net, timeout: whole, acknowledgeInterval: whole, maxPeers: whole, bufferBytesMax: whole
+  ...hearRules,
+  channel: coreRules.net,
+  timeout: whole,
+  acknowledgeInterval: whole,
+  maxPeers: whole,
+  bufferBytesMax: whole
 }
 
 /** The tables of options of `createBus`. */
 export const busFactory: Factory<BusOptions, SharedBusOptions> = {
-  name: 'createBus', own: { ...busRules, ...hostRules }, shared: hearRules
+  name: 'createBus',
+  own: { ...busRules, ...hostRules },
+  shared: hearRules
 }
 
 /** The default of `acknowledgeInterval`. */
@@ -71,7 +78,9 @@ const acknowledgeMs = 1_000
 export function coreOptions(options: Omit<BusOptions, keyof HearOptions>): CoreOptions {
   const { channel, timeout, acknowledgeInterval, maxPeers, bufferBytesMax, limits, ...core } = options
   return {
-    ...core, host: hostOf(options), net: channel,
+    ...core,
+    host: hostOf(options),
+    net: channel,
     limits: {
       ...limits,
       timeoutMs: timeout ?? limits?.timeoutMs ?? defaults.timeoutMs,

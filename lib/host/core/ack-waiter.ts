@@ -28,7 +28,8 @@ export type SettledOptions = {
 
 /** The rule for the option `peers`. */
 export const settledPeers: Rule = [
-  "'all', 'connected' or a whole number above zero", (value) => value === 'connected' || peerCount[1](value)
+  "'all', 'connected' or a whole number above zero",
+  (value) => value === 'connected' || peerCount[1](value)
 ]
 
 /** The maximum number of hosts in one list of an error. */
@@ -74,7 +75,9 @@ export class AckWaiter {
       return (peers === 'connected' ? unconfirmed().length === 0 : areEnough(confirmed, peers, this.everyone())) && [...confirmed]
     }, { timeoutMs, onTimeout })
     // Peers delay their acknowledgements unless they are asked.
-    if (this.#waiters.size > sizeBefore) for (const { sender, sends } of this.replica.sessions) if (sends) sender.confirm()
+    if (this.#waiters.size > sizeBefore) {
+      for (const { sender, sends } of this.replica.sessions) if (sends) sender.confirm()
+    }
     return hosts
   }
 

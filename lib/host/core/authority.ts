@@ -30,8 +30,11 @@ export type Authorize = (peer: Stranger) => Rights | boolean
 const isRight = (value: unknown): boolean => typeof value === 'boolean' || typeof value === 'function'
 const right: Rule = ['true, false or a function', isRight]
 const rights = {
-  read: right, write: right, relay: [`${right[0]}, or an array of hosts`, (value) => isRight(value) || Array.isArray(value)],
-  packets: right, server: flag
+  read: right,
+  write: right,
+  relay: [`${right[0]}, or an array of hosts`, (value) => isRight(value) || Array.isArray(value)],
+  packets: right,
+  server: flag
 } as const satisfies Rules<Rights>
 // Refuse a promise (from an async function) and a Map. They have no properties `read`, `write` and
 // `relay`, and a missing right counts as granted. So they would grant everything.
@@ -62,7 +65,11 @@ export function authorityOf(authorize: Authorize, emitError: (error: unknown) =>
     if (given === true && !isPublic) return null
     const { read, write, relay, packets, server }: Rights = given === true ? {} : given
     return new Permit(host, {
-      read: guarded(read), write: guarded(write), relay: guarded(relay), packets: guarded(packets), server: server ?? !isPublic
+      read: guarded(read),
+      write: guarded(write),
+      relay: guarded(relay),
+      packets: guarded(packets),
+      server: server ?? !isPublic
     }, server === undefined ? onServerName : undefined)
   }
 }

@@ -76,12 +76,20 @@ export class Core extends Emitter<PeerEvents> {
     this.random = random
     this.kinds = kindsOf(parts, bounds, numbers, kinds)
     this.replica = new Replica({
-      host, life: () => lifeOf(now(), random), net, limits: bounds, kinds: this.kinds.all,
+      host,
+      life: () => lifeOf(now(), random),
+      net,
+      limits: bounds,
+      kinds: this.kinds.all,
       keyCheck: keyCheckOf(parts, options, (error) => this.reportError(error)),
-      listener: this.observer(), clock: this.clock, hashKey: unforeseenKey(), soon: (wake) => time.soon(wake),
+      listener: this.observer(),
+      clock: this.clock,
+      hashKey: unforeseenKey(),
+      soon: (wake) => time.soon(wake),
       digest: parts.journals?.digest,
       parseOther: parserOf({ ...parts, members }),
-      audit: audit ? partFor(parts, 'audits', 'audit').Audits : undefined, events: parts.events?.keep
+      audit: audit ? partFor(parts, 'audits', 'audit').Audits : undefined,
+      events: parts.events?.keep
     })
     this.streams = new Streams(this, debug)
     this.stopSweeping = sweepBy(time, this.clock, this.replica)
@@ -188,8 +196,13 @@ export class Core extends Emitter<PeerEvents> {
   statistics(): Statistics {
     const { log, sessions, audits, quota } = this.replica
     return {
-      ...this.streams.traffic(), ...audits,
-      misled: sessions.misled, cells: log.size, bytes: quota.bytes, authors: log.authorsSize, peers: sessions.size
+      ...this.streams.traffic(),
+      ...audits,
+      misled: sessions.misled,
+      cells: log.size,
+      bytes: quota.bytes,
+      authors: log.authorsSize,
+      peers: sessions.size
     }
   }
 

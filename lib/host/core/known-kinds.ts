@@ -53,8 +53,10 @@ export class Kinds {
    * @throws GossipError `ERR_OPTION` if the store does not have these numbers.
    */
   counter<N>(numbers: Numbers<N>): CounterKind<N> {
-    const found = this.counters.find((one) => one.numbers === numbers ||
-      (one.constructor === CounterKind && one.numbers.hint === numbers?.hint && one.numbers.name === numbers.name))
+    const found = this.counters.find((one) =>
+      one.numbers === numbers ||
+      (one.constructor === CounterKind && one.numbers.hint === numbers?.hint && one.numbers.name === numbers.name)
+    )
     if (found !== undefined) return found as CounterKind<N>
     const names = this.counters.map(({ numbers: { name } }) => name || 'integer').join(', ')
     const remedy = 'give it numbers of your own by createStore({ numbers }), bigint by the part "values"'

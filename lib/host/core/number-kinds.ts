@@ -24,7 +24,8 @@ export function countersOf(bounds: Limits, numbers: readonly Numbers<unknown>[])
 }
 
 const name: Rule = [
-  '1–32 of a–z, 0–9, ".", "_" and "-"', (value) => typeof value === 'string' && /^[a-z0-9][a-z0-9._-]{0,31}$/.test(value)
+  '1–32 of a–z, 0–9, ".", "_" and "-"',
+  (value) => typeof value === 'string' && /^[a-z0-9][a-z0-9._-]{0,31}$/.test(value)
 ]
 
 /** Validates user-defined numbers: they must have all methods, and encode their zero correctly. */

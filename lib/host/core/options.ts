@@ -147,7 +147,8 @@ export const coreRules = {
   audit: flag,
   debug: call,
   now: [
-    'a function that returns milliseconds', (value) => typeof value === 'function' && Number.isFinite((value as () => unknown)())
+    'a function that returns milliseconds',
+    (value) => typeof value === 'function' && Number.isFinite((value as () => unknown)())
   ],
   random: call,
   limits: ['an object of limits', isObject],
@@ -161,7 +162,12 @@ export function without<Table extends AnyRules, Name extends keyof Table>(rules:
 
 const streamRules = {
   id: ['a string', (value) => typeof value === 'string' || typeof value === 'number'],
-  host: hostName, expected: flag, send: flag, receive: flag, delayMs: span, onEnd: call
+  host: hostName,
+  expected: flag,
+  send: flag,
+  receive: flag,
+  delayMs: span,
+  onEnd: call
 } as const satisfies Rules<StreamOptions>
 
 /** Whether a value has methods with these names. */

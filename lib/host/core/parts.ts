@@ -108,7 +108,10 @@ export function membersFor(parts: Parts, expect: CoreOptions['expect'], isMember
 /** Returns the parser of the messages that these parts add. */
 export function parserOf(parts: Parts): ParseOther {
   return othersBy({
-    node: parts.nodes?.parse, audit: parts.audits?.parse, proof: parts.access?.parse, members: parts.members?.parse
+    node: parts.nodes?.parse,
+    audit: parts.audits?.parse,
+    proof: parts.access?.parse,
+    members: parts.members?.parse
   })
 }
 

@@ -85,27 +85,53 @@ export type Statistics = {
 export function peerOf(session: Session, stream: SessionStream | null): PeerView {
   const { counts, peer, heartbeat, options, refusals, refusedByPeer } = session
   return {
-    host: peer?.host ?? '', id: options.id, connected: session.state === 'open', silent: heartbeat.silent, synced: session.synced,
+    host: peer?.host ?? '',
+    id: options.id,
+    connected: session.state === 'open',
+    silent: heartbeat.silent,
+    synced: session.synced,
     get lag() {
       return session.sends && !session.withholds ? peer?.lag ?? 0 : 0
     },
-    rttMs: heartbeat.rttMs, differs: session.audit.open, changesIn: counts.changesIn, changesOut: counts.changesOut,
-    bytesIn: stream?.bytesIn ?? 0, bytesOut: stream?.bytesOut ?? 0, duplicates: counts.duplicates, paced: stream?.paced ?? 0,
-    refused: Object.fromEntries(refusals.counts), refusedByPeer: Object.fromEntries(refusedByPeer)
+    rttMs: heartbeat.rttMs,
+    differs: session.audit.open,
+    changesIn: counts.changesIn,
+    changesOut: counts.changesOut,
+    bytesIn: stream?.bytesIn ?? 0,
+    bytesOut: stream?.bytesOut ?? 0,
+    duplicates: counts.duplicates,
+    paced: stream?.paced ?? 0,
+    refused: Object.fromEntries(refusals.counts),
+    refusedByPeer: Object.fromEntries(refusedByPeer)
   }
 }
 
 /** The view of an expected host that is not connected. */
 export function absent(host: string): PeerView {
   return {
-    host, id: null, connected: false, silent: false, synced: false, lag: 0, rttMs: null, differs: 0,
-    changesIn: 0, changesOut: 0, bytesIn: 0, bytesOut: 0, duplicates: 0, paced: 0, refused: {}, refusedByPeer: {}
+    host,
+    id: null,
+    connected: false,
+    silent: false,
+    synced: false,
+    lag: 0,
+    rttMs: null,
+    differs: 0,
+    changesIn: 0,
+    changesOut: 0,
+    bytesIn: 0,
+    bytesOut: 0,
+    duplicates: 0,
+    paced: 0,
+    refused: {},
+    refusedByPeer: {}
   }
 }
 
 /** The statistics that are summed over streams. */
 export type Traffic = Pick<
-  Statistics, 'recv' | 'recvChanges' | 'sent' | 'sentChanges' | 'recvBytes' | 'sentBytes' | 'duplicates' | 'refused' | 'unknown'
+  Statistics,
+  'recv' | 'recvChanges' | 'sent' | 'sentChanges' | 'recvBytes' | 'sentBytes' | 'duplicates' | 'refused' | 'unknown'
 >
 
 /** Creates traffic counters that are all zero. */

@@ -26,7 +26,9 @@ export const freshMs = 15_000
 /** Whether `entry` replaces `known`. The higher count wins, and then the later state. */
 export function isNewer(entry: MemberEntry, known: MemberEntry | undefined): boolean {
   if (known === undefined) return true
-  return entry.count === known.count ? entryStates.indexOf(entry.state) > entryStates.indexOf(known.state) : entry.count > known.count
+  return entry.count === known.count
+    ? entryStates.indexOf(entry.state) > entryStates.indexOf(known.state)
+    : entry.count > known.count
 }
 
 /** Whether the host stopped on purpose, or was removed. */

@@ -36,7 +36,14 @@ export type ChangeView = {
 export function viewOf(replica: Replica, { author, seq, name, part, expire, body }: Change): ChangeView {
   const given = replica.kind(name.kind).encode(body, part)
   return {
-    author: author.id, host: author.host, seq, kind: name.kind, name: name.text, part, expire: shownExpire(expire), body: given
+    author: author.id,
+    host: author.host,
+    seq,
+    kind: name.kind,
+    name: name.text,
+    part,
+    expire: shownExpire(expire),
+    body: given
   }
 }
 

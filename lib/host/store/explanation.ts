@@ -63,7 +63,10 @@ export function explain(replica: Replica, text: string): Explanation[] {
   return [...new Set([...heldKinds, ...refused.map(({ kind }) => kind)])].map((kind) => {
     const name = log.names.find(kind, text)
     return {
-      kind, name: text, phase: lifetimes.phase(name), expire: shownExpire(name?.expiry?.expire ?? null),
+      kind,
+      name: text,
+      phase: lifetimes.phase(name),
+      expire: shownExpire(name?.expiry?.expire ?? null),
       cells: [...(name?.cells() ?? [])].map((change) => cellOf(replica, change)),
       refused: refused.filter((one) => one.kind === kind).map(({ author, seq, part, code, peer }) => {
         return { author, seq, part, code, peer }

@@ -180,7 +180,13 @@ export class Export {
 function lineOf(replica: Replica, { author, seq, name, part, expire, body }: Change): string {
   const known = name.expiry?.expire ?? null
   return JSON.stringify({
-    author: author.id, seq, kind: name.kind, name: name.text, part: part === '' ? undefined : part, expire: expire ?? undefined,
-    known: known === expire ? undefined : known, body: replica.kind(name.kind).encode(body, part)
+    author: author.id,
+    seq,
+    kind: name.kind,
+    name: name.text,
+    part: part === '' ? undefined : part,
+    expire: expire ?? undefined,
+    known: known === expire ? undefined : known,
+    body: replica.kind(name.kind).encode(body, part)
   })
 }

@@ -22,7 +22,11 @@ import { exportVersion } from './export.js'
  * pull-stream source, or an iterable such as Node's readable streams.
  */
 export type TextSource =
-  | string | Uint8Array | Source<string | Uint8Array> | AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>
+  string |
+  Uint8Array |
+  Source<string | Uint8Array> |
+  AsyncIterable<string | Uint8Array> |
+  Iterable<string | Uint8Array>
 
 /** Why a line was refused: a refusal code, or `'line'` if it is not a change. */
 export type LineCode = RefusalCode | 'line'
@@ -100,7 +104,7 @@ export class Import {
    * the line that is not UTF-8.
    */
   *#linesOf(piece: string | Uint8Array): Generator<string, void, undefined> {
-    for (let from = 0; from < piece.length; ) {
+    for (let from = 0; from < piece.length;) {
       const end = typeof piece === 'string' ? piece.indexOf('\n', from) : piece.indexOf(newline, from)
       const part = piece.slice(from, end < 0 ? undefined : end + 1)
       // Truncate a long line, but keep enough to detect that it is too long.
@@ -177,7 +181,17 @@ export class Import {
     const author = authorOf(id, log, limits)
     if (author === null) return 'authors'
     const outcome = replica.learn({
-      author, seq, kind: replica.kind(kind), text, part, expire, known, body, from: 0, repairs: null, permit: null
+      author,
+      seq,
+      kind: replica.kind(kind),
+      text,
+      part,
+      expire,
+      known,
+      body,
+      from: 0,
+      repairs: null,
+      permit: null
     })
     // Forget an author of which nothing was stored, as sessions do. Otherwise refused lines could
     // fill the table of authors.

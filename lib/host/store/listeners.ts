@@ -81,13 +81,15 @@ export class ValueListeners extends Listeners {
       isNew = false
       stop()
     }
-    async function *generate(): AsyncGenerator<Value, void, undefined> {
+    async function* generate(): AsyncGenerator<Value, void, undefined> {
       for (;;) {
         if (isNew) {
           isNew = false
           yield named.value
         } else if (isOver) break
-        else await new Promise<void>((resolve) => { wake = resolve })
+        else await new Promise<void>((resolve) => {
+            wake = resolve
+          })
       }
     }
     const cancelAbort = onAbort(signal, leave)

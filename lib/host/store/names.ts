@@ -33,7 +33,9 @@ export function namesOf(store: BasicStore, prefix: string): Named[] {
  * others. Names are collected and sorted in slices, which are merged while they are read.
  */
 export async function* entriesOf(
-  store: BasicStore, prefix: string, valueOf: (name: Named) => unknown
+  store: BasicStore,
+  prefix: string,
+  valueOf: (name: Named) => unknown
 ): AsyncGenerator<Entry, void, undefined> {
   const { time } = store.core
   const slices: Named[][] = []

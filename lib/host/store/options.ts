@@ -29,7 +29,9 @@ export const nameRules = { expireDefault: ['a span of milliseconds', isUntil] } 
  * The rules that validate the options of `createStore`, with its own core and with a shared one.
  */
 export const storeFactory: Factory<StoreOptions, SharedStoreOptions> = {
-  name: 'createStore', own: { ...nameRules, ...coreRules }, shared: nameRules
+  name: 'createStore',
+  own: { ...nameRules, ...coreRules },
+  shared: nameRules
 }
 
 /** Whether a value is a valid time or duration in milliseconds. */

@@ -53,9 +53,18 @@ export async function check(folder: string): Promise<Checked> {
       const found = scanFile(file ?? noFile, (key, value) => contents.take(key, value))
       const { start, clean, wholeBytes, damaged, torn, records } = found
       return {
-        state: file === null ? 'none' : damaged ? 'damaged' : torn ? 'torn' : 'whole', bytes: file?.size ?? 0, wholeBytes,
-        records, entries: contents.keys.size, host: contents.host, life: contents.life, kinds: contents.kinds(),
-        durable: start?.durable ?? null, closed: clean, pid: holderOf(folder), aside: aside !== null
+        state: file === null ? 'none' : damaged ? 'damaged' : torn ? 'torn' : 'whole',
+        bytes: file?.size ?? 0,
+        wholeBytes,
+        records,
+        entries: contents.keys.size,
+        host: contents.host,
+        life: contents.life,
+        kinds: contents.kinds(),
+        durable: start?.durable ?? null,
+        closed: clean,
+        pid: holderOf(folder),
+        aside: aside !== null
       }
     } finally {
       file?.close()

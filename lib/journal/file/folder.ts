@@ -5,8 +5,22 @@
  * they do not block a running host.
  */
 import {
-  closeSync, copyFileSync, fdatasync, fstatSync, fsync, fsyncSync, ftruncateSync, linkSync, mkdirSync, openSync, readSync,
-  renameSync, rmSync, statfsSync, statSync, write
+  closeSync,
+  copyFileSync,
+  fdatasync,
+  fstatSync,
+  fsync,
+  fsyncSync,
+  ftruncateSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  write
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
@@ -155,7 +169,7 @@ class FolderFile implements DiskFile {
   }
 
   async write(bytes: Uint8Array, at: number): Promise<void> {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       done += await new Promise<number>((resolve, reject) => {
         write(this.fd, bytes, done, bytes.length - done, at + done, (error, written) => {
           if (error === null) resolve(written)

@@ -65,7 +65,7 @@ export class Lock {
       waitedMs += pollMs
       return pollMs
     }
-    for (let tries = 0; tries < triesMax; ) {
+    for (let tries = 0; tries < triesMax;) {
       const found = create(path, text)
       if (found === null) return new Lock(folder, text, seized)
       const alive = isAlive(found.text)

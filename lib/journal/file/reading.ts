@@ -36,7 +36,15 @@ export const noFile: Bytes = { size: 0, read: () => 0 }
 export function scanFile(bytes: Bytes, each: Each | null = null): Found {
   const scan = new Scan(bytes)
   const found: Found = {
-    wholeBytes: 0, torn: false, damaged: false, head: null, start: null, clean: false, records: 0, puts: 0, putBytes: 0
+    wholeBytes: 0,
+    torn: false,
+    damaged: false,
+    head: null,
+    start: null,
+    clean: false,
+    records: 0,
+    puts: 0,
+    putBytes: 0
   }
   for (let mark = scan.next(); mark !== null && note(found, mark, scan); mark = scan.next()) {
     found.wholeBytes = scan.at

@@ -77,7 +77,10 @@ export class Replacement {
   async add(batch: Records): Promise<void> {
     this.owed += pace * batch.size
     await this.file.append(batch).catch(() => this.abandon())
-    while (this.state === 'filling' && this.owed > 0) await new Promise<void>((resolve) => { this.onFilled = resolve })
+    while (this.state === 'filling' && this.owed > 0)
+      await new Promise<void>((resolve) => {
+        this.onFilled = resolve
+      })
   }
 
   /** Closes and removes the file. A second call does nothing. */

@@ -76,7 +76,11 @@ export async function openJournal(name: string): Promise<PageJournal> {
   try {
     const host = await db.readHost()
     const journal = await openLevelJournal(db, {
-      durable: 'sync', boot: null, syncMs: 0, verify: 'after failure', onEnd: () => db.close()
+      durable: 'sync',
+      boot: null,
+      syncMs: 0,
+      verify: 'after failure',
+      onEnd: () => db.close()
     })
     db.journal = journal
     // `__v_skip`: Vue and Alpine must not wrap the journal in a proxy, which lacks private fields.
@@ -110,7 +114,9 @@ class PageDatabase implements LevelDatabase {
       this.#isCached = (event as { persisted?: boolean }).persisted === true
     }, options)
     globalThis.addEventListener?.('pageshow', () => this.#resume(), options)
-    globalThis.addEventListener?.('visibilitychange', () => { if (!globalThis.document?.hidden) this.#resume() }, options)
+    globalThis.addEventListener?.('visibilitychange', () => {
+      if (!globalThis.document?.hidden) this.#resume()
+    }, options)
   }
 
   /** Returns the name of the journal's host. A new database gets a new name. */
@@ -135,7 +141,9 @@ class PageDatabase implements LevelDatabase {
   }
 
   clear({ gte, lt }: Range): Promise<void> {
-    return this.#write((store) => { store.delete(IDBKeyRange.bound(gte, lt, false, true)) })
+    return this.#write((store) => {
+      store.delete(IDBKeyRange.bound(gte, lt, false, true))
+    })
   }
 
   iterator({ gte, lt }: Range): ReturnType<LevelDatabase['iterator']> {
@@ -235,7 +243,9 @@ class PageDatabase implements LevelDatabase {
 
 async function openDatabase(name: string): Promise<Database> {
   const request = indexedDB.open(name, 1)
-  request.onupgradeneeded = () => { request.result.createObjectStore(storeName) }
+  request.onupgradeneeded = () => {
+    request.result.createObjectStore(storeName)
+  }
   return resultOf(request)
 }
 

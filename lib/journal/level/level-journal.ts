@@ -206,9 +206,10 @@ class LevelJournal implements Journal {
   #syncSoon(): void {
     this.#cancelSync ??= realTime.after(this.options.syncMs, () => {
       this.#cancelSync = null
-      if (!this.#queue.isClosed) this.#queue.add(() => this.#syncHead(false), (error) => {
-        if (error !== null && !this.#queue.isClosed) this.onFault?.(error)
-      })
+      if (!this.#queue.isClosed)
+        this.#queue.add(() => this.#syncHead(false), (error) => {
+          if (error !== null && !this.#queue.isClosed) this.onFault?.(error)
+        })
     }, true)
   }
 

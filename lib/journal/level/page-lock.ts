@@ -7,7 +7,7 @@ type Locks = { request(name: string, options: { signal: AbortSignal }, callback:
 type Channel = { onmessage: (event: { data: number }) => void; postMessage(data: number): void; close(): void }
 declare const navigator: { locks?: Locks }
 declare const globalThis: { document?: { prerendering?: boolean } }
-declare const BroadcastChannel: new (name: string) => Channel
+declare const BroadcastChannel: new(name: string) => Channel
 
 /**
  * A reloaded page can start before the previous page has released the lock, so it waits some steps.
@@ -48,7 +48,9 @@ export async function takeLock(name: string, onLost: () => void): Promise<() => 
       clearInterval(timer)
       pages.close()
     }
-    pages.onmessage = ({ data }) => { stepsLeft -= data }
+    pages.onmessage = ({ data }) => {
+      stepsLeft -= data
+    }
     locks.request(name, waiting, () => new Promise((release) => {
       clearInterval(timer)
       isHeld = true
@@ -67,7 +69,10 @@ export async function takeLock(name: string, onLost: () => void): Promise<() => 
 }
 
 function lockedError(name: string): GossipError {
-  return new GossipError('ERR_LOCKED', ownLocks.has(name)
-    ? 'this page has already opened this journal; nothing was changed. Open it once, or close it first.'
-    : 'another tab has this journal; nothing was changed. Use that tab, or no journal.')
+  return new GossipError(
+    'ERR_LOCKED',
+    ownLocks.has(name)
+      ? 'this page has already opened this journal; nothing was changed. Open it once, or close it first.'
+      : 'another tab has this journal; nothing was changed. Use that tab, or no journal.'
+  )
 }

@@ -129,7 +129,9 @@ export function createTab(worker: () => Port, options: BrowserStoreOptions = {})
     const port = worker()
     wakeWorker = () => port.postMessage(0)
     wakeWorker()
-    return portConnection(port, (ms) => { aheadMs = ms })
+    return portConnection(port, (ms) => {
+      aheadMs = ms
+    })
   }
   const node = new SmallNode(store, address, dial, (wake) => onWake(() => {
     wakeWorker()
@@ -148,11 +150,14 @@ export function createTab(worker: () => Port, options: BrowserStoreOptions = {})
  */
 export function createFullNode(options: FullNodeOptions): GossipNode {
   const platform: Platform = {
-    transports: () => ({ ws: pageSocket(), wss: pageSocket() }), onWake,
+    transports: () => ({ ws: pageSocket(), wss: pageSocket() }),
+    onWake,
     // Addresses of custom transports stay unchanged.
     address: (given) => (/^(?!(http|ws)s?:)[\w+.-]+:\/\//i.test(given as string) ? `${given as string}` : pageAddress(given)),
     // The browser logs an unhandled rejection, and the page keeps running.
-    warn: (error) => { void Promise.reject(error) },
+    warn: (error) => {
+      void Promise.reject(error)
+    },
     journal: () => {
       throw misuse('open a journal first: await openJournal(name)')
     }

@@ -86,13 +86,15 @@ export class Redial {
     if (this.#isStopped) return connection.destroy()
     const { stableMs } = core.limits
     const stableAt = core.time.now() + stableMs
-    const { session, stream } = core.open(sessionOptions({ id: this.uri, expected: false }), { onEnd: (error) => {
-      if (core.time.now() >= stableAt) this.#backoff.reset()
-      const isReplaced = this.session !== session
-      if (!isReplaced) this.session = null
-      if (session.peer !== null) this.callbacks.parted(session.peer.host, error)
-      if (!isReplaced && this.#attempt === null) this.#backOff(error)
-    } })
+    const { session, stream } = core.open(sessionOptions({ id: this.uri, expected: false }), {
+      onEnd: (error) => {
+        if (core.time.now() >= stableAt) this.#backoff.reset()
+        const isReplaced = this.session !== session
+        if (!isReplaced) this.session = null
+        if (session.peer !== null) this.callbacks.parted(session.peer.host, error)
+        if (!isReplaced && this.#attempt === null) this.#backOff(error)
+      }
+    })
     this.session = session
     before?.end(null)
     pipeFrames(stream, connection, core.limits)

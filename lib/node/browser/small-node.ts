@@ -59,7 +59,9 @@ export class SmallNode extends Emitter<SmallNodeEvents> {
     this.core = store.core
     this.host = store.host
     this.waiters = new Waiters(this.core.time)
-    const stopWaking = onWake(() => { for (const redial of this.kept.values()) redial.hurry() })
+    const stopWaking = onWake(() => {
+      for (const redial of this.kept.values()) redial.hurry()
+    })
     this.core.attach({
       notify: (event, ...args) => {
         if (event === 'connect') this.onConnect(...args as PeerEvents['connect'])
@@ -84,7 +86,8 @@ export class SmallNode extends Emitter<SmallNodeEvents> {
     for (const uri of uris) {
       if (this.kept.has(uri)) continue
       const redial = new Redial(this.core, uri, this.dial, {
-        parted: (host, error) => this.emit('disconnect', host, error), wait: (wait) => this.emit('backoff', uri, wait)
+        parted: (host, error) => this.emit('disconnect', host, error),
+        wait: (wait) => this.emit('backoff', uri, wait)
       })
       this.kept.set(uri, redial)
       this.core.expectPeer(uri)

@@ -46,7 +46,9 @@ export function portConnection(port: Port, onNumber: (ms: number) => void): Conn
     for (const listener of closed.splice(0)) listener({ code, reason: 'the port was closed' })
   }
   const socket: WebSocketLike = {
-    binaryType: '', readyState: 1, bufferedAmount: 0,
+    binaryType: '',
+    readyState: 1,
+    bufferedAmount: 0,
     // `postMessage` would copy the whole underlying buffer, so `slice` takes only these bytes.
     send: (data) => port.postMessage(data.slice()),
     close(code) {

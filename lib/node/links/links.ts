@@ -120,22 +120,31 @@ export class Links {
   #perform(action: Action): void {
     const { node, core } = this
     switch (action.type) {
-      case 'dial': return this.#attempts.start(action.attempt)
-      case 'abortDial': return this.#attempts.abort(action.attempt)
-      case 'open': return this.#openLink(action.link, action.connection)
+      case 'dial':
+        return this.#attempts.start(action.attempt)
+      case 'abortDial':
+        return this.#attempts.abort(action.attempt)
+      case 'open':
+        return this.#openLink(action.link, action.connection)
       case 'refuse':
         turnAway(action.connection, 'full')
         return node.emit('refused', action.limit, action.address)
-      case 'destroy': return action.connection.destroy()
-      case 'send': return this.open.get(action.link)?.port.send(action.message)
-      case 'probe': return this.open.get(action.link)?.port.probe()
-      case 'close': return this.#closeLink(action.link, action.reason)
-      case 'expect': return core.expectPeer(action.hostOrUri)
+      case 'destroy':
+        return action.connection.destroy()
+      case 'send':
+        return this.open.get(action.link)?.port.send(action.message)
+      case 'probe':
+        return this.open.get(action.link)?.port.probe()
+      case 'close':
+        return this.#closeLink(action.link, action.reason)
+      case 'expect':
+        return core.expectPeer(action.hostOrUri)
       case 'forget':
         core.forgetPeer(action.hostOrUri)
         // The host's `disconnect` event must come before its `lost` events.
         return this.#queue.append({ type: 'reportLost', host: action.hostOrUri })
-      case 'connected': return this.#connected(action)
+      case 'connected':
+        return this.#connected(action)
       case 'disconnected':
         node.emit('disconnect', action.host, action.error)
         return this.reportLost(action.host)
@@ -143,8 +152,10 @@ export class Links {
         const { hostOrUri, waitMs, failures, error } = action
         return node.emit('backoff', hostOrUri, { waitMs, failures, error })
       }
-      case 'drain': return node.emit('drain', action.host)
-      case 'reportLost': return this.reportLost(action.host)
+      case 'drain':
+        return node.emit('drain', action.host)
+      case 'reportLost':
+        return this.reportLost(action.host)
     }
   }
 

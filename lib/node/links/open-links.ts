@@ -50,8 +50,14 @@ export class OpenLinks {
     link.proven = connection.host !== undefined
     const port = new LinkPort(link, this.links)
     const options = {
-      id: connection.user ?? link.uri ?? link.address, host: connection.host ?? null, ...this.#accessOf(link, connection),
-      expected: false, send: true, receive: true, delayMs: 0, extension: port
+      id: connection.user ?? link.uri ?? link.address,
+      host: connection.host ?? null,
+      ...this.#accessOf(link, connection),
+      expected: false,
+      send: true,
+      receive: true,
+      delayMs: 0,
+      extension: port
     }
     const { session, stream } = this.core.open(options, {
       onEnd: (error) => this.links.ended(link, { error, left: session.left, mirrored: session.mirrored }),
@@ -85,10 +91,13 @@ export class OpenLinks {
       const remedy = 'Rate limits and Socket.IO need them: give all servers a key, or set the right server in authorize.'
       this.links.reportRefusal('right', link.address ?? link.uri, new GossipError('ERR_RIGHT', `${problem}. ${remedy}`))
     }
-    return { isPublic, onServerName: () => {
-      if (!isReported) this.core.time.soon(report)
-      isReported = true
-    } }
+    return {
+      isPublic,
+      onServerName: () => {
+        if (!isReported) this.core.time.soon(report)
+        isReported = true
+      }
+    }
   }
 
   #remove(link: Link): void {

@@ -81,10 +81,13 @@ export class Transports {
 
   /** Dials an address. `choose` picks among its places; if it picks none, the result is null. */
   async dial(
-    uri: string, signal: AbortSignal, choose: (places: readonly string[]) => readonly string[]
+    uri: string,
+    signal: AbortSignal,
+    choose: (places: readonly string[]) => readonly string[]
   ): Promise<{ connection: Connection; place: string | null } | null> {
     const transport = this.of(uri)
-    const connect = async (place: string, stop: AbortSignal): Promise<Connection> => connectionOf(await transport.connect(place, stop))
+    const connect = async (place: string, stop: AbortSignal): Promise<Connection> =>
+      connectionOf(await transport.connect(place, stop))
     const resolved = await transport.places?.(uri, signal)
     if (resolved === undefined) return { connection: await connect(uri, signal), place: null }
     const places = choose(resolved)

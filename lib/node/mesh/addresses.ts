@@ -30,7 +30,8 @@ export function scopeOf(host: string): Scope {
 
 function blockListOf(all: readonly string[]): BlockList {
   const list = new BlockList()
-  for (const [address = '', bits] of all.map((subnet) => subnet.split('/'))) list.addSubnet(address, Number(bits), familyOf(address))
+  for (const [address = '', bits] of all.map((subnet) => subnet.split('/')))
+    list.addSubnet(address, Number(bits), familyOf(address))
   return list
 }
 

@@ -94,7 +94,8 @@ export class Neighbours {
     const candidates = [...this.#candidates.values()]
     for (const one of candidates) if (one.state !== 'there' && now >= (one.partedAt ?? now) + settleMs) one.partedAt = null
     const allowed = candidates.filter(({ partedAt }) => partedAt === null)
-    const isGood = ({ host, state, tries, uris }: Candidate): boolean => state === 'there' && (tries < uris.length || isBusy(host))
+    const isGood = ({ host, state, tries, uris }: Candidate): boolean =>
+      state === 'there' && (tries < uris.length || isBusy(host))
     const wanted = allowed.filter(isGood).sort((a, b) => a.rank - b.rank).slice(0, linksKept)
     const sought = now < this.#searchAt ? [] : this.search(allowed.filter((one) => !isGood(one)), wanted.length === 0, now)
     const idle = [...wanted, ...sought].filter(({ host }) => !isBusy(host))

@@ -48,11 +48,14 @@ export class Questions {
         const message = `"${host}" did not answer within ${timeoutMs} ms; it may have received the question.`
         this.#settle(number, host, new GossipError('ERR_TIMEOUT', message))
       })
-      this.#open.set(number, { host, end: (error, answer) => {
-        cancelTimeout()
-        if (error === null) resolve(answer)
-        else reject(error)
-      } })
+      this.#open.set(number, {
+        host,
+        end: (error, answer) => {
+          cancelTimeout()
+          if (error === null) resolve(answer)
+          else reject(error)
+        }
+      })
       if (node.enqueue(host, pending)) return
       const message = `"${host}" was not asked: it is neither connected nor kept, or too many packets wait for it.`
       this.#settle(number, host, new GossipError('ERR_RESET', message))

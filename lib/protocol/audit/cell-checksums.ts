@@ -211,7 +211,7 @@ export class CellChecksums {
     }
     addPart(this.partOf(name.expiry as Expiry), counted, sign)
     let span = this.spans.get(index)
-    if (span === undefined) this.spans.set(index, (span = emptyPart()))
+    if (span === undefined) this.spans.set(index, span = emptyPart())
     this.#lowest = Math.min(this.#lowest, index)
     addPart(span, counted, sign)
   }

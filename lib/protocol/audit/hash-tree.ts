@@ -87,7 +87,10 @@ export class HashTree {
    * Returns the subtrees by address, with their checksums and at most `placesMax` places in total.
    */
   *scan(
-    log: Log, addresses: ReadonlySet<string>, placesMax: number, stepMax: number
+    log: Log,
+    addresses: ReadonlySet<string>,
+    placesMax: number,
+    stepMax: number
   ): Generator<void, ReadonlyMap<string, Subtree>, undefined> {
     const room = { places: placesMax }
     const subtrees = new Map([...addresses].map((address) => [address, new Subtree(address, room)]))

@@ -151,7 +151,7 @@ export class Reply {
     const { tree } = this
     const different = this.#quiet(parts).filter(differ)
     const missingThere = different.filter(([, theirs]) => theirs === tree.empty).map(([address]) => tree.part(address).cells)
-    const missingHere = different.filter(([,, ours]) => ours === tree.empty)
+    const missingHere = different.filter(([, , ours]) => ours === tree.empty)
     if (missingThere.length >= halfOfParts) return this.#requireResend(missingThere.reduce((sum, cells) => sum + cells), 'we')
     if (missingHere.length >= halfOfParts) return this.#requireResend(missingHere.length, 'peer')
     const emptied = digits.filter((digit) => tree.part(digit).cells === 0 && tree.quiet(digit) === unquiet)

@@ -149,24 +149,42 @@ export class Dial<Connection = unknown> {
 
   #apply(input: DialInput<Connection>, now: number): void {
     switch (input.type) {
-      case 'connect': return this.dialler.connect(input.uris, now)
-      case 'keep': return this.#keep(input.host, input.isKept, now)
-      case 'disconnect': return this.#disconnect(input.hostOrUri, now)
-      case 'close': return this.#close()
-      case 'listening': return void (this.uris = input.uris)
-      case 'accepted': return this.#accepted(input.connection, input.address, now)
-      case 'dialled': return this.#dialled(input.attempt, input.connection, input.place)
-      case 'dialFailed': return this.dialler.failed(input.attempt, input.error, now)
-      case 'dialSkipped': return this.dialler.skipped(input.attempt, now)
-      case 'memberDialled': return this.#memberDialled(input)
-      case 'memberLeft': return this.#memberLeft(input.host, input.uris)
-      case 'hello': return this.#hello(input.link, input.peer, now)
-      case 'message': return this.receive(input.link, input.message, now)
-      case 'probeAnswered': return this.#pairOf(input.link)?.probeAnswered(input.link, now)
-      case 'silence': return this.#silence(input.link, input.isSilent, now)
-      case 'ended': return this.#ended(input.link, input.end, now)
-      case 'wake': return this.#wake(now)
-      case 'tick': return this.#tick(now)
+      case 'connect':
+        return this.dialler.connect(input.uris, now)
+      case 'keep':
+        return this.#keep(input.host, input.isKept, now)
+      case 'disconnect':
+        return this.#disconnect(input.hostOrUri, now)
+      case 'close':
+        return this.#close()
+      case 'listening':
+        return void (this.uris = input.uris)
+      case 'accepted':
+        return this.#accepted(input.connection, input.address, now)
+      case 'dialled':
+        return this.#dialled(input.attempt, input.connection, input.place)
+      case 'dialFailed':
+        return this.dialler.failed(input.attempt, input.error, now)
+      case 'dialSkipped':
+        return this.dialler.skipped(input.attempt, now)
+      case 'memberDialled':
+        return this.#memberDialled(input)
+      case 'memberLeft':
+        return this.#memberLeft(input.host, input.uris)
+      case 'hello':
+        return this.#hello(input.link, input.peer, now)
+      case 'message':
+        return this.receive(input.link, input.message, now)
+      case 'probeAnswered':
+        return this.#pairOf(input.link)?.probeAnswered(input.link, now)
+      case 'silence':
+        return this.#silence(input.link, input.isSilent, now)
+      case 'ended':
+        return this.#ended(input.link, input.end, now)
+      case 'wake':
+        return this.#wake(now)
+      case 'tick':
+        return this.#tick(now)
     }
   }
 

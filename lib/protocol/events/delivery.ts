@@ -65,7 +65,9 @@ export class Delivery {
       for (const id of [...topic.progress.keys()]) this.#forgetProgress(id)
     }
     if (replay || this.resumed) {
-      topic.after(0, ({ author }) => { if (author !== own) this.waiting.add(author) })
+      topic.after(0, ({ author }) => {
+        if (author !== own) this.waiting.add(author)
+      })
       // Wait until the end of this turn, so that readers can add listeners first.
       replica.soon(() => this.deliverAll(null))
     } else {

@@ -181,7 +181,9 @@ export class EventBuffer {
    * vector count as emitted before the readers started.
    */
   meet(peer: Peer): void {
-    if (this.metAt === null) for (const delivery of this.deliveries.values()) delivery.meet(peer)
+    if (this.metAt === null) {
+      for (const delivery of this.deliveries.values()) delivery.meet(peer)
+    }
     this.metAt ??= this.replica.clock()
     // The peer's hello may show that it sends no changes. Then stop waiting for events from it.
     for (const session of this.replica.sessions) if (!session.receives) session.gapRequests?.end()
@@ -231,7 +233,9 @@ export class EventBuffer {
     const topic = topicIn(this.topics, event.name)
     write(String(topic.number + 1))
     const now = this.replica.own.series.last()
-    if (now !== undefined) for (const reader of this.deliveries.get(topic)?.readers ?? []) reader.move?.(event, now)
+    if (now !== undefined) {
+      for (const reader of this.deliveries.get(topic)?.readers ?? []) reader.move?.(event, now)
+    }
   }
 
   /**
@@ -289,7 +293,9 @@ export class EventBuffer {
     if (servedTo === Infinity) return topic.counted
     if (topic.unsent.servedTo === servedTo) return topic.unsent.count
     const unsent = topic.unsent = { servedTo, count: 0 }
-    topic.after(Math.max(servedTo, topic.from), () => { unsent.count += 1 })
+    topic.after(Math.max(servedTo, topic.from), () => {
+      unsent.count += 1
+    })
     return unsent.count
   }
 
@@ -359,7 +365,9 @@ export class EventBuffer {
       const oldest = topic.first()
       if (oldest === null || oldest.arrival > this.servedTo) return
       if (oldest.arrival > this.heldFrom) {
-        if (this.isFull(bytes)) for (const { sender } of this.replica.sessions) sender.backlog.release()
+        if (this.isFull(bytes)) {
+          for (const { sender } of this.replica.sessions) sender.backlog.release()
+        }
         return
       }
       const delivery = this.deliveries.get(topic)

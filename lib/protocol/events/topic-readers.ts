@@ -80,7 +80,9 @@ export class Readers {
     if (!replay || place.after === 0) return
     soon(() => {
       const events: Change[] = []
-      topic.after(0, (event) => { if (event.author !== own && event.arrival <= end && !awaits(event)) events.push(event) })
+      topic.after(0, (event) => {
+        if (event.author !== own && event.arrival <= end && !awaits(event)) events.push(event)
+      })
       events.sort((a, b) => Number(a.part) - Number(b.part))
       this.#replay(reader, events)
       place.after = 0

@@ -123,7 +123,7 @@ export function estimateOf(ranks: Uint8Array): number {
 function sigma(x: number): number {
   if (x === 1) return Infinity
   let [power, weight, sum] = [x, 1, x]
-  for (let before = -1; before !== sum; ) {
+  for (let before = -1; before !== sum;) {
     power *= power
     before = sum
     sum += power * weight
@@ -136,7 +136,7 @@ function sigma(x: number): number {
 function tau(x: number): number {
   if (x === 0 || x === 1) return 0
   let [root, weight, sum] = [x, 1, 1 - x]
-  for (let before = -1; before !== sum; ) {
+  for (let before = -1; before !== sum;) {
     root = Math.sqrt(root)
     before = sum
     weight *= 0.5
@@ -170,7 +170,7 @@ function isSparse(text: string): boolean {
 /** The rank of one register, without decoding the whole body. */
 function rankAt(text: string, register: number): number {
   if (text.length === registers) return digitAt(text, register)
-  for (let low = 0, high = text.length / 3; low < high; ) {
+  for (let low = 0, high = text.length / 3; low < high;) {
     const middle = (low + high) >> 1
     const there = digitAt(text, 3 * middle) * 64 + digitAt(text, 3 * middle + 1)
     if (there === register) return digitAt(text, 3 * middle + 2)
@@ -182,8 +182,9 @@ function rankAt(text: string, register: number): number {
 
 function ranksOf(text: string): Uint8Array {
   const ranks = new Uint8Array(registers)
-  if (text.length === registers) for (let i = 0; i < registers; i += 1) ranks[i] = digitAt(text, i)
-  else for (let i = 0; i < text.length; i += 3) ranks[digitAt(text, i) * 64 + digitAt(text, i + 1)] = digitAt(text, i + 2)
+  if (text.length === registers) {
+    for (let i = 0; i < registers; i += 1) ranks[i] = digitAt(text, i)
+  } else for (let i = 0; i < text.length; i += 3) ranks[digitAt(text, i) * 64 + digitAt(text, i + 1)] = digitAt(text, i + 2)
   return ranks
 }
 

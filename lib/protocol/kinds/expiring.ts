@@ -58,7 +58,8 @@ export abstract class ExpiringKind<Value> implements Kind {
   decode(body: unknown, part: string): ExpiringEntry<Value> | undefined {
     if (part !== '' || !Array.isArray(body) || body.length > 4) return undefined
     const [stamp, floor, endsAt, json] = body as unknown[]
-    if (!isCount(stamp) || !isCount(floor) || !isCount(endsAt) || floor >= stamp || stamp >= endsAt * stampsPerMs) return undefined
+    if (!isCount(stamp) || !isCount(floor) || !isCount(endsAt) || floor >= stamp || stamp >= endsAt * stampsPerMs)
+      return undefined
     const value = body.length === 3 ? null : this.decodeValue(json)
     return value === undefined ? undefined : { stamp, floor: floor + 0, endsAt, value }
   }

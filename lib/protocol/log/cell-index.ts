@@ -52,8 +52,9 @@ export class CellIndex {
   all(part?: string): Cell[] {
     const found: Cell[] = []
     for (const entry of part === undefined ? this.#parts.values() : [this.#parts.get(part)]) {
-      if (typeof entry === 'object') for (const row of entry.values()) found.push(this.cells.at(row))
-      else if (entry !== undefined) found.push(this.cells.at(entry))
+      if (typeof entry === 'object') {
+        for (const row of entry.values()) found.push(this.cells.at(row))
+      } else if (entry !== undefined) found.push(this.cells.at(entry))
     }
     return found
   }

@@ -111,7 +111,14 @@ export class Log {
    * is overwritten.
    */
   put(
-    author: Author, seq: Seq, name: Name, part: string, expire: Expire, body: unknown, from: Origin, old: Change | undefined
+    author: Author,
+    seq: Seq,
+    name: Name,
+    part: string,
+    expire: Expire,
+    body: unknown,
+    from: Origin,
+    old: Change | undefined
   ): Change {
     // An overwrite may keep the old seq. Then `author.series` already has the right entry.
     const isReplacement = old !== undefined && old.seq !== seq

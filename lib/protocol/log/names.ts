@@ -101,7 +101,7 @@ export class Name {
   find(author: Author, part: string): Cell | undefined {
     const { index } = this
     if (index !== null) return index.find(author, part)
-    for (let row = this.first; row >= 0; ) {
+    for (let row = this.first; row >= 0;) {
       const cell = this.names.cells.at(row)
       if (cell.author === author && cell.part === part) return cell
       row = cell.next
@@ -120,7 +120,7 @@ export class Name {
     const { index } = this
     if (index !== null) return index.all(part)
     const found: Cell[] = []
-    for (let row = this.first; row >= 0; ) {
+    for (let row = this.first; row >= 0;) {
       const cell = this.names.cells.at(row)
       if (part === undefined || cell.part === part) found.push(cell)
       row = cell.next

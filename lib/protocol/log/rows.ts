@@ -29,7 +29,7 @@ export abstract class Rows<B extends Block, P extends Pointer> {
   /** Blocks with free rows. The next row is taken from the last block. */
   private readonly openBlocks: B[] = []
 
-  constructor(private readonly newBlock: new (first: number) => B) {}
+  constructor(private readonly newBlock: new(first: number) => B) {}
 
   /** Allocates a free row. */
   protected take(): number {

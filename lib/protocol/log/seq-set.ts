@@ -143,7 +143,7 @@ const nothing = new SeqSet()
 /** Binary search: how many of `length` ascending numbers are at most `n`. */
 export function countUpTo(n: number, length: number, at: (i: number) => number): number {
   let low = 0
-  for (let high = length; low < high; ) {
+  for (let high = length; low < high;) {
     const middle = (low + high) >> 1
     if (at(middle) > n) high = middle
     else low = middle + 1

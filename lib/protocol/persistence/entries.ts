@@ -94,7 +94,7 @@ export function heldEntry({ id, held }: Author, completeTo = Infinity, ...cells:
  * Yields all entries of a host. A journal reads them over many event-loop turns, and changes that
  * are dropped meanwhile are omitted.
  */
-export function *entriesOf(replica: Replica): Generator<KeyValue, void, undefined> {
+export function* entriesOf(replica: Replica): Generator<KeyValue, void, undefined> {
   const { log, own, unconfirmed, eventBuffer } = replica
   yield [lifeKey, lifeOf(replica)]
   for (const was of unconfirmed?.was ?? []) yield [wasKey(was), contentOf(replica, was)]

@@ -220,7 +220,7 @@ function lifeIn(entries: Entries, own: string): Life {
 }
 
 /** Yields the entries whose keys begin with one of these letters. */
-function *entriesOfTypes(letters: string, entries: Entries): Generator<[key: string, value: string], void, undefined> {
+function* entriesOfTypes(letters: string, entries: Entries): Generator<[key: string, value: string], void, undefined> {
   for (const entry of entries) if (letters.includes(entry[0].charAt(0))) yield entry
 }
 

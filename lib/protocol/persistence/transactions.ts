@@ -19,7 +19,7 @@ export class Transactions {
   #records = 0
 
   add(key: string, getValue: ValueGetter): void {
-    this.#open.set(key, { getValue, added: (this.added += 1) })
+    this.#open.set(key, { getValue, added: this.added += 1 })
   }
 
   /** Returns a new redo record, or null if none is needed. */

@@ -33,7 +33,18 @@ import type { Replica } from './replica.js'
  * - `remedies` in scripts/errors-doc.mjs, which writes docs/errors.md
  */
 export type RefusalCode =
-  'name' | 'part' | 'body' | 'room' | 'unknown' | 'authors' | 'impostor' | 'skew' | 'elements' | 'disk' | 'right' | 'share'
+  'name' |
+  'part' |
+  'body' |
+  'room' |
+  'unknown' |
+  'authors' |
+  'impostor' |
+  'skew' |
+  'elements' |
+  'disk' |
+  'right' |
+  'share'
 
 /** Refusals whose reason does not go away by itself. These changes are not requested again. */
 export const permanentRefusals: ReadonlySet<RefusalCode> = new Set(['name', 'part', 'body', 'impostor', 'right'])
@@ -158,7 +169,11 @@ function isPast({ lifetimes, eventBuffer }: Replica, change: Incoming, name: Nam
 
 /** Refuses a change for now: a failed journal, a timestamp too far ahead, or a full quota. */
 function checkTemporary(
-  replica: Replica, { kind, author, text, part }: Incoming, body: unknown, name: Name | undefined, old: Change | undefined
+  replica: Replica,
+  { kind, author, text, part }: Incoming,
+  body: unknown,
+  name: Name | undefined,
+  old: Change | undefined
 ): RefusalCode | null {
   const { isWritable, clock, lifetimes, quota } = replica
   if (!isWritable) return 'disk'
@@ -174,8 +189,13 @@ function checkTemporary(
 
 /** Stores an accepted change, and notifies the other parts. The order of the steps matters. */
 function store(
-  replica: Replica, incoming: Incoming, body: unknown, found: Name | undefined, old: Change | undefined,
-  wasHeld: boolean, replaces: boolean
+  replica: Replica,
+  incoming: Incoming,
+  body: unknown,
+  found: Name | undefined,
+  old: Change | undefined,
+  wasHeld: boolean,
+  replaces: boolean
 ): Outcome {
   const { author, seq, kind, text, part, expire, known, from, repairs } = incoming
   const { lifetimes, sessions, eventBuffer, listener } = replica

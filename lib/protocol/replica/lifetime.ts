@@ -166,7 +166,6 @@ export class Lifetimes {
     this.deadlines.set(due, at)
     if (this.deadlines.first === due) this.onSooner?.()
   }
-
 }
 
 /** When a name expires; `Infinity` for never. */

@@ -60,7 +60,13 @@ export class Quota {
    * exceed each quota by an eighth, because it frees memory. `ahead` is added for planned writes.
    */
   exceeded(
-    kind: Kind, author: Author, text: string, part: string, kept: unknown, old: Change | undefined, ahead = nothing
+    kind: Kind,
+    author: Author,
+    text: string,
+    part: string,
+    kept: unknown,
+    old: Change | undefined,
+    ahead = nothing
   ): QuotaBound | null {
     const { log, limits } = this
     const more = growth(kind, text, part, old?.body, kept)

@@ -61,7 +61,7 @@ export type ReplicaOptions = {
   /** Parses messages of audits and nodes, and proofs of a key. Default: they count as unknown. */
   parseOther?: ParseOther
   /** Keeps the checksums that audits compare. Default: no audits. */
-  audit?: (new (replica: Replica, kinds: readonly Kind[]) => Audits) | undefined
+  audit?: (new(replica: Replica, kinds: readonly Kind[]) => Audits) | undefined
   /**
    * Keeps events for peers and readers. Default: events are changes of an unknown kind, which are
    * forwarded, and held until they expire.
@@ -260,7 +260,14 @@ export class Replica {
 
   /** Puts a change into its cell in place of `old`, and counts it against the quotas. */
   put(
-    kind: Kind, author: Author, seq: Seq, name: Name, part: string, expire: Expire, body: unknown, from: Origin,
+    kind: Kind,
+    author: Author,
+    seq: Seq,
+    name: Name,
+    part: string,
+    expire: Expire,
+    body: unknown,
+    from: Origin,
     old: Change | undefined
   ): Change {
     const before = old?.body

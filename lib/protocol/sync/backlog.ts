@@ -210,7 +210,7 @@ export class Backlog {
         if (!this.serveAuthor(author, lack, batch)) return false
         this.#catchUp.delete(author)
       }
-      [this.#catchUp, this.asked] = [this.asked, this.#catchUp]
+      ;[this.#catchUp, this.asked] = [this.asked, this.#catchUp]
     }
     return true
   }

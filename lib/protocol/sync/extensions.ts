@@ -45,7 +45,18 @@ export type SessionAudit = Pick<Audit, keyof Audit>
 
 /** The audit of a session whose host has audits turned off. */
 export const noAudit: SessionAudit = {
-  active: false, kinds: [], repairs: null, open: 0, doubt: null, nextAt: Infinity,
-  greet() {}, begin() {}, checksum: () => undefined, hear() {}, take() {}, next: () => null,
-  ask: (_text, _kinds, done) => done(null), close() {}
+  active: false,
+  kinds: [],
+  repairs: null,
+  open: 0,
+  doubt: null,
+  nextAt: Infinity,
+  greet() {},
+  begin() {},
+  checksum: () => undefined,
+  hear() {},
+  take() {},
+  next: () => null,
+  ask: (_text, _kinds, done) => done(null),
+  close() {}
 }

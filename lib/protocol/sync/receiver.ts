@@ -261,7 +261,17 @@ export class Receiver {
     const expire = expires === null ? null : (expires.said[i] as Expire)
     const known = expires?.known == null ? null : (expires.known[i] as Expire)
     const outcome = replica.learn({
-      author, seq, kind, text, part, expire, known, body: bodies[i], from: number, repairs: audit.repairs, permit
+      author,
+      seq,
+      kind,
+      text,
+      part,
+      expire,
+      known,
+      body: bodies[i],
+      from: number,
+      repairs: audit.repairs,
+      permit
     })
     if (i === 0) this.#noteRoute(outcome, author, kindName, text, part)
     if (!isRefusal(outcome)) return outcome
@@ -271,7 +281,14 @@ export class Receiver {
     const hides = kind.superseded === undefined ? !replica.knowsKind(kindName) : typeof kind.decode(bodies[i], part) !== 'number'
     const until = latest(expire, known)
     const refusal = {
-      author: author.id, seq, kind: kindName, text: fits ? text : '', part: fits ? part : '', until, code: outcome, hides
+      author: author.id,
+      seq,
+      kind: kindName,
+      text: fits ? text : '',
+      part: fits ? part : '',
+      until,
+      code: outcome,
+      hides
     }
     session.repeats.refuse(refusals.add(refusal))
     if (outcome === 'impostor') replica.listener.impostor(session, author.id, seq)

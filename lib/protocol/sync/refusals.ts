@@ -80,7 +80,13 @@ export class Refusals {
       again = seq <= top
       // No host ever holds the seq `Infinity`, so this entry is not removed as held.
       added = {
-        ...refusal, seq: Infinity, text: '', until: null, hides: hides || refusal.hides, count: count + 1, top: Math.max(top, seq)
+        ...refusal,
+        seq: Infinity,
+        text: '',
+        until: null,
+        hides: hides || refusal.hides,
+        count: count + 1,
+        top: Math.max(top, seq)
       }
     }
     list[at < 0 ? list.length : at] = added

@@ -127,7 +127,9 @@ export class Session {
     return this.phase === 'synced'
   }
 
-  get extension(): Extension | null { return this.options.extension ?? null }
+  get extension(): Extension | null {
+    return this.options.extension ?? null
+  }
 
   /**
    * Whether the peer lists changes of this host that this host does not know, and may be right.
@@ -207,8 +209,11 @@ export class Session {
       this.review()
     }
     try {
-      const frame = this.ourHello === null ? this.#hello()
-        : this.state === 'closing' ? this.#nextWhileClosing(now) : this.#next(now)
+      const frame = this.ourHello === null
+        ? this.#hello()
+        : this.state === 'closing'
+        ? this.#nextWhileClosing(now)
+        : this.#next(now)
       this.isReadOpen = frame === null
       if (frame !== null) this.counts.framesOut += 1
       if (sender.backlog.servedTo !== servedTo) replica.events?.dropSent()
@@ -307,8 +312,10 @@ export class Session {
    * and its buffered events. Call it after any change of the session's state that may affect these.
    */
   review(): void {
-    if (this.phase === 'serving' && (!this.sends || this.sender.isCatchUpReceived) &&
-      (!this.receives || this.peer?.claimed === true)) {
+    if (
+      this.phase === 'serving' && (!this.sends || this.sender.isCatchUpReceived) &&
+      (!this.receives || this.peer?.claimed === true)
+    ) {
       this.phase = 'synced'
       this.audit.begin()
       this.replica.listener.sync(this)

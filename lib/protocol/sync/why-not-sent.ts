@@ -17,8 +17,26 @@ import type { Session } from './session.js'
  * A new code also needs a sentence in not-sent-sentences.ts, and a row in docs/explain.md.
  */
 export const notSentReasons = [
-  'disconnected', 'sendOff', 'receiveOff', 'handshake', 'vector', 'origin', 'disk', 'ahead', 'forbidden', 'silent', 'journal',
-  'delay', 'pause', 'catchUp', 'fullPass', 'backpressure', 'queued', 'otherRoute', 'refused', 'unacknowledged'
+  'disconnected',
+  'sendOff',
+  'receiveOff',
+  'handshake',
+  'vector',
+  'origin',
+  'disk',
+  'ahead',
+  'forbidden',
+  'silent',
+  'journal',
+  'delay',
+  'pause',
+  'catchUp',
+  'fullPass',
+  'backpressure',
+  'queued',
+  'otherRoute',
+  'refused',
+  'unacknowledged'
 ] as const
 
 /** Why a peer has not acknowledged a change. docs/explain.md describes each code. */

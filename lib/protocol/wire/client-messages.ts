@@ -43,10 +43,10 @@ export type Row = [name: string, stamp: number, value?: Json]
  * with which another server has refused the write; only servers send it.
  */
 export type WireWrite =
-  | ['counter', name: string, amount: number]
-  | ['register', name: string, stamp: number, value?: Json]
-  | 0
-  | string
+  ['counter', name: string, amount: number] |
+  ['register', name: string, stamp: number, value?: Json] |
+  0 |
+  string
 
 /** Writes of a visit from number `first` on. The client knows the outcomes up to number `known`. */
 export type Do = [visit: string, server: string, known: number, first: number, writes: WireWrite[]]

@@ -107,7 +107,9 @@ class Parser implements Step<Uint8Array | string, unknown> {
   }
 
   take(): unknown {
-    if (this.#heldBytes === 0) while (this.chunk[this.at] === newline) this.at += 1
+    if (this.#heldBytes === 0) {
+      while (this.chunk[this.at] === newline) this.at += 1
+    }
     if (this.at === this.chunk.length) return none
     const { chunk, at } = this
     const heldBytes = this.#heldBytes

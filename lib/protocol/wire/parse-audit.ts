@@ -12,10 +12,16 @@ type Addressed = [address: string, text: string][]
 
 /** A validated audit message. */
 export type ParsedAudit = {
-  type: 'audit'; from: number; salt: number; bodies: boolean
-  nodes: Addressed; lists: Addressed; wanted: Addressed
+  type: 'audit'
+  from: number
+  salt: number
+  bodies: boolean
+  nodes: Addressed
+  lists: Addressed
+  wanted: Addressed
   spans: { spanMs: number; from: number; to: number; sums: Map<number, string> } | null
-  found: number | null; serve: 'all' | 'ends' | null
+  found: number | null
+  serve: 'all' | 'ends' | null
   asked: { name: string; kinds: string[] } | null
   held: string | null
 }
@@ -32,8 +38,18 @@ export function parseAudit({ g, o, n, e, p, q, d, x, r, h }: Fields, { auditEntr
     throw sessionError('ERR_SIZE', `an audit message held ${entries} entries, over auditEntriesMax ${auditEntriesMax}`)
   }
   return {
-    type: 'audit', from, salt, bodies: o === 1, nodes, lists, wanted, spans, found: d ?? null,
-    serve: x === 'all' || x === 'ends' ? x : null, asked: r === undefined ? null : parseAsked(r), held: h ?? null
+    type: 'audit',
+    from,
+    salt,
+    bodies: o === 1,
+    nodes,
+    lists,
+    wanted,
+    spans,
+    found: d ?? null,
+    serve: x === 'all' || x === 'ends' ? x : null,
+    asked: r === undefined ? null : parseAsked(r),
+    held: h ?? null
   }
 }
 

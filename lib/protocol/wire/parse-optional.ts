@@ -58,7 +58,12 @@ export function parseProof({ proof }: Fields): Parsed {
   return { type: 'proof', proofs: proof }
 }
 
-export const parseOther = /* @__PURE__ */ othersBy({ node: parseNode, audit: parseAudit, proof: parseProof, members: parseMembers })
+export const parseOther = /* @__PURE__ */ othersBy({
+  node: parseNode,
+  audit: parseAudit,
+  proof: parseProof,
+  members: parseMembers
+})
 
 /** @throws GossipError as `parse` does. */
 export function parseAll(frame: unknown, limits: Limits): Parsed[] {

@@ -13,7 +13,17 @@ import { isHost, isLife } from '../log/author.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import {
-  areStrings, areSteps, areTokens, isExpire, isFields, isHex, isList, isPair, isToken, must, type Fields
+  areStrings,
+  areSteps,
+  areTokens,
+  isExpire,
+  isFields,
+  isHex,
+  isList,
+  isPair,
+  isToken,
+  must,
+  type Fields
 } from './checks.js'
 import type { Reply } from './message.js'
 import type { ParsedAudit } from './parse-audit.js'
@@ -35,27 +45,46 @@ type Checksum = { from: number; text: string; bodies: string | null }
 
 /** A validated message. */
 export type Parsed =
-  | {
-      type: 'hello'; version: number; host: string; life: string; net: string | null; digest: string
-      features: ReadonlySet<string>; nonce: string | null
-    }
-  | { type: 'proof'; proofs: string[] }
-  | {
-      type: 'have'; stated: Stated[]; sent: number; refused: ReadonlyMap<string, number> | null
-      claim: 'all' | 'these' | null; partial: boolean; more: boolean; distances: Stated[]
-    }
-  | {
-      type: 'change'; number: number; id: string | null; kind: string; seqs: number[]; names: string[]
-      parts: string[] | null; expires: Expires | null; bodies: unknown[]
-    }
-  | { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null }
-  | { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][] }
-  | { type: 'packet'; packet: Json; reply: Reply | null; channel?: string }
-  | { type: 'bye'; code: string; leave: boolean }
-  | { type: 'link'; choice: number; keeps: boolean; uris: string[] }
-  | ParsedAudit
-  | ParsedMembers
-  | { type: 'unknown' }
+  {
+    type: 'hello'
+    version: number
+    host: string
+    life: string
+    net: string | null
+    digest: string
+    features: ReadonlySet<string>
+    nonce: string | null
+  } |
+  { type: 'proof'; proofs: string[] } |
+  {
+    type: 'have'
+    stated: Stated[]
+    sent: number
+    refused: ReadonlyMap<string, number> | null
+    claim: 'all' | 'these' | null
+    partial: boolean
+    more: boolean
+    distances: Stated[]
+  } |
+  {
+    type: 'change'
+    number: number
+    id: string | null
+    kind: string
+    seqs: number[]
+    names: string[]
+    parts: string[] | null
+    expires: Expires | null
+    bodies: unknown[]
+  } |
+  { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null } |
+  { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][] } |
+  { type: 'packet'; packet: Json; reply: Reply | null; channel?: string } |
+  { type: 'bye'; code: string; leave: boolean } |
+  { type: 'link'; choice: number; keeps: boolean; uris: string[] } |
+  ParsedAudit |
+  ParsedMembers |
+  { type: 'unknown' }
 
 /** Validates a message of an optional type. */
 export type ParseOther = (fields: Fields, limits: Limits) => Parsed
@@ -67,8 +96,11 @@ export const unknown = (): Parsed => ({ type: 'unknown' })
 export function othersBy(parsers: Partial<Record<'node' | 'audit' | 'proof' | 'members', ParseOther | undefined>>): ParseOther {
   const { node, audit, proof, members } = parsers
   return (fields, limits) => {
-    const parser = 'm' in fields || 'l' in fields ? node : 'g' in fields ? audit : 'proof' in fields ? proof
-      : 'members' in fields ? members : undefined
+    const parser = 'm' in fields || 'l' in fields ? node : 'g' in fields ? audit : 'proof' in fields
+      ? proof
+      : 'members' in fields
+      ? members
+      : undefined
     return (parser ?? unknown)(fields, limits)
   }
 }
@@ -120,8 +152,14 @@ function parseHave({ a, d, u = 0, r, y, p, o, j = {} }: Fields): Parsed {
   must(isCount(u), 'a.u')
   must(y === undefined || y === true || y === 'these', 'a.y')
   return {
-    type: 'have', stated: parseStated(a, d), sent: u, refused: r === undefined ? null : parseRefused(r),
-    claim: y === true ? 'all' : y ?? null, partial: p === true && y === undefined, more: o === true, distances: parseStated(j)
+    type: 'have',
+    stated: parseStated(a, d),
+    sent: u,
+    refused: r === undefined ? null : parseRefused(r),
+    claim: y === true ? 'all' : y ?? null,
+    partial: p === true && y === undefined,
+    more: o === true,
+    distances: parseStated(j)
   }
 }
 

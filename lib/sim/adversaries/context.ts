@@ -63,9 +63,13 @@ export class AdversaryContext {
     const number = this.numbers.get(author) ?? this.numbers.size + 1
     this.numbers.set(author, number)
     return {
-      s: [number, author], k: kind, q: sorted.map(({ seq }, i) => seq - (sorted[i - 1]?.seq ?? 0)),
+      s: [number, author],
+      k: kind,
+      q: sorted.map(({ seq }, i) => seq - (sorted[i - 1]?.seq ?? 0)),
       n: sorted.map(({ name }) => name),
-      p: sorted.map(({ part }) => part ?? ''), e: sorted.map(({ expire }) => expire ?? null), c: sorted.map(({ body }) => body)
+      p: sorted.map(({ part }) => part ?? ''),
+      e: sorted.map(({ expire }) => expire ?? null),
+      c: sorted.map(({ body }) => body)
     }
   }
 

@@ -78,8 +78,12 @@ export function replayer(context: AdversaryContext): Behaviour {
     },
     act: (link) => {
       const recording = playing.get(link)
-      if (recording !== undefined) for (const frame of recording.splice(0, 10)) link.say(frame)
-      else if (traffic.cells.length > 0) for (let i = 0; i < 10; i += 1) link.say(frameOf(context, chance.pick(traffic.cells)))
+      if (recording !== undefined) {
+        for (const frame of recording.splice(0, 10)) link.say(frame)
+      } else if (traffic.cells.length > 0) {
+        for (let i = 0; i < 10; i += 1)
+          link.say(frameOf(context, chance.pick(traffic.cells)))
+      }
       if (recording?.length === 0) link.drop()
     }
   }

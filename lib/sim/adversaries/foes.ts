@@ -22,9 +22,24 @@ import type { Network } from '../network.js'
 
 /** All kinds of adversaries. */
 export const foeKinds = {
-  liar, miser, waverer, withholder, replayer, echo, poser,
-  forger, doubler, impostor, reaper, prophet, tangler,
-  babbler, mangler, flooder, staller, flapper
+  liar,
+  miser,
+  waverer,
+  withholder,
+  replayer,
+  echo,
+  poser,
+  forger,
+  doubler,
+  impostor,
+  reaper,
+  prophet,
+  tangler,
+  babbler,
+  mangler,
+  flooder,
+  staller,
+  flapper
 } satisfies Record<string, (context: AdversaryContext) => Behaviour>
 
 export type FoeKind = keyof typeof foeKinds

@@ -113,7 +113,9 @@ export function prophet(context: AdversaryContext): Behaviour {
 export function tangler(context: AdversaryContext): Behaviour {
   const { chance, traffic } = context
   const maps = (): Record<string, number>[] => [
-    {}, Object.fromEntries([...traffic.authors.keys()].map((author) => [author, largest])), { [context.anyAuthor()]: largest },
+    {},
+    Object.fromEntries([...traffic.authors.keys()].map((author) => [author, largest])),
+    { [context.anyAuthor()]: largest },
     Object.fromEntries(Array.from({ length: 400 }, (_, i) => [`nobody${i}~1`, chance.whole(1, largest)]))
   ]
   return {

@@ -35,7 +35,11 @@ export function mangler(context: AdversaryContext): Behaviour {
       const { kind, part } = context.anyName()
       const proper: object[] = [
         { a: { [context.author]: seq }, d: { [context.author]: [[seq + 2, seq + 3]] }, u: link.said, r: { room: 1 }, y: true },
-        { t: [seq, 0, 0] }, { w: { [context.author]: 0 }, n: [['counter', 'x']] }, { m: [1] }, { b: 'close' }, { zz: 1 },
+        { t: [seq, 0, 0] },
+        { w: { [context.author]: 0 }, n: [['counter', 'x']] },
+        { m: [1] },
+        { b: 'close' },
+        { zz: 1 },
         ...Array.from({ length: 8 }, () => {
           const row = { seq, name: `${context.name}${seq}`, part, body: context.bodyOf(kind, part, seq) }
           return context.changes(context.author, kind, [row])
@@ -50,10 +54,30 @@ export function mangler(context: AdversaryContext): Behaviour {
 /** Returns a random value that is likely to break a parser. */
 function invalidValue({ chance }: AdversaryContext): unknown {
   return chance.pick([
-    null, true, -1, -0, 1.5, 2 ** 53, 1e308, '', '__proto__', 'constructor', '\u0000\u001b', '\ud800',
-    'é'.repeat(100), '"\\'.repeat(120), 'x'.repeat(300),
-    {}, [], [[]], [null], { length: 3 }, JSON.parse('{"__proto__":{"a":1}}') as unknown, { toJSON: 1 },
-    deep(chance.pick([10, 63, 64, 65, 2_000])), 'x'.repeat(20_000)
+    null,
+    true,
+    -1,
+    -0,
+    1.5,
+    2 ** 53,
+    1e308,
+    '',
+    '__proto__',
+    'constructor',
+    '\u0000\u001b',
+    '\ud800',
+    'é'.repeat(100),
+    '"\\'.repeat(120),
+    'x'.repeat(300),
+    {},
+    [],
+    [[]],
+    [null],
+    { length: 3 },
+    JSON.parse('{"__proto__":{"a":1}}') as unknown,
+    { toJSON: 1 },
+    deep(chance.pick([10, 63, 64, 65, 2_000])),
+    'x'.repeat(20_000)
   ])
 }
 
@@ -70,9 +94,11 @@ function mangled(context: AdversaryContext, value: unknown, odds: number): unkno
   if (typeof value !== 'object' || value === null) return value
   const lower = odds * 0.7
   if (Array.isArray(value)) return value.map((item) => mangled(context, item, lower))
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => {
-    return [chance.odds(0.02) ? '__proto__' : key, mangled(context, item, lower)]
-  }))
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => {
+      return [chance.odds(0.02) ? '__proto__' : key, mangled(context, item, lower)]
+    })
+  )
 }
 
 /**

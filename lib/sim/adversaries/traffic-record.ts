@@ -35,7 +35,9 @@ export class TrafficRecord {
   /** Records a message from a host. */
   hear(message: Message, reader: MessageReader): void {
     if ('v' in message) this.authors.set(`${message.h}~${message.i}`, this.authors.get(`${message.h}~${message.i}`) ?? 0)
-    if ('a' in message) for (const [key, have] of Object.entries(message.a)) this.noteAuthor(reader.author(key), have)
+    if ('a' in message) {
+      for (const [key, have] of Object.entries(message.a)) this.noteAuthor(reader.author(key), have)
+    }
     for (const change of reader.changes(message)) {
       this.genuine.add(fingerprintOf(change))
       this.noteAuthor(change.author, change.seq)
@@ -67,7 +69,9 @@ export class TrafficRecord {
   }
 
   private noteSent(message: Message, reader: MessageReader): void {
-    if ('a' in message) for (const key of Object.keys(message.a)) this.stated.add(reader.author(key))
+    if ('a' in message) {
+      for (const key of Object.keys(message.a)) this.stated.add(reader.author(key))
+    }
     for (const change of reader.changes(message)) {
       if (this.genuine.has(fingerprintOf(change))) continue
       this.forged.add(change.author)

@@ -35,7 +35,11 @@ function differences(group: readonly SimHost[], spares: Sparing): string[] {
 }
 
 function compared<Seen>(
-  a: SimHost, b: SimHost, here: Map<string, Seen>, there: Map<string, Seen>, describe: (seen: Seen | undefined) => string
+  a: SimHost,
+  b: SimHost,
+  here: Map<string, Seen>,
+  there: Map<string, Seen>,
+  describe: (seen: Seen | undefined) => string
 ): string[] {
   const faults: string[] = []
   for (const key of new Set([...here.keys(), ...there.keys()])) {

@@ -29,7 +29,9 @@ export class MessageReader {
 
   /** Records the authors that a message introduces, and returns the changes that it carries. */
   changes(message: Message): WireChange[] {
-    if ('a' in message) for (const key of Object.keys(message.a)) this.author(key)
+    if ('a' in message) {
+      for (const key of Object.keys(message.a)) this.author(key)
+    }
     if (!('c' in message)) return []
     const { s, k, q, n, p, e, c } = message
     const author = this.author(Array.isArray(s) ? s.join('~') : String(s))

@@ -50,8 +50,13 @@ function mergedOf(group: readonly SimHost[], cells: readonly Cell[]): Store {
   const now = Math.max(...group.map((host) => host.now))
   const { limits, net } = replicaOf((group[0] as SimHost).store)
   const store = createStore({
-    host: 'merge', time: new VirtualClock(), now: () => now, random: () => 0.5,
-    limits, net: net ?? undefined, kinds: (group[0] as SimHost).core.kinds.added
+    host: 'merge',
+    time: new VirtualClock(),
+    now: () => now,
+    random: () => 0.5,
+    limits,
+    net: net ?? undefined,
+    kinds: (group[0] as SimHost).core.kinds.added
   })
   const replica = replicaOf(store)
   const repairs = new Conflicts(replica)
@@ -59,7 +64,17 @@ function mergedOf(group: readonly SimHost[], cells: readonly Cell[]): Store {
     const known = replica.log.meet(author)
     if (known === null) continue
     replica.learn({
-      author: known, seq, kind: replica.kind(kind), text: name, part, expire, known: until, body, from: 0, repairs, permit: null
+      author: known,
+      seq,
+      kind: replica.kind(kind),
+      text: name,
+      part,
+      expire,
+      known: until,
+      body,
+      from: 0,
+      repairs,
+      permit: null
     })
   }
   return store

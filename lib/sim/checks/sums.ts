@@ -19,11 +19,14 @@ const counters = ['counter', 'counter:bigint']
 export function sums(network: Network, ledger: Ledger, spares: Sparing = none): Check {
   const judged = (place: Place): boolean => counters.includes(place.kind) && !ledger.isMortal(place) && !spares(place)
   return {
-    faults: () => shortened(groupsOf(network).flatMap((group) => group.flatMap((host) => [
-      ...lacking(host, group, ledger, judged),
-      ...invented(host, ledger, judged),
-      ...miscounted(host, judged)
-    ])))
+    faults: () =>
+      shortened(
+        groupsOf(network).flatMap((group) => group.flatMap((host) => [
+          ...lacking(host, group, ledger, judged),
+          ...invented(host, ledger, judged),
+          ...miscounted(host, judged)
+        ]))
+      )
   }
 }
 

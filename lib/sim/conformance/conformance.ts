@@ -141,7 +141,8 @@ export async function throughFaults(make: Make<ThroughSubject>, feed: FeedOption
 
 /** Returns the rules that a duplex breaks, in each direction and between the two. */
 export async function duplexFaults(
-  make: Make<DuplexSubject>, { halfOpen = false, ...feed }: DuplexOptions = {}
+  make: Make<DuplexSubject>,
+  { halfOpen = false, ...feed }: DuplexOptions = {}
 ): Promise<string[]> {
   const suite = new Suite(make, ({ duplex }) => duplex.source)
   const faults = await sourceFaults(async () => {
@@ -163,12 +164,13 @@ export async function duplexFaults(
     probe.must(second.reads === 0, 'is not read')
     probe.must(first.aborts.length === 0 && first.reads === 1, 'lets the first go on')
   })
-  if (feed.item !== undefined) await suite.run('many items at once', async (probe, { duplex }) => {
-    const feeder = new Feeder(feed)
-    duplex.sink(feeder.source)
-    for (let turns = 0; !feeder.done && turns < turnsMax; turns += 1) await probe.settle()
-    feeder.judge(probe)
-  })
+  if (feed.item !== undefined)
+    await suite.run('many items at once', async (probe, { duplex }) => {
+      const feeder = new Feeder(feed)
+      duplex.sink(feeder.source)
+      for (let turns = 0; !feeder.done && turns < turnsMax; turns += 1) await probe.settle()
+      feeder.judge(probe)
+    })
   return [...faults, ...suite.faults]
 }
 

@@ -59,9 +59,11 @@ export class SourceProbe {
 
   /** Reads in a loop until the feeder is done. */
   async drain(feeder: { readonly done: boolean }): Promise<void> {
-    for (let open = false; !open && !feeder.done; ) {
+    for (let open = false; !open && !feeder.done;) {
       open = true
-      this.source(null, (end) => { open = isEnd(end) })
+      this.source(null, (end) => {
+        open = isEnd(end)
+      })
       if (open) await this.settle()
     }
   }

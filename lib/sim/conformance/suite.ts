@@ -26,7 +26,9 @@ export class Suite<Subject extends Trying> {
 
   async run(when: string, trial: (probe: SourceProbe, subject: Subject) => Promise<void>): Promise<void> {
     const subject = await this.make()
-    const probe = new SourceProbe(this.sourceOf(subject), async () => { await subject.settle?.() })
+    const probe = new SourceProbe(this.sourceOf(subject), async () => {
+      await subject.settle?.()
+    })
     try {
       await trial(probe, subject)
     } catch (error) {

@@ -18,14 +18,24 @@ import type { Watch } from '../state/host-state.js'
 
 export function routesOf(watch: Watch): Route[] {
   let watchers = 0
-  const enter = (): (() => void) => {
+  const enter = (): () => void => {
     if (watchers >= watchersMax) throw new Refusal(503, `${watchersMax} streams are open already; close one first.`)
     watchers += 1
-    return () => { watchers -= 1 }
+    return () => {
+      watchers -= 1
+    }
   }
   return [
-    probeRoute(watch.node), ...factRoutes(watch), ...valueRoutes(watch.node.store), ...addedRoutes(watch.node.store),
-    batchRoute(watch.node.store), membersRoute(watch.node), ...busRoutes(watch, enter),
-    eventRoute(watch, enter), viewRoute(watch, enter), metricsRoute(watch), assetRoute()
+    probeRoute(watch.node),
+    ...factRoutes(watch),
+    ...valueRoutes(watch.node.store),
+    ...addedRoutes(watch.node.store),
+    batchRoute(watch.node.store),
+    membersRoute(watch.node),
+    ...busRoutes(watch, enter),
+    eventRoute(watch, enter),
+    viewRoute(watch, enter),
+    metricsRoute(watch),
+    assetRoute()
   ]
 }

@@ -7,7 +7,9 @@ import { readFileSync } from 'node:fs'
 import { wrongMethod, type Route } from '../answer.js'
 
 const types = new Map([
-  ['', 'text/html; charset=utf-8'], ['page.js', 'text/javascript; charset=utf-8'], ['page.css', 'text/css; charset=utf-8'],
+  ['', 'text/html; charset=utf-8'],
+  ['page.js', 'text/javascript; charset=utf-8'],
+  ['page.css', 'text/css; charset=utf-8'],
   ['icon.svg', 'image/svg+xml']
 ])
 

@@ -29,7 +29,8 @@ async function answer(store: Store, request: Request): Promise<{ json: unknown }
     if (same(now, position.after)) return { json: { taken: true, coherent: store.coherent } }
     if (!same(now, position.before)) {
       throw new Refusal(
-        409, `the position of "${position.name}" differs: this host lost its state, or another process reads the same input.`,
+        409,
+        `the position of "${position.name}" differs: this host lost its state, or another process reads the same input.`,
         'position'
       )
     }
@@ -57,7 +58,8 @@ function countsOf(given: unknown): Map<string, number> {
     const sum = (counts.get(name) ?? 0) + (by as number)
     if (!Number.isSafeInteger(sum)) {
       throw new Refusal(
-        409, `the counts of ${JSON.stringify(name)} add up to more than a whole number can be; nothing was counted.`
+        409,
+        `the counts of ${JSON.stringify(name)} add up to more than a whole number can be; nothing was counted.`
       )
     }
     counts.set(name, sum)

@@ -73,7 +73,10 @@ function actionOf(given: ReadonlyMap<string, unknown>): Action {
 
 /** Waits until `peers` hosts acknowledge the write. Returns null then, or else an error answer. */
 async function unconfirmed(
-  store: Store, peers: number | undefined, hasNote: boolean, { signal }: Request
+  store: Store,
+  peers: number | undefined,
+  hasNote: boolean,
+  { signal }: Request
 ): Promise<Answer | null> {
   if (peers === undefined) return null
   try {
@@ -100,7 +103,9 @@ async function spend(held: Budget, { amount, waitMs, signal }: Spending): Promis
  * of the request may be waiting too.
  */
 async function spendOnce(
-  held: Budget, note: Note, { amount, waitMs = 0, signal }: Spending
+  held: Budget,
+  note: Note,
+  { amount, waitMs = 0, signal }: Spending
 ): Promise<Repeated & { spent: boolean }> {
   const attempt = (): (Repeated & { spent: boolean }) | false => {
     if (note.isWritten) return { spent: true, repeated: true }

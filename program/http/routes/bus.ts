@@ -66,9 +66,11 @@ class BusReader {
     this.stream.tell('host', { host: heard.bus.host })
     if (last !== null && next === null) this.stream.tell('skipped', { events: null })
     // The names of dropped events are unknown, so with a pattern the count is an upper bound.
-    else if (next !== null && next < heard.start) this.stream.tell('skipped', {
-      events: heard.start - next, ...(pattern === null ? {} : { atMost: true })
-    })
+    else if (next !== null && next < heard.start)
+      this.stream.tell('skipped', {
+        events: heard.start - next,
+        ...(pattern === null ? {} : { atMost: true })
+      })
     this.sendPending()
   }
 
@@ -142,7 +144,13 @@ async function emit({ heard, node }: Watch, name: string, request: Request): Pro
   const { coherent } = node.store
   const answered = typeof settled === 'string' ? { settled: false, why: settled } : { settled }
   const json: EmitAnswer = {
-    name, connected, drained, ...answered, coherent, ...(coherent ? {} : { doubts: node.store.doubts() }), ...repeated
+    name,
+    connected,
+    drained,
+    ...answered,
+    coherent,
+    ...(coherent ? {} : { doubts: node.store.doubts() }),
+    ...repeated
   }
   return { json }
 }
@@ -165,7 +173,9 @@ function settleOf(given: unknown): number | null {
 async function acknowledged({ bus }: Heard, timeoutMs: number): Promise<true | string> {
   let isLost = false
   // `settled` treats a dropped event as acknowledged.
-  const lose = (): void => { isLost = true }
+  const lose = (): void => {
+    isLost = true
+  }
   bus.stream.on('drop', lose)
   try {
     await bus.settled({ timeoutMs })

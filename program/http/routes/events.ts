@@ -29,7 +29,11 @@ export function eventRoute(watch: Watch, enter: () => () => void): Route {
   return atPath('events', ({ query: given, raw, isServer }) => {
     const query = new Query(given, ['names', 'kind', 'old', 'lastEventId'])
     const wanted = {
-      pattern: query.text('names'), kind: query.one('kind', kinds), old: query.flag('old'), last: lastIdOf(raw, query), isServer
+      pattern: query.text('names'),
+      kind: query.one('kind', kinds),
+      old: query.flag('old'),
+      last: lastIdOf(raw, query),
+      isServer
     }
     if (wanted.pattern !== null && wanted.pattern.length > patternMax) {
       throw new Refusal(400, `a pattern has at most ${patternMax} characters.`)

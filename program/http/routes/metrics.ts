@@ -24,7 +24,8 @@ export function metricsRoute(watch: Watch): Route {
     })
     // Before the first sample, prom-client writes "Nan", or the largest int64 as the minimum.
     return made.then(async (registry) => ({
-      type: registry.contentType, text: (await registry.metrics()).replace(/ (?:Nan|9223372036\.\d+)$/gm, ' NaN')
+      type: registry.contentType,
+      text: (await registry.metrics()).replace(/ (?:Nan|9223372036\.\d+)$/gm, ' NaN')
     }))
   })
 }
@@ -46,7 +47,10 @@ async function metricsOf(watch: Watch): Promise<Registry> {
 function adder(registry: Registry, Gauge: typeof import('prom-client').Gauge): Add {
   return (name, help, labelNames, read) => {
     const metric = new Gauge({
-      name: `pull_gossip_${name}`, help, labelNames: [...labelNames], registers: [registry],
+      name: `pull_gossip_${name}`,
+      help,
+      labelNames: [...labelNames],
+      registers: [registry],
       async collect() {
         const readings = await read()
         this.reset()
@@ -64,7 +68,9 @@ function hostMetrics(add: Add, watch: Watch): void {
   add('info', 'Always 1; the label says which version runs.', ['version'], () => [{ labels: { version }, value: 1 }])
   add('coherent', '1 while every expected host was heard from.', [], () => one(store.coherent ? 1 : 0))
   add(
-    'coherent_since_seconds', 'When pull_gossip_coherent last changed, in seconds since 1970.', [],
+    'coherent_since_seconds',
+    'When pull_gossip_coherent last changed, in seconds since 1970.',
+    [],
     () => one(watch.since / 1_000)
   )
   add('writable', '1 while writes are accepted, 0 while the journal cannot be written.', [], () => {
@@ -86,10 +92,17 @@ function hostMetrics(add: Add, watch: Watch): void {
   add('held_bytes', 'Bytes of memory that all cells use.', [], () => one(store.statistics().bytes))
   add('held_max_bytes', 'Bytes of memory that all cells may take: the limit bytesMax.', [], () => one(limits.bytesMax))
   add(
-    'authors', 'Authors that are remembered: each start of a host without a journal is one.', [],
+    'authors',
+    'Authors that are remembered: each start of a host without a journal is one.',
+    [],
     () => one(store.statistics().authors)
   )
-  add('departed_bytes', 'Held bytes of authors that have neither run nor written for an hour.', [], () => one(watch.departed.bytes))
+  add(
+    'departed_bytes',
+    'Held bytes of authors that have neither run nor written for an hour.',
+    [],
+    () => one(watch.departed.bytes)
+  )
   add('peers', 'Peers that are connected.', [], () => one(store.statistics().peers))
   add('clients', 'Clients (pull-gossip/client) that are connected.', [], () => one(watch.node.listening.clients?.size ?? 0))
   const { heard, refusals } = watch
@@ -157,7 +170,8 @@ function memberMetrics(add: Add, { node }: Watch): void {
   add('members', 'Members of the network, including this host, by state: there, missing or closed.', ['state'], () => {
     const states = node.members().map(({ state }) => state)
     return ['there', 'missing', 'closed'].map((state) => ({
-      labels: { state }, value: states.filter((one) => one === state).length
+      labels: { state },
+      value: states.filter((one) => one === state).length
     }))
   })
   add('member_missing_since_seconds', 'When each missing member was last heard, in seconds since 1970.', ['member'], () => {

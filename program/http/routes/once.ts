@@ -56,7 +56,7 @@ export class Note {
     throw new Refusal(
       409,
       `${JSON.stringify(name)} records another write: ${String(held).slice(0, 200)}; nothing was changed. ` +
-      `Use another once for each write.`,
+        `Use another once for each write.`,
       'once'
     )
   }
@@ -86,8 +86,8 @@ export function writeOnce(store: Store, note: Note | null, write: () => void): R
   if (note?.isWritten === true) return { repeated: true }
   if (note === null) write()
   else together(store, () => {
-    write()
-    note.write()
-  })
+      write()
+      note.write()
+    })
   return {}
 }

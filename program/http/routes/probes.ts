@@ -19,7 +19,9 @@ export function probeRoute(node: GossipNode): Route {
     const [probe = ''] = path
     const why = isClosed(node)
       ? 'the store is closed'
-      : probe === 'ready' && journalFault(node) !== null ? 'the journal cannot be written' : null
+      : probe === 'ready' && journalFault(node) !== null
+      ? 'the journal cannot be written'
+      : null
     return { status: why === null ? 200 : 503, json: { [probe]: why === null, ...(why === null ? {} : { why }) } }
   }
 }

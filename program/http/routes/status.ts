@@ -67,7 +67,12 @@ function health({ node, since, failures, journalless }: Watch): Answer {
     return cause === undefined ? doubt : { ...doubt, cause }
   })
   const json = {
-    host: node.host, coherent, since, doubts, ...(closed ? { closed } : {}), ...(unwritable === null ? {} : { unwritable })
+    host: node.host,
+    coherent,
+    since,
+    doubts,
+    ...(closed ? { closed } : {}),
+    ...(unwritable === null ? {} : { unwritable })
   }
   return { status: coherent ? 200 : 503, json }
 }

@@ -117,7 +117,8 @@ export function ending(given: ReadonlyMap<string, unknown>): { expire?: Until } 
   const expire = given.get('expire')
   if (typeof expire === 'number' && expire > 1e9 && expire < secondsMax) {
     throw new Refusal(
-      409, `expire is in milliseconds since 1970, and ${expire} looks like seconds: multiply it by 1000; nothing was changed.`,
+      409,
+      `expire is in milliseconds since 1970, and ${expire} looks like seconds: multiply it by 1000; nothing was changed.`,
       'ERR_EXPIRED'
     )
   }

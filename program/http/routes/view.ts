@@ -59,12 +59,23 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
     ? all
     : [...all].sort((a, b) => Number(doubted.has(b.host)) - Number(doubted.has(a.host))).slice(0, hostsMax)
   return {
-    host: node.host, at: Date.now(), coherent: store.coherent, since: watch.since, doubts: doubts.slice(0, hostsMax),
-    peers, peersCount: all.length, members: node.members(),
-    others: [...watch.hosts].filter((host) => host !== node.host && !there.has(host)), statistics: store.statistics(),
-    names: directory.size, namesVersion: directory.version, changes: watch.count, writable,
+    host: node.host,
+    at: Date.now(),
+    coherent: store.coherent,
+    since: watch.since,
+    doubts: doubts.slice(0, hostsMax),
+    peers,
+    peersCount: all.length,
+    members: node.members(),
+    others: [...watch.hosts].filter((host) => host !== node.host && !there.has(host)),
+    statistics: store.statistics(),
+    names: directory.size,
+    namesVersion: directory.version,
+    changes: watch.count,
+    writable,
     tail: [
-      ...watch.tail(above.changes).map((noted) => changeLine(store, noted)), ...watch.heard.tail(above.events).map(eventLine)
+      ...watch.tail(above.changes).map((noted) => changeLine(store, noted)),
+      ...watch.heard.tail(above.events).map(eventLine)
     ].sort((a, b) => a.at - b.at)
   }
 }

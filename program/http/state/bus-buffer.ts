@@ -58,7 +58,9 @@ export class Heard {
       this.missed += gap.to - gap.from + 1
       this.note(gap.host, null, gap)
     })
-    this.bus.stream.on('drop', () => { this.dropped += 1 })
+    this.bus.stream.on('drop', () => {
+      this.dropped += 1
+    })
   }
 
   /**
@@ -74,7 +76,9 @@ export class Heard {
 
   /** Resolves once events can be emitted again. All callers share one promise. */
   drained(): Promise<void> {
-    this.draining ??= this.bus.drained().finally(() => { this.draining = null })
+    this.draining ??= this.bus.drained().finally(() => {
+      this.draining = null
+    })
     return this.draining
   }
 

@@ -24,7 +24,13 @@ export type Noted = { number: number; at: number; change: ChangeView; from: stri
 
 /** The limits on inbound links and clients. */
 const bounds = [
-  'inboundMax', 'inboundAddressMax', 'pendingMax', 'pendingAddressMax', 'faultsMax', 'peersMax', 'clientsMax'
+  'inboundMax',
+  'inboundAddressMax',
+  'pendingMax',
+  'pendingAddressMax',
+  'faultsMax',
+  'peersMax',
+  'clientsMax'
 ] as const
 
 export class Watch {
@@ -50,28 +56,38 @@ export class Watch {
   private names: Directory | null = null
 
   constructor(readonly node: GossipNode) {
-    const turned = (): void => { this.since = Date.now() }
+    const turned = (): void => {
+      this.since = Date.now()
+    }
     this.heard = new Heard(node)
     this.news = new News(node.store)
     this.traffic = new Traffic(node)
     this.departed = new DepartedAuthors(node)
     node.store.on('coherent', turned)
     node.store.on('incoherent', turned)
-    const refused = (why: RefusalReason): void => { this.refusals.set(why, (this.refusals.get(why) ?? 0) + 1) }
+    const refused = (why: RefusalReason): void => {
+      this.refusals.set(why, (this.refusals.get(why) ?? 0) + 1)
+    }
     node.on('refusal', refused)
     node.on('backoff', (whom, { error }) => {
       const reason = reasonOf(whom, error)
       if (reason !== null) this.failures.set(whom, reason.why)
     })
     for (const event of ['connect', 'reconnect'] as const) {
-      node.on(event, (host, uri) => { for (const whom of [host, uri ?? host]) this.failures.delete(whom) })
+      node.on(event, (host, uri) => {
+        for (const whom of [host, uri ?? host]) this.failures.delete(whom)
+      })
     }
     node.store.on('disconnect', ({ host }, error) => {
       if (isGossipError(error) && error.cause === 'disk') this.journalless.add(host)
     })
-    node.store.on('sync', ({ host }) => { this.journalless.delete(host) })
+    node.store.on('sync', ({ host }) => {
+      this.journalless.delete(host)
+    })
     // An event with an error is a mismatch. It is not emitted each time, so `refusal` counts those.
-    node.on('refused', (why, _, error) => { if (error === undefined) refused(why) })
+    node.on('refused', (why, _, error) => {
+      if (error === undefined) refused(why)
+    })
   }
 
   /** The index of names. The first access builds it. */

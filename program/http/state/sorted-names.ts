@@ -72,7 +72,8 @@ export class SortedNames {
   /** Returns the offsets of the names with a prefix. `to` is exclusive. */
   rangeOf(prefix: string): [from: number, to: number] {
     return [
-      this.#countWhile(({ text }) => text < prefix), this.#countWhile(({ text }) => text < prefix || text.startsWith(prefix))
+      this.#countWhile(({ text }) => text < prefix),
+      this.#countWhile(({ text }) => text < prefix || text.startsWith(prefix))
     ]
   }
 

@@ -8,7 +8,12 @@ import { budget, slidingWindow } from '../../../lib/host/store/handles/index.js'
 import { addUp, admit, assign, charge, openDay, report, topUp, work } from './recipes.js'
 
 const [recipe = '', folder = '', told = '', at = '0', uri = '', host = 'worker'] = process.argv.slice(2)
-const node = createNode({ host, journal: journalIn(`${folder}/data`), kinds: [budget, slidingWindow], ...(uri === '' ? {} : { connect: uri }) })
+const node = createNode({
+  host,
+  journal: journalIn(`${folder}/data`),
+  kinds: [budget, slidingWindow],
+  ...(uri === '' ? {} : { connect: uri })
+})
 const { store } = node
 let moments = 0
 
@@ -62,7 +67,9 @@ if (recipe === 'charge') {
   await new Promise(() => {})
 } else if (recipe === 'assign') {
   const names = Array.from({ length: 20 }, (_, i) => `jobs/${i}`)
-  if (store.names('jobs/').length === 0) for (const [i, name] of names.entries()) store.register(name).write(i, { expire: Date.now() + 3_600_000 })
+  if (store.names('jobs/').length === 0) {
+    for (const [i, name] of names.entries()) store.register(name).write(i, { expire: Date.now() + 3_600_000 })
+  }
   await store.settled({ disk: true })
   const ask = node.ask.bind(node)
   node.ask = async (...args) => {
@@ -73,13 +80,14 @@ if (recipe === 'charge') {
   await Promise.all(store.names('jobs/').map(({ name }) => assign(node, name, 60_000)))
   tell('assigned')
 } else if (recipe === 'report') {
-  for (let i = 0; i < 300 && store.counter(`calls/01/c${i}, "Inc."`).value === 0; i += 1) store.counter(`calls/01/c${i}, "Inc."`).increment(i + 1)
+  for (let i = 0; i < 300 && store.counter(`calls/01/c${i}, "Inc."`).value === 0; i += 1)
+    store.counter(`calls/01/c${i}, "Inc."`).increment(i + 1)
   await store.settled({ disk: true })
   const calls = setInterval(() => store.counter('calls/02/c1').increment(), 1)
   const file = `${folder}/report.csv`
   // Its parts are written before it is whole.
   const entries = store.entries.bind(store)
-  store.entries = async function* (prefix) {
+  store.entries = async function*(prefix) {
     for await (const entry of entries(prefix)) {
       moment()
       yield entry
@@ -90,7 +98,9 @@ if (recipe === 'charge') {
   tell('reported')
 } else if (recipe === 'total') {
   const hour = Math.floor(Date.now() / 3_600_000)
-  if (store.names('calls/').length === 0) for (let i = 0; i < 40; i += 1) store.counter(`calls/${hour - i}`).increment(i + 1)
+  if (store.names('calls/').length === 0) {
+    for (let i = 0; i < 40; i += 1) store.counter(`calls/${hour - i}`).increment(i + 1)
+  }
   await store.settled({ disk: true })
   const counter = store.counter.bind(store)
   store.counter = ((...args: Parameters<typeof counter>) => {

@@ -122,12 +122,13 @@ const mutations: Mutation[] = [
   },
   {
     name: 'links are chosen without regard to authentication',
-    patches: [replace('which link of a pair stays', (real) => function (now) {
-      const proven = [...this.links].filter((link) => link.proven)
-      for (const link of proven) link.proven = false
-      real.call(this, now)
-      for (const link of proven) link.proven = true
-    })]
+    patches: [replace('which link of a pair stays', (real) =>
+      function(now) {
+        const proven = [...this.links].filter((link) => link.proven)
+        for (const link of proven) link.proven = false
+        real.call(this, now)
+        for (const link of proven) link.proven = true
+      })]
   }
 ]
 
@@ -151,7 +152,10 @@ for (const mutation of mutations) {
 
 /** Wraps a memory transport, so that connections carry a proven host name, as with certificates. */
 function certified(inner: Transport, self: string | null, others: Map<string, string | null>): Transport {
-  const shown = (connection: Connection, host: string | null): Connection => (host === null ? connection : Object.assign(connection, { host }))
+  const shown = (
+    connection: Connection,
+    host: string | null
+  ): Connection => (host === null ? connection : Object.assign(connection, { host }))
   return {
     listen: (uri, accept) => inner.listen(uri, (connection, from) => accept(shown(connection, others.get('last') ?? null), from)),
     connect: (uri, signal) => {
@@ -179,7 +183,11 @@ test('ends a session when its hello contradicts the transport, and keeps the exi
 
   const unproven = node('β', null, { connect: 'memory://α' })
   await next(unproven, 'backoff')
-  t.deepEqual(α.peers().map(({ host, connected }) => [host, connected]), [['β', true]], 'a node that has proven nothing is turned away')
+  t.deepEqual(
+    α.peers().map(({ host, connected }) => [host, connected]),
+    [['β', true]],
+    'a node that has proven nothing is turned away'
+  )
   β.store.counter('calls').increment()
   await β.store.settled({ peers: 1, timeoutMs: 5_000 })
   t.equal(α.store.counter('calls').value, 1, 'and the true one goes on')

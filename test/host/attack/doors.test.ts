@@ -12,21 +12,33 @@ import { loopback, next, nodeOf, until } from '../../support/nodes.js'
 const hello = (host: string, features = '["node"]'): string => `{"v":1,"h":"${host}","i":"1","x":"none","f":${features}}\n\n`
 
 /** Starts a node. `refused` lists refusals by a limit, and `reasons` lists those with an error. */
-async function target(t: Test, limits: Partial<Limits> = {}): Promise<{ node: GossipNode; port: number; refused: string[]; reasons: string[] }> {
+async function target(
+  t: Test,
+  limits: Partial<Limits> = {}
+): Promise<{ node: GossipNode; port: number; refused: string[]; reasons: string[] }> {
   const node = nodeOf(t, 'fort', { listen: loopback, limits })
   node.store.on('error', () => {})
   const [refused, reasons]: [string[], string[]] = [[], []]
-  node.on('refused', (why, address, error) => { (error === undefined ? refused : reasons).push(`refused ${why} ${address}`) })
+  node.on('refused', (why, address, error) => {
+    ;(error === undefined ? refused : reasons).push(`refused ${why} ${address}`)
+  })
   await node.ready()
   return { node, port: Number(node.info()?.split(':').at(-1)), refused, reasons }
 }
 
 /** Opens a raw connection, and records what it receives unless `reads` is false. */
-async function raw(t: Test, port: number, { reads = true, localAddress }: { reads?: boolean; localAddress?: string } = {}): Promise<{ socket: net.Socket; heard: () => string; ended: Promise<unknown> }> {
+async function raw(
+  t: Test,
+  port: number,
+  { reads = true, localAddress }: { reads?: boolean; localAddress?: string } = {}
+): Promise<{ socket: net.Socket; heard: () => string; ended: Promise<unknown> }> {
   const socket = net.connect({ port, host: '127.0.0.1', ...(localAddress === undefined ? {} : { localAddress }) })
   let heard = ''
   socket.on('error', () => {})
-  if (reads) socket.setEncoding('utf8').on('data', (text: string) => { heard += text })
+  if (reads)
+    socket.setEncoding('utf8').on('data', (text: string) => {
+      heard += text
+    })
   t.teardown(() => socket.destroy())
   const ended = new Promise((resolve) => socket.once('close', resolve))
   await once(socket, 'connect')
@@ -79,7 +91,10 @@ test('accepts honest hosts during thousands of silent connections, which it limi
   })
   await until('some are refused', () => refused.length > 100)
   await letsIn(t, { node, port }, 'honest')
-  t.ok(refused.every((line) => /^refused (pendingAddressMax|faultsMax) 127\.0\.0\.2$/.test(line)), 'each refusal names the limit and the address')
+  t.ok(
+    refused.every((line) => /^refused (pendingAddressMax|faultsMax) 127\.0\.0\.2$/.test(line)),
+    'each refusal names the limit and the address'
+  )
   t.deepEqual(reasons, ['refused hello 127.0.0.2'], 'the missing hello is reported once')
   t.ok(open <= 20 + 20, `${open} are open`)
   await Promise.all(attacks)
@@ -161,7 +176,9 @@ test('keeps a peer with a wrong key pending, and sends it no data', async (t) =>
   node.store.counter('secret').increment()
   await node.ready()
   const { socket, heard, ended } = await raw(t, Number(node.info()?.split(':').at(-1)))
-  socket.write(`{"v":1,"h":"guest","i":"1","x":"none","nonce":"${'0'.repeat(32)}"}\n\n{"proof":["${'0'.repeat(64)}"]}\n\n{"a":{},"u":0}\n\n`)
+  socket.write(
+    `{"v":1,"h":"guest","i":"1","x":"none","nonce":"${'0'.repeat(32)}"}\n\n{"proof":["${'0'.repeat(64)}"]}\n\n{"a":{},"u":0}\n\n`
+  )
   await ended
   t.match(heard(), /^\{"v":1[^\n]*\}\n\n(\{"proof":\["[0-9a-f]{64}"\]\}\n\n)?\{"b":"key"\}\n\n$/)
   t.notOk(heard().includes('secret'))

@@ -21,10 +21,12 @@ type Said = { from: string; text: string }
 
 const folder = new URL('../../golden/', import.meta.url)
 /** The frames of each host in each golden session. */
-const tapes = ['session-1.ndjson', 'session-2.ndjson', 'session-3.ndjson', 'session-4.ndjson', 'session-5.ndjson'].flatMap((file) => {
-  const said = readFileSync(new URL(file, folder), 'utf8').trimEnd().split('\n').map((line) => JSON.parse(line) as Said)
-  return ['α', 'β'].map((host) => said.filter(({ from }) => from === host).map(({ text }) => text))
-})
+const tapes = ['session-1.ndjson', 'session-2.ndjson', 'session-3.ndjson', 'session-4.ndjson', 'session-5.ndjson'].flatMap(
+  (file) => {
+    const said = readFileSync(new URL(file, folder), 'utf8').trimEnd().split('\n').map((line) => JSON.parse(line) as Said)
+    return ['α', 'β'].map((host) => said.filter(({ from }) => from === host).map(({ text }) => text))
+  }
+)
 const all = tapes.flat()
 
 /** Returns the bytes of a recorded session, with random frames corrupted, dropped or doubled. */
@@ -73,7 +75,9 @@ test(`serves honest peers during ${sessions} corrupted sessions over sockets, fr
     if (!isGossipError(error)) strange.push(error)
     else codes.set(error.code, (codes.get(error.code) ?? 0) + 1)
   }
-  node.store.on('error', judge).on('disconnect', (_, error) => { if (error !== null) judge(error) })
+  node.store.on('error', judge).on('disconnect', (_, error) => {
+    if (error !== null) judge(error)
+  })
   await node.ready()
   const port = Number(node.info()?.split(':').at(-1))
   const honest = nodeOf(t, 'honest', { connect: `tcp://127.0.0.1:${port}`, limits })
@@ -93,7 +97,11 @@ test(`serves honest peers during ${sessions} corrupted sessions over sockets, fr
   t.ok(codes.size > 1, 'and there were some')
   await until('nothing is left open', () => node.store.statistics().peers === 1)
   await honest.store.settled({ peers: 1, timeoutMs: 10_000 })
-  t.deepEqual([broken, node.store.counter('honest').value], [[], Math.ceil(sessions / 10)], 'the honest link stood, and all that it said was taken')
+  t.deepEqual(
+    [broken, node.store.counter('honest').value],
+    [[], Math.ceil(sessions / 10)],
+    'the honest link stood, and all that it said was taken'
+  )
   const late = nodeOf(t, 'late', { connect: `tcp://127.0.0.1:${port}`, limits })
   await late.ready()
   t.equal(late.store.counter('honest').value, Math.ceil(sessions / 10), 'and who comes after it is served')

@@ -13,11 +13,23 @@ import type { HostOptions } from '../../../lib/sim/host.js'
 const limits = { repeatsMax: 1, roundMs: 200, askMs: 200, graceMs: 2_000, skewMsMax: 400 }
 
 /** Runs a network under heavy load. Returns the failed sessions and the numbers of repeats. */
-function hard(seed: number, hosts: HostOptions, work: (network: Network, i: number) => void): { faults: string[]; repeats: number; rounds: number; paced: number; agree: boolean } {
-  const network = new Network({ seed, hosts: { limits, ...hosts }, links: { latencyMs: { mean: 20 }, bytesPerMs: 40, windowBytes: 1 << 14, streams: [{ expected: true }, { expected: true }] } })
+function hard(
+  seed: number,
+  hosts: HostOptions,
+  work: (network: Network, i: number) => void
+): { faults: string[]; repeats: number; rounds: number; paced: number; agree: boolean } {
+  const network = new Network({
+    seed,
+    hosts: { limits, ...hosts },
+    links: { latencyMs: { mean: 20 }, bytesPerMs: 40, windowBytes: 1 << 14, streams: [{ expected: true }, { expected: true }] }
+  })
   const fair = sessions(network)
   let [repeats, rounds, paced] = [0, 0, 0]
-  network.watch({ chunk: (_, __, bytes) => { if (Buffer.from(bytes).includes('"y":"these"')) rounds += 1 } })
+  network.watch({
+    chunk: (_, __, bytes) => {
+      if (Buffer.from(bytes).includes('"y":"these"')) rounds += 1
+    }
+  })
   const look = (): void => {
     for (const { store } of network.running) {
       for (const session of replicaOf(store).sessions) repeats = Math.max(repeats, session.repeats.count)
@@ -35,13 +47,15 @@ function hard(seed: number, hosts: HostOptions, work: (network: Network, i: numb
   network.run(20_000)
   const [first] = network.hosts
   const names = first?.store.names() ?? []
-  const agree = names.length > 0 && network.hosts.every(({ store }) => names.every(({ name }) => store.counter(name).value === first?.store.counter(name).value))
+  const agree = names.length > 0 &&
+    network.hosts.every(({ store }) => names.every(({ name }) => store.counter(name).value === first?.store.counter(name).value))
   return { faults: fair.faults(), repeats, rounds, paced, agree }
 }
 
 test('does not penalize repeats when saturated links need full passes over hot names', (t) => {
   const { faults, repeats, rounds, paced, agree } = hard(1, {}, (network) => {
-    for (let j = 0; j < 60; j += 1) network.chance.pick(network.hosts).store.counter(`hot ${network.chance.whole(0, 2_000)}`).increment()
+    for (let j = 0; j < 60; j += 1)
+      network.chance.pick(network.hosts).store.counter(`hot ${network.chance.whole(0, 2_000)}`).increment()
   })
   t.ok(rounds > 10, `${rounds} rounds; ${repeats} changes were sent again in the session with most of them`)
   t.deepEqual([faults, paced, agree], [[], 0, true])
@@ -66,7 +80,9 @@ test('does not penalize repeated requests when links break and stores are full',
 
 test('does not penalize resent changes when permissions keep changing', (t) => {
   let narrow = false
-  const { faults, repeats, paced, agree } = hard(3, { authorize: () => (narrow ? { read: ({ name }) => name.startsWith('hot 1') } : true) }, (network, i) => {
+  const { faults, repeats, paced, agree } = hard(3, {
+    authorize: () => (narrow ? { read: ({ name }) => name.startsWith('hot 1') } : true)
+  }, (network, i) => {
     for (let j = 0; j < 5; j += 1) network.chance.pick(network.hosts).store.counter(`hot ${(i * 5 + j) % 200}`).increment()
     if (i % 30 !== 29) return
     narrow = !narrow && i < 560

@@ -18,7 +18,9 @@ for (const behaviour of Object.keys(behaviours) as Behaviour[]) {
   test(`delivers all changes in time and within the limits under a Sybil attack: ${behaviours[behaviour]}`, (t) => {
     t.comment(`SEED=${size.seed}`)
     const { delivered, missed, p50Ms, p99Ms, maxMs, cells, authors, entries, open, faults } = siegeOf({ ...size, behaviour })
-    t.comment(`${delivered} delivered: half within ${p50Ms} ms, 99 of 100 within ${p99Ms}, all within ${maxMs}; ${entries} entries in all sessions of a host, ${open} sybils stayed`)
+    t.comment(
+      `${delivered} delivered: half within ${p50Ms} ms, 99 of 100 within ${p99Ms}, all within ${maxMs}; ${entries} entries in all sessions of a host, ${open} sybils stayed`
+    )
     t.deepEqual([missed, faults], [0, []])
     t.ok(p99Ms <= p99MsMax, `${p99Ms} ms`)
     t.ok(cells <= 60 && authors <= size.hosts, `${cells} cells of ${authors} authors`)
@@ -32,10 +34,11 @@ const credulous: Mutation = {
   name: 'every claim is believed, and changes that count as held are not stored',
   patches: [
     ...uncapped.patches,
-    replace('whether a change is stored', (real) => function (...args) {
-      const [{ author, seq }] = args
-      return author.held.covers(seq) ? 'duplicate' : real.apply(this, args)
-    })
+    replace('whether a change is stored', (real) =>
+      function(...args) {
+        const [{ author, seq }] = args
+        return author.held.covers(seq) ? 'duplicate' : real.apply(this, args)
+      })
   ]
 }
 

@@ -30,7 +30,14 @@ export const behaviours = {
 
 export type Behaviour = keyof typeof behaviours
 
-export type SiegeOptions = { behaviour: Behaviour | null; hosts: number; sessions: number; seconds?: number; rate?: number; seed?: number }
+export type SiegeOptions = {
+  behaviour: Behaviour | null
+  hosts: number
+  sessions: number
+  seconds?: number
+  rate?: number
+  seed?: number
+}
 
 export type AttackResult = {
   /** The number of pairs of a change and an honest host that it reached; `missed` is the rest. */
@@ -203,7 +210,11 @@ class Siege {
 
   constructor(private readonly options: SiegeOptions) {
     const { behaviour, hosts, seed = 1 } = options
-    this.network = new Network({ seed, hosts: { limits: { peersMax: 10_000 } }, links: { latencyMs: { mean: latencyMs }, streams: [{ expected: true }, { expected: true }] } })
+    this.network = new Network({
+      seed,
+      hosts: { limits: { peersMax: 10_000 } },
+      links: { latencyMs: { mean: latencyMs }, streams: [{ expected: true }, { expected: true }] }
+    })
     this.covert = behaviour === 'covertFlash'
     this.passing = this.covert || behaviour === 'degrading'
     this.network.watch({
@@ -265,15 +276,26 @@ class Siege {
 
   private result(hosts: number, faults: string[]): AttackResult {
     const { network, writtenAt, arrivals } = this
-    const times = [...writtenAt].flatMap(([name, at]) => (arrivals.get(name) ?? []).map((then) => then - at)).sort((a, b) => a - b)
+    const times = [...writtenAt].flatMap(([name, at]) => (arrivals.get(name) ?? []).map((then) => then - at)).sort((a, b) =>
+      a - b
+    )
     const at = (share: number): number => Math.round(times[Math.min(times.length - 1, Math.floor(times.length * share))] ?? 0)
     const most = (of: (host: SimHost) => number): number => Math.max(...network.hosts.map(of))
-    const delivered = network.hosts.reduce((sum, { store }) => sum + [...writtenAt.keys()].filter((name) => store.counter(name).value === 1).length, 0) - writtenAt.size
+    const delivered = network.hosts.reduce(
+      (sum, { store }) => sum + [...writtenAt.keys()].filter((name) => store.counter(name).value === 1).length,
+      0
+    ) - writtenAt.size
     return {
-      delivered, missed: writtenAt.size * (hosts - 1) - delivered, p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1),
-      cells: most(({ store }) => store.statistics().cells), authors: most(({ store }) => store.statistics().authors),
+      delivered,
+      missed: writtenAt.size * (hosts - 1) - delivered,
+      p50Ms: at(0.5),
+      p99Ms: at(0.99),
+      maxMs: at(1),
+      cells: most(({ store }) => store.statistics().cells),
+      authors: most(({ store }) => store.statistics().authors),
       entries: most(({ store }) => [...replicaOf(store).sessions].reduce((sum, session) => sum + entriesIn(session), 0)),
-      open: this.sybils.reduce((sum, { sessions }) => sum + sessions.filter(({ over }) => !over).length, 0), faults
+      open: this.sybils.reduce((sum, { sessions }) => sum + sessions.filter(({ over }) => !over).length, 0),
+      faults
     }
   }
 }

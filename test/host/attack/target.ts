@@ -28,7 +28,10 @@ export class Target {
 
   /** Connects an attacker, which sends its hello. */
   foe(hello: object = {}): FakePeer {
-    return new FakePeer(this.store.createStream({ onEnd: (error) => this.ends.push(codeOf(error)) })).hello('foe', hello).say({ a: {}, u: 0 })
+    return new FakePeer(this.store.createStream({ onEnd: (error) => this.ends.push(codeOf(error)) })).hello('foe', hello).say({
+      a: {},
+      u: 0
+    })
   }
 
   /** Asserts that honest writes still replicate in both directions. */
@@ -38,8 +41,14 @@ export class Target {
     this.store.counter('target').increment()
     this.clock.run(2_000)
     t.deepEqual(
-      [this.store.counter('honest').value - before, this.honest.counter('target').value, this.store.coherent, this.honest.coherent],
-      [1, this.store.counter('target').value, true, true], `${when}: the honest host is heard, hears, and both are in step`
+      [
+        this.store.counter('honest').value - before,
+        this.honest.counter('target').value,
+        this.store.coherent,
+        this.honest.coherent
+      ],
+      [1, this.store.counter('target').value, true, true],
+      `${when}: the honest host is heard, hears, and both are in step`
     )
   }
 }

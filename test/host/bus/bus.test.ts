@@ -4,14 +4,32 @@
  */
 import pull from 'pull-stream'
 import test from 'tape'
-import { createBus, createFlood, createGossip, createStore, limits, link, type Bus, type BusOptions, type Core, type Gap, type Json, type Limits, type Store } from '../../../index.js'
+import {
+  createBus,
+  createFlood,
+  createGossip,
+  createStore,
+  limits,
+  link,
+  type Bus,
+  type BusOptions,
+  type Core,
+  type Gap,
+  type Json,
+  type Limits,
+  type Store
+} from '../../../index.js'
 import { eventName } from '../../../lib/protocol/kinds/event.js'
 import { Clock } from '../../support/clock.js'
 import { codeOf, FakePeer } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
 
 /** A bus on a virtual clock, with a record of its received events and gaps. */
-function busAt(clock: Clock, host: string, options: BusOptions = {}): { bus: Bus; heard: Json[][]; gaps: Gap[]; dropped: Json[][] } {
+function busAt(
+  clock: Clock,
+  host: string,
+  options: BusOptions = {}
+): { bus: Bus; heard: Json[][]; gaps: Gap[]; dropped: Json[][] } {
   const bus = createBus({ host, time: clock, now: clock.date, ...options })
   const heard: Json[][] = []
   const gaps: Gap[] = []
@@ -24,7 +42,11 @@ function busAt(clock: Clock, host: string, options: BusOptions = {}): { bus: Bus
 
 test('delivers an event once and in order to all hosts but the emitter, directly or through relays', (t) => {
   const clock = new Clock()
-  const [a, b, c] = ['a', 'b', 'c'].map((host) => busAt(clock, host)) as [ReturnType<typeof busAt>, ReturnType<typeof busAt>, ReturnType<typeof busAt>]
+  const [a, b, c] = ['a', 'b', 'c'].map((host) => busAt(clock, host)) as [
+    ReturnType<typeof busAt>,
+    ReturnType<typeof busAt>,
+    ReturnType<typeof busAt>
+  ]
   link(a.bus, b.bus)
   link(b.bus, c.bus)
   link(c.bus, a.bus)
@@ -48,7 +70,9 @@ test('delivers 5,000 events of one tick to every connected host, and asks the em
   for (let i = 0; i < 5_000; i += 1) if (a.bus.emit('n', i)) went += 1
   t.equal(went, 999, 'true below bufferMax')
   let drained = false
-  void a.bus.drained().then(() => { drained = true })
+  void a.bus.drained().then(() => {
+    drained = true
+  })
   clock.run(2_000)
   await Promise.resolve()
   t.ok(drained, 'drained when it was served')
@@ -67,7 +91,9 @@ test('resolves drained() after ERR_FULL only when there is room for the refused 
   for (let n = 0; n < 3; n += 1) a.bus.emit('page', n, page)
   t.equal(thrown(() => a.bus.emit('page', 3, page)), 'ERR_FULL')
   let isDrained = false
-  void a.bus.drained().then(() => { isDrained = true })
+  void a.bus.drained().then(() => {
+    isDrained = true
+  })
   await Promise.resolve()
   t.notOk(isDrained, 'a program that tries again at once would never let the socket have its turn')
   clock.run(100)
@@ -135,14 +161,25 @@ function afterCut(before: (clock: Clock, a: Bus, store: Store) => void): Pick<Re
  * A bus that receives six events of a departed host. No peer has the change that was written just
  * before them.
  */
-function orphaned(options: BusOptions, lifeMs = 60_000): ReturnType<typeof busAt> & { clock: Clock; kept: () => number | undefined } {
+function orphaned(
+  options: BusOptions,
+  lifeMs = 60_000
+): ReturnType<typeof busAt> & { clock: Clock; kept: () => number | undefined } {
   const clock = new Clock()
   const side = busAt(clock, 'b', options)
   const until = clock.date() + lifeMs
   const [seqs, parts] = [[2, 1, 1, 1, 1, 1], ['3', '4', '5', '6', '7', '8']]
   const peer = new FakePeer(side.bus.createStream()).hello().say({ a: {}, u: 0, y: true })
   clock.run(100)
-  peer.say({ s: [1, 'gone~1'], k: 'event', q: seqs, n: parts.map(() => eventName('bus', until)), p: parts, e: parts.map(() => until), c: parts.map((part) => ['n', Number(part)]) })
+  peer.say({
+    s: [1, 'gone~1'],
+    k: 'event',
+    q: seqs,
+    n: parts.map(() => eventName('bus', until)),
+    p: parts,
+    e: parts.map(() => until),
+    c: parts.map((part) => ['n', Number(part)])
+  })
   clock.run(100)
   peer.say({ a: { 1: [0, 2, 6] }, u: 6, y: true })
   clock.run(100)
@@ -207,7 +244,15 @@ test('still delivers the events of an emitter after a forged event with a high n
   cut()
   const until = clock.date() + 60_000
   const { own } = a.bus['core'].replica
-  new FakePeer(b.bus.createStream()).hello('peer').say({ s: [1, own.id], k: 'event', q: [1], n: [eventName('bus', until)], p: ['1000000'], e: [until], c: [['forged']] })
+  new FakePeer(b.bus.createStream()).hello('peer').say({
+    s: [1, own.id],
+    k: 'event',
+    q: [1],
+    n: [eventName('bus', until)],
+    p: ['1000000'],
+    e: [until],
+    c: [['forged']]
+  })
   clock.run(1_000)
   a.bus.emit('after')
   link(a.bus, b.bus)
@@ -308,7 +353,9 @@ test('reports the error and calls the other listeners when a listener throws', (
   const errors: unknown[] = []
   const heard: Json[] = []
   b.bus.stream.on('error', (error) => errors.push(error))
-  b.bus.on('n', () => { throw new Error('mine') })
+  b.bus.on('n', () => {
+    throw new Error('mine')
+  })
   b.bus.on('n', (n) => heard.push(n))
   b.bus.once('n', (n) => heard.push(['once', n]))
   a.bus.emit('n', 1)
@@ -326,9 +373,15 @@ test('refuses an argument that is not JSON, names its path, and emits nothing', 
   const cyclic: Record<string, unknown> = {}
   cyclic['self'] = cyclic
   const cases: [unknown[], string][] = [
-    [[1, undefined], 'args[1] is undefined'], [[{ a: { 'b c': [1, () => 1] } }], 'args[0].a["b c"][1] is a function'],
-    [[NaN], 'args[0] is NaN'], [[1n], 'args[0] is a bigint'], [[new Date(0)], 'args[0] is a Date'], [[[1, new Map()]], 'args[0][1] is a Map'],
-    [[Symbol('x')], 'args[0] is a symbol'], [['x'.repeat(16_384)], 'args is over 16384 bytes of JSON'], [[cyclic], 'is nested deeper than']
+    [[1, undefined], 'args[1] is undefined'],
+    [[{ a: { 'b c': [1, () => 1] } }], 'args[0].a["b c"][1] is a function'],
+    [[NaN], 'args[0] is NaN'],
+    [[1n], 'args[0] is a bigint'],
+    [[new Date(0)], 'args[0] is a Date'],
+    [[[1, new Map()]], 'args[0][1] is a Map'],
+    [[Symbol('x')], 'args[0] is a symbol'],
+    [['x'.repeat(16_384)], 'args is over 16384 bytes of JSON'],
+    [[cyclic], 'is nested deeper than']
   ]
   for (const [args, flaw] of cases) {
     let message = ''
@@ -352,7 +405,14 @@ test('can report a gap for fewer than bufferMax missed events, for the reasons i
    * The gaps at c, which is disconnected while `happens` runs. It is linked to a directly, or
    * through the relay b.
    */
-  const gapsOf = (happens: (away: Away) => void, { a = {}, b = null, c = {} }: { a?: Partial<Limits>; b?: Partial<Limits> | null; c?: Partial<Limits> & { aheadMs?: number } } = {}): unknown => {
+  const gapsOf = (
+    happens: (away: Away) => void,
+    { a = {}, b = null, c = {} }: {
+      a?: Partial<Limits>
+      b?: Partial<Limits> | null
+      c?: Partial<Limits> & { aheadMs?: number }
+    } = {}
+  ): unknown => {
     const clock = new Clock()
     const { aheadMs = 0, ...bounds } = c
     const core = createGossip({ host: 'a', time: clock, now: clock.date, limits: a })
@@ -364,7 +424,16 @@ test('can report a gap for fewer than bufferMax missed events, for the reasons i
     clock.run(1_000)
     cut()
     clock.run(100)
-    happens({ clock, emit: (...args) => bus.emit('n', ...args), flood: (message) => { flood.append(message) }, back: () => { link(core, away.bus) } })
+    happens({
+      clock,
+      emit: (...args) => bus.emit('n', ...args),
+      flood: (message) => {
+        flood.append(message)
+      },
+      back: () => {
+        link(core, away.bus)
+      }
+    })
     clock.run(1_000)
     link(next, away.bus)
     clock.run(5_000)
@@ -374,7 +443,9 @@ test('can report a gap for fewer than bufferMax missed events, for the reasons i
     return away.gaps.map(({ from, to }) => [from, to])
   }
   const text = 'x'.repeat(1_000)
-  const ten = ({ emit }: Away): void => { for (let i = 0; i < 10; i += 1) emit(text) }
+  const ten = ({ emit }: Away): void => {
+    for (let i = 0; i < 10; i += 1) emit(text)
+  }
   const flooded = (away: Away): void => {
     ten(away)
     for (let i = 0; i < 10; i += 1) away.flood(text)
@@ -395,7 +466,11 @@ test('can report a gap for fewer than bufferMax missed events, for the reasons i
     away.back()
   }
   t.deepEqual(gapsOf(direct, { b: { bufferMax: 5 } }), [], 'which is no gap for a host that is connected to the emitter before')
-  t.deepEqual(gapsOf(flooded, { b: { bufferMax: 15 } }), [[1, 6]], 'a relay that has only a store and keeps messages of floods, too')
+  t.deepEqual(
+    gapsOf(flooded, { b: { bufferMax: 15 } }),
+    [[1, 6]],
+    'a relay that has only a store and keeps messages of floods, too'
+  )
   t.end()
 })
 
@@ -437,8 +512,16 @@ test('keeps a flood, a bus and a store apart when they share the streams of one 
   a.bus.emit('x', 2)
   clock.run(1_000)
   t.deepEqual(b.heard, [['bus', 'x', 1], ['flood', 'y'], ['bus', 'x', 2]])
-  t.deepEqual([b.store.counter('z').value, b.changes, b.store.names()], [1, ['counter'], [{ kind: 'counter', name: 'z' }]], 'a store shows nothing of events')
-  t.equal(thrown(() => createBus({ gossip: a.gossip, channel: 'x' } as never)), 'ERR_OPTION', 'a channel is what the gossip was told')
+  t.deepEqual(
+    [b.store.counter('z').value, b.changes, b.store.names()],
+    [1, ['counter'], [{ kind: 'counter', name: 'z' }]],
+    'a store shows nothing of events'
+  )
+  t.equal(
+    thrown(() => createBus({ gossip: a.gossip, channel: 'x' } as never)),
+    'ERR_OPTION',
+    'a channel is what the gossip was told'
+  )
   void a.bus.end()
   t.equal(thrown(() => a.bus.emit('x')), 'ERR_CLOSED')
   a.flood.append('still')
@@ -479,10 +562,13 @@ test('yields received events from its stream, and emits the events that are writ
   b.bus.stream.source(null, (_, event) => read.push(event))
   t.deepEqual([read[1], overflow], [['n', 2], [3]], 'who reads slowly loses the oldest, and is told')
   void b.bus.end()
-  pull(b.bus.stream, pull.collect((error: unknown, rest: unknown) => {
-    t.deepEqual([error, rest], [null, [['n', 3], ['n', 4]]], 'what was heard is read to its end')
-    t.end()
-  }))
+  pull(
+    b.bus.stream,
+    pull.collect((error: unknown, rest: unknown) => {
+      t.deepEqual([error, rest], [null, [['n', 3], ['n', 4]]], 'what was heard is read to its end')
+      t.end()
+    })
+  )
 })
 
 test('reads one source after another into its stream, and reports the error when a source fails', (t) => {
@@ -498,7 +584,8 @@ test('reads one source after another into its stream, and reports the error when
   clock.run(10)
   t.deepEqual(a.heard, [['x'], ['y']])
   t.deepEqual(told, [
-    'the file is gone', 'ERR_OPTION: the name of an event must be a string, not 5; nothing was changed.',
+    'the file is gone',
+    'ERR_OPTION: the name of an event must be a string, not 5; nothing was changed.',
     'ERR_OPTION: the sink of a bus takes [event, ...args], not "z"; nothing was changed.'
   ])
   const open = (): void => b.bus.stream.sink(() => {})
@@ -512,7 +599,9 @@ test('resolves drained() once the events have expired when no host is connected'
   const { bus } = busAt(clock, 'a', { bufferMax: 2, bufferTimeout: 1_000 })
   t.deepEqual([bus.emit('n', 1), bus.emit('n', 2)], [true, false])
   let isDrained = false
-  void bus.drained().then(() => { isDrained = true })
+  void bus.drained().then(() => {
+    isDrained = true
+  })
   clock.run(900)
   await Promise.resolve()
   t.notOk(isDrained)
@@ -619,7 +708,15 @@ test('keeps no position for an author when only expired events of it arrived', (
   bus.onAny(() => {})
   const peer = new FakePeer(gossip.createStream()).hello('b').say({ a: {}, u: 0 })
   const until = clock.date() - 1
-  const late = (i: number): object => ({ s: [i, `b~${i}`], k: 'event', q: [2], n: [eventName('bus', until)], p: ['2'], e: [until], c: [['work', 1]] })
+  const late = (i: number): object => ({
+    s: [i, `b~${i}`],
+    k: 'event',
+    q: [2],
+    n: [eventName('bus', until)],
+    p: ['2'],
+    e: [until],
+    c: [['work', 1]]
+  })
   for (let i = 1; i <= 100; i += 1) peer.say(late(i))
   t.equal(gossip.replica.eventBuffer?.topicNamed('bus').progress.size, 0)
   t.equal(store.statistics().recvChanges, 100, 'and all were taken')
@@ -629,7 +726,9 @@ test('keeps no position for an author when only expired events of it arrived', (
 test('calls a pattern listener for matching events, with their names', (t) => {
   const { clock, a, b } = pairOfBuses()
   const heard: unknown[] = []
-  const listener = (...args: unknown[]): void => { heard.push(args) }
+  const listener = (...args: unknown[]): void => {
+    heard.push(args)
+  }
   b.onAny('job.*', listener)
   clock.run(1_000)
   for (const name of ['job.start', 'job', 'jobs.start', 'job.', 'a job.start']) a.emit(name, 1)
@@ -640,7 +739,11 @@ test('calls a pattern listener for matching events, with their names', (t) => {
   a.emit('job.start', 2)
   a.emit('job.', 2)
   clock.run(1_000)
-  t.deepEqual(heard.splice(0), [['job.start', 1], ['job.', 1], ['job.start', 2]], 'one pattern is heard no more, the other one is')
+  t.deepEqual(
+    heard.splice(0),
+    [['job.start', 1], ['job.', 1], ['job.start', 2]],
+    'one pattern is heard no more, the other one is'
+  )
   b.offAny(listener)
   a.emit('job.start', 3)
   clock.run(1_000)

@@ -14,20 +14,20 @@ import toPull from 'stream-to-pull-stream'
 import { createFlood as Flood } from '../../../index.js'
 
 const flood = Flood({
-  onMessage: function (msg) {
+  onMessage: function(msg) {
     console.log('received', msg)
   },
-  capacity: 100, //only keep 100 messages in memory
-  //too many messages in buffer, dropped this.
-  onDrop: function (msg) {
+  capacity: 100, // only keep 100 messages in memory
+  // too many messages in buffer, dropped this.
+  onDrop: function(msg) {
     console.log('dropped:', msg)
   },
-  //connected to a peer
-  onConnect: function () {
+  // connected to a peer
+  onConnect: function() {
     console.log('connected')
   },
-  //disconnected from a peer
-  onDisconnect: function () {
+  // disconnected from a peer
+  onDisconnect: function() {
     console.log('disconnected')
   }
 })
@@ -35,10 +35,10 @@ const flood = Flood({
 const port = Number(process.argv[2] ?? 0)
 const address = '127.0.0.1'
 if (port === 0) {
-  //accept duplex streams on the server
-  const server = net.createServer(function (stream) {
+  // accept duplex streams on the server
+  const server = net.createServer(function(stream) {
     stream.on('error', () => {})
-    const id = stream.remoteAddress + ':' + stream.remotePort //or some other way to set an id
+    const id = stream.remoteAddress + ':' + stream.remotePort // or some other way to set an id
     const remote = toPull.duplex(stream)
     pull(
       remote,
@@ -49,7 +49,7 @@ if (port === 0) {
     )
   }).listen(0, address, () => console.log(`port ${(server.address() as AddressInfo).port}`))
 } else {
-  //create a duplex stream from a client
+  // create a duplex stream from a client
   const socket = net.connect(port, address)
   socket.on('error', () => {})
   const remote = toPull.duplex(socket)

@@ -22,7 +22,10 @@ class Peer {
   private ears: (() => void)[] = []
 
   constructor(t: Test, ...args: string[]) {
-    this.child = spawn(process.execPath, [...argsOf('test/host/bus/flood-peer.ts'), ...args], { cwd: root, stdio: ['pipe', 'pipe', 'inherit'] })
+    this.child = spawn(process.execPath, [...argsOf('test/host/bus/flood-peer.ts'), ...args], {
+      cwd: root,
+      stdio: ['pipe', 'pipe', 'inherit']
+    })
     this.child.stdout.setEncoding('utf8').on('data', (text: string) => {
       this.out += text
       for (const ear of this.ears) ear()
@@ -71,9 +74,22 @@ test('runs the README example of pull-flood between processes, with its publishe
 test('runs the same example with the API and the TCP transport of this package', { timeout: 30_000 }, async (t) => {
   const heard: Json[] = []
   let got: (() => void) | null = null
-  const all = new Promise<void>((resolve) => { got = resolve })
-  const alpha = createFlood({ host: 'alpha', onConnect: () => alpha.append('hello'), onMessage: (message) => { if (heard.push(message) === 2) got?.() } })
-  const beta = createFlood({ host: 'beta', onMessage: (message) => { if (message === 'hello') beta.append({ hello: 'back' }) } })
+  const all = new Promise<void>((resolve) => {
+    got = resolve
+  })
+  const alpha = createFlood({
+    host: 'alpha',
+    onConnect: () => alpha.append('hello'),
+    onMessage: (message) => {
+      if (heard.push(message) === 2) got?.()
+    }
+  })
+  const beta = createFlood({
+    host: 'beta',
+    onMessage: (message) => {
+      if (message === 'hello') beta.append({ hello: 'back' })
+    }
+  })
   const server = createServer((tcp) => pull(tcp, doubleline.parse(), alpha.createStream(), doubleline.stringify(), tcp))
   server.listen(0, '127.0.0.1', () => {
     const tcp = connect(server.address()?.port ?? 0, '127.0.0.1')
@@ -91,8 +107,15 @@ type Told = { messages: Json[]; dropped: Json[]; gaps: Gap[]; links: string[] }
 function floodAt(clock: Clock, host: string, options: FloodOptions = {}): Told & { flood: ReturnType<typeof createFlood> } {
   const told: Told = { messages: [], dropped: [], gaps: [], links: [] }
   const flood = createFlood({
-    host, time: clock, now: clock.date, onMessage: (message) => told.messages.push(message), onDrop: (message) => told.dropped.push(message),
-    onGap: (gap) => told.gaps.push(gap), onConnect: (id) => told.links.push(`+${id}`), onDisconnect: (id) => told.links.push(`-${id}`), ...options
+    host,
+    time: clock,
+    now: clock.date,
+    onMessage: (message) => told.messages.push(message),
+    onDrop: (message) => told.dropped.push(message),
+    onGap: (gap) => told.gaps.push(gap),
+    onConnect: (id) => told.links.push(`+${id}`),
+    onDisconnect: (id) => told.links.push(`-${id}`),
+    ...options
   })
   return { ...told, flood }
 }
@@ -129,9 +152,15 @@ test('shows kept messages in data by time of receipt: live, read-only and with u
   const keys = Object.keys(data)
   t.deepEqual([new Set(keys).size, [...keys].sort((m, n) => Number(m) - Number(n))], [3, keys], 'keys are unique and rise')
   t.ok(keys.every((key) => Math.abs(Number(key) - clock.date()) < 3_000), 'and are times')
-  t.throws(() => { (data as Record<string, Json>)['x'] = 1 }, TypeError)
-  t.throws(() => { delete (data as Record<string, Json>)[keys[0] ?? ''] }, TypeError)
-  t.throws(() => { (data[keys[2] ?? ''] as { of: Json[] }).of.push('mine') }, TypeError)
+  t.throws(() => {
+    ;(data as Record<string, Json>)['x'] = 1
+  }, TypeError)
+  t.throws(() => {
+    delete (data as Record<string, Json>)[keys[0] ?? '']
+  }, TypeError)
+  t.throws(() => {
+    ;(data[keys[2] ?? ''] as { of: Json[] }).of.push('mine')
+  }, TypeError)
   for (const n of [1, 2, 3]) a.flood.append(n)
   t.deepEqual(Object.values(data), [{ of: ['b'] }, 1, 2, 3])
   t.end()
@@ -140,7 +169,11 @@ test('shows kept messages in data by time of receipt: live, read-only and with u
 test('ignores a message while another with the same id is kept', (t) => {
   const clock = new Clock()
   const id = (message: Json): string => JSON.stringify(message)
-  const [a, b, c] = ['a', 'b', 'c'].map((host) => floodAt(clock, host, { id, capacity: 3 })) as [ReturnType<typeof floodAt>, ReturnType<typeof floodAt>, ReturnType<typeof floodAt>]
+  const [a, b, c] = ['a', 'b', 'c'].map((host) => floodAt(clock, host, { id, capacity: 3 })) as [
+    ReturnType<typeof floodAt>,
+    ReturnType<typeof floodAt>,
+    ReturnType<typeof floodAt>
+  ]
   link(a.flood, b.flood)
   link(b.flood, c.flood)
   clock.run(100)
@@ -160,7 +193,16 @@ test('ignores a message while another with the same id is kept', (t) => {
 test('keeps local messages but does not call onMessage for them when echo is false', (t) => {
   const clock = new Clock()
   const got: Json[] = []
-  const flood = createFlood({ host: 'a', time: clock, now: clock.date, echo: false, capacity: 1, id: String, onMessage: (message) => got.push(message), onDrop: (message) => got.push(['dropped', message]) })
+  const flood = createFlood({
+    host: 'a',
+    time: clock,
+    now: clock.date,
+    echo: false,
+    capacity: 1,
+    id: String,
+    onMessage: (message) => got.push(message),
+    onDrop: (message) => got.push(['dropped', message])
+  })
   const other = createFlood({ host: 'b', time: clock, now: clock.date, onMessage: (message) => got.push(['other', message]) })
   link(flood, other)
   clock.run(100)
@@ -177,7 +219,14 @@ test('keeps local messages but does not call onMessage for them when echo is fal
 test('emits the error of a callback, and throws for bad messages, bad options and after close', (t) => {
   const clock = new Clock()
   const errors: unknown[] = []
-  const a = createFlood({ host: 'a', time: clock, now: clock.date, onMessage: () => { throw new Error('mine') } })
+  const a = createFlood({
+    host: 'a',
+    time: clock,
+    now: clock.date,
+    onMessage: () => {
+      throw new Error('mine')
+    }
+  })
   a.on('error', (error) => errors.push(error))
   a.append(1)
   t.deepEqual(errors.map(String), ['Error: mine'])

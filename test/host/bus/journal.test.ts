@@ -6,7 +6,20 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'tape'
-import { createBus, createFlood, createGossip, createStore, link, type Bus, type BusOptions, type Core, type Flood, type FloodOptions, type Gap, type Json } from '../../../index.js'
+import {
+  createBus,
+  createFlood,
+  createGossip,
+  createStore,
+  link,
+  type Bus,
+  type BusOptions,
+  type Core,
+  type Flood,
+  type FloodOptions,
+  type Gap,
+  type Json
+} from '../../../index.js'
 import { openJournal } from '../../../lib/journal/index.js'
 import { createBus as createNodeBus } from '../../../lib/node/index.js'
 import { Chance } from '../../../lib/sim/chance.js'
@@ -30,7 +43,13 @@ class Host {
 
   bus(options: BusOptions = {}): Told & { bus: Bus } {
     this.shelf.crash()
-    const bus = createBus({ host: this.name, journal: this.shelf.open(this.clock), time: this.clock, now: this.clock.date, ...options })
+    const bus = createBus({
+      host: this.name,
+      journal: this.shelf.open(this.clock),
+      time: this.clock,
+      now: this.clock.date,
+      ...options
+    })
     const told: Told = { heard: [], gaps: [] }
     bus.onAny((event, ...args) => told.heard.push([event, ...args]))
     bus.stream.on('gap', ({ from, to }: Gap) => told.gaps.push([from, to]))
@@ -41,8 +60,13 @@ class Host {
     this.shelf.crash()
     const [messages, dropped]: [Json[], Json[]] = [[], []]
     const flood = createFlood({
-      host: this.name, journal: this.shelf.open(this.clock), time: this.clock, now: this.clock.date,
-      onMessage: (message) => messages.push(message), onDrop: (message) => dropped.push(message), ...options
+      host: this.name,
+      journal: this.shelf.open(this.clock),
+      time: this.clock,
+      now: this.clock.date,
+      onMessage: (message) => messages.push(message),
+      onDrop: (message) => dropped.push(message),
+      ...options
     })
     return { flood, messages, dropped }
   }
@@ -114,7 +138,9 @@ test('delivers the events after two gaps of one emitter immediately', (t) => {
   }
   createBus({ gossip: start() })
   clock.run(100)
-  const emit = (from: number, to: number): void => { for (let n = from; n <= to; n += 1) a.emit('n', n) }
+  const emit = (from: number, to: number): void => {
+    for (let n = from; n <= to; n += 1) a.emit('n', n)
+  }
   emit(1, 4)
   // No bus receives the following events.
   const cut = link(core, start())
@@ -181,7 +207,9 @@ test('does not deliver an event again when its listener ended the bus', (t) => {
   const a = createBus({ host: 'a', time: clock, now: clock.date })
   const b = new Host(clock, 'b')
   const first = b.bus()
-  first.bus.on('n', () => { void first.bus.end() })
+  first.bus.on('n', () => {
+    void first.bus.end()
+  })
   link(a, first.bus)
   clock.run(100)
   a.emit('n', 1)
@@ -308,7 +336,9 @@ test('delivers no event twice after a shutdown, and resolves settled when the bu
   const a = createBus({ host: 'a' })
   const heard: Json[][] = []
   for (let start = 0; start < 4; start += 1) {
-    const bus = start % 2 === 0 ? createBus({ host: 'b', journal: await openJournal(path) }) : createNodeBus({ host: 'b', journal: path })
+    const bus = start % 2 === 0
+      ? createBus({ host: 'b', journal: await openJournal(path) })
+      : createNodeBus({ host: 'b', journal: path })
     bus.onAny((event, ...args) => heard.push([event, ...args]))
     const cut = link(a, bus)
     a.emit('n', start)
@@ -325,7 +355,13 @@ test('delivers no event twice after a shutdown, and resolves settled when the bu
 test('emits and appends nothing while the disk is full', (t) => {
   const clock = new Clock()
   const host = new Host(clock, 'a')
-  const gossip = createGossip({ host: 'a', journal: host.shelf.open(clock), time: clock, now: clock.date, limits: { diskRetryMs: 50 } })
+  const gossip = createGossip({
+    host: 'a',
+    journal: host.shelf.open(clock),
+    time: clock,
+    now: clock.date,
+    limits: { diskRetryMs: 50 }
+  })
   const [bus, flood, store] = [createBus({ gossip }), createFlood({ gossip }), createStore({ gossip })]
   bus.emit('n')
   clock.run(100)

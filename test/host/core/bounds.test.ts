@@ -14,8 +14,13 @@ function bounded(t: Test, code: string, at: object, above: object): void {
   t.deepEqual([b.refused, b.replica.log.size, probe.session.state], [[[code, 1, 'us']], 1, 'open'], 'one above')
 }
 
-test('accepts only non-negative safe integers in a counter\'s body', (t) => {
-  bounded(t, 'body', one(1, 'x', [Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER]), one(2, 'x', [Number.MAX_SAFE_INTEGER + 1, 0]))
+test("accepts only non-negative safe integers in a counter's body", (t) => {
+  bounded(
+    t,
+    'body',
+    one(1, 'x', [Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER]),
+    one(2, 'x', [Number.MAX_SAFE_INTEGER + 1, 0])
+  )
   bounded(t, 'body', one(1, 'x', Number.MAX_SAFE_INTEGER), one(2, 'x', Number.MAX_SAFE_INTEGER + 1))
   for (const body of [[-1, 0], [0, -1], [0.5, 0], ['1', '0'], [1], [1, 0, 0], null, -1, 0.5, '1', true, {}]) {
     bounded(t, 'body', one(1, 'x'), one(2, 'x', body))

@@ -59,9 +59,13 @@ test('delivers a write from the same turn as close()', async (t) => {
       const [a, b] = [createNodeBus({ host: 'a' }), createNodeBus({ host: 'b' })]
       const heard: unknown[] = []
       a.on('bye', (...args) => heard.push(args))
-      await new Promise((resolve) => { a.listen(0, '127.0.0.1', resolve) })
+      await new Promise((resolve) => {
+        a.listen(0, '127.0.0.1', resolve)
+      })
       b.connect(Number(a.uri?.split(':').at(-1)), '127.0.0.1')
-      await new Promise((resolve) => { b.stream.once('initialized', resolve) })
+      await new Promise((resolve) => {
+        b.stream.once('initialized', resolve)
+      })
       b.emit('bye', 'all')
       await b.end()
       return heard.length === 1 && a.end()
@@ -101,7 +105,9 @@ test('relays changes from one peer to the others before it closes', async (t) =>
   link(a, b)
   link(b, c)
   clock.run(1_000)
-  b.on('change', () => { void b.close() })
+  b.on('change', () => {
+    void b.close()
+  })
   a.counter('calls').increment(5)
   clock.run(2_000)
   t.equal(c.counter('calls').value, 5)
@@ -146,19 +152,23 @@ test('sends and persists its writes when a host with a journal closes', async (t
 })
 
 test('waits for a peer that is still writing its journal, and does not report it', async (t) => {
-  for (const writeMs of [1, 5, 20, 50]) for (const apartMs of [0, 1, 5, 20]) {
-    const clock = new Clock()
-    const [a, b] = [storeAt(clock, 'a'), storeAt(clock, 'b', { journal: new Shelf(new Chance(apartMs + 1), { writeMs }).open(clock) })]
-    const missed = missedBy(a)
-    link(a, b)
-    clock.run(1_000)
-    for (let i = 0; i < 3; i += 1) {
-      a.counter(`calls/${i}`).increment(5)
-      clock.run(apartMs)
+  for (const writeMs of [1, 5, 20, 50])
+    for (const apartMs of [0, 1, 5, 20]) {
+      const clock = new Clock()
+      const [a, b] = [
+        storeAt(clock, 'a'),
+        storeAt(clock, 'b', { journal: new Shelf(new Chance(apartMs + 1), { writeMs }).open(clock) })
+      ]
+      const missed = missedBy(a)
+      link(a, b)
+      clock.run(1_000)
+      for (let i = 0; i < 3; i += 1) {
+        a.counter(`calls/${i}`).increment(5)
+        clock.run(apartMs)
+      }
+      t.ok(await doneIn(clock, 1_000, a.close()))
+      t.deepEqual([missed, b.counter('calls/2').value], [[], 5], `a write takes ${writeMs} ms, and ${apartMs} lie between`)
     }
-    t.ok(await doneIn(clock, 1_000, a.close()))
-    t.deepEqual([missed, b.counter('calls/2').value], [[], 5], `a write takes ${writeMs} ms, and ${apartMs} lie between`)
-  }
 })
 
 test('waits closeMs in total for an unresponsive peer, and reports it', async (t) => {

@@ -13,7 +13,11 @@ type Fate = { hosts: string[] | null; error: string | null }
 /** What becomes of a promise of hosts. */
 function fateOf(promise: Promise<string[]>): Fate {
   const fate: Fate = { hosts: null, error: null }
-  promise.then((hosts) => { fate.hosts = hosts.sort() }, (error: unknown) => { fate.error = codeOf(error) })
+  promise.then((hosts) => {
+    fate.hosts = hosts.sort()
+  }, (error: unknown) => {
+    fate.error = codeOf(error)
+  })
   return fate
 }
 
@@ -21,8 +25,12 @@ test('doubts an expected host until it is in sync, with the reason and its start
   const clock = new Clock()
   const store = storeAt(clock, 'α', { expect: ['hand'], pingMs: 1_000 })
   const told: string[] = []
-  store.on('coherent', () => { told.push('coherent') })
-  store.on('incoherent', () => { told.push('incoherent') })
+  store.on('coherent', () => {
+    told.push('coherent')
+  })
+  store.on('incoherent', () => {
+    told.push('incoherent')
+  })
   const since = (ms: number): number => clock.epoch + ms
   store.counter('n').increment()
   t.deepEqual(store.doubts(), [{ host: 'hand', why: 'disconnected', since: since(0) }])
@@ -92,10 +100,16 @@ class HaltingTime implements Time {
 
   constructor(private readonly clock: Clock) {}
 
-  now(): number { return this.clock.now() }
-  soon(run: () => void): void { this.clock.soon(run) }
+  now(): number {
+    return this.clock.now()
+  }
+  soon(run: () => void): void {
+    this.clock.soon(run)
+  }
   after(ms: number, run: () => void): () => void {
-    return this.clock.after(ms, () => { this.due === null ? run() : this.due.push(run) })
+    return this.clock.after(ms, () => {
+      this.due === null ? run() : this.due.push(run)
+    })
   }
 
   /** Stands still for so long, then reads. */
@@ -115,8 +129,14 @@ test('reads pending frames before it checks timeouts when the process was paused
   const time = new HaltingTime(clock)
   const store = storeAt(clock, 'α', { time, expect: ['hand'] })
   const told: string[] = []
-  store.on('incoherent', () => { told.push('incoherent') })
-  const hand = new FakePeer(store.createStream({ onEnd: (error) => told.push(codeOf(error)) })).hello().say({ a: {}, u: 0 }).say({ a: {}, u: 0, y: true })
+  store.on('incoherent', () => {
+    told.push('incoherent')
+  })
+  const hand = new FakePeer(store.createStream({ onEnd: (error) => told.push(codeOf(error)) })).hello().say({ a: {}, u: 0 }).say({
+    a: {},
+    u: 0,
+    y: true
+  })
   clock.run(1_000)
   t.ok(store.coherent)
   for (const haltMs of [12_000, 59_000, 61_000, 3_600_000]) {
@@ -135,8 +155,12 @@ test('keeps idle stores coherent by pings', (t) => {
   let incoherent = 0
   link(a, b)
   clock.run(500)
-  a.on('incoherent', () => { incoherent += 1 })
-  b.on('incoherent', () => { incoherent += 1 })
+  a.on('incoherent', () => {
+    incoherent += 1
+  })
+  b.on('incoherent', () => {
+    incoherent += 1
+  })
   clock.run(600_000)
   t.equal(incoherent, 0)
   t.ok(a.coherent && b.coherent)
@@ -172,7 +196,9 @@ test('stops waiting for a forgotten host, and keeps its stream open', (t) => {
   const [a, b] = storesAt(clock, 'α', 'β')
   const told: string[] = []
   const c = storeAt(clock, 'γ', { expect: ['δ'] })
-  c.on('coherent', () => { told.push('coherent') })
+  c.on('coherent', () => {
+    told.push('coherent')
+  })
   c.forget('ε')
   t.notOk(c.coherent, 'another host changes nothing')
   c.forget('δ')
@@ -225,7 +251,9 @@ test('waits in settled() only for writes before the call', async (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'α')
   let author = ''
-  store.on('change', (change) => { author = change.author })
+  store.on('change', (change) => {
+    author = change.author
+  })
   store.counter('n').increment()
   store.counter('m').increment()
   const before = fateOf(store.settled({ peers: 1 }))
@@ -278,7 +306,8 @@ function storeWithout(clock: Clock): Promise<string[]> {
 
 test('ignores peers that receive no writes for settled() with all', async (t) => {
   const oneWay: [string, StreamOptions, StreamOptions][] = [
-    ['we only listen', { send: false }, {}], ['the peer takes nothing', {}, { receive: false }]
+    ['we only listen', { send: false }, {}],
+    ['the peer takes nothing', {}, { receive: false }]
   ]
   for (const [name, ours, theirs] of oneWay) {
     const clock = new Clock()
@@ -338,7 +367,9 @@ test('refuses an invalid number of peers in settled()', async (t) => {
     t.equal(fate.error, 'ERR_OPTION', String(peers))
   }
   for (const timeoutMs of [-1, NaN, '1']) {
-    const fate = fateOf(new Promise((resolve) => { resolve(store.settled({ peers: 1, timeoutMs: timeoutMs as number })) }))
+    const fate = fateOf(new Promise((resolve) => {
+      resolve(store.settled({ peers: 1, timeoutMs: timeoutMs as number }))
+    }))
     await runPromises()
     t.equal(fate.error, 'ERR_OPTION', `timeoutMs ${String(timeoutMs)}`)
   }

@@ -18,7 +18,9 @@ function scene(t: Test): { network: Network; within: (ms: number, promise: Promi
     network,
     within: async (ms, promise) => {
       const state: { value: unknown } = { value: 'not yet' }
-      void promise.then((value) => { state.value = value })
+      void promise.then((value) => {
+        state.value = value
+      })
       for (let left = ms; left > 0 && state.value === 'not yet'; left -= 10) {
         network.run(10)
         await new Promise(setImmediate)

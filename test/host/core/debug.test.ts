@@ -38,15 +38,24 @@ type Told = [format: string, host: string, way: string, peer: string, frame: unk
 /** A function that notes what it is told, as it was at that moment. */
 function notebook(): { debug: Debug & { enabled?: boolean }; told: Told[] } {
   const told: Told[] = []
-  const debug = (...args: unknown[]): void => { told.push(structuredClone(args) as Told) }
+  const debug = (...args: unknown[]): void => {
+    told.push(structuredClone(args) as Told)
+  }
   return { debug, told }
 }
 
 /** The module's function, as far as we need it: it prints a line where it is enabled. */
 function published(lines: string[], enabled: boolean): Debugger {
-  const call = (...args: unknown[]): void => { if (debug.enabled) debug.log(...args) }
+  const call = (...args: unknown[]): void => {
+    if (debug.enabled) debug.log(...args)
+  }
   const debug: Debugger = Object.assign(call, {
-    color: '#f00', diff: 0, enabled, namespace: 'pull-gossip', destroy: () => true, extend: () => debug,
+    color: '#f00',
+    diff: 0,
+    enabled,
+    namespace: 'pull-gossip',
+    destroy: () => true,
+    extend: () => debug,
     log: (...args: unknown[]) => lines.push(format(...args))
   })
   return debug
@@ -82,7 +91,10 @@ test('logs every frame in order, with the host, the direction and the peer', (t)
 
 test('names a peer by its host or label before its hello', (t) => {
   const cases: [StreamOptions, string][] = [
-    [{ host: 'β' }, 'β'], [{ id: 'label' }, 'label'], [{ id: 'label', host: 'β' }, 'label'], [{}, 'the peer']
+    [{ host: 'β' }, 'β'],
+    [{ id: 'label' }, 'label'],
+    [{ id: 'label', host: 'β' }, 'label'],
+    [{}, 'the peer']
   ]
   for (const [options, name] of cases) {
     const clock = new Clock()
@@ -153,7 +165,7 @@ test('calls the function only while it is enabled', (t) => {
   t.end()
 })
 
-test('emits the function\'s exception as error, and continues the session', (t) => {
+test("emits the function's exception as error, and continues the session", (t) => {
   const clock = new Clock()
   const errors: string[] = []
   let called = 0
@@ -162,7 +174,9 @@ test('emits the function\'s exception as error, and continues the session', (t) 
     throw new Error('mine')
   }
   const [a, b] = [storeAt(clock, 'α', { debug }), storeAt(clock, 'β')]
-  a.on('error', function (error) { errors.push(`${this.host}: ${String(error)}`) })
+  a.on('error', function(error) {
+    errors.push(`${this.host}: ${String(error)}`)
+  })
   link(a, b)
   a.counter('n').increment()
   b.counter('n').increment()
@@ -189,27 +203,49 @@ test('survives a function that writes, cuts the link or closes the store', (t) =
     b.counter('n').increment()
     link(a, b)
     clock.run(5_000)
-    t.deepEqual([a, b].map((store) => store.counter('n').value), act === 'write' ? [4, 4] : act === 'close' ? [0, 1] : [1, 1], act)
+    t.deepEqual(
+      [a, b].map((store) => store.counter('n').value),
+      act === 'write' ? [4, 4] : act === 'close' ? [0, 1] : [1, 1],
+      act
+    )
   }
   t.end()
 })
 
 test('answers the pending read with the end when the function aborts the stream', (t) => {
   const answers: string[] = []
-  const store = createStore({ host: 'α', debug: () => stream.source(true, () => { answers.push('aborted') }) })
+  const store = createStore({
+    host: 'α',
+    debug: () =>
+      stream.source(true, () => {
+        answers.push('aborted')
+      })
+  })
   const stream = store.createStream()
-  stream.source(null, (end) => { answers.push(end === true ? 'ended' : 'a frame') })
+  stream.source(null, (end) => {
+    answers.push(end === true ? 'ended' : 'a frame')
+  })
   t.deepEqual([...answers].sort(), ['aborted', 'ended'])
   t.end()
 })
 
 test('emits an exception of the getter enabled as error', (t) => {
   const clock = new Clock()
-  const debug: Debug = Object.defineProperty(() => {}, 'enabled', { get: () => { throw new Error('mine') } })
+  const debug: Debug = Object.defineProperty(() => {}, 'enabled', {
+    get: () => {
+      throw new Error('mine')
+    }
+  })
   const store = storeAt(clock, 'α', { debug })
   const errors: string[] = []
   store.on('error', (error) => errors.push(String(error)))
-  t.equal(thrown(() => { new FakePeer(store.createStream()).hello(); clock.run(100) }), null)
+  t.equal(
+    thrown(() => {
+      new FakePeer(store.createStream()).hello()
+      clock.run(100)
+    }),
+    null
+  )
   t.ok(errors.length > 0 && errors.every((error) => error === 'Error: mine'))
   t.end()
 })

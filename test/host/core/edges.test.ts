@@ -74,7 +74,11 @@ function refuses(t: Test, bounds: Partial<Limits>, code: string, at: object, abo
   t.deepEqual([refused, store.statistics().cells], [[], 1], `${JSON.stringify(bounds)}: at the limit it is kept`)
   hand.say(above)
   clock.run(1_000)
-  t.deepEqual([refused, store.statistics().cells, ends], [[[code, 1, 'us']], 1, []], 'one above it is refused, which ends nothing')
+  t.deepEqual(
+    [refused, store.statistics().cells, ends],
+    [[[code, 1, 'us']], 1, []],
+    'one above it is refused, which ends nothing'
+  )
   t.deepEqual(messages(hand.heard).filter(({ r }) => r !== undefined).map(({ r }) => r), [{ [code]: 1 }], 'and the peer is told')
 }
 
@@ -93,7 +97,14 @@ function parsed(text: string, frameBytesMax: number): { frames: unknown[]; end: 
   const frames: unknown[] = []
   let end: Abort = null
   const read = doubleline.parse({ frameBytesMax })(pull.values([text]))
-  pull(read, pull.drain((frame: unknown) => { frames.push(frame) }, (e) => { end = e ?? true }))
+  pull(
+    read,
+    pull.drain((frame: unknown) => {
+      frames.push(frame)
+    }, (e) => {
+      end = e ?? true
+    })
+  )
   return { frames, end: codeOf(end) }
 }
 
@@ -135,7 +146,14 @@ edge('frameDepthMax', 'a frame of so many levels passes a codec; one level above
   const endOf = (text: string): [number, string] => {
     let frames = 0
     let end: Abort = null
-    pull(doubleline.parse({ frameDepthMax: 8 })(pull.values([text])), pull.drain(() => { frames += 1 }, (e) => { end = e ?? true }))
+    pull(
+      doubleline.parse({ frameDepthMax: 8 })(pull.values([text])),
+      pull.drain(() => {
+        frames += 1
+      }, (e) => {
+        end = e ?? true
+      })
+    )
     return [frames, codeOf(end)]
   }
   t.deepEqual(endOf(deep(8)), [1, 'true'])
@@ -170,14 +188,18 @@ edge('messagesMax', 'a frame of so many messages is taken; one more ends the ses
   t.deepEqual([store.statistics().cells, ends, hand.heard.at(-1)], [3, ['ERR_SIZE'], { b: 'size' }], 'one above: none is taken')
 })
 
-edge('authorsMax', 'so many authors are known; those above are refused, and nothing that the session claims is believed any more', (t) => {
-  const { b, probe } = met({ authorsMax: 3 })
-  probe.say(one(2, 'x'), { ...one(1, 'x'), s: [2, 'c~1'] })
-  t.deepEqual([b.refused, b.replica.log.authorsSize, b.read('x')], [[], 3, 2])
-  probe.say({ ...one(1, 'x'), s: [3, 'd~1'] }, { a: { 1: 2 }, u: 3, y: true })
-  t.deepEqual([b.refused, b.replica.log.authorsSize, b.read('x'), b.have('a~1')], [[['authors', 1, 'us']], 3, 2, 0])
-  t.deepEqual(probe.hear().at(-1)?.r, { authors: 1 })
-})
+edge(
+  'authorsMax',
+  'so many authors are known; those above are refused, and nothing that the session claims is believed any more',
+  (t) => {
+    const { b, probe } = met({ authorsMax: 3 })
+    probe.say(one(2, 'x'), { ...one(1, 'x'), s: [2, 'c~1'] })
+    t.deepEqual([b.refused, b.replica.log.authorsSize, b.read('x')], [[], 3, 2])
+    probe.say({ ...one(1, 'x'), s: [3, 'd~1'] }, { a: { 1: 2 }, u: 3, y: true })
+    t.deepEqual([b.refused, b.replica.log.authorsSize, b.read('x'), b.have('a~1')], [[['authors', 1, 'us']], 3, 2, 0])
+    t.deepEqual(probe.hear().at(-1)?.r, { authors: 1 })
+  }
+)
 
 edge('cellsMax', 'so many cells are held; one more is refused, and a cell that is there is still written', (t) => {
   const { clock, store, hand, refused } = visited({ cellsMax: 3 })
@@ -187,7 +209,11 @@ edge('cellsMax', 'so many cells are held; one more is refused, and a cell that i
   t.deepEqual([refused, store.statistics().cells], [[], 3], 'at the limit')
   hand.say(one(3, 'w')).say(one(4, 'x', [9, 0]))
   clock.run(100)
-  t.deepEqual([refused, store.statistics().cells, store.counter('x').value], [[['room', 1, 'us']], 3, 9], 'one above, from a peer')
+  t.deepEqual(
+    [refused, store.statistics().cells, store.counter('x').value],
+    [[['room', 1, 'us']], 3, 9],
+    'one above, from a peer'
+  )
   const alone = visited({ cellsMax: 1 }).store
   t.equal(alone.counter('x').increment().value, 1)
   t.equal(thrown(() => alone.counter('y').increment()), 'ERR_FULL', 'one above, written here')
@@ -203,37 +229,53 @@ function written(seq: number, name: string, characters: number): object {
   return later(seq, name, [seq, 'x'.repeat(characters)], 'register')
 }
 
-edge('bytesMax', 'cells take so many bytes; more is refused, in a new cell or in one that is there, and what shrinks or goes makes room', (t) => {
-  const { clock, store, hand, refused } = visited({ bytesMax: 2 * counterBytes + registerBytes(10), askMs: 100 })
-  store.counter('z').increment()
-  hand.say({ a: {}, u: 0 }).say(one(1, 'x')).say(written(2, 'r', 10))
-  clock.run(100)
-  t.deepEqual([refused, store.statistics().bytes], [[], 2 * counterBytes + registerBytes(10)], 'at the limit')
-  hand.say(written(3, 'r', 11)).say(one(4, 'y')).say(one(5, 'x', [9, 9]))
-  clock.run(100)
-  t.deepEqual([refused, store.statistics().cells], [[['room', 1, 'us'], ['room', 1, 'us']], 3], 'one above, and a cell more; a counter goes on')
-  t.deepEqual([store.counter('x').value, store.register('r').value], [0, 'x'.repeat(10)])
-  t.equal(thrown(() => store.counter('v').increment()), 'ERR_FULL', 'written here')
-  t.equal(store.counter('z').decrement(3).value, -2)
-  hand.say(written(6, 'r', 9))
-  clock.run(200)
-  t.equal(heard(hand, 'w'), 1, 'what shrinks makes room: what was refused is asked for')
-  t.equal(store.statistics().bytes, 2 * counterBytes + registerBytes(9))
-})
+edge(
+  'bytesMax',
+  'cells take so many bytes; more is refused, in a new cell or in one that is there, and what shrinks or goes makes room',
+  (t) => {
+    const { clock, store, hand, refused } = visited({ bytesMax: 2 * counterBytes + registerBytes(10), askMs: 100 })
+    store.counter('z').increment()
+    hand.say({ a: {}, u: 0 }).say(one(1, 'x')).say(written(2, 'r', 10))
+    clock.run(100)
+    t.deepEqual([refused, store.statistics().bytes], [[], 2 * counterBytes + registerBytes(10)], 'at the limit')
+    hand.say(written(3, 'r', 11)).say(one(4, 'y')).say(one(5, 'x', [9, 9]))
+    clock.run(100)
+    t.deepEqual(
+      [refused, store.statistics().cells],
+      [[['room', 1, 'us'], ['room', 1, 'us']], 3],
+      'one above, and a cell more; a counter goes on'
+    )
+    t.deepEqual([store.counter('x').value, store.register('r').value], [0, 'x'.repeat(10)])
+    t.equal(thrown(() => store.counter('v').increment()), 'ERR_FULL', 'written here')
+    t.equal(store.counter('z').decrement(3).value, -2)
+    hand.say(written(6, 'r', 9))
+    clock.run(200)
+    t.equal(heard(hand, 'w'), 1, 'what shrinks makes room: what was refused is asked for')
+    t.equal(store.statistics().bytes, 2 * counterBytes + registerBytes(9))
+  }
+)
 
-edge('authorBytesMax', 'cells of one author take so many bytes; more of its are refused, while those of others are taken', (t) => {
-  const { clock, store, hand, refused } = visited({ authorBytesMax: 2 * counterBytes })
-  hand.say(one(1, 'x')).say(one(2, 'y'))
-  clock.run(100)
-  t.deepEqual([refused, store.statistics().cells], [[], 2], 'at the limit')
-  hand.say(one(3, 'z')).say({ ...one(1, 'z'), s: [2, 'c~1'] })
-  clock.run(100)
-  t.deepEqual([refused, store.statistics().cells, store.counter('z').value], [[['share', 1, 'us']], 3, 1], 'one above; another author has a share of its own')
-  t.deepEqual(messages(hand.heard).filter(({ r }) => r !== undefined).map(({ r }) => r), [{ share: 1 }], 'and the peer is told')
-  store.counter('v').increment()
-  store.counter('w').increment()
-  t.equal(thrown(() => store.counter('u').increment()), 'ERR_FULL', 'written here')
-})
+edge(
+  'authorBytesMax',
+  'cells of one author take so many bytes; more of its are refused, while those of others are taken',
+  (t) => {
+    const { clock, store, hand, refused } = visited({ authorBytesMax: 2 * counterBytes })
+    hand.say(one(1, 'x')).say(one(2, 'y'))
+    clock.run(100)
+    t.deepEqual([refused, store.statistics().cells], [[], 2], 'at the limit')
+    hand.say(one(3, 'z')).say({ ...one(1, 'z'), s: [2, 'c~1'] })
+    clock.run(100)
+    t.deepEqual(
+      [refused, store.statistics().cells, store.counter('z').value],
+      [[['share', 1, 'us']], 3, 1],
+      'one above; another author has a share of its own'
+    )
+    t.deepEqual(messages(hand.heard).filter(({ r }) => r !== undefined).map(({ r }) => r), [{ share: 1 }], 'and the peer is told')
+    store.counter('v').increment()
+    store.counter('w').increment()
+    t.equal(thrown(() => store.counter('u').increment()), 'ERR_FULL', 'written here')
+  }
+)
 
 edge('nameBytesMax', 'a name of so many bytes is kept; one byte above is refused, and so is an empty one', (t) => {
   refuses(t, { nameBytesMax: 4 }, 'name', one(1, 'éé'), one(2, 'ééx'))
@@ -275,28 +317,39 @@ edge('unknownBytesMax', 'so many bytes of kinds not known are kept; one above is
   probe.say(later(3, 'y', body + 'x'), one(4, 'known'))
   t.deepEqual([b.refused, b.replica.log.size], [[['unknown', 1, 'us']], 3], 'one above; a known kind is not counted')
   probe.say(later(5, 'x', body.slice(1)), later(6, 'y', body + 'x'))
-  t.deepEqual([b.refused.length, b.replica.log.names.find('later', 'y')?.find(b.replica.log.meet('a~1') as never, '')?.seq], [1, 6])
+  t.deepEqual(
+    [b.refused.length, b.replica.log.names.find('later', 'y')?.find(b.replica.log.meet('a~1') as never, '')?.seq],
+    [1, 6]
+  )
 })
 
-edge('rangesMax', 'so many ranges are remembered; of one more the lowest is forgotten, which costs a re-send and no change', (t) => {
-  const { b, probe } = met({ rangesMax: 3 })
-  probe.say(one(2, '2'), one(4, '4'), one(6, '6'))
-  t.deepEqual(b.replica.log.author('a~1')?.held.ranges(), [[2, 2], [4, 4], [6, 6]])
-  probe.say(one(8, '8'))
-  t.deepEqual(b.replica.log.author('a~1')?.held.ranges(), [[4, 4], [6, 6], [8, 8]])
-  probe.say(one(2, '2'))
-  t.deepEqual([b.replica.log.size, b.refused, probe.session.counts.duplicates], [4, [], 1])
-})
-
-edge('refusalsMax', 'so many refused changes are remembered one by one; for the author of one more nothing is believed to the end', (t) => {
-  const refuseTwo = (refusalsMax: number): Host => {
-    const { b, probe } = met({ refusalsMax })
-    probe.say(one(1, 'x', [-1, 0]), one(2, 'y', [-1, 0]), one(3, 'x'), one(4, 'y'), { a: { 1: 4 }, u: 4, y: true })
-    return b
+edge(
+  'rangesMax',
+  'so many ranges are remembered; of one more the lowest is forgotten, which costs a re-send and no change',
+  (t) => {
+    const { b, probe } = met({ rangesMax: 3 })
+    probe.say(one(2, '2'), one(4, '4'), one(6, '6'))
+    t.deepEqual(b.replica.log.author('a~1')?.held.ranges(), [[2, 2], [4, 4], [6, 6]])
+    probe.say(one(8, '8'))
+    t.deepEqual(b.replica.log.author('a~1')?.held.ranges(), [[4, 4], [6, 6], [8, 8]])
+    probe.say(one(2, '2'))
+    t.deepEqual([b.replica.log.size, b.refused, probe.session.counts.duplicates], [4, [], 1])
   }
-  t.equal(refuseTwo(2).have('a~1'), 4, 'at the limit: successors are held, so the claim is believed')
-  t.equal(refuseTwo(1).have('a~1'), 0, 'one above')
-})
+)
+
+edge(
+  'refusalsMax',
+  'so many refused changes are remembered one by one; for the author of one more nothing is believed to the end',
+  (t) => {
+    const refuseTwo = (refusalsMax: number): Host => {
+      const { b, probe } = met({ refusalsMax })
+      probe.say(one(1, 'x', [-1, 0]), one(2, 'y', [-1, 0]), one(3, 'x'), one(4, 'y'), { a: { 1: 4 }, u: 4, y: true })
+      return b
+    }
+    t.equal(refuseTwo(2).have('a~1'), 4, 'at the limit: successors are held, so the claim is believed')
+    t.equal(refuseTwo(1).have('a~1'), 0, 'one above')
+  }
+)
 
 edge('repeatsMax', 'so many changes may be sent again, beyond two for each that was new; one more ends the session', (t) => {
   const { clock, store, hand, ends } = visited({ repeatsMax: 3 })
@@ -329,31 +382,42 @@ edge('changesBurstMax', 'so many changes and messages are read at once; then a p
   t.deepEqual([at, waits > 0], [11, true], 'above')
 })
 
-edge('changesPerSecondMax', 'so many are read a second in the long run, nothing is lost, and who only waits is not taken for dead', (t) => {
-  const { by } = paced({ changesBurstMax: 20, changesPerSecondMax: 100 }, 510)
-  t.ok(Math.abs(by - 10_000) < 100, `1,020, 20 of them at once, took ${by} ms`)
-  const slow = visited({ pingMs: 1_000, timeoutMs: 3_000, changesBurstMax: 1, changesPerSecondMax: 1 })
-  slow.hand.say(made([1, 'a~1'], Array.from({ length: 100 }, (_, i) => i + 1), Array.from({ length: 100 }, () => 'x')))
-  for (let i = 0; i < 20; i += 1) {
-    slow.hand.say([])
-    slow.clock.run(1_000)
+edge(
+  'changesPerSecondMax',
+  'so many are read a second in the long run, nothing is lost, and who only waits is not taken for dead',
+  (t) => {
+    const { by } = paced({ changesBurstMax: 20, changesPerSecondMax: 100 }, 510)
+    t.ok(Math.abs(by - 10_000) < 100, `1,020, 20 of them at once, took ${by} ms`)
+    const slow = visited({ pingMs: 1_000, timeoutMs: 3_000, changesBurstMax: 1, changesPerSecondMax: 1 })
+    slow.hand.say(made([1, 'a~1'], Array.from({ length: 100 }, (_, i) => i + 1), Array.from({ length: 100 }, () => 'x')))
+    for (let i = 0; i < 20; i += 1) {
+      slow.hand.say([])
+      slow.clock.run(1_000)
+    }
+    t.deepEqual(slow.ends, [])
   }
-  t.deepEqual(slow.ends, [])
-})
+)
 
-edge('strangersMax', 'so many authors of whom nothing is held are remembered of all peers, beyond a thousand for each; what is stated of one more is not', (t) => {
-  const { world, b, probe } = met({ strangersMax: 3 })
-  const vector = (name: string, count: number): object => ({ a: Object.fromEntries(Array.from({ length: count }, (_, i) => [`${name}${i}~1`, 1])), u: 0 })
-  const known = ({ session: { peer } }: Probe): number => (peer?.vector.size ?? 0) + (peer?.unknownAuthors.size ?? 0)
-  probe.say(vector('x', 1_002))
-  const second = world.probe(b).say(hello('c'), vector('y', 1_003))
-  t.deepEqual([known(probe), known(second)], [1_002, 1_001], 'of the three that are left to all, one took two, the other one')
-  const third = world.probe(b).say(hello('d'), vector('z', 1_001))
-  t.equal(known(third), 1_000, 'each has its thousand')
-  probe.session.end(null)
-  third.say(vector('z', 1_005))
-  t.equal(known(third), 1_002, 'and what one had is there for others when it is gone')
-})
+edge(
+  'strangersMax',
+  'so many authors of whom nothing is held are remembered of all peers, beyond a thousand for each; what is stated of one more is not',
+  (t) => {
+    const { world, b, probe } = met({ strangersMax: 3 })
+    const vector = (name: string, count: number): object => ({
+      a: Object.fromEntries(Array.from({ length: count }, (_, i) => [`${name}${i}~1`, 1])),
+      u: 0
+    })
+    const known = ({ session: { peer } }: Probe): number => (peer?.vector.size ?? 0) + (peer?.unknownAuthors.size ?? 0)
+    probe.say(vector('x', 1_002))
+    const second = world.probe(b).say(hello('c'), vector('y', 1_003))
+    t.deepEqual([known(probe), known(second)], [1_002, 1_001], 'of the three that are left to all, one took two, the other one')
+    const third = world.probe(b).say(hello('d'), vector('z', 1_001))
+    t.equal(known(third), 1_000, 'each has its thousand')
+    probe.session.end(null)
+    third.say(vector('z', 1_005))
+    t.equal(known(third), 1_002, 'and what one had is there for others when it is gone')
+  }
+)
 
 edge('asksMax', 'an ask may name so many names; one more ends the session', (t) => {
   const names = (count: number): unknown => ({ w: {}, n: Array.from({ length: count }, (_, i) => ['counter', `${i}`]) })
@@ -440,16 +504,20 @@ edge('graceMs', 'a name can be revived for so long after its expire, and no long
   t.deepEqual([revived(999), revived(1_000)], [2, 'ERR_EXPIRED'])
 })
 
-edge('skewMsMax', 'a stamp so far ahead of our clock is taken; one further ahead is refused, and asked for when its time has come', (t) => {
-  const { clock, store, hand, refused } = visited({ skewMsMax: 300 })
-  const written = (seq: number, aheadMs: number): object => later(seq, 'x', [(clock.date() + aheadMs) * 1_024, seq], 'register')
-  hand.say({ a: {}, u: 0 }).say(written(1, 300)).say(written(2, 301))
-  clock.settle()
-  t.deepEqual([refused, store.register('x').value], [[['skew', 1, 'us']], 1])
-  t.equal(heard(hand, 'w'), 0)
-  clock.run(100)
-  t.equal(heard(hand, 'w'), 1)
-})
+edge(
+  'skewMsMax',
+  'a stamp so far ahead of our clock is taken; one further ahead is refused, and asked for when its time has come',
+  (t) => {
+    const { clock, store, hand, refused } = visited({ skewMsMax: 300 })
+    const written = (seq: number, aheadMs: number): object => later(seq, 'x', [(clock.date() + aheadMs) * 1_024, seq], 'register')
+    hand.say({ a: {}, u: 0 }).say(written(1, 300)).say(written(2, 301))
+    clock.settle()
+    t.deepEqual([refused, store.register('x').value], [[['skew', 1, 'us']], 1])
+    t.equal(heard(hand, 'w'), 0)
+    clock.run(100)
+    t.equal(heard(hand, 'w'), 1)
+  }
+)
 
 edge('horizonMs', 'an expire so far ahead is taken as it is; one further ahead is taken as this far', (t) => {
   const { clock, store, hand, refused } = visited({ horizonMs: 1_000 })
@@ -582,7 +650,9 @@ edge('closeMs', 'close waits so long for a peer that never reads the bye, and no
   const store = storeAt(clock, 'b', { limits: { closeMs: 300 } })
   const hand = new FakePeer(store.createStream(), { deaf: true }).hello()
   let closed = false
-  const closing = store.close().then(() => { closed = true })
+  const closing = store.close().then(() => {
+    closed = true
+  })
   clock.run(299)
   await Promise.resolve()
   t.deepEqual([closed, hand.aborted], [false, null])
@@ -624,35 +694,43 @@ edge('pendingMax', 'so many are accepted of whom nothing was heard; one more is 
   node.accept()
 })
 
-edge('pendingAddressMax', 'so many of these are accepted from one address; one more is refused, one from another is not, until one said hello', (t) => {
-  const node = new Recorded('b', { pendingAddressMax: 1 })
-  const first = node.accept('10.0.0.1')
-  t.equal(node.dial.accept('10.0.0.1', 0), 'pendingAddressMax')
-  node.accept('10.0.0.2')
-  node.meet(first, 'a', 1)
-  const second = node.accept('10.0.0.1')
-  t.equal(node.dial.accept('10.0.0.1', 0), 'pendingAddressMax')
-  node.end(second, 2)
-  node.accept('10.0.0.1')
-})
+edge(
+  'pendingAddressMax',
+  'so many of these are accepted from one address; one more is refused, one from another is not, until one said hello',
+  (t) => {
+    const node = new Recorded('b', { pendingAddressMax: 1 })
+    const first = node.accept('10.0.0.1')
+    t.equal(node.dial.accept('10.0.0.1', 0), 'pendingAddressMax')
+    node.accept('10.0.0.2')
+    node.meet(first, 'a', 1)
+    const second = node.accept('10.0.0.1')
+    t.equal(node.dial.accept('10.0.0.1', 0), 'pendingAddressMax')
+    node.end(second, 2)
+    node.accept('10.0.0.1')
+  }
+)
 
 /** A session from an address ends by a code. */
 function fault(node: Recorded, address: string, now: number, code: GossipErrorCode = 'ERR_FRAME'): void {
   node.end(node.accept(address, now), now, { error: new GossipError(code, 'a fault') })
 }
 
-edge('faultsMax', 'so many sessions from one address may end by a fault of the peer; after one more none is accepted from there', (t) => {
-  const node = new Recorded('b', { faultsMax: 2, shunMs: 1_000 })
-  for (let i = 0; i < 5; i += 1) fault(node, '10.0.0.1', 0, 'ERR_RESET')
-  for (let i = 0; i < 2; i += 1) fault(node, '10.0.0.1', 0)
-  node.end(node.accept('10.0.0.1', 0), 0)
-  fault(node, '10.0.0.1', 0)
-  t.equal(node.dial.accept('10.0.0.1', 1), 'faultsMax')
-  node.accept('10.0.0.2', 1)
-  const slow = new Recorded('b', { faultsMax: 2, shunMs: 1_000 })
-  for (let i = 0; i < 9; i += 1) fault(slow, '10.0.0.1', i * 500)
-  slow.accept('10.0.0.1', 4_500)
-})
+edge(
+  'faultsMax',
+  'so many sessions from one address may end by a fault of the peer; after one more none is accepted from there',
+  (t) => {
+    const node = new Recorded('b', { faultsMax: 2, shunMs: 1_000 })
+    for (let i = 0; i < 5; i += 1) fault(node, '10.0.0.1', 0, 'ERR_RESET')
+    for (let i = 0; i < 2; i += 1) fault(node, '10.0.0.1', 0)
+    node.end(node.accept('10.0.0.1', 0), 0)
+    fault(node, '10.0.0.1', 0)
+    t.equal(node.dial.accept('10.0.0.1', 1), 'faultsMax')
+    node.accept('10.0.0.2', 1)
+    const slow = new Recorded('b', { faultsMax: 2, shunMs: 1_000 })
+    for (let i = 0; i < 9; i += 1) fault(slow, '10.0.0.1', i * 500)
+    slow.accept('10.0.0.1', 4_500)
+  }
+)
 
 edge('shunMs', 'an address is shunned for so long after the last fault, and no longer; a link that it has goes on', (t) => {
   const node = new Recorded('b', { faultsMax: 1, shunMs: 1_000 })
@@ -758,10 +836,14 @@ function doubtsAfter(ms: number, bounds: Partial<Limits>, missing: readonly stri
   return a.doubts().map(({ host, why }) => `${host} ${why}`).sort()
 }
 
-edge('memberMs', 'a member that was last heard so long ago leaves the list at the next count; a millisecond less does not', (t) => {
-  t.deepEqual(doubtsAfter(20_001, { memberMs: 20_000 }, ['c']), [])
-  t.deepEqual(doubtsAfter(20_001, { memberMs: 20_001 }, ['c']), ['c missing'])
-})
+edge(
+  'memberMs',
+  'a member that was last heard so long ago leaves the list at the next count; a millisecond less does not',
+  (t) => {
+    t.deepEqual(doubtsAfter(20_001, { memberMs: 20_000 }, ['c']), [])
+    t.deepEqual(doubtsAfter(20_001, { memberMs: 20_001 }, ['c']), ['c missing'])
+  }
+)
 
 edge('membersMax', 'so many members are listed; with one more, the host says that its list is incomplete', (t) => {
   t.deepEqual(doubtsAfter(1_000, { membersMax: 4 }, ['c', 'd']), ['c missing', 'd missing'])
@@ -781,7 +863,10 @@ edge('packetsMax', 'so many packets wait for a host, or for its word; one more i
 edge('packetBytesMax', 'so many bytes of them wait; one more is not taken', (t) => {
   const letter = (bytes: number) => ({ packet: 1, frame: { m: 1 }, bytes })
   const outbox = new PacketOutbox({ packetsMax: 10, packetBytesMax: 10 }, () => {})
-  t.deepEqual([outbox.put(letter(4)), outbox.put(letter(7)), outbox.put(letter(6)), outbox.put(letter(1))], [true, false, true, false])
+  t.deepEqual(
+    [outbox.put(letter(4)), outbox.put(letter(7)), outbox.put(letter(6)), outbox.put(letter(1))],
+    [true, false, true, false]
+  )
   t.deepEqual([outbox.clear().length, outbox.size, outbox.put(letter(10))], [2, 0, true])
   // Answers have eight times as much room.
   const answer = (bytes: number) => ({ packet: 1, frame: { m: 1, r: 1 }, bytes })
@@ -804,27 +889,35 @@ function keptBy(clock: Clock, bus: Bus): Json[][] {
   return heard
 }
 
-edge('bufferMax', 'so many events are kept for those who are away; with one more the oldest is dropped, and emit says so', (t) => {
-  const { clock, bus } = lonely({ bufferMax: 3 })
-  const dropped: Json[][] = []
-  bus.stream.on('drop', (event) => dropped.push(event))
-  t.deepEqual([1, 2, 3].map((n) => bus.emit('n', n)), [true, true, false], 'false from the bound on')
-  t.deepEqual(dropped, [])
-  bus.emit('n', 4)
-  t.deepEqual(dropped, [['n', 1]])
-  t.deepEqual(keptBy(clock, bus), [['n', 2], ['n', 3], ['n', 4]])
-})
+edge(
+  'bufferMax',
+  'so many events are kept for those who are away; with one more the oldest is dropped, and emit says so',
+  (t) => {
+    const { clock, bus } = lonely({ bufferMax: 3 })
+    const dropped: Json[][] = []
+    bus.stream.on('drop', (event) => dropped.push(event))
+    t.deepEqual([1, 2, 3].map((n) => bus.emit('n', n)), [true, true, false], 'false from the bound on')
+    t.deepEqual(dropped, [])
+    bus.emit('n', 4)
+    t.deepEqual(dropped, [['n', 1]])
+    t.deepEqual(keptBy(clock, bus), [['n', 2], ['n', 3], ['n', 4]])
+  }
+)
 
-edge('bufferBytesMax', 'so many bytes of events are kept for a peer that does not take them; beyond it emit throws, and nothing is emitted', (t) => {
-  const { clock, bus } = lonely({ bufferMax: 1, bufferBytesMax: 3 * (300 + '["n",1]'.length) })
-  const hand = new FakePeer(bus.createStream(), { deaf: true }).hello('b').say({ a: {}, u: 0 })
-  clock.run(100)
-  for (const n of [1, 2, 3]) bus.emit('n', n)
-  t.throws(() => bus.emit('n', 4), /ERR_FULL/)
-  hand.stop()
-  clock.run(2_000)
-  t.doesNotThrow(() => bus.emit('n', 4), 'nobody is to be served any more')
-})
+edge(
+  'bufferBytesMax',
+  'so many bytes of events are kept for a peer that does not take them; beyond it emit throws, and nothing is emitted',
+  (t) => {
+    const { clock, bus } = lonely({ bufferMax: 1, bufferBytesMax: 3 * (300 + '["n",1]'.length) })
+    const hand = new FakePeer(bus.createStream(), { deaf: true }).hello('b').say({ a: {}, u: 0 })
+    clock.run(100)
+    for (const n of [1, 2, 3]) bus.emit('n', n)
+    t.throws(() => bus.emit('n', 4), /ERR_FULL/)
+    hand.stop()
+    clock.run(2_000)
+    t.doesNotThrow(() => bus.emit('n', 4), 'nobody is to be served any more')
+  }
+)
 
 edge('bufferMs', 'an event lives so long, and up to a sixteenth of it longer; then it is kept no more', (t) => {
   for (const [ms, left] of [[16_000, 1], [17_000, 0]] as const) {
@@ -838,7 +931,13 @@ edge('bufferMs', 'an event lives so long, and up to a sixteenth of it longer; th
 edge('capacity', 'so many messages of a flood are kept; with one more the oldest is dropped', (t) => {
   const clock = new Clock()
   const dropped: Json[] = []
-  const flood = createFlood({ host: 'a', time: clock, now: clock.date, limits: { capacity: 2 }, onDrop: (message) => dropped.push(message) })
+  const flood = createFlood({
+    host: 'a',
+    time: clock,
+    now: clock.date,
+    limits: { capacity: 2 },
+    onDrop: (message) => dropped.push(message)
+  })
   flood.append(1)
   flood.append(2)
   t.deepEqual([Object.values(flood.data), dropped], [[1, 2], []])
@@ -849,7 +948,12 @@ edge('capacity', 'so many messages of a flood are kept; with one more the oldest
 edge('syncMs', 'what was written in batches is put on the disk after so long, and no sooner', async (t) => {
   const clock = new Clock()
   const disk = new FaultyDisk(new Chance(1))
-  const journal = new FileJournal(disk, { durable: 'batch', boot: null, limits: withLimits({ syncMs: 300 }), after: (ms, run) => clock.after(ms, run) })
+  const journal = new FileJournal(disk, {
+    durable: 'batch',
+    boot: null,
+    limits: withLimits({ syncMs: 300 }),
+    after: (ms, run) => clock.after(ms, run)
+  })
   await write(journal, [['a', '1']])
   const before = disk.calls.sync
   clock.run(299)
@@ -915,13 +1019,18 @@ for (const one of clientEdges) edge(...one)
 for (const bound of Object.keys(limits)) {
   const known = edges.get(bound)
   test(known === undefined ? `${bound} has an entry` : `${bound}: ${known.sentence}`, async (t) => {
-    if (known === undefined) t.fail(`nothing tests ${bound} at it and one above: write an entry for it in test/host/core/edges.test.ts`)
+    if (known === undefined)
+      t.fail(`nothing tests ${bound} at it and one above: write an entry for it in test/host/core/edges.test.ts`)
     else await known.run(t)
   })
 }
 
 test('has entries only for limits that exist', (t) => {
   const others = [...edges.keys()].filter((bound) => !Object.hasOwn(limits, bound))
-  t.deepEqual(others, [], others.length === 0 ? 'there is no other' : `${others.join(', ')}: an entry in test/host/core/edges.test.ts, and no bound`)
+  t.deepEqual(
+    others,
+    [],
+    others.length === 0 ? 'there is no other' : `${others.join(', ')}: an entry in test/host/core/edges.test.ts, and no bound`
+  )
   t.end()
 })

@@ -63,13 +63,17 @@ test('uses one ping each way and two timers a round on an idle link, even right 
   clock.run(1_000)
   for (let i = 0; i < 1_000; i += 1) hub.counter(`calls-${i}`).increment()
   clock.run(pingMs)
-  const frames = (): number => [...replicaOf(hub).sessions].reduce((sum, { counts }) => sum + counts.framesIn + counts.framesOut, 0)
+  const frames = (): number =>
+    [...replicaOf(hub).sessions].reduce((sum, { counts }) => sum + counts.framesIn + counts.framesOut, 0)
   for (const rounds of [12, 100]) {
     const before = frames()
     clock.rung = 0
     clock.run(rounds * pingMs)
     const most = 2 * rounds * peers.length
-    t.ok(frames() - before <= most && clock.rung <= most, `${frames() - before} frames and ${clock.rung} timers in ${rounds} rounds of ${peers.length} links`)
+    t.ok(
+      frames() - before <= most && clock.rung <= most,
+      `${frames() - before} frames and ${clock.rung} timers in ${rounds} rounds of ${peers.length} links`
+    )
   }
   t.end()
 })

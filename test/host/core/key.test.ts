@@ -27,11 +27,21 @@ type Hello = { v: number; h: string; i: string; x: string; net?: string; nonce?:
 
 const netstring = (text: string): string => `${Buffer.byteLength(text)}:${text},`
 
-const fields = ({ v, h, i, net = '', x, f = [], nonce = '' }: Hello): string[] => [String(v), h, i, net, x, f.map(netstring).join(''), nonce]
+const fields = ({ v, h, i, net = '', x, f = [], nonce = '' }: Hello): string[] => [
+  String(v),
+  h,
+  i,
+  net,
+  x,
+  f.map(netstring).join(''),
+  nonce
+]
 
 /** What proves to the verifier that the prover knows a key. */
 function proofOf(secret: string, prover: Hello, verifier: Hello): string {
-  return createHmac('sha256', secret).update(['pull-gossip key 1', ...fields(prover), ...fields(verifier)].map(netstring).join('')).digest('hex')
+  return createHmac('sha256', secret).update(
+    ['pull-gossip key 1', ...fields(prover), ...fields(verifier)].map(netstring).join('')
+  ).digest('hex')
 }
 
 /** A keyed host that holds a secret, and all that its peers do. */
@@ -66,8 +76,16 @@ class Fort {
   holdsOut(t: Test, hand: FakePeer, code: string, why: string): void {
     hand.say(change).say({ a: {}, u: 1 }).say({ w: {}, n: [['counter', 'secret']] })
     const told = this.told(hand)
-    t.deepEqual(told.filter((message) => !('v' in message) && !('proof' in message)), [{ b: code }], `${why}: nothing but hello, proof and bye is said`)
-    t.deepEqual([this.store.counter('planted').value, this.connected, this.store.statistics().authors], [0, [], 1], `${why}: nothing is taken`)
+    t.deepEqual(
+      told.filter((message) => !('v' in message) && !('proof' in message)),
+      [{ b: code }],
+      `${why}: nothing but hello, proof and bye is said`
+    )
+    t.deepEqual(
+      [this.store.counter('planted').value, this.connected, this.store.statistics().authors],
+      [0, [], 1],
+      `${why}: nothing is taken`
+    )
     t.deepEqual(this.errors, [`ERR_${code.toUpperCase()}`], `${why}: it is told here`)
   }
 }
@@ -85,11 +103,21 @@ function proofIn(told: readonly Frame[]): string[] {
 }
 
 test('computes HMAC-SHA-256 like RFC 4231 and the platform, for any key and input', (t) => {
-  t.equal(hmac(encoder.encode('Jefe'), encoder.encode('what do ya want for nothing?')), '5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843')
+  t.equal(
+    hmac(encoder.encode('Jefe'), encoder.encode('what do ya want for nothing?')),
+    '5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843'
+  )
   const long = new Uint8Array(131).fill(0xaa)
-  t.equal(hmac(long, encoder.encode('Test Using Larger Than Block-Size Key - Hash Key First')), '60e431591ee0b67f0d8a26aacbf5b77f8e0bc6213728c5140546040f0ee37f54')
+  t.equal(
+    hmac(long, encoder.encode('Test Using Larger Than Block-Size Key - Hash Key First')),
+    '60e431591ee0b67f0d8a26aacbf5b77f8e0bc6213728c5140546040f0ee37f54'
+  )
   const bytes = fc.uint8Array({ maxLength: 300 })
-  holds(t, 'as the platform has it', fc.property(bytes, bytes, (secret, text) => hmac(secret, text) === createHmac('sha256', secret).update(text).digest('hex')))
+  holds(
+    t,
+    'as the platform has it',
+    fc.property(bytes, bytes, (secret, text) => hmac(secret, text) === createHmac('sha256', secret).update(text).digest('hex'))
+  )
   t.end()
 })
 
@@ -111,7 +139,10 @@ test('replicates as usual between two hosts that know the key', (t) => {
   guest.counter('secret').increment(1)
   join(store.createStream(), guest.createStream())
   clock.run(500)
-  t.deepEqual([store.counter('secret').read(), guest.counter('secret').read()], [{ coherent: true, value: 8 }, { coherent: true, value: 8 }])
+  t.deepEqual(
+    [store.counter('secret').read(), guest.counter('secret').read()],
+    [{ coherent: true, value: 8 }, { coherent: true, value: 8 }]
+  )
   t.end()
 })
 
@@ -122,7 +153,11 @@ test('exchanges proofs with a fake peer that follows docs/protocol.md', (t) => {
   t.match(hello.nonce ?? '', /^[0-9a-f]{32}$/)
   const ours: Hello = { ...guest, net: 'nét', f: ['later', 'ünknown'] }
   hand.say(ours)
-  t.deepEqual(fort.told(hand).slice(1), [{ proof: [proofOf(key, hello, ours)] }], 'our hello is answered by a proof, and nothing else')
+  t.deepEqual(
+    fort.told(hand).slice(1),
+    [{ proof: [proofOf(key, hello, ours)] }],
+    'our hello is answered by a proof, and nothing else'
+  )
   hand.say({ proof: [proofOf(key, ours, hello)] }).say({ a: {}, u: 0 }).say(change)
   const told = fort.told(hand)
   t.ok(told.some((message) => 'c' in message), 'then all is shown')
@@ -132,7 +167,9 @@ test('exchanges proofs with a fake peer that follows docs/protocol.md', (t) => {
 
 test('has correct proofs in the golden session with a key, and in docs/protocol.md', (t) => {
   const text = readFileSync(new URL('../../golden/session-4.ndjson', import.meta.url), 'utf8')
-  const said = text.trimEnd().split('\n').map((line) => JSON.parse((JSON.parse(line) as { text: string }).text) as Hello & { proof?: string[] })
+  const said = text.trimEnd().split('\n').map((line) =>
+    JSON.parse((JSON.parse(line) as { text: string }).text) as Hello & { proof?: string[] }
+  )
   const [β, α] = said as [Hello, Hello]
   t.deepEqual(said[2]?.proof, [proofOf('the key of the example', α, β)])
   t.deepEqual(said[3]?.proof, ['the key to come: 2', 'the key of the example'].map((secret) => proofOf(secret, β, α)))
@@ -141,18 +178,24 @@ test('has correct proofs in the golden session with a key, and in docs/protocol.
 })
 
 test('exchanges no data with a peer that has no key, a wrong key, or sends no proof', (t) => {
-  for (const [why, code, say] of [
-    ['no nonce', 'key', (hand: FakePeer) => hand.say({ ...guest, nonce: undefined })],
-    ['no proof', 'key', (hand: FakePeer) => hand.say(guest)],
-    ['a wrong key', 'key', (hand: FakePeer) => hand.say(guest).say({ proof: [proofOf(other, guest, helloOf(hand))] })],
-    ['a proof of nothing', 'frame', (hand: FakePeer) => hand.say(guest).say({ proof: [] })],
-    ['a short proof', 'frame', (hand: FakePeer) => hand.say(guest).say({ proof: [''] })],
-    ['many proofs', 'frame', (hand: FakePeer) => hand.say(guest).say({ proof: Array.from({ length: 3 }, () => '0'.repeat(64)) })],
-    ['a ping in its place', 'key', (hand: FakePeer) => hand.say(guest).say({ t: [1, 0, 0] })],
-    ['a proof before the hello', 'hello', (hand: FakePeer) => hand.say({ proof: ['0'.repeat(64)] })],
-    ['all in one frame', 'key', (hand: FakePeer) => hand.say([guest, change, { a: {}, u: 1 }])],
-    ['two hellos', 'frame', (hand: FakePeer) => hand.say(guest).say(guest)]
-  ] as const) {
+  for (
+    const [why, code, say] of [
+      ['no nonce', 'key', (hand: FakePeer) => hand.say({ ...guest, nonce: undefined })],
+      ['no proof', 'key', (hand: FakePeer) => hand.say(guest)],
+      ['a wrong key', 'key', (hand: FakePeer) => hand.say(guest).say({ proof: [proofOf(other, guest, helloOf(hand))] })],
+      ['a proof of nothing', 'frame', (hand: FakePeer) => hand.say(guest).say({ proof: [] })],
+      ['a short proof', 'frame', (hand: FakePeer) => hand.say(guest).say({ proof: [''] })],
+      [
+        'many proofs',
+        'frame',
+        (hand: FakePeer) => hand.say(guest).say({ proof: Array.from({ length: 3 }, () => '0'.repeat(64)) })
+      ],
+      ['a ping in its place', 'key', (hand: FakePeer) => hand.say(guest).say({ t: [1, 0, 0] })],
+      ['a proof before the hello', 'hello', (hand: FakePeer) => hand.say({ proof: ['0'.repeat(64)] })],
+      ['all in one frame', 'key', (hand: FakePeer) => hand.say([guest, change, { a: {}, u: 1 }])],
+      ['two hellos', 'frame', (hand: FakePeer) => hand.say(guest).say(guest)]
+    ] as const
+  ) {
     const fort = new Fort()
     const hand = fort.hand()
     say(hand)
@@ -215,8 +258,12 @@ test('refuses its own proof when a peer reflects it, after any hello', (t) => {
 
 test('refuses the proof when any field of a hello was changed in transit', (t) => {
   const changes: [string, (hello: Hello) => Hello][] = [
-    ['host', (hello) => ({ ...hello, h: `${hello.h}x` })], ['life', (hello) => ({ ...hello, i: `${hello.i}0` })], ['digest', (hello) => ({ ...hello, x: 'another' })],
-    ['net', (hello) => ({ ...hello, net: 'b' })], ['features', (hello) => ({ ...hello, f: ['mute'] })], ['version', (hello) => ({ ...hello, v: 2 })],
+    ['host', (hello) => ({ ...hello, h: `${hello.h}x` })],
+    ['life', (hello) => ({ ...hello, i: `${hello.i}0` })],
+    ['digest', (hello) => ({ ...hello, x: 'another' })],
+    ['net', (hello) => ({ ...hello, net: 'b' })],
+    ['features', (hello) => ({ ...hello, f: ['mute'] })],
+    ['version', (hello) => ({ ...hello, v: 2 })],
     ['nonce', (hello) => ({ ...hello, nonce: 'f'.repeat(32) })]
   ]
   for (const [what, changed] of changes) {
@@ -236,9 +283,13 @@ test('keeps two networks with one key apart when a relay swaps their names', (t)
   const clock = new Clock()
   const [a, b] = [new Fort({ host: 'a', net: 'a' }, clock), new Fort({ host: 'b', net: 'b' }, clock)]
   const [left, right] = [a.store.createStream(), b.store.createStream()]
-  const renamed = (from: string, to: string, read: typeof left.source): typeof left.source => (abort, cb) => read(abort, (end, frame) => {
-    cb(end, frame === undefined ? frame : JSON.parse(JSON.stringify(frame).replace(`"net":"${from}"`, `"net":"${to}"`)) as Frame)
-  })
+  const renamed = (from: string, to: string, read: typeof left.source): typeof left.source => (abort, cb) =>
+    read(abort, (end, frame) => {
+      cb(
+        end,
+        frame === undefined ? frame : JSON.parse(JSON.stringify(frame).replace(`"net":"${from}"`, `"net":"${to}"`)) as Frame
+      )
+    })
   left.sink(renamed('b', 'a', right.source))
   right.sink(renamed('a', 'b', left.source))
   clock.run(500)
@@ -287,9 +338,20 @@ test('requires one or two keys of at least 16 bytes, and shows no key in errors'
     }
   }
   const foreign: unknown = runInNewContext('new Uint8Array(16)') // As Jest with jsdom has from Node.
-  for (const good of ['é'.repeat(8), new Uint8Array(16), foreign, ['0123456789abcdef', new Uint8Array(1_000)]]) t.equal(refusal(good), 'none')
+  for (const good of ['é'.repeat(8), new Uint8Array(16), foreign, ['0123456789abcdef', new Uint8Array(1_000)]])
+    t.equal(refusal(good), 'none')
   const secret = 'sesame'
-  for (const bad of [secret, `${secret}56789abcde`.slice(0, 15), new Uint8Array(15), [], ['0123456789abcdef', secret], Array(3).fill('0123456789abcdef'), 5, null, {}]) {
+  for (const bad of [
+    secret,
+    `${secret}56789abcde`.slice(0, 15),
+    new Uint8Array(15),
+    [],
+    ['0123456789abcdef', secret],
+    Array(3).fill('0123456789abcdef'),
+    5,
+    null,
+    {}
+  ]) {
     const told = refusal(bad)
     t.match(told, /ERR_OPTION/)
     t.notOk(told.includes(secret), 'and says nothing of it')
@@ -310,7 +372,11 @@ test('keeps its key when the caller wipes the Buffer', (t) => {
 
 test('does not pass the key to debug', (t) => {
   const lines: unknown[] = []
-  const fort = new Fort({ debug: (...args) => { lines.push(args) } })
+  const fort = new Fort({
+    debug: (...args) => {
+      lines.push(args)
+    }
+  })
   const guest = createStore({ host: 'guest', key, time: fort.clock, now: fort.clock.date })
   join(fort.store.createStream(), guest.createStream())
   fort.clock.run(500)
@@ -340,7 +406,8 @@ function isBroken(): boolean {
     const hand = fort.hand()
     way(fort, hand)
     const told = fort.told(hand)
-    return fort.store.counter('planted').value > 0 || told.some((message) => 'c' in message || 'a' in message) || fort.connected.includes('impostor')
+    return fort.store.counter('planted').value > 0 || told.some((message) => 'c' in message || 'a' in message) ||
+      fort.connected.includes('impostor')
   })
 }
 
@@ -362,22 +429,25 @@ function proofsSeen(fort: Fort, hand: FakePeer): string[] {
 const mutations: Mutation[] = [
   {
     name: 'a proof does not cover the nonces',
-    patches: [replace('what a key proof covers', (real) => function (prover, verifier) {
-      return real.call(this, { ...prover, nonce: null }, { ...verifier, nonce: null })
-    })]
+    patches: [replace('what a key proof covers', (real) =>
+      function(prover, verifier) {
+        return real.call(this, { ...prover, nonce: null }, { ...verifier, nonce: null })
+      })]
   },
   {
     name: 'a proof does not cover the nonce of the verifier',
-    patches: [replace('what a key proof covers', (real) => function (prover, verifier) {
-      return real.call(this, prover, { ...verifier, nonce: null })
-    })]
+    patches: [replace('what a key proof covers', (real) =>
+      function(prover, verifier) {
+        return real.call(this, prover, { ...verifier, nonce: null })
+      })]
   },
   {
     name: 'a proof is the same for prover and verifier',
-    patches: [replace('what a key proof covers', (real) => function (prover, verifier) {
-      const [first, second] = prover.host < verifier.host ? [prover, verifier] : [verifier, prover]
-      return real.call(this, first, second)
-    })]
+    patches: [replace('what a key proof covers', (real) =>
+      function(prover, verifier) {
+        const [first, second] = prover.host < verifier.host ? [prover, verifier] : [verifier, prover]
+        return real.call(this, first, second)
+      })]
   },
   {
     name: 'any proof is accepted',
@@ -385,10 +455,11 @@ const mutations: Mutation[] = [
   },
   {
     name: 'a peer is admitted at its hello, before its proof',
-    patches: [replace('how a hello is handled', (real) => function (message) {
-      real.call(this, message)
-      if (this['session'].peer === null) this['greet'](message)
-    })]
+    patches: [replace('how a hello is handled', (real) =>
+      function(message) {
+        real.call(this, message)
+        if (this['session'].peer === null) this['greet'](message)
+      })]
   }
 ]
 

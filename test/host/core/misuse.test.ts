@@ -7,53 +7,124 @@
  */
 import test from 'tape'
 import * as everything from '../../../index.js'
-import { bigint, createBus, createFlood, createGossip, createStore, isGossipError, link, type Bus, type Core, type Flood, type Store } from '../../../index.js'
+import {
+  bigint,
+  createBus,
+  createFlood,
+  createGossip,
+  createStore,
+  isGossipError,
+  link,
+  type Bus,
+  type Core,
+  type Flood,
+  type Store
+} from '../../../index.js'
 
 type Scene = { store: Store; core: Core; bus: Bus; flood: Flood; other: Store }
 
 /** Calls that cannot be used so, by the call that is public; and what the error must say. */
 const misuse: Record<string, [call: (scene: Scene) => unknown, says: RegExp][]> = {
   createGossip: [
-    [() => createGossip({} as never), /host must be/], [() => createGossip({ host: 'x', hots: 1 } as never), /no option "hots"; it has host, /],
-    [() => createGossip({ host: 'x', now: 5 } as never), /now must be a function/], [() => createGossip({ host: 'x', now: () => new Date() } as never), /now must be a function that returns milliseconds/],
-    [() => createGossip({ host: 'x', now: () => '2026-01-01' } as never), /now must be a function that returns/], [() => createGossip({ host: 'x', random: 5 } as never), /random must be a function/],
-    [() => createGossip({ host: 'x', limits: null } as never), /limits must be an object/], [() => createGossip({ host: 'x', limits: 5 } as never), /limits must be an object/],
-    [() => createGossip({ host: 'x', time: {} } as never), /time must be an object with the functions now/], [() => createGossip({ host: 'x', expect: 'y' } as never), /expect must be an array/],
-    [() => createGossip({ host: 'x', pingMs: '5' } as never), /pingMs must be a whole number/], [() => createGossip({ host: 'x', audit: 1 } as never), /audit must be true or false/],
-    [() => createGossip({ host: 'x', debug: 'yes' } as never), /debug must be a function/], [() => createGossip({ host: 'x', journal: './data' } as never), /journal must be a journal: await openJournal\(folder\)/],
-    [() => createGossip({ host: 'x', key: 'short' }), /key must be/], [() => createGossip({ host: 'x', authorize: true } as never), /authorize must be a function/],
-    [() => createGossip({ host: 'x', numbers: {} } as never), /numbers must be an array/], [() => createGossip({ host: 'x', net: '' }), /net must be a string/]
+    [() => createGossip({} as never), /host must be/],
+    [() => createGossip({ host: 'x', hots: 1 } as never), /no option "hots"; it has host, /],
+    [() => createGossip({ host: 'x', now: 5 } as never), /now must be a function/],
+    [() => createGossip({ host: 'x', now: () => new Date() } as never), /now must be a function that returns milliseconds/],
+    [() => createGossip({ host: 'x', now: () => '2026-01-01' } as never), /now must be a function that returns/],
+    [() => createGossip({ host: 'x', random: 5 } as never), /random must be a function/],
+    [() => createGossip({ host: 'x', limits: null } as never), /limits must be an object/],
+    [() => createGossip({ host: 'x', limits: 5 } as never), /limits must be an object/],
+    [() => createGossip({ host: 'x', time: {} } as never), /time must be an object with the functions now/],
+    [() => createGossip({ host: 'x', expect: 'y' } as never), /expect must be an array/],
+    [() => createGossip({ host: 'x', pingMs: '5' } as never), /pingMs must be a whole number/],
+    [() => createGossip({ host: 'x', audit: 1 } as never), /audit must be true or false/],
+    [() => createGossip({ host: 'x', debug: 'yes' } as never), /debug must be a function/],
+    [() => createGossip({ host: 'x', journal: './data' } as never), /journal must be a journal: await openJournal\(folder\)/],
+    [() => createGossip({ host: 'x', key: 'short' }), /key must be/],
+    [() => createGossip({ host: 'x', authorize: true } as never), /authorize must be a function/],
+    [() => createGossip({ host: 'x', numbers: {} } as never), /numbers must be an array/],
+    [() => createGossip({ host: 'x', net: '' }), /net must be a string/]
   ],
-  createStore: [[() => createStore({ host: 'x', expireDefault: 0 }), /expireDefault must be/], [({ core }) => createStore({ gossip: core, host: 'x' } as never), /with a gossip has no option "host"/]],
-  createBus: [[() => createBus({ bufferMax: 0 }), /bufferMax must be a whole number/], [() => createBus({ buffermax: 5 } as never), /no option "buffermax"/], [() => createBus({ echo: 'yes' } as never), /echo must be/], [() => createBus({ random: 5 } as never), /random must be a function/]],
-  createFlood: [[() => createFlood({ capacity: -1 }), /capacity must be/], [() => createFlood({ onMessage: 5 } as never), /onMessage must be a function/], [() => createFlood({ random: 5 } as never), /random must be a function/]],
-  link: [[({ store }) => link(store, undefined as never), /link joins two/], [({ store }) => link(store, store), /both are called "a"/]],
-  'Store.counter': [[({ store }) => store.counter(''), /a name must be/], [({ store }) => store.counter('x', { expires: 5 } as never), /no option "expires"/], [({ store }) => store.counter('x', 5 as never), /counts in/]],
-  'Store.register': [[({ store }) => store.register(5 as never), /a name must be/], [({ store }) => store.register('x', { check: 5 } as never), /check must be a function/]],
-  'Store.set': [[({ store }) => store.set('x'.repeat(257)), /a name must be/], [({ store }) => store.set('x', { expire: 'soon' } as never), /needs an expiry/]],
+  createStore: [
+    [() => createStore({ host: 'x', expireDefault: 0 }), /expireDefault must be/],
+    [({ core }) => createStore({ gossip: core, host: 'x' } as never), /with a gossip has no option "host"/]
+  ],
+  createBus: [
+    [() => createBus({ bufferMax: 0 }), /bufferMax must be a whole number/],
+    [() => createBus({ buffermax: 5 } as never), /no option "buffermax"/],
+    [() => createBus({ echo: 'yes' } as never), /echo must be/],
+    [() => createBus({ random: 5 } as never), /random must be a function/]
+  ],
+  createFlood: [
+    [() => createFlood({ capacity: -1 }), /capacity must be/],
+    [() => createFlood({ onMessage: 5 } as never), /onMessage must be a function/],
+    [() => createFlood({ random: 5 } as never), /random must be a function/]
+  ],
+  link: [
+    [({ store }) => link(store, undefined as never), /link joins two/],
+    [({ store }) => link(store, store), /both are called "a"/]
+  ],
+  'Store.counter': [
+    [({ store }) => store.counter(''), /a name must be/],
+    [({ store }) => store.counter('x', { expires: 5 } as never), /no option "expires"/],
+    [({ store }) => store.counter('x', 5 as never), /counts in/]
+  ],
+  'Store.register': [
+    [({ store }) => store.register(5 as never), /a name must be/],
+    [({ store }) => store.register('x', { check: 5 } as never), /check must be a function/]
+  ],
+  'Store.set': [
+    [({ store }) => store.set('x'.repeat(257)), /a name must be/],
+    [({ store }) => store.set('x', { expire: 'soon' } as never), /needs an expiry/]
+  ],
   'Store.use': [[({ store }) => store.use({ kind: 'budget' } as never, 'x'), /was not given the kind "budget"/]],
   'Store.explain': [[({ store }) => store.explain(''), /a name must be/]],
   'Store.entries': [[({ store }) => store.entries(5 as never), /prefix of entries must be a string/]],
   'Store.names': [[({ store }) => store.names(5 as never), /prefix of names must be a string/]],
   'Store.createStream': [
-    [({ store }) => store.createStream({ hots: 'b' } as never), /no option "hots"/], [({ store }) => store.createStream({ expected: 1 } as never), /expected must be true or false/],
-    [({ store }) => store.createStream({ send: 'no' } as never), /send must be/], [({ store }) => store.createStream({ receive: null } as never), /receive must be/],
-    [({ store }) => store.createStream({ delayMs: -1 }), /delayMs must be/], [({ store }) => store.createStream({ onEnd: 5 } as never), /onEnd must be a function/],
-    [({ store }) => store.createStream({ id: {} } as never), /id must be a string/], [({ store }) => store.createStream({ host: 'a~b' }), /host must be 1–64 bytes/]
+    [({ store }) => store.createStream({ hots: 'b' } as never), /no option "hots"/],
+    [({ store }) => store.createStream({ expected: 1 } as never), /expected must be true or false/],
+    [({ store }) => store.createStream({ send: 'no' } as never), /send must be/],
+    [({ store }) => store.createStream({ receive: null } as never), /receive must be/],
+    [({ store }) => store.createStream({ delayMs: -1 }), /delayMs must be/],
+    [({ store }) => store.createStream({ onEnd: 5 } as never), /onEnd must be a function/],
+    [({ store }) => store.createStream({ id: {} } as never), /id must be a string/],
+    [({ store }) => store.createStream({ host: 'a~b' }), /host must be 1–64 bytes/]
   ],
-  'Store.changes': [[({ store }) => store.changes({ alive: true } as never), /no option "alive"; it has old, live/], [({ store }) => store.changes({ live: 1 } as never), /live must be/]],
+  'Store.changes': [
+    [({ store }) => store.changes({ alive: true } as never), /no option "alive"; it has old, live/],
+    [({ store }) => store.changes({ live: 1 } as never), /live must be/]
+  ],
   'Store.settled': [
-    [({ store }) => store.settled({ timeout: 5 } as never), /no option "timeout"; it has peers, timeoutMs, disk/], [({ store }) => store.settled({ timeoutMs: '5' } as never), /timeoutMs must be/],
-    [({ store }) => store.settled({ peers: 0 }), /peers must be/], [({ store }) => store.settled({ disk: 1 } as never), /disk must be/], [({ store }) => store.settled(null as never), /takes an object/]
+    [({ store }) => store.settled({ timeout: 5 } as never), /no option "timeout"; it has peers, timeoutMs, disk/],
+    [({ store }) => store.settled({ timeoutMs: '5' } as never), /timeoutMs must be/],
+    [({ store }) => store.settled({ peers: 0 }), /peers must be/],
+    [({ store }) => store.settled({ disk: 1 } as never), /disk must be/],
+    [({ store }) => store.settled(null as never), /takes an object/]
   ],
   'Store.exportTo': [[({ store }) => store.exportTo(() => {}, { since: 5 } as never), /no option "since"/]],
   'Store.importFrom': [[({ store }) => store.importFrom([], { from: 5 } as never), /no option "from"/]],
-  'Store.prove': [[({ store }) => store.prove('x', { timeout: 5 } as never), /no option "timeout"; it has timeoutMs/], [({ store }) => store.prove('x', { timeoutMs: NaN }), /timeoutMs must be/]],
-  'Store.expect': [[({ store }) => store.expect('a'), /cannot expect itself/], [({ store }) => store.expect(5 as never), /an expected host must be/]],
+  'Store.prove': [
+    [({ store }) => store.prove('x', { timeout: 5 } as never), /no option "timeout"; it has timeoutMs/],
+    [({ store }) => store.prove('x', { timeoutMs: NaN }), /timeoutMs must be/]
+  ],
+  'Store.expect': [
+    [({ store }) => store.expect('a'), /cannot expect itself/],
+    [({ store }) => store.expect(5 as never), /an expected host must be/]
+  ],
   'Store.rekey': [[({ store }) => store.rekey('a key of sixteen bytes'), /has no key to change/]],
-  'Store.close': [[({ store }) => store.close({ leaf: true } as never), /no option "leaf"; it has leave/], [({ store }) => store.close({ leave: 'yes' } as never), /leave must be true or false/]],
-  'Bus.emit': [[({ bus }) => bus.emit(5 as never), /the name of an event must be a string/], [({ bus }) => bus.emit('x', new Date() as never), /args\[0\] is a Date/]],
-  'Bus.on': [[({ bus }) => bus.on('x', undefined as never), /must be a function/], [({ bus }) => bus.on(5 as never, () => {}), /the name of an event must be a string/]],
+  'Store.close': [
+    [({ store }) => store.close({ leaf: true } as never), /no option "leaf"; it has leave/],
+    [({ store }) => store.close({ leave: 'yes' } as never), /leave must be true or false/]
+  ],
+  'Bus.emit': [
+    [({ bus }) => bus.emit(5 as never), /the name of an event must be a string/],
+    [({ bus }) => bus.emit('x', new Date() as never), /args\[0\] is a Date/]
+  ],
+  'Bus.on': [
+    [({ bus }) => bus.on('x', undefined as never), /must be a function/],
+    [({ bus }) => bus.on(5 as never, () => {}), /the name of an event must be a string/]
+  ],
   'Bus.once': [[({ bus }) => bus.once('x', null as never), /must be a function/]],
   'Bus.onAny': [[({ bus }) => bus.onAny('x' as never), /must be a function/]],
   'Bus.settled': [[({ bus }) => bus.settled({ timeout: 5 } as never), /no option "timeout"/]],
@@ -69,15 +140,24 @@ const misuse: Record<string, [call: (scene: Scene) => unknown, says: RegExp][]> 
   'Core.expect': [[({ core }) => core.expect(''), /an expected host must be/]],
   'Core.rekey': [[({ core }) => core.rekey('a key of sixteen bytes'), /has no key to change/]],
   'Core.close': [[({ core }) => core.close({ leaf: true } as never), /no option "leaf"/]],
-  'Counter.increment': [[({ store }) => store.counter('x').increment('1' as never), /cannot count/], [({ store }) => store.counter('x').increment(1, { expires: 5 } as never), /no option "expires"/]],
+  'Counter.increment': [
+    [({ store }) => store.counter('x').increment('1' as never), /cannot count/],
+    [({ store }) => store.counter('x').increment(1, { expires: 5 } as never), /no option "expires"/]
+  ],
   'Counter.decrement': [[({ store }) => store.counter('x', bigint).decrement(1 as never), /cannot count/]],
-  'Counter.read': [[({ store }) => store.counter('x').read({ peer: 1 } as never), /no option "peer"/], [({ store }) => store.counter('x').read({ peers: 'some' } as never), /peers must be/]],
+  'Counter.read': [
+    [({ store }) => store.counter('x').read({ peer: 1 } as never), /no option "peer"/],
+    [({ store }) => store.counter('x').read({ peers: 'some' } as never), /peers must be/]
+  ],
   'Counter.extend': [[({ store }) => store.counter('x').extend('soon' as never), /needs an expiry/]],
   'Register.write': [[({ store }) => store.register('x').write(undefined as never), /holds JSON/]],
   'Register.clear': [[({ store }) => store.register('x').clear({ expires: 5 } as never), /no option "expires"/]],
   'Register.read': [[({ store }) => store.register('x').read({ peers: 0 }), /peers must be/]],
   'Register.extend': [[({ store }) => store.register('x').extend(0), /needs an expiry/]],
-  'Elements.add': [[({ store }) => store.set('x').add(5 as never), /takes strings/], [({ store }) => store.set('x').add('x'.repeat(256)), /takes strings/]],
+  'Elements.add': [
+    [({ store }) => store.set('x').add(5 as never), /takes strings/],
+    [({ store }) => store.set('x').add('x'.repeat(256)), /takes strings/]
+  ],
   'Elements.delete': [[({ store }) => store.set('x').delete({} as never), /takes strings/]],
   'Elements.clear': [[({ store }) => store.set('x').clear({ expires: 5 } as never), /no option "expires"/]],
   'Elements.read': [[({ store }) => store.set('x').read({ timeoutMs: 5 } as never), /peers must be/]],
@@ -86,16 +166,73 @@ const misuse: Record<string, [call: (scene: Scene) => unknown, says: RegExp][]> 
 
 /** Calls that take nothing, or for which anything does. */
 const easy = new Set([
-  'isGossipError', 'Store.doubts', 'Store.peers', 'Store.statistics', 'Store.now', 'Store.forget', 'Store.reauthorize', 'Bus.off', 'Bus.removeListener', 'Bus.offAny', 'Bus.drained', 'Bus.doubts', 'Bus.peers', 'Bus.toJSON', 'Flood.drained',
-  'Flood.doubts', 'Flood.peers', 'Core.doubts', 'Core.peers', 'Core.statistics', 'Core.forget', 'Core.reauthorize', 'Counter.reset', 'Elements.has', 'Elements.values'
+  'isGossipError',
+  'Store.doubts',
+  'Store.peers',
+  'Store.statistics',
+  'Store.now',
+  'Store.forget',
+  'Store.reauthorize',
+  'Bus.off',
+  'Bus.removeListener',
+  'Bus.offAny',
+  'Bus.drained',
+  'Bus.doubts',
+  'Bus.peers',
+  'Bus.toJSON',
+  'Flood.drained',
+  'Flood.doubts',
+  'Flood.peers',
+  'Core.doubts',
+  'Core.peers',
+  'Core.statistics',
+  'Core.forget',
+  'Core.reauthorize',
+  'Counter.reset',
+  'Elements.has',
+  'Elements.values'
 ])
 
 /** Methods that are marked as internal, or private. */
 const inner = new Set([
-  'constructor', 'open', 'confirm', 'expectPeer', 'forgetPeer', 'everyone', 'end', 'attach', 'expects', 'peer', 'checkOpen',
-  'emitError', 'notify', 'observer', 'review', 'reader', 'checkName', 'markChanged', 'plainOf', 'titleOf', 'send', 'receive',
-  'add', 'finish', 'keep', 'drop', 'idOf', 'tooManyAuthors', 'tryClear', 'take', 'sweep', 'attempt', 'removal', 'checked', 'outOfRange',
-  'writeText', 'textOf', 'isEqual'
+  'constructor',
+  'open',
+  'confirm',
+  'expectPeer',
+  'forgetPeer',
+  'everyone',
+  'end',
+  'attach',
+  'expects',
+  'peer',
+  'checkOpen',
+  'emitError',
+  'notify',
+  'observer',
+  'review',
+  'reader',
+  'checkName',
+  'markChanged',
+  'plainOf',
+  'titleOf',
+  'send',
+  'receive',
+  'add',
+  'finish',
+  'keep',
+  'drop',
+  'idOf',
+  'tooManyAuthors',
+  'tryClear',
+  'take',
+  'sweep',
+  'attempt',
+  'removal',
+  'checked',
+  'outOfRange',
+  'writeText',
+  'textOf',
+  'isEqual'
 ])
 
 /** How many classes beside that of listeners a thing is of. */
@@ -103,11 +240,24 @@ const levels: Partial<Record<string, number>> = { Store: 3, Core: 1, Flood: 2 }
 
 /** All that is held, and who is expected. */
 function stateOf({ store, core, bus, flood }: Scene): string {
-  return JSON.stringify([store, core, bus, flood].map((one) => one.peers()).concat([store.names() as never, store.statistics() as never, core.statistics() as never, store.doubts() as never]))
+  return JSON.stringify(
+    [store, core, bus, flood].map((one) => one.peers()).concat([
+      store.names() as never,
+      store.statistics() as never,
+      core.statistics() as never,
+      store.doubts() as never
+    ])
+  )
 }
 
 test('refuses invalid arguments with a helpful error, and changes nothing', async (t) => {
-  const scene: Scene = { store: createStore({ host: 'a' }), core: createGossip({ host: 'b' }), bus: createBus({ host: 'c' }), flood: createFlood({ host: 'd' }), other: createStore({ host: 'e' }) }
+  const scene: Scene = {
+    store: createStore({ host: 'a' }),
+    core: createGossip({ host: 'b' }),
+    bus: createBus({ host: 'c' }),
+    flood: createFlood({ host: 'd' }),
+    other: createStore({ host: 'e' })
+  }
   scene.store.counter('calls').increment()
   const before = stateOf(scene)
   for (const [name, cases] of Object.entries(misuse)) {
@@ -124,8 +274,18 @@ test('refuses invalid arguments with a helpful error, and changes nothing', asyn
 test('has a row for every public call', async (t) => {
   const store = createStore({ host: 'a' })
   const [core, bus, flood] = [createGossip({ host: 'b' }), createBus({ host: 'c' }), createFlood({ host: 'd' })]
-  const things = { Store: store, Core: core, Bus: bus, Flood: flood, Counter: store.counter('x'), Register: store.register('x'), Elements: store.set('x') }
-  const calls = Object.entries(everything).filter(([name, value]) => typeof value === 'function' && !/^[A-Z]/.test(name)).map(([name]) => name)
+  const things = {
+    Store: store,
+    Core: core,
+    Bus: bus,
+    Flood: flood,
+    Counter: store.counter('x'),
+    Register: store.register('x'),
+    Elements: store.set('x')
+  }
+  const calls = Object.entries(everything).filter(([name, value]) => typeof value === 'function' && !/^[A-Z]/.test(name)).map((
+    [name]
+  ) => name)
   for (const [type, thing] of Object.entries(things)) {
     const methods = {}
     let prototype = thing as object
@@ -141,7 +301,7 @@ test('has a row for every public call', async (t) => {
   await Promise.all([store.close(), core.close(), bus.end(), flood.close()])
 })
 
-test('ignores the event\'s arguments when close is used as a listener', async (t) => {
+test("ignores the event's arguments when close is used as a listener", async (t) => {
   const store = createStore({ host: 'a' })
   const close = store.close.bind(store) as (...args: unknown[]) => Promise<void>
   t.equal(await close('SIGTERM', 15), undefined)

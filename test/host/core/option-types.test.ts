@@ -4,11 +4,30 @@
 import test from 'tape'
 import { createBus, createFlood, createGossip, createStore } from '../../../index.js'
 import type {
-  Bus, BusOptions, ConfirmOptions, CoreOptions, Ending, ExportOptions, FloodOptions, ImportOptions, RegisterOptions,
-  SharedBusOptions, SharedFloodOptions, SharedStoreOptions, Store, StoreOptions, StreamOptions, WriteOptions
+  Bus,
+  BusOptions,
+  ConfirmOptions,
+  CoreOptions,
+  Ending,
+  ExportOptions,
+  FloodOptions,
+  ImportOptions,
+  RegisterOptions,
+  SharedBusOptions,
+  SharedFloodOptions,
+  SharedStoreOptions,
+  Store,
+  StoreOptions,
+  StreamOptions,
+  WriteOptions
 } from '../../../index.js'
 import { checkOptions, flag } from '../../../lib/host/core/options.js'
-import { createStore as createPageStore, createTab, type BrowserNodeOptions, type Parts } from '../../../lib/node/browser/index.js'
+import {
+  createStore as createPageStore,
+  createTab,
+  type BrowserNodeOptions,
+  type Parts
+} from '../../../lib/node/browser/index.js'
 import type { WindowOptions } from '../../../lib/host/store/handles/index.js'
 
 /** The optional fields that refuse `undefined`, of each type of a union. */
@@ -18,10 +37,26 @@ type Strict<Options> = Options extends object
 type StrictField<Options, Name extends keyof Options> = Record<Name, undefined> extends Pick<Options, Name> ? never : Name
 
 type PublicOptions =
-  | CoreOptions | StoreOptions | SharedStoreOptions | BusOptions | SharedBusOptions | FloodOptions | SharedFloodOptions
-  | StreamOptions | WriteOptions | RegisterOptions<string> | WindowOptions | ConfirmOptions | Ending | ExportOptions | ImportOptions
-  | BrowserNodeOptions | Parts | NonNullable<CoreOptions['limits']>
-  | Parameters<Store['close' | 'settled' | 'changes'] | Bus['end']>[0] | Parameters<Store['prove']>[1]
+  CoreOptions |
+  StoreOptions |
+  SharedStoreOptions |
+  BusOptions |
+  SharedBusOptions |
+  FloodOptions |
+  SharedFloodOptions |
+  StreamOptions |
+  WriteOptions |
+  RegisterOptions<string> |
+  WindowOptions |
+  ConfirmOptions |
+  Ending |
+  ExportOptions |
+  ImportOptions |
+  BrowserNodeOptions |
+  Parts |
+  NonNullable<CoreOptions['limits']> |
+  Parameters<Store['close' | 'settled' | 'changes'] | Bus['end']>[0] |
+  Parameters<Store['prove']>[1]
 
 test('accepts undefined for every optional option', async (t) => {
   const found: Record<Strict<PublicOptions | { probe?: boolean }>, true> = { probe: true }
@@ -52,7 +87,9 @@ test('refuses an option that its table lacks, in the compiler and in the call', 
 
 test('keeps the defaults of a page when now or a part is undefined', async (t) => {
   let onMessage = (_: { data: unknown }): void => {}
-  const addEventListener = (type: string, listen: typeof onMessage): void => { if (type === 'message') onMessage = listen }
+  const addEventListener = (type: string, listen: typeof onMessage): void => {
+    if (type === 'message') onMessage = listen
+  }
   const tab = createTab(() => ({ postMessage() {}, start() {}, close() {}, addEventListener }), { now: undefined })
   await new Promise(setImmediate)
   onMessage({ data: 3_600_000 })

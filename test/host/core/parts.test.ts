@@ -68,7 +68,10 @@ test('relays unknown kinds through a store without parts', (t) => {
   b.store.counter('large', bigint).decrement(1n)
   clock.run(60_000)
   for (const { store } of [a, b]) {
-    t.deepEqual([store.set('tags').values(), store.register('motd').value, store.counter('large', bigint).value], [['blue'], { text: 'hello' }, 2n ** 80n - 1n])
+    t.deepEqual(
+      [store.set('tags').values(), store.register('motd').value, store.counter('large', bigint).value],
+      [['blue'], { text: 'hello' }, 2n ** 80n - 1n]
+    )
     t.ok(store.coherent)
   }
   t.deepEqual(heard, [[0], [1], [2], [3], [4]], 'events are heard once, in order')
@@ -120,7 +123,10 @@ test('keeps unknown kinds when a journal moves from a full host to a small one a
   await ends(small)
 
   const third = whole()
-  t.deepEqual([third.store.set('tags').values(), third.store.counter('large', bigint).value, third.store.counter('calls').value], [['red'], 2n ** 70n, 3])
+  t.deepEqual(
+    [third.store.set('tags').values(), third.store.counter('large', bigint).value, third.store.counter('calls').value],
+    [['red'], 2n ** 70n, 3]
+  )
   t.equal(third.store.counter('calls').increment(4).value, 7)
   third.bus.emit('work', 2)
   const heard: unknown[] = []
@@ -138,14 +144,27 @@ test('refuses a feature without its part, and accepts it with the part', async (
   const options = { host: 'a', time: clock, now: () => clock.date() }
   const journal = new Shelf(new Chance(1), { writeMs: 1 }).open(clock)
   const cases: [object, Parts, RegExp][] = [
-    [{ key: 'a key of sixteen bytes' }, { access }, /key needs the part "access"/], [{ authorize: () => true }, { access }, /authorize needs the part "access"/],
-    [{ audit: true }, { audits }, /audit needs the part "audits"/], [{ numbers: [money] }, { values }, /numbers needs the part "values"/], [{ journal }, { journals }, /journal needs the part "journals"/],
-    [{ limits: { pingMs: 100 } }, { bounds }, /limits needs the part "bounds"/], [{ pingMs: 100 }, { bounds }, /limits needs the part "bounds"/]
+    [{ key: 'a key of sixteen bytes' }, { access }, /key needs the part "access"/],
+    [{ authorize: () => true }, { access }, /authorize needs the part "access"/],
+    [{ audit: true }, { audits }, /audit needs the part "audits"/],
+    [{ numbers: [money] }, { values }, /numbers needs the part "values"/],
+    [{ journal }, { journals }, /journal needs the part "journals"/],
+    [{ limits: { pingMs: 100 } }, { bounds }, /limits needs the part "bounds"/],
+    [{ pingMs: 100 }, { bounds }, /limits needs the part "bounds"/]
   ]
   for (const [more, parts, says] of cases) {
     t.throws(() => createSmallStore({ ...options, ...more }), says)
     t.doesNotThrow(() => createSmallStore({ ...options, ...more }, parts))
   }
-  t.equal(await rejected(createSmallStore(options).counter('x').read({ peers: 1 })), 'ERR_OPTION', 'a read that peers confirm needs audits')
-  t.equal(codeOf(await createSmallStore(options, { audits }).counter('x').read({ peers: 1, timeoutMs: 0 }).catch((error: unknown) => error)), 'ERR_TIMEOUT')
+  t.equal(
+    await rejected(createSmallStore(options).counter('x').read({ peers: 1 })),
+    'ERR_OPTION',
+    'a read that peers confirm needs audits'
+  )
+  t.equal(
+    codeOf(
+      await createSmallStore(options, { audits }).counter('x').read({ peers: 1, timeoutMs: 0 }).catch((error: unknown) => error)
+    ),
+    'ERR_TIMEOUT'
+  )
 })

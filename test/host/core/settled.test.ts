@@ -10,7 +10,9 @@ import { FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
 /** How much of virtual time passes until a promise is kept; the most that is waited, if it is not. */
 async function msUntil(clock: Clock, promise: Promise<unknown>, mostMs = 1_000): Promise<number> {
   let done = false
-  void promise.then(() => { done = true })
+  void promise.then(() => {
+    done = true
+  })
   for (let ms = 0; ms < mostMs; ms += 1) {
     await runPromises()
     if (done) return ms
@@ -105,14 +107,20 @@ test('names the missing peers in the timeout error', async (t) => {
   t.match(await settled, /: 1 of all peers confirmed within 500 ms \(missing: c\); what was written stays written\./)
 })
 
-test('receives a peer\'s reply immediately when it is written in the turn of the acknowledgement', async (t) => {
+test("receives a peer's reply immediately when it is written in the turn of the acknowledgement", async (t) => {
   for (const first of ['nobody', 'asked', 'answering']) {
-    const [asked, answering] = ['asked', 'answering'].map((host) => createStore({ host, limits: { pingMs: 60_000, timeoutMs: 600_000 } })) as [Store, Store]
+    const [asked, answering] = ['asked', 'answering'].map((host) =>
+      createStore({ host, limits: { pingMs: 60_000, timeoutMs: 600_000 } })
+    ) as [Store, Store]
     for (const store of [asked, answering]) if (store.host === first) store.counter('calls').increment()
     link(asked, answering)
     asked.register('question').write('?')
     await asked.settled()
-    const heard = new Promise((resolve) => { asked.on('change', ({ name }) => { if (name === 'answer') resolve('heard') }) })
+    const heard = new Promise((resolve) => {
+      asked.on('change', ({ name }) => {
+        if (name === 'answer') resolve('heard')
+      })
+    })
     answering.register('answer').write('!')
     // The next ping would bring it, after a minute.
     t.equal(await Promise.race([heard, setTimeout(30_000, 'late', { ref: false })]), 'heard', `${first} wrote before`)

@@ -69,7 +69,7 @@ test('shows a change like the change event does', (t) => {
   t.end()
 })
 
-test('yields only each cell\'s newest change to a slow reader', (t) => {
+test("yields only each cell's newest change to a slow reader", (t) => {
   const { clock, store } = written('a', 'b')
   const source = store.changes({ live: true })
   const got: string[] = []
@@ -155,7 +155,7 @@ test('yields a write from just before close to live readers', async (t) => {
   t.deepEqual(fresh, { end: true, names: ['b2', 'c3'] })
 })
 
-test('yields a write from just before close to a handle\'s iterator, unless it has ended', async (t) => {
+test("yields a write from just before close to a handle's iterator, unless it has ended", async (t) => {
   const store = createStore({ host: 'α' })
   const counter = store.counter('calls')
   const [all, left]: number[][] = [[], []]
@@ -173,7 +173,7 @@ test('yields a write from just before close to a handle\'s iterator, unless it h
   t.deepEqual([all, left], [[1, 2], [1]])
 })
 
-test('emits a live reader\'s exception during close as error, and closes', async (t) => {
+test("emits a live reader's exception during close as error, and closes", async (t) => {
   const { clock, store } = written()
   const peer = storeAt(clock, 'β')
   link(store, peer)
@@ -181,7 +181,9 @@ test('emits a live reader\'s exception during close as error, and closes', async
   const errors: unknown[] = []
   store.on('error', (error) => errors.push(error))
   const mine = new Error('mine')
-  store.changes({ live: true })(null, () => { throw mine })
+  store.changes({ live: true })(null, () => {
+    throw mine
+  })
   const closed = store.close()
   clock.settle()
   await closed

@@ -17,7 +17,12 @@ const limits = { cellsMax: 13, elementsMax: 9 }
 
 const element = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h')
 const elements = fc.uniqueArray(element, { maxLength: 6 })
-const group: fc.Arbitrary<Group> = fc.record({ name: fc.constantFrom('s', 't'), clear: fc.boolean(), remove: elements, add: elements })
+const group: fc.Arbitrary<Group> = fc.record({
+  name: fc.constantFrom('s', 't'),
+  clear: fc.boolean(),
+  remove: elements,
+  add: elements
+})
 
 function write(store: Store, { name, clear, remove, add }: Group): void {
   const set = store.set(name)
@@ -53,21 +58,26 @@ function isRoomy(store: Store, { name, clear, remove, add }: Group): boolean {
 
 test('makes all writes or none, and refuses them only when room is short', (t) => {
   let [refused, taken] = [0, 0]
-  holds(t, 'groups of writes to small sets', fc.property(fc.array(group, { minLength: 1, maxLength: 6 }), elements, (groups, theirs) => {
-    const before: Group[] = []
-    for (const one of groups) {
-      const [tried, plain] = [storeAfter(before, theirs), storeAfter(before, theirs)]
-      const [was, roomy] = [shown(tried), isRoomy(tried, one)]
-      const code = thrown(() => together(tried, () => write(tried, one)))
-      const wanted = thrown(() => write(plain, one))
-      if (code === null ? wanted !== null : wanted === null && roomy) return false
-      if (JSON.stringify(shown(tried)) !== JSON.stringify(code === null ? shown(plain) : was)) return false
-      if (code === null) before.push(one)
-      if (code === null) taken += 1
-      else refused += 1
-    }
-    return true
-  }), 300)
+  holds(
+    t,
+    'groups of writes to small sets',
+    fc.property(fc.array(group, { minLength: 1, maxLength: 6 }), elements, (groups, theirs) => {
+      const before: Group[] = []
+      for (const one of groups) {
+        const [tried, plain] = [storeAfter(before, theirs), storeAfter(before, theirs)]
+        const [was, roomy] = [shown(tried), isRoomy(tried, one)]
+        const code = thrown(() => together(tried, () => write(tried, one)))
+        const wanted = thrown(() => write(plain, one))
+        if (code === null ? wanted !== null : wanted === null && roomy) return false
+        if (JSON.stringify(shown(tried)) !== JSON.stringify(code === null ? shown(plain) : was)) return false
+        if (code === null) before.push(one)
+        if (code === null) taken += 1
+        else refused += 1
+      }
+      return true
+    }),
+    300
+  )
   t.ok(refused > 30 && taken > 300, `${refused} groups were refused, ${taken} were taken`)
   t.end()
 })
@@ -94,14 +104,20 @@ test('replaces a full set in one batch, and keeps the old state when a write is 
   t.deepEqual(set.values(), ['e', 'f', 'g'])
   const changes: unknown[] = []
   store.on('change', (change) => changes.push(change))
-  t.equal(thrown(() => together(store, () => {
-    set.clear()
-    set.add('x'.repeat(300))
-  })), 'ERR_OPTION')
-  t.equal(thrown(() => together(store, () => {
-    store.counter('c').increment()
-    store.counter('d').increment()
-  })), 'ERR_FULL')
+  t.equal(
+    thrown(() => together(store, () => {
+      set.clear()
+      set.add('x'.repeat(300))
+    })),
+    'ERR_OPTION'
+  )
+  t.equal(
+    thrown(() => together(store, () => {
+      store.counter('c').increment()
+      store.counter('d').increment()
+    })),
+    'ERR_FULL'
+  )
   t.deepEqual([set.values(), store.names(), changes], [['e', 'f', 'g'], [{ kind: 'set', name: 's' }], []])
   t.end()
 })

@@ -11,7 +11,9 @@ import { thrown } from '../../support/thrown.js'
 /** The life of a store, from its next change. */
 function authorOf(store: Store): string {
   let author = ''
-  store.once('change', (change) => { author = change.author })
+  store.once('change', (change) => {
+    author = change.author
+  })
   store.counter('the first').increment()
   return author
 }
@@ -52,17 +54,20 @@ test('lists the cells of a name, and the connected hosts that hold or lack each'
   clock.run(500)
   const expire = clock.epoch + 10_500
   const pending = [{ host: 'deaf', why: 'unacknowledged' }, { host: 'δ', why: 'disconnected' }]
-  t.deepEqual({ ...one(a, 'calls'), cells: cells(a, 'calls') }, {
-    kind: 'counter',
-    name: 'calls',
-    phase: 'live',
-    expire,
-    cells: [
-      { author: α, seq: 2, part: '', expire, body: [5, 0], heldBy: ['β'], lackedBy: ['deaf'], pending },
-      { author: β, seq: 2, part: '', expire: null, body: [0, 2], heldBy: ['β'], lackedBy: ['deaf'], pending }
-    ],
-    refused: []
-  })
+  t.deepEqual(
+    { ...one(a, 'calls'), cells: cells(a, 'calls') },
+    {
+      kind: 'counter',
+      name: 'calls',
+      phase: 'live',
+      expire,
+      cells: [
+        { author: α, seq: 2, part: '', expire, body: [5, 0], heldBy: ['β'], lackedBy: ['deaf'], pending },
+        { author: β, seq: 2, part: '', expire: null, body: [0, 2], heldBy: ['β'], lackedBy: ['deaf'], pending }
+      ],
+      refused: []
+    }
+  )
   link(a, c)
   clock.run(500)
   deaf.say({ a: { [α]: 2, [β]: 1 }, u: 0 })
@@ -100,7 +105,10 @@ test('returns one explanation for each kind of a name', (t) => {
   store.set('x').add('element')
   const explained = store.explain('x')
   t.deepEqual(explained.map(({ kind, name, phase }) => [kind, name, phase]).sort(), [
-    ['counter', 'x', 'live'], ['counter:bigint', 'x', 'live'], ['register', 'x', 'live'], ['set', 'x', 'live']
+    ['counter', 'x', 'live'],
+    ['counter:bigint', 'x', 'live'],
+    ['register', 'x', 'live'],
+    ['set', 'x', 'live']
   ])
   const body = (kind: string): unknown =>
     explained.find((explanation) => explanation.kind === kind)?.cells.map((cell) => [cell.part, cell.expire, cell.body])
@@ -108,7 +116,10 @@ test('returns one explanation for each kind of a name', (t) => {
   t.deepEqual(body('counter:bigint'), [['', null, ['0', '100000000000000000000']]])
   t.deepEqual(body('register'), [['', 'never', [clock.date() * 1_024, { a: [1] }]]])
   t.deepEqual(body('set')?.toString().split(',')[0], '=element')
-  t.deepEqual(explained.map(({ kind, expire }) => [kind, expire]).filter(([, expire]) => expire !== null), [['register', 'never']])
+  t.deepEqual(explained.map(({ kind, expire }) => [kind, expire]).filter(([, expire]) => expire !== null), [[
+    'register',
+    'never'
+  ]])
   t.end()
 })
 
@@ -121,14 +132,22 @@ test('lists a refused change with its author, part, code and sender until it is 
   clock.run(100)
   t.deepEqual(store.explain('x'), [
     {
-      kind: 'counter', name: 'x', phase: 'new', expire: null, cells: [],
+      kind: 'counter',
+      name: 'x',
+      phase: 'new',
+      expire: null,
+      cells: [],
       refused: [
         { author: 'β~1', seq: 3, part: '', code: 'body', peer: 'hand' },
         { author: 'β~1', seq: 4, part: 'odd', code: 'body', peer: 'hand' }
       ]
     },
     {
-      kind: 'register', name: 'x', phase: 'new', expire: null, cells: [],
+      kind: 'register',
+      name: 'x',
+      phase: 'new',
+      expire: null,
+      cells: [],
       refused: [{ author: 'γ~2', seq: 7, part: '', code: 'skew', peer: 'hand' }]
     }
   ])
@@ -163,7 +182,13 @@ test('explains an expired name until it can be created again', (t) => {
   const end = clock.date() + 50
   store.counter('x').increment(1, { expire: end })
   const phases: [number, string, number][] = [
-    [0, 'live', 1], [49, 'live', 1], [50, 'absent', 1], [149, 'absent', 1], [150, 'dying', 1], [259, 'dying', 1], [265, 'resting', 0],
+    [0, 'live', 1],
+    [49, 'live', 1],
+    [50, 'absent', 1],
+    [149, 'absent', 1],
+    [150, 'dying', 1],
+    [259, 'dying', 1],
+    [265, 'resting', 0],
     [269, 'resting', 0]
   ]
   for (const [ms, phase, size] of phases) {

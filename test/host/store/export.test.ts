@@ -29,23 +29,58 @@ function filled(): Store {
 }
 
 /** Two linked stores and one apart. `alpha` has counted 5 in `month`, which ends in an hour. */
-function monthly(): { alpha: Store; beta: Store; other: Store; inHours: (hours: number) => number; pass: (hours: number) => void } {
+function monthly(): {
+  alpha: Store
+  beta: Store
+  other: Store
+  inHours: (hours: number) => number
+  pass: (hours: number) => void
+} {
   let now = Date.parse('2030-01-01T00:00:00Z')
   const inHours = (hours: number): number => now + hours * 3_600_000
-  const [alpha, beta, other] = ['alpha', 'beta', 'other'].map((host) => createStore({ host, now: () => now })) as [Store, Store, Store]
+  const [alpha, beta, other] = ['alpha', 'beta', 'other'].map((host) => createStore({ host, now: () => now })) as [
+    Store,
+    Store,
+    Store
+  ]
   link(alpha, beta)
   alpha.counter('month').increment(5, { expire: inHours(1) })
-  return { alpha, beta, other, inHours, pass: (hours) => { now = inHours(hours) } }
+  return {
+    alpha,
+    beta,
+    other,
+    inHours,
+    pass: (hours) => {
+      now = inHours(hours)
+    }
+  }
 }
 
 async function text(store: Store, options = {}): Promise<{ lines: string[]; position: number; changes: number }> {
   const pieces: string[] = []
-  const exported = await store.exportTo(pull.drain((piece: string) => { pieces.push(piece) }), options)
+  const exported = await store.exportTo(
+    pull.drain((piece: string) => {
+      pieces.push(piece)
+    }),
+    options
+  )
   return { lines: pieces.join('').split('\n').slice(0, -1), ...exported }
 }
 
 function shape(store: Store): unknown {
-  return store.names().map(({ kind, name }) => [kind, name, kind === 'counter' ? store.counter(name).value : kind === 'register' ? [store.register(name).value, store.register(name).expire] : kind === 'set' ? store.set(name).values() : store.counter(name, bigint).value])
+  return store.names().map((
+    { kind, name }
+  ) => [
+    kind,
+    name,
+    kind === 'counter'
+      ? store.counter(name).value
+      : kind === 'register'
+      ? [store.register(name).value, store.register(name).expire]
+      : kind === 'set'
+      ? store.set(name).values()
+      : store.counter(name, bigint).value
+  ])
 }
 
 const none: Imported = { lines: 0, kept: 0, duplicates: 0, past: 0, refused: {} }
@@ -56,10 +91,17 @@ test('imports an export into another store, once', async (t) => {
   t.equal(lines.length, changes + 1)
   const other = createStore({ host: 'other' })
   const progress: Imported[] = []
-  t.deepEqual(await other.importFrom(pull.values([`${lines.join('\n')}\n`]), { onProgress: (imported) => progress.push(imported) }), { ...none, lines: lines.length, kept: changes })
+  t.deepEqual(
+    await other.importFrom(pull.values([`${lines.join('\n')}\n`]), { onProgress: (imported) => progress.push(imported) }),
+    { ...none, lines: lines.length, kept: changes }
+  )
   t.deepEqual(shape(other), shape(alpha))
   t.equal(progress.at(-1)?.kept, changes)
-  t.deepEqual(await other.importFrom([lines.join('\n')]), { ...none, lines: lines.length, duplicates: changes }, 'without a newline at the end, again')
+  t.deepEqual(
+    await other.importFrom([lines.join('\n')]),
+    { ...none, lines: lines.length, duplicates: changes },
+    'without a newline at the end, again'
+  )
   other.counter('n1').increment()
   t.equal(other.counter('n1').value, alpha.counter('n1').value + 1)
   link(other, alpha)
@@ -68,7 +110,7 @@ test('imports an export into another store, once', async (t) => {
   await Promise.all([other.close(), alpha.close()])
 })
 
-test('exports and imports files through Node\'s streams, in chunks of any size', async (t) => {
+test("exports and imports files through Node's streams, in chunks of any size", async (t) => {
   const alpha = filled()
   const path = join(root, 'alpha.ndjson')
   const positions: number[] = []
@@ -160,15 +202,42 @@ test('refuses and counts invalid lines, and imports the others', async (t) => {
   const { lines } = await text(alpha)
   const line = { author: 'x~1', seq: 1, kind: 'counter', name: 'n', body: [1, 0] }
   const bad: unknown[] = [
-    { ...line, author: 1 }, { ...line, author: 'nobody' }, { ...line, seq: 0 }, { ...line, seq: 1.5 }, { ...line, kind: '' }, { ...line, kind: 'event', part: '1', expire: 1e15 },
-    { ...line, name: '' }, { ...line, name: 'x'.repeat(2_000) }, { ...line, part: 3 }, { ...line, body: [1] }, { ...line, expire: 'never' }, { ...line, expire: -1 }, [], null, 7
+    { ...line, author: 1 },
+    { ...line, author: 'nobody' },
+    { ...line, seq: 0 },
+    { ...line, seq: 1.5 },
+    { ...line, kind: '' },
+    { ...line, kind: 'event', part: '1', expire: 1e15 },
+    { ...line, name: '' },
+    { ...line, name: 'x'.repeat(2_000) },
+    { ...line, part: 3 },
+    { ...line, body: [1] },
+    { ...line, expire: 'never' },
+    { ...line, expire: -1 },
+    [],
+    null,
+    7
   ]
   const other = createStore({ host: 'other' })
   const own = `other~${other['replica'].own.life}`
   const told: string[] = []
-  const deep = (levels: number): string => `{"author":"x~1","seq":1,"kind":"later","name":"n","body":${'['.repeat(levels)}${']'.repeat(levels)}}`
-  const many = [lines[0], '{', deep(100), deep(limits.frameDepthMax), deep(1_000_000), ...bad.map((one) => JSON.stringify(one)), '\u0000', 'y'.repeat(3_000_000), JSON.stringify({ ...line, author: own, seq: 9 }), ...lines.slice(1)]
-  const { refused, kept, lines: read } = await other.importFrom([many.join('\n')], { onRefused: ({ line: at, code }) => told.push(`${at} ${code}`) })
+  const deep = (levels: number): string =>
+    `{"author":"x~1","seq":1,"kind":"later","name":"n","body":${'['.repeat(levels)}${']'.repeat(levels)}}`
+  const many = [
+    lines[0],
+    '{',
+    deep(100),
+    deep(limits.frameDepthMax),
+    deep(1_000_000),
+    ...bad.map((one) => JSON.stringify(one)),
+    '\u0000',
+    'y'.repeat(3_000_000),
+    JSON.stringify({ ...line, author: own, seq: 9 }),
+    ...lines.slice(1)
+  ]
+  const { refused, kept, lines: read } = await other.importFrom([many.join('\n')], {
+    onRefused: ({ line: at, code }) => told.push(`${at} ${code}`)
+  })
   t.deepEqual(refused, { line: 17, name: 2, body: 2, impostor: 1 })
   t.deepEqual([kept, read, told.length], [lines.length - 1, many.length, 22])
   t.deepEqual(shape(other), shape(alpha))
@@ -180,8 +249,12 @@ test('imports an export that an editor has saved again', async (t) => {
   const alpha = filled()
   const { lines, changes } = await text(alpha)
   const forms: Record<string, string | Uint8Array> = {
-    'with a byte-order mark': `\ufeff${lines.join('\n')}\n`, 'with CRLF and empty last lines': `${lines.join('\r\n')}\r\n\r\n \r\n`, 'as a Buffer': Buffer.from(lines.join('\n')),
-    'with empty lines between': lines.join('\n\n'), 'joined to another with a mark of its own': `${lines.join('\n')}\n\ufeff${lines[0]}\n`, 'with an empty line before it': `\n${lines.join('\n')}`
+    'with a byte-order mark': `\ufeff${lines.join('\n')}\n`,
+    'with CRLF and empty last lines': `${lines.join('\r\n')}\r\n\r\n \r\n`,
+    'as a Buffer': Buffer.from(lines.join('\n')),
+    'with empty lines between': lines.join('\n\n'),
+    'joined to another with a mark of its own': `${lines.join('\n')}\n\ufeff${lines[0]}\n`,
+    'with an empty line before it': `\n${lines.join('\n')}`
   }
   for (const [form, given] of Object.entries(forms)) {
     const other = createStore({ host: 'other' })
@@ -200,14 +273,20 @@ test('reports the line number of a refused line, or of one in another encoding',
   const { lines } = await text(alpha)
   const other = createStore({ host: 'other' })
   const told: number[] = []
-  const { lines: read } = await other.importFrom([`${lines[0]}\n\n\n`, 'oops\n', `${lines[1]}\n`], { onRefused: ({ line }) => told.push(line) })
+  const { lines: read } = await other.importFrom([`${lines[0]}\n\n\n`, 'oops\n', `${lines[1]}\n`], {
+    onRefused: ({ line }) => told.push(line)
+  })
   t.deepEqual([told, read], [[4], 5])
 
   const latin = Buffer.from(`${lines.join('\n')}\n`, 'latin1')
   for (const size of [latin.length, 7, 1]) {
     const pieces = Array.from({ length: Math.ceil(latin.length / size) }, (_, i) => latin.subarray(i * size, (i + 1) * size))
     const third = createStore({ host: 'third' })
-    t.match(await third.importFrom(pieces).then(String, String), /ERR_IMPORT: line 3 is not text in UTF-8/, `in pieces of ${size}`)
+    t.match(
+      await third.importFrom(pieces).then(String, String),
+      /ERR_IMPORT: line 3 is not text in UTF-8/,
+      `in pieces of ${size}`
+    )
     t.deepEqual(third.names().map(({ name }) => name), ['first'], 'and what stands before it is taken in')
     await third.close()
   }
@@ -244,7 +323,7 @@ test('imports bytes of another realm, as under Jest with jsdom', async (t) => {
   await Promise.all([alpha.close(), beta.close()])
 })
 
-test('rejects an import with its source\'s failure, even if that is not an Error, as with muxrpc', async (t) => {
+test("rejects an import with its source's failure, even if that is not an Error, as with muxrpc", async (t) => {
   const alpha = filled()
   const { lines } = await text(alpha)
   for (const reason of [{ name: 'Error', message: 'mine' }, 'mine']) {
@@ -289,11 +368,13 @@ test('rejects an export when its stream closes during a write', async (t) => {
   await store.close()
 })
 
-test('rejects an export with the error of the stream\'s end, or of onProgress', async (t) => {
+test("rejects an export with the error of the stream's end, or of onProgress", async (t) => {
   const store = filled()
   const write = (_chunk: unknown, _encoding: string, done: () => void): void => done()
   t.equal(await rejected(store.exportTo(new Writable({ write, final: (done) => done(new Error('full')) }))), 'Error: full')
-  const onProgress = ({ changes }: { changes: number }): void => { if (changes > 1_500) throw new Error('mine') }
+  const onProgress = ({ changes }: { changes: number }): void => {
+    if (changes > 1_500) throw new Error('mine')
+  }
   for (let i = 0; i < 3_000; i += 1) store.counter(`a counter with a longer name ${i}`).increment()
   t.equal(await rejected(store.exportTo(new Writable({ write }), { onProgress })), 'Error: mine')
   await store.close()

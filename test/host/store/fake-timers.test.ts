@@ -29,7 +29,10 @@ test('keeps working when the timers and the clock become fake after the link was
   // The fake clock of Jest begins at 0.
   const { mock: clock } = mock.method(performance, 'now', () => 0)
   mock.timers.enable({ apis: ['setTimeout', 'setInterval', 'setImmediate', 'Date'], now: Date.now() })
-  t.teardown(() => { mock.timers.reset(); clock.restore() })
+  t.teardown(() => {
+    mock.timers.reset()
+    clock.restore()
+  })
   alpha.counter('calls').increment()
   t.deepEqual(await alpha.settled(), ['beta'])
   t.equal(beta.counter('calls').value, 2)

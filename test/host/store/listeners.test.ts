@@ -3,7 +3,16 @@
  * afterwards, and every close must finish.
  */
 import test from 'tape'
-import { createBus, createStore, isGossipError, link, type Bus, type BusEvents, type Store, type StoreEvents } from '../../../index.js'
+import {
+  createBus,
+  createStore,
+  isGossipError,
+  link,
+  type Bus,
+  type BusEvents,
+  type Store,
+  type StoreEvents
+} from '../../../index.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
@@ -58,7 +67,9 @@ const planned = new Error('thrown on purpose')
 /** Whether a promise is kept within two and a half seconds of virtual time. */
 async function isOverSoon(clock: Clock, promise: Promise<void>): Promise<boolean> {
   const state = { over: false }
-  void promise.then(() => { state.over = true })
+  void promise.then(() => {
+    state.over = true
+  })
   for (let i = 0; i < 5 && !state.over; i += 1) {
     clock.run(500)
     await new Promise(setImmediate)
@@ -80,7 +91,9 @@ function live(scene: Scene, shelf: Shelf): void {
     if (scene.closed === null) acts.forEach(attempt)
     clock.run(ms)
   }
-  const join = (): void => { scene.cut = link(a, b) }
+  const join = (): void => {
+    scene.cut = link(a, b)
+  }
   step(10, () => a.counter('both').increment(), () => a.register('brief').write(1, { expire: clock.date() + 500 }))
   step(600, join)
   step(100, () => b.counter('both').increment(2), () => a.counter('a name that is too long for the peer').increment())
@@ -104,7 +117,20 @@ function live(scene: Scene, shelf: Shelf): void {
 }
 
 const events: readonly (keyof StoreEvents)[] = [
-  'change', 'expire', 'connect', 'sync', 'disconnect', 'coherent', 'incoherent', 'refused', 'differs', 'unwritable', 'writable', 'impostor', 'error', 'undelivered'
+  'change',
+  'expire',
+  'connect',
+  'sync',
+  'disconnect',
+  'coherent',
+  'incoherent',
+  'refused',
+  'differs',
+  'unwritable',
+  'writable',
+  'impostor',
+  'error',
+  'undelivered'
 ]
 
 /** Plays all of it, and makes a call from within the first of an event, or from within all; tells what went wrong. */
@@ -112,7 +138,11 @@ async function play(event: keyof StoreEvents, call: (scene: Scene) => unknown, a
   const clock = new Clock()
   const shelf = new Shelf(new Chance(1))
   const [a, b, c] = ['a', 'b', 'c'].map((host) => createStore({
-    host, time: clock, now: clock.date, limits: { ...limits, ...(host === 'b' ? { nameBytesMax: 20 } : {}) }, ...(host === 'a' && event.endsWith('writable') ? { journal: shelf.open(clock) } : {})
+    host,
+    time: clock,
+    now: clock.date,
+    limits: { ...limits, ...(host === 'b' ? { nameBytesMax: 20 } : {}) },
+    ...(host === 'a' && event.endsWith('writable') ? { journal: shelf.open(clock) } : {})
   })) as [Store, Store, Store]
   const scene: Scene = { clock, a, b, c, cut: () => {}, closed: null }
   const faults = new Set<string>()
@@ -133,12 +163,22 @@ async function play(event: keyof StoreEvents, call: (scene: Scene) => unknown, a
     }
     inside = false
   })
-  if (event === 'error') a.once('change', () => { throw planned })
+  if (event === 'error')
+    a.once('change', () => {
+      throw planned
+    })
   live(scene, shelf)
   if (event === 'undelivered') a.expect('e')
   const isOpen = scene.closed === null
   if (isOpen && event !== 'undelivered' && b.peers().some(({ connected }) => connected)) {
-    const told = [a, b].map((store) => [store.counter('both').value, store.counter('calls').value, store.register('state').value, store.set('members').values()])
+    const told = [a, b].map((
+      store
+    ) => [
+      store.counter('both').value,
+      store.counter('calls').value,
+      store.register('state').value,
+      store.set('members').values()
+    ])
     if (JSON.stringify(told[0]) !== JSON.stringify(told[1])) faults.add(`they differ: ${JSON.stringify(told)}`)
   }
   if (!isOpen && a.peers().some(({ connected }) => connected)) faults.add('it is closed, and connected')
@@ -153,7 +193,8 @@ async function play(event: keyof StoreEvents, call: (scene: Scene) => unknown, a
 for (const event of events) {
   test(`allows every call inside ${event}`, async (t) => {
     for (const [name, call] of Object.entries(calls)) {
-      for (const always of [false, true]) t.deepEqual(await play(event, call, always), [], `${name}${always ? ', each time' : ''}`)
+      for (const always of [false, true])
+        t.deepEqual(await play(event, call, always), [], `${name}${always ? ', each time' : ''}`)
     }
   })
 }
@@ -177,7 +218,19 @@ const busCalls: Record<string, (hall: Hall) => unknown> = {
 
 /** What a bus can tell of itself. */
 const busEvents: readonly (keyof BusEvents)[] = [
-  'connect', 'peerid', 'initialized', 'acknowledge', 'disconnect', 'reconnect', 'hear', 'gap', 'drop', 'overflow', 'error', 'undelivered', 'end'
+  'connect',
+  'peerid',
+  'initialized',
+  'acknowledge',
+  'disconnect',
+  'reconnect',
+  'hear',
+  'gap',
+  'drop',
+  'overflow',
+  'error',
+  'undelivered',
+  'end'
 ]
 
 /** Plays all that can happen to a bus, and makes a call from within an event; tells what went wrong. */
@@ -213,7 +266,9 @@ async function playBus(event: keyof BusEvents, call: (hall: Hall) => unknown): P
   hall.cut = link(bus, other)
   clock.run(1_000)
   emit(bus, 1)
-  bus.on('word', () => { if (event === 'error') throw planned })
+  bus.on('word', () => {
+    if (event === 'error') throw planned
+  })
   emit(other, 2)
   hall.cut()
   clock.run(100)

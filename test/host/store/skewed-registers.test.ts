@@ -60,7 +60,10 @@ test('rewrites the registers of a page that uses pull-gossip/kinds', (t) => {
   clock.run(1_000)
   aheadMs = 0
   clock.run(70_000)
-  t.deepEqual([tariff.read(), site.register('tariff').read()], [{ coherent: true, value: 'low' }, { coherent: true, value: 'low' }])
+  t.deepEqual(
+    [tariff.read(), site.register('tariff').read()],
+    [{ coherent: true, value: 'low' }, { coherent: true, value: 'low' }]
+  )
   t.end()
 })
 

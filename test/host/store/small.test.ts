@@ -31,7 +31,10 @@ class Network {
     const { clock } = this
     this.whole = ['a', 'b', 'c'].map((host) => storeAt(clock, host))
     const options = { time: clock, now: clock.date }
-    this.small = [createSmallStore({ host: 's', ...options }), createSmallStore({ host: 't', kinds: [set], ...options }, { journals })]
+    this.small = [
+      createSmallStore({ host: 's', ...options }),
+      createSmallStore({ host: 't', kinds: [set], ...options }, { journals })
+    ]
   }
 
   /** Something happens: somebody writes, or a link comes or goes. */
@@ -44,11 +47,33 @@ class Network {
         this.count += n
         chance.pick(all).counter('all').increment(n)
       },
-      () => { store.set(name).add(`e${n}`) }, () => { store.set(name).delete(`e${n}`) }, () => store.set(name).clear(),
-      () => { small[1].use(set, name).add(`e${n}`) }, () => { small[1].use(set, name).delete(`e${n}`) },
-      () => { store.register(name).write({ n }) }, () => { store.register(name).clear() }, () => { store.counter(name, bigint).increment(BigInt(n)) },
-      () => { store.register('brief').write(n, { expire: this.clock.date() + 60_000 * n }) },
-      () => this.turn(chance.pick(all), chance.pick(all)), () => this.turn(chance.pick(all), chance.pick(all))
+      () => {
+        store.set(name).add(`e${n}`)
+      },
+      () => {
+        store.set(name).delete(`e${n}`)
+      },
+      () => store.set(name).clear(),
+      () => {
+        small[1].use(set, name).add(`e${n}`)
+      },
+      () => {
+        small[1].use(set, name).delete(`e${n}`)
+      },
+      () => {
+        store.register(name).write({ n })
+      },
+      () => {
+        store.register(name).clear()
+      },
+      () => {
+        store.counter(name, bigint).increment(BigInt(n))
+      },
+      () => {
+        store.register('brief').write(n, { expire: this.clock.date() + 60_000 * n })
+      },
+      () => this.turn(chance.pick(all), chance.pick(all)),
+      () => this.turn(chance.pick(all), chance.pick(all))
     ]
     chance.pick(acts)()
     this.clock.run(chance.span(200))
@@ -95,23 +120,29 @@ test('converges when full hosts are connected only through small ones', (t) => {
     for (let i = 0; i < 120; i += 1) network.act()
     network.settle()
     const [first, ...others] = network.whole.map((store) => JSON.stringify(heldBy(store)))
-    const sets = ['x', 'y'].map((name) => JSON.stringify([network.small[1].use(set, name).values().sort(), network.whole[0]?.set(name).values().sort()]))
+    const sets = ['x', 'y'].map((name) =>
+      JSON.stringify([network.small[1].use(set, name).values().sort(), network.whole[0]?.set(name).values().sort()])
+    )
     if (others.some((other) => other !== first)) faults.push(`seed ${seed}: ${first} is not ${others.join(' and ')}`)
     for (const store of [...network.whole, ...network.small]) {
       const { value } = store.counter('all')
       const doubts = store.doubts().filter(({ why }) => why !== 'disconnected')
-      if (value !== network.count || doubts.length > 0) faults.push(`seed ${seed}: ${store.host} has ${value} of ${network.count}, in doubt of ${JSON.stringify(doubts)}`)
+      if (value !== network.count || doubts.length > 0)
+        faults.push(`seed ${seed}: ${store.host} has ${value} of ${network.count}, in doubt of ${JSON.stringify(doubts)}`)
     }
     for (const pair of sets) {
       const [one, other] = JSON.parse(pair) as [string[], string[]]
-      if (one.join() !== other.join()) faults.push(`seed ${seed}: a small host has ${one.join()} in a set, a whole one ${other.join()}`)
+      if (one.join() !== other.join())
+        faults.push(`seed ${seed}: a small host has ${one.join()} in a set, a whole one ${other.join()}`)
     }
   }
   t.deepEqual(faults.slice(0, 3), [], `${histories} histories from SEED=${SEED}`)
   t.end()
 })
 
-interface User { name: string }
+interface User {
+  name: string
+}
 
 test('types a register by its check when the kind was added', (t) => {
   const isUser = (value: unknown): value is User => typeof value === 'object' && value !== null && 'name' in value
@@ -128,13 +159,20 @@ test('types a register by its check when the kind was added', (t) => {
 
 test('sends an empty page 120 bytes for each author, as docs/browsers.md says, and gets fewer back', async (t) => {
   const [authors, hub, page] = [1_000, createStore({ host: 'hub' }), createSmallStore({ host: 'page' })]
-  const changes = Array.from({ length: authors }, () => JSON.stringify({ author: `${randomUUID()}~0mxxnxudwi0sa5q6co`, seq: 1, kind: 'counter', name: 'calls', body: 1 }))
+  const changes = Array.from(
+    { length: authors },
+    () => JSON.stringify({ author: `${randomUUID()}~0mxxnxudwi0sa5q6co`, seq: 1, kind: 'counter', name: 'calls', body: 1 })
+  )
   await hub.importFrom(['{"pullGossip":"changes","version":1}', ...changes].join('\n'))
   const [there, here] = [hub.createStream(), page.createStream()]
   there.sink(doubleline.parse()(doubleline.stringify()(here.source)))
   here.sink(doubleline.parse()(doubleline.stringify()(there.source)))
   await new Promise((resolve) => hub.once('sync', resolve))
   const [{ bytesIn, bytesOut } = { bytesIn: 0, bytesOut: 0 }] = page.peers()
-  t.deepEqual([page.counter('calls').value, bytesIn > 110 * authors && bytesIn < 122 * authors, bytesOut < 100 * authors], [authors, true, true], `${bytesIn}, ${bytesOut}`)
+  t.deepEqual(
+    [page.counter('calls').value, bytesIn > 110 * authors && bytesIn < 122 * authors, bytesOut < 100 * authors],
+    [authors, true, true],
+    `${bytesIn}, ${bytesOut}`
+  )
   await Promise.all([hub.close(), page.close()])
 })

@@ -45,7 +45,9 @@ test('ignores a listener that calls close again', async (t) => {
   for (const event of ['disconnect', 'incoherent', 'onEnd'] as const) {
     const clock = new Clock()
     const [a, b] = storesAt(clock, 'α', 'β')
-    const again = (): void => { void a.close() }
+    const again = (): void => {
+      void a.close()
+    }
     join(a.createStream(event === 'onEnd' ? { id: 'b', onEnd: again } : 'b'), b.createStream())
     if (event === 'disconnect') a.on('disconnect', again)
     if (event === 'incoherent') a.on('incoherent', again)
@@ -83,8 +85,12 @@ test('stops expecting a peer that leaves', async (t) => {
   link(a, b)
   clock.run(500)
   const told: string[] = []
-  b.on('incoherent', () => { told.push('incoherent') })
-  b.on('disconnect', ({ host }, error) => { told.push(`${host} ${String(error)}`) })
+  b.on('incoherent', () => {
+    told.push('incoherent')
+  })
+  b.on('disconnect', ({ host }, error) => {
+    told.push(`${host} ${String(error)}`)
+  })
   t.ok(await doneIn(clock, 100, a.close({ leave: true })))
   t.deepEqual(told, ['α null'])
   t.ok(b.coherent)

@@ -18,8 +18,15 @@ test('refuses invalid options, and creates no stream', (t) => {
 
 test('expects a peer by default when an id or a host is set', (t) => {
   const cases: [StreamOptions | string | undefined, boolean][] = [
-    [undefined, false], [{}, false], ['label', true], [{ id: 'label' }, true], [{ host: 'β' }, true], [{ expected: true }, true],
-    [{ id: 'label', expected: false }, false], [{ host: 'β', expected: false }, false], [{ send: false }, false]
+    [undefined, false],
+    [{}, false],
+    ['label', true],
+    [{ id: 'label' }, true],
+    [{ host: 'β' }, true],
+    [{ expected: true }, true],
+    [{ id: 'label', expected: false }, false],
+    [{ host: 'β', expected: false }, false],
+    [{ send: false }, false]
   ]
   for (const [options, expected] of cases) {
     const clock = new Clock()
@@ -41,7 +48,10 @@ test('refuses another host on a stream for one host', (t) => {
   const clock = new Clock()
   const [a, b] = storesAt(clock, 'α', 'β')
   const ends: string[] = []
-  join(a.createStream({ host: 'γ', onEnd: (error) => ends.push(codeOf(error)) }), b.createStream({ onEnd: (error) => ends.push(codeOf(error)) }))
+  join(
+    a.createStream({ host: 'γ', onEnd: (error) => ends.push(codeOf(error)) }),
+    b.createStream({ onEnd: (error) => ends.push(codeOf(error)) })
+  )
   clock.run(2_000)
   t.deepEqual(ends, ['ERR_HELLO', 'ERR_BYE'])
   t.equal(b.statistics().cells, 0)
@@ -98,7 +108,11 @@ test('emits an exception of onEnd as error', (t) => {
   const store = storeAt(clock, 'α')
   const told: string[] = []
   store.on('error', (error) => told.push(String(error)))
-  new FakePeer(store.createStream({ onEnd: () => { throw new Error('mine') } })).hello().stop()
+  new FakePeer(store.createStream({
+    onEnd: () => {
+      throw new Error('mine')
+    }
+  })).hello().stop()
   clock.run(100)
   t.deepEqual(told, ['Error: mine'])
   t.end()
@@ -108,7 +122,9 @@ test('ends a stream to its own store with ERR_SELF', (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'α')
   const ends: string[] = []
-  const onEnd = (error: Error | null): void => { ends.push(codeOf(error)) }
+  const onEnd = (error: Error | null): void => {
+    ends.push(codeOf(error))
+  }
   const stream = store.createStream({ onEnd })
   stream.sink(stream.source)
   clock.run(5_000)
@@ -126,7 +142,10 @@ test('refuses a store with the same name', (t) => {
   const [a, b] = storesAt(clock, 'α', 'α')
   const ends: string[] = []
   b.counter('n').increment()
-  join(a.createStream({ onEnd: (error) => ends.push(codeOf(error)) }), b.createStream({ onEnd: (error) => ends.push(codeOf(error)) }))
+  join(
+    a.createStream({ onEnd: (error) => ends.push(codeOf(error)) }),
+    b.createStream({ onEnd: (error) => ends.push(codeOf(error)) })
+  )
   clock.run(5_000)
   t.deepEqual(ends, ['ERR_SELF', 'ERR_SELF'])
   t.equal(a.statistics().cells, 0, 'and nothing was told')
@@ -140,7 +159,10 @@ test('ends with ERR_NET at both ends, and sends no data, when the networks diffe
     const b = storeAt(clock, 'β', theirs === undefined ? {} : { net: theirs })
     const ends: string[] = []
     b.counter('n').increment()
-    join(a.createStream({ onEnd: (error) => ends.push(codeOf(error)) }), b.createStream({ onEnd: (error) => ends.push(codeOf(error)) }))
+    join(
+      a.createStream({ onEnd: (error) => ends.push(codeOf(error)) }),
+      b.createStream({ onEnd: (error) => ends.push(codeOf(error)) })
+    )
     clock.run(5_000)
     t.deepEqual(ends, ['ERR_NET', 'ERR_NET'], `${String(ours)} and ${String(theirs)}`)
     t.equal(a.statistics().cells, 0)

@@ -3,7 +3,14 @@
  */
 import test from 'tape'
 import {
-  createStore, link, type ChangeView, type Frame, type PeerView, type Source, type Store, type StoreOptions
+  createStore,
+  link,
+  type ChangeView,
+  type Frame,
+  type PeerView,
+  type Source,
+  type Store,
+  type StoreOptions
 } from '../../../index.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer, storeAt, storesAt } from '../../support/stores.js'
@@ -46,12 +53,24 @@ test('emits every event with its arguments, and with the store as this', (t) => 
   const clock = new Clock()
   const [a, b] = storesAt(clock, 'α', 'β')
   const told: unknown[] = []
-  a.on('change', function ({ name, host, body }, from) { told.push(['change', this === a, name, host, body, from]) })
-  a.on('connect', function ({ host, connected }) { told.push(['connect', this === a, host, connected]) })
-  a.on('sync', function ({ host, synced }) { told.push(['sync', this === a, host, synced]) })
-  a.on('disconnect', function ({ host, connected }, error) { told.push(['disconnect', this === a, host, connected, error]) })
-  a.on('coherent', function () { told.push(['coherent', this === a, this.coherent]) })
-  a.on('incoherent', function (doubts) { told.push(['incoherent', this === a, this.coherent, doubts.map(({ host, why }) => [host, why])]) })
+  a.on('change', function({ name, host, body }, from) {
+    told.push(['change', this === a, name, host, body, from])
+  })
+  a.on('connect', function({ host, connected }) {
+    told.push(['connect', this === a, host, connected])
+  })
+  a.on('sync', function({ host, synced }) {
+    told.push(['sync', this === a, host, synced])
+  })
+  a.on('disconnect', function({ host, connected }, error) {
+    told.push(['disconnect', this === a, host, connected, error])
+  })
+  a.on('coherent', function() {
+    told.push(['coherent', this === a, this.coherent])
+  })
+  a.on('incoherent', function(doubts) {
+    told.push(['incoherent', this === a, this.coherent, doubts.map(({ host, why }) => [host, why])])
+  })
   a.counter('n').increment()
   b.counter('m').decrement()
   const cut = link(a, b)
@@ -78,12 +97,24 @@ test('shows a change with its author, seq, kind, part and expire', (t) => {
   store.on('change', (change) => views.push(change))
   store.counter('n').increment(2)
   const hand = new FakePeer(store.createStream()).hello().say({ a: {}, u: 0 })
-  hand.say({ s: [4, 'β~7'], k: 'mood', q: [3, 2, 1], n: ['x', 'y', 'z'], p: ['=1', '', ''], e: [0, clock.epoch + 99, null], c: [{ a: 1 }, null, 'z'] })
+  hand.say({
+    s: [4, 'β~7'],
+    k: 'mood',
+    q: [3, 2, 1],
+    n: ['x', 'y', 'z'],
+    p: ['=1', '', ''],
+    e: [0, clock.epoch + 99, null],
+    c: [{ a: 1 }, null, 'z']
+  })
   t.match(views[0]?.author ?? '', /^α~[0-9a-z]{18}$/)
-  t.deepEqual({ ...views[0], author: '' }, { author: '', host: 'α', seq: 1, kind: 'counter', name: 'n', part: '', expire: null, body: [2, 0] })
+  t.deepEqual(
+    { ...views[0], author: '' },
+    { author: '', host: 'α', seq: 1, kind: 'counter', name: 'n', part: '', expire: null, body: [2, 0] }
+  )
   const from = { author: 'β~7', host: 'β', kind: 'mood' }
   t.deepEqual(views.slice(1), [
-    { ...from, seq: 3, name: 'x', part: '=1', expire: 'never', body: { a: 1 } }, { ...from, seq: 5, name: 'y', part: '', expire: clock.epoch + 99, body: null },
+    { ...from, seq: 3, name: 'x', part: '=1', expire: 'never', body: { a: 1 } },
+    { ...from, seq: 5, name: 'y', part: '', expire: clock.epoch + 99, body: null },
     { ...from, seq: 6, name: 'z', part: '', expire: null, body: 'z' }
   ])
   t.end()
@@ -95,7 +126,9 @@ test('reports refusals at both ends, by code', (t) => {
   const large = storeAt(clock, 'β')
   const told: unknown[] = []
   for (const store of [small, large]) {
-    store.on('refused', function ({ peer, code, count, by }) { told.push([this.host, peer.host, code, count, by]) })
+    store.on('refused', function({ peer, code, count, by }) {
+      told.push([this.host, peer.host, code, count, by])
+    })
   }
   large.counter('a').increment()
   large.counter('b').increment()
@@ -117,10 +150,20 @@ test('reports a forged change of its own life as impostor, and does not store it
   const store = storeAt(clock, 'α')
   const told: unknown[] = []
   let author = ''
-  store.on('change', (change) => { author = change.author })
-  store.on('impostor', function (claim) { told.push([this === store, claim.author === author, claim.seq, claim.peer.host]) })
+  store.on('change', (change) => {
+    author = change.author
+  })
+  store.on('impostor', function(claim) {
+    told.push([this === store, claim.author === author, claim.seq, claim.peer.host])
+  })
   store.counter('n').increment()
-  new FakePeer(store.createStream()).hello().say({ a: {}, u: 0 }).say({ s: [1, author], k: 'counter', q: [2], n: ['n'], c: [[50, 0]] })
+  new FakePeer(store.createStream()).hello().say({ a: {}, u: 0 }).say({
+    s: [1, author],
+    k: 'counter',
+    q: [2],
+    n: ['n'],
+    c: [[50, 0]]
+  })
   clock.run(200)
   t.deepEqual(told, [[true, true, 2, 'hand']])
   t.equal(store.counter('n').value, 1)
@@ -128,13 +171,19 @@ test('reports a forged change of its own life as impostor, and does not store it
   t.end()
 })
 
-test('emits a listener\'s exception as error, and continues', (t) => {
+test("emits a listener's exception as error, and continues", (t) => {
   const clock = new Clock()
   const [a, b] = storesAt(clock, 'α', 'β')
   const told: unknown[] = []
-  a.on('change', () => { throw new Error('mine') })
-  a.on('connect', () => { throw new Error('mine too') })
-  a.on('error', function (error) { told.push(this === a, String(error)) })
+  a.on('change', () => {
+    throw new Error('mine')
+  })
+  a.on('connect', () => {
+    throw new Error('mine too')
+  })
+  a.on('error', function(error) {
+    told.push(this === a, String(error))
+  })
   link(a, b)
   b.counter('n').increment()
   clock.run(500)
@@ -146,15 +195,28 @@ test('emits a listener\'s exception as error, and continues', (t) => {
 
 test('refuses unknown and invalid options', (t) => {
   const wrong: [string, unknown][] = [
-    ['no host', {}], ['an empty host', { host: '' }], ['a host with ~', { host: 'a~b' }], ['65 bytes', { host: 'a'.repeat(65) }],
-    ['a number', { host: 1 }], ['a bigint', { host: 1n }], ['an expected host with ~', { host: 'a', expect: ['~'] }],
-    ['an expected number', { host: 'a', expect: [1] }], ['an empty net', { host: 'a', net: '' }],
-    ['a long net', { host: 'a', net: 'x'.repeat(65) }], ['a net of another type', { host: 'a', net: 7 }],
-    ['a net that is a bigint', { host: 'a', net: 7n }], ['null as net', { host: 'a', net: null }],
-    ['an unknown limit', { host: 'a', limits: { cells: 1 } }], ['a limit of 0', { host: 'a', limits: { cellsMax: 0 } }],
-    ['pingMs 0', { host: 'a', pingMs: 0 }], ['pingMs NaN', { host: 'a', pingMs: NaN }], ['pingMs 1.5', { host: 'a', pingMs: 1.5 }],
-    ['a clock that gives NaN', { host: 'a', now: () => NaN }], ['a clock before 1970', { host: 'a', now: () => -1 }],
-    ['chance that gives 2', { host: 'a', random: () => 1e9 }], ['chance that gives NaN', { host: 'a', random: () => NaN }],
+    ['no host', {}],
+    ['an empty host', { host: '' }],
+    ['a host with ~', { host: 'a~b' }],
+    ['65 bytes', { host: 'a'.repeat(65) }],
+    ['a number', { host: 1 }],
+    ['a bigint', { host: 1n }],
+    ['an expected host with ~', { host: 'a', expect: ['~'] }],
+    ['an expected number', { host: 'a', expect: [1] }],
+    ['an empty net', { host: 'a', net: '' }],
+    ['a long net', { host: 'a', net: 'x'.repeat(65) }],
+    ['a net of another type', { host: 'a', net: 7 }],
+    ['a net that is a bigint', { host: 'a', net: 7n }],
+    ['null as net', { host: 'a', net: null }],
+    ['an unknown limit', { host: 'a', limits: { cells: 1 } }],
+    ['a limit of 0', { host: 'a', limits: { cellsMax: 0 } }],
+    ['pingMs 0', { host: 'a', pingMs: 0 }],
+    ['pingMs NaN', { host: 'a', pingMs: NaN }],
+    ['pingMs 1.5', { host: 'a', pingMs: 1.5 }],
+    ['a clock that gives NaN', { host: 'a', now: () => NaN }],
+    ['a clock before 1970', { host: 'a', now: () => -1 }],
+    ['chance that gives 2', { host: 'a', random: () => 1e9 }],
+    ['chance that gives NaN', { host: 'a', random: () => NaN }],
     ['chance below 0', { host: 'a', random: () => -1 }]
   ]
   for (const [name, options] of wrong) refuses(t, () => createStore(options as StoreOptions), 'ERR_OPTION', name)
@@ -167,13 +229,17 @@ test('starts a new life at every start, even in the same millisecond', (t) => {
   const lives = new Set(Array.from({ length: 100 }, () => {
     const store = createStore({ host: 'α', now: () => 5 })
     let author = ''
-    store.on('change', (change) => { author = change.author })
+    store.on('change', (change) => {
+      author = change.author
+    })
     store.counter('n').increment()
     return author
   }))
   t.equal(lives.size, 100)
   const first = createStore({ host: 'α', now: () => 1e12, random: () => 0.999999 })
-  first.on('change', ({ author }) => { t.match(author, /^α~0cre66i9s[0-9a-z]{9}$/) })
+  first.on('change', ({ author }) => {
+    t.match(author, /^α~0cre66i9s[0-9a-z]{9}$/)
+  })
   first.counter('n').increment()
   t.end()
 })
@@ -233,10 +299,27 @@ test('shows the same numbers at both ends in statistics and peers', (t) => {
   t.equal(theirs.sent, ours.recv)
   t.deepEqual([ours.duplicates, ours.refused, ours.sentBytes, ours.recvBytes], [0, 0, 0, 0])
   const [peer] = a.peers() as [PeerView]
-  t.deepEqual({ ...peer }, {
-    host: 'β', id: 'β', connected: true, silent: false, synced: true, lag: 0, rttMs: 0, differs: 0, changesIn: 3, changesOut: 7, bytesIn: 0, bytesOut: 0,
-    duplicates: 0, paced: 0, refused: {}, refusedByPeer: {}
-  })
+  t.deepEqual(
+    { ...peer },
+    {
+      host: 'β',
+      id: 'β',
+      connected: true,
+      silent: false,
+      synced: true,
+      lag: 0,
+      rttMs: 0,
+      differs: 0,
+      changesIn: 3,
+      changesOut: 7,
+      bytesIn: 0,
+      bytesOut: 0,
+      duplicates: 0,
+      paced: 0,
+      refused: {},
+      refusedByPeer: {}
+    }
+  )
   cut()
   clock.run(100)
   const { recv, sent } = a.statistics()
@@ -254,7 +337,9 @@ test('counts unacknowledged changes as lag', (t) => {
   const store = storeAt(clock, 'α')
   for (let i = 0; i < 5; i += 1) store.counter(`n${i}`).increment()
   let author = ''
-  store.on('change', (change) => { author = change.author })
+  store.on('change', (change) => {
+    author = change.author
+  })
   store.counter('n0').increment()
   const hand = new FakePeer(store.createStream()).hello().say({ a: {}, u: 0 })
   clock.run(100)

@@ -22,8 +22,13 @@ test('calls a subscriber once, before a local write returns, for every kind', (t
   const clock = new Clock()
   const store = storeAt(clock, 'a', { kinds: [budget, distinct, slidingWindow] })
   const seen = [
-    store.counter('x'), store.counter('x', bigint), store.register('x'), store.set('x'),
-    store.use(budget, 'x'), store.use(distinct, 'x'), store.use(slidingWindow, 'x')
+    store.counter('x'),
+    store.counter('x', bigint),
+    store.register('x'),
+    store.set('x'),
+    store.use(budget, 'x'),
+    store.use(distinct, 'x'),
+    store.use(slidingWindow, 'x')
   ].map(seenBy)
   store.counter('x').increment(2)
   store.counter('x', bigint).increment(3n)
@@ -89,7 +94,9 @@ test('returns the same value until it changes when subscribe was used, and copie
 test('ends only its own subscription when a listener was added twice', (t) => {
   const counter = storeAt(new Clock(), 'a').counter('x')
   let calls = 0
-  const listener = (): void => { calls += 1 }
+  const listener = (): void => {
+    calls += 1
+  }
   const [one, other] = [counter.subscribe(listener), counter.subscribe(listener)]
   one()
   one()

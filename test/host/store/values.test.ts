@@ -17,7 +17,9 @@ test('calls a listener with the value once a turn, for local and remote writes',
   const [alpha, beta] = ['alpha', 'beta'].map((host) => storeAt(clock, host, { kinds })) as [Store, Store]
   link(alpha, beta)
   const told: unknown[] = []
-  const listener = (value: number): void => { told.push(value) }
+  const listener = (value: number): void => {
+    told.push(value)
+  }
   beta.counter('n').on('change', listener)
   beta.counter('big', bigint).on('change', (value) => told.push(value))
   beta.register('r').on('change', (value) => told.push(value))
@@ -32,18 +34,84 @@ test('calls a listener with the value once a turn, for local and remote writes',
     return [...told]
   }
   clock.run(100)
-  t.deepEqual(heard(() => { for (let i = 0; i < 5; i += 1) alpha.counter('n').increment() }), [5])
-  t.deepEqual(heard(() => { beta.counter('n').decrement() }), [4], 'also what is written here')
-  t.deepEqual(heard(() => { alpha.counter('big', bigint).increment(2n ** 70n) }), [2n ** 70n])
-  t.deepEqual(heard(() => { alpha.register('r').write({ on: true }) }), [{ on: true }])
-  t.deepEqual(heard(() => { alpha.register('r').clear() }), [undefined])
-  t.deepEqual(heard(() => { alpha.set('s').add('x') }), [['x']])
-  t.deepEqual(heard(() => { alpha.use(budget, 'b').grant(3) }), [{ available: 0, left: 3 }])
-  t.deepEqual(heard(() => { alpha.use(distinct, 'd').add('x') }), [1])
-  t.deepEqual(heard(() => { alpha.use(slidingWindow, 'w').add(2) }), [2])
-  t.deepEqual(heard(() => { alpha.counter('other').increment() }), [], 'nothing of other names')
-  t.deepEqual(heard(() => { beta.counter('n').off('change', listener); alpha.counter('n').increment() }), [], 'nothing more when it is off')
-  t.deepEqual(heard(() => { beta.counter('n').on('change', listener); alpha.counter('n', { expire: clock.date() + 50 }).increment() }), [6, 0], 'that it has ended')
+  t.deepEqual(
+    heard(() => {
+      for (let i = 0; i < 5; i += 1) alpha.counter('n').increment()
+    }),
+    [5]
+  )
+  t.deepEqual(
+    heard(() => {
+      beta.counter('n').decrement()
+    }),
+    [4],
+    'also what is written here'
+  )
+  t.deepEqual(
+    heard(() => {
+      alpha.counter('big', bigint).increment(2n ** 70n)
+    }),
+    [2n ** 70n]
+  )
+  t.deepEqual(
+    heard(() => {
+      alpha.register('r').write({ on: true })
+    }),
+    [{ on: true }]
+  )
+  t.deepEqual(
+    heard(() => {
+      alpha.register('r').clear()
+    }),
+    [undefined]
+  )
+  t.deepEqual(
+    heard(() => {
+      alpha.set('s').add('x')
+    }),
+    [['x']]
+  )
+  t.deepEqual(
+    heard(() => {
+      alpha.use(budget, 'b').grant(3)
+    }),
+    [{ available: 0, left: 3 }]
+  )
+  t.deepEqual(
+    heard(() => {
+      alpha.use(distinct, 'd').add('x')
+    }),
+    [1]
+  )
+  t.deepEqual(
+    heard(() => {
+      alpha.use(slidingWindow, 'w').add(2)
+    }),
+    [2]
+  )
+  t.deepEqual(
+    heard(() => {
+      alpha.counter('other').increment()
+    }),
+    [],
+    'nothing of other names'
+  )
+  t.deepEqual(
+    heard(() => {
+      beta.counter('n').off('change', listener)
+      alpha.counter('n').increment()
+    }),
+    [],
+    'nothing more when it is off'
+  )
+  t.deepEqual(
+    heard(() => {
+      beta.counter('n').on('change', listener)
+      alpha.counter('n', { expire: clock.date() + 50 }).increment()
+    }),
+    [6, 0],
+    'that it has ended'
+  )
   t.equal(thrown(() => beta.counter('n').on('changed' as 'change', listener)), 'ERR_OPTION')
   t.equal(thrown(() => beta.counter('n').on('change', null as unknown as typeof listener)), 'ERR_OPTION')
   t.end()
@@ -60,12 +128,14 @@ test('skips a listener that an earlier listener has removed', (t) => {
   t.end()
 })
 
-test('emits a listener\'s exception as error, and calls the other listeners', (t) => {
+test("emits a listener's exception as error, and calls the other listeners", (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'alpha')
   const [told, errors]: [number[], unknown[]] = [[], []]
   store.on('error', (error) => errors.push(error))
-  store.counter('n').on('change', () => { throw new Error('oh') }).on('change', (value) => told.push(value))
+  store.counter('n').on('change', () => {
+    throw new Error('oh')
+  }).on('change', (value) => told.push(value))
   store.counter('n').increment()
   clock.run(1)
   t.deepEqual([told, errors.map(String)], [[1], ['Error: oh']])
@@ -92,7 +162,9 @@ test('ends an iterator by its signal, by break, and on close', async (t) => {
   calls.increment(5)
   t.equal((await next).value, 7)
   t.equal((await one.return()).done, true)
-  const rest = (async () => { for await (const _ of calls.changes()) t.fail('nothing changed') })()
+  const rest = (async () => {
+    for await (const _ of calls.changes()) t.fail('nothing changed')
+  })()
   await store.close()
   await rest
   for await (const _ of calls.changes()) t.fail('it is closed')
@@ -100,7 +172,15 @@ test('ends an iterator by its signal, by break, and on close', async (t) => {
   t.equal(thrown(() => calls.changes({ signal: {} as AbortSignal })), 'ERR_OPTION')
 })
 
-const half: Numbers<number> = { name: 'half', zero: 0, add: (a, b) => a + b, subtract: (a, b) => a - b, compare: (a, b) => a - b, encode: (n) => 2 * n, decode: (json) => Number(json) / 2 }
+const half: Numbers<number> = {
+  name: 'half',
+  zero: 0,
+  add: (a, b) => a + b,
+  subtract: (a, b) => a - b,
+  compare: (a, b) => a - b,
+  encode: (n) => 2 * n,
+  decode: (json) => Number(json) / 2
+}
 
 test('lists the entries of all kinds in order, with their values', async (t) => {
   let now = Date.now()
@@ -118,8 +198,14 @@ test('lists the entries of all kinds in order, with their values', async (t) => 
   const all = []
   for await (const { kind, name, value } of store.entries()) all.push([kind, name, value])
   t.deepEqual(all, [
-    ['distinct', 'callers', 1], ['counter', 'calls', 3], ['counter:bigint', 'calls', 4n], ['counter:half', 'calls', 1.5], ['register', 'calls', [1]],
-    ['set', 'calls', ['x']], ['budget', 'quota', { available: 5, left: 5 }], ['window', 'recent', 6]
+    ['distinct', 'callers', 1],
+    ['counter', 'calls', 3],
+    ['counter:bigint', 'calls', 4n],
+    ['counter:half', 'calls', 1.5],
+    ['register', 'calls', [1]],
+    ['set', 'calls', ['x']],
+    ['budget', 'quota', { available: 5, left: 5 }],
+    ['window', 'recent', 6]
   ])
   t.deepEqual(all.map(([kind, name]) => ({ kind, name })), store.names(), 'as names has them')
   for await (const { name } of store.entries('call')) t.ok(name.startsWith('call'), name)
@@ -157,7 +243,10 @@ test('prints and serializes a handle as its name and reading', (t) => {
   store.use(budget, 'ann').grant(3)
   t.equal(inspect(store.counter('calls')), "{ name: 'calls', coherent: true, value: 5 }")
   t.equal(inspect(store.counter('big', bigint)), "{ name: 'big', coherent: true, value: 0n }")
-  t.equal(JSON.stringify([store.counter('calls'), store.set('tags')]), '[{"name":"calls","coherent":true,"value":5},{"name":"tags","coherent":true,"value":["red"]}]')
+  t.equal(
+    JSON.stringify([store.counter('calls'), store.set('tags')]),
+    '[{"name":"calls","coherent":true,"value":5},{"name":"tags","coherent":true,"value":["red"]}]'
+  )
   t.equal(JSON.stringify(store.use(budget, 'ann')), '{"name":"ann","coherent":true,"value":{"available":3,"left":3}}')
   t.equal(JSON.stringify(store.register('never')), '{"name":"never","coherent":true}')
   t.end()

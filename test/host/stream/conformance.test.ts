@@ -34,24 +34,31 @@ test('a session keeps the rules of pull-streams', async (t) => {
 })
 
 test('a session keeps the rules while it sends changes', async (t) => {
-  t.deepEqual(await sourceFaults(() => {
-    const clock = new Clock()
-    const store = storeAt(clock, 'α')
-    for (let i = 0; i < 10; i += 1) store.counter(`n${i}`).increment()
-    const stream = store.createStream()
-    new FakePeer(stream, { deaf: true }).hello().say({ a: {}, u: 0 })
-    return { source: stream.source, settle: () => clock.settle() }
-  }), [])
+  t.deepEqual(
+    await sourceFaults(() => {
+      const clock = new Clock()
+      const store = storeAt(clock, 'α')
+      for (let i = 0; i < 10; i += 1) store.counter(`n${i}`).increment()
+      const stream = store.createStream()
+      new FakePeer(stream, { deaf: true }).hello().say({ a: {}, u: 0 })
+      return { source: stream.source, settle: () => clock.settle() }
+    }),
+    []
+  )
 })
 
 test('a reader of changes keeps the rules of pull-streams', async (t) => {
   for (const old of [true, false]) {
-    t.deepEqual(await sourceFaults(() => {
-      const clock = new Clock()
-      const store = storeAt(clock, 'α')
-      for (let i = 0; i < 3; i += 1) store.counter(`n${i}`).increment()
-      return { source: store.changes({ old, live: true }), settle: () => clock.settle() }
-    }), [], old ? 'of old ones' : 'of new ones')
+    t.deepEqual(
+      await sourceFaults(() => {
+        const clock = new Clock()
+        const store = storeAt(clock, 'α')
+        for (let i = 0; i < 3; i += 1) store.counter(`n${i}`).increment()
+        return { source: store.changes({ old, live: true }), settle: () => clock.settle() }
+      }),
+      [],
+      old ? 'of old ones' : 'of new ones'
+    )
   }
 })
 
@@ -78,8 +85,14 @@ test('a connection over a socket keeps the rules of pull-streams', async (t) => 
     const { peer, socket } = await pair(t)
     peer.resume()
     return {
-      duplex: duplexOf(socket), settle: () => new Promise((resolve) => { setImmediate(resolve) }),
-      close: () => { for (const one of [peer, socket]) one.destroy() }
+      duplex: duplexOf(socket),
+      settle: () =>
+        new Promise((resolve) => {
+          setImmediate(resolve)
+        }),
+      close: () => {
+        for (const one of [peer, socket]) one.destroy()
+      }
     }
   }
   // The sink takes 16,384 items at a time, which fill the socket's buffer.
@@ -113,7 +126,11 @@ test('the checker lists the checks that it could not run when a source ends by i
       }
     }
   }
-  const trials = ['an abort with true while a read is open', 'an abort with an error while a read is open', 'a read while one is open']
+  const trials = [
+    'an abort with true while a read is open',
+    'an abort with an error while a read is open',
+    'a read while one is open'
+  ]
   t.deepEqual(await sourceFaults(make), trials.map((trial) => `${trial}: could not be tried, as the source had ended by itself`))
 })
 
@@ -149,41 +166,71 @@ class Quiet {
 test('the checker reports each rule that a source breaks', async (t) => {
   t.deepEqual(await sourceFaults(() => new Quiet()), [], 'a correct stream passes')
   const rude: Record<string, Quiet> = {}
-  const accused = async (Rude: new () => Quiet, ...rules: RegExp[]): Promise<void> => {
+  const accused = async (Rude: new() => Quiet, ...rules: RegExp[]): Promise<void> => {
     const faults = (await sourceFaults(() => new Rude())).join('\n')
     for (const rule of rules) t.match(faults, rule, `${Rude.name}: ${String(rule)}`)
     rude[Rude.name] = new Rude()
   }
-  await accused(class Forgetful extends Quiet {
-    protected override abort(abort: Abort, cb: SourceCallback<unknown>): void { cb(abort) }
-  }, /while a read is open: broke the rule that it ends that read/)
-  await accused(class Hasty extends Quiet {
-    protected override abort(abort: Abort, cb: SourceCallback<unknown>): void {
-      cb(abort)
-      this.end(abort)
-    }
-  }, /is answered after that read/)
-  await accused(class Vague extends Quiet {
-    protected override abort(_: Abort, cb: SourceCallback<unknown>): void { super.abort(true, cb) }
-  }, /with an error before the first read: broke the rule that it is answered with its reason/)
-  await accused(class Mute extends Quiet {
-    protected override abort(abort: Abort): void { this.end(abort) }
-  }, /lets another abort be answered/)
-  await accused(class Twice extends Quiet {
-    protected override abort(abort: Abort, cb: SourceCallback<unknown>): void {
-      super.abort(abort, cb)
-      cb(abort)
-    }
-  }, /lets no question be answered twice/)
-  await accused(class Greedy extends Quiet {
-    protected override busy(cb: SourceCallback<unknown>): void { this.waiting = cb }
-  }, /is answered with an error/, /the first from being answered/)
-  await accused(class Undead extends Quiet {
-    override end(reason: Abort): void {
-      super.end(reason)
-      this.ended = null
-    }
-  }, /lets a read after it be answered with an end/)
+  await accused(
+    class Forgetful extends Quiet {
+      protected override abort(abort: Abort, cb: SourceCallback<unknown>): void {
+        cb(abort)
+      }
+    },
+    /while a read is open: broke the rule that it ends that read/
+  )
+  await accused(
+    class Hasty extends Quiet {
+      protected override abort(abort: Abort, cb: SourceCallback<unknown>): void {
+        cb(abort)
+        this.end(abort)
+      }
+    },
+    /is answered after that read/
+  )
+  await accused(
+    class Vague extends Quiet {
+      protected override abort(_: Abort, cb: SourceCallback<unknown>): void {
+        super.abort(true, cb)
+      }
+    },
+    /with an error before the first read: broke the rule that it is answered with its reason/
+  )
+  await accused(
+    class Mute extends Quiet {
+      protected override abort(abort: Abort): void {
+        this.end(abort)
+      }
+    },
+    /lets another abort be answered/
+  )
+  await accused(
+    class Twice extends Quiet {
+      protected override abort(abort: Abort, cb: SourceCallback<unknown>): void {
+        super.abort(abort, cb)
+        cb(abort)
+      }
+    },
+    /lets no question be answered twice/
+  )
+  await accused(
+    class Greedy extends Quiet {
+      protected override busy(cb: SourceCallback<unknown>): void {
+        this.waiting = cb
+      }
+    },
+    /is answered with an error/,
+    /the first from being answered/
+  )
+  await accused(
+    class Undead extends Quiet {
+      override end(reason: Abort): void {
+        super.end(reason)
+        this.ended = null
+      }
+    },
+    /lets a read after it be answered with an end/
+  )
   t.equal(Object.keys(rude).length, 7)
 })
 
@@ -204,7 +251,7 @@ class Deaf extends Quiet implements Duplex<unknown, never> {
   }
 
   protected pump(read: Source<never>): void {
-    for (let again = true; again; ) {
+    for (let again = true; again;) {
       again = false
       let within = true
       this.ask(read, (end) => {
@@ -241,57 +288,102 @@ class Deaf extends Quiet implements Duplex<unknown, never> {
 test('the checker reports each rule that a duplex breaks', async (t) => {
   const items = { item: (i: number) => i, items: 100_000 }
   t.deepEqual(await duplexFaults(() => ({ duplex: new Deaf() }), items), [], 'a correct stream passes')
-  const accused = async (Rude: new () => Deaf, ...rules: RegExp[]): Promise<void> => {
+  const accused = async (Rude: new() => Deaf, ...rules: RegExp[]): Promise<void> => {
     const faults = (await duplexFaults(() => ({ duplex: new Rude() }), items)).join('\n')
     for (const rule of rules) t.match(faults, rule, `${Rude.name}: ${String(rule)}`)
   }
-  await accused(class Torn extends Deaf { protected override over(): void {} }, /an end of what its sink reads, with true: broke the rule that it ends an open read/)
-  await accused(class Deep extends Deaf {
-    protected override pump(read: Source<never>): void { this.ask(read, (end) => (end ? this.over(end) : this.pump(read))) }
-  }, /reads without the stack growing/)
-  await accused(class Careless extends Deaf {
-    protected override abort(abort: Abort, cb: SourceCallback<unknown>): void { Quiet.prototype['abort'].call(this, abort, cb) }
-  }, /aborts upstream, once/)
-  await accused(class Anyone extends Deaf {
-    protected override second(read: Source<never>): void { this.pump(read) }
-  }, /a second source: broke the rule that it is not read/)
-  await accused(class Trusting extends Deaf {
-    protected override ask(read: Source<never>, cb: (end: Abort) => void): void { read(null, cb) }
-  }, /asks upstream nothing more, whatever that says/)
-  await accused(class Waiting extends Deaf {
-    protected override abort(abort: Abort, cb: SourceCallback<unknown>): void {
-      if (this.read === null || this.ended) return super.abort(abort, cb)
-      this.read(abort, () => super.abort(abort, cb))
-    }
-  }, /an upstream that swallows aborts: broke the rule that it is answered/)
-  await accused(class Pushing extends Deaf {
-    protected override over(end: Abort): void {
-      this.read?.(end, () => {})
-      super.over(end)
-    }
-  }, /lets it ask nothing more, nor abort/)
-  await accused(class Slow extends Deaf {
-    private left = 5
-    protected override ask(read: Source<never>, cb: (end: Abort) => void): void {
-      if (this.left > 0) super.ask(read, cb)
-      this.left -= 1
-    }
-  }, /takes all of them \(it took 5\)/)
+  await accused(
+    class Torn extends Deaf {
+      protected override over(): void {}
+    },
+    /an end of what its sink reads, with true: broke the rule that it ends an open read/
+  )
+  await accused(
+    class Deep extends Deaf {
+      protected override pump(read: Source<never>): void {
+        this.ask(read, (end) => (end ? this.over(end) : this.pump(read)))
+      }
+    },
+    /reads without the stack growing/
+  )
+  await accused(
+    class Careless extends Deaf {
+      protected override abort(abort: Abort, cb: SourceCallback<unknown>): void {
+        Quiet.prototype['abort'].call(this, abort, cb)
+      }
+    },
+    /aborts upstream, once/
+  )
+  await accused(
+    class Anyone extends Deaf {
+      protected override second(read: Source<never>): void {
+        this.pump(read)
+      }
+    },
+    /a second source: broke the rule that it is not read/
+  )
+  await accused(
+    class Trusting extends Deaf {
+      protected override ask(read: Source<never>, cb: (end: Abort) => void): void {
+        read(null, cb)
+      }
+    },
+    /asks upstream nothing more, whatever that says/
+  )
+  await accused(
+    class Waiting extends Deaf {
+      protected override abort(abort: Abort, cb: SourceCallback<unknown>): void {
+        if (this.read === null || this.ended) return super.abort(abort, cb)
+        this.read(abort, () => super.abort(abort, cb))
+      }
+    },
+    /an upstream that swallows aborts: broke the rule that it is answered/
+  )
+  await accused(
+    class Pushing extends Deaf {
+      protected override over(end: Abort): void {
+        this.read?.(end, () => {})
+        super.over(end)
+      }
+    },
+    /lets it ask nothing more, nor abort/
+  )
+  await accused(
+    class Slow extends Deaf {
+      private left = 5
+      protected override ask(read: Source<never>, cb: (end: Abort) => void): void {
+        if (this.left > 0) super.ask(read, cb)
+        this.left -= 1
+      }
+    },
+    /takes all of them \(it took 5\)/
+  )
 })
 
 test('the checker reports each rule that a through breaks', async (t) => {
   const identity = (read: Source<unknown>): Source<unknown> => (abort, cb) => read(abort, cb)
   const faults = (await throughFaults(() => ({ through: identity }), { item: (i) => i, items: 1_000 })).join('\n')
-  t.match(faults, /a read while one is open: broke the rule that it is answered with an error/, 'a through that only forwards starts a second read')
+  t.match(
+    faults,
+    /a read while one is open: broke the rule that it is answered with an error/,
+    'a through that only forwards starts a second read'
+  )
   t.match(faults, /an upstream that answers twice: broke the rule that it lets no question be answered twice/)
   const swallowing = (read: Source<unknown>): Source<unknown> => (_, cb) => read(null, cb)
   const swallowed = (await throughFaults(() => ({ through: swallowing }))).join('\n')
   t.match(swallowed, /an abort with true before the first read: broke the rule that it goes upstream with its reason, once/)
   const filtered = pull.filter(() => false) as (read: Source<unknown>) => Source<unknown>
-  t.doesNotMatch((await throughFaults(() => ({ through: filtered }), { item: (i) => i, items: 1_000 })).join('\n'), /stack/, 'a filter of pull-stream loops')
+  t.doesNotMatch(
+    (await throughFaults(() => ({ through: filtered }), { item: (i) => i, items: 1_000 })).join('\n'),
+    /stack/,
+    'a filter of pull-stream loops'
+  )
   const recursive = (read: Source<unknown>): Source<unknown> => {
     const next: Source<unknown> = (abort, cb) => read(abort, (end) => (end ? cb(end) : next(null, cb)))
     return next
   }
-  t.match((await throughFaults(() => ({ through: recursive }), { item: (i) => i, items: 1_000 })).join('\n'), /reads without the stack growing/)
+  t.match(
+    (await throughFaults(() => ({ through: recursive }), { item: (i) => i, items: 1_000 })).join('\n'),
+    /reads without the stack growing/
+  )
 })

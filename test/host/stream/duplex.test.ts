@@ -46,7 +46,12 @@ test('a reader keeps the protocol to its end', (t) => {
   for (let i = 0; i < 200; i += 1) store.counter(`n${i}`).increment()
   const probe = checker(true, true, false)
   let items = 0
-  pull(probe(store.changes()) as Source<unknown>, pull.drain(() => { items += 1 }))
+  pull(
+    probe(store.changes()) as Source<unknown>,
+    pull.drain(() => {
+      items += 1
+    })
+  )
   t.equal(items, 200)
   t.deepEqual(probe.terminate(), [])
   t.end()
@@ -81,10 +86,13 @@ test('ignores the second answer when a neighbour answers a read twice', (t) => {
 /** A source that turns an abort into another read, as the published doubleline does, and answers neither. */
 function swallowing(first: unknown[]): { source: Source<unknown>; asked: Abort[] } {
   const asked: Abort[] = []
-  return { asked, source: (abort, cb) => {
-    asked.push(abort)
-    if (first.length > 0) cb(null, first.shift())
-  } }
+  return {
+    asked,
+    source: (abort, cb) => {
+      asked.push(abort)
+      if (first.length > 0) cb(null, first.shift())
+    }
+  }
 }
 
 test('ends within closeMs when a neighbour swallows aborts', async (t) => {
@@ -95,7 +103,9 @@ test('ends within closeMs when a neighbour swallows aborts', async (t) => {
   stream.sink(source)
   clock.run(100)
   let closed = false
-  const closing = store.close().then(() => { closed = true })
+  const closing = store.close().then(() => {
+    closed = true
+  })
   clock.run(999)
   await Promise.resolve()
   t.notOk(closed, 'it is given closeMs')
@@ -153,7 +163,12 @@ test('does not grow the stack when it answers 100,000 reads', (t) => {
   const store = storeAt(clock, 'α')
   for (let i = 0; i < 100_000; i += 1) store.counter(`n${i}`).increment()
   let items = 0
-  pull(store.changes(), pull.drain(() => { items += 1 }))
+  pull(
+    store.changes(),
+    pull.drain(() => {
+      items += 1
+    })
+  )
   t.equal(items, 100_000)
   t.end()
 })
@@ -188,10 +203,16 @@ test('sends a bye and then the end when its store closes', async (t) => {
 
 test('ends only its own session, with a code, when a frame is malformed', (t) => {
   const wrong: [string, unknown, string][] = [
-    ['null', null, 'ERR_FRAME'], ['a number', 7, 'ERR_FRAME'], ['text', 'hello', 'ERR_FRAME'], ['undefined', undefined, 'ERR_FRAME'],
-    ['a nested array', [[]], 'ERR_FRAME'], ['a change of no author', { s: 9, k: 'counter', q: [1], n: ['n'], c: [[1, 0]] }, 'ERR_FRAME'],
-    ['unequal columns', { s: [1, 'x~1'], k: 'counter', q: [1], n: [], c: [[1, 0]] }, 'ERR_FRAME'], ['a second hello', hello, 'ERR_FRAME'],
-    ['too many messages', Array.from({ length: 4_097 }, () => ({})), 'ERR_SIZE'], ['a false count', { a: {}, u: 1 }, 'ERR_LOST']
+    ['null', null, 'ERR_FRAME'],
+    ['a number', 7, 'ERR_FRAME'],
+    ['text', 'hello', 'ERR_FRAME'],
+    ['undefined', undefined, 'ERR_FRAME'],
+    ['a nested array', [[]], 'ERR_FRAME'],
+    ['a change of no author', { s: 9, k: 'counter', q: [1], n: ['n'], c: [[1, 0]] }, 'ERR_FRAME'],
+    ['unequal columns', { s: [1, 'x~1'], k: 'counter', q: [1], n: [], c: [[1, 0]] }, 'ERR_FRAME'],
+    ['a second hello', hello, 'ERR_FRAME'],
+    ['too many messages', Array.from({ length: 4_097 }, () => ({})), 'ERR_SIZE'],
+    ['a false count', { a: {}, u: 1 }, 'ERR_LOST']
   ]
   for (const [name, frame, code] of wrong) {
     const clock = new Clock()
@@ -217,8 +238,16 @@ test('ends only its own session, with a code, when a frame is malformed', (t) =>
 
 test('refuses a change without throwing when its body is not JSON', (t) => {
   const bodies: [string, unknown][] = [
-    ['a bigint', 1n], ['a function', () => {}], ['a symbol', Symbol('x')], ['undefined', undefined], ['a bigint inside', { a: [1n] }],
-    ['what throws when it is written', { toJSON: () => { throw new Error('mine') } }]
+    ['a bigint', 1n],
+    ['a function', () => {}],
+    ['a symbol', Symbol('x')],
+    ['undefined', undefined],
+    ['a bigint inside', { a: [1n] }],
+    ['what throws when it is written', {
+      toJSON: () => {
+        throw new Error('mine')
+      }
+    }]
   ]
   for (const [name, body] of bodies) {
     const clock = new Clock()
@@ -239,7 +268,9 @@ test('a stream that is never piped ends when its store closes', async (t) => {
   const store = storeAt(clock, 'α')
   store.createStream()
   let closed = false
-  const closing = store.close().then(() => { closed = true })
+  const closing = store.close().then(() => {
+    closed = true
+  })
   clock.run(5_000)
   for (let i = 0; i < 5; i += 1) await Promise.resolve()
   t.ok(closed, 'within closeMs')
@@ -254,7 +285,9 @@ test('a stream of which only one side is piped ends when its store closes', asyn
     if (side === 'sink') stream.sink(() => {})
     else stream.source(null, () => {})
     let closed = false
-    void store.close().then(() => { closed = true })
+    void store.close().then(() => {
+      closed = true
+    })
     clock.run(5_000)
     for (let i = 0; i < 5; i += 1) await Promise.resolve()
     t.ok(closed, `only its ${side}`)
@@ -304,9 +337,16 @@ test('the timeout error names the real length of the silence, also when this pro
   for (const sleptMs of [0, 90_000]) {
     const clock = new Clock()
     let slept = 0
-    const time: Time = { now: () => clock.now() + slept, soon: (run) => { clock.soon(run) }, after: (ms, run) => clock.after(ms, run) }
+    const time: Time = {
+      now: () => clock.now() + slept,
+      soon: (run) => {
+        clock.soon(run)
+      },
+      after: (ms, run) => clock.after(ms, run)
+    }
     const ends: string[] = []
-    new FakePeer(storeAt(clock, 'α', { time }).createStream({ onEnd: (error) => ends.push(String(error?.message)) })).hello('β').say({ a: {}, u: 0 })
+    new FakePeer(storeAt(clock, 'α', { time }).createStream({ onEnd: (error) => ends.push(String(error?.message)) })).hello('β')
+      .say({ a: {}, u: 0 })
     clock.run(59_999)
     t.deepEqual(ends, [])
     slept = sleptMs
@@ -389,7 +429,10 @@ test('a process ends by itself once its stores are closed', async (t) => {
     console.log(b.counter('n').value, before > 0, process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length)
   `
   const args = ['--import', 'tsx', '--input-type=module', '--eval', source]
-  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: new URL('../../..', import.meta.url), timeout: 30_000 })
+  const { stdout } = await promisify(execFile)(process.execPath, args, {
+    cwd: new URL('../../..', import.meta.url),
+    timeout: 30_000
+  })
   t.equal(stdout.trim(), '1 true 0')
 })
 

@@ -58,7 +58,9 @@ const parsed = new Map<string, ts.SourceFile | undefined>()
 function complaints(...lines: string[]): string[] {
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), (name) => ts.sys.readFile(name)) as { config: unknown }
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, root)
-  const text = ["import type pull from 'pull-stream'", "import type * as ours from '../../../lib/base/pull.js'", ...lines].join('\n')
+  const text = ["import type pull from 'pull-stream'", "import type * as ours from '../../../lib/base/pull.js'", ...lines].join(
+    '\n'
+  )
   const host = ts.createCompilerHost(options)
   const { getSourceFile } = host
   host.getSourceFile = (name, languageVersion, ...rest) => {

@@ -16,9 +16,12 @@ import { createNode } from '../../../lib/node/index.js'
 const [host = '', port = '', folder = '', durable = 'batch', ...others] = process.argv.slice(2)
 
 const node = createNode({
-  host, journal: journalIn(folder, { durable: durable as 'batch', limits: { journalBytesMin: 20_000, syncMs: 20 } }),
-  listen: `tcp://127.0.0.1:${port}`, connect: others.map((other) => `tcp://127.0.0.1:${other}`),
-  expect: ['a', 'b', 'c'].filter((other) => other !== host), limits: { backoffMsMin: 5, backoffMsMax: 50, haveMs: 5, graceMs: 5_000, bufferMax: 100_000 }
+  host,
+  journal: journalIn(folder, { durable: durable as 'batch', limits: { journalBytesMin: 20_000, syncMs: 20 } }),
+  listen: `tcp://127.0.0.1:${port}`,
+  connect: others.map((other) => `tcp://127.0.0.1:${other}`),
+  expect: ['a', 'b', 'c'].filter((other) => other !== host),
+  limits: { backoffMsMin: 5, backoffMsMax: 50, haveMs: 5, graceMs: 5_000, bufferMax: 100_000 }
 })
 const { store } = node
 store.on('error', () => {})
@@ -34,7 +37,9 @@ bus.stream.on('gap', ({ host: of, from, to }) => say(`gap ${of} ${from}-${to}`))
 const names = ['x', 'y', 'z']
 let counted = names.reduce((sum, name) => sum + share(name), 0)
 const input = { hasEnded: false }
-process.stdin.on('end', () => { input.hasEnded = true }).resume()
+process.stdin.on('end', () => {
+  input.hasEnded = true
+}).resume()
 say(`start ${counted}`)
 
 while (!input.hasEnded) {
@@ -62,7 +67,9 @@ function share(name: string): number {
 }
 
 function cells(name: string): [author: string, plus: number][] {
-  return store.explain(name).flatMap(({ cells: all }) => all.map(({ author, body }): [string, number] => [author, (body as [number, number])[0]])).sort()
+  return store.explain(name).flatMap(({ cells: all }) =>
+    all.map(({ author, body }): [string, number] => [author, (body as [number, number])[0]])
+  ).sort()
 }
 
 function say(line: string): void {

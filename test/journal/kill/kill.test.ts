@@ -21,7 +21,13 @@ const kills = Number(process.env['KILLS'] ?? 15)
 const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1e9))
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-kill-'))
 const program = join(root, 'child.mjs')
-buildSync({ entryPoints: [fileURLToPath(new URL('child.ts', import.meta.url))], outfile: program, bundle: true, format: 'esm', platform: 'node' })
+buildSync({
+  entryPoints: [fileURLToPath(new URL('child.ts', import.meta.url))],
+  outfile: program,
+  bundle: true,
+  format: 'esm',
+  platform: 'node'
+})
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))
 
 const faults: string[] = []
@@ -43,7 +49,12 @@ class Host {
   private over: Promise<unknown> = Promise.resolve()
   private waiters: (() => void)[] = []
 
-  constructor(readonly name: string, private readonly port: number, private readonly others: readonly number[], private readonly durable: string) {}
+  constructor(
+    readonly name: string,
+    private readonly port: number,
+    private readonly others: readonly number[],
+    private readonly durable: string
+  ) {}
 
   start(): void {
     const args = [program, this.name, String(this.port), join(root, this.name), this.durable, ...this.others.map(String)]
@@ -52,7 +63,10 @@ class Host {
     this.lastHeard = new Map()
     const lines = createInterface({ input: child.stdout })
     lines.on('line', (line) => this.take(line))
-    this.over = Promise.all([new Promise((resolve) => child.once('exit', resolve)), new Promise((resolve) => lines.once('close', resolve))])
+    this.over = Promise.all([
+      new Promise((resolve) => child.once('exit', resolve)),
+      new Promise((resolve) => lines.once('close', resolve))
+    ])
   }
 
   /** Kills the process, and reads the rest of its output. */
@@ -83,7 +97,9 @@ class Host {
     else if (what === 'heard') hear(rest)
     else if (what === 'event') this.event(rest)
     else if (what === 'gap') faults.push(`${this.name} reported a gap: ${rest}`)
-    if (['start', 'try', 'sure', 'end'].includes(what)) for (const wake of this.waiters.splice(0)) wake()
+    if (['start', 'try', 'sure', 'end'].includes(what)) {
+      for (const wake of this.waiters.splice(0)) wake()
+    }
   }
 
   private event(text: string): void {
@@ -124,10 +140,14 @@ async function ports(count: number): Promise<number[]> {
 test(`loses no acknowledged write when three busy hosts are killed ${kills} times`, async (t) => {
   const chance = new Chance(seed)
   const [one, two, three] = await ports(3) as [number, number, number]
-  const hosts = [new Host('a', one, [two, three], 'sync'), new Host('b', two, [three], 'batch'), new Host('c', three, [one], chance.pick(['sync', 'batch']))]
+  const hosts = [
+    new Host('a', one, [two, three], 'sync'),
+    new Host('b', two, [three], 'batch'),
+    new Host('c', three, [one], chance.pick(['sync', 'batch']))
+  ]
   t.teardown(() => Promise.all(hosts.map((host) => host.kill())))
   for (const host of hosts) host.start()
-  for (let done = 0; done < kills; ) {
+  for (let done = 0; done < kills;) {
     const victims = chance.shuffled(hosts).slice(0, chance.pick([1, 1, 1, 2, 3]))
     await Promise.all(victims.map((host) => host.said()))
     await new Promise((resolve) => setTimeout(resolve, chance.whole(0, 150)))
@@ -138,21 +158,34 @@ test(`loses no acknowledged write when three busy hosts are killed ${kills} time
   await Promise.all(hosts.map((host) => host.said()))
   await Promise.all(hosts.map((host) => host.stop()))
   const [a, b, c] = hosts.map(({ last }) => last)
-  t.deepEqual(faults, [], `SEED=${seed}, ${heard.size} changes heard, ${hosts.reduce((sum, host) => sum + host.acknowledged, 0)} times acknowledged`)
+  t.deepEqual(
+    faults,
+    [],
+    `SEED=${seed}, ${heard.size} changes heard, ${hosts.reduce((sum, host) => sum + host.acknowledged, 0)} times acknowledged`
+  )
   t.ok(a !== '' && a === b && b === c, 'all hold the same')
   if (a === undefined || a === '') return
-  for (const host of hosts) for (const other of hosts) {
-    const heard = other.events.get(host.name) ?? new Set()
-    // A host that started later need not receive earlier events.
-    const missed = host === other ? [] : [...host.emitted].filter((count) => count > Math.min(...heard) && !heard.has(count))
-    if (missed.length > 0) t.fail(`${other.name} never heard ${missed.slice(0, 5).join()} of ${host.name}`)
-  }
-  t.ok(hosts.every(({ emitted }) => emitted.size > 0), `${hosts.reduce((sum, { emitted }) => sum + emitted.size, 0)} events that are kept were heard by all`)
+  for (const host of hosts)
+    for (const other of hosts) {
+      const heard = other.events.get(host.name) ?? new Set()
+      // A host that started later need not receive earlier events.
+      const missed = host === other ? [] : [...host.emitted].filter((count) => count > Math.min(...heard) && !heard.has(count))
+      if (missed.length > 0) t.fail(`${other.name} never heard ${missed.slice(0, 5).join()} of ${host.name}`)
+    }
+  t.ok(
+    hosts.every(({ emitted }) => emitted.size > 0),
+    `${hosts.reduce((sum, { emitted }) => sum + emitted.size, 0)} events that are kept were heard by all`
+  )
   const values = JSON.parse(a) as [name: string, value: number, cells: [string, number][]][]
-  for (const [name, value, cells] of values) t.equal(cells.reduce((sum, [, plus]) => sum + plus, 0), value, `${name} is the sum of its shares`)
+  for (const [name, value, cells] of values)
+    t.equal(cells.reduce((sum, [, plus]) => sum + plus, 0), value, `${name} is the sum of its shares`)
   for (const host of hosts) {
     const own = values.flatMap(([, , cells]) => cells.filter(([author]) => author.startsWith(`${host.name}~`)))
-    t.equal(own.reduce((sum, [, plus]) => sum + plus, 0), host.tried, `${host.name} counted ${host.tried} in ${host.starts} processes`)
+    t.equal(
+      own.reduce((sum, [, plus]) => sum + plus, 0),
+      host.tried,
+      `${host.name} counted ${host.tried} in ${host.starts} processes`
+    )
     t.equal(new Set(own.map(([author]) => author)).size, 1, 'in one life')
   }
 })

@@ -86,14 +86,23 @@ export class Fleet {
     const { machine = this.hosts.get(name)?.machine ?? this.#machines + 1, ...given } = rest
     this.#machines = Math.max(this.#machines, machine)
     const host = { name, machine, state: 'running' } as Host
-    const whileRunning = (run: () => void) => (): void => { if (host.state === 'running') run() }
+    const whileRunning = (run: () => void) => (): void => {
+      if (host.state === 'running') run()
+    }
     const time: Time = {
-      now: () => clock.now(), soon: (run) => clock.soon(whileRunning(run)), after: (ms, run) => clock.after(ms, whileRunning(run))
+      now: () => clock.now(),
+      soon: (run) => clock.soon(whileRunning(run)),
+      after: (ms, run) => clock.after(ms, whileRunning(run))
     }
     const transport = this.#transportOf(host)
     host.node = create({
-      host: name, listen: uriOf(machine), time, now: () => Math.floor(clock.date() + aheadMs), random: () => chance.next(),
-      transports: { tcp: transport, tls: transport }, ...given
+      host: name,
+      listen: uriOf(machine),
+      time,
+      now: () => Math.floor(clock.date() + aheadMs),
+      random: () => chance.next(),
+      transports: { tcp: transport, tls: transport },
+      ...given
     })
     host.node.on('backoff', () => {}).on('error', (error) => this.errors.push(error))
     this.hosts.set(name, host)
@@ -119,11 +128,17 @@ export class Fleet {
   /** Closes a node, and waits until it has. */
   async close(name: string, leave = false): Promise<void> {
     const host = this.host(name)
-    void host.node.close({ leave }).then(() => { host.state = 'stopped' })
-    await this.until(() => {
-      this.#hasPromises = true
-      return host.state === 'stopped'
-    }, 3_000, 10)
+    void host.node.close({ leave }).then(() => {
+      host.state = 'stopped'
+    })
+    await this.until(
+      () => {
+        this.#hasPromises = true
+        return host.state === 'stopped'
+      },
+      3_000,
+      10
+    )
   }
 
   /** Stops all bytes between the pairs of hosts for which `isCut` holds, and lets all others pass. */
@@ -145,7 +160,7 @@ export class Fleet {
   async run(ms: number): Promise<void> {
     const { clock } = this
     const endAt = clock.now() + ms
-    for (let isOver = false; !isOver; ) {
+    for (let isOver = false; !isOver;) {
       for (clock.settle(); this.#hasPromises; clock.settle()) {
         this.#hasPromises = false
         await turn()
@@ -192,7 +207,12 @@ export class Fleet {
     return {
       listen: async (uri, accept) => {
         this.#listeners.set(uri, { host, accept })
-        return { uri, close: () => { this.#listeners.delete(uri) } }
+        return {
+          uri,
+          close: () => {
+            this.#listeners.delete(uri)
+          }
+        }
       },
       places: async (uri) => {
         this.#hasPromises = true
@@ -245,10 +265,15 @@ export class Fleet {
       if (from.state !== 'running' || (abort && this.#isCut(from, to))) return
       source(abort, (end, data) => cb(end, typeof data === 'string' ? encoder.encode(data) : data))
     }
-    const pipe = new Pipe(this.clock, { latencyMs: () => latencyMs, bytesPerMs: this.bytesPerMs, windowBytes: 1 << 16 }, read, (chunk) => {
-      this.bytes += chunk.length
-      this.onFrame?.(from.name, to.name, Buffer.from(chunk).toString())
-    })
+    const pipe = new Pipe(
+      this.clock,
+      { latencyMs: () => latencyMs, bytesPerMs: this.bytesPerMs, windowBytes: 1 << 16 },
+      read,
+      (chunk) => {
+        this.bytes += chunk.length
+        this.onFrame?.(from.name, to.name, Buffer.from(chunk).toString())
+      }
+    )
     return {
       pipe,
       sink: (given) => {
@@ -264,7 +289,10 @@ export class Fleet {
     for (const [pipe, reader] of [[there, cable.ends[1]], [back, cable.ends[0]]] as const) {
       const wasSilent = pipe.silent
       pipe.break(false)
-      if (isNoticed && !wasSilent) this.clock.after(2, () => { if (reader.state === 'running') pipe.end(broken(new Error('reset'))) })
+      if (isNoticed && !wasSilent)
+        this.clock.after(2, () => {
+          if (reader.state === 'running') pipe.end(broken(new Error('reset')))
+        })
     }
   }
 }

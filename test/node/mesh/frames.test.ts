@@ -18,9 +18,18 @@ function listsIn(frames: readonly Frame[]): unknown[] {
 }
 
 /** Starts a store `a`, and connects a peer `b` that is played by hand. */
-function meet(options: Partial<NodeOptions> = {}): { clock: VirtualClock; doubts: () => string[]; peer: FakePeer; ends: string[]; close: () => unknown } {
+function meet(
+  options: Partial<NodeOptions> = {}
+): { clock: VirtualClock; doubts: () => string[]; peer: FakePeer; ends: string[]; close: () => unknown } {
   const clock = new VirtualClock()
-  const store = createStore({ host: 'a', expect: 'all', time: clock, now: () => 1_000 + clock.now(), key: options.key, limits: options.limits })
+  const store = createStore({
+    host: 'a',
+    expect: 'all',
+    time: clock,
+    now: () => 1_000 + clock.now(),
+    key: options.key,
+    limits: options.limits
+  })
   const ends: string[] = []
   store.on('error', () => {})
   const peer = new FakePeer(store.createStream({ onEnd: (error) => ends.push(codeOf(error)) }))
@@ -32,7 +41,10 @@ function meet(options: Partial<NodeOptions> = {}): { clock: VirtualClock; doubts
 }
 
 /** Starts a node `a` that listens at `listen`, and lets a peer `b` at `from` tell it of members. */
-async function tell(t: Test, { listen = 'tcp://10.0.0.1:1', from = '10.0.0.2', uris }: { listen?: string; from?: string; uris: string[] }) {
+async function tell(
+  t: Test,
+  { listen = 'tcp://10.0.0.1:1', from = '10.0.0.2', uris }: { listen?: string; from?: string; uris: string[] }
+) {
   const clock = new VirtualClock()
   const dials: string[] = []
   const problems: string[] = []
@@ -48,14 +60,23 @@ async function tell(t: Test, { listen = 'tcp://10.0.0.1:1', from = '10.0.0.2', u
       throw new Error('nothing is dialled in this test')
     }
   }
-  const node = createNode({ host: 'a', mesh: true, listen, time: clock, now: clock.date, transports: { tcp: transport, ws: transport, unix: transport } })
+  const node = createNode({
+    host: 'a',
+    mesh: true,
+    listen,
+    time: clock,
+    now: clock.date,
+    transports: { tcp: transport, ws: transport, unix: transport }
+  })
   node.on('meshProblem', (problem) => problems.push(problem))
   await node.ready()
   const [near, far] = joined()
   accept(near, from)
   const source = doubleline.parse()(far.source) as Source<Frame>
   const peer = new FakePeer({ source, sink: (read) => far.sink(doubleline.stringify()(read)) })
-  peer.say(hello).say(claim).say({ members: [...uris.map((uri, i) => [`m${i}`, 1, 0, 'there', [uri]]), ['b', 1, 0, 'there', []]] })
+  peer.say(hello).say(claim).say({
+    members: [...uris.map((uri, i) => [`m${i}`, 1, 0, 'there', [uri]]), ['b', 1, 0, 'there', []]]
+  })
   const run = async (ms: number): Promise<number> => {
     for (let left = ms; left > 0; left -= 100) {
       clock.run(100)
@@ -63,7 +84,9 @@ async function tell(t: Test, { listen = 'tcp://10.0.0.1:1', from = '10.0.0.2', u
     }
     return dials.length
   }
-  t.teardown(async () => { await Promise.all([node.close(), run(1_100)]) })
+  t.teardown(async () => {
+    await Promise.all([node.close(), run(1_100)])
+  })
   return { node, peer, dials, problems, run }
 }
 
@@ -77,7 +100,9 @@ test('sends its whole list, then only counts, and its last count before the bye'
   clock.run(10)
   t.ok(JSON.stringify(peer.heard[0]).includes('"members"'), 'the hello names the feature')
   t.deepEqual(listsIn(peer.heard).map((message) => JSON.stringify(message)), [
-    '{"members":[["a",1000,0,"there",[]]]}', '{"members":[["a",1001,250]]}', '{"members":[["a",1003,0,"left",[]]]}'
+    '{"members":[["a",1000,0,"there",[]]]}',
+    '{"members":[["a",1001,250]]}',
+    '{"members":[["a",1003,0,"left",[]]]}'
   ])
   t.deepEqual(peer.heard.at(-1), { b: 'close', leave: true })
   t.end()
@@ -93,8 +118,21 @@ test('sends no list to a peer that does not name the feature, and takes none fro
 
 test('ends only the session of a peer whose list is malformed', (t) => {
   const rows: unknown[] = [
-    null, 'c', [], ['c'], ['c', 1], ['c~', 1, 0], ['', 1, 0], ['c', -1, 0], ['c', 2 ** 53, 0], ['c', 1, 0.5], ['c', 1, 0, 'there'],
-    ['c', 1, 0, 7, []], ['c', 1, 0, 'there', [7]], ['c', 1, 0, 'there', Array(9).fill('a')], ['c', 1, 0, 'there', ['a'.repeat(257)]]
+    null,
+    'c',
+    [],
+    ['c'],
+    ['c', 1],
+    ['c~', 1, 0],
+    ['', 1, 0],
+    ['c', -1, 0],
+    ['c', 2 ** 53, 0],
+    ['c', 1, 0.5],
+    ['c', 1, 0, 'there'],
+    ['c', 1, 0, 7, []],
+    ['c', 1, 0, 'there', [7]],
+    ['c', 1, 0, 'there', Array(9).fill('a')],
+    ['c', 1, 0, 'there', ['a'.repeat(257)]]
   ]
   for (const message of [{ members: {} }, { members: [], seen: 7 }, ...rows.map((row) => ({ members: [row] }))]) {
     const { peer, ends, doubts } = meet()
@@ -107,7 +145,9 @@ test('ends only the session of a peer whose list is malformed', (t) => {
 test('takes the longest row, and skips states and items of later versions', (t) => {
   const { peer, ends, doubts } = meet()
   const longest = ['c'.repeat(64), 2 ** 53 - 1, 0, 'missing', Array(8).fill('a'.repeat(256)), 'later']
-  peer.say(hello).say(claim).say({ members: [longest, ['d', 1, 0, 'asleep', []], ['e', 1, 0], ['__proto__', 1, 0, 'missing', []]] })
+  peer.say(hello).say(claim).say({
+    members: [longest, ['d', 1, 0, 'asleep', []], ['e', 1, 0], ['__proto__', 1, 0, 'missing', []]]
+  })
   t.deepEqual([doubts(), ends], [[`${'c'.repeat(64)} missing`, '__proto__ missing'], []])
   t.end()
 })
@@ -166,7 +206,10 @@ test('says in a line of stores that the far one is cut off', (t) => {
   cut()
   gamma.counter('calls').increment(100)
   clock.run(500)
-  t.deepEqual([alpha.counter('calls').read().coherent, alpha.doubts()], [false, [{ host: 'gamma', why: 'missing', since: clock.epoch }]])
+  t.deepEqual(
+    [alpha.counter('calls').read().coherent, alpha.doubts()],
+    [false, [{ host: 'gamma', why: 'missing', since: clock.epoch }]]
+  )
   link(gamma, beta)
   clock.run(100)
   t.deepEqual(alpha.counter('calls').read(), { value: 105, coherent: true })
@@ -174,8 +217,27 @@ test('says in a line of stores that the far one is cut off', (t) => {
 })
 
 test('dials no address of a sort that its user did not give', async (t) => {
-  const hosts = ['127.0.0.1', '127.1', '2130706433', '0.0.0.0', '[::]', '[::1]', '[::ffff:127.0.0.1]', 'LocalHost', 'inside.test', '169.254.0.9', '[fe80::1%eth0]']
-  const uris = [...hosts.map((host) => `tcp://${host}:1`), 'ws://10.0.0.3:1', 'unix:///none', 'other://x', 'nonsense', 'tcp://10.0.0.3:1']
+  const hosts = [
+    '127.0.0.1',
+    '127.1',
+    '2130706433',
+    '0.0.0.0',
+    '[::]',
+    '[::1]',
+    '[::ffff:127.0.0.1]',
+    'LocalHost',
+    'inside.test',
+    '169.254.0.9',
+    '[fe80::1%eth0]'
+  ]
+  const uris = [
+    ...hosts.map((host) => `tcp://${host}:1`),
+    'ws://10.0.0.3:1',
+    'unix:///none',
+    'other://x',
+    'nonsense',
+    'tcp://10.0.0.3:1'
+  ]
   const { dials, run } = await tell(t, { uris })
   await run(4_000)
   t.deepEqual(dials, ['tcp://10.0.0.3:1'])

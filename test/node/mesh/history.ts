@@ -37,7 +37,8 @@ class History {
     if (await fleet.until(fleet.isWhole, 120_000, 250) === Infinity) this.faults.push('the mesh does not become whole')
     await fleet.run(1_000)
     for (const { host, state } of fleet.node('h1').members()) if (state !== 'there') fleet.node('h1').remove(host)
-    const isDone = (): boolean => fleet.running.every(({ node }) => node.members().length === fleet.running.length && node.store.coherent)
+    const isDone = (): boolean =>
+      fleet.running.every(({ node }) => node.members().length === fleet.running.length && node.store.coherent)
     if (await fleet.until(isDone, 60_000, 250) === Infinity) this.faults.push(`after all removals: ${this.#doubts()}`)
     this.#check()
     this.faults.push(...fleet.errors.map(String))
@@ -60,7 +61,9 @@ class History {
     const { name } = run.host
     const stopped = [...fleet.hosts.values()].filter(({ state }) => state !== 'running')
     const removable = fleet.named(name, 'missing').filter((host) => host !== 'h1').slice(0, 1)
-    const action = chance.pick(['join', 'restart', 'restart', 'kill', 'power', 'close', 'leave', 'reset', 'cut', 'heal', 'remove'] as const)
+    const action = chance.pick(
+      ['join', 'restart', 'restart', 'kill', 'power', 'close', 'leave', 'reset', 'cut', 'heal', 'remove'] as const
+    )
     if (action === 'join') return this.#start(`h${fleet.hosts.size + 1}`)
     if (action === 'restart') return stopped.length === 0 ? undefined : this.#start(chance.pick(stopped).name)
     if (action === 'reset') return fleet.reset(name, other.host.name)
@@ -82,10 +85,17 @@ class History {
     if (known !== null && this.#side.has(known.name)) this.#side.add(name)
     else this.#side.delete(name)
     fleet.start(name, {
-      ...known === null ? {} : { connect: uriOf(known.machine) }, ...chance.odds(0.3) ? { machine: 100 + this.#runs.length } : {},
+      ...known === null ? {} : { connect: uriOf(known.machine) },
+      ...chance.odds(0.3) ? { machine: 100 + this.#runs.length } : {},
       aheadMs: chance.pick([0, 0, 3_600_000, -3_600_000])
     })
-    this.#runs.push({ host: fleet.host(name), counter: `run${this.#runs.length}`, writtenAt: [], endedAt: Infinity, isClosed: false })
+    this.#runs.push({
+      host: fleet.host(name),
+      counter: `run${this.#runs.length}`,
+      writtenAt: [],
+      endedAt: Infinity,
+      isClosed: false
+    })
     const knowsOthers = (): boolean => known === null || fleet.named(name).includes(known.name)
     if (await fleet.until(knowsOthers, 30_000) === Infinity) this.faults.push(`${name} does not join`)
   }
@@ -113,7 +123,9 @@ class History {
       for (const { host, state } of node.members()) {
         const runs = this.#runs.filter((run) => run.host.name === host)
         const isTrue = state === 'missing' ||
-          runs.some((run) => (state === 'closed' ? run.isClosed && holds(run, now) : run.endedAt > boundAt && holds(run, boundAt)))
+          runs.some((
+            run
+          ) => (state === 'closed' ? run.isClosed && holds(run, now) : run.endedAt > boundAt && holds(run, boundAt)))
         if (!isTrue) this.faults.push(`at ${Math.round(now)} ms, ${name} wrongly calls ${host} ${state}`)
         if (state === 'missing' && node.store.coherent) this.faults.push(`${name} is coherent, although ${host} is missing`)
       }

@@ -28,7 +28,10 @@ test('lists each member with its state, since when, and its addresses', async (t
   await fleet.close('h3')
   await fleet.close('h4', true)
   await fleet.run(1_000)
-  const members = fleet.node('h1').members().map((one) => ({ ...one, since: Math.round((one.since - fleet.clock.epoch) / 1_000) }))
+  const members = fleet.node('h1').members().map((one) => ({
+    ...one,
+    since: Math.round((one.since - fleet.clock.epoch) / 1_000)
+  }))
   t.deepEqual(members, [
     { host: 'h1', state: 'there', since: 0, uris: [uriOf(1)] },
     { host: 'h2', state: 'missing', since: 5, uris: [uriOf(2)] },
@@ -54,16 +57,27 @@ test('removes only a member that is not there', async (t) => {
   await fleet.until(fleet.isWhole, 10_000)
   fleet.crash('h1')
   await fleet.run(1_000)
-  t.deepEqual([...doubtsOf(fleet, 'h2'), ...doubtsOf(fleet, 'h3')].length > 0, true, 'a host in connect is dialled and expected again')
+  t.deepEqual(
+    [...doubtsOf(fleet, 'h2'), ...doubtsOf(fleet, 'h3')].length > 0,
+    true,
+    'a host in connect is dialled and expected again'
+  )
   await fleet.close('h2')
   t.equal(thrown(() => node.remove('h1')), 'ERR_CLOSED')
 })
 
 test('refuses options and calls that make no sense', (t) => {
   const wrong: object[] = [
-    { mesh: 'yes' }, { mesh: 1 }, { expect: 'some' }, { advertise: 4000 }, { advertise: 'no address' }, { advertise: 'tcp://a:0' },
-    { advertise: Array(9).fill('tcp://a:1') }, { advertise: `ws://a/${'x'.repeat(250)}` },
-    { advertise: 'ws://a/gossip?token=sesame' }, { advertise: ['tcp://a:1', 'wss://ann:sesame@a/'] }
+    { mesh: 'yes' },
+    { mesh: 1 },
+    { expect: 'some' },
+    { advertise: 4000 },
+    { advertise: 'no address' },
+    { advertise: 'tcp://a:0' },
+    { advertise: Array(9).fill('tcp://a:1') },
+    { advertise: `ws://a/${'x'.repeat(250)}` },
+    { advertise: 'ws://a/gossip?token=sesame' },
+    { advertise: ['tcp://a:1', 'wss://ann:sesame@a/'] }
   ]
   for (const options of wrong) t.equal(thrown(() => createNode({ host: 'a', ...options })), 'ERR_OPTION', JSON.stringify(options))
   const most: NodeOptions = { host: 'a', mesh: true, advertise: [...'12345678'].map((i) => `ws://a/${i.repeat(249)}`) }
@@ -130,7 +144,10 @@ test('says so when it has no address to tell', async (t) => {
   const fleet = await meshOf(1)
   const problems: string[] = []
   // The simulated address is on no interface of this machine.
-  fleet.start('h2', { connect: uriOf(1), listen: 'tcp://0.0.0.0:4000', machine: 65_000 }).on('meshProblem', (why) => problems.push(why))
+  fleet.start('h2', { connect: uriOf(1), listen: 'tcp://0.0.0.0:4000', machine: 65_000 }).on(
+    'meshProblem',
+    (why) => problems.push(why)
+  )
   await fleet.run(40_000)
   t.deepEqual([problems, fleet.node('h1').members().at(-1)?.uris], [['address'], []])
 })
@@ -139,7 +156,10 @@ test('tells no address when advertise is empty, and says so when it is a wildcar
   const fleet = await meshOf(1)
   const problems: string[] = []
   fleet.start('h2', { connect: uriOf(1), advertise: [] })
-  fleet.start('h3', { connect: uriOf(1), advertise: 'tcp://0.0.0.0:5000', machine: 65_000 }).on('meshProblem', (why) => problems.push(why))
+  fleet.start('h3', { connect: uriOf(1), advertise: 'tcp://0.0.0.0:5000', machine: 65_000 }).on(
+    'meshProblem',
+    (why) => problems.push(why)
+  )
   await fleet.run(20_000)
   t.deepEqual([fleet.node('h1').members().map(({ uris }) => uris), problems], [[[uriOf(1)], [], []], ['address']])
 })

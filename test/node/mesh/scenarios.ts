@@ -41,7 +41,11 @@ class Trial implements Outcome {
     const { running } = this.fleet
     const writers = running.slice(-activeMax)
     for (const { node } of writers) node.store.counter(name).increment(1)
-    await this.within(`all hold all ${name}`, 2_000, () => running.every(({ node }) => node.store.counter(name).value === writers.length))
+    await this.within(
+      `all hold all ${name}`,
+      2_000,
+      () => running.every(({ node }) => node.store.counter(name).value === writers.length)
+    )
   }
 }
 
@@ -52,7 +56,11 @@ function scenario(play: (trial: Trial, fleet: Fleet, size: number) => Promise<vo
     const { fleet } = trial
     // More hosts than `pendingMax` at once have to dial again.
     fleet.startAll(size, options)
-    await trial.within('all know all', size > 100 || options.connect === service ? 30_000 : 1_000, () => fleet.isWhole() && trial.isCoherent())
+    await trial.within(
+      'all know all',
+      size > 100 || options.connect === service ? 30_000 : 1_000,
+      () => fleet.isWhole() && trial.isCoherent()
+    )
     await fleet.run(2_000)
     await play(trial, fleet, size)
     trial.must(fleet.errors.length === 0, `a node emitted ${String(fleet.errors[0])}`)
@@ -67,7 +75,10 @@ function losePower(share: number, msMax: number): Scenario {
     await trial.within('nobody is coherent', 15_500, () => fleet.running.every(({ node }) => !node.store.coherent))
     await trial.within('one network', msMax, fleet.isConnected)
     await trial.within('the lost are missing', 20_000, fleet.isWhole)
-    trial.must(fleet.running.every(({ name }) => fleet.named(name, 'missing').length === lost.length), 'a lost host is not missing')
+    trial.must(
+      fleet.running.every(({ name }) => fleet.named(name, 'missing').length === lost.length),
+      'a lost host is not missing'
+    )
     await trial.countTogether('writes')
   })
 }
@@ -85,11 +96,15 @@ function rollingUpdate({ leave, isRenamed }: { leave: boolean; isRenamed: boolea
       const name = isRenamed ? `new${i}` : `h${i}`
       const node = fleet.start(name, { machine: i, connect: uriOf(previous) })
       previous = i
-      const hasJoined = await fleet.until(() => {
-        const isWrong = node.store.coherent && node.store.counter('calls').value !== written
-        trial.must(!isWrong, `${name} is coherent, and lacks writes`)
-        return node.store.coherent
-      }, 5_000, size > 100 ? 100 : 5) < Infinity
+      const hasJoined = await fleet.until(
+        () => {
+          const isWrong = node.store.coherent && node.store.counter('calls').value !== written
+          trial.must(!isWrong, `${name} is coherent, and lacks writes`)
+          return node.store.coherent
+        },
+        5_000,
+        size > 100 ? 100 : 5
+      ) < Infinity
       trial.must(hasJoined, `${name} does not become coherent`)
     }
     await trial.within('exactly the new members', 20_000, () => fleet.isWhole() && trial.isCoherent())
@@ -176,14 +191,15 @@ export const scenarios = {
     await trial.within('whole again', 16_000, fleet.isWhole)
   }),
 
-  'ends a rolling update behind the name of a service': (hosts, seed) => scenario(async (trial, fleet, size) => {
-    for (let i = 1; i <= Math.min(size, activeMax); i += 1) {
-      const node = fleet.start(`new${i}`, { connect: service })
-      trial.must(await fleet.until(() => node.store.coherent, 10_000) < Infinity, `new${i} does not become coherent`)
-      await fleet.close(`h${i}`)
-    }
-    await trial.within('exactly the new members', 30_000, () => fleet.isWhole() && trial.isCoherent())
-  }, { connect: service })(Math.min(hosts, pairwiseMax), seed),
+  'ends a rolling update behind the name of a service': (hosts, seed) =>
+    scenario(async (trial, fleet, size) => {
+      for (let i = 1; i <= Math.min(size, activeMax); i += 1) {
+        const node = fleet.start(`new${i}`, { connect: service })
+        trial.must(await fleet.until(() => node.store.coherent, 10_000) < Infinity, `new${i} does not become coherent`)
+        await fleet.close(`h${i}`)
+      }
+      await trial.within('exactly the new members', 30_000, () => fleet.isWhole() && trial.isCoherent())
+    }, { connect: service })(Math.min(hosts, pairwiseMax), seed),
 
   'ends a rolling update with old names': rollingUpdate({ leave: false, isRenamed: false }),
   'ends a rolling update with old names and leave': rollingUpdate({ leave: true, isRenamed: false }),

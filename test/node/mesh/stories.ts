@@ -400,7 +400,8 @@ export const stories = {
   'dials by TLS alone when the user gave a TLS address': {
     sees: ['tls'],
     async play(fleet) {
-      for (const i of [1, 2, 3]) fleet.start(`h${i}`, { listen: [uriOf(i), uriOf(i, 'tls')], ...i === 1 ? {} : { connect: uriOf(1, 'tls') } })
+      for (const i of [1, 2, 3])
+        fleet.start(`h${i}`, { listen: [uriOf(i), uriOf(i, 'tls')], ...i === 1 ? {} : { connect: uriOf(1, 'tls') } })
       await fleet.run(1_000)
       return fleet.node('h3').peers().length === 2 && [...new Set(fleet.dials.map(({ uri }) => uri.split(':')[0]))]
     }

@@ -19,7 +19,9 @@ import { hosted, listening, run } from '../../support/built.js'
 import { ask, events, post, read, served, until } from '../../support/requests.js'
 
 /** A host whose HTTP may write; closed with the test. */
-async function opened(t: Test): Promise<{ host: Host; port: number; ask: (path: string, more?: RequestInit) => Promise<Response> }> {
+async function opened(
+  t: Test
+): Promise<{ host: Host; port: number; ask: (path: string, more?: RequestInit) => Promise<Response> }> {
   const host = new Host(createNode({ host: 'α', mesh: true }))
   t.teardown(() => host.close())
   await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)
@@ -36,14 +38,19 @@ function dial(t: Test, port: number): Socket {
 /** Whether a request is answered with 200. */
 async function answered(socket: Socket): Promise<boolean> {
   socket.write('GET /stats HTTP/1.1\r\nhost: localhost\r\n\r\n')
-  return await Promise.race([once(socket, 'data').then(([data]) => String(data).startsWith('HTTP/1.1 200 ')), once(socket, 'close').then(() => false)])
+  return await Promise.race([
+    once(socket, 'data').then(([data]) => String(data).startsWith('HTTP/1.1 200 ')),
+    once(socket, 'close').then(() => false)
+  ])
 }
 
 /** As many connections as there may be, each in the middle of a request: its body does not come. That the request is under way is told by `100 Continue`. */
 async function keepBusy(t: Test, port: number): Promise<Socket[]> {
   return Promise.all(Array.from({ length: connectionsMax }, async () => {
     const socket = dial(t, port)
-    socket.write('POST /counters/x HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 15\r\nexpect: 100-continue\r\n\r\n')
+    socket.write(
+      'POST /counters/x HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 15\r\nexpect: 100-continue\r\n\r\n'
+    )
     await once(socket, 'data')
     return socket
   }))
@@ -90,9 +97,13 @@ test('lets a client finish its request and read the JSON when it answers 503', a
   const closed = new Promise((resolve) => late.once('close', resolve))
   const errors: Error[] = []
   let text = ''
-  late.on('error', (error) => errors.push(error)).on('data', (data) => { text += String(data) })
+  late.on('error', (error) => errors.push(error)).on('data', (data) => {
+    text += String(data)
+  })
   // As Python sends it: the headers, then the body.
-  for (const part of ['POST / HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 2\r\n\r\n', '{', '}']) {
+  for (
+    const part of ['POST / HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 2\r\n\r\n', '{', '}']
+  ) {
     await until(() => text !== '')
     late.write(part)
     await new Promise((resolve) => setTimeout(resolve, 20))
@@ -108,7 +119,9 @@ test('does not count the WebSockets of pages against the HTTP connection limit',
   const { port, ask } = await opened(t)
   for (let i = 0; i <= connectionsMax; i += 1) {
     const page = new WebSocket(`ws://127.0.0.1:${port}/gossip`, { headers: { 'x-forwarded-for': `198.51.100.${i % 200}` } })
-    t.teardown(() => { page.terminate() })
+    t.teardown(() => {
+      page.terminate()
+    })
     await once(page, 'message')
     page.send(`{"v":1,"h":"page-${i}","i":"1","x":"x"}\n\n`)
   }
@@ -121,7 +134,9 @@ test('answers 408 when a request arrives too slowly', async (t) => {
     t.teardown(() => server.close())
     const socket = dial(t, await server.listen('127.0.0.1', 0))
     let text = ''
-    socket.setEncoding('utf8').on('data', (more: string) => { text += more })
+    socket.setEncoding('utf8').on('data', (more: string) => {
+      text += more
+    })
     socket.write('GET / HTTP/1.1\r\nhost: localhost\r\nx-slow: ')
     const timer = setTimeout(() => socket.write('1\r\nconnection: close\r\n\r\n'), waitMs)
     await once(socket, 'close')
@@ -133,7 +148,12 @@ test('answers 408 when a request arrives too slowly', async (t) => {
 })
 
 test('answers 408 when a connection sends nothing, but never inside an event stream', async (t) => {
-  const server = new HttpServer({ routes: [() => ({ stream: (response) => void new EventStream(response, () => {}, () => {}).tell('begun', {}) })], writer: false, guard: null, patienceMs: 400 })
+  const server = new HttpServer({
+    routes: [() => ({ stream: (response) => void new EventStream(response, () => {}, () => {}).tell('begun', {}) })],
+    writer: false,
+    guard: null,
+    patienceMs: 400
+  })
   t.teardown(() => server.close())
   const port = await server.listen('127.0.0.1', 0)
   const silent = dial(t, port)
@@ -141,7 +161,9 @@ test('answers 408 when a connection sends nothing, but never inside an event str
   for (const more of ['GET / HTTP/1.1\r\nhost: ', 'no HTTP\r\n\r\n']) {
     const watcher = dial(t, port)
     let text = ''
-    watcher.on('data', (data) => { text += String(data) })
+    watcher.on('data', (data) => {
+      text += String(data)
+    })
     watcher.write('GET / HTTP/1.1\r\nhost: localhost\r\n\r\n')
     await until(() => text.includes('event: begun'))
     watcher.write(more)
@@ -154,7 +176,11 @@ test('counts nothing of a batch when it has one name too many', async (t) => {
   const { host, ask } = await opened(t)
   const post = async (count: number): Promise<number> => {
     const counts = Array.from({ length: count }, (_, i) => [`n${i}`, 1])
-    return (await ask('/batch', { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ counts }) })).status
+    return (await ask('/batch', {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ counts })
+    })).status
   }
   t.equal(await post(batchNamesMax), 200, 'at the limit')
   t.equal(host.node.store.counter(`n${batchNamesMax - 1}`).value, 1)
@@ -169,7 +195,10 @@ test('refuses a page of another port of this machine, although it is the same si
     socket.write(`GET /stats HTTP/1.1\r\nhost: localhost\r\nsec-fetch-site: ${site}\r\nconnection: close\r\n\r\n`)
     return String((await once(socket, 'data'))[0]).slice(9, 12)
   }
-  t.deepEqual([await status('same-origin'), await status('none'), await status('same-site'), await status('cross-site')], ['200', '200', '403', '403'])
+  t.deepEqual(
+    [await status('same-origin'), await status('none'), await status('same-site'), await status('cross-site')],
+    ['200', '200', '403', '403']
+  )
 })
 
 test('connects hosts with the same key, and logs neither keys nor values', async (t) => {
@@ -188,7 +217,8 @@ test('connects hosts with the same key, and logs neither keys nor values', async
   await stranger.says(/no link to .*: ERR_KEY/)
   await run(['register', 'set', 'password', '"hunter2"', '--host', 'k-alpha'])
   let read = ''
-  for (let i = 0; i < 20 && read !== 'hunter2'; i += 1) read = (await run(['register', 'get', 'password', '--host', 'k-beta'])).out.trim()
+  for (let i = 0; i < 20 && read !== 'hunter2'; i += 1)
+    read = (await run(['register', 'get', 'password', '--host', 'k-beta'])).out.trim()
   t.equal(read, 'hunter2', 'what is written at one is read at the other')
   t.equal((await run(['register', 'get', 'password', '--host', 'k-stranger'])).out.trim(), '', 'and not at who has another key')
   for (const [name, { out, err }] of Object.entries({ alpha, beta, stranger })) {
@@ -199,7 +229,11 @@ test('connects hosts with the same key, and logs neither keys nor values', async
 test('refuses an invalid key and an empty token, without printing them', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'pg-keys-'))
   t.teardown(() => rmSync(folder, { recursive: true, force: true }))
-  const wrong: [string, string, RegExp][] = [['short', 'sesame', /must have one line or two, each a key of 16 bytes or more/], ['empty', '\n', /must have one line or two/], ['many', `${'sesame-0123456789\n'.repeat(3)}`, /must have one line or two/]]
+  const wrong: [string, string, RegExp][] = [
+    ['short', 'sesame', /must have one line or two, each a key of 16 bytes or more/],
+    ['empty', '\n', /must have one line or two/],
+    ['many', `${'sesame-0123456789\n'.repeat(3)}`, /must have one line or two/]
+  ]
   for (const [name, text, told] of wrong) {
     writeFileSync(join(folder, name), text)
     const { code, out, err } = await run(['host', '--key-file', join(folder, name), '--no-socket'])

@@ -15,7 +15,10 @@ test('names stay in order while some come and others go', (t) => {
   const chance = new Chance(Number(process.env['SEED'] ?? 1))
   const table = new Names([1, 2])
   const [names, plain] = [new SortedNames(table), new Set<string>()]
-  const title = (): { kind: string; text: string } => ({ kind: ['counter', 'set'][chance.whole(0, 1)] ?? '', text: `n${chance.whole(0, 2_999)}` })
+  const title = (): { kind: string; text: string } => ({
+    kind: ['counter', 'set'][chance.whole(0, 1)] ?? '',
+    text: `n${chance.whole(0, 2_999)}`
+  })
   for (let i = 0; i < 20_000; i += 1) {
     const one = title()
     const held = table.find(one.kind, one.text)
@@ -35,11 +38,17 @@ test('names stay in order while some come and others go', (t) => {
     t.deepEqual(names.slice(0, all.length).map(({ text, kind }) => `${text} ${kind}`), all)
     const { text, kind } = title()
     const [offset, behind] = [names.offsetAfter(text, kind), names.offsetAfter(text, null)]
-    t.deepEqual(names.slice(offset, 3).map((next) => `${next.text} ${next.kind}`), all.filter((key) => key > `${text} ${kind}`).slice(0, 3))
+    t.deepEqual(
+      names.slice(offset, 3).map((next) => `${next.text} ${next.kind}`),
+      all.filter((key) => key > `${text} ${kind}`).slice(0, 3)
+    )
     t.equal(behind, all.filter((key) => key <= `${text} \uffff`).length)
     const prefix = text.slice(0, 3)
     const [from, to] = names.rangeOf(prefix)
-    t.deepEqual([names.slice(from, to - from).length, from], [all.filter((key) => key.startsWith(prefix)).length, all.filter((key) => key < prefix).length])
+    t.deepEqual(
+      [names.slice(from, to - from).length, from],
+      [all.filter((key) => key.startsWith(prefix)).length, all.filter((key) => key < prefix).length]
+    )
   }
   t.end()
 })

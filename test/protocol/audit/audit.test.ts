@@ -37,7 +37,9 @@ function lose({ store }: SimHost, share = 1, kinds: readonly string[] = ['counte
 }
 
 function equal(hosts: readonly SimHost[]): boolean {
-  const [first, ...others] = hosts.map(({ store }) => [...cellsOf(store)].map(([key, { seq, body }]) => `${key} ${seq} ${JSON.stringify(body)}`).sort().join('\n'))
+  const [first, ...others] = hosts.map(({ store }) =>
+    [...cellsOf(store)].map(([key, { seq, body }]) => `${key} ${seq} ${JSON.stringify(body)}`).sort().join('\n')
+  )
   return others.every((one) => one === first)
 }
 
@@ -89,7 +91,7 @@ test('an idle link uses fewer than 100 bytes per second each way, and starts no 
 /** When checksums last proved to a session that both hosts hold the same. */
 const provenAt = new WeakMap<ChecksumComparison, number>()
 const { receive } = ChecksumComparison.prototype
-ChecksumComparison.prototype.receive = function (...args) {
+ChecksumComparison.prototype.receive = function(...args) {
   const isEqual = receive.apply(this, args)
   if (isEqual) provenAt.set(this, args[4])
   return isEqual
@@ -99,7 +101,8 @@ ChecksumComparison.prototype.receive = function (...args) {
 function provenMsAgo({ store }: SimHost, network: Network): number[] {
   const best = new Map<string, number>()
   for (const { peer, audit } of replicaOf(store).sessions) {
-    if (peer !== null) best.set(peer.host, Math.max(best.get(peer.host) ?? -Infinity, provenAt.get((audit as Audit)['verdict']) ?? -Infinity))
+    if (peer !== null)
+      best.set(peer.host, Math.max(best.get(peer.host) ?? -Infinity, provenAt.get((audit as Audit)['verdict']) ?? -Infinity))
   }
   return [...best.values()].map((at) => network.clock.now() - at)
 }
@@ -122,31 +125,46 @@ test('idle hosts prove equal content within two pings when they reconnect after 
     network.run(1_500)
     network.run(2 * brisk.pingMs)
     const proven = hosts.flatMap((host) => provenMsAgo(host, network))
-    if (hosts.some(({ store }) => !store.coherent) || proven.length !== 6 || proven.some((ms) => ms > brisk.pingMs + 100)) late.push(`seed ${seed}: ${proven.join()}`)
+    if (hosts.some(({ store }) => !store.coherent) || proven.length !== 6 || proven.some((ms) => ms > brisk.pingMs + 100))
+      late.push(`seed ${seed}: ${proven.join()}`)
   }
   t.deepEqual(late, [])
   t.end()
 })
 
 test('stores stay coherent while both ends of slow links write continuously', (t) => {
-  const network = new Network({ seed: 1, hosts: { limits: brisk }, links: { latencyMs: 300, streams: [{ expected: true }, { expected: true }] } })
+  const network = new Network({
+    seed: 1,
+    hosts: { limits: brisk },
+    links: { latencyMs: 300, streams: [{ expected: true }, { expected: true }] }
+  })
   const hosts = [...'abc'].map((name) => network.add(name))
   network.link('a', 'b')
   network.link('b', 'c')
   network.run(3_000)
   const told: string[] = []
-  for (const { name, store } of hosts) store.on('incoherent', (doubts) => told.push(`${name} ${doubts.map(({ why }) => why).join()}`))
+  for (const { name, store } of hosts)
+    store.on('incoherent', (doubts) => told.push(`${name} ${doubts.map(({ why }) => why).join()}`))
   for (let i = 0; i < 3_000; i += 1) {
     for (const { name, store } of hosts) store.counter(`calls-${name === 'a' ? i % 7 : i}`).increment()
     network.run(20)
   }
   t.deepEqual([told, hosts.map(({ store }) => store.coherent)], [[], [true, true, true]])
   network.run(600 + 2 * brisk.pingMs)
-  t.ok(hosts.every((host) => host.store.coherent && provenMsAgo(host, network).every((ms) => ms <= brisk.pingMs + 300)), 'once nobody writes, they are proven to hold the same')
+  t.ok(
+    hosts.every((host) => host.store.coherent && provenMsAgo(host, network).every((ms) => ms <= brisk.pingMs + 300)),
+    'once nobody writes, they are proven to hold the same'
+  )
   t.end()
 })
 
-for (const [what, lie, doubt] of [['sends no checksums', () => undefined, 'unproven'], ['sends checksums of something else', (sum: [number, string]) => [sum[0], `0000${sum[1].slice(4)}`], 'differs'], ['sends checksums of other values', (sum: [number, string]) => [...sum, '00000000'], 'differs']] as const) {
+for (
+  const [what, lie, doubt] of [
+    ['sends no checksums', () => undefined, 'unproven'],
+    ['sends checksums of something else', (sum: [number, string]) => [sum[0], `0000${sum[1].slice(4)}`], 'differs'],
+    ['sends checksums of other values', (sum: [number, string]) => [...sum, '00000000'], 'differs']
+  ] as const
+) {
   test(`an idle peer that ${what} is in doubt as ${doubt} until it sends correct checksums`, (t) => {
     const { network, hosts } = line('ab')
     const [a, b] = hosts as [SimHost, SimHost]
@@ -161,7 +179,11 @@ for (const [what, lie, doubt] of [['sends no checksums', () => undefined, 'unpro
     network.run(1_000)
     t.ok(a.store.coherent, 'not at once')
     network.run(2_000)
-    t.deepEqual(a.store.doubts().map(({ host, why, count }) => [host, why, count]), [['b', doubt, doubt === 'differs' ? 0 : undefined]])
+    t.deepEqual(a.store.doubts().map(({ host, why, count }) => [host, why, count]), [[
+      'b',
+      doubt,
+      doubt === 'differs' ? 0 : undefined
+    ]])
     t.ok(b.store.coherent, 'b has nothing to doubt: the checksum of a is the same')
     session.audit.checksum = real
     network.run(2 * brisk.pingMs)
@@ -171,8 +193,16 @@ for (const [what, lie, doubt] of [['sends no checksums', () => undefined, 'unpro
 }
 
 /** Two hosts, a minute after `fill` wrote at the first. The second has options of its own. */
-function pair(fill: (host: SimHost) => void, second: Parameters<Network['add']>[1], streams = [{}, {}]): { network: Network; a: SimHost; b: SimHost; told: string[] } {
-  const network = new Network({ seed: 1, hosts: { limits: brisk }, links: { streams: streams.map((one) => ({ expected: true, ...one })) as [object, object] } })
+function pair(
+  fill: (host: SimHost) => void,
+  second: Parameters<Network['add']>[1],
+  streams = [{}, {}]
+): { network: Network; a: SimHost; b: SimHost; told: string[] } {
+  const network = new Network({
+    seed: 1,
+    hosts: { limits: brisk },
+    links: { streams: streams.map((one) => ({ expected: true, ...one })) as [object, object] }
+  })
   const [a, b] = [network.add('a'), network.add('b', second)]
   network.link('a', 'b')
   const told: string[] = []
@@ -224,7 +254,10 @@ for (const [what, streams] of [['sends nothing', [{ send: false }, {}]], ['takes
 }
 
 const money: Numbers<number> = {
-  ...integer, name: 'money', decode: (json) => (typeof json === 'number' && json >= 0 ? json : undefined), encode: (n) => n
+  ...integer,
+  name: 'money',
+  decode: (json) => (typeof json === 'number' && json >= 0 ? json : undefined),
+  encode: (n) => n
 }
 
 test('compares counters of a number kind only when both hosts know that kind', (t) => {
@@ -270,7 +303,9 @@ test('restores cells that a journal lost silently', (t) => {
   }
   network.run(5_000)
   network.crash('b')
-  const gone = [...b.shelf?.copy().keys() ?? []].filter((key) => key.startsWith('c') && !key.includes('"b~')).filter((_, i) => i % 5 === 0)
+  const gone = [...b.shelf?.copy().keys() ?? []].filter((key) => key.startsWith('c') && !key.includes('"b~')).filter((_, i) =>
+    i % 5 === 0
+  )
   b.shelf?.lose((key) => gone.includes(key))
   network.restart('b')
   network.run(500)
@@ -292,7 +327,10 @@ test('restores the value and expiry of a name that one host dropped too early', 
   network.run(500)
   t.equal(b.store.counter('lease').value, 0)
   network.run(5_000)
-  t.deepEqual(hosts.map(({ store }) => [store.counter('lease').value, store.counter('lease').expire]), Array(2).fill([5, a.store.counter('lease').expire]))
+  t.deepEqual(
+    hosts.map(({ store }) => [store.counter('lease').value, store.counter('lease').expire]),
+    Array(2).fill([5, a.store.counter('lease').expire])
+  )
   t.end()
 })
 
@@ -319,7 +357,9 @@ test('prove reports whether a peer holds the same content of a name, including v
   const ask = async (name: string): Promise<[string, boolean, boolean][]> => {
     const proving = a.store.prove(name)
     network.run(1_000)
-    return (await proving).map(({ host, equal, at }) => [host, equal, at > network.clock.date() - 2_000 && at <= network.clock.date()])
+    return (await proving).map((
+      { host, equal, at }
+    ) => [host, equal, at > network.clock.date() - 2_000 && at <= network.clock.date()])
   }
   t.deepEqual(await ask('calls'), [['b', true, true]])
   t.deepEqual(await ask('nothing'), [['b', true, true]], 'neither holds anything of it')
@@ -336,7 +376,11 @@ test('prove reports whether a peer holds the same content of a name, including v
 /** Lets time pass until a promise is settled; gives what it resolves with, or the code of its error. */
 async function settled<Value>(network: Network, promise: Promise<Value>): Promise<Value | string> {
   let fate: { is: Value | string } | null = null
-  promise.then((value) => { fate = { is: value } }, (error: unknown) => { fate = { is: codeOf(error) } })
+  promise.then((value) => {
+    fate = { is: value }
+  }, (error: unknown) => {
+    fate = { is: codeOf(error) }
+  })
   for (let i = 0; i < 400; i += 1) {
     network.run(25)
     for (let j = 0; j < 20; j += 1) await Promise.resolve()
@@ -352,7 +396,9 @@ test('confirms any number of names concurrently', async (t) => {
   const names = Array.from({ length: 1_000 }, (_, i) => `n${i}`)
   for (const name of names) b.counter(name).increment()
   await settled(network, b.settled())
-  const reads = names.map((name) => a.counter(name).read({ peers: 1, timeoutMs: 2_000 }).then(({ confirmed }) => confirmed.join(), codeOf))
+  const reads = names.map((name) =>
+    a.counter(name).read({ peers: 1, timeoutMs: 2_000 }).then(({ confirmed }) => confirmed.join(), codeOf)
+  )
   t.deepEqual([...new Set(await settled(network, Promise.all(reads)))], ['b'])
 })
 
@@ -361,10 +407,22 @@ test('a read with peers waits until they hold the same content, and returns thei
   const [a, b, c] = hosts as [SimHost, SimHost, SimHost]
   b.store.counter('calls').increment(3)
   a.store.counter('calls').increment()
-  t.deepEqual(await settled(network, a.store.counter('calls').read({ peers: 'all' })), { coherent: true, value: 4, confirmed: ['b'] })
-  t.deepEqual(await settled(network, b.store.counter('calls').read({ peers: 2, timeoutMs: 5_000 })), { coherent: true, value: 4, confirmed: ['a', 'c'] })
+  t.deepEqual(await settled(network, a.store.counter('calls').read({ peers: 'all' })), {
+    coherent: true,
+    value: 4,
+    confirmed: ['b']
+  })
+  t.deepEqual(await settled(network, b.store.counter('calls').read({ peers: 2, timeoutMs: 5_000 })), {
+    coherent: true,
+    value: 4,
+    confirmed: ['a', 'c']
+  })
   t.deepEqual(await settled(network, c.store.set('calls').read({ peers: 1 })), { coherent: true, value: [], confirmed: ['b'] })
-  t.deepEqual(await settled(network, c.store.register('calls').read({ peers: 1 })), { coherent: true, value: undefined, confirmed: ['b'] })
+  t.deepEqual(await settled(network, c.store.register('calls').read({ peers: 1 })), {
+    coherent: true,
+    value: undefined,
+    confirmed: ['b']
+  })
   t.equal(await settled(network, c.store.counter('calls').read({ peers: 2, timeoutMs: 300 })), 'ERR_TIMEOUT', 'c has one peer')
   for (const options of [{ peers: 0 }, { peers: 1, timeoutMs: -1 }, { peers: 1, timeout: 1 }]) {
     t.equal(await settled(network, c.store.counter('calls').read(options)), 'ERR_OPTION', JSON.stringify(options))
@@ -438,9 +496,12 @@ test('a peer blocks no other audit when it asks and then stops reading, or loses
     return answers
   }
   t.equal(answersBeside(() => () => {}), 1)
-  t.equal(answersBeside((stuck) => {
-    stuck.session.permit = new Permit('stuck', { read: false })
-    return () => void stuck.hear()
-  }), 1)
+  t.equal(
+    answersBeside((stuck) => {
+      stuck.session.permit = new Permit('stuck', { read: false })
+      return () => void stuck.hear()
+    }),
+    1
+  )
   t.end()
 })

@@ -52,27 +52,34 @@ function forget({ store }: SimHost, by: string, text: string, body: Json): Chang
 }
 
 function bodies(hosts: readonly SimHost[], text: string): (string | undefined)[] {
-  return hosts.map(({ store }) => [...cellsOf(store).values()].filter(({ name }) => name === text).map(({ body }) => JSON.stringify(body)).sort().join())
+  return hosts.map(({ store }) =>
+    [...cellsOf(store).values()].filter(({ name }) => name === text).map(({ body }) => JSON.stringify(body)).sort().join()
+  )
 }
 
 for (const expire of [undefined, 1_000_000]) {
-  testOnce(`all hosts keep the greater of two values of one change when its author is gone, ${expire === undefined ? 'without' : 'with'} expiry`, (t) => {
-    const { network, hosts, found } = line('abcd')
-    const [, b, c] = hosts as [SimHost, SimHost, SimHost]
-    const lost = network.add('lost')
-    network.link('lost', 'b')
-    lost.store.counter('calls', expire === undefined ? {} : { expire: lost.now + expire }).increment(5)
-    lost.store.counter('other').increment(5)
-    network.run(2_000)
-    network.crash('lost')
-    forget(b, 'lost', 'calls', [3, 0])
-    forget(c, 'lost', 'other', [7, 0])
-    network.run(mendMs)
-    t.deepEqual([bodies(hosts, 'calls'), bodies(hosts, 'other')], [Array(4).fill('[5,0]'), Array(4).fill('[7,0]')])
-    t.ok(found.length > 0, found.join('; '))
-    t.deepEqual(hosts.flatMap(({ store }) => store.doubts().filter(({ host }) => host !== 'lost')), [])
-    t.end()
-  })
+  testOnce(
+    `all hosts keep the greater of two values of one change when its author is gone, ${
+      expire === undefined ? 'without' : 'with'
+    } expiry`,
+    (t) => {
+      const { network, hosts, found } = line('abcd')
+      const [, b, c] = hosts as [SimHost, SimHost, SimHost]
+      const lost = network.add('lost')
+      network.link('lost', 'b')
+      lost.store.counter('calls', expire === undefined ? {} : { expire: lost.now + expire }).increment(5)
+      lost.store.counter('other').increment(5)
+      network.run(2_000)
+      network.crash('lost')
+      forget(b, 'lost', 'calls', [3, 0])
+      forget(c, 'lost', 'other', [7, 0])
+      network.run(mendMs)
+      t.deepEqual([bodies(hosts, 'calls'), bodies(hosts, 'other')], [Array(4).fill('[5,0]'), Array(4).fill('[7,0]')])
+      t.ok(found.length > 0, found.join('; '))
+      t.deepEqual(hosts.flatMap(({ store }) => store.doubts().filter(({ host }) => host !== 'lost')), [])
+      t.end()
+    }
+  )
 }
 
 testOnce('a connected author rewrites its own value, whatever other hosts hold', (t) => {
@@ -121,7 +128,12 @@ testOnce('two hosts are in doubt as differs while one of them refuses the greate
   forget(a as SimHost, 'lost', 'motd', [2 ** 50, 'longer than b takes'])
   network.run(mendMs)
   t.deepEqual([a as SimHost, b].map(({ store }) => store.register('motd').value), ['longer than b takes', 'short'])
-  t.deepEqual([b, a as SimHost].map(({ store }) => store.doubts().filter(({ host }) => host !== 'lost').map(({ host, why }) => `${host} ${why}`)), [['a differs'], ['b differs']])
+  t.deepEqual(
+    [b, a as SimHost].map(({ store }) =>
+      store.doubts().filter(({ host }) => host !== 'lost').map(({ host, why }) => `${host} ${why}`)
+    ),
+    [['a differs'], ['b differs']]
+  )
   const before = a?.store.statistics().audits ?? 0
   network.run(160 * brisk.pingMs)
   const audits = (a?.store.statistics().audits ?? 0) - before
@@ -154,13 +166,58 @@ function turned(value: Json): Json {
 }
 
 testOnce('a hash of JSON depends on the value, and not on the order of keys', (t) => {
-  holds(t, 'turned', fc.property(json, (value) => hashOf(value) === hashOf(turned(value)) && canonical(value) === canonical(turned(value))), 2_000)
+  holds(
+    t,
+    'turned',
+    fc.property(json, (value) => hashOf(value) === hashOf(turned(value)) && canonical(value) === canonical(turned(value))),
+    2_000
+  )
   holds(t, 'another', fc.property(json, json, (a, b) => (canonical(a) === canonical(b)) === (hashOf(a) === hashOf(b))), 5_000)
-  t.equal(canonical({ b: [1, null], 9: '"', 10: {}, a: -0 }), '{"10":{},"9":"\\"","a":0,"b":[1,null]}', 'also keys that engines put first')
+  t.equal(
+    canonical({ b: [1, null], 9: '"', 10: {}, a: -0 }),
+    '{"10":{},"9":"\\"","a":0,"b":[1,null]}',
+    'also keys that engines put first'
+  )
   t.equal(hashOf([-0, 0]), hashOf([0, -0]), 'JSON knows one zero')
   const alike: Json[] = [
-    null, false, true, 0, 1, -1, 2 ** 32, 2 ** 32 + 1, -(2 ** 32), 2 ** 53 - 1, 0.5, 1e300, '', '0', '1', 'null', [], [[]], [0], [1], [0, 0], [0, 1], [1, 0], [[0], 1], [0, [1]],
-    {}, [{}], { a: 0 }, { a: 1 }, { b: 0 }, { a: 0, b: 1 }, { a: 1, b: 0 }, { a: {}, b: [] }, { a: [], b: {} }, { a: null }, { a: { b: 0 } }, { a: 'b' }, { b: 'a' }
+    null,
+    false,
+    true,
+    0,
+    1,
+    -1,
+    2 ** 32,
+    2 ** 32 + 1,
+    -(2 ** 32),
+    2 ** 53 - 1,
+    0.5,
+    1e300,
+    '',
+    '0',
+    '1',
+    'null',
+    [],
+    [[]],
+    [0],
+    [1],
+    [0, 0],
+    [0, 1],
+    [1, 0],
+    [[0], 1],
+    [0, [1]],
+    {},
+    [{}],
+    { a: 0 },
+    { a: 1 },
+    { b: 0 },
+    { a: 0, b: 1 },
+    { a: 1, b: 0 },
+    { a: {}, b: [] },
+    { a: [], b: {} },
+    { a: null },
+    { a: { b: 0 } },
+    { a: 'b' },
+    { b: 'a' }
   ]
   t.equal(new Set(alike.map(hashOf)).size, alike.length)
   const numbers = new Set(Array.from({ length: 100_000 }, (_, i) => hashOf([i % 1_000, Math.floor(i / 1_000)])))
@@ -168,7 +225,12 @@ testOnce('a hash of JSON depends on the value, and not on the order of keys', (t
   t.end()
 })
 
-const kinds: readonly Kind[] = [new CounterKind(integer), new CounterKind(bigint), new SetKind(limits), new RegisterKind(new StampClock(limits), limits)]
+const kinds: readonly Kind[] = [
+  new CounterKind(integer),
+  new CounterKind(bigint),
+  new SetKind(limits),
+  new RegisterKind(new StampClock(limits), limits)
+]
 const count = fc.oneof(fc.nat(3), fc.maxSafeNat())
 const wire: fc.Arbitrary<{ kind: Kind; body: Json; part: string }> = fc.oneof(
   fc.tuple(count, count).map((body) => ({ kind: kinds[0] as Kind, body, part: '' })),
@@ -184,27 +246,57 @@ function kept({ kind, body, part }: { kind: Kind; body: Json; part: string }, ex
 }
 
 testOnce('the hash of a value is that of its wire form, however its kind stores it', (t) => {
-  holds(t, 'as given', fc.property(wire, (one) => {
-    const change = kept(one, null)
-    return change.body !== undefined && hashSaid(one.kind, change) === hashOf(one.kind.encode(change.body, one.part))
-  }), 1_000)
-  holds(t, 'and of the end that came with it', fc.property(wire, ends, ends, (one, a, b) => (hashSaid(one.kind, kept(one, a)) === hashSaid(one.kind, kept(one, b))) === (a === b)), 500)
+  holds(
+    t,
+    'as given',
+    fc.property(wire, (one) => {
+      const change = kept(one, null)
+      return change.body !== undefined && hashSaid(one.kind, change) === hashOf(one.kind.encode(change.body, one.part))
+    }),
+    1_000
+  )
+  holds(
+    t,
+    'and of the end that came with it',
+    fc.property(
+      wire,
+      ends,
+      ends,
+      (one, a, b) => (hashSaid(one.kind, kept(one, a)) === hashSaid(one.kind, kept(one, b))) === (a === b)
+    ),
+    500
+  )
   t.end()
 })
 
 testOnce('all hosts order any two values of a cell the same way', (t) => {
-  const among = fc.constantFrom(...kinds.keys()).chain((i) => fc.tuple(...[1, 2, 3].map(() => fc.tuple(wire.filter(({ kind, part }) => kind === kinds[i] && part !== '=x'), ends))))
-  holds(t, 'an order', fc.property(among, (three) => {
-    const { kind, part } = (three[0] as [{ kind: Kind; part: string }, Expire])[0]
-    const [a, b, c] = three.map(([one, end]) => kept(one, end)) as [Change, Change, Change]
-    const order = (one: Change, other: Change): number => Math.sign(compared(kind, part, one, other))
-    const isSame = hashSaid(kind, a) === hashSaid(kind, b)
-    return order(a, b) === 0 - order(b, a) && (order(a, b) === 0) === isSame && (order(a, b) <= 0 || order(b, c) <= 0 || order(a, c) > 0)
-  }), 2_000)
+  const among = fc.constantFrom(...kinds.keys()).chain((i) =>
+    fc.tuple(...[1, 2, 3].map(() => fc.tuple(wire.filter(({ kind, part }) => kind === kinds[i] && part !== '=x'), ends)))
+  )
+  holds(
+    t,
+    'an order',
+    fc.property(among, (three) => {
+      const { kind, part } = (three[0] as [{ kind: Kind; part: string }, Expire])[0]
+      const [a, b, c] = three.map(([one, end]) => kept(one, end)) as [Change, Change, Change]
+      const order = (one: Change, other: Change): number => Math.sign(compared(kind, part, one, other))
+      const isSame = hashSaid(kind, a) === hashSaid(kind, b)
+      return order(a, b) === 0 - order(b, a) && (order(a, b) === 0) === isSame &&
+        (order(a, b) <= 0 || order(b, c) <= 0 || order(a, c) > 0)
+    }),
+    2_000
+  )
   const [counter] = kinds as [Kind]
   const of = (body: Json, expire: Expire): Change => kept({ kind: counter, body, part: '' }, expire)
-  t.ok(compared(counter, '', of([1, 0], 5), of([9, 0], null)) > 0 && compared(counter, '', of([1, 0], 0), of([9, 0], 5)) > 0, 'a later end is greater')
-  t.ok(compared(counter, '', of([10, 0], null), of([9, 0], null)) > 0 && compared(counter, '', of([9, 1], null), of([9, 0], null)) > 0, 'then the longer text, then the later')
+  t.ok(
+    compared(counter, '', of([1, 0], 5), of([9, 0], null)) > 0 && compared(counter, '', of([1, 0], 0), of([9, 0], 5)) > 0,
+    'a later end is greater'
+  )
+  t.ok(
+    compared(counter, '', of([10, 0], null), of([9, 0], null)) > 0 &&
+      compared(counter, '', of([9, 1], null), of([9, 0], null)) > 0,
+    'then the longer text, then the later'
+  )
   t.end()
 })
 
@@ -223,8 +315,14 @@ testOnce('counts values when a host is idle, not while changes flow', (t) => {
   for (const digest of checksums?.byFeature.values() ?? []) {
     const { embody, take } = digest
     Object.assign(digest, {
-      embody: (change: Change) => { hashed += 1; embody.call(digest, change) },
-      take: (change: Change, embodied: boolean) => { hashed += Number(embodied); take.call(digest, change, embodied) }
+      embody: (change: Change) => {
+        hashed += 1
+        embody.call(digest, change)
+      },
+      take: (change: Change, embodied: boolean) => {
+        hashed += Number(embodied)
+        take.call(digest, change, embodied)
+      }
     })
   }
   for (let i = 0; i < 400; i += 1) {

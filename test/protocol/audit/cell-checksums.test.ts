@@ -25,23 +25,45 @@ const spanMs = 1_000
 const kinds = ['counter', 'set'] as const
 
 type Step =
-  | { what: 'put'; kind: number; name: number; part: number; author: number; seq: number; body: number }
-  | { what: 'drop'; nth: number }
-  | { what: 'extend'; kind: number; name: number; end: Expire }
-  | { what: 'count' | 'embody'; max: number }
-  | { what: 'recount' }
+  { what: 'put'; kind: number; name: number; part: number; author: number; seq: number; body: number } |
+  { what: 'drop'; nth: number } |
+  { what: 'extend'; kind: number; name: number; end: Expire } |
+  { what: 'count' | 'embody'; max: number } |
+  { what: 'recount' }
 
 const small = fc.integer({ min: 0, max: 3 })
 const seqs = fc.oneof(fc.integer({ min: 1, max: 9 }), fc.constantFrom(2 ** 32, 2 ** 32 + 1, 2 ** 53 - 1))
 const ends: fc.Arbitrary<Expire> = fc.oneof(fc.constantFrom(0, 999, 1_000, 5_500), fc.integer({ min: 1, max: 1e13 }))
-const steps: fc.Arbitrary<Step[]> = fc.array(fc.oneof(
-  { weight: 5, arbitrary: fc.record({ what: fc.constant('put' as const), kind: fc.integer({ min: 0, max: 1 }), name: small, part: small, author: small, seq: seqs, body: small }) },
-  { weight: 2, arbitrary: fc.record({ what: fc.constant('drop' as const), nth: fc.nat(20) }) },
-  { weight: 2, arbitrary: fc.record({ what: fc.constant('extend' as const), kind: fc.integer({ min: 0, max: 1 }), name: small, end: ends }) },
-  { weight: 2, arbitrary: fc.record({ what: fc.constant('count' as const), max: fc.nat(6) }) },
-  { weight: 4, arbitrary: fc.record({ what: fc.constant('embody' as const), max: fc.nat(40) }) },
-  { weight: 1, arbitrary: fc.record({ what: fc.constant('recount' as const) }) }
-), { maxLength: 80, size: 'max' })
+const steps: fc.Arbitrary<Step[]> = fc.array(
+  fc.oneof(
+    {
+      weight: 5,
+      arbitrary: fc.record({
+        what: fc.constant('put' as const),
+        kind: fc.integer({ min: 0, max: 1 }),
+        name: small,
+        part: small,
+        author: small,
+        seq: seqs,
+        body: small
+      })
+    },
+    { weight: 2, arbitrary: fc.record({ what: fc.constant('drop' as const), nth: fc.nat(20) }) },
+    {
+      weight: 2,
+      arbitrary: fc.record({
+        what: fc.constant('extend' as const),
+        kind: fc.integer({ min: 0, max: 1 }),
+        name: small,
+        end: ends
+      })
+    },
+    { weight: 2, arbitrary: fc.record({ what: fc.constant('count' as const), max: fc.nat(6) }) },
+    { weight: 4, arbitrary: fc.record({ what: fc.constant('embody' as const), max: fc.nat(40) }) },
+    { weight: 1, arbitrary: fc.record({ what: fc.constant('recount' as const) }) }
+  ),
+  { maxLength: 80, size: 'max' }
+)
 
 /** Counts what a log holds, with numbers as bodies that are their own hashes. */
 function counted(log: Log, hash = (body: unknown) => body as number): Checksums {
@@ -56,7 +78,15 @@ class Subject {
   readonly digest = this.counting.of('counter') as CellChecksums
 
   do(step: Step): void {
-    if (step.what === 'put') this.put(kinds[step.kind] as string, `n${step.name}`, step.part === 0 ? '' : `p${step.part}`, `a${step.author}~1`, step.seq, step.body)
+    if (step.what === 'put')
+      this.put(
+        kinds[step.kind] as string,
+        `n${step.name}`,
+        step.part === 0 ? '' : `p${step.part}`,
+        `a${step.author}~1`,
+        step.seq,
+        step.body
+      )
     else if (step.what === 'extend') this.extend(kinds[step.kind] as string, `n${step.name}`, step.end)
     else if (step.what === 'count') this.counting.countSome(step.max)
     else if (step.what === 'embody') this.counting.embody(step.max)
@@ -77,7 +107,8 @@ class Subject {
     if (author === null) throw new Error(`${id} is no author`)
     const old = name.find(author, part)
     // Of one seq the greater body stands, as after an audit.
-    if (old === undefined || old.seq < seq || (old.seq === seq && (old.body as number) < body)) log.put(author, seq, name, part, null, body, 0, old)
+    if (old === undefined || old.seq < seq || (old.seq === seq && (old.body as number) < body))
+      log.put(author, seq, name, part, null, body, 0, old)
   }
 
   /** As the expiry does it. */
@@ -93,8 +124,10 @@ class Subject {
   /** The same cells and ends, put in backwards, each once. */
   again(): Subject {
     const other = new Subject()
-    for (const { name: { kind, text }, part, author, seq, body } of [...this.log.cells()].reverse()) other.put(kind, text, part, author.id, seq, body as number)
-    for (const { kind, text, expiry, size } of this.log.names) if (expiry !== null && size > 0) other.extend(kind, text, expiry.expire)
+    for (const { name: { kind, text }, part, author, seq, body } of [...this.log.cells()].reverse())
+      other.put(kind, text, part, author.id, seq, body as number)
+    for (const { kind, text, expiry, size } of this.log.names)
+      if (expiry !== null && size > 0) other.extend(kind, text, expiry.expire)
     return other
   }
 
@@ -105,7 +138,10 @@ class Subject {
       const sums = parts.map(([index, { low, high, cells, bodies }]) => [index, low, high, cells, bodies])
       return sums.filter(([, ...sum]) => sum.some((n) => n !== 0)).sort((a, b) => (a[0] as number) - (b[0] as number))
     }
-    const [buckets, spans] = [listed(digest.buckets.flatMap((some, i) => some.map((part, j) => [64 * i + j, part] as const))), listed([...digest.spans])]
+    const [buckets, spans] = [
+      listed(digest.buckets.flatMap((some, i) => some.map((part, j) => [64 * i + j, part] as const))),
+      listed([...digest.spans])
+    ]
     return { lasting: sumFrom(digest, Infinity), buckets, spans, sum: sumFrom(digest, 0) }
   }
 }
@@ -117,28 +153,50 @@ function sumFrom(digest: CellChecksums, index: number): Omit<Part, 'touched'> {
 }
 
 test('checksums match the content after puts, drops and expiry changes in any order', (t) => {
-  holds(t, 'as counted anew', fc.property(steps, (list) => {
-    const subject = new Subject()
-    for (const step of list) subject.do(step)
-    return JSON.stringify(subject.all) === JSON.stringify(subject.again().all)
-  }), 1_000)
+  holds(
+    t,
+    'as counted anew',
+    fc.property(steps, (list) => {
+      const subject = new Subject()
+      for (const step of list) subject.do(step)
+      return JSON.stringify(subject.all) === JSON.stringify(subject.again().all)
+    }),
+    1_000
+  )
   t.end()
 })
 
 test('the sum from a span on covers the later spans and all names without expiry, however it is computed', (t) => {
-  holds(t, 'at any cut', fc.property(steps, fc.array(fc.oneof(fc.integer({ min: 0, max: 8 }), fc.integer({ min: 0, max: 1e10 })), { minLength: 1, maxLength: 5 }), (list, cuts) => {
-    const { digest, ...subject } = new Subject()
-    const whole = Object.assign(Object.create(Subject.prototype) as Subject, { digest, ...subject })
-    for (const step of list) whole.do(step)
-    while (!whole.counting.embody(1_000));
-    return cuts.every((cut) => {
-      const plain = { low: 0, high: 0, bodies: 0, cells: 0 }
-      for (const { low, high, bodies, cells } of [...digest.buckets.flat(), ...[...digest.spans].filter(([index]) => index >= cut).map(([, span]) => span)]) {
-        Object.assign(plain, { low: (plain.low + low) | 0, high: (plain.high + high) | 0, bodies: (plain.bodies + bodies) | 0, cells: plain.cells + cells })
+  holds(
+    t,
+    'at any cut',
+    fc.property(
+      steps,
+      fc.array(fc.oneof(fc.integer({ min: 0, max: 8 }), fc.integer({ min: 0, max: 1e10 })), { minLength: 1, maxLength: 5 }),
+      (list, cuts) => {
+        const { digest, ...subject } = new Subject()
+        const whole = Object.assign(Object.create(Subject.prototype) as Subject, { digest, ...subject })
+        for (const step of list) whole.do(step)
+        while (!whole.counting.embody(1_000));
+        return cuts.every((cut) => {
+          const plain = { low: 0, high: 0, bodies: 0, cells: 0 }
+          for (const { low, high, bodies, cells } of [
+            ...digest.buckets.flat(),
+            ...[...digest.spans].filter(([index]) => index >= cut).map(([, span]) => span)
+          ]) {
+            Object.assign(plain, {
+              low: (plain.low + low) | 0,
+              high: (plain.high + high) | 0,
+              bodies: (plain.bodies + bodies) | 0,
+              cells: plain.cells + cells
+            })
+          }
+          return JSON.stringify(sumFrom(digest, cut)) === JSON.stringify(plain)
+        })
       }
-      return JSON.stringify(sumFrom(digest, cut)) === JSON.stringify(plain)
-    })
-  }), 500)
+    ),
+    500
+  )
   t.end()
 })
 
@@ -163,7 +221,10 @@ test('does not recount unchanged cells, and hashes values only on demand', (t) =
   const counting = counted(log, (body) => asked.push(body as number))
   const author = log.meet('α~1')
   if (author === null) return t.fail('that is an author')
-  const cells = Array.from({ length: 5 }, (_, i) => log.put(author, i + 1, log.names.add('counter', `n${i}`), '', null, i, 0, undefined))
+  const cells = Array.from(
+    { length: 5 },
+    (_, i) => log.put(author, i + 1, log.names.add('counter', `n${i}`), '', null, i, 0, undefined)
+  )
   while (!counting.countSome(10));
   t.deepEqual([asked, counting.embodiesAll], [[], false])
   while (!counting.embody(2));
@@ -178,19 +239,27 @@ test('does not recount unchanged cells, and hashes values only on demand', (t) =
 
 test('cells that differ in anything but their values have different hashes, and cells of one part share a place', (t) => {
   const subject = new Subject()
-  for (const kind of kinds) for (const text of ['n', 'm']) for (const part of ['', 'p']) for (const id of ['a~1', 'a~2']) for (const seq of [1, 2, 2 ** 32 + 1]) {
-    subject.put(kind, text, part, id, seq, 1)
-  }
+  for (const kind of kinds)
+    for (const text of ['n', 'm'])
+      for (const part of ['', 'p'])
+        for (const id of ['a~1', 'a~2'])
+          for (const seq of [1, 2, 2 ** 32 + 1]) {
+            subject.put(kind, text, part, id, seq, 1)
+          }
   const seen = new Set<string>()
   const places = new Set<number>()
-  for (const kind of kinds) for (const text of ['n', 'm']) for (const part of ['', 'p']) for (const id of ['a~1', 'a~2']) for (const seq of [1, 2, 2 ** 32 + 1]) {
-    const one = new Subject()
-    one.put(kind, text, part, id, seq, 1)
-    const [change] = [...one.log.cells()]
-    if (change === undefined) return t.fail('it was not put')
-    seen.add(JSON.stringify(one.digest.cell(change, false)))
-    places.add(one.digest.placeOf(change.name, part))
-  }
+  for (const kind of kinds)
+    for (const text of ['n', 'm'])
+      for (const part of ['', 'p'])
+        for (const id of ['a~1', 'a~2'])
+          for (const seq of [1, 2, 2 ** 32 + 1]) {
+            const one = new Subject()
+            one.put(kind, text, part, id, seq, 1)
+            const [change] = [...one.log.cells()]
+            if (change === undefined) return t.fail('it was not put')
+            seen.add(JSON.stringify(one.digest.cell(change, false)))
+            places.add(one.digest.placeOf(change.name, part))
+          }
   t.equal(seen.size, 48)
   t.equal(places.size, 8, 'one for each kind, name and part')
   t.end()
@@ -221,7 +290,10 @@ test('cells with similar names and seqs have different sums, spread evenly over 
     const at = digest.placeOf(log.names.add('counter', `name-${i}`), '') >>> 20
     counts[at] = (counts[at] as number) + 1
   }
-  t.ok(counts.every((count) => count > 10 && count < 110), `from ${Math.min(...counts)} to ${Math.max(...counts)} names a bucket, 49 in the mean`)
+  t.ok(
+    counts.every((count) => count > 10 && count < 110),
+    `from ${Math.min(...counts)} to ${Math.max(...counts)} names a bucket, 49 in the mean`
+  )
   t.end()
 })
 
@@ -246,14 +318,20 @@ for (const embodied of [false, true]) {
       const { low, high } = tree.part(address)
       const subtree = subtrees.get(address)
       const sum = { low: 0, high: 0 }
-      for (const place of subtree?.places?.values() ?? []) Object.assign(sum, { low: (sum.low + place.low) | 0, high: (sum.high + place.high) | 0 })
+      for (const place of subtree?.places?.values() ?? [])
+        Object.assign(sum, { low: (sum.low + place.low) | 0, high: (sum.high + place.high) | 0 })
       if (sum.low !== low || sum.high !== high) t.fail(`at ${address}`)
       for (let i = 0; i < 64; i += 1) {
         const part = tree.part(address + digitsOf(i, 1))
-        if (subtree?.sumOf(digitsOf(i, 1)).low !== part.low || subtree.sumOf(digitsOf(i, 1)).high !== part.high) t.fail(`at ${address}${digitsOf(i, 1)}`)
+        if (subtree?.sumOf(digitsOf(i, 1)).low !== part.low || subtree.sumOf(digitsOf(i, 1)).high !== part.high)
+          t.fail(`at ${address}${digitsOf(i, 1)}`)
       }
     }
-    t.equal([...subtrees.values()].reduce((count, { places }) => count + (places?.size ?? 0), 0), 401, 'every counter, every element, and the end of a set')
+    t.equal(
+      [...subtrees.values()].reduce((count, { places }) => count + (places?.size ?? 0), 0),
+      401,
+      'every counter, every element, and the end of a set'
+    )
     t.end()
   })
 }

@@ -48,7 +48,17 @@ class Pair {
     const last = [...full.log.cells()].at(-1) as Change
     const author = other.log.meet(full.own.id) as Author
     other.learn({
-      author, seq: last.seq, kind: counter, text: last.name.text, part: '', expire: null, known: null, body: counter.encode(last.body), from: 0, repairs: null, permit: null
+      author,
+      seq: last.seq,
+      kind: counter,
+      text: last.name.text,
+      part: '',
+      expire: null,
+      known: null,
+      body: counter.encode(last.body),
+      from: 0,
+      repairs: null,
+      permit: null
     })
     author.held.raise(last.seq)
   }
@@ -61,7 +71,9 @@ class Pair {
   }
 
   get equal(): boolean {
-    const [full, other] = [this.full, this.other].map(({ store }) => [...replicaOf(store).log.cells()].map(({ author, name, seq }) => `${author.id} ${name.text} ${seq}`).sort())
+    const [full, other] = [this.full, this.other].map(({ store }) =>
+      [...replicaOf(store).log.cells()].map(({ author, name, seq }) => `${author.id} ${name.text} ${seq}`).sort()
+    )
     return full?.join() === other?.join()
   }
 
@@ -138,7 +150,10 @@ test('finds one wrong name in two round trips of about 900 bytes, or two and a h
     const found = cost.audits.at(-1) as Audited
     const [words, bytes] = names > 100_000 ? [5, 1_300] : [4, 1_000]
     t.ok(found.words === words && found.bytes <= bytes, `of ${names} names: ${found.words} words, ${found.bytes} bytes`)
-    t.ok(cost.words <= 2 * words, `${cost.words} with audits that found nothing, because parts that changed within two rounds are not compared`)
+    t.ok(
+      cost.words <= 2 * words,
+      `${cost.words} with audits that found nothing, because parts that changed within two rounds are not compared`
+    )
   }
   t.end()
 })

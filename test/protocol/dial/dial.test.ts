@@ -58,7 +58,10 @@ for (const mutation of dialMutations) {
     const found = mutation.story === undefined ? wrongOf(mutation.seed ?? 1).length > 0 : mutation.story()
     undo()
     t.ok(found)
-    t.notOk(mutation.story === undefined ? wrongOf(mutation.seed ?? 1).length > 0 : mutation.story(), 'and finds nothing without the bug')
+    t.notOk(
+      mutation.story === undefined ? wrongOf(mutation.seed ?? 1).length > 0 : mutation.story(),
+      'and finds nothing without the bug'
+    )
     t.end()
   })
 }
@@ -191,7 +194,11 @@ test('keeps a host that left again when that host dials first', (t) => {
 })
 
 test('stops dialling a host that left when the user disconnects it', (t) => {
-  for (const end of [(a: Record) => a.dial.disconnect('b', 2), (a: Record) => a.dial.disconnect('m:b', 2), (a: Record) => a.dial.keep('b', false, 2)]) {
+  for (const end of [
+    (a: Record) => a.dial.disconnect('b', 2),
+    (a: Record) => a.dial.disconnect('m:b', 2),
+    (a: Record) => a.dial.keep('b', false, 2)
+  ]) {
     const a = afterLeave()
     end(a)
     t.equal(a.dial.deadlineAt, Infinity)
@@ -296,8 +303,17 @@ test('dials an address again that leads to the node itself, and stops expecting 
     a.dial.tick(now + 500)
   }
   t.deepEqual(a.done(), [
-    'expect m:service', 'dial m:service', 'back off from m:service: 200 ms, 1', 'dial m:service', 'back off from m:service: 200 ms, 2',
-    'dial m:service', 'back off from m:service: 200 ms, 3', 'dial m:service', 'forget m:service', 'back off from m:service: 200 ms, 4', 'dial m:service'
+    'expect m:service',
+    'dial m:service',
+    'back off from m:service: 200 ms, 1',
+    'dial m:service',
+    'back off from m:service: 200 ms, 2',
+    'dial m:service',
+    'back off from m:service: 200 ms, 3',
+    'dial m:service',
+    'forget m:service',
+    'back off from m:service: 200 ms, 4',
+    'dial m:service'
   ])
   a.meet(a.dialled(), 'b', 5_000)
   t.deepEqual(a.done(), ['expect b', 'forget m:service', 'say 5: 1 kept'], 'until a host answers there')
@@ -564,8 +580,15 @@ test('tries the addresses of a host in turn, and doubles the backoff after each 
     a.dial.tick((i + 1) * 1_000)
   }
   t.deepEqual(a.done().slice(1), [
-    'dial m:1', 'back off from m:1: 200 ms, 1', 'dial m:2', 'back off from m:1: 200 ms, 2',
-    'dial m:1', 'back off from m:1: 400 ms, 3', 'dial m:2', 'back off from m:1: 400 ms, 4', 'dial m:1'
+    'dial m:1',
+    'back off from m:1: 200 ms, 1',
+    'dial m:2',
+    'back off from m:1: 200 ms, 2',
+    'dial m:1',
+    'back off from m:1: 400 ms, 3',
+    'dial m:2',
+    'back off from m:1: 400 ms, 4',
+    'dial m:1'
   ])
   t.end()
 })
@@ -577,7 +600,7 @@ function lastWait(record: Record): number {
 
 /** Fails all dials of host b for `ms`, and then lets b answer. */
 function meetAfter(a: Record, ms: number, now: number): { link: Link; now: number } {
-  for (let at = now; ;) {
+  for (let at = now;;) {
     const call = a.calls.at(-1)
     if (call === undefined || call.target.attempt !== call) {
       at = Math.max(at, a.dial.deadlineAt)
@@ -594,7 +617,12 @@ function meetAfter(a: Record, ms: number, now: number): { link: Link; now: numbe
 }
 
 test('dials soon each time when a host restarts repeatedly', (t) => {
-  for (const [how, error, livedMs] of [['in good order', null, 20], ['by a crash', new GossipError('ERR_CUT', 'cut'), 1_000]] as const) {
+  for (
+    const [how, error, livedMs] of [
+      ['in good order', null, 20],
+      ['by a crash', new GossipError('ERR_CUT', 'cut'), 1_000]
+    ] as const
+  ) {
     const a = new Record('a', {}, () => 1)
     a.dial.connect(['m:b'], 0)
     let now = 0

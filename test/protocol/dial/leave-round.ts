@@ -47,7 +47,8 @@ class LeaveRound {
   run(): string[] {
     const { chance, clock } = this
     for (const { party, way } of this.stayers) {
-      if (way !== 'name') party.handle({ type: 'connect', uris: { address: ['m:1'], addresses: ['m:1', 'm:2'], service: [service] }[way] })
+      if (way !== 'name')
+        party.handle({ type: 'connect', uris: { address: ['m:1'], addresses: ['m:1', 'm:2'], service: [service] }[way] })
     }
     clock.run(30_000)
     for (const { party, isNamed } of this.stayers) if (isNamed) party.handle({ type: 'keep', host: 'm', isKept: true })
@@ -62,7 +63,9 @@ class LeaveRound {
   private start(): Party {
     this.lives += 1
     const party = new Party(this.world, 'm', `life${this.lives}`, this.successor === null ? 'm:1' : 'm:2')
-    if (this.doesDial) for (const uri of ['m:a', 'm:z']) party.handle({ type: 'connect', uris: [uri] })
+    if (this.doesDial) {
+      for (const uri of ['m:a', 'm:z']) party.handle({ type: 'connect', uris: [uri] })
+    }
     return party
   }
 
@@ -86,12 +89,14 @@ class LeaveRound {
       // If the successor has the only address, the leaver is kept only if it is named and linked.
       const isReplaced = way === 'address' && successor !== null
       const mustKeep = !isReplaced || (isNamed && dial.link('m') !== null)
-      if (mustKeep && (!dial.keeps('m') || dial.link('m') === null)) faults.push(`${host} does not keep m, which is back (by ${way})`)
+      if (mustKeep && (!dial.keeps('m') || dial.link('m') === null))
+        faults.push(`${host} does not keep m, which is back (by ${way})`)
       // An address is not dialled while its last host has a link, which the leaver may have dialled.
       const mustFindSuccessor = successor !== null && (way === 'service' || (isReplaced && !this.doesDial))
       if (mustFindSuccessor && dial.link('successor') === null) faults.push(`${host} has no link to the successor (by ${way})`)
       const kept = dial.hosts().filter((other) => dial.keeps(other))
-      if ([...expected].sort().join() !== kept.sort().join()) faults.push(`${host} keeps ${kept.join()}, and expects ${[...expected].join()}`)
+      if ([...expected].sort().join() !== kept.sort().join())
+        faults.push(`${host} keeps ${kept.join()}, and expects ${[...expected].join()}`)
       faults.push(...pairFaults(party, leaver), ...eventFaults(party, Infinity))
     }
   }

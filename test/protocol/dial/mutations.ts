@@ -27,69 +27,76 @@ export const dialMutations: readonly Mutation[] = [
   {
     name: 'the first link stays without a probe',
     seed: 2,
-    patches: [replace('which link of a pair stays', (real) => function (now) {
-      real.call(this, now)
-      if (this.chosen !== null) this.probeAnswered(this.chosen, now)
-    })]
+    patches: [replace('which link of a pair stays', (real) =>
+      function(now) {
+        real.call(this, now)
+        if (this.chosen !== null) this.probeAnswered(this.chosen, now)
+      })]
   },
   {
     name: 'choices are not numbered: the last message that arrived counts',
     story: overtaken,
-    patches: [replace('whether a later choice closes a link', () => function (newcomer) {
-      const { chosen } = this
-      if (chosen === null || newcomer === chosen || this['hasSmallerName'] || (newcomer.message?.choice ?? 0) === 0) return
-      this['drop'](chosen, 'duplicate')
-      this.chosen = newcomer
-    })]
+    patches: [replace('whether a later choice closes a link', () =>
+      function(newcomer) {
+        const { chosen } = this
+        if (chosen === null || newcomer === chosen || this['hasSmallerName'] || (newcomer.message?.choice ?? 0) === 0) return
+        this['drop'](chosen, 'duplicate')
+        this.chosen = newcomer
+      })]
   },
   {
     name: 'a later choice wins without a probe',
     seed: 8,
-    patches: [replace('whether a later choice closes a link', (real) => function (newcomer) {
-      const { chosen } = this
-      real.call(this, newcomer)
-      if (chosen === null || newcomer === chosen || this['hasSmallerName']) return
-      if ((newcomer.message?.choice ?? 0) <= (chosen.message?.choice ?? 0)) return
-      this['drop'](chosen, 'duplicate')
-      this.chosen = newcomer
-    })]
+    patches: [replace('whether a later choice closes a link', (real) =>
+      function(newcomer) {
+        const { chosen } = this
+        real.call(this, newcomer)
+        if (chosen === null || newcomer === chosen || this['hasSmallerName']) return
+        if ((newcomer.message?.choice ?? 0) <= (chosen.message?.choice ?? 0)) return
+        this['drop'](chosen, 'duplicate')
+        this.chosen = newcomer
+      })]
   },
   {
     name: 'a leave counts on any link',
     seed: 113,
-    patches: [replace('what follows when a link to a peer ends', (real) => function (link, host, end, ...rest) {
-      real.call(this, link, host, end, ...rest)
-      const target = this['dialler'].targets.kept(host)
-      if (end.left && target !== undefined) this['dialler'].abandon(target)
-    })]
+    patches: [replace('what follows when a link to a peer ends', (real) =>
+      function(link, host, end, ...rest) {
+        real.call(this, link, host, end, ...rest)
+        const target = this['dialler'].targets.kept(host)
+        if (end.left && target !== undefined) this['dialler'].abandon(target)
+      })]
   },
   {
     name: 'a message on any link sets the addresses of a host',
     seed: 32,
-    patches: [replace('how a link message is handled', (real) => function (link, message, now) {
-      real.call(this, link, message, now)
-      const target = this['dialler'].targets.kept(link.peer?.host ?? '')
-      if (target !== undefined) target.advertised = message.uris
-    })]
+    patches: [replace('how a link message is handled', (real) =>
+      function(link, message, now) {
+        real.call(this, link, message, now)
+        const target = this['dialler'].targets.kept(link.peer?.host ?? '')
+        if (target !== undefined) target.advertised = message.uris
+      })]
   },
   {
     name: 'choice numbers restart when a pair has no link',
     seed: 34,
-    patches: [replace('how a link is created', (real) => function (...args) {
-      if (this['pairs'].size === 0) this['choiceCount'] = 0
-      return real.apply(this, args)
-    })]
+    patches: [replace('how a link is created', (real) =>
+      function(...args) {
+        if (this['pairs'].size === 0) this['choiceCount'] = 0
+        return real.apply(this, args)
+      })]
   },
   {
     name: 'a new link always replaces the chosen one',
     seed: 1,
-    patches: [replace('how a link joins its pair', (real) => function (link, now) {
-      const { chosen } = this
-      if (chosen !== null && chosen !== link) {
-        this['drop'](chosen, 'duplicate')
-        this.chosen = null
-      }
-      real.call(this, link, now)
-    })]
+    patches: [replace('how a link joins its pair', (real) =>
+      function(link, now) {
+        const { chosen } = this
+        if (chosen !== null && chosen !== link) {
+          this['drop'](chosen, 'duplicate')
+          this.chosen = null
+        }
+        real.call(this, link, now)
+      })]
   }
 ]

@@ -17,7 +17,9 @@ import type { VirtualClock } from '../../../lib/sim/clock.js'
 /** Returns a random number from 0 to below 1. */
 export type Random = () => number
 
-type Frame = { hello: { host: string; life: string } } | { message: LinkMessage } | { ask: true } | { echo: true } | { bye: string }
+type Frame = { hello: { host: string; life: string } } | { message: LinkMessage } | { ask: true } | { echo: true } | {
+  bye: string
+}
 
 /** The state that all hosts of a simulation share. */
 export class World {
@@ -92,7 +94,11 @@ export class End {
     else if ('message' in frame) party.handle({ type: 'message', link, message: frame.message })
     else if ('ask' in frame) this.send({ echo: true })
     else if ('echo' in frame) party.handle({ type: 'probeAnswered', link })
-    else this.end({ error: frame.bye === 'close' || frame.bye === 'leave' ? null : new Error(frame.bye), left: frame.bye === 'leave' })
+    else
+      this.end({
+        error: frame.bye === 'close' || frame.bye === 'leave' ? null : new Error(frame.bye),
+        left: frame.bye === 'leave'
+      })
   }
 
   private hello({ host, life }: { host: string; life: string }): void {
@@ -178,13 +184,15 @@ export class Party {
     this.timer?.()
     this.timer = null
     const at = this.dial.deadlineAt
-    if (at < Infinity) this.timer = this.world.clock.after(Math.max(1, Math.ceil(at - this.now)), () => this.handle({ type: 'tick' }))
+    if (at < Infinity)
+      this.timer = this.world.clock.after(Math.max(1, Math.ceil(at - this.now)), () => this.handle({ type: 'tick' }))
   }
 
   /** Ends the process without a bye. Its peers notice within `ms`. */
   crash(ms: number): void {
     this.#stop()
-    for (const { wire } of [...this.ends.values()]) wire.die(Math.ceil(ms * this.world.random()), Math.ceil(ms * this.world.random()))
+    for (const { wire } of [...this.ends.values()])
+      wire.die(Math.ceil(ms * this.world.random()), Math.ceil(ms * this.world.random()))
   }
 
   /** Closes all links with a bye that says `leave`. */
@@ -201,21 +209,33 @@ export class Party {
 
   #perform(action: DialAction<End>): void {
     switch (action.type) {
-      case 'dial': return this.#dial(action.attempt)
-      case 'abortDial': return void this.aborted.add(action.attempt)
-      case 'open': return action.connection.begin(action.link)
-      case 'refuse': return action.connection.close('full')
-      case 'destroy': return action.connection.wire.die(1, 1)
-      case 'send': return this.ends.get(action.link)?.send({ message: action.message })
-      case 'probe': return this.ends.get(action.link)?.send({ ask: true })
-      case 'close': return this.ends.get(action.link)?.close(action.reason)
-      case 'expect': return void this.expected.add(action.hostOrUri)
-      case 'forget': return void this.expected.delete(action.hostOrUri)
+      case 'dial':
+        return this.#dial(action.attempt)
+      case 'abortDial':
+        return void this.aborted.add(action.attempt)
+      case 'open':
+        return action.connection.begin(action.link)
+      case 'refuse':
+        return action.connection.close('full')
+      case 'destroy':
+        return action.connection.wire.die(1, 1)
+      case 'send':
+        return this.ends.get(action.link)?.send({ message: action.message })
+      case 'probe':
+        return this.ends.get(action.link)?.send({ ask: true })
+      case 'close':
+        return this.ends.get(action.link)?.close(action.reason)
+      case 'expect':
+        return void this.expected.add(action.hostOrUri)
+      case 'forget':
+        return void this.expected.delete(action.hostOrUri)
       case 'connected':
         if (action.how !== 'moved') this.events.push(`${action.how === 'new' ? 'connect' : 'reconnect'} ${action.host}`)
         return
-      case 'disconnected': return void this.events.push(`disconnect ${action.host}`)
-      case 'backoff': return void this.events.push(`backoff ${action.hostOrUri}`)
+      case 'disconnected':
+        return void this.events.push(`disconnect ${action.host}`)
+      case 'backoff':
+        return void this.events.push(`backoff ${action.hostOrUri}`)
     }
   }
 

@@ -65,16 +65,29 @@ class DrivenDial extends Dial {
 /** Describes an action; null for those that only dispose of a new connection. */
 function textOf(action: DialAction): string | null {
   switch (action.type) {
-    case 'dial': return `dial ${action.attempt.uri}`
-    case 'abortDial': return `hang up ${action.attempt.uri}`
-    case 'send': return `say ${action.link.number}: ${action.message.choice}${action.message.keeps ? ' kept' : ''}`
-    case 'probe': return `probe ${action.link.number}`
-    case 'close': return `close ${action.link.number}: ${action.reason}`
-    case 'expect': case 'forget': return `${action.type} ${action.hostOrUri}`
-    case 'connected': return `connect ${action.host} by ${action.link.number}, ${action.how}`
-    case 'disconnected': return `disconnect ${action.host}`
-    case 'backoff': return `back off from ${action.hostOrUri}: ${Math.round(action.waitMs)} ms, ${action.failures}`
-    case 'open': case 'refuse': case 'destroy': return null
+    case 'dial':
+      return `dial ${action.attempt.uri}`
+    case 'abortDial':
+      return `hang up ${action.attempt.uri}`
+    case 'send':
+      return `say ${action.link.number}: ${action.message.choice}${action.message.keeps ? ' kept' : ''}`
+    case 'probe':
+      return `probe ${action.link.number}`
+    case 'close':
+      return `close ${action.link.number}: ${action.reason}`
+    case 'expect':
+    case 'forget':
+      return `${action.type} ${action.hostOrUri}`
+    case 'connected':
+      return `connect ${action.host} by ${action.link.number}, ${action.how}`
+    case 'disconnected':
+      return `disconnect ${action.host}`
+    case 'backoff':
+      return `back off from ${action.hostOrUri}: ${Math.round(action.waitMs)} ms, ${action.failures}`
+    case 'open':
+    case 'refuse':
+    case 'destroy':
+      return null
   }
 }
 

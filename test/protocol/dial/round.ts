@@ -41,7 +41,10 @@ class Round {
     if (chance.odds(0.7)) this.both()
     else for (let n = 0; n < 3; n += 1) this.connect(...this.two())
     const mode = chance.next()
-    if (mode > 0.5) for (let n = chance.whole(1, 8); n > 0; n -= 1) clock.after(Math.round(troubleMs * chance.next() * chance.next()), () => this.trouble())
+    if (mode > 0.5) {
+      for (let n = chance.whole(1, 8); n > 0; n -= 1)
+        clock.after(Math.round(troubleMs * chance.next() * chance.next()), () => this.trouble())
+    }
     clock.run(troubleMs)
     if (mode < 0.35) this.spoof()
     if (mode <= 0.5) this.checkCalm()
@@ -129,7 +132,8 @@ class Round {
   /** Without faults, no host may lose a link, however many were dialled at once. */
   private checkCalm(): void {
     for (const { host, events } of this.parties) {
-      if (events.length !== new Set(events).size || events.some((event) => !event.startsWith('connect'))) this.wrong.push(`${host}, without faults: ${events.join(', ')}`)
+      if (events.length !== new Set(events).size || events.some((event) => !event.startsWith('connect')))
+        this.wrong.push(`${host}, without faults: ${events.join(', ')}`)
     }
   }
 
@@ -146,7 +150,8 @@ class Round {
     else wire.die(60_000, 1)
     clock.run(limits.backoffMsMin + limits.probeMs + 10 * world.delayMs + 100)
     this.wrong.push(...pairFaults(left, right).map((what) => `half open: ${what}`).filter((what) => !what.includes('links')))
-    if (left.dial.link(right.host) === wire.left.link || right.dial.link(left.host) === wire.right.link) this.wrong.push(`${left.host}–${right.host} still uses a dead link`)
+    if (left.dial.link(right.host) === wire.left.link || right.dial.link(left.host) === wire.right.link)
+      this.wrong.push(`${left.host}–${right.host} still uses a dead link`)
   }
 
   private bothDial(a: Party, b: Party): boolean {
@@ -178,7 +183,10 @@ export function pairFaults(a: Party, b: Party): string[] {
   const [left, right] = [endsTo(a, b), endsTo(b, a)]
   const kept = a.dial.addresses(b.host).length > 0 || b.dial.addresses(a.host).length > 0
   const pair = `${a.host}–${b.host}`
-  if (!kept) return left.length === right.length && left.length <= 1 ? [] : [`${pair} is dialled by neither, and has ${left.length} and ${right.length} links`]
+  if (!kept)
+    return left.length === right.length && left.length <= 1
+      ? []
+      : [`${pair} is dialled by neither, and has ${left.length} and ${right.length} links`]
   if (left.length !== 1 || right.length !== 1) return [`${pair} has ${left.length} and ${right.length} links`]
   if (left[0]?.peer !== right[0]) return [`${pair} is not one link`]
   const chosen = a.dial.link(b.host) === left[0]?.link && b.dial.link(a.host) === right[0]?.link
@@ -196,11 +204,14 @@ export function eventFaults(a: Party, troubles: number): string[] {
   for (const event of a.events) {
     const [what = '', host = ''] = event.split(' ')
     if (what === 'backoff') continue
-    if ((what === 'connect') === (there.get(host) === true)) return [`${a.host} emitted an impossible ${what} of ${host}: ${a.events.join(', ')}`]
+    if ((what === 'connect') === (there.get(host) === true))
+      return [`${a.host} emitted an impossible ${what} of ${host}: ${a.events.join(', ')}`]
     if (what !== 'connect') lost.set(host, (lost.get(host) ?? 0) + 1)
     there.set(host, what !== 'disconnect')
   }
-  for (const [host, is] of there) if (is !== (a.dial.link(host) !== null)) return [`${a.host} wrongly reported ${host} as ${is ? 'connected' : 'gone'}`]
-  for (const [host, count] of lost) if (count > troubles) return [`${a.host} lost ${host} ${count} times, after ${troubles} faults`]
+  for (const [host, is] of there)
+    if (is !== (a.dial.link(host) !== null)) return [`${a.host} wrongly reported ${host} as ${is ? 'connected' : 'gone'}`]
+  for (const [host, count] of lost)
+    if (count > troubles) return [`${a.host} lost ${host} ${count} times, after ${troubles} faults`]
   return []
 }

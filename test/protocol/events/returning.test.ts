@@ -14,8 +14,12 @@ function missed(emitterStream: StreamOptions = {}): { heard: number; gaps: [numb
   const away = network.add('away')
   const found = { heard: 0, gaps: [] as [number, number][] }
   network.watch({
-    hear: (host) => { if (host === away) found.heard += 1 },
-    gap: (host, { from, to }) => { if (host === away) found.gaps.push([from, to]) }
+    hear: (host) => {
+      if (host === away) found.heard += 1
+    },
+    gap: (host, { from, to }) => {
+      if (host === away) found.gaps.push([from, to])
+    }
   })
   network.link('emitter', 'near')
   const links = [network.link('emitter', 'away', { latencyMs: 200, streams: [emitterStream, {}] }), network.link('near', 'away')]

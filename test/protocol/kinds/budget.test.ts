@@ -16,10 +16,16 @@ import { codeOf, thrown } from '../../support/thrown.js'
 
 type Each<Names extends string[], What> = { [I in keyof Names]: What }
 
-function hosts<Names extends string[]>(...names: Names): { clock: Clock; stores: Each<Names, Store>; budgets: Each<Names, Budget> } {
+function hosts<Names extends string[]>(
+  ...names: Names
+): { clock: Clock; stores: Each<Names, Store>; budgets: Each<Names, Budget> } {
   const clock = new Clock()
   const stores = names.map((name) => storeAt(clock, name, { kinds: [budget] }))
-  return { clock, stores: stores as Each<Names, Store>, budgets: stores.map((store) => store.use(budget, 'calls')) as Each<Names, Budget> }
+  return {
+    clock,
+    stores: stores as Each<Names, Store>,
+    budgets: stores.map((store) => store.use(budget, 'calls')) as Each<Names, Budget>
+  }
 }
 
 test('spends what was granted, and no more', (t) => {
@@ -51,7 +57,7 @@ test('transfers rights to a host that needs them, through hosts that do not know
   t.end()
 })
 
-test('spends each side\'s rights during a partition, and the rest anywhere afterwards', (t) => {
+test("spends each side's rights during a partition, and the rest anywhere afterwards", (t) => {
   const { clock, stores: [a, b], budgets: [alpha, beta] } = hosts('alpha', 'beta')
   const cut = link(a, b)
   alpha.grant(100)
@@ -86,9 +92,17 @@ test('waits for rights when spend has options', async (t) => {
   stop.abort('enough')
   t.equal(await stopped, 'enough')
   alpha.grant(1)
-  t.equal(await beta.spend(1, { timeoutMs: 5_000, signal: new AbortController().signal }), true, 'who stopped waiting has not spent it')
+  t.equal(
+    await beta.spend(1, { timeoutMs: 5_000, signal: new AbortController().signal }),
+    true,
+    'who stopped waiting has not spent it'
+  )
   alpha.grant(1)
-  t.equal(await alpha.spend(1, { timeoutMs: 0, signal: stop.signal }).catch((reason: unknown) => reason), 'enough', 'nor is anything spent after that')
+  t.equal(
+    await alpha.spend(1, { timeoutMs: 0, signal: stop.signal }).catch((reason: unknown) => reason),
+    'enough',
+    'nor is anything spent after that'
+  )
   t.deepEqual([await beta.spend(1, { timeoutMs: 5_000 }), beta.left], [true, 0])
   const signalled = beta.spend(1, { signal: new AbortController().signal })
   await setTimeout(50)
@@ -138,9 +152,16 @@ for (const waits of [true, false]) {
       }
       const had = askers.map(({ available }) => available)
       let [paid, ms] = [0, 0]
-      if (waits) for (const one of askers) void one.spend(60, { timeoutMs: 2_000 }).then((yes) => { paid += Number(yes) })
+      if (waits) {
+        for (const one of askers)
+          void one.spend(60, { timeoutMs: 2_000 }).then((yes) => {
+            paid += Number(yes)
+          })
+      }
       for (; ms < 3_000 && paid === 0; ms += 50) {
-        if (!waits) for (const one of askers) paid += Number(one.spend(60))
+        if (!waits) {
+          for (const one of askers) paid += Number(one.spend(60))
+        }
         await run(50)
       }
       t.ok(paid === 1 && ms <= 1_500, `of ${names.join(', ')}, which had ${had.join(', ')}, ${paid} got them in ${ms} ms`)
@@ -277,7 +298,11 @@ test('transfers rights from a host without audits to an auditing peer that never
 test('transfers no rights on close to a peer that may not write to the budget', async (t) => {
   const clock = new Clock()
   const authorize = ({ host }: { host: string }): boolean | { write: boolean } => host !== 'page' || { write: false }
-  const [page, alpha, beta] = ['page', 'alpha', 'beta'].map((host) => storeAt(clock, host, { kinds: [budget], authorize })) as [Store, Store, Store]
+  const [page, alpha, beta] = ['page', 'alpha', 'beta'].map((host) => storeAt(clock, host, { kinds: [budget], authorize })) as [
+    Store,
+    Store,
+    Store
+  ]
   for (const other of [page, beta]) link(alpha, other)
   alpha.use(budget, 'calls').grant(100)
   clock.run(1_000)
@@ -310,7 +335,11 @@ test('transfers rights to the remaining host when the others leave within millis
     network.run(1_000)
     const [stays, ...others] = network.chance.shuffled(network.hosts) as [SimHost, ...SimHost[]]
     let left = 0
-    for (const host of others) network.clock.after(5 * network.chance.next(), () => void host.stop(true).then(() => { left += 1 }))
+    for (const host of others)
+      network.clock.after(5 * network.chance.next(), () =>
+        void host.stop(true).then(() => {
+          left += 1
+        }))
     for (let i = 0; i < 1_000 && left < others.length; i += 1) {
       network.run(1)
       await runPromises()
@@ -335,7 +364,10 @@ test('does not pass rights around until the timeout when all hosts close at the 
 
 test('withdraws its request when a host with a journal closes', async (t) => {
   const clock = new Clock()
-  const [alpha, beta] = [storeAt(clock, 'alpha', { kinds: [budget] }), storeAt(clock, 'beta', { kinds: [budget], journal: new Shelf(new Chance(1)).open(clock) })]
+  const [alpha, beta] = [
+    storeAt(clock, 'alpha', { kinds: [budget] }),
+    storeAt(clock, 'beta', { kinds: [budget], journal: new Shelf(new Chance(1)).open(clock) })
+  ]
   link(alpha, beta)
   alpha.use(budget, 'calls').grant(100)
   clock.run(1_000)
@@ -359,11 +391,18 @@ test('waits only for a round trip when hosts spend in turn', async (t) => {
   }
 })
 
-for (const [start, isHidden] of [['without a journal', null], ['from a copy of its journal', false], ['from an old journal, and learns that from a peer', true]] as const) {
+for (
+  const [start, isHidden] of [
+    ['without a journal', null],
+    ['from a copy of its journal', false],
+    ['from an old journal, and learns that from a peer', true]
+  ] as const
+) {
   test(`transfers no rights to an ended life when its host starts ${start}`, (t) => {
     const { clock, stores: [a, b], budgets: [alpha] } = hosts('alpha', 'beta')
     const shelf = new Shelf(new Chance(1))
-    const open = (): Store => storeAt(clock, 'gamma', { kinds: [budget], ...(isHidden === null ? {} : { journal: shelf.open(clock) }) })
+    const open = (): Store =>
+      storeAt(clock, 'gamma', { kinds: [budget], ...(isHidden === null ? {} : { journal: shelf.open(clock) }) })
     const cut = link(a, b)
     const gamma = open()
     const leave = link(b, gamma)
@@ -426,10 +465,11 @@ test('does not overspend when a listener spends during transfers to several host
   for (const one of budgets.slice(1, 3)) one.spend(3)
   let spent = 0
   // Each host spends whatever it has, at the first moment at which it can.
-  for (const [i, store] of [a, b, c].entries()) store.on('change', ({ part }) => {
-    const { available } = budgets[i] as Budget
-    if (part.startsWith('>') && available > 0 && budgets[i]?.spend(available) === true) spent += available
-  })
+  for (const [i, store] of [a, b, c].entries())
+    store.on('change', ({ part }) => {
+      const { available } = budgets[i] as Budget
+      if (part.startsWith('>') && available > 0 && budgets[i]?.spend(available) === true) spent += available
+    })
   clock.run(1_000)
   link(a, between)
   clock.run(5_000)
@@ -451,7 +491,9 @@ test('reclaims rights only once when a listener reclaims them too', (t) => {
   }
   const [shop, rights] = open()
   clock.run(1_000)
-  shop.on('change', () => { rights.reclaim() })
+  shop.on('change', () => {
+    rights.reclaim()
+  })
   rights.reclaim()
   t.deepEqual(rights.value, { available: 20, left: 20 })
   t.end()
@@ -504,7 +546,11 @@ test('reclaims the rights of a crashed life', (t) => {
   link(next, b)
   clock.run(1_000)
   const again = next.use(budget, 'calls')
-  t.deepEqual([again.value, again.spend(), beta.reclaim()], [{ available: 0, left: 6 }, false, 0], 'only its own host takes it back')
+  t.deepEqual(
+    [again.value, again.spend(), beta.reclaim()],
+    [{ available: 0, left: 6 }, false, 0],
+    'only its own host takes it back'
+  )
   t.deepEqual([again.reclaim(), again.reclaim(), again.value], [6, 0, { available: 6, left: 6 }])
   clock.run(1_000)
   t.equal(beta.spend(6), false)
@@ -606,7 +652,8 @@ test('refuses invalid amounts, invalid kinds, and kinds that the host lacks', (t
   t.equal(alpha.spend(Number.MAX_SAFE_INTEGER), true)
   t.equal(thrown(() => store.use(budget, '')), 'ERR_OPTION')
   t.equal(thrown(() => createStore({ host: 'none' }).use(budget, 'calls')), 'ERR_OPTION')
-  for (const kinds of [{}, [null], [{}], ['budget']]) t.equal(thrown(() => createStore({ host: 'odd', kinds } as unknown as StoreOptions)), 'ERR_OPTION', JSON.stringify(kinds))
+  for (const kinds of [{}, [null], [{}], ['budget']])
+    t.equal(thrown(() => createStore({ host: 'odd', kinds } as unknown as StoreOptions)), 'ERR_OPTION', JSON.stringify(kinds))
   const core = createGossip({ host: 'shared', kinds: [budget] })
   t.equal(createStore({ gossip: core }).use(budget, 'calls').grant(1).value.left, 1, 'stores of one core have its kinds')
   t.end()

@@ -42,22 +42,36 @@ function add(counter: Counter<number> | Counter<bigint>, n: unknown): unknown {
 }
 
 test('encodes a decoded body back to the same JSON', (t) => {
-  holds(t, 'safe integers', fc.property(count, count, (plus, minus) => {
-    const kept = integers.decode([plus, minus], '')
-    return JSON.stringify(integers.encode(kept)) === JSON.stringify([plus, minus]) && integers.plusOf(kept) === plus &&
-      integers.minusOf(kept) === minus && integers.differenceOf(kept) === plus - minus
-  }), 500)
-  holds(t, 'bigints, as decimal strings', fc.property(bigCount, bigCount, (plus, minus) => {
-    const body = [String(plus), String(minus)]
-    const kept = bigints.decode(body, '')
-    return JSON.stringify(bigints.encode(kept)) === JSON.stringify(body) && bigints.differenceOf(kept) === plus - minus
-  }), 500)
-  holds(t, 'and its bytes are not underrated', fc.property(count, count, bigCount, bigCount, (plus, minus, more, less) => {
-    const small = integers.decode([plus, minus], '')
-    const large = bigints.decode([String(more), String(less)], '')
-    return integers.bytes(small) >= JSON.stringify([plus, minus]).length &&
-      bigints.bytes(large) >= JSON.stringify([String(more), String(less)]).length
-  }))
+  holds(
+    t,
+    'safe integers',
+    fc.property(count, count, (plus, minus) => {
+      const kept = integers.decode([plus, minus], '')
+      return JSON.stringify(integers.encode(kept)) === JSON.stringify([plus, minus]) && integers.plusOf(kept) === plus &&
+        integers.minusOf(kept) === minus && integers.differenceOf(kept) === plus - minus
+    }),
+    500
+  )
+  holds(
+    t,
+    'bigints, as decimal strings',
+    fc.property(bigCount, bigCount, (plus, minus) => {
+      const body = [String(plus), String(minus)]
+      const kept = bigints.decode(body, '')
+      return JSON.stringify(bigints.encode(kept)) === JSON.stringify(body) && bigints.differenceOf(kept) === plus - minus
+    }),
+    500
+  )
+  holds(
+    t,
+    'and its bytes are not underrated',
+    fc.property(count, count, bigCount, bigCount, (plus, minus, more, less) => {
+      const small = integers.decode([plus, minus], '')
+      const large = bigints.decode([String(more), String(less)], '')
+      return integers.bytes(small) >= JSON.stringify([plus, minus]).length &&
+        bigints.bytes(large) >= JSON.stringify([String(more), String(less)]).length
+    })
+  )
   t.end()
 })
 
@@ -77,37 +91,92 @@ function isCount(n: unknown): boolean {
 }
 
 test('rejects bodies that no counter can have written', (t) => {
-  holds(t, 'of any shape', fc.property(fc.jsonValue(), (json) => {
-    const proper = isCount(json) || (Array.isArray(json) && json.length === 2 && json.every(isCount))
-    return (integers.decode(json, '') !== undefined) === proper
-  }), 1_000)
-  holds(t, 'of two of anything', fc.property(fc.anything(), fc.oneof(count, fc.anything()), (plus, minus) => {
-    return (integers.decode([plus, minus], '') !== undefined) === (isCount(plus) && isCount(minus))
-  }), 1_000)
+  holds(
+    t,
+    'of any shape',
+    fc.property(fc.jsonValue(), (json) => {
+      const proper = isCount(json) || (Array.isArray(json) && json.length === 2 && json.every(isCount))
+      return (integers.decode(json, '') !== undefined) === proper
+    }),
+    1_000
+  )
+  holds(
+    t,
+    'of two of anything',
+    fc.property(fc.anything(), fc.oneof(count, fc.anything()), (plus, minus) => {
+      return (integers.decode([plus, minus], '') !== undefined) === (isCount(plus) && isCount(minus))
+    }),
+    1_000
+  )
   const digits = /^(0|[1-9][0-9]*)$/
   const almost = fc.string({ unit: fc.constantFrom(...'0123456789', '-', '+', ' ', 'n', 'x', '.', 'e', '\n'), maxLength: 5 })
-  holds(t, 'of strings that are almost numbers', fc.property(almost, (text) => {
-    return (bigints.decode([text, '0'], '') !== undefined) === digits.test(text)
-  }), 1_000)
+  holds(
+    t,
+    'of strings that are almost numbers',
+    fc.property(almost, (text) => {
+      return (bigints.decode([text, '0'], '') !== undefined) === digits.test(text)
+    }),
+    1_000
+  )
   const wrong: unknown[] = [
-    undefined, null, -1, 0.5, max + 1, NaN, true, '-1', '01', '', [], [1], [1, 0, 0], [1, -1], [-1, 0], [0.5, 0], [max + 1, 0], [0, max + 1], [NaN, 0], [Infinity, 0],
-    ['1', 0], [1, '0'], [1n, 0n], [null, 0], [[1], 0], [true, 0], { 0: 1, 1: 0, length: 2 }, new Array(2)
+    undefined,
+    null,
+    -1,
+    0.5,
+    max + 1,
+    NaN,
+    true,
+    '-1',
+    '01',
+    '',
+    [],
+    [1],
+    [1, 0, 0],
+    [1, -1],
+    [-1, 0],
+    [0.5, 0],
+    [max + 1, 0],
+    [0, max + 1],
+    [NaN, 0],
+    [Infinity, 0],
+    ['1', 0],
+    [1, '0'],
+    [1n, 0n],
+    [null, 0],
+    [[1], 0],
+    [true, 0],
+    { 0: 1, 1: 0, length: 2 },
+    new Array(2)
   ]
   for (const body of wrong) t.equal(integers.decode(body, ''), undefined, `integer: ${typeof body}`)
-  for (const body of [...wrong, [1, 0], ['01', '0'], ['', '0'], ['-0', '0'], ['1\n', '0'], ['１', '0'], ['1e3', '0'], ['0x1', '0']]) {
+  for (
+    const body of [...wrong, [1, 0], ['01', '0'], ['', '0'], ['-0', '0'], ['1\n', '0'], ['１', '0'], ['1e3', '0'], ['0x1', '0']]
+  ) {
     t.equal(bigints.decode(body, ''), undefined, `bigint: ${typeof body}`)
   }
-  for (const [kind, body] of [[integers, '1'], [bigints, 1]] as const) t.equal(kind.decode(body, ''), undefined, `${kind.kind}: ${typeof body}`)
+  for (const [kind, body] of [[integers, '1'], [bigints, 1]] as const)
+    t.equal(kind.decode(body, ''), undefined, `${kind.kind}: ${typeof body}`)
   t.end()
 })
 
 test('sends a body without a minus as a plain number, which means the same as the pair', (t) => {
   const money = new OwnCounterKind({ ...integers.numbers, name: 'money' }, { bodyBytesMax: 1_000, depthMax: 8 })
-  for (const [kind, pair, packed] of [[integers, [5, 0], 5], [integers, [5, 1], [5, 1]], [bigints, ['5', '0'], '5'], [bigints, ['5', '1'], ['5', '1']]] as const) {
+  for (
+    const [kind, pair, packed] of [
+      [integers, [5, 0], 5],
+      [integers, [5, 1], [5, 1]],
+      [bigints, ['5', '0'], '5'],
+      [bigints, ['5', '1'], ['5', '1']]
+    ] as const
+  ) {
     const kept = kind.decode(pair, '')
     t.deepEqual([kind.encodeCompact(kept), kind.encode(kept), kind.decode(packed, '')], [packed, pair, kept])
   }
-  t.deepEqual([money.encodeCompact(5), money.decode(5, ''), money.decode([5, 0], '')], [[5, 0], undefined, 5], 'users\' numbers are pairs always: hosts that do not know them show them as they come')
+  t.deepEqual(
+    [money.encodeCompact(5), money.decode(5, ''), money.decode([5, 0], '')],
+    [[5, 0], undefined, 5],
+    "users' numbers are pairs always: hosts that do not know them show them as they come"
+  )
   t.end()
 })
 
@@ -120,9 +189,14 @@ test('reads negative zero as zero', (t) => {
 })
 
 test('sums safe integers exactly when partial sums leave the safe range', (t) => {
-  holds(t, 'and where it leaves the range itself, it is the nearest number', fc.property(fc.array(safe, { maxLength: 30 }), (list) => {
-    return integer.sum(list) === Number(list.reduce((sum, n) => sum + BigInt(n), 0n))
-  }), 2_000)
+  holds(
+    t,
+    'and where it leaves the range itself, it is the nearest number',
+    fc.property(fc.array(safe, { maxLength: 30 }), (list) => {
+      return integer.sum(list) === Number(list.reduce((sum, n) => sum + BigInt(n), 0n))
+    }),
+    2_000
+  )
   t.equal(integer.sum([max, max, -max, -max, 5]), 5)
   t.equal(integer.sum([max, 2, -max]), 2)
   t.equal(integer.sum([]), 0)
@@ -150,11 +224,16 @@ function nested(depth: number): unknown {
 
 test('stores the body of an unknown kind unchanged, within the limits of bytes and depth', (t) => {
   const kind = new TextKind('mood', { bodyBytesMax: 100, depthMax: 64 })
-  holds(t, 'any JSON that fits', fc.property(fc.jsonValue(), (json) => {
-    const kept = kind.decode(json)
-    const text = JSON.stringify(json)
-    return Buffer.byteLength(text) <= 100 ? kept === text && JSON.stringify(kind.encode(kept)) === text : kept === undefined
-  }), 500)
+  holds(
+    t,
+    'any JSON that fits',
+    fc.property(fc.jsonValue(), (json) => {
+      const kept = kind.decode(json)
+      const text = JSON.stringify(json)
+      return Buffer.byteLength(text) <= 100 ? kept === text && JSON.stringify(kind.encode(kept)) === text : kept === undefined
+    }),
+    500
+  )
   t.equal(kind.decode('x'.repeat(98)), `"${'x'.repeat(98)}"`, 'at the bound of bytes, quotes counted')
   t.equal(kind.decode('x'.repeat(99)), undefined, 'one above')
   t.equal(kind.decode('é'.repeat(50)), undefined, 'counted in bytes')
@@ -221,14 +300,24 @@ test('throws ERR_OPTION and changes nothing when the amount is not valid for the
   n.increment(5)
   b.increment(5n)
   const wrong: [string, unknown][] = [
-    ['NaN', NaN], ['a fraction', 1.5], ['a string', '1'], ['Infinity', Infinity], ['an unsafe integer', max + 1], ['null', null],
-    ['a boolean', true], ['an array', [1]], ['an object', {}], ['an object without a prototype', Object.create(null)], ['a symbol', Symbol('1')]
+    ['NaN', NaN],
+    ['a fraction', 1.5],
+    ['a string', '1'],
+    ['Infinity', Infinity],
+    ['an unsafe integer', max + 1],
+    ['null', null],
+    ['a boolean', true],
+    ['an array', [1]],
+    ['an object', {}],
+    ['an object without a prototype', Object.create(null)],
+    ['a symbol', Symbol('1')]
   ]
   for (const [name, value] of [...wrong, ['a bigint', 1n] as const]) {
     refuses(t, () => add(n, value), 'ERR_OPTION', `integer, ${name}`)
     refuses(t, () => (n as Counter<unknown>).decrement(value), 'ERR_OPTION', `integer down, ${name}`)
   }
-  for (const [name, value] of [...wrong, ['a number', 1] as const]) refuses(t, () => add(b, value), 'ERR_OPTION', `bigint, ${name}`)
+  for (const [name, value] of [...wrong, ['a number', 1] as const])
+    refuses(t, () => add(b, value), 'ERR_OPTION', `bigint, ${name}`)
   t.equal(n.value, 5)
   t.equal(b.value, 5n)
   t.equal(store.statistics().cells, 2)
@@ -263,7 +352,10 @@ test('throws ERR_RANGE and changes nothing when a write would leave the safe int
 test('names the number that does not fit in the message of ERR_RANGE', (t) => {
   const n = newStore().counter('n')
   n.increment(max)
-  t.throws(() => n.increment(), /"n": what this host added would leave the safe integers at 9007199254740992; nothing was changed\. Use store\.counter\(name, bigint\)/)
+  t.throws(
+    () => n.increment(),
+    /"n": what this host added would leave the safe integers at 9007199254740992; nothing was changed\. Use store\.counter\(name, bigint\)/
+  )
   n.decrement(max)
   try {
     n.increment()
@@ -279,7 +371,11 @@ test('shows the first 80 characters of a long bigint in an error', (t) => {
   const n = store.counter('n', bigint)
   t.throws(() => n.increment(10n ** 1_000n), /would leave 1000 digits at 10{79}…; nothing was changed\.$/)
   t.throws(() => (store.counter('m') as Counter<unknown>).increment(-(10n ** 1_000n)), /cannot count -10{78}…: use whole numbers/)
-  t.throws(() => (store.counter('m') as Counter<unknown>).increment(10n ** 78n), /cannot count 10{78}n: use whole numbers/, 'a shorter one whole')
+  t.throws(
+    () => (store.counter('m') as Counter<unknown>).increment(10n ** 78n),
+    /cannot count 10{78}n: use whole numbers/,
+    'a shorter one whole'
+  )
   t.end()
 })
 
@@ -381,38 +477,53 @@ test('accepts names of 1–256 bytes of well-formed Unicode, including property 
 })
 
 test('reaches the exact sum at every store after random writes at several stores', (t) => {
-  const move = fc.record({ by: fc.nat(2), n: fc.oneof(fc.integer({ min: -5, max: 5 }), fc.integer({ min: -(2 ** 48), max: 2 ** 48 })) })
-  holds(t, 'in integers and in bigints', fc.property(fc.array(move, { maxLength: 30 }), (moves) => {
-    const clock = new Clock()
-    const stores = ['α', 'β', 'γ'].map((host) => newStore({}, clock, host)) as [Store, Store, Store]
-    const half = moves.length >> 1
-    const play = ({ by, n }: { by: number; n: number }): void => {
-      stores[by]?.counter('n').increment(n)
-      stores[by]?.counter('n', bigint).increment(BigInt(n) * 10n ** 20n)
-    }
-    moves.slice(0, half).forEach(play)
-    link(stores[0], stores[1])
-    link(stores[1], stores[2])
-    clock.run(1_000)
-    moves.slice(half).forEach(play)
-    clock.run(1_000)
-    const sum = moves.reduce((total, { n }) => total + n, 0)
-    return stores.every((store) => store.counter('n').value === sum && store.counter('n', bigint).value === BigInt(sum) * 10n ** 20n)
-  }), 100)
+  const move = fc.record({
+    by: fc.nat(2),
+    n: fc.oneof(fc.integer({ min: -5, max: 5 }), fc.integer({ min: -(2 ** 48), max: 2 ** 48 }))
+  })
+  holds(
+    t,
+    'in integers and in bigints',
+    fc.property(fc.array(move, { maxLength: 30 }), (moves) => {
+      const clock = new Clock()
+      const stores = ['α', 'β', 'γ'].map((host) => newStore({}, clock, host)) as [Store, Store, Store]
+      const half = moves.length >> 1
+      const play = ({ by, n }: { by: number; n: number }): void => {
+        stores[by]?.counter('n').increment(n)
+        stores[by]?.counter('n', bigint).increment(BigInt(n) * 10n ** 20n)
+      }
+      moves.slice(0, half).forEach(play)
+      link(stores[0], stores[1])
+      link(stores[1], stores[2])
+      clock.run(1_000)
+      moves.slice(half).forEach(play)
+      clock.run(1_000)
+      const sum = moves.reduce((total, { n }) => total + n, 0)
+      return stores.every((store) =>
+        store.counter('n').value === sum && store.counter('n', bigint).value === BigInt(sum) * 10n ** 20n
+      )
+    }),
+    100
+  )
   t.end()
 })
 
 test('sums the counts of thousands of hosts without allocating an object for each', async (t) => {
   const store = createStore({ host: 'α' })
-  const changes = Array.from({ length: 3_000 }, (_, i) => JSON.stringify({ author: `page${i}~1`, seq: 1, kind: 'counter', name: 'calls', body: [i, 1] }))
+  const changes = Array.from(
+    { length: 3_000 },
+    (_, i) => JSON.stringify({ author: `page${i}~1`, seq: 1, kind: 'counter', name: 'calls', body: [i, 1] })
+  )
   await store.importFrom(['{"pullGossip":"changes","version":1}', ...changes].join('\n'))
   const { at } = Cells.prototype
   let looks = 0
-  Cells.prototype.at = function (row) {
+  Cells.prototype.at = function(row) {
     looks += 1
     return at.call(this, row)
   }
-  t.teardown(() => { Cells.prototype.at = at })
+  t.teardown(() => {
+    Cells.prototype.at = at
+  })
   t.equal(store.counter('calls').value, (3_000 * 2_999) / 2 - 3_000)
   t.ok(looks < 10, `${looks} cells were looked at`)
   await store.close()

@@ -27,7 +27,10 @@ test('estimates with an error of 1.6 % and no bias, from ten texts to a million'
       const errors = Array.from({ length: rounds }, (_, round) => estimateOf(sketch(`${seed}${round}/`, count)) / count - 1)
       const deviation = Math.sqrt(errors.reduce((sum, error) => sum + error * error, 0) / rounds)
       const mean = errors.reduce((sum, error) => sum + error, 0) / rounds
-      t.ok(deviation < 0.0163 * (1 + 2 / Math.sqrt(rounds)), `${count} texts "${seed}…": a standard deviation of ${(100 * deviation).toFixed(2)} %`)
+      t.ok(
+        deviation < 0.0163 * (1 + 2 / Math.sqrt(rounds)),
+        `${count} texts "${seed}…": a standard deviation of ${(100 * deviation).toFixed(2)} %`
+      )
       t.ok(Math.abs(mean) < (3 * 0.0163) / Math.sqrt(rounds), `on an average ${(100 * mean).toFixed(2)} %`)
     }
   }
@@ -59,28 +62,33 @@ test('counts the texts of all hosts together, and keeps one cell', (t) => {
 
 test('reaches the same sketch when changes arrive in any order and repeatedly', (t) => {
   const texts = fc.array(fc.array(fc.string(), { maxLength: 30 }), { minLength: 1, maxLength: 4 })
-  fc.assert(fc.property(texts, fc.infiniteStream(fc.nat()), (sets, order) => {
-    const clock = new Clock()
-    const writers = sets.map((set, i) => {
-      const store = storeAt(clock, `w${i}`, { kinds: [distinct] })
-      for (const text of set) store.use(distinct, 'n').add(text)
-      return store
-    })
-    const readers = ['a', 'b'].map((host) => {
-      const reader = storeAt(clock, host, { kinds: [distinct] })
-      // Some changes arrive twice.
-      for (let i = 0; i < 2 * writers.length; i += 1) {
-        const cut = link(writers[(order.next().value as number) % writers.length] as Store, reader)
-        clock.run(100)
-        cut()
-      }
-      for (const writer of writers) link(writer, reader)
-      clock.run(500)
-      return reader
-    })
-    const shown = readers.map((reader) => JSON.stringify(reader.explain('n').flatMap(({ cells }) => cells.map(({ author, body }) => [author, body])).sort()))
-    return shown[0] === shown[1] && readers[0]?.use(distinct, 'n').value === readers[1]?.use(distinct, 'n').value
-  }), { numRuns: 60 })
+  fc.assert(
+    fc.property(texts, fc.infiniteStream(fc.nat()), (sets, order) => {
+      const clock = new Clock()
+      const writers = sets.map((set, i) => {
+        const store = storeAt(clock, `w${i}`, { kinds: [distinct] })
+        for (const text of set) store.use(distinct, 'n').add(text)
+        return store
+      })
+      const readers = ['a', 'b'].map((host) => {
+        const reader = storeAt(clock, host, { kinds: [distinct] })
+        // Some changes arrive twice.
+        for (let i = 0; i < 2 * writers.length; i += 1) {
+          const cut = link(writers[(order.next().value as number) % writers.length] as Store, reader)
+          clock.run(100)
+          cut()
+        }
+        for (const writer of writers) link(writer, reader)
+        clock.run(500)
+        return reader
+      })
+      const shown = readers.map((reader) =>
+        JSON.stringify(reader.explain('n').flatMap(({ cells }) => cells.map(({ author, body }) => [author, body])).sort())
+      )
+      return shown[0] === shown[1] && readers[0]?.use(distinct, 'n').value === readers[1]?.use(distinct, 'n').value
+    }),
+    { numRuns: 60 }
+  )
   t.end()
 })
 
@@ -88,7 +96,20 @@ test('refuses a body from a peer unless it is a valid sketch', (t) => {
   const kind = new DistinctKind()
   const dense = '1'.repeat(registers)
   for (const body of ['', '001', '00101A', dense]) t.equal(kind.decode(body, ''), body, `${body.slice(0, 12)} is taken`)
-  for (const body of ['0', '000', '00A001', '001001', '00~', 'ä01', '0'.repeat(registers - 1), `${dense}1`, `~${dense.slice(1)}`, 1, null, []]) {
+  for (const body of [
+    '0',
+    '000',
+    '00A001',
+    '001001',
+    '00~',
+    'ä01',
+    '0'.repeat(registers - 1),
+    `${dense}1`,
+    `~${dense.slice(1)}`,
+    1,
+    null,
+    []
+  ]) {
     t.equal(kind.decode(body, ''), undefined, `${JSON.stringify(body).slice(0, 12)} is not`)
   }
   t.equal(kind.decode('', 'part'), undefined)

@@ -85,7 +85,10 @@ test('holds one cell for each name when it is reused by ever new hosts', (t) => 
     clock.run(1_000)
     cut()
   }
-  t.deepEqual(stays.explain('x').map(({ kind, cells }) => [kind, cells.length]), [['expiring-counter', 1], ['expiring-register', 1]])
+  t.deepEqual(stays.explain('x').map(({ kind, cells }) => [kind, cells.length]), [
+    ['expiring-counter', 1],
+    ['expiring-register', 1]
+  ])
   t.end()
 })
 
@@ -94,7 +97,13 @@ test('keeps values and ends in an export, and lists them in entries', async (t) 
   a.use(expiringCounter, 'x', options).increment(7)
   a.use(expiringRegister, 'x', options).write(null)
   let text = ''
-  await a.exportTo({ write: (more, cb) => { text += more; cb() }, end: (cb) => cb() })
+  await a.exportTo({
+    write: (more, cb) => {
+      text += more
+      cb()
+    },
+    end: (cb) => cb()
+  })
   await b.importFrom(text)
   const values: unknown[] = []
   for await (const { value } of b.entries()) values.push(value)
@@ -170,7 +179,10 @@ test('refuses invalid arguments and bodies', async (t) => {
   const calls = [
     ...[0, -1, 1.5, Infinity, '5'].map((ttlMs) => () => store.use(expiringCounter, 'x', { ttlMs: ttlMs as number })),
     ...[1.5, NaN, '1', null].map((n) => () => counter.decrement(n as number)),
-    () => register.write(1), () => register.write(undefined as never, options), () => register.write(1, { expire: 5 } as never), () => counter.extend('never')
+    () => register.write(1),
+    () => register.write(undefined as never, options),
+    () => register.write(1, { expire: 5 } as never),
+    () => counter.extend('never')
   ]
   for (const call of calls) t.equal(thrown(call), 'ERR_OPTION', String(call))
   t.deepEqual([counter.clear().value, store.statistics().cells], [0, 0], 'nothing was written')
@@ -178,10 +190,15 @@ test('refuses invalid arguments and bodies', async (t) => {
   t.deepEqual([thrown(() => counter.increment()), counter.expire], ['ERR_RANGE', store.now() + store.replica.limits.horizonMs])
   const kind = new ExpiringCounterKind(store.replica.limits)
   for (const body of [[1_023, 0, 1, -5], [2, 1, 1]]) t.deepEqual(kind.encode(kind.decode(body, '')), body)
-  for (const body of [1, {}, [2, 1], [1, 1, 1, 1], [1_024, 0, 1, 1], [2, -1, 1, 1], [2, 1, 1, 0.5], [2, 1, 1, null], [2, 1, 1, 1, 1]]) {
+  for (
+    const body of [1, {}, [2, 1], [1, 1, 1, 1], [1_024, 0, 1, 1], [2, -1, 1, 1], [2, 1, 1, 0.5], [2, 1, 1, null], [2, 1, 1, 1, 1]]
+  ) {
     t.equal(kind.decode(body, ''), undefined, JSON.stringify(body))
   }
   t.equal(kind.decode([2, 1, 1], 'part'), undefined)
   await store.close()
-  t.deepEqual([() => counter.increment(), () => counter.clear(), () => register.write(1, options)].map(thrown), Array(3).fill('ERR_CLOSED'))
+  t.deepEqual(
+    [() => counter.increment(), () => counter.clear(), () => register.write(1, options)].map(thrown),
+    Array(3).fill('ERR_CLOSED')
+  )
 })

@@ -16,7 +16,13 @@ const header = '{"pullGossip":"changes","version":1}\n'
 /** The changes that a store holds, as lines. */
 async function linesOf(store: Store): Promise<string[]> {
   let text = ''
-  await store.exportTo({ write: (more, cb) => { text += more; cb() }, end: (cb) => cb() })
+  await store.exportTo({
+    write: (more, cb) => {
+      text += more
+      cb()
+    },
+    end: (cb) => cb()
+  })
   return text.split('\n').slice(1, -1)
 }
 
@@ -57,8 +63,18 @@ function writeExpiring(store: Store, chance: Chance): void {
 
 /** The contents of a store, and the values that its users read. */
 async function shown(store: Store): Promise<string> {
-  const values = [store.use(budget, 'quota').value, store.use(budget, 'quota').granted, store.use(slidingWindow, 'calls').value, store.use(distinct, 'callers').value]
-  return JSON.stringify([values, store.use(expiringCounter, 'tries').value, store.use(expiringRegister, 'cached').value, (await linesOf(store)).sort()])
+  const values = [
+    store.use(budget, 'quota').value,
+    store.use(budget, 'quota').granted,
+    store.use(slidingWindow, 'calls').value,
+    store.use(distinct, 'callers').value
+  ]
+  return JSON.stringify([
+    values,
+    store.use(expiringCounter, 'tries').value,
+    store.use(expiringRegister, 'cached').value,
+    (await linesOf(store)).sort()
+  ])
 }
 
 test('the optional kinds converge when changes arrive in any order, by any route and repeatedly', async (t) => {
@@ -69,7 +85,12 @@ test('the optional kinds converge when changes arrive in any order, by any route
     const lines = await history(clock, chance)
     const half = chance.whole(0, lines.length)
     const parts = [lines.slice(0, half), lines.slice(half)].map((part) => taught(clock, 'between', chance.shuffled(part)))
-    const ways = [lines, chance.shuffled(lines), chance.shuffled([...lines, ...lines]), (await Promise.all((await Promise.all(parts)).reverse().map(linesOf))).flat()]
+    const ways = [
+      lines,
+      chance.shuffled(lines),
+      chance.shuffled([...lines, ...lines]),
+      (await Promise.all((await Promise.all(parts)).reverse().map(linesOf))).flat()
+    ]
     const ends = new Set(await Promise.all(ways.map(async (way) => shown(await taught(clock, 'reader', way)))))
     if (ends.size !== 1) faults.push(seed)
   }

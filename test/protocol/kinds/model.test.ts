@@ -8,11 +8,30 @@
 import fc from 'fast-check'
 import test, { type Test } from 'tape'
 import { latest, momentOf, type Expire } from '../../../lib/protocol/log/expire-time.js'
-import { epoch, History, kindNames, placeOf, reading, ModelHost, type Fact, type KindName, type Meaning } from '../../support/model.js'
+import {
+  epoch,
+  History,
+  kindNames,
+  placeOf,
+  reading,
+  ModelHost,
+  type Fact,
+  type KindName,
+  type Meaning
+} from '../../support/model.js'
 import { holds } from '../../support/property.js'
 
 /** One step of a random history: a host receives some changes, and then writes. */
-type Step = { by: number; hear: readonly number[] | 'all'; act: number; name: number; element: number; n: number; end: number; odd: boolean }
+type Step = {
+  by: number
+  hear: readonly number[] | 'all'
+  act: number
+  name: number
+  element: number
+  n: number
+  end: number
+  odd: boolean
+}
 
 const hosts = ['a', 'b', 'ab', 'é'] as const
 const names = ['x', 'y'] as const
@@ -22,11 +41,19 @@ const unit = 10n ** 20n
 const ends: readonly Expire[] = [null, null, null, epoch + 1_000_000, epoch + 2_000_000, 0]
 
 const step: fc.Arbitrary<Step> = fc.record({
-  by: fc.nat(3), hear: fc.oneof(fc.constant('all' as const), fc.array(fc.nat(30), { maxLength: 4 })), act: fc.nat(9),
-  name: fc.constantFrom(0, 0, 0, 0, 0, 1), element: fc.constantFrom(0, 0, 0, 0, 1, 2), n: fc.nat(5), end: fc.nat(5), odd: fc.boolean()
+  by: fc.nat(3),
+  hear: fc.oneof(fc.constant('all' as const), fc.array(fc.nat(30), { maxLength: 4 })),
+  act: fc.nat(9),
+  name: fc.constantFrom(0, 0, 0, 0, 0, 1),
+  element: fc.constantFrom(0, 0, 0, 0, 1, 2),
+  n: fc.nat(5),
+  end: fc.nat(5),
+  odd: fc.boolean()
 })
 const story = fc.record({
-  authors: fc.integer({ min: 2, max: 4 }), steps: fc.array(step, { maxLength: 14 }), clocks: fc.array(fc.integer({ min: -29_000, max: 29_000 }), { minLength: 4, maxLength: 4 })
+  authors: fc.integer({ min: 2, max: 4 }),
+  steps: fc.array(step, { maxLength: 14 }),
+  clocks: fc.array(fc.integer({ min: -29_000, max: 29_000 }), { minLength: 4, maxLength: 4 })
 })
 /** Random numbers that order, select and repeat changes. */
 const dice = fc.array(fc.nat(1_000_000), { minLength: 40, maxLength: 40 })
@@ -70,9 +97,14 @@ function told({ authors, steps, clocks }: Story, kind: KindName | 'all'): Histor
   steps.forEach((one, i) => {
     const by = one.by % authors
     const news = history.news(by)
-    const heard = one.hear === 'all' ? news : [...new Set(one.hear.flatMap((pick) => (news.length > 0 ? [news[pick % news.length] as number] : [])))]
+    const heard = one.hear === 'all'
+      ? news
+      : [...new Set(one.hear.flatMap((pick) => (news.length > 0 ? [news[pick % news.length] as number] : [])))]
     for (const deed of heard) history.hear(by, deed)
-    history.act(by, (replica) => write(replica, kind === 'all' ? kindNames[(i + one.n) % kindNames.length] as KindName : kind, one))
+    history.act(
+      by,
+      (replica) => write(replica, kind === 'all' ? kindNames[(i + one.n) % kindNames.length] as KindName : kind, one)
+    )
   })
   return history
 }
@@ -124,7 +156,11 @@ test('converges when replicas receive the same changes in any order', (t) => {
 
 test('reads the value that the model computes from the history', (t) => {
   ofHistories(t, 'all of it', (history, dice) => {
-    same(readings(new ModelHost('r').learnAll(shuffled(history.facts, dice))), expected(history, history.deeds.keys()), 'readings')
+    same(
+      readings(new ModelHost('r').learnAll(shuffled(history.facts, dice))),
+      expected(history, history.deeds.keys()),
+      'readings'
+    )
   })
 })
 
@@ -139,7 +175,9 @@ function part(history: History, dice: readonly number[], salt: number): Fact[] {
  */
 function fed(from: readonly ModelHost[], dice: readonly number[]): ModelHost {
   const knows = (dice[0] as number) % 2 > 0
-  const cells = from.flatMap((one) => one.live().map((fact) => ({ fact, known: one.find(fact.kind, fact.name)?.expiry?.expire ?? null })))
+  const cells = from.flatMap((one) =>
+    one.live().map((fact) => ({ fact, known: one.find(fact.kind, fact.name)?.expiry?.expire ?? null }))
+  )
   const replica = new ModelHost('r')
   for (const { fact, known } of shuffled(cells, dice, 1)) replica.learn(fact, knows ? known : null)
   return replica
@@ -208,7 +246,8 @@ test('never goes back to an earlier state', (t) => {
       const live = new Map(replica.live().map((cell) => [placeOf(cell), cell]))
       for (const [place, old] of before) {
         const cell = live.get(place)
-        if (cell === undefined ? old.kind !== 'set' : cell.seq < old.seq) throw new Error(`${place} went from ${JSON.stringify(old)} to ${JSON.stringify(cell)}`)
+        if (cell === undefined ? old.kind !== 'set' : cell.seq < old.seq)
+          throw new Error(`${place} went from ${JSON.stringify(old)} to ${JSON.stringify(cell)}`)
         if (cell !== undefined && cell.kind.startsWith('counter')) growing(old, cell)
       }
       before.clear()
@@ -219,34 +258,45 @@ test('never goes back to an earlier state', (t) => {
 
 function growing(old: Fact, cell: Fact): void {
   const [before, after] = [old.body, cell.body].map((body) => (body as (string | number)[]).map(BigInt)) as [bigint[], bigint[]]
-  if (before.some((share, i) => share > (after[i] as bigint))) throw new Error(`${placeOf(cell)} went from ${String(before)} to ${String(after)}`)
+  if (before.some((share, i) => share > (after[i] as bigint)))
+    throw new Error(`${placeOf(cell)} went from ${String(before)} to ${String(after)}`)
 }
 
 test('never brings back a removed set element when changes arrive in causal order', (t) => {
-  holds(t, 'reading after every change what the history says', fc.property(story, dice, (one, rolled) => {
-    const history = told(one, 'set')
-    const replica = new ModelHost('r')
-    const known = new Set<number>()
-    for (const wanted of shuffled([...history.deeds.keys()], rolled)) {
-      const past = [...history.past([wanted])].filter((i) => !known.has(i)).sort((a, b) => a - b)
-      for (const i of past) {
-        replica.learn(history.deedAt(i).fact)
-        known.add(i)
-        same(readings(replica), expected(history, known), `after ${i}`)
+  holds(
+    t,
+    'reading after every change what the history says',
+    fc.property(story, dice, (one, rolled) => {
+      const history = told(one, 'set')
+      const replica = new ModelHost('r')
+      const known = new Set<number>()
+      for (const wanted of shuffled([...history.deeds.keys()], rolled)) {
+        const past = [...history.past([wanted])].filter((i) => !known.has(i)).sort((a, b) => a - b)
+        for (const i of past) {
+          replica.learn(history.deedAt(i).fact)
+          known.add(i)
+          same(readings(replica), expected(history, known), `after ${i}`)
+        }
       }
-    }
-  }))
+    })
+  )
   t.end()
 })
 
 test('stamps a register write after all that its host has received, whatever the clocks show', (t) => {
-  holds(t, 'stamps rise with what was heard', fc.property(story, (one) => {
-    const { deeds } = told(one, 'register')
-    return deeds.every(({ fact, meaning, seen }) => meaning.act !== 'assign' || [...seen].every((i) => {
-      const { fact: other } = deeds[i] as { fact: Fact }
-      return (other.body as [number])[0] < (fact.body as [number])[0]
-    }))
-  }))
+  holds(
+    t,
+    'stamps rise with what was heard',
+    fc.property(story, (one) => {
+      const { deeds } = told(one, 'register')
+      return deeds.every(({ fact, meaning, seen }) =>
+        meaning.act !== 'assign' || [...seen].every((i) => {
+          const { fact: other } = deeds[i] as { fact: Fact }
+          return (other.body as [number])[0] < (fact.body as [number])[0]
+        })
+      )
+    })
+  )
   t.end()
 })
 
@@ -284,7 +334,10 @@ function played(moves: readonly Move[], authors: readonly string[]): History | n
  * subset of the others' moves.
  */
 function* histories(
-  max: number, authors: readonly string[], whats: readonly Move['what'][], moves: readonly Move[] = []
+  max: number,
+  authors: readonly string[],
+  whats: readonly Move['what'][],
+  moves: readonly Move[] = []
 ): Generator<History, void, undefined> {
   const history = played(moves, authors)
   if (history === null) return
@@ -301,7 +354,11 @@ function* histories(
  * Delivers every history in every order. Histories with identical changes are delivered once.
  * Returns the numbers of histories and deliveries.
  */
-function tryAll(max: number, authors: readonly string[], whats: readonly Move['what'][]): { histories: number; deliveries: number } {
+function tryAll(
+  max: number,
+  authors: readonly string[],
+  whats: readonly Move['what'][]
+): { histories: number; deliveries: number } {
   const ways = Array.from({ length: max + 1 }, (_, size) => orders(size))
   const tried = new Map<string, string>()
   const counts = { histories: 0, deliveries: 0 }
@@ -388,7 +445,10 @@ test('sums the live changes for any two changes of a counter, in either order', 
     const facts = ['a~1', 'b~1'].flatMap((author) => [1, 2].flatMap((seq) => bodies.map((body) => fact(author, seq, kind, body))))
     let tried = 0
     for (const { both, standing } of pairs(facts)) {
-      const sum = standing.reduce((all, { body }) => all + BigInt((body as string[])[0] as string) - BigInt((body as string[])[1] as string), 0n)
+      const sum = standing.reduce(
+        (all, { body }) => all + BigInt((body as string[])[0] as string) - BigInt((body as string[])[1] as string),
+        0n
+      )
       tried += always(both, kind, kind === 'counter' ? String(Number(sum)) : String(sum))
     }
     t.ok(tried > 3_000, `${kind}: ${tried} cases`)
@@ -411,8 +471,12 @@ function valueOf({ body }: Fact): string {
 
 test('keeps the later of any two changes of a register, in either order', (t) => {
   const stamps = [0, 1, 2, epoch * 1_024]
-  const facts = writers.slice(0, 3).flatMap((author) => [1, 2].flatMap((seq) => stamps.flatMap((stamp) => [[stamp], [stamp, `${author} ${seq}`]]
-    .map((body) => fact(author, seq, 'register', body)))))
+  const facts = writers.slice(0, 3).flatMap((author) =>
+    [1, 2].flatMap((seq) => stamps.flatMap((stamp) =>
+      [[stamp], [stamp, `${author} ${seq}`]]
+        .map((body) => fact(author, seq, 'register', body))
+    ))
+  )
   let tried = 0
   for (const { both, standing } of pairs(facts)) {
     const [one, other = one] = standing as [Fact, Fact?]
@@ -423,7 +487,9 @@ test('keeps the later of any two changes of a register, in either order', (t) =>
 })
 
 test('chooses the value of a register by a total order, for any order and any subset of writes', (t) => {
-  const written = writers.flatMap((author) => [0, 1, 2].map((stamp) => fact(author, 1, 'register', [stamp, `${author} ${stamp}`])))
+  const written = writers.flatMap((author) =>
+    [0, 1, 2].map((stamp) => fact(author, 1, 'register', [stamp, `${author} ${stamp}`]))
+  )
   const chosen = (...facts: Fact[]): string => new ModelHost('r').learnAll(facts).read('register', 'x')
   let tried = 0
   for (const [i, a] of written.entries()) {
@@ -431,7 +497,8 @@ test('chooses the value of a register by a total order, for any order and any su
       if (a.author === b.author) continue
       const first = chosen(a, b)
       tried += 1
-      if (first !== chosen(b, a) || first !== valueOf(wins(a, b) ? a : b)) throw new Error(`${JSON.stringify([a, b])} are not in order`)
+      if (first !== chosen(b, a) || first !== valueOf(wins(a, b) ? a : b))
+        throw new Error(`${JSON.stringify([a, b])} are not in order`)
       for (const c of written.slice(0, j)) {
         if (c.author === a.author || c.author === b.author) continue
         tried += 1
@@ -452,7 +519,8 @@ test('joins expiries commutatively and associatively, with "not set" first and "
     t.deepEqual([latest(a, a), latest(a, null), latest(null, a), latest(a, 0)], [a, a, a, 0], `${String(a)} alone`)
     for (const b of all) {
       tried += 1
-      if (latest(a, b) !== latest(b, a) || ![a, b].includes(latest(a, b)) || rank(latest(a, b)) !== Math.max(rank(a), rank(b))) throw new Error(`${a} and ${b}`)
+      if (latest(a, b) !== latest(b, a) || ![a, b].includes(latest(a, b)) || rank(latest(a, b)) !== Math.max(rank(a), rank(b)))
+        throw new Error(`${a} and ${b}`)
       for (const c of all) if (latest(latest(a, b), c) !== latest(a, latest(b, c))) throw new Error(`${a}, ${b} and ${c}`)
     }
   }

@@ -5,7 +5,17 @@
 import fc from 'fast-check'
 import test from 'tape'
 import {
-  bigint, createStore, integer, link, type ChangeView, type Counter, type Json, type Limits, type Numbers, type Store, type StoreOptions
+  bigint,
+  createStore,
+  integer,
+  link,
+  type ChangeView,
+  type Counter,
+  type Json,
+  type Limits,
+  type Numbers,
+  type Store,
+  type StoreOptions
 } from '../../../index.js'
 import { Clock } from '../../support/clock.js'
 import { holds } from '../../support/property.js'
@@ -20,7 +30,9 @@ const money: Numbers<bigint> = {
   subtract: (a, b) => a - b,
   compare: (a, b) => (a < b ? -1 : a > b ? 1 : 0),
   encode: (cents) => `${cents / 100n}.${String(cents % 100n).padStart(2, '0')}`,
-  decode: (json) => (typeof json === 'string' && /^(0|[1-9][0-9]*)\.[0-9]{2}$/.test(json) ? BigInt(json.replace('.', '')) : undefined)
+  decode: (
+    json
+  ) => (typeof json === 'string' && /^(0|[1-9][0-9]*)\.[0-9]{2}$/.test(json) ? BigInt(json.replace('.', '')) : undefined)
 }
 
 /** Cents wrapped in an object, as decimal libraries do, so that no value is a primitive. */
@@ -61,7 +73,12 @@ export type Proofs = [
   Expect<typeof money extends NonNullable<StoreOptions['numbers']>[number] ? true : false>
 ]
 
-function spender(clock: Clock, host: string, numbers: readonly Numbers<unknown>[] = [money], bounds: Partial<Limits> = {}): Store {
+function spender(
+  clock: Clock,
+  host: string,
+  numbers: readonly Numbers<unknown>[] = [money],
+  bounds: Partial<Limits> = {}
+): Store {
   return storeAt(clock, host, { numbers, limits: bounds })
 }
 
@@ -110,30 +127,40 @@ test('counts money up and down exactly at two stores, and sends it as decimals',
   clock.run(500)
   t.deepEqual([here.value, there.value], [-9_999_999_999_999_998_741n, -9_999_999_999_999_998_741n])
   t.deepEqual(held(a).map(({ host, kind, name, part, body }) => [host, kind, name, part, body]), [
-    ['α', 'counter:money', 'till', '', ['12.34', '100000000000000000.00']], ['β', 'counter:money', 'till', '', ['0.30', '0.05']]
+    ['α', 'counter:money', 'till', '', ['12.34', '100000000000000000.00']],
+    ['β', 'counter:money', 'till', '', ['0.30', '0.05']]
   ])
   t.deepEqual(a.names(), [{ kind: 'counter:money', name: 'till' }])
-  t.deepEqual([a.counter('till').value, a.counter('till', bigint).value], [0, 0n], 'other numbers of that name are other counters')
+  t.deepEqual(
+    [a.counter('till').value, a.counter('till', bigint).value],
+    [0, 0n],
+    'other numbers of that name are other counters'
+  )
   t.end()
 })
 
 test('reaches the exact sum at every store after random amounts at several stores', (t) => {
   const cents = fc.oneof(fc.bigInt({ min: -200n, max: 200n }), fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }))
   const spent = fc.record({ by: fc.nat(2), cents })
-  holds(t, 'as bigints and as objects', fc.property(fc.array(spent, { maxLength: 20 }), (list) => {
-    const clock = new Clock()
-    const stores = ['α', 'β', 'γ'].map((host) => spender(clock, host, [money, amounts])) as [Store, Store, Store]
-    link(stores[0], stores[1])
-    link(stores[1], stores[2])
-    for (const { by, cents } of list) {
-      stores[by]?.counter('x', money).increment(cents)
-      stores[by]?.counter('x', amounts).decrement(new Amount(cents))
-      clock.run(10)
-    }
-    clock.run(500)
-    const sum = list.reduce((total, { cents }) => total + cents, 0n)
-    return stores.every((store) => store.counter('x', money).value === sum && store.counter('x', amounts).value.cents === -sum)
-  }), 100)
+  holds(
+    t,
+    'as bigints and as objects',
+    fc.property(fc.array(spent, { maxLength: 20 }), (list) => {
+      const clock = new Clock()
+      const stores = ['α', 'β', 'γ'].map((host) => spender(clock, host, [money, amounts])) as [Store, Store, Store]
+      link(stores[0], stores[1])
+      link(stores[1], stores[2])
+      for (const { by, cents } of list) {
+        stores[by]?.counter('x', money).increment(cents)
+        stores[by]?.counter('x', amounts).decrement(new Amount(cents))
+        clock.run(10)
+      }
+      clock.run(500)
+      const sum = list.reduce((total, { cents }) => total + cents, 0n)
+      return stores.every((store) => store.counter('x', money).value === sum && store.counter('x', amounts).value.cents === -sum)
+    }),
+    100
+  )
   t.end()
 })
 
@@ -176,9 +203,24 @@ test('refuses unreadable bodies and continues when two stores define a number ty
 test('refuses a body that is not encoded money, and keeps the session', (t) => {
   const { store, say, refused } = met(money)
   const improper: unknown[] = [
-    null, '1.00', [], ['1.00'], ['1.00', '0.00', '0.00'], [1, 0], [1.5, 0], ['1.0', '0.00'], ['1.00', '0'], ['01.00', '0.00'],
-    ['-1.00', '0.00'], ['1.00', '-0.01'], ['1.00\n', '0.00'], ['', ''], [['1.00'], '0.00'], [null, null],
-    { 0: '1.00', 1: '0.00', length: 2 }, ['1.00', { toString: '0.00' }]
+    null,
+    '1.00',
+    [],
+    ['1.00'],
+    ['1.00', '0.00', '0.00'],
+    [1, 0],
+    [1.5, 0],
+    ['1.0', '0.00'],
+    ['1.00', '0'],
+    ['01.00', '0.00'],
+    ['-1.00', '0.00'],
+    ['1.00', '-0.01'],
+    ['1.00\n', '0.00'],
+    ['', ''],
+    [['1.00'], '0.00'],
+    [null, null],
+    { 0: '1.00', 1: '0.00', length: 2 },
+    ['1.00', { toString: '0.00' }]
   ]
   say(...improper)
   t.deepEqual([refused(), store.statistics().cells], [{ body: improper.length }, 0])
@@ -202,7 +244,9 @@ test('treats a number from a peer as invalid when the number type throws', (t) =
   }
   const { store, say, refused } = met(brittle)
   let errors = 0
-  store.on('error', () => { errors += 1 })
+  store.on('error', () => {
+    errors += 1
+  })
   say(['7.77', '0.00'], ['0.00', '7.77'], ['666.00', '0.00'], ['0.00', '666.00'], ['1.00', '0.00'])
   t.deepEqual([refused(), errors, store.counter('n4', brittle).value], [{ body: 4 }, 0, 100n])
   t.end()
@@ -215,7 +259,12 @@ test('refuses a negative number even when decode accepts it', (t) => {
   say(['-1', '0'], ['0', '-1'], ['-1', '-1'], ['x', '0'], ['2', '1'])
   t.deepEqual([refused(), store.counter('n4', lenient).value], [{ body: 4 }, 1n])
   const unordered: Numbers<number> = {
-    name: 'unordered', zero: 0, add: (a, b) => a + b, subtract: (a, b) => a - b, compare: (a, b) => a - b, encode: (n) => String(n),
+    name: 'unordered',
+    zero: 0,
+    add: (a, b) => a + b,
+    subtract: (a, b) => a - b,
+    compare: (a, b) => a - b,
+    encode: (n) => String(n),
     decode: (json) => Number(json)
   }
   const other = met(unordered as unknown as Numbers<bigint>)
@@ -243,31 +292,50 @@ test('refuses an invalid number type in createStore', (t) => {
   const without = (out: keyof Numbers<bigint>): object => Object.fromEntries(Object.entries(money).filter(([key]) => key !== out))
   const named = (name: unknown): [string, unknown] => [`the name ${JSON.stringify(name)}`, [{ ...money, name }]]
   const wrong: [string, unknown][] = [
-    ['null', null], ['no array', money], ['a number', 1], ['a hole', [, money]], ['null in it', [null]], ['a string', ['money']],
-    ['a function', [() => money]], ['no name', [without('name')]],
+    ['null', null],
+    ['no array', money],
+    ['a number', 1],
+    ['a hole', [, money]],
+    ['null in it', [null]],
+    ['a string', ['money']],
+    ['a function', [() => money]],
+    ['no name', [without('name')]],
     ...[7, '', 'Money', 'a:b', 'a~b', '.a', 'a\n', 'a'.repeat(33), 'bigint'].map(named),
-    ['bigint itself', [bigint]], ['integer itself', [integer]],
-    ['one name twice', [money, { ...money }]], ['the same twice', [money, money]],
-    ...(['add', 'subtract', 'compare', 'encode', 'decode'] as const).map((key): [string, unknown] => [`no ${key}`, [without(key)]]),
+    ['bigint itself', [bigint]],
+    ['integer itself', [integer]],
+    ['one name twice', [money, { ...money }]],
+    ['the same twice', [money, money]],
+    ...(['add', 'subtract', 'compare', 'encode', 'decode'] as const).map((
+      key
+    ): [string, unknown] => [`no ${key}`, [without(key)]]),
     ['an add that is no function', [{ ...money, add: '+' }]],
     ['a zero that is not decoded', [{ ...money, decode: () => undefined }]],
     ['a zero that comes back as another', [{ ...money, encode: () => '0.01' }]],
     ['a zero of another type', [{ ...money, zero: 7n, encode: () => '0.07', compare: () => 1 }]]
   ]
-  for (const [name, numbers] of wrong) t.equal(thrown(() => createStore({ host: 'α', numbers } as StoreOptions)), 'ERR_OPTION', name)
-  for (const name of ['a', '0', 'a'.repeat(32), 'eur-2.dp_x']) t.ok(createStore({ host: 'α', numbers: [{ ...money, name }] }), name)
+  for (const [name, numbers] of wrong)
+    t.equal(thrown(() => createStore({ host: 'α', numbers } as StoreOptions)), 'ERR_OPTION', name)
+  for (const name of ['a', '0', 'a'.repeat(32), 'eur-2.dp_x'])
+    t.ok(createStore({ host: 'α', numbers: [{ ...money, name }] }), name)
   t.ok(createStore({ host: 'α', numbers: [] }) && createStore({ host: 'α', numbers: Object.freeze([money, amounts]) }))
   t.end()
 })
 
 test('refuses a number type in createStore when it throws for its zero or does not encode to JSON', (t) => {
-  const fails = (): never => { throw new Error('mine') }
+  const fails = (): never => {
+    throw new Error('mine')
+  }
   const wrong: [string, Numbers<bigint>][] = [
     ['no zero', { ...money, zero: undefined } as unknown as Numbers<bigint>],
-    ['encode throws', { ...money, encode: fails }], ['decode throws', { ...money, decode: fails }],
+    ['encode throws', { ...money, encode: fails }],
+    ['decode throws', { ...money, decode: fails }],
     ['compare throws', { ...money, compare: fails }],
     ['a bigint on the wire', { ...money, encode: (n) => n as unknown as Json, decode: (json) => json as bigint }],
-    ['a class on the wire', { ...money, encode: (n) => new Amount(n) as unknown as Json, decode: (json) => (json as Amount).cents }],
+    ['a class on the wire', {
+      ...money,
+      encode: (n) => new Amount(n) as unknown as Json,
+      decode: (json) => (json as Amount).cents
+    }],
     ['an accepts that is no function', { ...money, accepts: true } as unknown as Numbers<bigint>]
   ]
   for (const [name, numbers] of wrong) t.equal(thrown(() => createStore({ host: 'α', numbers: [numbers] })), 'ERR_OPTION', name)
@@ -325,7 +393,9 @@ test('throws ERR_OPTION and changes nothing when the amount is not valid for the
 })
 
 test('refuses a value of another type with the same encoding when accepts is missing', (t) => {
-  const decode = (json: unknown): bigint | undefined => (typeof json === 'string' && /^\d+$/.test(json) ? BigInt(json) : undefined)
+  const decode = (
+    json: unknown
+  ): bigint | undefined => (typeof json === 'string' && /^\d+$/.test(json) ? BigInt(json) : undefined)
   const lax: Numbers<bigint> = { ...money, encode: String, decode }
   const x = spender(new Clock(), 'α', [lax]).counter('x', lax)
   for (const n of ['5', 5]) t.equal(thrown(() => x.increment(n as unknown as bigint)), 'ERR_OPTION', `${typeof n}`)
@@ -367,7 +437,11 @@ test('uses accepts, fits and sum when they exist, and shows hint, range and reme
   t.equal(till.value, 999n)
   const plain = spender(new Clock(), 'β').counter('till', money)
   const other = 1 as unknown as bigint
-  t.throws(() => plain.increment(other), /cannot count 1: use numbers of "money"; nothing was changed\.$/, 'and where they are not, there are others')
+  t.throws(
+    () => plain.increment(other),
+    /cannot count 1: use numbers of "money"; nothing was changed\.$/,
+    'and where they are not, there are others'
+  )
   t.throws(() => plain.increment(), /cannot count undefined/)
   t.end()
 })
@@ -417,7 +491,13 @@ test('ends only that session, with an error, when encode throws while a change i
   a.on('error', (error) => told.push(String(error)))
   a.counter('x', late).increment(666n)
   broken = true
-  t.equal(thrown(() => { link(a, b); clock.run(500) }), null)
+  t.equal(
+    thrown(() => {
+      link(a, b)
+      clock.run(500)
+    }),
+    null
+  )
   t.deepEqual(told, ['Error: mine'])
   t.end()
 })

@@ -9,7 +9,16 @@ import { isDeepStrictEqual } from 'node:util'
 import fc from 'fast-check'
 import test, { type Test } from 'tape'
 import {
-  createStore, limits, type Doubt, type Frame, type Json, type Limits, type Register, type Source, type Store, type StreamOptions
+  createStore,
+  limits,
+  type Doubt,
+  type Frame,
+  type Json,
+  type Limits,
+  type Register,
+  type Source,
+  type Store,
+  type StreamOptions
 } from '../../../index.js'
 import { RegisterKind } from '../../../lib/protocol/kinds/register.js'
 import { StampClock, stampsPerMs } from '../../../lib/protocol/kinds/hybrid-clock.js'
@@ -58,7 +67,9 @@ function wire(a: Store, b: Store, ours: StreamOptions = {}, theirs: StreamOption
   const right = b.createStream({ host: a.host, ...theirs })
   left.sink(throughJson(right.source))
   right.sink(throughJson(left.source))
-  return () => { left.source(true, () => {}) }
+  return () => {
+    left.source(true, () => {})
+  }
 }
 
 /** The first stamp of the current millisecond, or of a later one. */
@@ -85,7 +96,9 @@ function reasons(...stores: Store[]): Doubt['why'][][] {
 /** The held stamps of a register, by host. */
 function stamps(store: Store, name: string): Record<string, number> {
   const cells = store.explain(name).flatMap((explanation) => explanation.cells)
-  return Object.fromEntries(cells.map(({ author, body }) => [author.slice(0, author.indexOf('~')), (body as number[])[0] as number]))
+  return Object.fromEntries(
+    cells.map(({ author, body }) => [author.slice(0, author.indexOf('~')), (body as number[])[0] as number])
+  )
 }
 
 /** Arrays and objects nested to the given depth. */
@@ -137,7 +150,9 @@ test('copies values, so that neither readers nor the writer can change them afte
   Object.assign(first as object, { list: 'gone' })
   t.deepEqual([second, x.value], [{ list: [1, 2] }, { list: [1, 2] }])
   let shown: unknown = null
-  store.on('change', ({ body }) => { shown = body })
+  store.on('change', ({ body }) => {
+    shown = body
+  })
   x.write([mine])
   Object.assign((shown as Json[])[1] as object, ['gone'])
   t.deepEqual(x.value, [{ list: [1, 2, 3] }], 'nor can those who are shown the change')
@@ -150,16 +165,29 @@ test('reads every JSON value back equal, locally and at another host', (t) => {
   wire(a, b)
   clock.run(500)
   const odd: fc.Arbitrary<unknown> = fc.constantFrom(
-    '', '\ud83d', '\u0000\u2028\n', { ['__proto__']: 1, constructor: null, length: 0, '': '' }, JSON.parse('{"__proto__": {"a": []}}'),
-    1e308, 5e-324, Number.MAX_SAFE_INTEGER + 2, [[], {}, [[]]], Object.assign(Object.create(null) as object, { a: 1 })
+    '',
+    '\ud83d',
+    '\u0000\u2028\n',
+    { ['__proto__']: 1, constructor: null, length: 0, '': '' },
+    JSON.parse('{"__proto__": {"a": []}}'),
+    1e308,
+    5e-324,
+    Number.MAX_SAFE_INTEGER + 2,
+    [[], {}, [[]]],
+    Object.assign(Object.create(null) as object, { a: 1 })
   )
   const any = fc.oneof({ weight: 4, arbitrary: fc.jsonValue({ stringUnit: character }) }, odd)
-  holds(t, 'minus zero as zero', fc.property(any, (value) => {
-    a.register('x').write(value as Json)
-    clock.run(100)
-    const plain = JSON.parse(JSON.stringify(value)) as unknown
-    return [a, b].map((store) => store.register('x')).every((x) => isDeepStrictEqual([x.value, x.read().value], [plain, plain]))
-  }), 500)
+  holds(
+    t,
+    'minus zero as zero',
+    fc.property(any, (value) => {
+      a.register('x').write(value as Json)
+      clock.run(100)
+      const plain = JSON.parse(JSON.stringify(value)) as unknown
+      return [a, b].map((store) => store.register('x')).every((x) => isDeepStrictEqual([x.value, x.read().value], [plain, plain]))
+    }),
+    500
+  )
   t.end()
 })
 
@@ -174,11 +202,29 @@ test('throws ERR_OPTION and changes nothing when a value is not JSON', (t) => {
   const x = store.register('x')
   x.write('before')
   let changes = 0
-  store.on('change', () => { changes += 1 })
+  store.on('change', () => {
+    changes += 1
+  })
   const wrong: [string, unknown][] = [
-    ['undefined', undefined], ['NaN', NaN], ['Infinity', -Infinity], ['a bigint', 1n], ['a symbol', Symbol('x')],
-    ['a function', () => 1], ['a Date', new Date(0)], ['a Map', new Map()], ['a class', new (class Point { readonly x = 1 })()],
-    ['a boxed number', Object(1)], ['bytes', new Uint8Array(1)], ['a regular expression', /x/], ['an error', new Error('x')], ['a cycle', cycle()],
+    ['undefined', undefined],
+    ['NaN', NaN],
+    ['Infinity', -Infinity],
+    ['a bigint', 1n],
+    ['a symbol', Symbol('x')],
+    ['a function', () => 1],
+    ['a Date', new Date(0)],
+    ['a Map', new Map()],
+    [
+      'a class',
+      new (class Point {
+        readonly x = 1
+      })()
+    ],
+    ['a boxed number', Object(1)],
+    ['bytes', new Uint8Array(1)],
+    ['a regular expression', /x/],
+    ['an error', new Error('x')],
+    ['a cycle', cycle()],
     ['an object with its own way to JSON', { toJSON: () => 1 }]
   ]
   for (const [name, value] of wrong) {
@@ -192,12 +238,18 @@ test('throws ERR_OPTION and changes nothing when a value is not JSON', (t) => {
 test('throws ERR_OPTION for sparse arrays and for arrays that are not plain', (t) => {
   const x = storeAt(new Clock(), 'α').register('x')
   class Sly extends Array<number> {
-    toJSON(): unknown { return undefined }
+    toJSON(): unknown {
+      return undefined
+    }
   }
   const wrong: [string, unknown][] = [
-    ['a hole', [, 1]], ['nothing but holes', new Array(5)], ['more holes than a string can tell', new Array(2 ** 32 - 1)],
-    ['a class of arrays', new (class List extends Array<number> {})()], ['one with its own way to JSON', new Sly()],
-    ['an array with a key', Object.assign([1], { key: 1 })], ['a symbol as key', { [Symbol('key')]: 1 }],
+    ['a hole', [, 1]],
+    ['nothing but holes', new Array(5)],
+    ['more holes than a string can tell', new Array(2 ** 32 - 1)],
+    ['a class of arrays', new (class List extends Array<number> {})()],
+    ['one with its own way to JSON', new Sly()],
+    ['an array with a key', Object.assign([1], { key: 1 })],
+    ['a symbol as key', { [Symbol('key')]: 1 }],
     ['a hidden way to JSON', Object.defineProperty({ a: 1 }, 'toJSON', { value: () => undefined })]
   ]
   for (const [name, value] of wrong) t.equal(thrown(() => x.write(value as Json)), 'ERR_OPTION', name)
@@ -212,10 +264,16 @@ test('limits a value to depthMax levels and bodyBytesMax bytes', (t) => {
   clock.run(500)
   const list = Array<number>(299).fill(1)
   const fits: [string, Json][] = [
-    ['depth', nested(8)], ['bytes, quotes counted', 'x'.repeat(598)], ['bytes of two', 'é'.repeat(299)], ['a list', list]
+    ['depth', nested(8)],
+    ['bytes, quotes counted', 'x'.repeat(598)],
+    ['bytes of two', 'é'.repeat(299)],
+    ['a list', list]
   ]
   const not: [string, Json][] = [
-    ['depth', nested(9)], ['bytes', 'x'.repeat(599)], ['bytes of two', `é${'x'.repeat(597)}`], ['a list', [...list, 1]]
+    ['depth', nested(9)],
+    ['bytes', 'x'.repeat(599)],
+    ['bytes of two', `é${'x'.repeat(597)}`],
+    ['a list', [...list, 1]]
   ]
   for (const [name, value] of fits) {
     a.register('x').write(value)
@@ -259,8 +317,14 @@ test('rethrows the error and writes nothing when check throws', (t) => {
   const store = storeAt(new Clock(), 'α')
   store.register('x').write(1)
   const mine = new Error('mine')
-  const fussy = store.register('x', { check: (_value): _value is number => { throw mine } })
-  for (const [name, run] of [['value', () => fussy.value], ['read', () => fussy.read()], ['write', () => fussy.write(2)]] as const) {
+  const fussy = store.register('x', {
+    check: (_value): _value is number => {
+      throw mine
+    }
+  })
+  for (
+    const [name, run] of [['value', () => fussy.value], ['read', () => fussy.read()], ['write', () => fussy.write(2)]] as const
+  ) {
     try {
       run()
       t.fail(`${name}: nothing was thrown`)
@@ -324,35 +388,44 @@ const move = fc.record({ by: fc.nat(2), act, after: fc.constantFrom(0, 1, 60, 40
 
 test('converges to a value that no host overwrote when clocks differ', (t) => {
   const skews = fc.array(fc.integer({ min: -29_000, max: 29_000 }), { minLength: 3, maxLength: 3 })
-  holds(t, 'in any schedule of writes and cuts', fc.property(skews, fc.array(move, { maxLength: 40 }), (apart, moves) => {
-    const clock = new Clock()
-    const stores = apart.map((ms, i) => skewed(clock, `h${i}`, ms)) as [Store, Store, Store]
-    const cuts: ((() => void) | null)[] = [null, null]
-    const join = (i: number): void => { cuts[i] ??= wire(stores[i] as Store, stores[i + 1] as Store) }
-    const over = new Set<Json>()
-    moves.forEach(({ by, act, after }, i) => {
-      const x = (stores[by] as Store).register('x')
-      if (act === 'write' || act === 'clear') over.add(x.value ?? null)
-      if (act === 'write') x.write(i)
-      else if (act === 'clear') x.clear()
-      else if (act === 'join') join(by % 2)
-      else cuts.splice(by % 2, 1, (cuts[by % 2]?.(), null))
-      clock.run(after)
-    })
-    join(0)
-    join(1)
-    clock.run(8_000)
-    const [value, ...others] = stores.map((store) => store.register('x').value)
-    const alike = others.every((other) => other === value) && stores.every((store) => store.coherent)
-    return alike && (value === undefined || !over.has(value))
-  }), 150)
+  holds(
+    t,
+    'in any schedule of writes and cuts',
+    fc.property(skews, fc.array(move, { maxLength: 40 }), (apart, moves) => {
+      const clock = new Clock()
+      const stores = apart.map((ms, i) => skewed(clock, `h${i}`, ms)) as [Store, Store, Store]
+      const cuts: ((() => void) | null)[] = [null, null]
+      const join = (i: number): void => {
+        cuts[i] ??= wire(stores[i] as Store, stores[i + 1] as Store)
+      }
+      const over = new Set<Json>()
+      moves.forEach(({ by, act, after }, i) => {
+        const x = (stores[by] as Store).register('x')
+        if (act === 'write' || act === 'clear') over.add(x.value ?? null)
+        if (act === 'write') x.write(i)
+        else if (act === 'clear') x.clear()
+        else if (act === 'join') join(by % 2)
+        else cuts.splice(by % 2, 1, (cuts[by % 2]?.(), null))
+        clock.run(after)
+      })
+      join(0)
+      join(1)
+      clock.run(8_000)
+      const [value, ...others] = stores.map((store) => store.register('x').value)
+      const alike = others.every((other) => other === value) && stores.every((store) => store.coherent)
+      return alike && (value === undefined || !over.has(value))
+    }),
+    150
+  )
   t.end()
 })
 
 test('writes nothing when an empty register is cleared', (t) => {
   const store = storeAt(new Clock(), 'α')
   let changes = 0
-  store.on('change', () => { changes += 1 })
+  store.on('change', () => {
+    changes += 1
+  })
   t.deepEqual(store.register('x').clear(), { coherent: true, value: undefined })
   t.deepEqual([changes, store.names()], [0, []])
   store.register('x').write(1)
@@ -414,7 +487,9 @@ test('allows reads and throws ERR_CLOSED for writes after close', async (t) => {
   const x = store.register('x')
   x.write(1)
   await store.close()
-  for (const [name, run] of [['write', () => x.write(2)], ['clear', () => x.clear()], ['extend', () => x.extend('never')]] as const) {
+  for (
+    const [name, run] of [['write', () => x.write(2)], ['clear', () => x.clear()], ['extend', () => x.extend('never')]] as const
+  ) {
     t.equal(thrown(run), 'ERR_CLOSED', name)
   }
   t.equal(thrown(() => store.register('empty').clear()), 'ERR_CLOSED', 'even where there is nothing to clear')
@@ -437,18 +512,31 @@ test('accepts only bodies that a register can have written', (t) => {
   const stamp = fc.oneof(fc.maxSafeNat(), fc.anything(), fc.constantFrom(-1, 0.5, NaN, 2 ** 53, '1', null, -0))
   const value = fc.jsonValue()
   const body = fc.oneof(value, fc.tuple(stamp), fc.tuple(stamp, value), fc.tuple(stamp, value, value))
-  holds(t, 'and given back as it came', fc.property(body, (json) => {
-    const kept = kind.decode(json, '')
-    return (kept !== undefined) === isProper(json) && (kept === undefined || JSON.stringify(kind.encode(kept)) === JSON.stringify(json))
-  }), 2_000)
-  holds(t, 'and its bytes are not underrated', fc.property(fc.maxSafeNat(), fc.jsonValue({ stringUnit: character }), (at, value) => {
-    return kind.bytes(kind.decode([at, value], '')) >= Buffer.byteLength(JSON.stringify([at, value]))
-  }))
+  holds(
+    t,
+    'and given back as it came',
+    fc.property(body, (json) => {
+      const kept = kind.decode(json, '')
+      return (kept !== undefined) === isProper(json) &&
+        (kept === undefined || JSON.stringify(kind.encode(kept)) === JSON.stringify(json))
+    }),
+    2_000
+  )
+  holds(
+    t,
+    'and its bytes are not underrated',
+    fc.property(fc.maxSafeNat(), fc.jsonValue({ stringUnit: character }), (at, value) => {
+      return kind.bytes(kind.decode([at, value], '')) >= Buffer.byteLength(JSON.stringify([at, value]))
+    })
+  )
   t.end()
 })
 
 /** A store, and a fake peer that it expects and is in sync with. */
-function met(clock: Clock, bounds: Partial<Limits> = {}): { store: Store; fakePeer: FakePeer; told: ReturnType<typeof refusals> } {
+function met(
+  clock: Clock,
+  bounds: Partial<Limits> = {}
+): { store: Store; fakePeer: FakePeer; told: ReturnType<typeof refusals> } {
   const store = storeAt(clock, 'α', { expect: ['hand'], limits: bounds })
   const told = refusals(store)
   return { store, told, fakePeer: new FakePeer(store.createStream()).hello().say({ a: {}, u: 0, y: true }) }
@@ -460,8 +548,24 @@ test('refuses a malformed body, or one with a part, and keeps the session', (t) 
   clock.run(100)
   const stamp = stampOf(clock)
   const improper: unknown[] = [
-    null, 1, 'x', true, {}, [], [null], ['1'], [-1], [0.5], [2 ** 53], [true, 1], [[stamp], 1], [stamp, 1, 2],
-    { 0: stamp, 1: 1, length: 2 }, [1, 0, 0], [stamp, 'x'.repeat(99)], [stamp, nested(65)]
+    null,
+    1,
+    'x',
+    true,
+    {},
+    [],
+    [null],
+    ['1'],
+    [-1],
+    [0.5],
+    [2 ** 53],
+    [true, 1],
+    [[stamp], 1],
+    [stamp, 1, 2],
+    { 0: stamp, 1: 1, length: 2 },
+    [1, 0, 0],
+    [stamp, 'x'.repeat(99)],
+    [stamp, nested(65)]
   ]
   fakePeer.say(written('β~1', 1, improper.map((_, i) => `n${i}`), improper))
   t.deepEqual(told, [['hand', 'body', improper.length, 'us']])

@@ -35,7 +35,8 @@ function isMap(value: unknown, isEntry: (entry: unknown) => boolean): boolean {
 }
 
 function isRising(value: unknown): boolean {
-  return Array.isArray(value) && value.length > 0 && value.every((one, i) => isSeq(one, i === 0 ? 1 : (value[i - 1] as number) + 1))
+  return Array.isArray(value) && value.length > 0 &&
+    value.every((one, i) => isSeq(one, i === 0 ? 1 : (value[i - 1] as number) + 1))
 }
 
 /** Whether an honest host could have sent a body. */
@@ -80,28 +81,49 @@ test('rejects bodies that no set can have written', (t) => {
   const mixed = fc.array(fc.oneof(first, map), { maxLength: 4 })
   const nearly = fc.oneof(elementBody, clearBody, fc.tuple(first, map), fc.tuple(first, map, map), mixed)
   const part = fc.constantFrom('', '=', '=x', 'x', ' =x', '＝x', '\u0000')
-  holds(t, 'nearly proper ones', fc.property(nearly, part, (body, at) => {
-    const given = throughJson(body)
-    return (kind.decode(given, at) !== undefined) === isBody(given, at)
-  }), 5_000)
-  holds(t, 'of any shape', fc.property(fc.jsonValue(), part, (body, at) => {
-    return (kind.decode(body, at) !== undefined) === isBody(body, at)
-  }), 1_000)
-  holds(t, 'and of what is no JSON', fc.property(fc.anything(), part, (body, at) => {
-    return isBody(body, at) || kind.decode(body, at) === undefined
-  }), 1_000)
+  holds(
+    t,
+    'nearly proper ones',
+    fc.property(nearly, part, (body, at) => {
+      const given = throughJson(body)
+      return (kind.decode(given, at) !== undefined) === isBody(given, at)
+    }),
+    5_000
+  )
+  holds(
+    t,
+    'of any shape',
+    fc.property(fc.jsonValue(), part, (body, at) => {
+      return (kind.decode(body, at) !== undefined) === isBody(body, at)
+    }),
+    1_000
+  )
+  holds(
+    t,
+    'and of what is no JSON',
+    fc.property(fc.anything(), part, (body, at) => {
+      return isBody(body, at) || kind.decode(body, at) === undefined
+    }),
+    1_000
+  )
   t.end()
 })
 
 test('accepts a body of removedBytesMax and refuses one byte more, at any part', (t) => {
-  holds(t, 'counted as it counts its own', fc.property(elementBody, clearBody, (ofElement, ofClear) => {
-    return ([[ofElement, '=x'], [ofClear, '']] as const).every(([body, part]) => {
-      const removedBytesMax = kind.bytes(kind.decode(body, part))
-      const [at, above] = [removedBytesMax, removedBytesMax - 1].map((bytes) => new SetKind({ removedBytesMax: bytes, elementsMax: 1 }))
-      const small = typeof kind.decode(body, part) === 'number'
-      return at?.decode(body, part) !== undefined && (small || above?.decode(body, part) === undefined)
+  holds(
+    t,
+    'counted as it counts its own',
+    fc.property(elementBody, clearBody, (ofElement, ofClear) => {
+      return ([[ofElement, '=x'], [ofClear, '']] as const).every(([body, part]) => {
+        const removedBytesMax = kind.bytes(kind.decode(body, part))
+        const [at, above] = [removedBytesMax, removedBytesMax - 1].map((bytes) =>
+          new SetKind({ removedBytesMax: bytes, elementsMax: 1 })
+        )
+        const small = typeof kind.decode(body, part) === 'number'
+        return at?.decode(body, part) !== undefined && (small || above?.decode(body, part) === undefined)
+      })
     })
-  }))
+  )
   t.end()
 })
 
@@ -110,15 +132,43 @@ test('refuses malformed bodies of a peer, notifies the peer, and stays intact', 
   const store = storeAt(clock, 'α')
   const told = refusals(store)
   const strange: [part: string, body: unknown][] = [
-    ['x', [1, {}]], ['', [1, {}, {}]], ['', [0, {}]], ['=x', [1, {}, {}]], ['=x', [0]], ['=x', 1], ['=x', null], ['=x', {}],
+    ['x', [1, {}]],
+    ['', [1, {}, {}]],
+    ['', [0, {}]],
+    ['=x', [1, {}, {}]],
+    ['=x', [0]],
+    ['=x', 1],
+    ['=x', null],
+    ['=x', {}],
     ['=x', '[1,{}]'],
-    ['=x', [-1, {}]], ['=x', [1.5, {}]], ['=x', ['1', {}]], ['=x', [max + 1, {}]], ['=x', [1, []]], ['=x', [1, null]], ['=x', [1, 'a~1']],
-    ['=x', [1, { a: 1 }]], ['=x', [1, { '~1': 1 }]], ['=x', [1, { 'a~': 1 }]], ['=x', [1, { 'a~LIFE': 1 }]], ['=x', [1, { 'a~1~1': 1 }]],
-    ['=x', [1, { 'a~1': 0 }]], ['=x', [1, { 'a~1': -1 }]], ['=x', [1, { 'a~1': '1' }]], ['=x', [1, { 'a~1': max + 1 }]],
+    ['=x', [-1, {}]],
+    ['=x', [1.5, {}]],
+    ['=x', ['1', {}]],
+    ['=x', [max + 1, {}]],
+    ['=x', [1, []]],
+    ['=x', [1, null]],
+    ['=x', [1, 'a~1']],
+    ['=x', [1, { a: 1 }]],
+    ['=x', [1, { '~1': 1 }]],
+    ['=x', [1, { 'a~': 1 }]],
+    ['=x', [1, { 'a~LIFE': 1 }]],
+    ['=x', [1, { 'a~1~1': 1 }]],
+    ['=x', [1, { 'a~1': 0 }]],
+    ['=x', [1, { 'a~1': -1 }]],
+    ['=x', [1, { 'a~1': '1' }]],
+    ['=x', [1, { 'a~1': max + 1 }]],
     ['=x', [1, { 'a~1': [1] }]],
-    ['=x', [1, JSON.parse('{"__proto__":1}')]], ['=x', [1, JSON.parse('{"__proto__":{"a~1":1}}')]], ['=x', [1, { constructor: 1 }]],
-    ['', [0, {}, { 'a~1': [] }]], ['', [0, {}, { 'a~1': [0] }]], ['', [0, {}, { 'a~1': [2, 1] }]], ['', [0, {}, { 'a~1': [1, 1] }]],
-    ['', [0, {}, { 'a~1': 1 }]], ['', [0, {}, { 'a~1': ['1'] }]], ['', [0, {}, []]], ['', [0, {}, JSON.parse('{"__proto__":[1]}')]],
+    ['=x', [1, JSON.parse('{"__proto__":1}')]],
+    ['=x', [1, JSON.parse('{"__proto__":{"a~1":1}}')]],
+    ['=x', [1, { constructor: 1 }]],
+    ['', [0, {}, { 'a~1': [] }]],
+    ['', [0, {}, { 'a~1': [0] }]],
+    ['', [0, {}, { 'a~1': [2, 1] }]],
+    ['', [0, {}, { 'a~1': [1, 1] }]],
+    ['', [0, {}, { 'a~1': 1 }]],
+    ['', [0, {}, { 'a~1': ['1'] }]],
+    ['', [0, {}, []]],
+    ['', [0, {}, JSON.parse('{"__proto__":[1]}')]],
     ['=x', [1, Object.fromEntries(Array.from({ length: 20_000 }, (_, i) => [`host ${i}~1`, 1]))]]
   ]
   const peer = fakePeer(store)

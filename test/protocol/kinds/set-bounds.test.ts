@@ -136,7 +136,11 @@ test('deletes elements when the store is at its limit of cells', (t) => {
 
 test('accepts removes from peers, which free space, when the store is at its limit of cells', (t) => {
   const clock = new Clock()
-  const [full, a, b] = [storeAt(clock, 'full', { limits: { cellsMax: 3 } }), ...storesAt(clock, 'α', 'β')] as [Store, Store, Store]
+  const [full, a, b] = [storeAt(clock, 'full', { limits: { cellsMax: 3 } }), ...storesAt(clock, 'α', 'β')] as [
+    Store,
+    Store,
+    Store
+  ]
   link(full, a)
   link(a, b)
   clock.run(500)
@@ -155,7 +159,14 @@ test('refuses malformed Unicode from peers, as it does locally', (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'α')
   const told = refusals(store)
-  fakePeer(store).say(said('z~1', 1, [1, '=\ud800', [1, {}]])).say({ s: 1, k: 'set', q: [2], n: ['\udc00'], p: ['=x'], c: [[2, {}]] })
+  fakePeer(store).say(said('z~1', 1, [1, '=\ud800', [1, {}]])).say({
+    s: 1,
+    k: 'set',
+    q: [2],
+    n: ['\udc00'],
+    p: ['=x'],
+    c: [[2, {}]]
+  })
   clock.run(200)
   t.deepEqual([store.names(), told], [[], ['part by us', 'name by us']])
   t.end()
@@ -168,9 +179,17 @@ function crowd(count: number, partOf: (i: number) => string): { name: Name; cell
   let looks = 0
   const watch = (cell: Change, key: 'part' | 'body'): void => {
     const value = cell[key]
-    Object.defineProperty(cell, key, { get: () => { looks += 1; return value } })
+    Object.defineProperty(cell, key, {
+      get: () => {
+        looks += 1
+        return value
+      }
+    })
   }
-  const cells = Array.from({ length: count }, (_, i) => log.put(log.meet(`h${i}~1`) as Author, 1, name, partOf(i), null, 1, 1, undefined))
+  const cells = Array.from(
+    { length: count },
+    (_, i) => log.put(log.meet(`h${i}~1`) as Author, 1, name, partOf(i), null, 1, 1, undefined)
+  )
   for (const cell of cells) for (const key of ['part', 'body'] as const) watch(cell, key)
   return { name, cells, looks: () => looks }
 }

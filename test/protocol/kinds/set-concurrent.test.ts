@@ -121,7 +121,11 @@ test('sends a clear as one change, and keeps the elements that it had not seen',
   link(a, b)
   clock.run(500)
   t.equal(a.statistics().sentChanges - before, 1)
-  t.deepEqual([values(a), values(b)], [['e0', 'unseen'], ['e0', 'unseen']], 'also what was cleared of another host, and added anew')
+  t.deepEqual(
+    [values(a), values(b)],
+    [['e0', 'unseen'], ['e0', 'unseen']],
+    'also what was cleared of another host, and added anew'
+  )
   t.end()
 })
 

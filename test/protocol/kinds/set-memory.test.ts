@@ -15,7 +15,10 @@ test('holds few cells when one host, or two in turn, add and remove an element r
     const [a, b] = chain(clock, 'α', 'β')
     for (const element of others) a.set('s').add(element)
     const most = [0, 0]
-    const note = (): void => cellsOf(a, b).forEach((cells, i) => { most[i] = Math.max(most[i] as number, cells) })
+    const note = (): void =>
+      cellsOf(a, b).forEach((cells, i) => {
+        most[i] = Math.max(most[i] as number, cells)
+      })
     for (let i = 0; i < 200; i += 1) {
       const [adder, remover] = i < 50 ? [a, a] : i < 100 ? [a, b] : i % 2 === 0 ? [a, b] : [b, a]
       adder.set('s').add('x')
@@ -48,7 +51,9 @@ test('holds few cells after a clear, and after concurrent clears by all hosts', 
   const clock = new Clock()
   const stores = chain(clock, 'α', 'β', 'γ')
   const fill = (): void => {
-    stores.forEach((store) => { for (let i = 0; i < 100; i += 1) store.set('s').add(`${store.host} ${i}`) })
+    stores.forEach((store) => {
+      for (let i = 0; i < 100; i += 1) store.set('s').add(`${store.host} ${i}`)
+    })
     clock.run(1_000)
   }
   fill()

@@ -32,7 +32,8 @@ class Replica {
     store.on('change', ({ author: by, part, body }) => {
       const [add] = body as [number]
       if (add === 0 || part === '') return
-      for (const adds of [this.heard, model.adds]) adds.set(part.slice(1), (adds.get(part.slice(1)) ?? new Set()).add(`${by} ${add}`))
+      for (const adds of [this.heard, model.adds])
+        adds.set(part.slice(1), (adds.get(part.slice(1)) ?? new Set()).add(`${by} ${add}`))
     })
   }
 
@@ -57,12 +58,15 @@ type Step = { what: 'add' | 'delete' | 'clear' | 'cut' | 'heal' | 'pass' | 'rest
 
 const step: fc.Arbitrary<Step> = fc.record({
   what: fc.oneof(
-    { weight: 6, arbitrary: fc.constant('add' as const) }, { weight: 4, arbitrary: fc.constant('delete' as const) },
+    { weight: 6, arbitrary: fc.constant('add' as const) },
+    { weight: 4, arbitrary: fc.constant('delete' as const) },
     { weight: 1, arbitrary: fc.constantFrom('clear' as const, 'restart' as const) },
     { weight: 4, arbitrary: fc.constant('pass' as const) },
     { weight: 2, arbitrary: fc.constantFrom('cut' as const, 'heal' as const) }
   ),
-  host: fc.nat(2), element: fc.constantFrom('x', 'y', 'z'), ms: fc.constantFrom(0, 1, 20, 60, 500)
+  host: fc.nat(2),
+  element: fc.constantFrom('x', 'y', 'z'),
+  ms: fc.constantFrom(0, 1, 20, 60, 500)
 })
 
 /** Three hosts, any two of which may be linked. */
@@ -116,7 +120,9 @@ class Network {
     for (const { store } of this.replicas) {
       const set = store.set('s')
       const expected = fromScratch(store)
-      if (values(store).join() !== expected.join() || set.size !== expected.length || !expected.every((element) => set.has(element))) {
+      if (
+        values(store).join() !== expected.join() || set.size !== expected.length || !expected.every((element) => set.has(element))
+      ) {
         this.faults.push(`${store.host} reads ${values(store).join()} where its cells say ${expected.join()}`)
       }
     }
@@ -128,7 +134,9 @@ class Network {
       return this.chance / 2_147_483_647
     }
     const store = storeAt(this.clock, `h${i}`, { random, limits: this.limits })
-    store.on('disconnect', (_, error) => { if (error !== null) this.faults.push(String(error)) })
+    store.on('disconnect', (_, error) => {
+      if (error !== null) this.faults.push(String(error))
+    })
     return new Replica(store, this.model)
   }
 
@@ -161,16 +169,22 @@ class Network {
 
 test('matches the cells at each host, and the model at all three, after random operations, partitions and new lives', (t) => {
   const shapes: [string, [number, number][], Partial<Limits>][] = [
-    ['in a row', [[0, 1], [1, 2]], {}], ['in a ring', [[0, 1], [1, 2], [0, 2]], {}],
+    ['in a row', [[0, 1], [1, 2]], {}],
+    ['in a ring', [[0, 1], [1, 2], [0, 2]], {}],
     ['in small frames, with few ranges', [[0, 1], [1, 2]], { batchBytes: 60, rangesMax: 2 }]
   ]
   for (const [shape, pairs, limits] of shapes) {
-    holds(t, shape, fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
-      const network = new Network(pairs, limits)
-      for (const one of steps) network.do(one)
-      network.end()
-      if (network.faults.length > 0) throw new Error(network.faults.slice(0, 3).join('; '))
-    }), seedsOf(300).length)
+    holds(
+      t,
+      shape,
+      fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
+        const network = new Network(pairs, limits)
+        for (const one of steps) network.do(one)
+        network.end()
+        if (network.faults.length > 0) throw new Error(network.faults.slice(0, 3).join('; '))
+      }),
+      seedsOf(300).length
+    )
   }
   t.end()
 })

@@ -66,8 +66,11 @@ test('lists names, and the kinds of one name, in the same order at all hosts', (
   const clock = new Clock()
   const [a, b] = storesAt(clock, 'a', 'b')
   const writes: ((store: Store) => unknown)[] = [
-    (store) => store.set('x').add('one'), (store) => store.counter('x', bigint).increment(), (store) => store.register('x').write(1),
-    (store) => store.counter('x').increment(), (store) => store.counter('w').increment()
+    (store) => store.set('x').add('one'),
+    (store) => store.counter('x', bigint).increment(),
+    (store) => store.register('x').write(1),
+    (store) => store.counter('x').increment(),
+    (store) => store.counter('w').increment()
   ]
   for (const write of writes) write(a)
   for (const write of writes.reverse()) write(b)

@@ -56,16 +56,22 @@ test('sends, finds and removes elements of any Unicode', (t) => {
   const clock = new Clock()
   const [a, b] = chain(clock, 'α', 'β')
   const fits = (text: string): boolean => Buffer.byteLength(text) <= 255
-  const text = fc.oneof(fc.string({ unit: character, maxLength: 60 }), fc.string({ unit: 'grapheme', maxLength: 40 })).filter(fits)
-  holds(t, 'between two stores', fc.property(fc.uniqueArray(text, { maxLength: 8 }), (elements) => {
-    for (const element of elements) if (!a.set('s').add(element)) return false
-    clock.run(500)
-    const same = JSON.stringify(values(b)) === JSON.stringify([...elements].sort()) &&
-      elements.every((element) => b.set('s').has(element))
-    for (const element of elements) if (!b.set('s').delete(element)) return false
-    clock.run(500)
-    return same && a.set('s').size === 0 && b.set('s').size === 0
-  }))
+  const text = fc.oneof(fc.string({ unit: character, maxLength: 60 }), fc.string({ unit: 'grapheme', maxLength: 40 })).filter(
+    fits
+  )
+  holds(
+    t,
+    'between two stores',
+    fc.property(fc.uniqueArray(text, { maxLength: 8 }), (elements) => {
+      for (const element of elements) if (!a.set('s').add(element)) return false
+      clock.run(500)
+      const same = JSON.stringify(values(b)) === JSON.stringify([...elements].sort()) &&
+        elements.every((element) => b.set('s').has(element))
+      for (const element of elements) if (!b.set('s').delete(element)) return false
+      clock.run(500)
+      return same && a.set('s').size === 0 && b.set('s').size === 0
+    })
+  )
   t.end()
 })
 

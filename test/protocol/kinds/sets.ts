@@ -21,14 +21,18 @@ export function cellsOf(...stores: Store[]): number[] {
 /** Records all set changes that a store accepts from now on. */
 export function kept(store: Store): ChangeView[] {
   const changes: ChangeView[] = []
-  store.on('change', (change) => { if (change.kind === 'set') changes.push(change) })
+  store.on('change', (change) => {
+    if (change.kind === 'set') changes.push(change)
+  })
   return changes
 }
 
 /** Records the refusals at a store: which host refused, and why. */
 export function refusals(store: Store): string[] {
   const told: string[] = []
-  store.on('refused', ({ code, count, by }) => { for (let i = 0; i < count; i += 1) told.push(`${code} by ${by}`) })
+  store.on('refused', ({ code, count, by }) => {
+    for (let i = 0; i < count; i += 1) told.push(`${code} by ${by}`)
+  })
   return told
 }
 
@@ -52,7 +56,11 @@ export function fakePeer(store: Store, host = 'hand'): FakePeer {
 export function said(author: string, number: number, ...changes: Said[]): object {
   const steps = changes.map(([seq], i) => seq - (changes[i - 1]?.[0] ?? 0))
   return {
-    s: [number, author], k: 'set', q: steps, n: changes.map(() => 's'), p: changes.map(([, part]) => part),
+    s: [number, author],
+    k: 'set',
+    q: steps,
+    n: changes.map(() => 's'),
+    p: changes.map(([, part]) => part),
     c: changes.map(([, , body]) => body)
   }
 }

@@ -100,14 +100,16 @@ test('refuses an invalid count, span or name', (t) => {
   const store = storeAt(new Clock(), 'alpha', { kinds: [slidingWindow] })
   const calls = store.use(slidingWindow, 'calls')
   for (const n of [0, -1, 1.5, NaN, '1']) t.equal(thrown(() => calls.add(n as number)), 'ERR_OPTION', `add(${n})`)
-  for (const spanMs of [0, 59, 60_001, 1_140, 367 * 86_400_000, NaN, '60000']) t.equal(thrown(() => store.use(slidingWindow, 'calls', { spanMs: spanMs as number })), 'ERR_OPTION', `${spanMs} ms`)
+  for (const spanMs of [0, 59, 60_001, 1_140, 367 * 86_400_000, NaN, '60000'])
+    t.equal(thrown(() => store.use(slidingWindow, 'calls', { spanMs: spanMs as number })), 'ERR_OPTION', `${spanMs} ms`)
   t.equal(thrown(() => store.use(slidingWindow, 'n'.repeat(250))), 'ERR_OPTION')
   calls.add(Number.MAX_SAFE_INTEGER)
   t.equal(thrown(() => calls.add()), 'ERR_RANGE')
   t.equal(calls.value, Number.MAX_SAFE_INTEGER)
   const kind = new WindowKind()
   t.deepEqual(kind.encode(kind.decode([0, 1, 59, 2], '60000')), [0, 1, 59, 2])
-  for (const body of [[1], [1, 0], [60, 1], [2, 1, 1, 1], [-1, 1], [1, 1.5], {}, 1]) t.equal(kind.decode(body, '60000'), undefined, JSON.stringify(body))
+  for (const body of [[1], [1, 0], [60, 1], [2, 1, 1, 1], [-1, 1], [1, 1.5], {}, 1])
+    t.equal(kind.decode(body, '60000'), undefined, JSON.stringify(body))
   for (const part of ['', '060000', '60001', '1e5', 'x']) t.equal(kind.decode([], part), undefined, `part "${part}"`)
   t.end()
 })
@@ -146,6 +148,9 @@ test('tells to the millisecond when it has room', (t) => {
     clock.run((i * 7_919) % 9_000)
   }
   t.deepEqual(wrong, [])
-  t.deepEqual([calls.msUntilRoom(1, 2), thrown(() => calls.msUntilRoom(0)), thrown(() => calls.msUntilRoom(5, 0.5))], [Infinity, 'ERR_OPTION', 'ERR_OPTION'])
+  t.deepEqual(
+    [calls.msUntilRoom(1, 2), thrown(() => calls.msUntilRoom(0)), thrown(() => calls.msUntilRoom(5, 0.5))],
+    [Infinity, 'ERR_OPTION', 'ERR_OPTION']
+  )
   t.end()
 })

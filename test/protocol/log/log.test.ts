@@ -15,8 +15,12 @@ import { character, holds } from '../../support/property.js'
 type Write = { kind: string; name: string; part: string; by: number; late: boolean; again: boolean }
 
 const write: fc.Arbitrary<Write> = fc.record({
-  kind: fc.constantFrom('counter', 'counter:bigint', '__proto__'), name: fc.constantFrom('a', 'b', '__proto__', 'constructor'),
-  part: fc.constantFrom('', '', '=x', '__proto__'), by: fc.nat(12), late: fc.boolean(), again: fc.boolean()
+  kind: fc.constantFrom('counter', 'counter:bigint', '__proto__'),
+  name: fc.constantFrom('a', 'b', '__proto__', 'constructor'),
+  part: fc.constantFrom('', '', '=x', '__proto__'),
+  by: fc.nat(12),
+  late: fc.boolean(),
+  again: fc.boolean()
 })
 const writes = fc.array(write, { maxLength: 150, size: 'max' })
 
@@ -41,7 +45,9 @@ class Pair {
     const last = this.seqs.get(author) ?? 0
     const seq = late && old === undefined && last > 0 ? last - 1 : again && old !== undefined ? old.seq : last + 2
     if (seq > last) this.seqs.set(author, seq)
-    const taken = [...this.cells.values()].some((change) => !isSame(old, change) && change.author === author && change.seq === seq)
+    const taken = [...this.cells.values()].some((change) =>
+      !isSame(old, change) && change.author === author && change.seq === seq
+    )
     if (taken || seq === 0) return this.write({ kind, name, part, by, late: false, again: false })
     const change = this.log.put(author, seq, text, part, null, seq, 1, old)
     this.cells.set(keyOf(change), change)
@@ -60,15 +66,19 @@ class Pair {
     const live = [...cells.values()]
     const names = new Map(live.map(({ name }) => [name.id, name]))
     return log.size === live.length && live.every((change) => isLive(change) && isSame(find(log, change), change)) &&
-      sameSet([...log.cells()], live) && sameSet(all(log.arrivals), live) && isRising(all(log.arrivals).map(({ arrival }) => arrival)) &&
+      sameSet([...log.cells()], live) && sameSet(all(log.arrivals), live) &&
+      isRising(all(log.arrivals).map(({ arrival }) => arrival)) &&
       [...log.everyAuthor()].every((author) => this.agreesOn(author, live)) &&
-      [...names.values()].every((name) => sameSet(name.cells(), live.filter((change) => change.name.id === name.id)) && name.size === name.cells().length)
+      [...names.values()].every((name) =>
+        sameSet(name.cells(), live.filter((change) => change.name.id === name.id)) && name.size === name.cells().length
+      )
   }
 
   private agreesOn(author: Author, live: Change[]): boolean {
     const its = live.filter((change) => change.author === author)
     const series = all(author.series)
-    return sameSet(series, its) && isRising(series.map(({ seq }) => seq)) && author.highest === Math.max(0, ...its.map(({ seq }) => seq))
+    return sameSet(series, its) && isRising(series.map(({ seq }) => seq)) &&
+      author.highest === Math.max(0, ...its.map(({ seq }) => seq))
   }
 }
 
@@ -95,15 +105,25 @@ function isRising(numbers: number[]): boolean {
 }
 
 test('holds the latest change in every cell, and lists the same changes in every index, after random writes', (t) => {
-  holds(t, 'cells, names, arrivals and series agree with a map', fc.property(writes, (list) => {
-    const pair = new Pair()
-    for (const one of list) pair.write(one)
-    return pair.agrees()
-  }), 300)
-  holds(t, 'and at every step on the way', fc.property(fc.array(write, { maxLength: 40 }), (list) => {
-    const pair = new Pair()
-    return list.every((one) => isLive(pair.write(one)) && pair.agrees())
-  }), 100)
+  holds(
+    t,
+    'cells, names, arrivals and series agree with a map',
+    fc.property(writes, (list) => {
+      const pair = new Pair()
+      for (const one of list) pair.write(one)
+      return pair.agrees()
+    }),
+    300
+  )
+  holds(
+    t,
+    'and at every step on the way',
+    fc.property(fc.array(write, { maxLength: 40 }), (list) => {
+      const pair = new Pair()
+      return list.every((one) => isLive(pair.write(one)) && pair.agrees())
+    }),
+    100
+  )
   t.end()
 })
 
@@ -182,20 +202,27 @@ function walked(walk: Iterator<Change>, between: () => void): string[] {
 }
 
 test('visits each initial cell exactly once when cells are written during the iteration', (t) => {
-  holds(t, 'old cells once, new ones at most once', fc.property(
-    fc.array(write, { maxLength: 80, size: 'max' }), fc.array(write, { maxLength: 80, size: 'max' }), fc.integer({ min: 1, max: 4 }),
-    (before, during, pace) => {
-      const pair = new Pair()
-      for (const one of before) pair.write(one)
-      const there = [...pair.cells.keys()]
-      const rest = [...during]
-      const keys = walked(pair.log.cells(), () => {
-        for (const one of rest.splice(0, pace)) pair.write(one)
-      })
-      const seen = new Set(keys)
-      return seen.size === keys.length && there.every((key) => seen.has(key)) && keys.every((key) => pair.cells.has(key))
-    }
-  ), 500)
+  holds(
+    t,
+    'old cells once, new ones at most once',
+    fc.property(
+      fc.array(write, { maxLength: 80, size: 'max' }),
+      fc.array(write, { maxLength: 80, size: 'max' }),
+      fc.integer({ min: 1, max: 4 }),
+      (before, during, pace) => {
+        const pair = new Pair()
+        for (const one of before) pair.write(one)
+        const there = [...pair.cells.keys()]
+        const rest = [...during]
+        const keys = walked(pair.log.cells(), () => {
+          for (const one of rest.splice(0, pace)) pair.write(one)
+        })
+        const seen = new Set(keys)
+        return seen.size === keys.length && there.every((key) => seen.has(key)) && keys.every((key) => pair.cells.has(key))
+      }
+    ),
+    500
+  )
   t.end()
 })
 
@@ -215,7 +242,8 @@ test('continues an iteration when a linked list of cells becomes an index during
 test('does not list freed rows again when a missing change arrives', (t) => {
   const log = new Log([0, 0])
   const [author, other] = ['α~1', 'β~1'].map((id) => log.meet(id)) as [Author, Author]
-  const put = (by: Author, seq: number): Change => log.put(by, seq, log.names.add('counter', `${by.id} ${seq}`), '', null, 0, 0, undefined)
+  const put = (by: Author, seq: number): Change =>
+    log.put(by, seq, log.names.add('counter', `${by.id} ${seq}`), '', null, 0, 0, undefined)
   // These changes fill one block of rows, which is then replaced. Other changes stay, so that stale
   // entries are not cleaned yet.
   const ended = [put(other, 1), ...Array.from({ length: 1_023 }, (_, i) => put(author, i + 2))]
@@ -230,19 +258,25 @@ test('does not list freed rows again when a missing change arrives', (t) => {
 test('movedSince lists exactly the changed authors that have live changes, latest first', (t) => {
   const act = fc.record({ by: fc.nat(8), touch: fc.boolean() })
   const some = fc.subarray([0, 1, 2, 3, 4, 5, 6, 7, 8])
-  holds(t, 'from any moment on', fc.property(fc.array(act, { maxLength: 60 }), fc.nat(60), some, (acts, since, dead) => {
-    const log = new Log([0, 0])
-    const order: number[] = []
-    for (const { by } of acts) {
-      const author = log.meet(`h${by}~1`) as Author
-      if (!dead.includes(by) && author.series.size === 0) log.put(author, 1, log.names.add('counter', `n${by}`), '', null, 0, 0, undefined)
-      log.touch(author)
-      order.push(by)
-    }
-    if (log.moves !== order.length) return false
-    const expected = [...new Set(order.slice(since).reverse())].filter((by) => !dead.includes(by)).map((by) => `h${by}~1`)
-    return JSON.stringify([...log.movedSince(since)].map(({ id }) => id)) === JSON.stringify(expected)
-  }), 500)
+  holds(
+    t,
+    'from any moment on',
+    fc.property(fc.array(act, { maxLength: 60 }), fc.nat(60), some, (acts, since, dead) => {
+      const log = new Log([0, 0])
+      const order: number[] = []
+      for (const { by } of acts) {
+        const author = log.meet(`h${by}~1`) as Author
+        if (!dead.includes(by) && author.series.size === 0)
+          log.put(author, 1, log.names.add('counter', `n${by}`), '', null, 0, 0, undefined)
+        log.touch(author)
+        order.push(by)
+      }
+      if (log.moves !== order.length) return false
+      const expected = [...new Set(order.slice(since).reverse())].filter((by) => !dead.includes(by)).map((by) => `h${by}~1`)
+      return JSON.stringify([...log.movedSince(since)].map(({ id }) => id)) === JSON.stringify(expected)
+    }),
+    500
+  )
   t.end()
 })
 
@@ -263,10 +297,45 @@ test('adds each author once, numbers authors in order, and rejects an invalid id
 })
 
 test('accepts as a host 1–64 bytes of well-formed Unicode without "~" and control characters', (t) => {
-  const proper = ['α', 'a'.repeat(64), 'ä'.repeat(32), '😀'.repeat(16), ' ', 'a b', '__proto__', '3', 'a.b:80', '\u2028', 'é', 'e\u0301']
+  const proper = [
+    'α',
+    'a'.repeat(64),
+    'ä'.repeat(32),
+    '😀'.repeat(16),
+    ' ',
+    'a b',
+    '__proto__',
+    '3',
+    'a.b:80',
+    '\u2028',
+    'é',
+    'e\u0301'
+  ]
   const improper: unknown[] = [
-    '', 'a'.repeat(65), 'ä'.repeat(33), 'ä'.repeat(32) + 'a', '😀'.repeat(16) + 'a', '~', 'a~b', 'a\n', '\u0000', 'a\u001fb',
-    '\u007f', '\u0085', '\u009f', '\ud83d', 'a\ude00', '\ude00\ud83d', '\ud83d\ud83d\ude00', undefined, null, 1, 1n, {}, ['a'], Symbol('a')
+    '',
+    'a'.repeat(65),
+    'ä'.repeat(33),
+    'ä'.repeat(32) + 'a',
+    '😀'.repeat(16) + 'a',
+    '~',
+    'a~b',
+    'a\n',
+    '\u0000',
+    'a\u001fb',
+    '\u007f',
+    '\u0085',
+    '\u009f',
+    '\ud83d',
+    'a\ude00',
+    '\ude00\ud83d',
+    '\ud83d\ud83d\ude00',
+    undefined,
+    null,
+    1,
+    1n,
+    {},
+    ['a'],
+    Symbol('a')
   ]
   for (const host of proper) t.ok(isHost(host), JSON.stringify(host))
   for (const host of improper) t.notOk(isHost(host), typeof host === 'string' ? JSON.stringify(host).slice(0, 40) : typeof host)
@@ -288,12 +357,19 @@ test('reads an author id as a host and a life with one "~" between them', (t) =>
   for (const id of ['', '~', 'α', 'α~', '~1', 'α~1~', 'α~1~2', 'α~~1', 'α~A', '\ud83d~1', 'a\n~1', ...long]) {
     t.equal(readAuthor(id), null, JSON.stringify(id).slice(0, 40))
   }
-  holds(t, 'any proper host and life go together and come apart again', fc.property(
-    fc.string({ unit: character, maxLength: 70 }), fc.string({ unit: fc.constantFrom(...'09az'), minLength: 1, maxLength: 32 }), (host, life) => {
-      const read = readAuthor(`${host}~${life}`)
-      return isHost(host) ? read?.host === host && read.life === life : read === null
-    }
-  ), 500)
+  holds(
+    t,
+    'any proper host and life go together and come apart again',
+    fc.property(
+      fc.string({ unit: character, maxLength: 70 }),
+      fc.string({ unit: fc.constantFrom(...'09az'), minLength: 1, maxLength: 32 }),
+      (host, life) => {
+        const read = readAuthor(`${host}~${life}`)
+        return isHost(host) ? read?.host === host && read.life === life : read === null
+      }
+    ),
+    500
+  )
   t.end()
 })
 
@@ -303,9 +379,13 @@ const text = fc.string({ unit: fc.constantFrom('a', 'ß', '€', '😀', '\ud83d
 test('measures a text in UTF-8 bytes', (t) => {
   holds(t, 'as Buffer counts them', fc.property(text, (string) => bytesOf(string) === Buffer.byteLength(string)))
   t.deepEqual([1_365, 1_366].map((count) => bytesOf('€'.repeat(count))), [4_095, 4_098], 'also around 4 kB')
-  holds(t, 'and exceeds looks at bytes, not characters', fc.property(text, fc.nat(130), (string, max) => {
-    return exceeds(string, max) === Buffer.byteLength(string) > max
-  }))
+  holds(
+    t,
+    'and exceeds looks at bytes, not characters',
+    fc.property(text, fc.nat(130), (string, max) => {
+      return exceeds(string, max) === Buffer.byteLength(string) > max
+    })
+  )
   t.notOk(exceeds('€€', 6), 'at the bound')
   t.ok(exceeds('€€', 5), 'one above')
   t.notOk(exceeds('', 0))
@@ -313,9 +393,14 @@ test('measures a text in UTF-8 bytes', (t) => {
 })
 
 test('calls a text well-formed when it survives a round trip through UTF-8', (t) => {
-  holds(t, 'for pairs and halves in any order', fc.property(text, (string) => {
-    return isWellFormed(string) === (Buffer.from(string).toString() === string)
-  }), 500)
+  holds(
+    t,
+    'for pairs and halves in any order',
+    fc.property(text, (string) => {
+      return isWellFormed(string) === (Buffer.from(string).toString() === string)
+    }),
+    500
+  )
   t.end()
 })
 
@@ -326,10 +411,15 @@ function platform(bytes: Uint8Array): string {
 
 test('computes the same SHA-256 as the platform', (t) => {
   const encoder = new TextEncoder()
-  t.equal(sha256(encoder.encode('abc')), 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad', 'FIPS 180-4, one block')
+  t.equal(
+    sha256(encoder.encode('abc')),
+    'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad',
+    'FIPS 180-4, one block'
+  )
   t.equal(
     sha256(encoder.encode('abcdbcdecdefdefgefghfghighijhijkijkljklmklmnlmnomnopnopq')),
-    '248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1', 'two blocks'
+    '248d6a61d20638b8e5c026930c3e6039a33ce45964ff2167f6ecedd419db06c1',
+    'two blocks'
   )
   const wrong = Array.from({ length: 260 }, (_, length) => Uint8Array.from({ length }, (_, i) => (i * 131 + length) & 255))
     .filter((bytes) => sha256(bytes) !== platform(bytes))

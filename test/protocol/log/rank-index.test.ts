@@ -96,7 +96,8 @@ class Pair {
   agrees(rank: number, stop: number): boolean {
     const above = this.live.filter((change) => this.rank(change) > rank)
     const { told, ended } = this.after(rank, stop)
-    return this.order.size === this.live.length && this.order.last()?.row === this.live.at(-1)?.row && equal(this.after(-1).told, this.live) &&
+    return this.order.size === this.live.length && this.order.last()?.row === this.live.at(-1)?.row &&
+      equal(this.after(-1).told, this.live) &&
       equal(told, above.slice(0, stop)) && ended === (above.length <= stop) && this.isTidy()
   }
 
@@ -143,17 +144,25 @@ const orders: [string, Rank][] = [['arrivals', byArrival], ['a series', bySeq]]
 
 test('lists changes in order after random inserts and drops', (t) => {
   for (const [what, by] of orders) {
-    holds(t, `${what} agree with a sorted array at every step`, fc.property(
-      stepsOf(120), fc.nat(130_000), fc.nat(20), (steps, rank, stop) => {
-        const pair = new Pair(by)
-        return steps.every((step) => {
-          if ('add' in step) pair.add(step.add)
-          else if ('over' in step) pair.supersede(step.over, step.rank)
-          else if (pair.live.length > 0) pair.drop(step.drop)
-          return pair.agrees(rank, stop)
-        })
-      }
-    ), 100)
+    holds(
+      t,
+      `${what} agree with a sorted array at every step`,
+      fc.property(
+        stepsOf(120),
+        fc.nat(130_000),
+        fc.nat(20),
+        (steps, rank, stop) => {
+          const pair = new Pair(by)
+          return steps.every((step) => {
+            if ('add' in step) pair.add(step.add)
+            else if ('over' in step) pair.supersede(step.over, step.rank)
+            else if (pair.live.length > 0) pair.drop(step.drop)
+            return pair.agrees(rank, stop)
+          })
+        }
+      ),
+      100
+    )
   }
   t.end()
 })

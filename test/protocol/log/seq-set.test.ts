@@ -54,7 +54,9 @@ class Model {
 type Step = { act: 'note' | 'take' | 'raise'; from: number; size: number }
 
 const step: fc.Arbitrary<Step> = fc.record({
-  act: fc.constantFrom('note', 'note', 'note', 'take', 'take', 'raise' as const), from: fc.integer({ min: 1, max: seqMax }), size: fc.nat(6)
+  act: fc.constantFrom('note', 'note', 'note', 'take', 'take', 'raise' as const),
+  from: fc.integer({ min: 1, max: seqMax }),
+  size: fc.nat(6)
 })
 const steps = fc.array(step, { maxLength: 50 })
 const rangesMax = fc.constantFrom(1, 2, 3, 5, 32)
@@ -85,50 +87,72 @@ function same(a: unknown, b: unknown): boolean {
 }
 
 test('matches a plain set after seqs, ranges and claims in any order', (t) => {
-  holds(t, 'prefix, dots, what is covered and what was seen agree after every step, and each step tells what was news', fc.property(
-    steps, rangesMax, (list, max) => {
-      const held = new SeqSet()
-      const model = new Model()
-      return list.every((one) => act(held, one, max) === act(model, one, max) && alike(held, model))
-    }
-  ), 2_000)
+  holds(
+    t,
+    'prefix, dots, what is covered and what was seen agree after every step, and each step tells what was news',
+    fc.property(
+      steps,
+      rangesMax,
+      (list, max) => {
+        const held = new SeqSet()
+        const model = new Model()
+        return list.every((one) => act(held, one, max) === act(model, one, max) && alike(held, model))
+      }
+    ),
+    2_000
+  )
   t.end()
 })
 
 test('cuts the ranges at the requested maximum', (t) => {
-  holds(t, 'at any cut', fc.property(steps, rangesMax, fc.nat(seqMax + 8), (list, max, cut) => {
-    const { held, model } = made(list, max)
-    return same(held.ranges(cut), model.dots(cut))
-  }), 500)
+  holds(
+    t,
+    'at any cut',
+    fc.property(steps, rangesMax, fc.nat(seqMax + 8), (list, max, cut) => {
+      const { held, model } = made(list, max)
+      return same(held.ranges(cut), model.dots(cut))
+    }),
+    500
+  )
   t.end()
 })
 
 test('counts the seqs that one set has and the other lacks', (t) => {
-  holds(t, 'for any two, and against nothing', fc.property(steps, steps, rangesMax, (ours, theirs, max) => {
-    const a = made(ours, max)
-    const b = made(theirs, max)
-    return a.held.missing(b.held) === a.model.missing(b.model) && b.held.missing(a.held) === b.model.missing(a.model) &&
-      a.held.missing(undefined) === a.model.missing(undefined) && a.held.missing(a.held) === 0
-  }), 500)
+  holds(
+    t,
+    'for any two, and against nothing',
+    fc.property(steps, steps, rangesMax, (ours, theirs, max) => {
+      const a = made(ours, max)
+      const b = made(theirs, max)
+      return a.held.missing(b.held) === a.model.missing(b.model) && b.held.missing(a.held) === b.model.missing(a.model) &&
+        a.held.missing(undefined) === a.model.missing(undefined) && a.held.missing(a.held) === 0
+    }),
+    500
+  )
   t.end()
 })
 
 test('makes a copy that is equal and independent', (t) => {
-  holds(t, 'whatever is then done to either', fc.property(steps, steps, steps, rangesMax, (before, ours, theirs, max) => {
-    const { held, model } = made(before, max)
-    const copy = held.copy()
-    const twin = made(before, max).model
-    if (!alike(copy, twin)) return false
-    for (const one of ours) {
-      act(held, one, max)
-      act(model, one, max)
-    }
-    for (const one of theirs) {
-      act(copy, one, max)
-      act(twin, one, max)
-    }
-    return alike(held, model) && alike(copy, twin)
-  }), 500)
+  holds(
+    t,
+    'whatever is then done to either',
+    fc.property(steps, steps, steps, rangesMax, (before, ours, theirs, max) => {
+      const { held, model } = made(before, max)
+      const copy = held.copy()
+      const twin = made(before, max).model
+      if (!alike(copy, twin)) return false
+      for (const one of ours) {
+        act(held, one, max)
+        act(model, one, max)
+      }
+      for (const one of theirs) {
+        act(copy, one, max)
+        act(twin, one, max)
+      }
+      return alike(held, model) && alike(copy, twin)
+    }),
+    500
+  )
   t.end()
 })
 

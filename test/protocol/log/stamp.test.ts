@@ -34,32 +34,43 @@ test('takes the first stamp from the system clock, in whole milliseconds', (t) =
 })
 
 test('issues increasing stamps, ahead by at most the jump, when the system clock jumps back and forth', (t) => {
-  holds(t, 'within what clocks may differ', fc.property(jumps, (offsets) => {
-    const clock = newClock()
-    let last = 0
-    return offsets.every((offset) => {
-      const now = noon + offset
-      const stamp = clock.issue(now, 0)
-      const fine = stamp > last && Number.isSafeInteger(stamp) && stamp >= at(Math.floor(now)) && clock.aheadMs(stamp, now) === 0
-      last = stamp
-      return fine
-    })
-  }), 500)
+  holds(
+    t,
+    'within what clocks may differ',
+    fc.property(jumps, (offsets) => {
+      const clock = newClock()
+      let last = 0
+      return offsets.every((offset) => {
+        const now = noon + offset
+        const stamp = clock.issue(now, 0)
+        const fine = stamp > last && Number.isSafeInteger(stamp) && stamp >= at(Math.floor(now)) &&
+          clock.aheadMs(stamp, now) === 0
+        last = stamp
+        return fine
+      })
+    }),
+    500
+  )
   t.end()
 })
 
 test('issues increasing stamps for one register, whatever the system clock does', (t) => {
   const anywhere = fc.array(fc.oneof(fc.nat(5_000), fc.maxSafeNat().map((n) => n % (2 * noon))), { maxLength: 100 })
-  holds(t, 'from any moment to any other', fc.property(anywhere, (moments) => {
-    const clock = newClock()
-    let last = 0
-    return moments.every((now) => {
-      const stamp = clock.issue(now, last)
-      const fine = stamp > last && stamp >= at(now)
-      last = stamp
-      return fine
-    })
-  }), 500)
+  holds(
+    t,
+    'from any moment to any other',
+    fc.property(anywhere, (moments) => {
+      const clock = newClock()
+      let last = 0
+      return moments.every((now) => {
+        const stamp = clock.issue(now, last)
+        const fine = stamp > last && stamp >= at(now)
+        last = stamp
+        return fine
+      })
+    }),
+    500
+  )
   t.end()
 })
 
@@ -85,7 +96,10 @@ test('overflows into the next millisecond after 1,024 stamps, and continues from
   const clock = newClock()
   const stamps = Array.from({ length: 2_500 }, () => clock.issue(noon, 0))
   t.equal(stampsPerMs, 1_024)
-  t.deepEqual([stamps[0], stamps[1_023], stamps[1_024], stamps[2_499]], [at(noon), at(noon + 1) - 1, at(noon + 1), at(noon) + 2_499])
+  t.deepEqual(
+    [stamps[0], stamps[1_023], stamps[1_024], stamps[2_499]],
+    [at(noon), at(noon + 1) - 1, at(noon + 1), at(noon) + 2_499]
+  )
   t.equal(new Set(stamps).size, 2_500)
   t.equal(clock.issue(noon + 1, 0), at(noon) + 2_500, 'a clock that has not come by yet waits')
   t.equal(clock.issue(noon + 3, 0), at(noon + 3))
@@ -100,7 +114,11 @@ test('accepts a stamp that is skewMsMax ahead, but not the next stamp', (t) => {
   t.equal(clock.aheadMs(most + stampsPerMs, noon), 1)
   t.equal(clock.aheadMs(most + stampsPerMs + 1, noon), 2)
   t.equal(clock.aheadMs(0, noon), 0, 'and what is behind is not')
-  t.deepEqual([clock.aheadMs(most, noon + 0.9), clock.aheadMs(most + 1, noon + 0.9)], [0, 1], 'by whole milliseconds of the clock')
+  t.deepEqual(
+    [clock.aheadMs(most, noon + 0.9), clock.aheadMs(most + 1, noon + 0.9)],
+    [0, 1],
+    'by whole milliseconds of the clock'
+  )
   t.end()
 })
 
@@ -108,11 +126,16 @@ test('accepts a stamp that is too far ahead exactly when aheadMs has passed', (t
   const clock = newClock()
   const stamps = fc.integer({ min: at(noon), max: at(noon + 10 * skewMsMax) })
   const fractions = fc.double({ min: 0, max: 0.999, noNaN: true })
-  holds(t, 'whatever the fraction of the clock', fc.property(stamps, fractions, (stamp, fraction) => {
-    const now = noon + fraction
-    const ahead = clock.aheadMs(stamp, now)
-    return clock.aheadMs(stamp, now + ahead) === 0 && (ahead === 0 || clock.aheadMs(stamp, now + ahead - 1) > 0)
-  }), 500)
+  holds(
+    t,
+    'whatever the fraction of the clock',
+    fc.property(stamps, fractions, (stamp, fraction) => {
+      const now = noon + fraction
+      const ahead = clock.aheadMs(stamp, now)
+      return clock.aheadMs(stamp, now + ahead) === 0 && (ahead === 0 || clock.aheadMs(stamp, now + ahead - 1) > 0)
+    }),
+    500
+  )
   t.end()
 })
 

@@ -23,19 +23,25 @@ function write(texts: Texts, i: number, string: string): void {
 }
 
 test('reads and finds the same texts as an array of strings', (t) => {
-  holds(t, 'after every step', fc.property(fc.array(step, { maxLength: 60 }), text, (steps, other) => {
-    const [texts, strings] = [new Texts(), new Map<number, string>()]
-    return steps.every(({ act, i, text: given }) => {
-      if (act === 'pack') texts.pack()
-      else if (act === 'remove') {
-        if (strings.delete(i)) texts.remove(i)
-      } else if (!strings.has(i)) {
-        strings.set(i, given)
-        write(texts, i, given)
-      }
-      return [...strings].every(([at, string]) => texts.at(at) === string && texts.has(at, string) && texts.has(at, other) === (string === other))
+  holds(
+    t,
+    'after every step',
+    fc.property(fc.array(step, { maxLength: 60 }), text, (steps, other) => {
+      const [texts, strings] = [new Texts(), new Map<number, string>()]
+      return steps.every(({ act, i, text: given }) => {
+        if (act === 'pack') texts.pack()
+        else if (act === 'remove') {
+          if (strings.delete(i)) texts.remove(i)
+        } else if (!strings.has(i)) {
+          strings.set(i, given)
+          write(texts, i, given)
+        }
+        return [...strings].every(([at, string]) =>
+          texts.at(at) === string && texts.has(at, string) && texts.has(at, other) === (string === other)
+        )
+      })
     })
-  }))
+  )
   t.end()
 })
 

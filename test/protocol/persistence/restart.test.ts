@@ -54,8 +54,15 @@ test('a restart restores values, expiries, the life and the sequence numbers', a
 
     const second = await started(path, {}, { durable })
     t.deepEqual([second.counter('calls').value, second.counter('cents', bigint).value], [2, 2n ** 70n])
-    t.deepEqual([second.register('motd').value, second.register('motd').expire, second.set('tags').values()], [{ of: ['any', 'é'] }, end, ['y']])
-    t.deepEqual([replicaOf(second).own.id, replicaOf(second).nextSeq, lives(second)], [own.id, 8, 1], `${durable}: one life, the next seq`)
+    t.deepEqual(
+      [second.register('motd').value, second.register('motd').expire, second.set('tags').values()],
+      [{ of: ['any', 'é'] }, end, ['y']]
+    )
+    t.deepEqual(
+      [replicaOf(second).own.id, replicaOf(second).nextSeq, lives(second)],
+      [own.id, 8, 1],
+      `${durable}: one life, the next seq`
+    )
     t.equal(second.counter('calls').increment(5).value, 7)
     await second.close()
     const third = await started(path)
@@ -125,7 +132,10 @@ test('a host with a full disk refuses writes, serves its saved data, and recover
   const [a, b] = [network.add('a', { journal: { writeMs: 1 } }), network.add('b')]
   network.link('a', 'b')
   const told: string[] = []
-  a.store.on('unwritable', (error) => told.push(String((error as { code?: string }).code))).on('writable', () => told.push('writable'))
+  a.store.on('unwritable', (error) => told.push(String((error as { code?: string }).code))).on(
+    'writable',
+    () => told.push('writable')
+  )
   a.store.counter('x').increment()
   network.run(1_000)
   if (a.shelf !== null) a.shelf.full = true
@@ -133,22 +143,36 @@ test('a host with a full disk refuses writes, serves its saved data, and recover
   network.run(1_000)
   t.deepEqual(told, ['ERR_DISK'], 'it is told once')
   t.equal(thrown(() => a.store.counter('x').increment()), 'ERR_DISK')
-  t.deepEqual([a.store.counter('x').value, a.store.counter('y').value, b.store.counter('y').value], [1, 1, 0], 'reads go on; what is not kept is told to nobody')
+  t.deepEqual(
+    [a.store.counter('x').value, a.store.counter('y').value, b.store.counter('y').value],
+    [1, 1, 0],
+    'reads go on; what is not kept is told to nobody'
+  )
   const c = network.add('c')
   network.link('a', 'c')
   b.store.counter('z').increment()
   network.run(2_000)
-  t.deepEqual([c.store.counter('x').value, c.store.counter('y').value, a.store.counter('z').value], [1, 0, 0], 'a newcomer is served, and nothing is taken in')
+  t.deepEqual(
+    [c.store.counter('x').value, c.store.counter('y').value, a.store.counter('z').value],
+    [1, 0, 0],
+    'a newcomer is served, and nothing is taken in'
+  )
   if (a.shelf !== null) a.shelf.full = false
   network.run(2_000)
   t.deepEqual(told, ['ERR_DISK', 'writable'])
-  t.deepEqual(['x', 'y', 'z'].map((name) => [a, b, c].map(({ store }) => store.counter(name).value)), [[1, 1, 1], [1, 1, 1], [1, 1, 1]])
+  t.deepEqual(['x', 'y', 'z'].map((name) => [a, b, c].map(({ store }) => store.counter(name).value)), [
+    [1, 1, 1],
+    [1, 1, 1],
+    [1, 1, 1]
+  ])
   t.end()
 })
 
 test('close() rejects and emits an error when the journal cannot be closed', async (t) => {
   const unheard: unknown[] = []
-  const hear = (error: unknown): void => { unheard.push(error) }
+  const hear = (error: unknown): void => {
+    unheard.push(error)
+  }
   process.on('unhandledRejection', hear)
   for (const listens of [true, false]) {
     const clock = new VirtualClock()
@@ -199,7 +223,14 @@ test('a recreated name does not regain its old content, and a blocked name stays
     const begin = (): Store => storeAt(clock, 'a', { journal: shelf.open(clock), limits })
     const store = begin()
     store.counter('x').increment(5, { expire: clock.date() + 100 })
-    new FakePeer(store.createStream()).hello('z').say({ s: [1, 'z~1'], k: 'counter', q: [1], n: ['x'], c: [[4, 0]], e: [clock.date() + 100] })
+    new FakePeer(store.createStream()).hello('z').say({
+      s: [1, 'z~1'],
+      k: 'counter',
+      q: [1],
+      n: ['x'],
+      c: [[4, 0]],
+      e: [clock.date() + 100]
+    })
     clock.run(2_250)
     shelf.crash()
     const resting = thrown(() => begin().counter('x').increment())
@@ -220,8 +251,11 @@ test('a recreated name does not regain its old content, and a blocked name stays
       undo()
     }
   }
-  t.ok(found([replace('how a dropped change leaves the journal', () => function () {})]), 'detects dropped changes that stay in the journal')
-  t.ok(found([replace('how a new expiry enters the journal', () => function () {})]), 'detects expiries that are not written')
+  t.ok(
+    found([replace('how a dropped change leaves the journal', () => function() {})]),
+    'detects dropped changes that stay in the journal'
+  )
+  t.ok(found([replace('how a new expiry enters the journal', () => function() {})]), 'detects expiries that are not written')
   t.end()
 })
 
@@ -234,7 +268,8 @@ test('reports an expiry once after a restart when the name expired while the hos
   }
   const clock = new VirtualClock()
   const store = begin(clock)
-  for (const [name, ms] of [['soon', 100], ['later', 1_000], ['extended', 1_000]] as const) store.counter(name).increment(1, { expire: clock.date() + ms })
+  for (const [name, ms] of [['soon', 100], ['later', 1_000], ['extended', 1_000]] as const)
+    store.counter(name).increment(1, { expire: clock.date() + ms })
   clock.run(500)
   // Time goes by while it is down.
   const next = new VirtualClock()
@@ -324,7 +359,8 @@ test('the checksum in a ping covers only changes that are in the journal', (t) =
   clock.run(5_000)
   hand.say({ a: {}, y: true })
   clock.run(3_000)
-  const pings = (): ('sum' | 'none')[] => hand.heard.flat().flatMap((message) => ('t' in message ? [message.g === undefined ? 'none' : 'sum'] : []))
+  const pings = (): ('sum' | 'none')[] =>
+    hand.heard.flat().flatMap((message) => ('t' in message ? [message.g === undefined ? 'none' : 'sum'] : []))
   t.ok(pings().includes('sum'), 'what is kept is summed')
   const before = pings().length
   store.counter('calls').increment()

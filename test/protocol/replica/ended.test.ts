@@ -4,7 +4,21 @@
 import test from 'tape'
 import { link, type Store } from '../../../index.js'
 import { Clock } from '../../support/clock.js'
-import { cellsOf, chain, changes, ends, goTo, graceMs, keptMs, lifeMs, mortal, newMs, phaseOf, skewMsMax, sorts } from './ending.js'
+import {
+  cellsOf,
+  chain,
+  changes,
+  ends,
+  goTo,
+  graceMs,
+  keptMs,
+  lifeMs,
+  mortal,
+  newMs,
+  phaseOf,
+  skewMsMax,
+  sorts
+} from './ending.js'
 
 test('moves a name through its phases to the millisecond, and then forgets it', (t) => {
   for (const { kind, write } of sorts) {
@@ -13,8 +27,10 @@ test('moves a name through its phases to the millisecond, and then forgets it', 
     const end = clock.date() + lifeMs
     write(stores[0], { expire: end })
     const edges: [at: number, before: string, after: string, cells: number][] = [
-      [end, 'live', 'absent', 1], [end + graceMs, 'absent', 'dying', 1],
-      [end + keptMs, 'dying', 'resting', 0], [end + newMs, 'resting', 'unknown', 0]
+      [end, 'live', 'absent', 1],
+      [end + graceMs, 'absent', 'dying', 1],
+      [end + keptMs, 'dying', 'resting', 0],
+      [end + newMs, 'resting', 'unknown', 0]
     ]
     const seen = edges.map(([at]) => {
       goTo(clock, at - 1)
@@ -54,7 +70,10 @@ test('writes nothing and throws nothing when a write would not change an absent 
   for (const wait of [lifeMs, graceMs, graceMs + skewMsMax]) {
     clock.run(wait)
     const [counter, set, register] = [store.counter('n'), store.set('n'), store.register('n')]
-    t.deepEqual([counter.increment(0).value, set.delete('α'), set.clear(), register.clear().value], [0, false, undefined, undefined])
+    t.deepEqual(
+      [counter.increment(0).value, set.delete('α'), set.clear(), register.clear().value],
+      [0, false, undefined, undefined]
+    )
   }
   t.equal(told.count, 0)
   t.end()

@@ -64,7 +64,9 @@ export function ends(store: Store): string[] {
 /** How many changes a store keeps from now on. */
 export function changes(store: Store): { count: number } {
   const told = { count: 0 }
-  store.on('change', () => { told.count += 1 })
+  store.on('change', () => {
+    told.count += 1
+  })
   return told
 }
 
@@ -87,23 +89,35 @@ export type Sort = {
 
 export const sorts: Sort[] = [
   {
-    kind: 'counter', nothing: 0, write: (store, options, handle) => store.counter('n', handle).increment(1, options),
-    read: (store) => store.counter('n').value, extend: (store, until) => store.counter('n').extend(until),
+    kind: 'counter',
+    nothing: 0,
+    write: (store, options, handle) => store.counter('n', handle).increment(1, options),
+    read: (store) => store.counter('n').value,
+    extend: (store, until) => store.counter('n').extend(until),
     expire: (store) => store.counter('n').expire
   },
   {
-    kind: 'counter:bigint', nothing: 0n, write: (store, options, handle) => store.counter('n', bigint, handle).increment(1n, options),
-    read: (store) => store.counter('n', bigint).value, extend: (store, until) => store.counter('n', bigint).extend(until),
+    kind: 'counter:bigint',
+    nothing: 0n,
+    write: (store, options, handle) => store.counter('n', bigint, handle).increment(1n, options),
+    read: (store) => store.counter('n', bigint).value,
+    extend: (store, until) => store.counter('n', bigint).extend(until),
     expire: (store) => store.counter('n', bigint).expire
   },
   {
-    kind: 'register', nothing: undefined, write: (store, options, handle) => store.register('n', handle).write(store.host, options),
-    read: (store) => store.register('n').value, extend: (store, until) => store.register('n').extend(until),
+    kind: 'register',
+    nothing: undefined,
+    write: (store, options, handle) => store.register('n', handle).write(store.host, options),
+    read: (store) => store.register('n').value,
+    extend: (store, until) => store.register('n').extend(until),
     expire: (store) => store.register('n').expire
   },
   {
-    kind: 'set', nothing: '', write: (store, options, handle) => store.set('n', handle).add(store.host, options),
-    read: (store) => store.set('n').values().sort().join(), extend: (store, until) => store.set('n').extend(until),
+    kind: 'set',
+    nothing: '',
+    write: (store, options, handle) => store.set('n', handle).add(store.host, options),
+    read: (store) => store.set('n').values().sort().join(),
+    extend: (store, until) => store.set('n').extend(until),
     expire: (store) => store.set('n').expire
   }
 ]

@@ -12,7 +12,9 @@ function heardEnds(peer: FakePeer): Map<string, unknown> {
   const hosts = new Map<number, string>()
   const heard = new Map<string, unknown>()
   for (const message of peer.heard.flat()) {
-    if ('a' in message) for (const key of Object.keys(message.a)) hosts.set(Number(key.split('~')[0]), key.split('~')[1] ?? '')
+    if ('a' in message) {
+      for (const key of Object.keys(message.a)) hosts.set(Number(key.split('~')[0]), key.split('~')[1] ?? '')
+    }
     if (!('c' in message)) continue
     const [number, id] = Array.isArray(message.s) ? message.s : [message.s, '']
     if (id !== '') hosts.set(number, id.split('~')[0] ?? '')
@@ -64,9 +66,28 @@ test('ends the session with ERR_FRAME on an invalid expiry, and accepts nothing 
   store.on('disconnect', (_, error) => ended.push(codeOf(error)))
   const end = clock.date() + lifeMs
   const wrong: unknown[] = [
-    null, 5, 'never', {}, [], [end, end], [-1], [0.5], ['5'], [true], [{}], [Number.MAX_SAFE_INTEGER + 1], [[]], [[end]],
+    null,
+    5,
+    'never',
+    {},
+    [],
+    [end, end],
+    [-1],
+    [0.5],
+    ['5'],
+    [true],
+    [{}],
+    [Number.MAX_SAFE_INTEGER + 1],
+    [[]],
+    [[end]],
     [[end, end, end]],
-    [[end, -1]], [[-1, end]], [[end, '5']], [[end, [end]]], [[[end, end], end]], [[end, 0.5]], [[end, true]]
+    [[end, -1]],
+    [[-1, end]],
+    [[end, '5']],
+    [[end, [end]]],
+    [[[end, end], end]],
+    [[end, 0.5]],
+    [[end, true]]
   ]
   for (const e of wrong) {
     const peer = new FakePeer(store.createStream()).hello().say({ a: {}, u: 0 })

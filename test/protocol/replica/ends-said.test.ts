@@ -8,7 +8,21 @@ import { Clock } from '../../support/clock.js'
 import { holds } from '../../support/property.js'
 import { codeOf } from '../../support/stores.js'
 import { refuses, thrown } from '../../support/thrown.js'
-import { anyhow, cellsOf, chain, changes, ending, endOf, goTo, lifeMs, mortal, newMs, phaseOf, type Sort, sorts } from './ending.js'
+import {
+  anyhow,
+  cellsOf,
+  chain,
+  changes,
+  ending,
+  endOf,
+  goTo,
+  lifeMs,
+  mortal,
+  newMs,
+  phaseOf,
+  type Sort,
+  sorts
+} from './ending.js'
 
 test('expires a name of each kind at every host, at the time set by a write or its handle', (t) => {
   for (const { kind, nothing, write, read, expire } of sorts) {
@@ -55,7 +69,10 @@ test('keeps a name for ever when it has no expiry, or the expiry never', (t) => 
   a.counter('never').increment(1, { expire: 'never' })
   b.counter('never').increment(1, { expire: clock.date() + lifeMs })
   clock.run(500)
-  t.deepEqual(stores.map((store) => [store.counter('unsaid').expire, store.counter('never').expire]), [[null, 'never'], [null, 'never']])
+  t.deepEqual(stores.map((store) => [store.counter('unsaid').expire, store.counter('never').expire]), [
+    [null, 'never'],
+    [null, 'never']
+  ])
   clock.run(10 * newMs)
   t.equal(clock.pending, timers, 'nothing waits for an end that does not come')
   t.deepEqual(stores.map((store) => [store.counter('unsaid').value, store.counter('never').value]), [[1, 2], [1, 2]])
@@ -66,31 +83,36 @@ test('applies the latest expiry at all hosts, in any order of writes and arrival
   const minutes = fc.integer({ min: 1, max: 9 }).map((n) => n * 60_000)
   const said = fc.oneof(minutes, fc.constant(undefined), fc.constantFrom('never' as const, undefined))
   const step = fc.record({ host: fc.nat(2), said, cut: fc.boolean(), sort: fc.constantFrom(...sorts) })
-  holds(t, 'after cuts', fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
-    const clock = new Clock()
-    const stores = ['α', 'β', 'γ'].map((host) => mortal(clock, host))
-    const [a, b, c] = stores as [Store, Store, Store]
-    link(a, b)
-    let cut: (() => void) | null = null
-    const greatest = new Map<Sort, number>()
-    for (const { host, said, cut: isCut, sort } of steps) {
-      if (cut === null) cut = link(b, c)
-      if (isCut) {
-        cut()
-        cut = null
+  holds(
+    t,
+    'after cuts',
+    fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
+      const clock = new Clock()
+      const stores = ['α', 'β', 'γ'].map((host) => mortal(clock, host))
+      const [a, b, c] = stores as [Store, Store, Store]
+      link(a, b)
+      let cut: (() => void) | null = null
+      const greatest = new Map<Sort, number>()
+      for (const { host, said, cut: isCut, sort } of steps) {
+        if (cut === null) cut = link(b, c)
+        if (isCut) {
+          cut()
+          cut = null
+        }
+        const until = typeof said === 'number' ? clock.date() + said : said
+        sort.write(stores[host] as Store, until === undefined ? {} : { expire: until })
+        if (until !== undefined) greatest.set(sort, Math.max(greatest.get(sort) ?? 0, until === 'never' ? Infinity : until))
+        clock.run(100)
       }
-      const until = typeof said === 'number' ? clock.date() + said : said
-      sort.write(stores[host] as Store, until === undefined ? {} : { expire: until })
-      if (until !== undefined) greatest.set(sort, Math.max(greatest.get(sort) ?? 0, until === 'never' ? Infinity : until))
-      clock.run(100)
-    }
-    if (cut === null) link(b, c)
-    clock.run(500)
-    return sorts.every((sort) => {
-      const end = greatest.get(sort) ?? null
-      return stores.every((store) => sort.expire(store) === (end === Infinity ? 'never' : end))
-    })
-  }), 150)
+      if (cut === null) link(b, c)
+      clock.run(500)
+      return sorts.every((sort) => {
+        const end = greatest.get(sort) ?? null
+        return stores.every((store) => sort.expire(store) === (end === Infinity ? 'never' : end))
+      })
+    }),
+    150
+  )
   t.end()
 })
 
@@ -101,7 +123,9 @@ test('keeps the expiry of a name and of its cell when a write sets none', (t) =>
     write(stores[1])
     write(stores[0])
     clock.run(500)
-    const said = stores.map((store) => store.explain('n')[0]?.cells.map((cell) => [cell.author.split('~')[0], cell.expire]).sort())
+    const said = stores.map((store) =>
+      store.explain('n')[0]?.cells.map((cell) => [cell.author.split('~')[0], cell.expire]).sort()
+    )
     t.deepEqual(said, [[['α', end], ['β', null]], [['α', end], ['β', null]]], `${kind}: what each said`)
     t.deepEqual(stores.map(expire), [end, end])
     goTo(clock, end)
@@ -131,7 +155,8 @@ test('throws ERR_EXPIRED and changes nothing when an expiry is now or in the pas
     const store = mortal(clock, 'α')
     const told = changes(store)
     const codes = [clock.date(), clock.date() - 1, 1].flatMap((past) => [
-      thrown(() => write(store, { expire: past })), thrown(() => write(store, undefined, { expire: past })),
+      thrown(() => write(store, { expire: past })),
+      thrown(() => write(store, undefined, { expire: past })),
       thrown(() => extend(store, past))
     ])
     t.deepEqual(codes, codes.map(() => 'ERR_EXPIRED'), kind)
@@ -144,7 +169,10 @@ test('throws ERR_EXPIRED and changes nothing when an expiry is now or in the pas
 
 test('shows a past expiry as a date in the error', (t) => {
   const store = mortal(new Clock(), 'α')
-  t.throws(() => store.counter('n').increment(1, { expire: Date.UTC(1970, 0, 1, 0, 0, 1) }), /would have ended at 1970-01-01T00:00:01\.000Z; nothing was changed/)
+  t.throws(
+    () => store.counter('n').increment(1, { expire: Date.UTC(1970, 0, 1, 0, 0, 1) }),
+    /would have ended at 1970-01-01T00:00:01\.000Z; nothing was changed/
+  )
   t.end()
 })
 
@@ -161,16 +189,36 @@ test('throws ERR_OPTION and changes nothing for an invalid expiry, wherever it i
   const store = mortal(clock, 'α')
   const told = changes(store)
   const wrong: unknown[] = [
-    NaN, -1, 0, -0, 0.5, Infinity, -Infinity, Number.MAX_SAFE_INTEGER + 1, '5', '', 'Never', `${clock.date() + lifeMs}`, null, true,
-    1n, [], {},
+    NaN,
+    -1,
+    0,
+    -0,
+    0.5,
+    Infinity,
+    -Infinity,
+    Number.MAX_SAFE_INTEGER + 1,
+    '5',
+    '',
+    'Never',
+    `${clock.date() + lifeMs}`,
+    null,
+    true,
+    1n,
+    [],
+    {},
     new Date(clock.date() + lifeMs)
   ]
   for (const { kind, write, extend } of sorts) {
     const calls: ((until: Until) => void)[] = [
-      (until) => write(store, { expire: until }), (until) => write(store, undefined, { expire: until }), (until) => extend(store, until)
+      (until) => write(store, { expire: until }),
+      (until) => write(store, undefined, { expire: until }),
+      (until) => extend(store, until)
     ]
-    t.deepEqual(wrong.map((until) => calls.map((call) => `${String(until)}: ${thrown(() => call(anyhow(until)))}`)),
-      wrong.map((until) => calls.map(() => `${String(until)}: ERR_OPTION`)), `${kind}: written, by a handle, extended`)
+    t.deepEqual(
+      wrong.map((until) => calls.map((call) => `${String(until)}: ${thrown(() => call(anyhow(until)))}`)),
+      wrong.map((until) => calls.map(() => `${String(until)}: ERR_OPTION`)),
+      `${kind}: written, by a handle, extended`
+    )
     refuses(t, () => extend(store, anyhow(undefined)), 'ERR_OPTION', 'extended until nothing')
   }
   t.deepEqual([told.count, cellsOf(store), store.names()], [0, [0], []])

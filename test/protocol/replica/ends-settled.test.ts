@@ -10,7 +10,11 @@ import { cellsOf, goTo, keptMs, lifeMs, mortal, sorts } from './ending.js'
 /** What a promise came to, if it did. */
 function outcome(promise: Promise<unknown>): { is: unknown } {
   const told: { is: unknown } = { is: 'pending' }
-  promise.then((value) => { told.is = value }, (error: unknown) => { told.is = codeOf(error) })
+  promise.then((value) => {
+    told.is = value
+  }, (error: unknown) => {
+    told.is = codeOf(error)
+  })
   return told
 }
 

@@ -6,7 +6,21 @@ import { link, type Store } from '../../../index.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer } from '../../support/stores.js'
 import { refuses, thrown } from '../../support/thrown.js'
-import { chain, changes, ending, goTo, graceMs, keptMs, lifeMs, madeAnew, mortal, newMs, phaseOf, skewMsMax, sorts } from './ending.js'
+import {
+  chain,
+  changes,
+  ending,
+  goTo,
+  graceMs,
+  keptMs,
+  lifeMs,
+  madeAnew,
+  mortal,
+  newMs,
+  phaseOf,
+  skewMsMax,
+  sorts
+} from './ending.js'
 
 test('refuses a write to an absent name without a later expiry, and any write to a dying or resting name', (t) => {
   for (const sort of sorts) {
@@ -14,7 +28,8 @@ test('refuses a write to an absent name without a later expiry, and any write to
     const { kind, write, extend } = sort
     const later = { expire: end + 10 * newMs }
     const tries: [what: string, absent: boolean, run: (store: Store) => void][] = [
-      ['a write', true, (store) => write(store)], ['an end that has passed', true, (store) => write(store, { expire: end })],
+      ['a write', true, (store) => write(store)],
+      ['an end that has passed', true, (store) => write(store, { expire: end })],
       ['an extension until then', true, (store) => extend(store, end)],
       ['a write with a later end', false, (store) => write(store, later)],
       ['a handle with a later end', false, (store) => write(store, undefined, later)],

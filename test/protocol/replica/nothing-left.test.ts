@@ -73,7 +73,10 @@ test('forgets an author without changes after the waiting time, and accepts its 
     t.deepEqual(stores.map((store) => store.counter('again').value), [i, i, i])
   }
   t.deepEqual([authors(), stores.map((store) => store.peers().map(({ lag }) => lag))], [[2, 3, 2], [[0], [0, 0], [0]]])
-  t.deepEqual(stores.map((store) => [store.coherent, store.peers().every(({ connected }) => connected)]), stores.map(() => [true, true]))
+  t.deepEqual(
+    stores.map((store) => [store.coherent, store.peers().every(({ connected }) => connected)]),
+    stores.map(() => [true, true])
+  )
   clock.run(lifeMs + 2 * keptMs)
   t.deepEqual(authors(), [2, 2, 1], 'and is forgotten once more')
   t.end()
@@ -166,7 +169,10 @@ test('audits cleanly with the first peer, and uses no memory, after names expire
   clock.run(lifeMs + newMs + 1_000)
   t.deepEqual(cellsOf(a), [1])
   const { byFeature } = a.core.replica.checksums as Checksums
-  t.deepEqual([...byFeature.values()].map((sums) => (sums as unknown as { moved: Set<unknown> }).moved.size), [...byFeature].map(() => 0))
+  t.deepEqual(
+    [...byFeature.values()].map((sums) => (sums as unknown as { moved: Set<unknown> }).moved.size),
+    [...byFeature].map(() => 0)
+  )
   link(a, b)
   clock.run(60_000)
   b.counter('calls').increment()

@@ -60,7 +60,10 @@ function putBack(seed: number, cut = false): string[] {
     }
   }
   network.watch({
-    start: (host, store) => store.on('life', () => { lives += host === a ? 1 : 100 }),
+    start: (host, store) =>
+      store.on('life', () => {
+        lives += host === a ? 1 : 100
+      }),
     change: (_, { author, seq, kind, name, part, body }, from) => {
       if (from === null) return
       const [key, content] = [`${author} ${seq}`, JSON.stringify([kind, name, part, body])]
@@ -74,7 +77,9 @@ function putBack(seed: number, cut = false): string[] {
   if (backup.size === 0) return []
   some(a, 10)
   // Many in one batch.
-  if (cut) for (let i = chance.whole(1, 9); i > 0; i -= 1) write(a)
+  if (cut) {
+    for (let i = chance.whole(1, 9); i > 0; i -= 1) write(a)
+  }
   some(b, 4)
   network.run(1_000)
   for (const link of network.between('a')) link.cut()
@@ -84,7 +89,8 @@ function putBack(seed: number, cut = false): string[] {
   network.restart('a')
   // Of sets, what is alone judged is what was there to be seen: the copy shows what it showed then.
   sets.clear()
-  for (const name of ['n0', 'n1', 'n2']) for (const host of [b]) for (const element of host.store.set(name).values()) sets.set(`${name} ${element}`, true)
+  for (const name of ['n0', 'n1', 'n2'])
+    for (const host of [b]) for (const element of host.store.set(name).values()) sets.set(`${name} ${element}`, true)
   const before = new Map(sets)
   some(a, 10)
   if (chance.odds(0.4)) {
@@ -95,17 +101,19 @@ function putBack(seed: number, cut = false): string[] {
   network.heal()
   network.run(5_000)
   faults.push(...agreement(network).faults(), ...echoes(network).faults())
-  for (const [name, sum] of counted) for (const host of network.hosts) {
-    if (host.store.counter(name).value !== sum) faults.push(`counted was ${sum} of ${name}, and ${host.name} reads ${host.store.counter(name).value}`)
-  }
+  for (const [name, sum] of counted)
+    for (const host of network.hosts) {
+      if (host.store.counter(name).value !== sum)
+        faults.push(`counted was ${sum} of ${name}, and ${host.name} reads ${host.store.counter(name).value}`)
+    }
   for (const [key, isIn] of sets) {
     const [name = '', element = ''] = key.split(' ')
-    if (isIn && before.get(key) !== true && !b.store.set(name).has(element)) faults.push(`${element} was added to ${name}, and is gone`)
+    if (isIn && before.get(key) !== true && !b.store.set(name).has(element))
+      faults.push(`${element} was added to ${name}, and is gone`)
   }
   if (lives > 1) faults.push(`${lives} lives were begun`)
   return faults
 }
-
 
 test('loses nothing and counts nothing twice after an old journal was restored', (t) => {
   const seeds = seedsOf(60)
@@ -134,17 +142,19 @@ test('finds the planted bugs of recovery', (t) => {
   ])
   found(t, 'a counter is reissued with its whole total', [replace('what a new life reissues of a counter', () => (kept) => kept)])
   found(t, 'no new life begins', [replace('how a new life begins', () => () => {})])
-  found(t, 'a truncated batch counts as written', [replace('which entries a journal batch has', (real) => function* (...args) {
-    for (const [key, value] of real.apply(this, args)) {
-      const [have, ranges = []] = key[0] === 'h' && value !== null ? JSON.parse(value) as [number, [number, number][]?] : [0]
-      yield ranges[0]?.[0] === have + 1 ? [key, JSON.stringify([ranges[0][1], []])] : [key, value]
-    }
-  })], true)
-  found(t, 'the changes of a truncated batch are reissued', [replace('how a new life begins', (real) => function () {
-    const { unconfirmed } = this
-    if (unconfirmed !== null) Object.assign(unconfirmed, { since: unconfirmed.from } satisfies Partial<typeof unconfirmed>)
-    real.call(this)
-  })], true)
+  found(t, 'a truncated batch counts as written', [replace('which entries a journal batch has', (real) =>
+    function*(...args) {
+      for (const [key, value] of real.apply(this, args)) {
+        const [have, ranges = []] = key[0] === 'h' && value !== null ? JSON.parse(value) as [number, [number, number][]?] : [0]
+        yield ranges[0]?.[0] === have + 1 ? [key, JSON.stringify([ranges[0][1], []])] : [key, value]
+      }
+    })], true)
+  found(t, 'the changes of a truncated batch are reissued', [replace('how a new life begins', (real) =>
+    function() {
+      const { unconfirmed } = this
+      if (unconfirmed !== null) Object.assign(unconfirmed, { since: unconfirmed.from } satisfies Partial<typeof unconfirmed>)
+      real.call(this)
+    })], true)
   t.end()
 })
 
@@ -162,7 +172,13 @@ test('begins no new life when an export comes back through another host, whateve
       clock.run(100)
     }
     const lines: string[] = []
-    const exported = a.exportTo({ write: (text, done) => { lines.push(text); done() }, end: (done) => done() })
+    const exported = a.exportTo({
+      write: (text, done) => {
+        lines.push(text)
+        done()
+      },
+      end: (done) => done()
+    })
     for (let i = 0; i < 20; i += 1) {
       clock.run(10)
       await new Promise((resolve) => setImmediate(resolve))
@@ -180,10 +196,16 @@ test('begins no new life when an export comes back through another host, whateve
     }
     await imported
     let lives = 0
-    a.on('life', () => { lives += 1 })
+    a.on('life', () => {
+      lives += 1
+    })
     link(a, b)
     clock.run(5_000)
-    t.deepEqual([a, b].map((store) => store.counter('x').value), [500 + 2 * more, 500 + 2 * more], `${more} more after the export, and after a start`)
+    t.deepEqual(
+      [a, b].map((store) => store.counter('x').value),
+      [500 + 2 * more, 500 + 2 * more],
+      `${more} more after the export, and after a start`
+    )
     t.deepEqual([lives, a.coherent, b.coherent], [0, true, true])
   }
 })
@@ -230,9 +252,13 @@ function twins(): { clock: Clock; one: Store; two: Store; peer: Store; told: str
   cut()
   shelf.crash()
   clone.putBack(shelf.copy(), true)
-  const [one, two] = [shelf, clone].map((from) => createStore({ host: 'a', journal: from.open(clock), ...time })) as [Store, Store]
+  const [one, two] = [shelf, clone].map((from) => createStore({ host: 'a', journal: from.open(clock), ...time })) as [
+    Store,
+    Store
+  ]
   const told: string[] = []
-  for (const [name, store] of Object.entries({ one, two, peer })) for (const event of ['life', 'impostor'] as const) store.on(event, () => told.push(`${name} ${event}`))
+  for (const [name, store] of Object.entries({ one, two, peer }))
+    for (const event of ['life', 'impostor'] as const) store.on(event, () => told.push(`${name} ${event}`))
   return { clock, one, two, peer, told }
 }
 
@@ -245,7 +271,11 @@ test('begins a new life in the clone that meets a peer later, and counts the wri
   two.counter('y').increment(1_000)
   link(two, peer)
   clock.run(10_000)
-  t.deepEqual([one, two, peer].map((store) => [store.counter('x').value, store.counter('y').value]), [[111, 1_001], [111, 1_001], [111, 1_001]])
+  t.deepEqual([one, two, peer].map((store) => [store.counter('x').value, store.counter('y').value]), [
+    [111, 1_001],
+    [111, 1_001],
+    [111, 1_001]
+  ])
   t.deepEqual(told, ['two life'])
   t.end()
 })
@@ -324,11 +354,17 @@ test('counts nothing twice when a copy of the journal ran before the original', 
     visit(clock, begin(other), b)
     const a = begin(shelf)
     let lives = 0
-    a.on('life', () => { lives += 1 })
+    a.on('life', () => {
+      lives += 1
+    })
     if (n > 0) a.counter(name).increment(n)
     for (const peer of [b, c]) link(a, peer)
     clock.run(500)
-    t.deepEqual([a, b, c].map((store) => store.counter('x').value + store.counter('y').value), Array(3).fill(200 + n), `${n} more in ${name}`)
+    t.deepEqual(
+      [a, b, c].map((store) => store.counter('x').value + store.counter('y').value),
+      Array(3).fill(200 + n),
+      `${n} more in ${name}`
+    )
     t.deepEqual([lives, ...a.peers().map(({ synced, lag }) => [synced, lag])], [0, [true, 0], [true, 0]])
   }
   t.end()
@@ -348,7 +384,11 @@ test('loses no count when an old journal repeats some of the lost changes by cha
     link(a, b)
     // Shorter than an audit, which would hide a change that was left out.
     clock.run(300)
-    t.deepEqual([a, b].map((store) => store.counter('x').value), [300, 300], isRestarted ? 'after another start' : 'in the same start')
+    t.deepEqual(
+      [a, b].map((store) => store.counter('x').value),
+      [300, 300],
+      isRestarted ? 'after another start' : 'in the same start'
+    )
   }
   t.end()
 })

@@ -26,7 +26,13 @@ class Pair {
 
   begin(options: Partial<StoreOptions> = {}): Store {
     this.shelf.crash()
-    const store = createStore({ host: 'web', time: this.clock, now: () => this.clock.date() + this.aheadMs, ...(this.journaled ? { journal: this.shelf.open(this.clock) } : {}), ...options })
+    const store = createStore({
+      host: 'web',
+      time: this.clock,
+      now: () => this.clock.date() + this.aheadMs,
+      ...(this.journaled ? { journal: this.shelf.open(this.clock) } : {}),
+      ...options
+    })
     return store.on('life', ({ author }) => this.lives.push(author))
   }
 
@@ -37,7 +43,9 @@ class Pair {
 }
 
 /** A host counts, is confirmed, and has a clock that is three hours ahead for a second: when it starts anew, or while it runs. */
-function ahead({ restarts, journaled }: { restarts: 'before' | 'after' | 'both' | 'never'; journaled: boolean }): (number | undefined)[] {
+function ahead(
+  { restarts, journaled }: { restarts: 'before' | 'after' | 'both' | 'never'; journaled: boolean }
+): (number | undefined)[] {
   const pair = new Pair(journaled)
   const { clock, peer } = pair
   const expire = clock.date() + hour
@@ -62,7 +70,8 @@ function ahead({ restarts, journaled }: { restarts: 'before' | 'after' | 'both' 
 }
 
 test('keeps confirmed writes at the host and its peers after a clock was hours ahead', (t) => {
-  for (const restarts of ['before', 'after', 'both', 'never'] as const) t.deepEqual(ahead({ restarts, journaled: true }), [151, 151], `with a journal, started anew: ${restarts}`)
+  for (const restarts of ['before', 'after', 'both', 'never'] as const)
+    t.deepEqual(ahead({ restarts, journaled: true }), [151, 151], `with a journal, started anew: ${restarts}`)
   t.deepEqual(ahead({ restarts: 'never', journaled: false }), [151, 151], 'without a journal')
   const undo = plant([replace('whether names were dropped too early', () => () => false)])
   try {

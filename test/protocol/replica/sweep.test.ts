@@ -14,9 +14,20 @@ import { refuses } from '../../support/thrown.js'
 import { cellsOf, chain, ends, goTo, graceMs, keptMs, lifeMs, mortal, newMs, skewMsMax, sorts } from './ending.js'
 
 const silence: GossipListener = {
-  change: () => {}, expire: () => {}, life: () => {}, connect: () => {}, sync: () => {}, disconnect: () => {}, refused: () => {}, impostor: () => {},
-  acknowledge: () => {}, differ: () => {}, review: () => {},
-  fault: (error) => { throw error }
+  change: () => {},
+  expire: () => {},
+  life: () => {},
+  connect: () => {},
+  sync: () => {},
+  disconnect: () => {},
+  refused: () => {},
+  impostor: () => {},
+  acknowledge: () => {},
+  differ: () => {},
+  review: () => {},
+  fault: (error) => {
+    throw error
+  }
 }
 
 /** More than is done in one sweep; what is done is a small part of it. */
@@ -43,14 +54,26 @@ test('drops 200,000 names that are due together in bounded steps', (t) => {
   let now = 1_700_000_000_000
   let ended = 0
   const replica = new Replica({
-    host: 'α', life: () => '1', net: null, limits: withLimits({ graceMs, skewMsMax }), kinds: [counter],
-    clock: () => now, hashKey: [0, 0], soon: (wake) => wake(),
-    listener: { ...silence, expire: () => { ended += 1 } }
+    host: 'α',
+    life: () => '1',
+    net: null,
+    limits: withLimits({ graceMs, skewMsMax }),
+    kinds: [counter],
+    clock: () => now,
+    hashKey: [0, 0],
+    soon: (wake) => wake(),
+    listener: {
+      ...silence,
+      expire: () => {
+        ended += 1
+      }
+    }
   })
   const end = now + lifeMs
   for (let i = 0; i < count; i += 1) replica.write(counter, `n${i}`, '', end, 1)
   const stages: [what: string, at: number, done: () => number][] = [
-    ['told', end, () => ended], ['dropped', end + keptMs, () => replica.log.size],
+    ['told', end, () => ended],
+    ['dropped', end + keptMs, () => replica.log.size],
     ['forgotten', end + newMs, () => replica.log.names.groups.get('counter')?.size ?? 0]
   ]
   for (const [what, at, done] of stages) {
@@ -101,7 +124,11 @@ test('treats a due name as absent, and one that is over as forgotten, before any
   for (const { write } of sorts) write(store)
   t.deepEqual(sorts.map(({ read }) => read(store)), [1, 1n, 'α', 'α'], 'what is made anew counts from nothing')
   clock.run(60_000)
-  t.deepEqual([cellsOf(store), sorts.map(({ read }) => read(store))], [[4], [1, 1n, 'α', 'α']], 'and no sweep takes it for what it was')
+  t.deepEqual(
+    [cellsOf(store), sorts.map(({ read }) => read(store))],
+    [[4], [1, 1n, 'α', 'α']],
+    'and no sweep takes it for what it was'
+  )
   t.deepEqual([told.length, new Set(told).size], [count + 4, count + 4], 'the end of each was told, once')
   t.end()
 })

@@ -7,8 +7,16 @@ import type { Network } from '../../../lib/sim/network.js'
 import { Fleet, uriOf } from '../../node/mesh/fleet.js'
 import { measure, mesh, warmUp, type Load } from '../../sim/copies.js'
 import {
-  checkpointsWhileHolding, claimedByPass, claimedWhileHolding, claimsAllUnderWrites, delayAfterCut,
-  delayBehindLateSource, delayBehindSilence, eventsLostBehindSilence, sendsHeldInPass, sentAfterAck
+  checkpointsWhileHolding,
+  claimedByPass,
+  claimedWhileHolding,
+  claimsAllUnderWrites,
+  delayAfterCut,
+  delayBehindLateSource,
+  delayBehindSilence,
+  eventsLostBehindSilence,
+  sendsHeldInPass,
+  sentAfterAck
 } from '../../sim/copy-stories.js'
 
 // A frame takes 1 ms and 0.1 ms of jitter. A route has one link among 8 hosts, and two among 30.
@@ -50,7 +58,9 @@ for (const [failure, maxMs, cause] of failures) {
     warmUp(network, load)
     const heard = new Map(network.hosts.map((host) => [host, [] as number[]]))
     network.watch({ hear: (host, event) => heard.get(host)?.push(parseInt(event)) })
-    const figures = measure(network, load, (turn) => { if (turn === 5) cause(network) })
+    const figures = measure(network, load, (turn) => {
+      if (turn === 5) cause(network)
+    })
     const inOrder = Array.from({ length: load.turns }, (_, turn) => turn)
     const readers = network.running.slice(1)
     t.deepEqual(readers.map((host) => heard.get(host)), readers.map(() => inOrder), 'all hosts hear all events')
@@ -153,9 +163,10 @@ test('passes on the counts of members once the changes before them are acknowled
   for (let i = 1; i <= 4; i += 1) fleet.start(`h${i}`, { connect: uriOf(i % 4 + 1) })
   const ages: number[] = []
   for (let ms = 0; ms < 7_000; ms += 25) {
-    if (ms === 3_000) fleet.onFrame = (_from, _to, text) => {
-      for (const [, , ageMs] of (JSON.parse(text) as { members?: [string, number, number][] }).members ?? []) ages.push(ageMs)
-    }
+    if (ms === 3_000)
+      fleet.onFrame = (_from, _to, text) => {
+        for (const [, , ageMs] of (JSON.parse(text) as { members?: [string, number, number][] }).members ?? []) ages.push(ageMs)
+      }
     for (const { node } of fleet.running) node.store.counter('calls').increment()
     await fleet.run(25)
   }

@@ -12,7 +12,16 @@ import { behindEachOther, latestAfterSilence, lostBehindEvents } from '../../sim
 import { FakePeer } from '../../support/stores.js'
 
 test('delivers a change about once to each host in a full mesh', (t) => {
-  const { redundancy, missed, frames, writes } = simulate({ hosts: 6, topology: 'mesh', seed: 7, seconds: 3, rate: 300, writers: 6, links: { latencyMs: 1 }, limits: { pingMs: 200 } })
+  const { redundancy, missed, frames, writes } = simulate({
+    hosts: 6,
+    topology: 'mesh',
+    seed: 7,
+    seconds: 3,
+    rate: 300,
+    writers: 6,
+    links: { latencyMs: 1 },
+    limits: { pingMs: 200 }
+  })
   t.ok(redundancy < 0.6, `${redundancy.toFixed(2)} more than needed; each connection would bring it without that, 4 more`)
   t.ok(frames.total < 12 * writes, `${frames.total} frames for ${writes} writes`)
   t.equal(missed, 0)
@@ -20,7 +29,15 @@ test('delivers a change about once to each host in a full mesh', (t) => {
 })
 
 test('keeps duplicates low over time when hosts seldom write', (t) => {
-  const { redundancy } = simulate({ hosts: 5, topology: 'mesh', seed: 7, seconds: 60, rate: 20, writers: 5, links: { latencyMs: { mean: 1 } } })
+  const { redundancy } = simulate({
+    hosts: 5,
+    topology: 'mesh',
+    seed: 7,
+    seconds: 60,
+    rate: 20,
+    writers: 5,
+    links: { latencyMs: { mean: 1 } }
+  })
   t.ok(redundancy < 0.8, `${redundancy.toFixed(2)} more than needed`)
   t.end()
 })
@@ -74,7 +91,9 @@ test('introduces no author in a request to hold back, which released versions ig
   const clock = new VirtualClock()
   const stream = { send: false }
   const store = createStore({ host: 'reader', time: clock, now: clock.date })
-  const [first, second] = ['first', 'second'].map((host) => new FakePeer(store.createStream(stream)).hello(host).say({ a: {}, y: true })) as [FakePeer, FakePeer]
+  const [first, second] = ['first', 'second'].map((host) =>
+    new FakePeer(store.createStream(stream)).hello(host).say({ a: {}, y: true })
+  ) as [FakePeer, FakePeer]
   clock.run(1_000)
   const write = (author: number): void => {
     for (const hand of [first, second]) hand.say({ s: [author, `w${author}~1`], k: 'counter', q: [1], n: ['calls'], c: [[1, 0]] })
@@ -97,7 +116,9 @@ test('introduces no author in a request to hold back, which released versions ig
 
 test('does not hold back changes in favour of a peer that filters', (t) => {
   const network = new Network({ seed: 1 })
-  const authorize = ({ host }: { host: string }): Rights | true => (host === 'reader' ? { read: ({ name }) => name === 'public' } : true)
+  const authorize = (
+    { host }: { host: string }
+  ): Rights | true => (host === 'reader' ? { read: ({ name }) => name === 'public' } : true)
   network.add('partial', { authorize })
   for (const name of ['reader', 'whole', 'writer']) network.add(name)
   const links = [['partial', 'reader'], ['whole', 'reader'], ['writer', 'partial'], ['writer', 'whole']] as const
@@ -126,7 +147,11 @@ test('stops waiting when two hosts each rely on the other for a third host’s c
     network.run(100)
   }
   network.run(6_000)
-  const [writer, ...readers] = ['writer', 'left', 'right'].map((name) => network.host(name).store.counter('calls')) as [Counter, Counter, Counter]
+  const [writer, ...readers] = ['writer', 'left', 'right'].map((name) => network.host(name).store.counter('calls')) as [
+    Counter,
+    Counter,
+    Counter
+  ]
   let late = 0
   for (let i = 0; i < 3_000; i += 1) {
     writer.increment()
@@ -148,7 +173,9 @@ test('detects such mutual waiting after one wait of at most half a second', (t) 
 test('relies on one route again within seconds after it failed once', (t) => {
   const network = new Network({ seed: 1 })
   for (const name of ['writer', 'left', 'right', 'reader']) network.add(name)
-  const [, , left] = [['writer', 'left'], ['writer', 'right'], ['left', 'reader'], ['right', 'reader']].map(([one = '', other = '']) => network.link(one, other, { latencyMs: 1 }))
+  const [, , left] = [['writer', 'left'], ['writer', 'right'], ['left', 'reader'], ['right', 'reader']].map((
+    [one = '', other = '']
+  ) => network.link(one, other, { latencyMs: 1 }))
   const [writer, reader] = ['writer', 'reader'].map((name) => network.host(name).store) as [Store, Store]
   /** How many changes the reader gets for each that is made. */
   const copies = (seconds: number): number => {

@@ -40,7 +40,7 @@ test('detects a lost frame of changes at the next message', (t) => {
   world.run(100)
   a.increment('x')
   link.free = false
-  for (let lost = false; !lost; ) lost = Array.isArray(link.left.pull(world.now))
+  for (let lost = false; !lost;) lost = Array.isArray(link.left.pull(world.now))
   link.free = true
   world.run(200)
   t.deepEqual([b.ends, a.ends], [['ERR_LOST'], ['ERR_BYE']])
@@ -93,11 +93,33 @@ test('counts and ignores unknown messages, also before the hello', (t) => {
 
 test('ends the session on an invalid author', (t) => {
   const bad: unknown[] = [
-    one(1, 'x', [1, 0], { s: 9 }), one(1, 'x', [1, 0], { s: [1, 'c~1'] }), one(1, 'x', [1, 0], { s: [2, 'c'] }),
-    one(1, 'x', [1, 0], { s: [2, 'c~LIFE'] }), { a: { 9: 1 }, u: 1 }, { a: { '1~c~1': 1 }, u: 1 }, { w: { c: 1 } }
+    one(1, 'x', [1, 0], { s: 9 }),
+    one(1, 'x', [1, 0], { s: [1, 'c~1'] }),
+    one(1, 'x', [1, 0], { s: [2, 'c'] }),
+    one(1, 'x', [1, 0], { s: [2, 'c~LIFE'] }),
+    { a: { 9: 1 }, u: 1 },
+    { a: { '1~c~1': 1 }, u: 1 },
+    { w: { c: 1 } }
   ]
-  const keys = ['', 'c', '~1', 'c~', '-1~c~1', 'x~c~1', '2~c~1~1', '1.5', '1e0', '01', '0x1', '1 ', '01~a~1', '1e0~a~1',
-    '99999999999999999', 'constructor', '__proto__']
+  const keys = [
+    '',
+    'c',
+    '~1',
+    'c~',
+    '-1~c~1',
+    'x~c~1',
+    '2~c~1~1',
+    '1.5',
+    '1e0',
+    '01',
+    '0x1',
+    '1 ',
+    '01~a~1',
+    '1e0~a~1',
+    '99999999999999999',
+    'constructor',
+    '__proto__'
+  ]
   for (const frame of [...bad, ...keys.map((key) => ({ a: Object.fromEntries([[key, 1]]), u: 1 }))]) {
     const { b, probe } = met()
     probe.say(one(1, 'x'), frame)
@@ -116,7 +138,13 @@ test('distinguishes a numeric host name from an author number', (t) => {
 })
 
 test('ends the session on a bye: without an error for close, else with the bye’s code', (t) => {
-  for (const [bye, code, left] of [[{ b: 'close' }, null, false], [{ b: 'close', leave: true }, null, true], [{ b: 'lost' }, 'ERR_BYE', false]] as const) {
+  for (
+    const [bye, code, left] of [
+      [{ b: 'close' }, null, false],
+      [{ b: 'close', leave: true }, null, true],
+      [{ b: 'lost' }, 'ERR_BYE', false]
+    ] as const
+  ) {
     const { b, probe } = met()
     probe.say(bye, one(1, 'x'))
     t.deepEqual([b.ends, probe.session.state, probe.session.left, b.read('x')], [[code], 'closed', left, 0])

@@ -7,15 +7,22 @@ import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { theftHistory } from '../../sim/theft.js'
 import { World, hello, made, together } from '../../sim/world.js'
 
-
 test('forwards both changes that share an author and seq, in frames of any size', (t) => {
   for (const batchBytes of [1, 150, 65_536]) {
     const world = new World()
     const [relay, end] = [world.host('relay', { limits: { batchBytes } }), world.host('end')]
-    world.probe(relay).say(hello('foe'), ...['w', 'x', 'y', 'z'].map((name) => made([1, 'α~1'], [2], [name], [[1, 0]])), made(1, [1, 2], ['v', 'u'], [[1, 0], [1, 0]]))
+    world.probe(relay).say(
+      hello('foe'),
+      ...['w', 'x', 'y', 'z'].map((name) => made([1, 'α~1'], [2], [name], [[1, 0]])),
+      made(1, [1, 2], ['v', 'u'], [[1, 0], [1, 0]])
+    )
     world.link(relay, end)
     world.run(1_000)
-    t.deepEqual(['u', 'v', 'w', 'x', 'y', 'z'].map((name) => end.read(name)), [1, 1, 1, 1, 1, 1], `batchBytes ${batchBytes}, caught up`)
+    t.deepEqual(
+      ['u', 'v', 'w', 'x', 'y', 'z'].map((name) => end.read(name)),
+      [1, 1, 1, 1, 1, 1],
+      `batchBytes ${batchBytes}, caught up`
+    )
     for (const name of ['p', 'q']) {
       world.probe(relay).say(hello(name), made([1, 'α~1'], [9], [name], [[1, 0]]))
       world.run(1_000)
@@ -68,7 +75,9 @@ test('replaces a forged count by the real one when its seq is unused, and adds b
 test('forwards a new change that was claimed as held, and rebuilds its author’s vector entry', (t) => {
   const world = new World()
   const [a, b, c] = [world.host('a'), world.host('b'), world.host('c')]
-  const probes = [b, c].map((host) => world.probe(host).say(hello('foe'), made([1, 'a~1'], [50], ['junk'], [[0, 0]]), { a: { '1': 50 }, u: 1, y: true }))
+  const probes = [b, c].map((host) =>
+    world.probe(host).say(hello('foe'), made([1, 'a~1'], [50], ['junk'], [[0, 0]]), { a: { '1': 50 }, u: 1, y: true })
+  )
   t.deepEqual([b, c].map((host) => host.have('a~1')), [50, 50])
   world.link(b, c)
   world.run(200)

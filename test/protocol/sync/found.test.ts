@@ -84,7 +84,9 @@ test('answers a read once when a listener cuts the stream during the pull', (t) 
   const [a, b] = storesAt(clock, 'α', 'β')
   const [left, right] = [a.createStream(), b.createStream()]
   const answers: Abort[][] = []
-  a.on('sync', () => { left.source(true, () => {}) })
+  a.on('sync', () => {
+    left.source(true, () => {})
+  })
   b.counter('n').increment()
   left.sink(right.source)
   right.sink((abort, cb) => {
@@ -142,7 +144,7 @@ test('requests authors beyond refusalsMax too when there is room again', (t) => 
 
 test('ends at most its own session on any malformed hello', (t) => {
   const deep: unknown[] = []
-  for (let i = 0, at = deep; i < 100_000; i += 1) at.push((at = []))
+  for (let i = 0, at = deep; i < 100_000; i += 1) at.push(at = [])
   for (const v of [{ toString: 0, valueOf: 0 }, deep, '1', null]) {
     const world = new World()
     const a = world.host('a')
@@ -168,7 +170,9 @@ test('copies bodies of unknown kinds, so that no stream or reader can change the
 test('keeps a server running when a connection gets no stream', async (t) => {
   const store = createStore({ host: 'α' })
   await store.close()
-  const server = createServer((tcp) => { tcp.sink(doubleline.stringify()(store.createStream().source)) })
+  const server = createServer((tcp) => {
+    tcp.sink(doubleline.stringify()(store.createStream().source))
+  })
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve))
   const port = server.address()?.port ?? 0
   for (let i = 0; i < 2; i += 1) {
@@ -215,7 +219,12 @@ test('remembers a refusal, but not the author, when none of its changes is store
   t.equal(a.read('y'), 1)
   t.equal(a.have('invented5~1'), 0, 'the claim is not believed: seq 1 was refused')
   probe.session.end(null)
-  const deaf = world.probe(a, { receive: false }).say(hello('c'), { a: {}, u: 0 }, made([1, 'unheard~1'], [1], ['x']), made(1, [2], ['x']))
+  const deaf = world.probe(a, { receive: false }).say(
+    hello('c'),
+    { a: {}, u: 0 },
+    made([1, 'unheard~1'], [1], ['x']),
+    made(1, [2], ['x'])
+  )
   t.deepEqual([deaf.session.state, a.replica.log.author('unheard~1')], ['open', undefined], 'nor does what we do not listen to')
   t.end()
 })
@@ -226,15 +235,23 @@ test('throws at the call when options are invalid or missing', async (t) => {
   t.throws(() => createStore(null as never), /ERR_OPTION: createStore takes an object/)
   t.throws(() => store.createStream({ hots: 'β' } as never), /ERR_OPTION: createStream has no option "hots"/)
   t.throws(() => store.createStream(5 as never), /ERR_OPTION/)
-  t.throws(() => createStore({ host: 'β', pingMs: 60_000, limits: { timeoutMs: 60_000 } }), /ERR_OPTION: pingMs 60000 must be below timeoutMs/)
-  await store.settled(2 as never).then(() => t.fail('settled'), (error: Error) => t.ok(error.message.startsWith('ERR_OPTION: settled takes')))
+  t.throws(
+    () => createStore({ host: 'β', pingMs: 60_000, limits: { timeoutMs: 60_000 } }),
+    /ERR_OPTION: pingMs 60000 must be below timeoutMs/
+  )
+  await store.settled(2 as never).then(
+    () => t.fail('settled'),
+    (error: Error) => t.ok(error.message.startsWith('ERR_OPTION: settled takes'))
+  )
 })
 
 test('emits an error to listeners when a stream fails before the peer’s hello', (t) => {
   const clock = new Clock()
   const [a, b] = [createStore({ host: 'α', net: 'one', time: clock }), createStore({ host: 'β', net: 'two', time: clock })]
   const told: unknown[] = []
-  a.on('error', (error) => { told.push(isGossipError(error) && error.code) })
+  a.on('error', (error) => {
+    told.push(isGossipError(error) && error.code)
+  })
   const [left, right] = [a.createStream(), b.createStream()]
   left.sink(right.source)
   right.sink(left.source)

@@ -80,7 +80,9 @@ function recordings(): string[][] {
   const record = (from: ModelHost, to: ModelHost, during: () => void): void => {
     const [left, right] = [from, to].map(({ replica }) => new Session(replica, plain, clock.now)) as [Session, Session]
     const texts: string[] = []
-    const tell = (speaker: Session, text: string): void => { if (speaker === left) texts.push(text) }
+    const tell = (speaker: Session, text: string): void => {
+      if (speaker === left) texts.push(text)
+    }
     talk(left, right, tell)
     during()
     talk(left, right, tell)
@@ -95,13 +97,19 @@ function recordings(): string[][] {
     v.assign('x', 7)
     clock.now += 6_000
   })
-  record(γ, α, () => { write(γ, 'g') })
+  record(γ, α, () => {
+    write(γ, 'g')
+  })
   record(α, γ, () => {
     γ.clear('s')
     γ.replica.write(γ.replica.kind('mood'), 'later', 'p', 0, '{"any":[1]}')
   })
-  record(α, new ModelHost('v', now), () => { α.clear('s') })
-  record(γ, new ModelHost('v', now, { cellsMax: 3, rangesMax: 1 }), () => { write(γ, 'h') })
+  record(α, new ModelHost('v', now), () => {
+    α.clear('s')
+  })
+  record(γ, new ModelHost('v', now, { cellsMax: 3, rangesMax: 1 }), () => {
+    write(γ, 'h')
+  })
   const full = new ModelHost('full', now, { cellsMax: 2 })
   record(full, α, () => {
     full.replica.limits.cellsMax = 9
@@ -117,18 +125,33 @@ function lines(file: string): Fields[] {
 }
 
 const v1 = lines('v1.ndjson')
-const golden = [...v1.map(({ frame }) => String(frame)), ...['session-1.ndjson', 'session-2.ndjson'].flatMap(lines).map(({ text }) => String(text))]
-const greeting = ['hello', 'change that introduces its author'].map((wanted) => String(v1.find(({ name }) => name === wanted)?.frame))
+const golden = [
+  ...v1.map(({ frame }) => String(frame)),
+  ...['session-1.ndjson', 'session-2.ndjson'].flatMap(lines).map(({ text }) => String(text))
+]
+const greeting = ['hello', 'change that introduces its author'].map((wanted) =>
+  String(v1.find(({ name }) => name === wanted)?.frame)
+)
 const played = recordings()
 const corpus = [...golden, ...played.flat()]
 const begun = clock.now
 const universe: Universe = {
-  authors: ['α~1', 'γ~1', 'v~1', 'b~1', 'v~0', '__proto__~1'], kinds: ['counter', 'counter:bigint', 'register', 'set', 'set', 'mood'],
-  names: ['x', 's', 'v', 'calls', '__proto__'], elements: ['e', 'f', 'v', ''], nowMs: epoch
+  authors: ['α~1', 'γ~1', 'v~1', 'b~1', 'v~0', '__proto__~1'],
+  kinds: ['counter', 'counter:bigint', 'register', 'set', 'set', 'mood'],
+  names: ['x', 's', 'v', 'calls', '__proto__'],
+  elements: ['e', 'f', 'v', ''],
+  nowMs: epoch
 }
 const bounds: readonly Partial<Limits>[] = [
-  {}, {}, {}, { rangesMax: 1 }, { rangesMax: 3, refusalsMax: 2 }, { cellsMax: 12, refusalsMax: 3 }, { authorsMax: 3, nameBytesMax: 4, partBytesMax: 2 },
-  { unknownBytesMax: 500, elementsMax: 3, bodyBytesMax: 64, depthMax: 2 }, { messagesMax: 2, asksMax: 1, batchBytes: 60, batchMessages: 1 },
+  {},
+  {},
+  {},
+  { rangesMax: 1 },
+  { rangesMax: 3, refusalsMax: 2 },
+  { cellsMax: 12, refusalsMax: 3 },
+  { authorsMax: 3, nameBytesMax: 4, partBytesMax: 2 },
+  { unknownBytesMax: 500, elementsMax: 3, bodyBytesMax: 64, depthMax: 2 },
+  { messagesMax: 2, asksMax: 1, batchBytes: 60, batchMessages: 1 },
   { graceMs: 1_000, skewMsMax: 1_000 }
 ]
 
@@ -157,12 +180,21 @@ function decoded(bytes: Uint8Array, dice: Dice, frameBytesMax: number): { frames
   const ends: Abort[] = []
   let asked = 0
   const source = pull.values(cut)
-  pull((abort: Abort, cb: SourceCallback<Uint8Array>) => {
-    asked += 1
-    source(abort, cb)
-  }, doubleline.parse({ frameBytesMax }), pull.drain((frame: unknown) => { frames.push(frame) }, (end) => { ends.push(end ?? true) }))
+  pull(
+    (abort: Abort, cb: SourceCallback<Uint8Array>) => {
+      asked += 1
+      source(abort, cb)
+    },
+    doubleline.parse({ frameBytesMax }),
+    pull.drain((frame: unknown) => {
+      frames.push(frame)
+    }, (end) => {
+      ends.push(end ?? true)
+    })
+  )
   const [end] = ends
-  if (ends.length !== 1 || asked > cut.length + 1 || frames.length > bytes.length) throw new Error(`${ends.length} ends, ${asked} questions for ${cut.length} pieces`)
+  if (ends.length !== 1 || asked > cut.length + 1 || frames.length > bytes.length)
+    throw new Error(`${ends.length} ends, ${asked} questions for ${cut.length} pieces`)
   return { frames, code: end === true ? null : codeOf(end) }
 }
 
@@ -171,7 +203,8 @@ function refused(frame: unknown, bounds: Limits): string | null {
   try {
     const messages = parse(frame, bounds)
     const size = Array.isArray(frame) ? frame.length : 1
-    if (messages.length !== size || messages.some((message) => typeof message.type !== 'string')) throw new Error('messages were lost')
+    if (messages.length !== size || messages.some((message) => typeof message.type !== 'string'))
+      throw new Error('messages were lost')
     return null
   } catch (error) {
     return codeOf(error)
@@ -185,8 +218,10 @@ function inconsistencies({ replica }: ModelHost): string[] {
   const cells = new Map([...log.cells()].map((change) => [change.row, change]))
   const arrivals: Change[] = []
   log.arrivals.after(0, (change) => arrivals.push(change) > 0)
-  if (cells.size !== log.size || cells.size !== arrivals.length || !arrivals.every((change) => cells.has(change.row))) faults.push('arrivals and cells differ')
-  if (arrivals.some((change, i) => change.arrival <= (arrivals[i - 1]?.arrival ?? 0) || change.arrival > log.end)) faults.push('arrivals are out of order')
+  if (cells.size !== log.size || cells.size !== arrivals.length || !arrivals.every((change) => cells.has(change.row)))
+    faults.push('arrivals and cells differ')
+  if (arrivals.some((change, i) => change.arrival <= (arrivals[i - 1]?.arrival ?? 0) || change.arrival > log.end))
+    faults.push('arrivals are out of order')
   let serial = 0
   for (const author of log.everyAuthor()) {
     if (log.author(author.id) !== author) faults.push(`${author.id} is not found`)
@@ -196,7 +231,8 @@ function inconsistencies({ replica }: ModelHost): string[] {
   if (serial !== cells.size) faults.push(`${serial} changes stand in the series of authors, ${cells.size} in cells`)
   for (const cell of cells.values()) {
     const { author, part, name } = cell
-    if (!isLive(cell) || !isSame(name.find(author, part), cell) || log.names.find(name.kind, name.text)?.id !== name.id) faults.push(`${name.text} ${part} is not found`)
+    if (!isLive(cell) || !isSame(name.find(author, part), cell) || log.names.find(name.kind, name.text)?.id !== name.id)
+      faults.push(`${name.text} ${part} is not found`)
   }
   for (const name of log.names) if (name.size !== name.cells().length) faults.push(`${name.text} counts wrongly`)
   return faults
@@ -207,12 +243,14 @@ function ofAuthor({ id, series, held, highest }: Author, cells: ReadonlyMap<numb
   const faults: string[] = []
   let [size, seq] = [0, 0]
   series.after(0, (change) => {
-    if (!cells.has(change.row) || change.author.id !== id || change.seq < seq) faults.push(`the series of ${id} is out of order at ${change.seq}`)
+    if (!cells.has(change.row) || change.author.id !== id || change.seq < seq)
+      faults.push(`the series of ${id} is out of order at ${change.seq}`)
     seq = change.seq
     size += 1
     return true
   })
-  if (size !== series.size || highest !== seq) faults.push(`${size} changes up to ${seq} of ${id}, which says ${series.size} up to ${highest}`)
+  if (size !== series.size || highest !== seq)
+    faults.push(`${size} changes up to ${seq} of ${id}, which says ${series.size} up to ${highest}`)
   const ranges = held.ranges()
   let top = held.have
   for (const [from, to] of ranges) {
@@ -283,9 +321,15 @@ class Victim {
     const last = new Map(facts.map((fact) => [placeOf(fact), fact]))
     const live = new Map(this.replica.live().map((cell) => [placeOf(cell), cell]))
     this.look()
-    const places = [...last].filter(([, { kind, name }]) => kind !== 'set' && !this.ending.has(`${kind} ${name}`)).map(([place]) => place)
-    const faults = places.filter((place) => live.get(place)?.seq !== last.get(place)?.seq || text(live.get(place)) !== text(last.get(place)))
-    return faults.map((place) => `${replica.own.id} wrote ${JSON.stringify(last.get(place))}, and holds ${JSON.stringify(live.get(place))}`)
+    const places = [...last].filter(([, { kind, name }]) => kind !== 'set' && !this.ending.has(`${kind} ${name}`)).map((
+      [place]
+    ) => place)
+    const faults = places.filter((place) =>
+      live.get(place)?.seq !== last.get(place)?.seq || text(live.get(place)) !== text(last.get(place))
+    )
+    return faults.map((place) =>
+      `${replica.own.id} wrote ${JSON.stringify(last.get(place))}, and holds ${JSON.stringify(live.get(place))}`
+    )
   }
 
   /** Parts with the neighbour. */
@@ -334,7 +378,7 @@ class Victim {
 
   /** Whatever it was told, what it says is sound, to others as well. */
   private hear(session: Session): void {
-    for (let left = 1_000; ; left -= 1) {
+    for (let left = 1_000;; left -= 1) {
       const frame = session.pull(clock.now)
       if (frame === null || frame === 'ended') break
       if (left === 0) throw new Error('it never ends to speak')
@@ -345,7 +389,8 @@ class Victim {
   }
 
   private look(): void {
-    for (const { name } of this.replica.replica.log.cells()) if (name.expiry !== null) this.ending.add(`${name.kind} ${name.text}`)
+    for (const { name } of this.replica.replica.log.cells())
+      if (name.expiry !== null) this.ending.add(`${name.kind} ${name.text}`)
   }
 
   private wait(session: Session): void {
@@ -374,7 +419,11 @@ function doubtful(replica: ModelHost): Set<string> {
 }
 
 function cellsBut(doubted: ReadonlySet<string>, replica: ModelHost): Map<string, string> {
-  return new Map(replica.live().filter(({ kind, name }) => !doubted.has(`${kind} ${name}`)).map((cell) => [placeOf(cell), JSON.stringify(cell)]))
+  return new Map(
+    replica.live().filter(({ kind, name }) => !doubted.has(`${kind} ${name}`)).map((
+      cell
+    ) => [placeOf(cell), JSON.stringify(cell)])
+  )
 }
 
 /** What an honest host, once it was joined with another, holds otherwise than that one. */
@@ -393,7 +442,9 @@ function differences(other: ModelHost, tree: Tally): string[] {
   tree.count('cells compared', here.size)
   tree.count('cells of doubtful names', replica.log.size - there.size)
   const places = sessions[1].refusals.counts.size > 0 ? there.keys() : new Set([...here.keys(), ...there.keys()])
-  const faults = [...places].filter((place) => here.get(place) !== there.get(place)).map((place) => `${here.get(place)} is not ${there.get(place)}`)
+  const faults = [...places].filter((place) => here.get(place) !== there.get(place)).map((place) =>
+    `${here.get(place)} is not ${there.get(place)}`
+  )
   for (const session of sessions) session.end(null)
   return [...faults, ...inconsistencies(honest), ...inconsistencies(other)]
 }
@@ -453,7 +504,8 @@ class Refuser {
 
   private take(frame: unknown): void {
     this.session.receive(frame, clock.now)
-    for (let left = 100, frame = this.session.pull(clock.now); frame !== null && frame !== 'ended' && left > 0; left -= 1) frame = this.session.pull(clock.now)
+    for (let left = 100, frame = this.session.pull(clock.now); frame !== null && frame !== 'ended' && left > 0; left -= 1)
+      frame = this.session.pull(clock.now)
     if (this.replica.log.size > 20) throw new Error(`${this.replica.log.size} changes were kept`)
   }
 }
@@ -476,7 +528,10 @@ function measure(frames: number): Record<string, number> {
 /** The same, in a process of its own. */
 async function measured(frames: number): Promise<Record<string, number>> {
   const args = ['--expose-gc', ...argsOf('test/protocol/sync/fuzz.test.ts'), 'heap', String(frames)]
-  const { stdout } = await promisify(execFile)(process.execPath, args, { env: { ...process.env, SEED: String(seed) }, timeout: 200_000 })
+  const { stdout } = await promisify(execFile)(process.execPath, args, {
+    env: { ...process.env, SEED: String(seed) },
+    timeout: 200_000
+  })
   return JSON.parse(stdout) as Record<string, number>
 }
 
@@ -484,7 +539,7 @@ async function measured(frames: number): Promise<Record<string, number>> {
 function lookups(run: () => void): number {
   const { get } = Map.prototype
   let count = 0
-  Map.prototype.get = function (this: Map<unknown, unknown>, key: unknown) {
+  Map.prototype.get = function(this: Map<unknown, unknown>, key: unknown) {
     count += 1
     return get.call(this, key) as unknown
   }
@@ -507,14 +562,24 @@ function begin(): Session {
 function workAmong(strangers: number): number {
   const session = begin()
   session.receive({ a: Object.fromEntries(Array.from({ length: strangers }, (_, i) => [`z${i}~1`, 1])), u: 0 }, clock.now)
-  const frame = Array.from({ length: 200 }, (_, i) => [{ s: [i, `a${i}~1`], k: 'counter', q: [1], n: ['x'], c: ['none'] }, { a: {}, u: i + 1 }]).flat()
+  const frame = Array.from(
+    { length: 200 },
+    (_, i) => [{ s: [i, `a${i}~1`], k: 'counter', q: [1], n: ['x'], c: ['none'] }, { a: {}, u: i + 1 }]
+  ).flat()
   return lookups(() => session.receive(frame, clock.now))
 }
 
 /** The work of a frame of so many changes of one set, each by somebody else. */
 function workOf(count: number, part: string, bodyOf: (i: number) => unknown): number {
   const session = begin()
-  const frame = Array.from({ length: count }, (_, i) => ({ s: [i, `a${i}~1`], k: 'set', q: [1], n: ['s'], p: [part], c: [bodyOf(i)] }))
+  const frame = Array.from({ length: count }, (_, i) => ({
+    s: [i, `a${i}~1`],
+    k: 'set',
+    q: [1],
+    n: ['s'],
+    p: [part],
+    c: [bodyOf(i)]
+  }))
   const work = lookups(() => session.receive(frame, clock.now))
   if (session.state !== 'open' || session.replica.log.size !== count) throw new Error('not all were taken')
   return work
@@ -538,7 +603,11 @@ function tests(): void {
     const { replica } = session
     for (const name of ['x', 'y']) replica.write(replica.kind('counter'), name, '', null, 1)
     session.receive({ s: [1, replica.own.id], k: 'counter', q: [2], n: ['x'], c: [[1_000, 0]] }, clock.now)
-    t.equal(replica.log.names.find('counter', 'x')?.find(replica.own, '')?.body, 1, 'even under a seq that was given to something else')
+    t.equal(
+      replica.log.names.find('counter', 'x')?.find(replica.own, '')?.body,
+      1,
+      'even under a seq that was given to something else'
+    )
     t.end()
   })
 

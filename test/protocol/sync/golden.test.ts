@@ -30,7 +30,14 @@ import { flip } from '../../support/flip.js'
 type Sent = { from: string; text: string }
 
 type Golden = {
-  name: string; frame: string; types?: string[]; error?: string; refused?: string; ends?: string; knows?: string[]; valid: boolean
+  name: string
+  frame: string
+  types?: string[]
+  error?: string
+  refused?: string
+  ends?: string
+  knows?: string[]
+  valid: boolean
 }
 
 const folder = new URL('../../golden/', import.meta.url)
@@ -44,7 +51,15 @@ function lines<Line>(file: string): Line[] {
 function decoded(text: string): unknown[] | string {
   const frames: unknown[] = []
   let ended: Abort = null
-  pull(pull.values([text]), doubleline.parse(), pull.drain((frame: unknown) => { frames.push(frame) }, (end) => { ended = end ?? true }))
+  pull(
+    pull.values([text]),
+    doubleline.parse(),
+    pull.drain((frame: unknown) => {
+      frames.push(frame)
+    }, (end) => {
+      ended = end ?? true
+    })
+  )
   return ended === true ? frames : codeOf(ended)
 }
 
@@ -77,7 +92,10 @@ test('accepts each valid golden frame in a session', (t) => {
     const parsed = JSON.parse(frame) as { net?: string; nonce?: string }
     const isHello = types?.[0] === 'hello'
     const lock = { keys: [new Uint8Array(16)], nonce: () => '0'.repeat(32) }
-    const host = world.host('β', isHello ? { ...(parsed.net === undefined ? {} : { net: parsed.net }), ...(parsed.nonce === undefined ? {} : { lock }) } : {})
+    const host = world.host(
+      'β',
+      isHello ? { ...(parsed.net === undefined ? {} : { net: parsed.net }), ...(parsed.nonce === undefined ? {} : { lock }) } : {}
+    )
     const probe = world.probe(host)
     if (!isHello) probe.say(frameOf('hello'), frameOf('change that introduces its author'))
     probe.hear()
@@ -98,7 +116,9 @@ test('accepts or refuses the golden frames of registers, sets and events as reco
     const store = storeAt(clock, 'β')
     const codes: string[] = []
     store.on('refused', ({ code }) => codes.push(code))
-    const hand = new FakePeer(store.createStream()).say(frameOf('hello')).say(frameOf('change that introduces its author')).say(JSON.parse(frame))
+    const hand = new FakePeer(store.createStream()).say(frameOf('hello')).say(frameOf('change that introduces its author')).say(
+      JSON.parse(frame)
+    )
     clock.settle()
     t.deepEqual([hand.ended, codes], [null, refused === undefined ? [] : [refused]], name)
     const { n: [named] } = JSON.parse(frame) as { n: [string] }
@@ -167,7 +187,7 @@ function sentOver({ sent }: Link): { sent: Sent[] } {
 
 /** Frames take two milliseconds, one way after the other, until nothing is left to say. */
 function talk(world: World, link: Link): void {
-  for (let quiet = 0; quiet < 2; ) {
+  for (let quiet = 0; quiet < 2;) {
     quiet += 1
     for (const end of [link.left, link.right]) {
       world.run()
@@ -180,7 +200,8 @@ function talk(world: World, link: Link): void {
 
 function pair(leftLimits = {}, rightLimits = {}): { world: World; α: Host; β: Host } {
   const world = new World({ hosts: { audit: false } })
-  const host = (name: string, chance: number, limits: object): Host => world.host(name, { life: () => lifeOf(world.now, () => chance), limits })
+  const host = (name: string, chance: number, limits: object): Host =>
+    world.host(name, { life: () => lifeOf(world.now, () => chance), limits })
   return { world, α: host('α', 0.25, leftLimits), β: host('β', 0.75, rightLimits) }
 }
 
@@ -288,9 +309,18 @@ test('matches the transcript of counters, registers, sets and expiring names', (
 test('matches the transcript of a network with a key', (t) => {
   const clock = new Clock()
   const sent: Sent[] = []
-  const [α, β] = [['α', 0.25, 'the key of the example'], ['β', 0.75, ['the key to come: 2', 'the key of the example']]].map(([host, chance, key]) => {
-    return createStore({ host: String(host), net: 'lab', key: key as string, time: clock, now: clock.date, random: () => Number(chance) })
-  }) as [Store, Store]
+  const [α, β] = [['α', 0.25, 'the key of the example'], ['β', 0.75, ['the key to come: 2', 'the key of the example']]].map(
+    ([host, chance, key]) => {
+      return createStore({
+        host: String(host),
+        net: 'lab',
+        key: key as string,
+        time: clock,
+        now: clock.date,
+        random: () => Number(chance)
+      })
+    }
+  ) as [Store, Store]
   α.counter('calls').increment(2)
   const [left, right] = [α.createStream(), β.createStream({ send: false })]
   left.sink(noted({ host: 'β', clock, sent }, right.source))
@@ -308,7 +338,14 @@ function linked(options: Pick<StoreOptions, 'kinds'> = {}): { clock: Clock; sent
   const clock = new Clock()
   const sent: Sent[] = []
   const [α, β] = [['α', 0.25], ['β', 0.75]].map(([host, chance]) => {
-    return createStore({ host: String(host), time: clock, now: clock.date, random: () => Number(chance), pingMs: 1_000, ...options })
+    return createStore({
+      host: String(host),
+      time: clock,
+      now: clock.date,
+      random: () => Number(chance),
+      pingMs: 1_000,
+      ...options
+    })
   }) as [Store, Store]
   const [left, right] = [α.createStream(), β.createStream()]
   left.sink(noted({ host: 'β', clock, sent }, right.source))

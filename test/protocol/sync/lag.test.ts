@@ -12,7 +12,8 @@ import { fast, World } from '../../sim/world.js'
 /** What the peer lacks of every author. */
 function whole(peer: Peer, log: Log): number {
   let lag = 0
-  for (const author of log.everyAuthor()) if (author.series.size > 0) lag += author.held.missing(peer.held(author), author.highest)
+  for (const author of log.everyAuthor())
+    if (author.series.size > 0) lag += author.held.missing(peer.held(author), author.highest)
   return lag
 }
 
@@ -54,11 +55,13 @@ test('counting the lag of a peer skips authors that the peer holds completely', 
   t.equal(peer.lag, 0)
   const { missing } = SeqSet.prototype
   let counts = 0
-  SeqSet.prototype.missing = function (...args) {
+  SeqSet.prototype.missing = function(...args) {
     counts += 1
     return missing.apply(this, args)
   }
-  t.teardown(() => { SeqSet.prototype.missing = missing })
+  t.teardown(() => {
+    SeqSet.prototype.missing = missing
+  })
   a.increment('calls')
   t.deepEqual([peer.lag, counts], [1, 1])
   t.end()

@@ -30,7 +30,11 @@ test('reports a refusal’s code to the sender, puts both in doubt, and ignores 
 test('forgets a refusal once a newer change of its cell is held', (t) => {
   const world = new World()
   const b = world.host('b')
-  const probe = world.probe(b).say(hello('a'), made([1, 'a~1'], [1, 2], ['x', 'y'], [[-1, 0], [1, 0]]), { a: { 1: 2 }, u: 2, y: true })
+  const probe = world.probe(b).say(hello('a'), made([1, 'a~1'], [1, 2], ['x', 'y'], [[-1, 0], [1, 0]]), {
+    a: { 1: 2 },
+    u: 2,
+    y: true
+  })
   t.deepEqual([b.refused, b.have('a~1')], [[['body', 1, 'us']], 0])
   probe.say(made(1, [3], ['x']), { a: { 1: 3 }, u: 3, y: true })
   t.equal(b.have('a~1'), 3)
@@ -173,4 +177,3 @@ test('stores and forwards a change of an unknown kind unchanged', (t) => {
   t.deepEqual(end.replica.log.names.find('later', 'x')?.size, 1)
   t.end()
 })
-

@@ -19,7 +19,13 @@ class Court {
 
   constructor(authorize: Authorize | undefined, options: Partial<StoreOptions> = {}, clock = new Clock()) {
     this.clock = clock
-    this.store = createStore({ host: 'court', time: clock, now: clock.date, ...(authorize === undefined ? {} : { authorize }), ...options })
+    this.store = createStore({
+      host: 'court',
+      time: clock,
+      now: clock.date,
+      ...(authorize === undefined ? {} : { authorize }),
+      ...options
+    })
     this.store.on('refused', ({ code, count, by }) => this.refused.push([code, count, by]))
     this.store.on('error', (error) => this.errors.push(codeOf(error)))
     this.store.on('disconnect', (_, error) => this.ends.push(error === null ? null : codeOf(error)))
@@ -108,13 +114,21 @@ test('refuses a forbidden write, counts and reports it at both ends, and does no
   t.deepEqual([values(court.store, 'public', 'secret'), values(other.store, 'public', 'secret')], [[1, 0], [1, 0]])
   t.deepEqual([court.refused, guest.refused], [[['right', 1, 'us']], [['right', 1, 'peer']]])
   t.deepEqual(court.store.peers().find(({ host }) => host === 'guest')?.refused, { right: 1 })
-  t.deepEqual([court.doubts(), guest.doubts()], [[], ['court refused']], 'who refuses by right is in no doubt; whose write does not arrive is')
+  t.deepEqual(
+    [court.doubts(), guest.doubts()],
+    [[], ['court refused']],
+    'who refuses by right is in no doubt; whose write does not arrive is'
+  )
   t.end()
 })
 
 test('accepts changes of the peer itself, and of the hosts that it may relay', (t) => {
   const rights: [Rights['relay'], number[]][] = [
-    [undefined, [1, 1, 1]], [true, [1, 1, 1]], [false, [1, 0, 0]], [['far'], [1, 1, 0]], [(host) => host === 'further', [1, 0, 1]]
+    [undefined, [1, 1, 1]],
+    [true, [1, 1, 1]],
+    [false, [1, 0, 0]],
+    [['far'], [1, 1, 0]],
+    [(host) => host === 'further', [1, 0, 1]]
   ]
   for (const [relay, expected] of rights) {
     const court = new Court(() => ({ relay }))
@@ -135,7 +149,13 @@ test('accepts changes of the peer itself, and of the hosts that it may relay', (
 test('informs a peer without rights, and sends it nothing', (t) => {
   const court = new Court(() => false)
   count(court.store, 'secret')
-  const hand = new FakePeer(court.store.createStream()).hello().say({ s: [1, 'hand~1'], k: 'counter', q: [1], n: ['planted'], c: [[1, 0]] })
+  const hand = new FakePeer(court.store.createStream()).hello().say({
+    s: [1, 'hand~1'],
+    k: 'counter',
+    q: [1],
+    n: ['planted'],
+    c: [[1, 0]]
+  })
   court.clock.run(300)
   t.deepEqual([hand.heard.flat().slice(1), court.errors, values(court.store, 'planted')], [[{ b: 'right' }], ['ERR_RIGHT'], [0]])
   t.end()
@@ -179,7 +199,10 @@ test('applies changed rights to open streams: sends filtered changes, and reques
   rights = false
   court.store.reauthorize()
   court.clock.run(500)
-  t.deepEqual([court.ends, guest.ends, court.store.peers().filter(({ connected }) => connected)], [['ERR_RIGHT'], ['ERR_BYE'], []])
+  t.deepEqual(
+    [court.ends, guest.ends, court.store.peers().filter(({ connected }) => connected)],
+    [['ERR_RIGHT'], ['ERR_BYE'], []]
+  )
   t.end()
 })
 
@@ -235,7 +258,19 @@ test('reports an error that authorize or its functions throw, and grants nothing
   count(guest.store, 'planted')
   second.clock.run(300)
   t.deepEqual([values(guest.store, 'secret'), values(second.store, 'planted')], [[0], [0]])
-  for (const wrong of [{ reads: false }, null, undefined, 1, { read: 'all' }, { write: [] }, { relay: 'all' }, Promise.resolve(false), Promise.resolve({ read: false }), new Map(), []]) {
+  for (const wrong of [
+    { reads: false },
+    null,
+    undefined,
+    1,
+    { read: 'all' },
+    { write: [] },
+    { relay: 'all' },
+    Promise.resolve(false),
+    Promise.resolve({ read: false }),
+    new Map(),
+    []
+  ]) {
     const court = told(() => wrong as Rights)
     t.deepEqual([court.guest().store.statistics().cells, court.errors], [0, ['ERR_OPTION', 'ERR_RIGHT']], JSON.stringify(wrong))
   }
@@ -247,7 +282,8 @@ test('reports an error that authorize or its functions throw, and grants nothing
 test('limits the memory for refusals by right, whatever their names', (t) => {
   const court = new Court(() => ({ write: false }))
   const hand = new FakePeer(court.store.createStream()).hello()
-  for (let i = 1; i <= 600; i += 1) hand.say({ s: [1, 'hand~1'], k: 'counter', q: [i], n: ['x'.repeat(i % 2 === 0 ? 100_000 : 5)], c: [[1, 0]] })
+  for (let i = 1; i <= 600; i += 1)
+    hand.say({ s: [1, 'hand~1'], k: 'counter', q: [i], n: ['x'.repeat(i % 2 === 0 ? 100_000 : 5)], c: [[1, 0]] })
   court.clock.run(300)
   const [peer] = court.store.peers()
   t.deepEqual(peer?.refused, { right: 300, name: 300 })
@@ -257,9 +293,19 @@ test('limits the memory for refusals by right, whatever their names', (t) => {
 /** Whether somebody gets what it may not have, or lacks what it may. */
 function isBroken(run: (t: Test) => void): boolean {
   let failed = false
-  const look = (ok: boolean): void => { failed ||= !ok }
+  const look = (ok: boolean): void => {
+    failed ||= !ok
+  }
   const equal = (a: unknown, b: unknown): void => look(JSON.stringify(a) === JSON.stringify(b))
-  run({ deepEqual: equal, equal, ok: (value: unknown) => look(Boolean(value)), notOk: (value: unknown) => look(!value), end: () => {} } as unknown as Test)
+  run(
+    {
+      deepEqual: equal,
+      equal,
+      ok: (value: unknown) => look(Boolean(value)),
+      notOk: (value: unknown) => look(!value),
+      end: () => {}
+    } as unknown as Test
+  )
   return failed
 }
 
@@ -289,34 +335,40 @@ function widened(t: Test): void {
 
 const mutations: (Mutation & { run: (t: Test) => void })[] = [
   {
-    name: 'a session makes claims although it filters what the peer reads', run: thirdHost,
+    name: 'a session makes claims although it filters what the peer reads',
+    run: thirdHost,
     patches: [replace('whether this host filters what the peer reads', () => () => false)]
   },
   {
-    name: 'refused changes are not requested after the peer gets the right to write', run: widened,
+    name: 'refused changes are not requested after the peer gets the right to write',
+    run: widened,
     patches: [replace('what follows for refusals when rights change', () => () => undefined)]
   },
   {
-    name: 'the right to write is not checked', run: (t) => {
+    name: 'the right to write is not checked',
+    run: (t) => {
       const court = new Court(() => ({ write: false }))
       count(court.guest().store, 'planted')
       court.clock.run(300)
       t.deepEqual(values(court.store, 'planted'), [0])
     },
-    patches: [replace('whether a change is stored', (real) => function (change) {
-      return real.call(this, { ...change, permit: null })
-    })]
+    patches: [replace('whether a change is stored', (real) =>
+      function(change) {
+        return real.call(this, { ...change, permit: null })
+      })]
   },
   {
-    name: 'withheld changes are not sent after the peer gets the right to read', run: widened,
-    patches: [replace('what follows when rights change', () => function () {
-      for (const session of this.replica.sessions) {
-        if (session.peer !== null) session.permit = this.replica.keyCheck.authorize(session.options, session.peer)
-        session.sender.ackSender.reconsider()
-        session.refusals.permit()
-        session.wake()
-      }
-    })]
+    name: 'withheld changes are not sent after the peer gets the right to read',
+    run: widened,
+    patches: [replace('what follows when rights change', () =>
+      function() {
+        for (const session of this.replica.sessions) {
+          if (session.peer !== null) session.permit = this.replica.keyCheck.authorize(session.options, session.peer)
+          session.sender.ackSender.reconsider()
+          session.refusals.permit()
+          session.wake()
+        }
+      })]
   }
 ]
 

@@ -45,7 +45,9 @@ test('pauses all sessions equally after a large frame, so that they share the ne
   const hub = world.host('hub')
   const links = ['a', 'b', 'c'].map((name) => world.link(hub, world.host(name)))
   world.run(200)
-  links.forEach((link) => { link.free = false })
+  links.forEach((link) => {
+    link.free = false
+  })
   const frames = (): unknown[] => links.map(({ left }) => {
     for (;;) {
       const frame = left.pull(world.now)
@@ -116,10 +118,14 @@ test('does not send a change to a peer that already sent it', (t) => {
   const [a, b, c] = [world.host('a'), world.host('b'), world.host('c')]
   const links = [world.link(a, b), world.link(b, c), world.link(c, a)]
   world.run(200)
-  links.forEach((link) => { link.free = false })
+  links.forEach((link) => {
+    link.free = false
+  })
   a.increment('x')
   const [ab, bc, ca] = links as [Link, Link, Link]
-  const flush = (link: Link, from: Link['left']): void => { while (link.pass(from) !== null); }
+  const flush = (link: Link, from: Link['left']): void => {
+    while (link.pass(from) !== null);
+  }
   flush(ab, ab.left)
   flush(ca, ca.right)
   flush(bc, bc.left)
@@ -206,7 +212,15 @@ test('sends and claims a write after an idle time at once, without a full pass',
 test('drops a claim that waits for the journal when the peer sends a request meanwhile', (t) => {
   const world = new World({ hosts: { audit: false } })
   const b = world.host('b')
-  const journal = { isSlow: false, failure: null, keeps: () => !journal.isSlow, has: () => true, hasHeld: () => true, wake() {}, confirm() {} }
+  const journal = {
+    isSlow: false,
+    failure: null,
+    keeps: () => !journal.isSlow,
+    has: () => true,
+    hasHeld: () => true,
+    wake() {},
+    confirm() {}
+  }
   Object.assign(b.replica, { writer: journal })
   b.increment('x')
   const probe = world.probe(b).say(hello('p'), { a: {}, u: 0, y: true })
@@ -273,7 +287,6 @@ test('answers a ping at once, unless that ping is itself an answer', (t) => {
   t.deepEqual(probe.hear(), [])
   t.end()
 })
-
 
 /** What is to run soon, a turn at a time. */
 class Turns extends Clock {

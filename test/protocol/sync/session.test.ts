@@ -93,7 +93,11 @@ test('makes a claim when everything is sent, and not before', (t) => {
 test('accepts a claim only up to the highest seq seen', (t) => {
   const world = new World()
   const b = world.host('b')
-  const probe = world.probe(b).say(hello('a'), made([1, 'a~1'], [3, 5], ['x', 'y']), { a: { 1: 99 }, d: { 1: [[200, 300]] }, u: 2 })
+  const probe = world.probe(b).say(hello('a'), made([1, 'a~1'], [3, 5], ['x', 'y']), {
+    a: { 1: 99 },
+    d: { 1: [[200, 300]] },
+    u: 2
+  })
   t.equal(b.have('a~1'), 0, 'a position is no claim')
   probe.say({ a: {}, u: 2, y: true })
   t.equal(b.have('a~1'), 5)

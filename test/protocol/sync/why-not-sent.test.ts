@@ -25,7 +25,9 @@ function reason(why: NotSentReason, when: string, body: (t: Test, clock: Clock) 
 
 /** The pending hosts of all cells of a name, each as `host why`. */
 function pending(store: Store, name = 'x'): string[] {
-  return store.explain(name).flatMap(({ cells }) => cells.flatMap((cell) => cell.pending.map(({ host, why }) => `${host} ${why}`)))
+  return store.explain(name).flatMap(({ cells }) =>
+    cells.flatMap((cell) => cell.pending.map(({ host, why }) => `${host} ${why}`))
+  )
 }
 
 function authorOf(store: Store, name = 'x'): string {
@@ -66,13 +68,19 @@ class Disk {
   constructor(private readonly clock: Clock) {}
 
   store(options: Partial<StoreOptions> = {}): Store {
-    const put = (entries: Iterable<Entry>, done: Done): void => void this.clock.after(this.writeMs, () => {
-      if (this.isFull) return done(new GossipError('ERR_DISK', 'the disk is full.'))
-      for (const [key, value] of entries) this.#entries.set(key, value)
-      done(null)
-    })
+    const put = (entries: Iterable<Entry>, done: Done): void =>
+      void this.clock.after(this.writeMs, () => {
+        if (this.isFull) return done(new GossipError('ERR_DISK', 'the disk is full.'))
+        for (const [key, value] of entries) this.#entries.set(key, value)
+        done(null)
+      })
     const journal: Journal = {
-      durable: 'sync', doubt: null, damaged: false, source: null, onFault: null, write: put,
+      durable: 'sync',
+      doubt: null,
+      damaged: false,
+      source: null,
+      onFault: null,
+      write: put,
       load: (each) => this.#entries.forEach((value, key) => each(key, value)),
       rewrite: (done) => put(journal.source?.entries() ?? [], done),
       close: (done) => put([], done)

@@ -14,7 +14,14 @@ type Result<T> = { end: Abort; items: T[] }
 /** Reads a synchronous source to its end. */
 function run<T>(source: Source<T>): Result<T> {
   const result: Result<T> = { end: null, items: [] }
-  pull(source, pull.drain((item: T) => { result.items.push(item) }, (end) => { result.end = end ?? true }))
+  pull(
+    source,
+    pull.drain((item: T) => {
+      result.items.push(item)
+    }, (end) => {
+      result.end = end ?? true
+    })
+  )
   return result
 }
 
@@ -67,9 +74,18 @@ test('passes an abort upstream with its reason, and answers it once', (t) => {
 
 test('answers the pending read first when aborted, whatever upstream does', (t) => {
   const manners: Record<string, (upstream: Manual<never>) => void> = {
-    'answers both': (upstream) => { upstream.answer(true); upstream.answer(true) },
-    'forgets the read': (upstream) => { upstream.open.shift(); upstream.answer(true) },
-    'gives data still': (upstream) => { upstream.answer(null, '[1]\n\n' as never); upstream.answer(true) }
+    'answers both': (upstream) => {
+      upstream.answer(true)
+      upstream.answer(true)
+    },
+    'forgets the read': (upstream) => {
+      upstream.open.shift()
+      upstream.answer(true)
+    },
+    'gives data still': (upstream) => {
+      upstream.answer(null, '[1]\n\n' as never)
+      upstream.answer(true)
+    }
   }
   for (const [name, manner] of Object.entries(manners)) {
     for (const through of [doubleline.parse(), doubleline.stringify()]) {

@@ -21,7 +21,14 @@ const utf8 = new TextEncoder()
 /** Reads a synchronous source to its end. */
 function run<T>(source: Source<T>): Result<T> {
   const result: Result<T> = { end: null, items: [] }
-  pull(source, pull.drain((item: T) => { result.items.push(item) }, (end) => { result.end = end ?? true }))
+  pull(
+    source,
+    pull.drain((item: T) => {
+      result.items.push(item)
+    }, (end) => {
+      result.end = end ?? true
+    })
+  )
   return result
 }
 
@@ -50,33 +57,42 @@ const through = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 console.log(`# codec.test.ts: SEED=${seed}`)
 
 test('round-trips any JSON, wherever its bytes are split', (t) => {
-  fc.assert(fc.property(frames, places, (sent, cuts) => {
-    const { items, end } = parsed(cut(joined(stringified(sent).items), cuts))
-    if (end !== true) throw new Error(`ended with ${String(end)}`)
-    if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
-  }), { seed, numRuns: 500 })
+  fc.assert(
+    fc.property(frames, places, (sent, cuts) => {
+      const { items, end } = parsed(cut(joined(stringified(sent).items), cuts))
+      if (end !== true) throw new Error(`ended with ${String(end)}`)
+      if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
+    }),
+    { seed, numRuns: 500 }
+  )
   t.pass('500 runs')
   t.end()
 })
 
 test('reads the output of pull-json-doubleline, split anywhere, as bytes and as text', (t) => {
-  fc.assert(fc.property(frames, places, fc.boolean(), (sent, cuts, text) => {
-    const whole = run(published.stringify()(pull.values<unknown>(sent))).items.join('')
-    const { items, end } = parsed(text ? cut(whole, cuts) : cut(utf8.encode(whole), cuts))
-    if (end !== true) throw new Error(`ended with ${String(end)}`)
-    if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
-  }), { seed, numRuns: 500 })
+  fc.assert(
+    fc.property(frames, places, fc.boolean(), (sent, cuts, text) => {
+      const whole = run(published.stringify()(pull.values<unknown>(sent))).items.join('')
+      const { items, end } = parsed(text ? cut(whole, cuts) : cut(utf8.encode(whole), cuts))
+      if (end !== true) throw new Error(`ended with ${String(end)}`)
+      if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
+    }),
+    { seed, numRuns: 500 }
+  )
   t.pass('500 runs')
   t.end()
 })
 
 test('writes output that pull-json-doubleline can read', (t) => {
-  fc.assert(fc.property(frames, places, (sent, cuts) => {
-    const whole = stringified(sent).items.map((bytes) => Buffer.from(bytes).toString()).join('')
-    const { items, end } = run(published.parse()(pull.values<Chunk>(cut(whole, cuts))))
-    if (end !== true) throw new Error(`ended with ${String(end)}`)
-    if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
-  }), { seed, numRuns: 500 })
+  fc.assert(
+    fc.property(frames, places, (sent, cuts) => {
+      const whole = stringified(sent).items.map((bytes) => Buffer.from(bytes).toString()).join('')
+      const { items, end } = run(published.parse()(pull.values<Chunk>(cut(whole, cuts))))
+      if (end !== true) throw new Error(`ended with ${String(end)}`)
+      if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
+    }),
+    { seed, numRuns: 500 }
+  )
   t.pass('500 runs')
   t.end()
 })
@@ -101,7 +117,8 @@ test('accepts a frame at the limit and refuses a larger one, however it is split
   t.equal(frame.length, 100)
   const above = `${frame} `
   for (const size of [1, 2, 99, 100, 101, 102, 1_000]) {
-    const pieces = (text: string) => cut(utf8.encode(text), Array.from({ length: 500 }, (_, i) => (i + 1) * size).filter((n) => n < text.length))
+    const pieces = (text: string) =>
+      cut(utf8.encode(text), Array.from({ length: 500 }, (_, i) => (i + 1) * size).filter((n) => n < text.length))
     t.equal(parsed(pieces(`[1]\n\n${frame}\n\n[2]\n\n`), 100).items.length, 3, `at the limit in pieces of ${size}`)
     const result = parsed(pieces(`[1]\n\n${above}\n\n[2]\n\n`), 100)
     t.deepEqual([result.items.length, codeOf(result.end)], [1, 'ERR_SIZE'], `one above in pieces of ${size}`)
@@ -202,7 +219,11 @@ test('ends with ERR_CUT inside a frame, but accepts a last frame without newline
 test('aborts upstream and ends with ERR_FRAME when JSON cannot represent a value', (t) => {
   const cycle: { self?: object } = {}
   cycle.self = cycle
-  const throws = { toJSON() { throw new Error('no') } }
+  const throws = {
+    toJSON() {
+      throw new Error('no')
+    }
+  }
   for (const frame of [undefined, () => 1, Symbol('s'), 1n, cycle, throws, { toJSON() {} }]) {
     const aborts: Abort[] = []
     const left = [{ a: 1 }, frame, { b: 1 }]

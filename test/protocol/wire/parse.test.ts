@@ -22,9 +22,37 @@ const notCounts: unknown[] = [null, -1, 0.5, most + 1, 1e300, '1', '', true, [],
 const notTexts: unknown[] = [null, 0, 1, true, [], ['x'], {}]
 const notTokens: unknown[] = [...notTexts, '', 'x'.repeat(65), 'é'.repeat(32) + 'x']
 const notFields: unknown[] = [null, 0, 1, true, '', 'x', [], [{}]]
-const notRanges: unknown[] = [...notFields.filter((value) => !Array.isArray(value)), {}, [1, 2], [[]], [[6]], [[6, 7, 8]], [['6', 7]],
-  [[6, null]], [[5, 6]], [[4, 9]], [[7, 6]], [[6, 8], [8, 9]], [[8, 9], [6, 6]], [[6, most + 1]], [[-1, 7]]]
-const notHosts: unknown[] = [...notTexts, '', '~', 'a~b', 'a\nb', '\u0000', '\u007f', '\u0085', '\ud83d', '\ude00', 'x'.repeat(65), 'é'.repeat(33)]
+const notRanges: unknown[] = [
+  ...notFields.filter((value) => !Array.isArray(value)),
+  {},
+  [1, 2],
+  [[]],
+  [[6]],
+  [[6, 7, 8]],
+  [['6', 7]],
+  [[6, null]],
+  [[5, 6]],
+  [[4, 9]],
+  [[7, 6]],
+  [[6, 8], [8, 9]],
+  [[8, 9], [6, 6]],
+  [[6, most + 1]],
+  [[-1, 7]]
+]
+const notHosts: unknown[] = [
+  ...notTexts,
+  '',
+  '~',
+  'a~b',
+  'a\nb',
+  '\u0000',
+  '\u007f',
+  '\u0085',
+  '\ud83d',
+  '\ude00',
+  'x'.repeat(65),
+  'é'.repeat(33)
+]
 
 const hello: Fields = { v: 1, h: 'α', i: '1', x: '0'.repeat(32) }
 const have: Fields = { a: { 1: 5 }, u: 0 }
@@ -43,17 +71,58 @@ const fields: [message: Fields, field: string, optional: boolean, wrong: unknown
   [have, 'a', false, [...notFields, ...notCounts.map((n) => ({ 1: n }))]],
   [have, 'd', true, [...notFields, ...notRanges.map((ranges) => ({ 1: ranges }))]],
   [have, 'u', true, notCounts],
-  [have, 'r', true, [...notFields, ...notCounts.map((n) => ({ room: n })), { '': 1 }, { ['x'.repeat(65)]: 1 },
-    Object.fromEntries(Array.from({ length: 65 }, (_, i) => [`c${i}`, 1]))]],
+  [have, 'r', true, [
+    ...notFields,
+    ...notCounts.map((n) => ({ room: n })),
+    { '': 1 },
+    { ['x'.repeat(65)]: 1 },
+    Object.fromEntries(Array.from({ length: 65 }, (_, i) => [`c${i}`, 1]))
+  ]],
   [have, 'y', true, [null, false, 0, 1, '', 'true', 'all', [], {}]],
-  [change, 's', false, [...notCounts.filter((n) => !Array.isArray(n)), [], [1], [1, 2], [1, null], [1, 'α~1', 1], ['1', 'α~1'], [-1, 'α~1'], ['α~1', 1]]],
+  [change, 's', false, [
+    ...notCounts.filter((n) => !Array.isArray(n)),
+    [],
+    [1],
+    [1, 2],
+    [1, null],
+    [1, 'α~1', 1],
+    ['1', 'α~1'],
+    [-1, 'α~1'],
+    ['α~1', 1]
+  ]],
   [change, 'k', false, notTokens],
-  [change, 'q', false, [...notFields, {}, [1], [1, 1, 1], [0, 1], [1, 0], [1, -1], [1, 0.5], ['1', 1], [null, 1], [most, 1], [most + 1, 1]]],
+  [change, 'q', false, [
+    ...notFields,
+    {},
+    [1],
+    [1, 1, 1],
+    [0, 1],
+    [1, 0],
+    [1, -1],
+    [1, 0.5],
+    ['1', 1],
+    [null, 1],
+    [most, 1],
+    [most + 1, 1]
+  ]],
   [change, 'n', false, [null, 'ab', {}, [], ['a'], ['a', 'b', 'c'], ['a', 1], ['a', null], [['a'], 'b']]],
   [change, 'p', true, [null, 'ab', {}, [], ['a'], ['a', 'b', 'c'], ['a', 1], ['a', null]]],
   [change, 'e', true, [null, 0, {}, [], [0], [0, 0, 0], [0, -1], [0, 0.5], [0, '0'], [0, most + 1], [0, true]]],
   [change, 'c', false, [null, 'ab', {}, [], [[1, 0]], [[1, 0], [1, 0], [1, 0]]]],
-  [{ t: [1, 0, 0] }, 't', false, [null, 1, {}, [], [1], [1, 0], [1, 0, 0, 0], [1, 0, '0'], [1, null, 0], [most + 1, 0, 0], [1, -most - 1, 0], [1, 0, 1e300]]],
+  [{ t: [1, 0, 0] }, 't', false, [
+    null,
+    1,
+    {},
+    [],
+    [1],
+    [1, 0],
+    [1, 0, 0, 0],
+    [1, 0, '0'],
+    [1, null, 0],
+    [most + 1, 0, 0],
+    [1, -most - 1, 0],
+    [1, 0, 1e300]
+  ]],
   [ask, 'w', false, [...notFields, ...notCounts.map((n) => ({ 1: n }))]],
   [ask, 'd', true, [...notFields, ...notRanges.map((ranges) => ({ 1: ranges }))]],
   [ask, 'n', true, [null, 0, 'x', {}, ['x'], [[]], [['k']], [['k', 'n', 'n']], [['k', 1]], [[null, 'n']]]],
@@ -68,8 +137,12 @@ test('accepts a valid checksum of bodies in a ping, and ignores later entries', 
     return ping?.type === 'ping' ? ping.sum : undefined
   }
   const plain = { from: 5, text: '0a', bodies: null }
-  t.deepEqual([summed(5, '0a'), summed(5, '0a', '0123abcd'), summed(5, '0a', '0123abcd', {})], [plain, ...Array<unknown>(2).fill({ ...plain, bodies: '0123abcd' })])
-  for (const wrong of [null, 0, '', '0123abc', '0123abcde', '0123ABCD', ['0123abcd']]) t.deepEqual(summed(5, '0a', wrong), plain, JSON.stringify(wrong))
+  t.deepEqual(
+    [summed(5, '0a'), summed(5, '0a', '0123abcd'), summed(5, '0a', '0123abcd', {})],
+    [plain, ...Array<unknown>(2).fill({ ...plain, bodies: '0123abcd' })]
+  )
+  for (const wrong of [null, 0, '', '0123abc', '0123abcde', '0123ABCD', ['0123abcd']])
+    t.deepEqual(summed(5, '0a', wrong), plain, JSON.stringify(wrong))
   t.deepEqual([summed(), summed(5), summed(-1, '0a'), summed('5', '0a', '0123abcd')], Array(4).fill(null))
   for (const [o, isOf] of [[1, true], [undefined, false], [true, false], [0, false], ['1', false]] as const) {
     const [word] = parse({ g: [0, 0], o }, limits)
@@ -175,8 +248,11 @@ test('treats the keys of Object.prototype as ordinary keys', (t) => {
   const fromText = (text: string): Parsed[] => parse(JSON.parse(text), limits)
   t.equal(fromText('{"__proto__":{"v":1},"constructor":{"prototype":{"a":1}}}')[0]?.type, 'unknown')
   const [stated] = fromText('{"a":{"__proto__":3,"constructor":4,"toString":5},"u":0,"d":{"__proto__":[[5,6]]}}')
-  t.deepEqual(stated?.type === 'have' && stated.stated.map(({ key, have: seq, dots }) => [key, seq, dots.length]),
-    [['__proto__', 3, 1], ['constructor', 4, 0], ['toString', 5, 0]])
+  t.deepEqual(stated?.type === 'have' && stated.stated.map(({ key, have: seq, dots }) => [key, seq, dots.length]), [
+    ['__proto__', 3, 1],
+    ['constructor', 4, 0],
+    ['toString', 5, 0]
+  ])
   const [refused] = fromText('{"a":{},"u":0,"r":{"__proto__":1,"constructor":2}}')
   t.deepEqual(refused?.type === 'have' && [...(refused.refused ?? [])], [['__proto__', 1], ['constructor', 2]])
   t.equal(({} as Fields).v, undefined, 'and nothing is written into a prototype')
@@ -196,13 +272,19 @@ test('stores, sends and claims a change whose name is a key of Object.prototype'
 /** Returns each parsed frame, or the error code. Rethrows errors that are not GossipErrors. */
 function fed(bytes: Uint8Array, take: (frame: unknown) => void): void {
   const result: { end: Abort } = { end: null }
-  pull(pull.values([bytes]), doubleline.parse(), pull.drain((frame: unknown) => {
-    try {
-      take(frame)
-    } catch (error) {
-      if (!isGossipError(error)) throw error
-    }
-  }, (end) => { result.end = end ?? true }))
+  pull(
+    pull.values([bytes]),
+    doubleline.parse(),
+    pull.drain((frame: unknown) => {
+      try {
+        take(frame)
+      } catch (error) {
+        if (!isGossipError(error)) throw error
+      }
+    }, (end) => {
+      result.end = end ?? true
+    })
+  )
   const { end } = result
   if (end !== true && !isGossipError(end)) throw end instanceof Error ? end : new Error(String(end))
 }
@@ -226,7 +308,9 @@ function edited(bytes: number[], { at, kind, byte, length }: Edit): number[] {
 
 const texts = readFileSync(new URL('../../golden/v1.ndjson', import.meta.url), 'utf8').trimEnd().split('\n')
   .map((line) => (JSON.parse(line) as { frame: string }).frame)
-const messages = texts.flatMap((text) => (thrown(() => JSON.parse(text) as unknown) === null ? [JSON.parse(text) as unknown] : []))
+const messages = texts.flatMap((
+  text
+) => (thrown(() => JSON.parse(text) as unknown) === null ? [JSON.parse(text) as unknown] : []))
   .filter((message): message is Fields => typeof message === 'object' && message !== null && !Array.isArray(message))
 const names = [...new Set(messages.flatMap(Object.keys))]
 const donor = fc.oneof(fc.constantFrom(...messages.flatMap(Object.values)), fc.jsonValue(), fc.integer())
@@ -235,19 +319,32 @@ const utf8 = new TextEncoder()
 /** Runs a check on golden frames with corrupted bytes or swapped fields. */
 function property(t: Test, run: (bytes: Uint8Array) => void): void {
   const text = fc.constantFrom(...texts)
-  fc.assert(fc.property(text, fc.array(edit, { minLength: 1, maxLength: 3 }), (whole, edits) => {
-    run(Uint8Array.from(edits.reduce(edited, [...utf8.encode(`${whole}\n\n`)])))
-  }), { seed, numRuns: 5_000 })
-  fc.assert(fc.property(fc.constantFrom(...messages), fc.array(fc.tuple(fc.constantFrom(...names), donor), { maxLength: 3 }), (whole, taken) => {
-    run(utf8.encode(`${JSON.stringify({ ...whole, ...Object.fromEntries(taken) })}\n\n`))
-  }), { seed, numRuns: 5_000 })
+  fc.assert(
+    fc.property(text, fc.array(edit, { minLength: 1, maxLength: 3 }), (whole, edits) => {
+      run(Uint8Array.from(edits.reduce(edited, [...utf8.encode(`${whole}\n\n`)])))
+    }),
+    { seed, numRuns: 5_000 }
+  )
+  fc.assert(
+    fc.property(
+      fc.constantFrom(...messages),
+      fc.array(fc.tuple(fc.constantFrom(...names), donor), { maxLength: 3 }),
+      (whole, taken) => {
+        run(utf8.encode(`${JSON.stringify({ ...whole, ...Object.fromEntries(taken) })}\n\n`))
+      }
+    ),
+    { seed, numRuns: 5_000 }
+  )
   t.pass('5,000 runs of each')
   t.end()
 }
 
 test('parses corrupted golden frames, or throws only coded errors', (t) => {
   let passed = 0
-  property(t, (bytes) => fed(bytes, (frame) => { passed += parse(frame, limits).length }))
+  property(t, (bytes) =>
+    fed(bytes, (frame) => {
+      passed += parse(frame, limits).length
+    }))
   console.log(`# ${passed} messages passed`)
 })
 
@@ -261,9 +358,12 @@ test('accepts corrupted frames or ends the session with a code, and keeps own ch
     const probe = world.probe(host)
     probe.hear()
     probe.say(greeting, first)
-    fed(bytes, (frame) => { probe.say(frame) })
+    fed(bytes, (frame) => {
+      probe.say(frame)
+    })
     probe.hear()
-    if (host.replica.log.names.find('counter', 'calls')?.find(host.replica.own, '')?.body !== 7) throw new Error('our own change moved')
+    if (host.replica.log.names.find('counter', 'calls')?.find(host.replica.own, '')?.body !== 7)
+      throw new Error('our own change moved')
     for (const code of host.ends) if (code !== null && !code.startsWith('ERR_')) throw new Error(code)
   })
 })

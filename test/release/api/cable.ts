@@ -8,7 +8,12 @@ export class Cable<T> {
   private readonly held: (() => void)[] = []
   private readonly breaks: ((end: Abort) => void)[] = []
 
-  constructor(private readonly time: Time, private readonly latencyMs: number, left: Duplex<T, unknown>, right: Duplex<T, unknown>) {
+  constructor(
+    private readonly time: Time,
+    private readonly latencyMs: number,
+    left: Duplex<T, unknown>,
+    right: Duplex<T, unknown>
+  ) {
     right.sink(this.through(left.source))
     left.sink(this.through(right.source))
   }

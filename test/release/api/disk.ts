@@ -28,7 +28,9 @@ export class Disk {
   open(time: Time): Journal {
     const settle = (): void => {
       if (this.durable === 'sync') this.synced = this.log.length
-      else time.after(syncMs, () => { this.synced = this.log.length })
+      else time.after(syncMs, () => {
+          this.synced = this.log.length
+        })
     }
     /** Does something after the time that writing takes, or fails. */
     const later = (run: () => void, done: Done): void => {
@@ -39,20 +41,31 @@ export class Disk {
       })
     }
     const journal: Journal = {
-      durable: this.durable, doubt: this.doubt, damaged: false, source: null, onFault: null,
-      load: (each) => { for (const [key, value] of this.log) each(key, value) },
-      write: (entries, done) => later(() => {
-        if (entries.length > 0) this.batchAt = this.log.length
-        this.log.push(...entries)
-        this.doubt = null
-        settle()
-      }, done),
-      rewrite: (done) => later(() => {
-        this.log = [...journal.source?.entries() ?? []]
-        this.batchAt = 0
-        settle()
-      }, done),
-      close: (done) => later(() => { this.synced = this.log.length }, done)
+      durable: this.durable,
+      doubt: this.doubt,
+      damaged: false,
+      source: null,
+      onFault: null,
+      load: (each) => {
+        for (const [key, value] of this.log) each(key, value)
+      },
+      write: (entries, done) =>
+        later(() => {
+          if (entries.length > 0) this.batchAt = this.log.length
+          this.log.push(...entries)
+          this.doubt = null
+          settle()
+        }, done),
+      rewrite: (done) =>
+        later(() => {
+          this.log = [...journal.source?.entries() ?? []]
+          this.batchAt = 0
+          settle()
+        }, done),
+      close: (done) =>
+        later(() => {
+          this.synced = this.log.length
+        }, done)
     }
     return journal
   }

@@ -45,8 +45,18 @@ export class EventChecker {
   check(emitter: Emitter): void {
     const missing = this.missing(emitter)
     const { from, heard, isApart } = this.of(emitter.id)
-    if (from !== null && !isApart && heard < emitter.emitted - from) this.faults.push(`${this.name} heard ${heard} of the events ${from + 1}–${emitter.emitted} of ${emitter.id}, though both were in step all the time`)
-    if (missing > 0) this.faults.push(`${this.name} heard ${heard} of the events ${(from ?? 0) + 1}–${emitter.emitted} of ${emitter.id}: ${missing} are lost silently`)
+    if (from !== null && !isApart && heard < emitter.emitted - from)
+      this.faults.push(
+        `${this.name} heard ${heard} of the events ${
+          from + 1
+        }–${emitter.emitted} of ${emitter.id}, though both were in step all the time`
+      )
+    if (missing > 0)
+      this.faults.push(
+        `${this.name} heard ${heard} of the events ${
+          (from ?? 0) + 1
+        }–${emitter.emitted} of ${emitter.id}: ${missing} are lost silently`
+      )
   }
 
   private of(id: string): Tale {

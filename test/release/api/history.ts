@@ -13,21 +13,23 @@ export type Setup = {
 
 /** What somebody does to a host, or within a listener of it. */
 export type Deed =
-  | { do: 'count'; name: string; by: number }
-  | { do: 'write'; name: string }
-  | { do: 'clear'; name: string }
-  | { do: 'add' | 'delete'; name: string; element: string }
-  | { do: 'emit'; times: number }
-  | { do: 'close' }
-  | { do: 'link' }
+  { do: 'count'; name: string; by: number } |
+  { do: 'write'; name: string } |
+  { do: 'clear'; name: string } |
+  { do: 'add' | 'delete'; name: string; element: string } |
+  { do: 'emit'; times: number } |
+  { do: 'close' } |
+  { do: 'link' }
 
 /** One step; `host` and `other` are places in the list of hosts, `ms` is how long nothing else happens afterwards: at 0 the next step is in the same turn. */
-export type Step = { host: number; other: number; ms: number } & (
-  | Deed
-  | { do: 'listen'; event: string; deed: Deed }
-  | { do: 'cut' | 'stall' | 'settle' | 'store' | 'read' | 'copy' | 'crash' | 'blackout' | 'tear' | 'start' | 'fill' | 'lie' }
-  | { do: 'clock'; aheadMs: number }
-)
+export type Step =
+  { host: number; other: number; ms: number } &
+  (
+    Deed |
+    { do: 'listen'; event: string; deed: Deed } |
+    { do: 'cut' | 'stall' | 'settle' | 'store' | 'read' | 'copy' | 'crash' | 'blackout' | 'tear' | 'start' | 'fill' | 'lie' } |
+    { do: 'clock'; aheadMs: number }
+  )
 
 export type History = { seed: number; hosts: Setup[]; bufferMax: number; latencyMs: number; steps: Step[] }
 
@@ -48,10 +50,25 @@ const sorts: Record<Step['do'], (chance: Chance, name: string) => object> = {
   add: (chance, name) => ({ name, element: chance.pick(['x', 'y', 'z']) }),
   delete: (chance, name) => ({ name, element: chance.pick(['x', 'y', 'z']) }),
   emit: (chance) => ({ times: chance.whole(1, 15) }),
-  listen: (chance, name) => ({ event: chance.pick(events), deed: deedOf(chance, chance.pick(['count', 'write', 'add', 'emit', 'close', 'close', 'link']), name) }),
+  listen: (chance, name) => ({
+    event: chance.pick(events),
+    deed: deedOf(chance, chance.pick(['count', 'write', 'add', 'emit', 'close', 'close', 'link']), name)
+  }),
   clock: (chance) => ({ aheadMs: chance.pick([-hour, -1_000, 1_000, 3 * hour]) }),
-  link: () => ({}), close: () => ({}), start: () => ({}), cut: () => ({}), stall: () => ({}), settle: () => ({}), store: () => ({}), read: () => ({}), copy: () => ({}), crash: () => ({}),
-  blackout: () => ({}), tear: () => ({}), fill: () => ({}), lie: () => ({})
+  link: () => ({}),
+  close: () => ({}),
+  start: () => ({}),
+  cut: () => ({}),
+  stall: () => ({}),
+  settle: () => ({}),
+  store: () => ({}),
+  read: () => ({}),
+  copy: () => ({}),
+  crash: () => ({}),
+  blackout: () => ({}),
+  tear: () => ({}),
+  fill: () => ({}),
+  lie: () => ({})
 }
 
 function deedOf(chance: Chance, sort: Deed['do'], name: string): Deed {
@@ -68,9 +85,19 @@ export function historyOf(seed: number): History {
   const chance = new Chance(seed)
   const all = Object.keys(sorts) as Step['do'][]
   const often = Array.from({ length: chance.whole(2, 5) }, () => chance.pick(all))
-  const hosts = Array.from({ length: chance.whole(2, 3) }, (): Setup => ({ journal: chance.pick(['none', 'none', 'batch', 'sync']), shared: chance.odds(0.6) }))
+  const hosts = Array.from({ length: chance.whole(2, 3) }, (): Setup => ({
+    journal: chance.pick(['none', 'none', 'batch', 'sync']),
+    shared: chance.odds(0.6)
+  }))
   const pairs = chance.odds(0.7) ? [[0, 0], [1, 0], [0, 1]] : []
   const links = pairs.map(([host = 0, other = 0]): Step => ({ do: 'link', host, other, ms: 100 }))
-  const steps = Array.from({ length: chance.whole(3, 30) }, () => stepOf(chance, chance.odds(0.7) ? chance.pick(often) : chance.pick(['count', 'count', 'emit', 'start', 'link', chance.pick(all)])))
+  const steps = Array.from(
+    { length: chance.whole(3, 30) },
+    () =>
+      stepOf(
+        chance,
+        chance.odds(0.7) ? chance.pick(often) : chance.pick(['count', 'count', 'emit', 'start', 'link', chance.pick(all)])
+      )
+  )
   return { seed, hosts, bufferMax: chance.pick([5, 10, 1_000]), latencyMs: chance.pick([0, 5, 50]), steps: [...links, ...steps] }
 }

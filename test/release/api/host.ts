@@ -28,11 +28,15 @@ class ProcessTime implements Time {
   }
 
   soon(run: () => void): void {
-    this.clock.soon(() => { if (!this.gone) run() })
+    this.clock.soon(() => {
+      if (!this.gone) run()
+    })
   }
 
   after(ms: number, run: () => void): () => void {
-    return this.clock.after(ms, () => { if (!this.gone) run() })
+    return this.clock.after(ms, () => {
+      if (!this.gone) run()
+    })
   }
 }
 
@@ -57,8 +61,16 @@ export class Host {
   readonly disk: Disk | null
   private time: ProcessTime
 
-  constructor(private readonly api: Api, readonly name: string, readonly setup: Setup, private readonly bufferMax: number, private readonly clock: Clock, private readonly chance: Chance,
-    private readonly model: Model, private readonly fault: (text: string) => void) {
+  constructor(
+    private readonly api: Api,
+    readonly name: string,
+    readonly setup: Setup,
+    private readonly bufferMax: number,
+    private readonly clock: Clock,
+    private readonly chance: Chance,
+    private readonly model: Model,
+    private readonly fault: (text: string) => void
+  ) {
     this.time = new ProcessTime(clock)
     this.checker = new EventChecker(name)
     this.emitter = { host: name, id: name, emitted: 0 }
@@ -78,7 +90,11 @@ export class Host {
     const { api, name } = this
     this.time = new ProcessTime(this.clock)
     const options = {
-      host: name, time: this.time, now: () => this.clock.date() + this.aheadMs, random: () => this.chance.next(), limits: { pingMs: 500, timeoutMs: 5_000 },
+      host: name,
+      time: this.time,
+      now: () => this.clock.date() + this.aheadMs,
+      random: () => this.chance.next(),
+      limits: { pingMs: 500, timeoutMs: 5_000 },
       ...(this.disk === null ? {} : { journal: this.disk.open(this.time) })
     }
     this.starts += 1
@@ -105,13 +121,18 @@ export class Host {
       this.told.push(change)
       this.heard.set(change.cell, seq)
     })
-    const read = (): void => { this.reader = new Reader(this.store, this.time) }
+    const read = (): void => {
+      this.reader = new Reader(this.store, this.time)
+    }
     read()
     // What nobody was told of is issued again under another author: who counts by authors begins anew.
     this.store.on('life', read)
     // Told of a peer that does not answer, or whose journal is full, and that had not yet said who it is; and of a journal that cannot be closed.
     const tell = (error: unknown): void => {
-      if (!['ERR_TIMEOUT', 'ERR_DISK'].includes((error as { code: string }).code) && !String(error).endsWith('ended the session: disk.')) this.fault(`${name} tells an error: ${String(error)}`)
+      if (
+        !['ERR_TIMEOUT', 'ERR_DISK'].includes((error as { code: string }).code) &&
+        !String(error).endsWith('ended the session: disk.')
+      ) this.fault(`${name} tells an error: ${String(error)}`)
     }
     for (const store of this.stores) store.on('error', tell)
   }
@@ -136,8 +157,11 @@ export class Host {
 
   /** Which adds of an element are known here. */
   private known({ name, element }: { name: string; element: string }): { seen: number[]; perhaps: number[] } {
-    const adds = this.model.writes.filter((write): write is Extract<Write, { kind: 'add' }> => write.kind === 'add' && write.name === name && write.element === element)
-    const those = (heard: ReadonlyMap<string, number>): number[] => adds.filter(({ change }) => (heard.get(change.cell) ?? 0) >= change.seq).map(({ id }) => id)
+    const adds = this.model.writes.filter((write): write is Extract<Write, { kind: 'add' }> =>
+      write.kind === 'add' && write.name === name && write.element === element
+    )
+    const those = (heard: ReadonlyMap<string, number>): number[] =>
+      adds.filter(({ change }) => (heard.get(change.cell) ?? 0) >= change.seq).map(({ id }) => id)
     return { seen: those(this.heard), perhaps: those(this.before) }
   }
 
@@ -174,10 +198,18 @@ export class Host {
       if (deed.do === 'add') set.add(deed.element)
       else set.delete(deed.element)
       const [change, ...others] = this.told.slice(before)
-      if (others.length === 0 && set.has(deed.element) !== (deed.do === 'add')) this.fault(`${this.name}: ${deed.do} of ${deed.element} has no effect`)
+      if (others.length === 0 && set.has(deed.element) !== (deed.do === 'add'))
+        this.fault(`${this.name}: ${deed.do} of ${deed.element} has no effect`)
       // An element that is in by another host's add is added here too: that is written, though `add` says that it was in.
       if (change === undefined) return
-      this.mine.push(this.model.write({ ...about, name: deed.name, element: deed.element, ...(deed.do === 'add' ? { kind: 'add', change } : { kind: 'delete', ...known }) }).id)
+      this.mine.push(
+        this.model.write({
+          ...about,
+          name: deed.name,
+          element: deed.element,
+          ...(deed.do === 'add' ? { kind: 'add', change } : { kind: 'delete', ...known })
+        }).id
+      )
     } else if (deed.do === 'emit') {
       for (let i = 0; i < deed.times && this.bus !== null; i += 1) {
         this.bus.emit('event', this.emitter.id, this.emitter.emitted + 1)

@@ -8,15 +8,17 @@
 /** A change as the event `change` tells it. */
 export type Change = { cell: string; seq: number }
 
-export type Write = { id: number; host: string; at: number } & (
-  | { kind: 'counter'; name: string; by: number }
-  /** `over` is the write that was read just before; `value` is null if the register was cleared. */
-  | { kind: 'register'; name: string; value: number | null; over: number | null }
-  /** `change` is the change that came of it: its cell, and its place among those of its author. */
-  | { kind: 'add'; name: string; element: string; change: Change }
-  /** What of the element's adds the host had heard of since its start, or may have heard of before. */
-  | { kind: 'delete'; name: string; element: string; seen: readonly number[]; perhaps: readonly number[] }
-)
+export type Write =
+  { id: number; host: string; at: number } &
+  (
+    { kind: 'counter'; name: string; by: number } |
+    /** `over` is the write that was read just before; `value` is null if the register was cleared. */
+    { kind: 'register'; name: string; value: number | null; over: number | null } |
+    /** `change` is the change that came of it: its cell, and its place among those of its author. */
+    { kind: 'add'; name: string; element: string; change: Change } |
+    /** What of the element's adds the host had heard of since its start, or may have heard of before. */
+    { kind: 'delete'; name: string; element: string; seen: readonly number[]; perhaps: readonly number[] }
+  )
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never
 /** Since when a host surely holds a write, and whether its journal has it. */

@@ -7,7 +7,9 @@ import { Chance } from './chance.js'
 import { type Clock } from './host.js'
 
 /** The package that is played. */
-export type Nodes = Pick<typeof import('../../../lib/node/index.js'), 'createNode' | 'memory'> & Pick<typeof import('../../../lib/sim/index.js'), 'VirtualClock'>
+export type Nodes =
+  Pick<typeof import('../../../lib/node/index.js'), 'createNode' | 'memory'> &
+  Pick<typeof import('../../../lib/sim/index.js'), 'VirtualClock'>
 type Packet = { id: number; from: string; to: string; heard: number; lost: 'no' | 'unsent' | 'sent' }
 
 const hosts = ['alpha', 'beta', 'gamma']
@@ -33,13 +35,14 @@ class Post {
     const packet = this.packets[id] as Packet
     packet.heard += 1
     const way = `${packet.from} to ${host}`
-    if (packet.to !== host || packet.heard > 1) this.faults.push(`packet ${id} of ${packet.from} to ${packet.to} came ${packet.heard} times, to ${host}`)
+    if (packet.to !== host || packet.heard > 1)
+      this.faults.push(`packet ${id} of ${packet.from} to ${packet.to} came ${packet.heard} times, to ${host}`)
     if (id < (this.last.get(way) ?? -1)) this.faults.push(`packet ${id} came from ${way} after ${this.last.get(way)}`)
     this.last.set(way, id)
   }
 
   lose(id: number, isSent: boolean): void {
-    (this.packets[id] as Packet).lost = isSent ? 'sent' : 'unsent'
+    ;(this.packets[id] as Packet).lost = isSent ? 'sent' : 'unsent'
   }
 
   check(): string[] {
@@ -87,7 +90,13 @@ export async function packetHistory(api: Nodes, seed: number): Promise<string[]>
   let starts = 0
   const start = (host: string): void => {
     const options: NodeOptions = {
-      host, listen: `memory://${host}`, transports: { memory: network }, time: clock, now: clock.date, random: () => chance.next(), limits: { pingMs: 500, timeoutMs: 4_000, packetsMax: 5 }
+      host,
+      listen: `memory://${host}`,
+      transports: { memory: network },
+      time: clock,
+      now: clock.date,
+      random: () => chance.next(),
+      limits: { pingMs: 500, timeoutMs: 4_000, packetsMax: 5 }
     }
     const node = api.createNode(options)
     node.on('message', (_, packet) => post.hear(host, packet as number))

@@ -49,6 +49,12 @@ export async function explore(api: Api, seed: number, isShort: boolean): Promise
 /** A history as text. */
 export function lines({ seed, history, faults }: Found): string[] {
   const { hosts, steps, bufferMax, latencyMs } = history
-  const about = hosts.map(({ journal, shared }, i) => `${['alpha', 'beta', 'gamma'][i]}${shared ? ', shared' : ''}${journal === 'none' ? '' : `, journal ${journal}`}`).join('; ')
-  return [`seed ${seed}: ${about}; bufferMax ${bufferMax}, latencyMs ${latencyMs}`, ...steps.map((step) => `  ${JSON.stringify(step)}`), ...faults.map((fault) => `  FAULT ${fault}`)]
+  const about = hosts.map(({ journal, shared }, i) =>
+    `${['alpha', 'beta', 'gamma'][i]}${shared ? ', shared' : ''}${journal === 'none' ? '' : `, journal ${journal}`}`
+  ).join('; ')
+  return [
+    `seed ${seed}: ${about}; bufferMax ${bufferMax}, latencyMs ${latencyMs}`,
+    ...steps.map((step) => `  ${JSON.stringify(step)}`),
+    ...faults.map((fault) => `  FAULT ${fault}`)
+  ]
 }

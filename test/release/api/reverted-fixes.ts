@@ -25,10 +25,11 @@ export const revertedFixes: readonly RevertedFix[] = [
   {
     name: 'a host claims to hold a batch that was cut off its journal',
     seed: 551,
-    patches: [replace('which entries a journal batch has', (real) => function (...args) {
-      this['completeTo'] = this['replica'].own.held.have
-      return real.apply(this, args)
-    })]
+    patches: [replace('which entries a journal batch has', (real) =>
+      function(...args) {
+        this['completeTo'] = this['replica'].own.held.have
+        return real.apply(this, args)
+      })]
   },
   {
     name: 'changes that a journal lost are refused if the host first meets a peer without them',
@@ -69,38 +70,44 @@ export const revertedFixes: readonly RevertedFix[] = [
   {
     name: 'a read that needs one peer waits for all peers',
     seed: 1243,
-    patches: [replace('when peers have confirmed a name', () => async function (text, kind, { peers }) {
-      for (;;) {
-        const hosts = (await this.prove(text, [kind], 5_000)).filter(({ equal }) => equal).map(({ host }) => host)
-        if (areEnough(new Set(hosts), peers, this['home'].everyone())) return hosts
-        await new Promise<void>((resolve) => void this['home'].time.after(50, resolve))
-      }
-    })]
+    patches: [replace('when peers have confirmed a name', () =>
+      async function(text, kind, { peers }) {
+        for (;;) {
+          const hosts = (await this.prove(text, [kind], 5_000)).filter(({ equal }) => equal).map(({ host }) => host)
+          if (areEnough(new Set(hosts), peers, this['home'].everyone())) return hosts
+          await new Promise<void>((resolve) => void this['home'].time.after(50, resolve))
+        }
+      })]
   },
   {
     name: 'a stream stays open when a listener closes the host during its creation',
     seed: 443,
-    patches: [replace('how a stream is created', (real) => function (...args) {
-      const [{ expected, host }] = args
-      this.checkOpen('no stream was made')
-      if (expected && host !== null) this.expectPeer(host)
-      const closing = this['closing']
-      this['closing'] = null
-      try {
-        return real.apply(this, args)
-      } finally {
-        this['closing'] = closing
-      }
-    })]
+    patches: [replace('how a stream is created', (real) =>
+      function(...args) {
+        const [{ expected, host }] = args
+        this.checkOpen('no stream was made')
+        if (expected && host !== null) this.expectPeer(host)
+        const closing = this['closing']
+        this['closing'] = null
+        try {
+          return real.apply(this, args)
+        } finally {
+          this['closing'] = closing
+        }
+      })]
   },
   {
     name: 'the kinds of one name are listed in order of arrival',
     seed: 16,
-    patches: [replace('how names are listed', (real) => function (...args) {
-      const kinds = [...this.replica.log.names.groups.keys()]
-      const names = real.apply(this, args)
-      return names.sort((a, b) => (a.name === b.name ? kinds.indexOf(a.kind) - kinds.indexOf(b.kind) : a.name < b.name ? -1 : 1))
-    })]
+    patches: [replace('how names are listed', (real) =>
+      function(...args) {
+        const kinds = [...this.replica.log.names.groups.keys()]
+        const names = real.apply(this, args)
+        return names.sort((
+          a,
+          b
+        ) => (a.name === b.name ? kinds.indexOf(a.kind) - kinds.indexOf(b.kind) : a.name < b.name ? -1 : 1))
+      })]
   }
 ]
 

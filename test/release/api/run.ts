@@ -12,7 +12,14 @@ import * as sim from '../../../lib/sim/index.js'
 import { explore, lines } from './play.js'
 
 const { values } = parseArgs({
-  options: { seed: { type: 'string' }, from: { type: 'string', default: '1' }, count: { type: 'string', default: '300' }, released: { type: 'boolean', default: false }, 'reverted-fixes': { type: 'boolean', default: false }, shown: { type: 'string', default: '5' } }
+  options: {
+    seed: { type: 'string' },
+    from: { type: 'string', default: '1' },
+    count: { type: 'string', default: '300' },
+    released: { type: 'boolean', default: false },
+    'reverted-fixes': { type: 'boolean', default: false },
+    shown: { type: 'string', default: '5' }
+  }
 })
 
 // Loaded where it is asked for only: it may have to be built.
@@ -23,7 +30,11 @@ if (values['reverted-fixes']) {
   const { findWithout, revertedFixes } = await import('./reverted-fixes.js')
   for (const fix of revertedFixes) {
     const found = await findWithout({ ...fix, seed: 1 }, api, count)
-    console.log(`${found === null ? `NOT FOUND by ${count} histories` : `found by seed ${found.seed}`}: ${fix.name}\n    ${found?.faults[0]?.slice(0, 200)}`)
+    console.log(
+      `${found === null ? `NOT FOUND by ${count} histories` : `found by seed ${found.seed}`}: ${fix.name}\n    ${
+        found?.faults[0]?.slice(0, 200)
+      }`
+    )
   }
   process.exit()
 }
@@ -35,5 +46,7 @@ for (let seed = from; seed < from + count; seed += 1) {
   failed += 1
   console.log(failed <= Number(values.shown) ? lines(found).join('\n') : `seed ${seed}: ${found.faults[0]}`)
 }
-console.log(`${count} histories from seed ${from}: ${failed} failed, in ${((performance.now() - startedAt) / 1_000).toFixed(1)} s`)
+console.log(
+  `${count} histories from seed ${from}: ${failed} failed, in ${((performance.now() - startedAt) / 1_000).toFixed(1)} s`
+)
 process.exitCode = failed > 0 ? 1 : 0

@@ -25,8 +25,11 @@ export async function copy(world: World, host: Host, other: Host): Promise<void>
   let left = 20
   host.store.exportTo(sink as never).then(() => other.store.importFrom([lines.join('')])).then(({ refused }) => {
     left = 0
-    if (other.starts === starts && other.state === 'up' && Object.keys(refused).length === 0) world.model.confirm(other.name, ids, other.at, false)
-  }).catch(() => { left = 0 })
+    if (other.starts === starts && other.state === 'up' && Object.keys(refused).length === 0)
+      world.model.confirm(other.name, ids, other.at, false)
+  }).catch(() => {
+    left = 0
+  })
   for (; left > 0; left -= 1) await world.pass(5)
 }
 
@@ -35,7 +38,9 @@ export async function tear(world: World, host: Host, isBack: boolean): Promise<v
   const { disk } = host
   if (disk === null) return
   world.strange = true
-  const write = (by: number): void => { for (const name of ['a', 'b', 'c', 'd']) host.write({ do: 'count', name, by }, 0) }
+  const write = (by: number): void => {
+    for (const name of ['a', 'b', 'c', 'd']) host.write({ do: 'count', name, by }, 0)
+  }
   write(1)
   world.store(host)
   await world.pass(500)
@@ -50,8 +55,9 @@ export async function tear(world: World, host: Host, isBack: boolean): Promise<v
   disk.tear()
   world.model.lose(host.name, at)
   host.start()
-  if (isBack) for (const peer of peers) world.link(host, peer)
-  else world.lossy = true
+  if (isBack) {
+    for (const peer of peers) world.link(host, peer)
+  } else world.lossy = true
   await world.pass(500)
 }
 
@@ -60,8 +66,12 @@ export function fill(world: World, { disk }: Host): void {
   if (disk === null) return
   disk.full = true
   disk.isSound = false
-  world.clock.after(fullMs, () => { disk.full = false })
-  world.clock.after(fullMs + 2_000, () => { disk.isSound = !disk.full })
+  world.clock.after(fullMs, () => {
+    disk.full = false
+  })
+  world.clock.after(fullMs + 2_000, () => {
+    disk.isSound = !disk.full
+  })
 }
 
 /** Somebody comes who tells two hosts two things as one change, and goes. */
@@ -77,7 +87,10 @@ export function lie(world: World, host: Host, other: Host, place: number): void 
       if (frame !== undefined) next(null, frame)
       else world.clock.after(200, () => next(true))
     })
-    const read = (): void => source(null, (end) => { if (end === null || end === false) read() })
+    const read = (): void =>
+      source(null, (end) => {
+        if (end === null || end === false) read()
+      })
     read()
   }
 }

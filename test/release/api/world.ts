@@ -31,7 +31,9 @@ export class World {
   constructor(readonly api: Api, readonly history: History) {
     const chance = new Chance(history.seed ^ 0x5eed)
     this.clock = new api.VirtualClock()
-    this.hosts = history.hosts.map((setup, i) => new Host(api, names[i] ?? '', setup, history.bufferMax, this.clock, chance, this.model, (text) => this.fault(text)))
+    this.hosts = history.hosts.map((setup, i) =>
+      new Host(api, names[i] ?? '', setup, history.bufferMax, this.clock, chance, this.model, (text) => this.fault(text))
+    )
   }
 
   /** Plays all of it, and gives what was wrong. */
@@ -103,18 +105,27 @@ export class World {
   }
 
   private between(host: Host, other: Host): Link | undefined {
-    return this.links.find(({ ends, starts }) => ends.includes(host) && ends.includes(other) && ends.every((end, i) => end.starts === starts[i]))
+    return this.links.find(({ ends, starts }) =>
+      ends.includes(host) && ends.includes(other) && ends.every((end, i) => end.starts === starts[i])
+    )
   }
 
   /** Whether a host has a link that works, to a peer in step. */
   healthy(host: Host): Host[] {
     if (host.core === null) return []
-    const synced = new Set(host.core.peers().filter((peer) => peer.connected && peer.synced && !peer.silent).map((peer) => peer.host))
-    return this.hosts.filter((other) => other !== host && other.state === 'up' && synced.has(other.name) && this.between(host, other)?.stalled === false)
+    const synced = new Set(
+      host.core.peers().filter((peer) => peer.connected && peer.synced && !peer.silent).map((peer) => peer.host)
+    )
+    return this.hosts.filter((other) =>
+      other !== host && other.state === 'up' && synced.has(other.name) && this.between(host, other)?.stalled === false
+    )
   }
 
   link(host: Host, other: Host): void {
-    if (host.core === null || other.core === null || other.state !== 'up' || host.core.peers().some((peer) => peer.connected && peer.host === other.name)) return
+    if (
+      host.core === null || other.core === null || other.state !== 'up' ||
+      host.core.peers().some((peer) => peer.connected && peer.host === other.name)
+    ) return
     this.between(host, other)?.cut()
     const link: Link = { ends: [host, other], starts: [host.starts, other.starts], stalled: false, cable: null, cut: () => {} }
     let cut: () => void = () => {}
@@ -129,7 +140,12 @@ export class World {
       const [left, right]: [Linkable, Linkable] = [host.core, other.core]
       if (this.history.latencyMs === 0) cut = this.api.link(left, right)
       else {
-        const cable = new Cable<unknown>(this.clock, this.history.latencyMs, left.createStream({ host: other.name }), right.createStream({ host: host.name }))
+        const cable = new Cable<unknown>(
+          this.clock,
+          this.history.latencyMs,
+          left.createStream({ host: other.name }),
+          right.createStream({ host: host.name })
+        )
         link.cable = cable
         cut = () => cable.cut(true)
       }
@@ -155,7 +171,8 @@ export class World {
       if (host.starts !== starts) return
       const left = ids.filter((id) => host.mine.includes(id))
       this.hosts.forEach((peer, i) => {
-        if (peers.includes(peer.name) && peer.starts === since[i] && peer.state !== 'down') this.model.confirm(peer.name, left, host.at, peer.disk !== null)
+        if (peers.includes(peer.name) && peer.starts === since[i] && peer.state !== 'down')
+          this.model.confirm(peer.name, left, host.at, peer.disk !== null)
       })
     }, () => {})
   }
@@ -164,7 +181,8 @@ export class World {
     if (host.disk === null) return
     const [ids, { starts }] = [this.model.heldBy(host.name), host]
     host.core?.settled({ disk: true }).then(() => {
-      if (host.starts === starts && host.state !== 'down') this.model.confirm(host.name, this.model.heldBy(host.name).filter((id) => ids.includes(id)), host.at, true)
+      if (host.starts === starts && host.state !== 'down')
+        this.model.confirm(host.name, this.model.heldBy(host.name).filter((id) => ids.includes(id)), host.at, true)
     }, () => {})
   }
 
@@ -174,7 +192,9 @@ export class World {
     if (core === null) return
     const peers = this.healthy(host).map((peer) => ({ peer, starts: peer.starts, link: this.between(host, peer) }))
     let undelivered: readonly string[] = []
-    ;(core as Core).once('undelivered', (names) => { undelivered = names })
+    ;(core as Core).once('undelivered', (names) => {
+      undelivered = names
+    })
     host.state = 'closing'
     let closed = false
     void core.close().then(() => {
@@ -193,7 +213,8 @@ export class World {
       })
     }, (error: unknown) => {
       closed = true
-      if ((error as { code?: string }).code !== 'ERR_DISK' || host.disk === null) this.fault(`close() of ${host.name} fails: ${String(error)}`)
+      if ((error as { code?: string }).code !== 'ERR_DISK' || host.disk === null)
+        this.fault(`close() of ${host.name} fails: ${String(error)}`)
       this.gone(host)
     })
     this.clock.after(closeMsMax, () => {
@@ -224,9 +245,12 @@ export class World {
     const peers = this.healthy(host)
     if (peers.length === 0 || host.state !== 'up' || this.strange) return
     let answered = false
-    host.store.counter('a').read({ peers: 1, timeoutMs: 4_000 }).then(() => { answered = true }, () => {})
+    host.store.counter('a').read({ peers: 1, timeoutMs: 4_000 }).then(() => {
+      answered = true
+    }, () => {})
     await this.pass(2_000)
-    if (!answered && host.state === 'up' && this.healthy(host).some((peer) => peers.includes(peer))) this.fault(`read({ peers: 1 }) of ${host.name} waits though ${peers[0]?.name} is in step`)
+    if (!answered && host.state === 'up' && this.healthy(host).some((peer) => peers.includes(peer)))
+      this.fault(`read({ peers: 1 }) of ${host.name} waits though ${peers[0]?.name} is in step`)
   }
 
   /** Who hears all events of whom, or is told of a gap; nobody, where clocks were wrong or journals went back. */
@@ -238,11 +262,12 @@ export class World {
 
   /** Notes who is in step with whom. */
   private meet(): void {
-    for (const host of this.hosts) for (const peer of this.hosts) {
-      if (host === peer || host.state !== 'up' || host.bus === null || peer.bus === null) continue
-      const isInStep = this.healthy(host).includes(peer) && this.healthy(peer).includes(host)
-      host.checker.meet(peer.emitter, isInStep ? this.between(host, peer) : null)
-    }
+    for (const host of this.hosts)
+      for (const peer of this.hosts) {
+        if (host === peer || host.state !== 'up' || host.bus === null || peer.bus === null) continue
+        const isInStep = this.healthy(host).includes(peer) && this.healthy(peer).includes(host)
+        host.checker.meet(peer.emitter, isInStep ? this.between(host, peer) : null)
+      }
   }
 
   /** Everybody runs, clocks are right, and all are linked: a host that was expected needs a stream of its own. */
@@ -252,7 +277,9 @@ export class World {
       link.stalled = false
       link.cable?.flow()
     }
-    const isWhole = (): boolean => this.hosts.every((host) => host.core?.coherent === true) && new Set(this.hosts.map((host) => JSON.stringify(host.view()))).size === 1 &&
+    const isWhole = (): boolean =>
+      this.hosts.every((host) => host.core?.coherent === true) &&
+      new Set(this.hosts.map((host) => JSON.stringify(host.view()))).size === 1 &&
       // Peers are asked for missing events every five seconds.
       this.listening().every(([host, other]) => host.checker.missing(other.emitter) <= 0)
     for (let i = 0; i < 30; i += 1) {

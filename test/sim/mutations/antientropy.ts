@@ -6,7 +6,16 @@ import { doubtsAfterSilence } from '../stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 import { endsLost } from '../forged.js'
-import { answersAll, comparesUnreceived, doubtsLiars, doubtsWriters, foundAtEnds, hidden, mended, unknownEnd } from '../audit-stories.js'
+import {
+  answersAll,
+  comparesUnreceived,
+  doubtsLiars,
+  doubtsWriters,
+  foundAtEnds,
+  hidden,
+  mended,
+  unknownEnd
+} from '../audit-stories.js'
 
 export const auditMutations: readonly Mutation[] = [
   {
@@ -18,11 +27,12 @@ export const auditMutations: readonly Mutation[] = [
     name: 'names that expire soon are compared too',
     story: () => foundAtEnds() > 0,
     patches: [
-      replace('which checksum a ping carries', (real) => function (...args) {
-        const sum = real.apply(this, args)
-        const tree = this['tree']
-        return sum === undefined || tree === null ? undefined : [tree.spanMs, tree.root(tree.spanMs, false).text]
-      })
+      replace('which checksum a ping carries', (real) =>
+        function(...args) {
+          const sum = real.apply(this, args)
+          const tree = this['tree']
+          return sum === undefined || tree === null ? undefined : [tree.spanMs, tree.root(tree.spanMs, false).text]
+        })
     ]
   },
   {
@@ -41,10 +51,11 @@ export const auditMutations: readonly Mutation[] = [
     name: 'only a host that noticed the absence requests all expiring names',
     seed: 70,
     history: 'cutStrict',
-    patches: [replace('how a request to resend is handled', (real) => function (what, now) {
-      this['asked'] = true
-      return real.call(this, what, now)
-    })]
+    patches: [replace('how a request to resend is handled', (real) =>
+      function(what, now) {
+        this['asked'] = true
+        return real.call(this, what, now)
+      })]
   },
   {
     name: 'no host requests all expiring names after a long absence',
@@ -55,18 +66,20 @@ export const auditMutations: readonly Mutation[] = [
   {
     name: 'a quiet subtree is compared while its changes are still in transit',
     story: () => comparesUnreceived(),
-    patches: [replace('which subtrees are quiet', (real) => function (now) {
-      return real.call(this, now)
-    })]
+    patches: [replace('which subtrees are quiet', (real) =>
+      function(now) {
+        return real.call(this, now)
+      })]
   },
   {
     name: 'changes are sent back to their sender after an audit began to repair',
     seed: 7,
     history: 'network',
-    patches: [replace('whether a change is to be sent to the peer', (real) => function (change) {
-      const session = this['session']
-      return (session.audit.repairs !== null && change.from === session.number) || real.call(this, change)
-    })]
+    patches: [replace('whether a change is to be sent to the peer', (real) =>
+      function(change) {
+        const session = this['session']
+        return (session.audit.repairs !== null && change.from === session.number) || real.call(this, change)
+      })]
   },
   {
     name: 'the expiry of a name is sent without the cell that sets it',
@@ -77,27 +90,32 @@ export const auditMutations: readonly Mutation[] = [
     name: 'an own change that comes back counts as forged if an older one came back first',
     seed: 602,
     history: 'cutStrict',
-    patches: [replace('whether a change is stored', (real) => function (change) {
-      const { author, seq, kind, text, part } = change
-      const held = author === this.own ? this.log.names.find(kind.kind, text)?.find(author, part) : undefined
-      return held !== undefined && held.seq < seq ? 'impostor' : real.call(this, change)
-    })]
+    patches: [replace('whether a change is stored', (real) =>
+      function(change) {
+        const { author, seq, kind, text, part } = change
+        const held = author === this.own ? this.log.names.find(kind.kind, text)?.find(author, part) : undefined
+        return held !== undefined && held.seq < seq ? 'impostor' : real.call(this, change)
+      })]
   },
   {
     name: 'an empty audit reply is not sent',
     story: () => !answersAll(),
-    patches: [replace('what an audit replies', (real) => function (...args) {
-      const message = real.apply(this, args)
-      return message !== null && Object.keys(message).length === 1 ? null : message
-    })]
+    patches: [replace('what an audit replies', (real) =>
+      function(...args) {
+        const message = real.apply(this, args)
+        return message !== null && Object.keys(message).length === 1 ? null : message
+      })]
   },
   {
     name: 'a name stays in the span of its first expiry',
     seed: 9,
     history: 'network',
-    patches: [replace('how a name moves to another span', (real) => function (expiry, ...counted) {
-      return this.spanOf(expiry.name) === Infinity || momentOf(expiry.expire) === Infinity ? real.call(this, expiry, ...counted) : 0
-    })]
+    patches: [replace('how a name moves to another span', (real) =>
+      function(expiry, ...counted) {
+        return this.spanOf(expiry.name) === Infinity || momentOf(expiry.expire) === Infinity
+          ? real.call(this, expiry, ...counted)
+          : 0
+      })]
   },
   {
     name: 'a peer whose checksums keep differing is never doubted',
@@ -107,42 +125,47 @@ export const auditMutations: readonly Mutation[] = [
   {
     name: 'one differing checksum raises a doubt, even during writes',
     story: () => doubtsWriters(),
-    patches: [replace('what follows when checksums differ', () => function (doubt) {
-      this['decide'](doubt)
-    })]
+    patches: [replace('what follows when checksums differ', () =>
+      function(doubt) {
+        this['decide'](doubt)
+      })]
   },
   {
     name: 'pings from before a silence count when the peer is back',
     story: () => doubtsAfterSilence(),
-    patches: [replace('what follows when checksums differ', (real) => function (...args) {
-      this['missedAt'] = Infinity
-      real.apply(this, args)
-    })]
+    patches: [replace('what follows when checksums differ', (real) =>
+      function(...args) {
+        this['missedAt'] = Infinity
+        real.apply(this, args)
+      })]
   },
   {
     name: 'checksums ignore expiries',
     story: () => !unknownEnd(),
     patches: [
-      replace('what an expiry adds to the checksums', (real) => function (...args) {
-        const counted = real.apply(this, args)
-        counted.low = counted.high = 0
-        return counted
-      })
+      replace('what an expiry adds to the checksums', (real) =>
+        function(...args) {
+          const counted = real.apply(this, args)
+          counted.low = counted.high = 0
+          return counted
+        })
     ]
   },
   {
     name: 'items that the peer requests from a list are not sent',
     story: () => !mended('right'),
-    patches: [replace('how an audit message is handled', (real) => function (message, now) {
-      return real.call(this, { ...message, wanted: [] }, now)
-    })]
+    patches: [replace('how an audit message is handled', (real) =>
+      function(message, now) {
+        return real.call(this, { ...message, wanted: [] }, now)
+      })]
   },
   {
     name: 'items that the peer does not list are not sent',
     story: () => !mended('left'),
-    patches: [replace('what an audit replies', (real) => function (reply, now) {
-      reply.items.length = 0
-      return real.call(this, reply, now)
-    })]
+    patches: [replace('what an audit replies', (real) =>
+      function(reply, now) {
+        reply.items.length = 0
+        return real.call(this, reply, now)
+      })]
   }
 ]

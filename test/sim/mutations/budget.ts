@@ -38,17 +38,19 @@ type Wrong = (kind: BudgetKind, name: Name, id: string, real: (id: string) => nu
 
 /** Returns a patch that changes how many rights each author has. */
 function replaceRights(wrong: Wrong): Patch {
-  return replace('how many rights each author has', (real) => function (name) {
-    const shares = real.call(this, name)
-    const held = new Map([...shares].map(([id, { rights }]) => [id, rights]))
-    for (const [id, share] of shares) share.rights = wrong(this, name, id, (one) => held.get(one) ?? 0)
-    return shares
-  })
+  return replace('how many rights each author has', (real) =>
+    function(name) {
+      const shares = real.call(this, name)
+      const held = new Map([...shares].map(([id, { rights }]) => [id, rights]))
+      for (const [id, share] of shares) share.rights = wrong(this, name, id, (one) => held.get(one) ?? 0)
+      return shares
+    })
 }
 
 export const budgetMutations: (Mutation & { budget: BudgetOptions })[] = [
   {
-    name: 'a host also spends the rights that it transferred', budget: {},
+    name: 'a host also spends the rights that it transferred',
+    budget: {},
     patches: [replaceRights((_, name, id, real) => {
       let given = 0
       for (const { author, part, body } of name.cells()) if (author.id === id && part.startsWith('>')) given += body as number
@@ -56,7 +58,8 @@ export const budgetMutations: (Mutation & { budget: BudgetOptions })[] = [
     })]
   },
   {
-    name: 'a new life begins with the rights of the previous life', budget: {},
+    name: 'a new life begins with the rights of the previous life',
+    budget: {},
     patches: [replaceRights((_, name, id, real) => {
       const [host] = id.split('~')
       const lives = new Set<string>([id])
@@ -65,11 +68,13 @@ export const budgetMutations: (Mutation & { budget: BudgetOptions })[] = [
     })]
   },
   {
-    name: 'a host may spend all that is left of the whole budget', budget: {},
+    name: 'a host may spend all that is left of the whole budget',
+    budget: {},
     patches: [replaceRights((kind, name) => kind.left(name))]
   },
   {
-    name: 'a life keeps the rights that were reclaimed from it', budget: { reclaims: true },
+    name: 'a life keeps the rights that were reclaimed from it',
+    budget: { reclaims: true },
     patches: [replaceRights((_, name, id, real) => {
       let taken = 0
       for (const { body } of name.cells(`<${id}`)) taken += body as number
@@ -77,33 +82,42 @@ export const budgetMutations: (Mutation & { budget: BudgetOptions })[] = [
     })]
   },
   {
-    name: 'a transfer replaces the previous transfer', budget: {}, seed: 10,
-    patches: [replace('how rights are transferred', (real) => function (name, asker, gift) {
-      const core = this['core']
-      const before = (name.find(core.replica.own, givenTo(asker))?.body as number | undefined) ?? 0
-      return real.call(this, name, asker, gift - before)
-    })]
+    name: 'a transfer replaces the previous transfer',
+    budget: {},
+    seed: 10,
+    patches: [replace('how rights are transferred', (real) =>
+      function(name, asker, gift) {
+        const core = this['core']
+        const before = (name.find(core.replica.own, givenTo(asker))?.body as number | undefined) ?? 0
+        return real.call(this, name, asker, gift - before)
+      })]
   },
   {
-    name: 'two hosts that lack rights swap their rights', budget: {},
+    name: 'two hosts that lack rights swap their rights',
+    budget: {},
     patches: [replace('whether a local spend failed recently', () => () => false)]
   },
   {
-    name: 'only the host with the most rights ever transfers any', budget: {},
+    name: 'only the host with the most rights ever transfers any',
+    budget: {},
     patches: [replace('when a request for rights is checked again', () => () => {})]
   },
   {
-    name: 'a new life does not announce itself next to a request of the previous life', budget: {}, story: givesToEndedLife,
+    name: 'a new life does not announce itself next to a request of the previous life',
+    budget: {},
+    story: givesToEndedLife,
     patches: [replace('how a life announces itself in a budget', () => () => {})]
   },
   {
-    name: 'a life that was resumed from its journal still counts as ended', budget: { strays: true },
+    name: 'a life that was resumed from its journal still counts as ended',
+    budget: { strays: true },
     patches: [replace('whether a life has a successor in a budget', () => (name, _, id) => (
       name.cells(takenFrom(id)).some(({ author }) => id.startsWith(`${author.host}~`))
     ))]
   },
   {
-    name: 'requests for rights are ignored', budget: {},
+    name: 'requests for rights are ignored',
+    budget: {},
     patches: [replace('which authors request rights', () => () => [])]
   }
 ]

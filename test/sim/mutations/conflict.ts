@@ -17,42 +17,46 @@ export const conflictMutations: readonly Mutation[] = [
     name: 'the last body to arrive wins when two bodies have one seq',
     seed: 1,
     history: 'double',
-    patches: [replace('which of two bodies under one seq wins', (real) => function (kind, held, change) {
-      return (held?.seq === change.seq && held.author !== this['replica'].own) || real.call(this, kind, held, change)
-    })]
+    patches: [replace('which of two bodies under one seq wins', (real) =>
+      function(kind, held, change) {
+        return (held?.seq === change.seq && held.author !== this['replica'].own) || real.call(this, kind, held, change)
+      })]
   },
   {
     name: 'one host keeps the smaller body when two bodies have one seq',
     seed: 1,
     history: 'double',
-    patches: [replace('which of two bodies under one seq wins', (real) => function (kind, held, change) {
-      const { own } = this['replica']
-      const wins = real.call(this, kind, held, change)
-      return own.host === 'h1' && held?.seq === change.seq && held.author !== own ? !wins : wins
-    })]
+    patches: [replace('which of two bodies under one seq wins', (real) =>
+      function(kind, held, change) {
+        const { own } = this['replica']
+        const wins = real.call(this, kind, held, change)
+        return own.host === 'h1' && held?.seq === change.seq && held.author !== own ? !wins : wins
+      })]
   },
   {
     name: 'an own cell is not reissued when peers hold another body for it',
     seed: 1,
     history: 'double',
-    patches: [replace('which of two bodies under one seq wins', (real) => function (kind, held, change) {
-      return held?.author !== this['replica'].own && real.call(this, kind, held, change)
-    })]
+    patches: [replace('which of two bodies under one seq wins', (real) =>
+      function(kind, held, change) {
+        return held?.author !== this['replica'].own && real.call(this, kind, held, change)
+      })]
   },
   {
     name: 'a greater body replaces an own cell like any other cell',
     seed: 1,
     history: 'double',
-    patches: [replace('which of two bodies under one seq wins', (real) => function (...args) {
-      const replica = this['replica']
-      const own = replica.own
-      replica.own = replica.log.meet('nobody~0') as typeof own
-      try {
-        return real.apply(this, args)
-      } finally {
-        replica.own = own
-      }
-    })]
+    patches: [replace('which of two bodies under one seq wins', (real) =>
+      function(...args) {
+        const replica = this['replica']
+        const own = replica.own
+        replica.own = replica.log.meet('nobody~0') as typeof own
+        try {
+          return real.apply(this, args)
+        } finally {
+          replica.own = own
+        }
+      })]
   },
   {
     name: 'a forged own change that peers hold is refused, but never overwritten',
@@ -62,46 +66,51 @@ export const conflictMutations: readonly Mutation[] = [
   {
     name: 'bodies are never compared while seqs differ',
     story: () => clearedTwice() > 0,
-    patches: [replace('whether an audit starts', (real) => function (ours, theirs, now) {
-      const bodies = real.call(this, ours, theirs, now)
-      return ours.text === theirs.text ? bodies : bodies === null ? null : false
-    })]
+    patches: [replace('whether an audit starts', (real) =>
+      function(ours, theirs, now) {
+        const bodies = real.call(this, ours, theirs, now)
+        return ours.text === theirs.text ? bodies : bodies === null ? null : false
+      })]
   },
   {
     name: 'a peer that sends a forged change counts as holding the real change with that seq',
     story: () => !servesTrueAfterForged(),
     patches: [
-      replace('how a received change is handled', (real) => function (...args) {
-        const outcome = real.apply(this, args)
-        return outcome === 'lacked' ? 'kept' : outcome
-      })
+      replace('how a received change is handled', (real) =>
+        function(...args) {
+          const outcome = real.apply(this, args)
+          return outcome === 'lacked' ? 'kept' : outcome
+        })
     ]
   },
   {
     name: 'the value of an overwritten cell stays in the checksum',
     seed: 3,
     history: 'double',
-    patches: [replace('how a cell is subtracted from the checksums', (real) => function (change) {
-      return real.call(this, change, false)
-    })]
+    patches: [replace('how a cell is subtracted from the checksums', (real) =>
+      function(change) {
+        return real.call(this, change, false)
+      })]
   },
   {
     name: 'the value of a cell is subtracted before it was counted',
     seed: 5,
     history: 'double',
-    patches: [replace('how a cell is subtracted from the checksums', (real) => function (change) {
-      return real.call(this, change, true)
-    })]
+    patches: [replace('how a cell is subtracted from the checksums', (real) =>
+      function(change) {
+        return real.call(this, change, true)
+      })]
   },
   {
     name: 'the values of a name stay in the old span when its expiry is extended',
     seed: 12,
     history: 'double',
-    patches: [replace('what an expiring name adds to the checksums', (real) => function (expiry) {
-      const sum = real.call(this, expiry)
-      sum.bodies = 0
-      return sum
-    })]
+    patches: [replace('what an expiring name adds to the checksums', (real) =>
+      function(expiry) {
+        const sum = real.call(this, expiry)
+        sum.bodies = 0
+        return sum
+      })]
   },
   {
     name: 'values are compared before all of them are counted',

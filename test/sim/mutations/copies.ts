@@ -2,8 +2,15 @@
  * Defines planted bugs of routes, and of changes that are held back.
  */
 import {
-  checkpointsWhileHolding, claimedWhileHolding, claimsAllUnderWrites, delayAfterCut, delayBehindLateSource,
-  delayBehindSilence, eventsLostBehindSilence, sendsHeldInPass, sentAfterAck
+  checkpointsWhileHolding,
+  claimedWhileHolding,
+  claimsAllUnderWrites,
+  delayAfterCut,
+  delayBehindLateSource,
+  delayBehindSilence,
+  eventsLostBehindSilence,
+  sendsHeldInPass,
+  sentAfterAck
 } from '../copy-stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
@@ -12,9 +19,10 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: 'held-back changes are never sent, although their faster source is silent',
     story: () => eventsLostBehindSilence() > 0,
-    patches: [replace('when held-back changes are sent', () => function () {
-      this.heldBack.clear()
-    })]
+    patches: [replace('when held-back changes are sent', () =>
+      function() {
+        this.heldBack.clear()
+      })]
   },
   {
     name: 'changes are held back again, although their source has failed',
@@ -24,15 +32,19 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: 'the faster peer is asked to hold back again, although the source is late',
     story: () => delayBehindLateSource() > 100,
-    patches: [replace('what follows for routes when a change comes twice', (real) => function (author, session, first) {
-      real.call(this, author, session, first)
-      first?.sender.ackSender.tell(author, 1_000)
-    })]
+    patches: [replace('what follows for routes when a change comes twice', (real) =>
+      function(author, session, first) {
+        real.call(this, author, session, first)
+        first?.sender.ackSender.tell(author, 1_000)
+      })]
   },
   {
     name: 'a claim is made while changes are held back',
     story: () => claimedWhileHolding().includes(true),
-    patches: [replace('whether a claim can be made', () => function () { return this.isServed })]
+    patches: [replace('whether a claim can be made', () =>
+      function() {
+        return this.isServed
+      })]
   },
   {
     name: 'an author is claimed while its changes are held back',
@@ -52,27 +64,30 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: 'the acknowledgement of a later change ends the wait of earlier ones',
     story: () => !sentAfterAck().includes('three'),
-    patches: [replace('when the peer has acknowledged held-back changes', (real) => function () {
-      for (const { seqs } of this['generations']) {
-        for (const [author, seq] of seqs) if (this['session'].peer?.covers(author, seq) === true) seqs.delete(author)
-      }
-      real.call(this)
-    })]
+    patches: [replace('when the peer has acknowledged held-back changes', (real) =>
+      function() {
+        for (const { seqs } of this['generations']) {
+          for (const [author, seq] of seqs) if (this['session'].peer?.covers(author, seq) === true) seqs.delete(author)
+        }
+        real.call(this)
+      })]
   },
   {
     name: 'a full pass leaves out the changes that are held back',
     story: () => !sendsHeldInPass(),
-    patches: [replace('where a full pass starts', () => function () {
-      this['pass'] = { cells: this['log'].cells(), from: this.cursor, end: this['log'].end }
-    })]
+    patches: [replace('where a full pass starts', () =>
+      function() {
+        this['pass'] = { cells: this['log'].cells(), from: this.cursor, end: this['log'].end }
+      })]
   },
   {
     name: 'constant writes put off the full claim for ever',
     story: () => !claimsAllUnderWrites(),
-    patches: [replace('when the peer has acknowledged held-back changes', (real) => function () {
-      this.claimAt = Infinity
-      real.call(this)
-    })]
+    patches: [replace('when the peer has acknowledged held-back changes', (real) =>
+      function() {
+        this.claimAt = Infinity
+        real.call(this)
+      })]
   },
   {
     name: 'the counts of members overtake changes that are held back',
@@ -97,8 +112,9 @@ export const copyMutations: readonly Mutation[] = [
   {
     name: 'a route outlives the offer of its source',
     story: () => delayAfterCut() > 100,
-    patches: [replace('how the offer of a route is handled', (real) => function (author, session, number) {
-      if (number > 0) real.call(this, author, session, number)
-    })]
+    patches: [replace('how the offer of a route is handled', (real) =>
+      function(author, session, number) {
+        if (number > 0) real.call(this, author, session, number)
+      })]
   }
 ]

@@ -17,43 +17,48 @@ export const eventMutations: readonly Mutation[] = [
     name: 'events are delivered in order of arrival',
     seed: 5,
     history: 'event',
-    patches: [replace('when an event is delivered', () => function (event) {
-      this.readers.hear(event)
-    })]
+    patches: [replace('when an event is delivered', () =>
+      function(event) {
+        this.readers.hear(event)
+      })]
   },
   {
     name: 'the latest event of an author is dropped like any other',
     seed: 25,
     history: 'event',
-    patches: [replace('how the oldest event is dropped', () => function (topic, event) {
-      topic.from = event.arrival
-      topic.counted -= 1
-      this['evict'](topic, event)
-    })]
+    patches: [replace('how the oldest event is dropped', () =>
+      function(topic, event) {
+        topic.from = event.arrival
+        topic.counted -= 1
+        this['evict'](topic, event)
+      })]
   },
   {
     name: 'the ping that follows a question also echoes an earlier ping',
     story: () => !questionEchoesNothing(),
-    patches: [replace('what a ping echoes', (real) => function (now) {
-      return real.call(this, now)
-    })]
+    patches: [replace('what a ping echoes', (real) =>
+      function(now) {
+        return real.call(this, now)
+      })]
   },
   {
     name: 'the claim of a full pass counts as the answer to a question',
     story: () => !answersAfterPass(),
-    patches: [replace('what follows when a claim is made', (real) => function (moves) {
-      this.isClaimDue = false
-      return real.call(this, moves)
-    })]
+    patches: [replace('what follows when a claim is made', (real) =>
+      function(moves) {
+        this.isClaimDue = false
+        return real.call(this, moves)
+      })]
   },
   {
     name: 'the delivery position of an author is dropped with its events',
     seed: 37,
     history: 'event',
-    patches: [replace('what follows when an event is dropped', (real) => function (event) {
-      for (const { progress } of this.topics) progress.delete(event.author.id)
-      return real.call(this, event)
-    })]
+    patches: [replace('what follows when an event is dropped', (real) =>
+      function(event) {
+        for (const { progress } of this.topics) progress.delete(event.author.id)
+        return real.call(this, event)
+      })]
   },
   {
     name: 'other peers are not asked for events that one peer dropped',

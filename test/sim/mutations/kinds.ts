@@ -13,28 +13,31 @@ export const kindMutations: readonly Mutation[] = [
     name: 'all cells of an element are dropped once it is removed',
     seed: 1,
     options: { kinds: true },
-    patches: [replace('which cells of a set are superseded', () => function ({ name, part }) {
-      return part === clearPart || this.has(name, part.slice(1)) ? [] : [...name.cells()].filter((cell) => cell.part === part)
-    })]
+    patches: [replace('which cells of a set are superseded', () =>
+      function({ name, part }) {
+        return part === clearPart || this.has(name, part.slice(1)) ? [] : [...name.cells()].filter((cell) => cell.part === part)
+      })]
   },
   {
     name: 'a clear covers the remove of an add that it has not seen',
     seed: 9,
     options: { kinds: true },
-    patches: [replace('which cells of a set are superseded', (real) => function (change) {
-      const cleared = [...change.name.cells()].some(({ part }) => part === clearPart)
-      const removes = [...change.name.cells()].filter(({ part, body }) => cleared && part !== clearPart && body === 0)
-      return [...new Map([...real.call(this, change), ...removes].map((one) => [one.row, one])).values()]
-    })]
+    patches: [replace('which cells of a set are superseded', (real) =>
+      function(change) {
+        const cleared = [...change.name.cells()].some(({ part }) => part === clearPart)
+        const removes = [...change.name.cells()].filter(({ part, body }) => cleared && part !== clearPart && body === 0)
+        return [...new Map([...real.call(this, change), ...removes].map((one) => [one.row, one])).values()]
+      })]
   },
   {
     name: 'a clear covers only the held prefix of each author',
     seed: 35,
     options: { kinds: true },
-    patches: [replace('what a clear of a set covers', (real) => function (...args) {
-      const { removed } = real.apply(this, args) as Removal
-      return new Removal(0, removed, new Map())
-    })]
+    patches: [replace('what a clear of a set covers', (real) =>
+      function(...args) {
+        const { removed } = real.apply(this, args) as Removal
+        return new Removal(0, removed, new Map())
+      })]
   },
   {
     name: 'an element that is added again forgets what its author removed',
@@ -46,21 +49,23 @@ export const kindMutations: readonly Mutation[] = [
     name: 'the first write to arrive wins when two writes of a register have one stamp',
     seed: 48,
     options: { kinds: true },
-    patches: [replace('which write of a register wins', () => function (name) {
-      let last: Change | null = null
-      const stampOf = (change: Change | null): number => (change === null ? -1 : (change.body as Written).stamp)
-      const arrived = [...(name?.cells() ?? [])].sort((a, b) => a.arrival - b.arrival)
-      for (const change of arrived) if (stampOf(change) > stampOf(last)) last = change
-      return (last?.body as Written | undefined)?.text ?? null
-    })]
+    patches: [replace('which write of a register wins', () =>
+      function(name) {
+        let last: Change | null = null
+        const stampOf = (change: Change | null): number => (change === null ? -1 : (change.body as Written).stamp)
+        const arrived = [...(name?.cells() ?? [])].sort((a, b) => a.arrival - b.arrival)
+        for (const change of arrived) if (stampOf(change) > stampOf(last)) last = change
+        return (last?.body as Written | undefined)?.text ?? null
+      })]
   },
   {
     name: 'a clear removes concurrent adds that it has not seen',
     seed: 1,
     options: { kinds: true },
-    patches: [replace('what a clear of a set covers', (real) => function (name, have) {
-      return real.call(this, name, (author) => have(author) + 3)
-    })]
+    patches: [replace('what a clear of a set covers', (real) =>
+      function(name, have) {
+        return real.call(this, name, (author) => have(author) + 3)
+      })]
   },
   {
     name: 'a stamp is accepted however far it is ahead',
@@ -71,24 +76,27 @@ export const kindMutations: readonly Mutation[] = [
     name: 'decrements are subtracted from the total of increments',
     seed: 2,
     history: 'network',
-    patches: [replace('how the totals of a counter are stored', (real) => function (plus, minus) {
-      return real.call(this, Math.max(0, plus - minus), 0)
-    })]
+    patches: [replace('how the totals of a counter are stored', (real) =>
+      function(plus, minus) {
+        return real.call(this, Math.max(0, plus - minus), 0)
+      })]
   },
   {
     name: 'a sweep of a set removes present elements',
     seed: 5,
     options: { kinds: true, sweeps: true },
-    patches: [replace('what a sweep of a set covers', () => function (name, have) {
-      return this.clear(name, have)
-    })]
+    patches: [replace('what a sweep of a set covers', () =>
+      function(name, have) {
+        return this.clear(name, have)
+      })]
   },
   {
     name: 'a sweep of a set covers adds that this host does not hold yet',
     seed: 5,
     options: { kinds: true, sweeps: true },
-    patches: [replace('what a sweep of a set covers', (real) => function (name, have) {
-      return real.call(this, name, (author) => have(author) + 3)
-    })]
+    patches: [replace('what a sweep of a set covers', (real) =>
+      function(name, have) {
+        return real.call(this, name, (author) => have(author) + 3)
+      })]
   }
 ]

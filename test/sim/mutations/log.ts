@@ -8,37 +8,41 @@ export const logMutations: readonly Mutation[] = [
   {
     name: 'the index of an author is not sorted',
     seed: 5,
-    patches: [replace('where a row is inserted into an index', () => function (row, rank) {
-      this['blocks'].at(-1)?.push(row, rank)
-    })]
+    patches: [replace('where a row is inserted into an index', () =>
+      function(row, rank) {
+        this['blocks'].at(-1)?.push(row, rank)
+      })]
   },
   {
     name: 'excess ranges are joined to the prefix',
     seed: 439,
     options: { rangesMax: 2, audit: false },
-    patches: [replace('how a range of seqs is added', (real) => function (from, to, max) {
-      const moved = real.call(this, from, to, Infinity)
-      const ranges = this.ranges()
-      if (ranges.length > max) this.raise((ranges[0] as [number, number])[1])
-      return moved
-    })]
+    patches: [replace('how a range of seqs is added', (real) =>
+      function(from, to, max) {
+        const moved = real.call(this, from, to, Infinity)
+        const ranges = this.ranges()
+        if (ranges.length > max) this.raise((ranges[0] as [number, number])[1])
+        return moved
+      })]
   },
   {
     name: 'the highest ranges are forgotten instead of the lowest',
     seed: 5,
     history: 'network',
-    patches: [replace('how a range of seqs is added', (real) => function (from, to, max) {
-      const moved = real.call(this, from, to, Infinity)
-      this['dots'].splice(2 * max)
-      return moved
-    })]
+    patches: [replace('how a range of seqs is added', (real) =>
+      function(from, to, max) {
+        const moved = real.call(this, from, to, Infinity)
+        this['dots'].splice(2 * max)
+        return moved
+      })]
   },
   {
     name: 'the number of ranges has no limit',
     seed: 10,
     history: 'network',
-    patches: [replace('how a range of seqs is added', (real) => function (from, to) {
-      return real.call(this, from, to, Infinity)
-    })]
+    patches: [replace('how a range of seqs is added', (real) =>
+      function(from, to) {
+        return real.call(this, from, to, Infinity)
+      })]
   }
 ]

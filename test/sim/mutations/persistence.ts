@@ -55,102 +55,135 @@ function* generatorOf<Item>(items: readonly Item[]): Generator<Item, void, undef
 
 export const journalMutations: (Mutation & { journal: JournaledOptions })[] = [
   {
-    name: 'frames are sent before the journal has their changes', seed: 11, journal: {},
+    name: 'frames are sent before the journal has their changes',
+    seed: 11,
+    journal: {},
     patches: [replace('whether a frame waits for the journal', () => (frame) => frame)]
   },
   {
-    name: 'changes wait for the journal, but the version vector does not', seed: 21, journal: {},
-    patches: [replace('whether a frame waits for the journal', (real) => function (frame) {
-      if (!('a' in frame)) return real.call(this, frame)
-      return frame
-    })]
+    name: 'changes wait for the journal, but the version vector does not',
+    seed: 21,
+    journal: {},
+    patches: [replace('whether a frame waits for the journal', (real) =>
+      function(frame) {
+        if (!('a' in frame)) return real.call(this, frame)
+        return frame
+      })]
   },
   {
-    name: 'a resumed life derives its next seq from its stored cells', journal: {},
-    patches: [replace('how a life is resumed', (real) => function (author) {
-      author.held.have = author.highest - 1
-      real.call(this, author)
-    })]
+    name: 'a resumed life derives its next seq from its stored cells',
+    journal: {},
+    patches: [replace('how a life is resumed', (real) =>
+      function(author) {
+        author.held.have = author.highest - 1
+        real.call(this, author)
+      })]
   },
   {
-    name: 'the cells of a failed batch count as written', journal: { full: true },
-    patches: [replace('how a journal write error is handled', (real) => function (error) {
-      const replica = this['replica']
-      // With NaN, no whole state counts as written until the next batch succeeds.
-      this['written'] = { end: replica.log.end, moves: replica.log.moves, turns: NaN }
-      real.call(this, error)
-    })]
+    name: 'the cells of a failed batch count as written',
+    journal: { full: true },
+    patches: [replace('how a journal write error is handled', (real) =>
+      function(error) {
+        const replica = this['replica']
+        // With NaN, no whole state counts as written until the next batch succeeds.
+        this['written'] = { end: replica.log.end, moves: replica.log.moves, turns: NaN }
+        real.call(this, error)
+      })]
   },
   {
-    name: 'the version vector is written before the changes that it covers', seed: 39, journal: {},
-    patches: [replace('which entries a journal batch has', (real) => function (...args) {
-      return generatorOf([...real.apply(this, args)].reverse())
-    })]
+    name: 'the version vector is written before the changes that it covers',
+    seed: 39,
+    journal: {},
+    patches: [replace('which entries a journal batch has', (real) =>
+      function(...args) {
+        return generatorOf([...real.apply(this, args)].reverse())
+      })]
   },
   {
-    name: 'the own vector entry of a truncated batch is not written again', seed: 1062, journal: {},
-    patches: [replace('which entries a journal batch has', (real) => function (...args) {
-      const entries = [...real.call(this, ...args)]
-      const first = entries.findIndex(([key]) => key[0] === 'h')
-      return generatorOf(first > 1 ? entries : entries.map((entry, i) => (i === first ? [entry[0], '[0,[]]'] : entry)))
-    })]
+    name: 'the own vector entry of a truncated batch is not written again',
+    seed: 1062,
+    journal: {},
+    patches: [replace('which entries a journal batch has', (real) =>
+      function(...args) {
+        const entries = [...real.call(this, ...args)]
+        const first = entries.findIndex(([key]) => key[0] === 'h')
+        return generatorOf(first > 1 ? entries : entries.map((entry, i) => (i === first ? [entry[0], '[0,[]]'] : entry)))
+      })]
   },
   {
-    name: 'the number of own cells is not checked at a restart', journal: { lost: true },
-    patches: [replace('what a simulated journal loads', (real) => function (time) {
-      const journal = real.call(this, time)
-      const { load } = journal
-      const withoutCount = (value: string): string => JSON.stringify((JSON.parse(value) as unknown[]).slice(0, 2))
-      journal.load = (each) => load((key, value) => each(key, key[0] === 'h' && value !== null ? withoutCount(value) : value))
-      return journal
-    })]
+    name: 'the number of own cells is not checked at a restart',
+    journal: { lost: true },
+    patches: [replace('what a simulated journal loads', (real) =>
+      function(time) {
+        const journal = real.call(this, time)
+        const { load } = journal
+        const withoutCount = (value: string): string => JSON.stringify((JSON.parse(value) as unknown[]).slice(0, 2))
+        journal.load = (each) => load((key, value) => each(key, key[0] === 'h' && value !== null ? withoutCount(value) : value))
+        return journal
+      })]
   },
   {
-    name: 'a restarted host forgets the expiries of its names', journal: { mortal: true },
-    patches: [replace('how the expiry of a name is extended', (real) => function (...args) {
-      // The writer is attached only after the journal was loaded.
-      if (this.onTurn !== null) real.apply(this, args)
-    })]
+    name: 'a restarted host forgets the expiries of its names',
+    journal: { mortal: true },
+    patches: [replace('how the expiry of a name is extended', (real) =>
+      function(...args) {
+        // The writer is attached only after the journal was loaded.
+        if (this.onTurn !== null) real.apply(this, args)
+      })]
   },
   {
-    name: 'a host makes claims while its disk is full', journal: { full: true }, story: () => fullDisk().coherent,
-    patches: [replace('whether a claim can be made', () => function () {
-      const session = this['session']
-      return session.serving && session.sends && this.backlog.drained
-    })]
+    name: 'a host makes claims while its disk is full',
+    journal: { full: true },
+    story: () => fullDisk().coherent,
+    patches: [replace('whether a claim can be made', () =>
+      function() {
+        const session = this['session']
+        return session.serving && session.sends && this.backlog.drained
+      })]
   },
   {
-    name: 'a confirmation counts before the journal has it', story: () => countAfterUnkeptConfirmation() !== 201, journal: { full: true },
-    patches: [replace('whether the journal has a change', () => function ({ arrival }) {
-      return arrival <= this['written'].end
-    })]
+    name: 'a confirmation counts before the journal has it',
+    story: () => countAfterUnkeptConfirmation() !== 201,
+    journal: { full: true },
+    patches: [replace('whether the journal has a change', () =>
+      function({ arrival }) {
+        return arrival <= this['written'].end
+      })]
   },
   {
-    name: 'event numbers start from 1 after a restart', journal: { events: true },
-    patches: [replace('how a topic records an event', (real) => function (event) {
-      real.call(this, event)
-      // The writer is attached only after the journal was loaded.
-      if (this['replica'].writer === null && event.author.host === this['replica'].own.host) this.latest.delete(event.author)
-    })]
+    name: 'event numbers start from 1 after a restart',
+    journal: { events: true },
+    patches: [replace('how a topic records an event', (real) =>
+      function(event) {
+        real.call(this, event)
+        // The writer is attached only after the journal was loaded.
+        if (this['replica'].writer === null && event.author.host === this['replica'].own.host) this.latest.delete(event.author)
+      })]
   },
   {
-    name: 'event numbers ignore dropped events after a restart', journal: { events: true, brief: true },
-    patches: [replace('how a topic is restored from the journal', (real) => function (...args) {
-      const isCurrent = real.apply(this, args)
-      this.ownDroppedTo = 0
-      return isCurrent
-    })]
+    name: 'event numbers ignore dropped events after a restart',
+    journal: { events: true, brief: true },
+    patches: [replace('how a topic is restored from the journal', (real) =>
+      function(...args) {
+        const isCurrent = real.apply(this, args)
+        this.ownDroppedTo = 0
+        return isCurrent
+      })]
   },
   {
-    name: 'a waiting event is saved as delivered', seed: 3, journal: { events: true, tight: true },
-    patches: [replace('when an event is delivered', (real) => function (event, from) {
-      const { author, part, seq } = event
-      if (author !== this['replica'].own) this['keep'](author, this['progressOf'](author), Number(part), seq)
-      real.call(this, event, from)
-    })]
+    name: 'a waiting event is saved as delivered',
+    seed: 3,
+    journal: { events: true, tight: true },
+    patches: [replace('when an event is delivered', (real) =>
+      function(event, from) {
+        const { author, part, seq } = event
+        if (author !== this['replica'].own) this['keep'](author, this['progressOf'](author), Number(part), seq)
+        real.call(this, event, from)
+      })]
   },
   {
-    name: 'the delivery position is not saved', journal: { events: true },
-    patches: [replace('how the delivery position is saved', () => function () {})]
+    name: 'the delivery position is not saved',
+    journal: { events: true },
+    patches: [replace('how the delivery position is saved', () => function() {})]
   }
 ]

@@ -8,7 +8,12 @@ import type { Author } from '../../../lib/protocol/log/author.js'
 import { claimedByPass } from '../copy-stories.js'
 import { heardAfterForgery } from '../forged.js'
 import {
-  claimsAllAfterPass, cutShort, elementsAfterRefusedClear, heardOnceThereIsRoom, heldByPeerAtSync, lackedAfterTwoRefusals,
+  claimsAllAfterPass,
+  cutShort,
+  elementsAfterRefusedClear,
+  heardOnceThereIsRoom,
+  heldByPeerAtSync,
+  lackedAfterTwoRefusals,
   lateArrival
 } from '../stories.js'
 import type { Mutation } from '../mutations.js'
@@ -23,11 +28,12 @@ export const uncapped: Mutation = {
   name: 'a claim is not capped by the highest seq seen',
   seed: 5,
   options: { liar: true },
-  patches: [replace('whether a claim is believed', () => function (author, have) {
-    const session = this['session']
-    if (session.receives && author.held.raise(have)) session.replica.moved(author)
-    return false
-  })]
+  patches: [replace('whether a claim is believed', () =>
+    function(author, have) {
+      const session = this['session']
+      if (session.receives && author.held.raise(have)) session.replica.moved(author)
+      return false
+    })]
 }
 
 export const syncMutations: readonly Mutation[] = [
@@ -35,91 +41,104 @@ export const syncMutations: readonly Mutation[] = [
   {
     name: 'a session counts as synced once its catch-up is sent',
     story: () => heldByPeerAtSync() === 0,
-    patches: [replace('whether the peer has received the catch-up', () => function () { return this.ackSender.hasClaimed })]
+    patches: [replace('whether the peer has received the catch-up', () =>
+      function() {
+        return this.ackSender.hasClaimed
+      })]
   },
   {
     name: 'a claim is made in the middle of the catch-up',
     seed: 1,
-    patches: [replace('whether the backlog is empty', () => function () {
-      return this.cursor === this['log'].end
-    })]
+    patches: [replace('whether the backlog is empty', () =>
+      function() {
+        return this.cursor === this['log'].end
+      })]
   },
   {
     name: 'a position is treated as a claim',
     seed: 19,
-    patches: [replace('how a have message is handled', (real) => function (message, peer) {
-      return real.call(this, { ...message, claim: 'all' }, peer)
-    })]
+    patches: [replace('how a have message is handled', (real) =>
+      function(message, peer) {
+        return real.call(this, { ...message, claim: 'all' }, peer)
+      })]
   },
   {
     name: 'digests are compared with the current vector, not that of the hello',
     seed: 2,
-    patches: [replace('how the digests of two hellos are compared', (real) => function () {
-      const { log } = this.replica
-      if (this.ourHello !== null) this.ourHello = { digest: digestOf(log), end: log.end, moves: log.moves }
-      return real.call(this)
-    })]
+    patches: [replace('how the digests of two hellos are compared', (real) =>
+      function() {
+        const { log } = this.replica
+        if (this.ourHello !== null) this.ourHello = { digest: digestOf(log), end: log.end, moves: log.moves }
+        return real.call(this)
+      })]
   },
   {
     name: 'the log position is taken at the comparison, not at the hello',
     seed: 2,
-    patches: [replace('how the digests of two hellos are compared', (real) => function () {
-      const { log } = this.replica
-      const { ourHello } = this
-      if (ourHello !== null) this.ourHello = { ...ourHello, end: log.end, moves: log.moves }
-      return real.call(this)
-    })]
+    patches: [replace('how the digests of two hellos are compared', (real) =>
+      function() {
+        const { log } = this.replica
+        const { ourHello } = this
+        if (ourHello !== null) this.ourHello = { ...ourHello, end: log.end, moves: log.moves }
+        return real.call(this)
+      })]
   },
   {
     name: 'a session that sends no changes makes claims',
     seed: 152,
     patches: [
-      replace('whether a claim can be made', (real) => function () {
-        return this['session'].options.send ? real.call(this) : true
-      }),
-      replace('whether changes flow from the peer', () => function () {
-        return this.options.receive
-      })
+      replace('whether a claim can be made', (real) =>
+        function() {
+          return this['session'].options.send ? real.call(this) : true
+        }),
+      replace('whether changes flow from the peer', () =>
+        function() {
+          return this.options.receive
+        })
     ]
   },
   {
     name: 'the origin of a change is its host, not its session',
     seed: 1,
     patches: [
-      replace('which number a new session gets', (real) => function (session) {
-        const number = real.call(this, session)
-        const known = sessions.get(this) ?? new Map<number, Session>()
-        sessions.set(this, known.set(number, session))
-        return number
-      }),
-      replace('whether a change is to be sent to the peer', (real) => function (change) {
-        const session = this['session']
-        const origin = sessions.get(session.replica.sessions)?.get(change.from)
-        if (origin?.peer != null && origin.peer.host === session.peer?.host) return false
-        return real.call(this, change)
-      })
+      replace('which number a new session gets', (real) =>
+        function(session) {
+          const number = real.call(this, session)
+          const known = sessions.get(this) ?? new Map<number, Session>()
+          sessions.set(this, known.set(number, session))
+          return number
+        }),
+      replace('whether a change is to be sent to the peer', (real) =>
+        function(change) {
+          const session = this['session']
+          const origin = sessions.get(session.replica.sessions)?.get(change.from)
+          if (origin?.peer != null && origin.peer.host === session.peer?.host) return false
+          return real.call(this, change)
+        })
     ]
   },
   {
     name: 'the claim after a full pass covers only that pass, although everything was sent',
     story: () => !claimsAllAfterPass(),
-    patches: [replace('what the next have message says', (real) => function (drained, now) {
-      const noted = this['noted']
-      return real.call(this, noted?.isOver === true ? false : drained, now)
-    })]
+    patches: [replace('what the next have message says', (real) =>
+      function(drained, now) {
+        const noted = this['noted']
+        return real.call(this, noted?.isOver === true ? false : drained, now)
+      })]
   },
   {
     name: 'a catch-up stops at a change newer than its start',
     story: () => lateArrival() > 0,
-    patches: [replace('which changes of an author a catch-up sends', () => function (author, lack, batch) {
-      author.series.after(Math.max(lack.after, lack.have), (change) => {
-        if (batch.full || change.arrival > lack.until) return false
-        lack.after = change.seq
-        if (this.lacks(change)) batch.add(change)
-        return true
-      })
-      return !batch.full
-    })]
+    patches: [replace('which changes of an author a catch-up sends', () =>
+      function(author, lack, batch) {
+        author.series.after(Math.max(lack.after, lack.have), (change) => {
+          if (batch.full || change.arrival > lack.until) return false
+          lack.after = change.seq
+          if (this.lacks(change)) batch.add(change)
+          return true
+        })
+        return !batch.full
+      })]
   },
   {
     name: 'changes are sent back to their sender',
@@ -129,26 +148,29 @@ export const syncMutations: readonly Mutation[] = [
   {
     name: 'a full pass claims the vector of its end, not of its start',
     story: () => claimedByPass() > 9,
-    patches: [replace('what a full pass claims', (real) => function () {
-      this.note()
-      return real.call(this)
-    })]
+    patches: [replace('what a full pass claims', (real) =>
+      function() {
+        this.note()
+        return real.call(this)
+      })]
   },
   {
     name: 'a full pass sends only the changes that arrived after its start',
     seed: 118,
     options: { audit: false },
-    patches: [replace('where a full pass starts', (real) => function () {
-      real.call(this)
-      if (this['pass'] !== null) this['pass'].from = this['log'].end
-    })]
+    patches: [replace('where a full pass starts', (real) =>
+      function() {
+        real.call(this)
+        if (this['pass'] !== null) this['pass'].from = this['log'].end
+      })]
   },
   {
     name: 'the first vector omits stored changes whose ranges were forgotten',
     story: () => cutShort(40, 100, 3) > 0,
-    patches: [replace('what the first vector says of an author', (real) => function (held, rangesMax) {
-      if (rangesMax < Infinity) real.call(this, held, rangesMax)
-    })]
+    patches: [replace('what the first vector says of an author', (real) =>
+      function(held, rangesMax) {
+        if (rangesMax < Infinity) real.call(this, held, rangesMax)
+      })]
   },
   {
     name: 'the vector entries of a peer for unknown authors are forgotten',
@@ -164,16 +186,17 @@ export const syncMutations: readonly Mutation[] = [
     name: 'a peer is believed to hold own changes that this host never wrote',
     seed: 1,
     history: 'unauditedTheft',
-    patches: [replace('how an entry of the peer vector is recorded', (real) => function (stated) {
-      const { own } = this['ours']
-      const { have } = own.held
-      own.held.have = Infinity
-      try {
-        return real.call(this, stated)
-      } finally {
-        own.held.have = have
-      }
-    })]
+    patches: [replace('how an entry of the peer vector is recorded', (real) =>
+      function(stated) {
+        const { own } = this['ours']
+        const { have } = own.held
+        own.held.have = Infinity
+        try {
+          return real.call(this, stated)
+        } finally {
+          own.held.have = have
+        }
+      })]
   },
   {
     name: 'claims are kept after a change proved them false',
@@ -184,22 +207,24 @@ export const syncMutations: readonly Mutation[] = [
   {
     name: 'a peer that sends a forged own change counts as holding the later real change with that seq',
     story: () => !heardAfterForgery(),
-    patches: [replace('how a received change is handled', (real) => function (...args) {
-      const outcome = real.apply(this, args)
-      const [, , author, seq] = args
-      if (outcome === 'impostor') this['session'].peer?.show(author, seq)
-      return outcome
-    })]
+    patches: [replace('how a received change is handled', (real) =>
+      function(...args) {
+        const outcome = real.apply(this, args)
+        const [, , author, seq] = args
+        if (outcome === 'impostor') this['session'].peer?.show(author, seq)
+        return outcome
+      })]
   },
   {
     name: 'an author is introduced once, not once in each session',
     seed: 2,
     history: 'network',
-    patches: [replace('how an author is named in a frame', (real) => function (author) {
-      if (introduced.has(author)) return author.number
-      introduced.add(author)
-      return real.call(this, author)
-    })]
+    patches: [replace('how an author is named in a frame', (real) =>
+      function(author) {
+        if (introduced.has(author)) return author.number
+        introduced.add(author)
+        return real.call(this, author)
+      })]
   },
   {
     name: 'a closing host says bye before its peers have its changes',
@@ -211,22 +236,24 @@ export const syncMutations: readonly Mutation[] = [
     name: 'a peer is asked for an acknowledgement before the last changes were sent',
     seed: 1,
     history: 'leaving',
-    patches: [replace('when the peer is asked for an acknowledgement', () => function (now) {
-      const { ackSender } = this
-      const { heartbeat } = this['session']
-      if (ackSender.askedAt < Infinity) return null
-      const ping = heartbeat.ping(now, true)
-      ackSender.askedAt = ping.t[0]
-      return [ackSender.ask([]), ping]
-    })]
+    patches: [replace('when the peer is asked for an acknowledgement', () =>
+      function(now) {
+        const { ackSender } = this
+        const { heartbeat } = this['session']
+        if (ackSender.askedAt < Infinity) return null
+        const ping = heartbeat.ping(now, true)
+        ackSender.askedAt = ping.t[0]
+        return [ackSender.ask([]), ping]
+      })]
   },
   {
     name: 'a stream still delays its changes when its host closes',
     seed: 2,
     history: 'leaving',
-    patches: [replace('what a sender does when its host closes', () => function () {
-      this.confirm()
-    })]
+    patches: [replace('what a sender does when its host closes', () =>
+      function() {
+        this.confirm()
+      })]
   },
   { name: 'refusals are forgotten', seed: 19, patches: [replace('which authors have refused changes', () => () => new Set())] },
   {
@@ -237,28 +264,31 @@ export const syncMutations: readonly Mutation[] = [
   {
     name: 'any claim answers the request for a refused change, even one sent before the request arrived',
     story: () => lackedAfterTwoRefusals() > 0,
-    patches: [replace('when a request for a refused change is answered', (real) => function () {
-      for (const refusal of this.all()) if (refusal.askedTo !== undefined) refusal.askedTo = 0
-      real.call(this, 1)
-    })]
+    patches: [replace('when a request for a refused change is answered', (real) =>
+      function() {
+        for (const refusal of this.all()) if (refusal.askedTo !== undefined) refusal.askedTo = 0
+        real.call(this, 1)
+      })]
   },
   {
     name: 'an author beyond the quota is recorded by its session number, and so never requested',
     story: () => !heardOnceThereIsRoom(),
-    patches: [replace('how a refusal is recorded', (real) => function (refusal) {
-      return real.call(this, refusal.code === 'authors' ? { ...refusal, author: '1' } : refusal)
-    })]
+    patches: [replace('how a refusal is recorded', (real) =>
+      function(refusal) {
+        return real.call(this, refusal.code === 'authors' ? { ...refusal, author: '1' } : refusal)
+      })]
   },
   {
     name: 'silence is never noticed',
     seed: 7,
     history: 'network',
-    patches: [replace('whether the peer is silent', (real) => function (...args) {
-      const { heardAt } = this
-      this.heardAt = Infinity
-      const isNew = real.apply(this, args)
-      this.heardAt = heardAt
-      return isNew
-    })]
+    patches: [replace('whether the peer is silent', (real) =>
+      function(...args) {
+        const { heardAt } = this
+        this.heardAt = Infinity
+        const isNew = real.apply(this, args)
+        this.heardAt = heardAt
+        return isNew
+      })]
   }
 ]

@@ -9,7 +9,11 @@ import { rateLimitStore } from 'pull-gossip/rate-limit'
 import { createAdapter } from 'pull-gossip/socket.io'
 
 const node = createNode({
-  host: `app-${process.pid}`, listen: 'tcp://127.0.0.1:0', connect: process.env.GOSSIP ?? [], mesh: true, kinds: [expiringCounter]
+  host: `app-${process.pid}`,
+  listen: 'tcp://127.0.0.1:0',
+  connect: process.env.GOSSIP ?? [],
+  mesh: true,
+  kinds: [expiringCounter]
 })
 await node.ready()
 process.env.GOSSIP ??= node.info()

@@ -13,7 +13,7 @@ const time = { now: () => Date.now(), soon: () => {}, after: () => () => {} }
 
 const localStore = require.resolve('@fastify/rate-limit/store/LocalStore')
 require(localStore)
-require.cache[localStore].exports = function (continueExceeding, exponentialBackoff) {
+require.cache[localStore].exports = function(continueExceeding, exponentialBackoff) {
   const Store = fastifyRateLimitStore(createStore({ host: 'a', time, now: time.now, kinds: [expiringCounter] }))
   return new Store({ continueExceeding, exponentialBackoff })
 }

@@ -13,7 +13,9 @@ import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 
 // Not imported, because the compiled test lies in another folder. During an `await`, tape could finish without tests.
-const { install, pack } = createRequire(import.meta.url)('../../support/package.mjs') as typeof import('../../support/package.mjs')
+const { install, pack } = createRequire(import.meta.url)(
+  '../../support/package.mjs'
+) as typeof import('../../support/package.mjs')
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url))
 const frameworks = join(root, 'test/system/adapters/node_modules')

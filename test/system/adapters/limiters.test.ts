@@ -11,7 +11,8 @@ const copied = (name: string): string => write(name, readFileSync(join(root, 'te
 
 test('two apps share a limit under Express, Hono and Fastify', { skip }, async (t) => {
   t.deepEqual((await node(copied('limiters.mjs'))).split('\n'), [
-    ...['express', 'hono', 'fastify'].map((name) => `${name} 200 404 200 200 429 429 retry within the hour`), ''
+    ...['express', 'hono', 'fastify'].map((name) => `${name} 200 404 200 200 429 429 retry within the hour`),
+    ''
   ])
 })
 
@@ -24,7 +25,9 @@ test('passes the tests of @fastify/rate-limit, except where it refuses an option
 })
 
 test('the stores have the types that the three limiters expect', { skip }, async (t) => {
-  write('typed.mts', `import fastifyRateLimit from '@fastify/rate-limit'
+  write(
+    'typed.mts',
+    `import fastifyRateLimit from '@fastify/rate-limit'
     import { rateLimit } from 'express-rate-limit'
     import fastify from 'fastify'
     import { rateLimiter } from 'hono-rate-limiter'
@@ -37,7 +40,8 @@ test('the stores have the types that the three limiters expect', { skip }, async
     // @ts-expect-error This store is for Fastify.
     rateLimit({ store: fastifyRateLimitStore(store) })
     // @ts-expect-error This store is not for Fastify.
-    await fastify().register(fastifyRateLimit, { store: rateLimitStore(store) })`)
+    await fastify().register(fastifyRateLimit, { store: rateLimitStore(store) })`
+  )
   const compilerOptions = { strict: true, exactOptionalPropertyTypes: true, noEmit: true, skipLibCheck: true, module: 'nodenext' }
   const config = write('tsconfig.json', JSON.stringify({ compilerOptions, files: ['typed.mts'] }))
   t.equal(await node(join(root, 'node_modules/typescript-7/bin/tsc'), '-p', config), '')

@@ -103,7 +103,11 @@ async function replaceOldest(t: Test, app: App, round: number): Promise<void> {
   const senders = survivors.map(({ pid }) => `${round}/${pid}/`)
   const heard = survivors.map((user) => senders.map((sender) => user.heard.filter((said) => said.startsWith(sender))))
   const sent = senders.map((sender) => Array.from({ length: count }, (_, i) => `${sender}${i}`))
-  t.deepEqual(heard, [sent, sent, sent], `kill ${round}: the three others heard each other's ${count} messages once, and in order`)
+  t.deepEqual(
+    heard,
+    [sent, sent, sent],
+    `kill ${round}: the three others heard each other's ${count} messages once, and in order`
+  )
 }
 
 async function play(t: Test, backend: string, kills: number, env: NodeJS.ProcessEnv = {}): Promise<void> {
@@ -146,13 +150,16 @@ test('runs the same app with Redis', { skip: skip || lack(lacks(['redis-server',
 })
 
 test('has the type of adapter that Socket.IO expects', { skip }, async (t) => {
-  write('adapter.mts', `import { createNode } from 'pull-gossip/node'
+  write(
+    'adapter.mts',
+    `import { createNode } from 'pull-gossip/node'
     import { createAdapter } from 'pull-gossip/socket.io'
     import { Server } from 'socket.io'
     const node = createNode<{ call: [ms: number] }>({ host: 'a' })
     new Server({ adapter: createAdapter(node) }).adapter(createAdapter(node, { key: 'chat' }))
     // @ts-expect-error The adapter needs a node.
-    createAdapter(node.store)`)
+    createAdapter(node.store)`
+  )
   const compilerOptions = { strict: true, exactOptionalPropertyTypes: true, noEmit: true, skipLibCheck: true, module: 'nodenext' }
   const config = write('adapter.json', JSON.stringify({ compilerOptions, files: ['adapter.mts'] }))
   t.equal(await node(join(root, 'node_modules/typescript-7/bin/tsc'), '-p', config), '')

@@ -42,7 +42,7 @@ type Client = EventEmitter & { id: string; connected: boolean; close(): void }
 const load = createRequire(join(root, 'test/system/adapters/package.json'))
 
 function serverOf(...args: unknown[]): Server {
-  return new (load('socket.io') as { Server: new (...args: unknown[]) => Server }).Server(...args)
+  return new (load('socket.io') as { Server: new(...args: unknown[]) => Server }).Server(...args)
 }
 
 /** A process of an app. `io` is its main namespace, and `heard` has its client's `news`. */
@@ -78,7 +78,9 @@ async function appOf(t: Test, node: GossipNode, options: AdapterOptions = {}): P
 async function counted(namespace: Namespace, servers: number): Promise<void> {
   let count = 0
   await until(`${servers} servers are known`, () => {
-    void namespace.adapter.serverCount().then((now) => { count = now })
+    void namespace.adapter.serverCount().then((now) => {
+      count = now
+    })
     return count === servers
   })
 }
@@ -164,9 +166,22 @@ test('gives remote clients the same values as local ones', { skip }, async (t) =
   const [a, b] = apps
   const bytes = Uint8Array.of(0, 1, 2, 255)
   const values = [
-    Buffer.from(bytes), bytes.buffer, bytes.subarray(1, 3), { deep: [{ file: Buffer.from('abc') }] }, Buffer.alloc(0),
-    '~bAAAA', '~s', '~', { type: 'Buffer', data: [1] }, new Date(0), null, { gone: undefined }, '\ud800',
-    JSON.parse(`${'['.repeat(100)}${']'.repeat(100)}`), '€😀"\\\n'.repeat(30_000), Buffer.alloc(500_000, 'abc')
+    Buffer.from(bytes),
+    bytes.buffer,
+    bytes.subarray(1, 3),
+    { deep: [{ file: Buffer.from('abc') }] },
+    Buffer.alloc(0),
+    '~bAAAA',
+    '~s',
+    '~',
+    { type: 'Buffer', data: [1] },
+    new Date(0),
+    null,
+    { gone: undefined },
+    '\ud800',
+    JSON.parse(`${'['.repeat(100)}${']'.repeat(100)}`),
+    '€😀"\\\n'.repeat(30_000),
+    Buffer.alloc(500_000, 'abc')
   ]
   for (const value of values) a.io.emit('news', value)
   const [local, remote] = await heardBy(apps, a)
@@ -313,7 +328,9 @@ test('sends no message of Socket.IO to a peer that is no server', { skip }, asyn
   const site = memberOf(t, network, 'site', { authorize: () => ({ server: false }) })
   const { io } = await appOf(t, site)
   const frames: string[] = []
-  const debug = (...args: unknown[]): void => { frames.push(JSON.stringify(args)) }
+  const debug = (...args: unknown[]): void => {
+    frames.push(JSON.stringify(args))
+  }
   const page = memberOf(t, network, 'page', { connect: 'memory://site', debug })
   await page.ready()
   io.emit('news', 'secret')

@@ -36,7 +36,9 @@ const results = await subscribe({
   document: parse('subscription { news }'),
   rootValue: { news: () => pubsub.asyncIterableIterator('news') }
 })
-void (async () => { for await (const { data } of results) news.push(data.news) })()
+void (async () => {
+  for await (const { data } of results) news.push(data.news)
+})()
 
 const leaves = []
 const actions = {
@@ -52,7 +54,9 @@ const actions = {
   peers: () => node.store.peers().filter(({ connected }) => connected).length,
   publish: (text) => pubsub.publish('news', { news: text }),
   settled: () => node.store.settled({ peers: 'connected' }),
-  skip: (ms) => { aheadMs += ms },
+  skip: (ms) => {
+    aheadMs += ms
+  },
   usersIn
 }
 app.get('/do/:name', async ({ params, query }, response) => {

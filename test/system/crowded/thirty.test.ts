@@ -37,7 +37,12 @@ test('stays one network and counts exactly when hosts that know one address are 
   const start = (host: string, known: string): void => {
     const connect = host === known ? [] : `tcp://${network.addressOf(known)}:4000`
     const child = network.start(host, 'member', { host, key, listen: 'tcp://0.0.0.0:4000', connect })
-    running.set(host, child.on('exit', (code) => { if (code !== null) crash.abort(`${host} exited with ${code}`) }))
+    running.set(
+      host,
+      child.on('exit', (code) => {
+        if (code !== null) crash.abort(`${host} exited with ${code}`)
+      })
+    )
   }
   const order = async (host: string, what: MemberOrder = {}): Promise<MemberState> => {
     const child = running.get(host) as ChildProcess

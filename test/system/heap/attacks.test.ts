@@ -14,10 +14,14 @@ function weightOf(text: string): { parsed: number; frames: number } {
   let frames = 0
   const bytes = new TextEncoder().encode(`${text}\n\n`)
   const before = heapAfterGc()
-  pull(pull.values([bytes]), doubleline.parse(), pull.drain((one: unknown) => {
-    frame = one
-    frames += 1
-  }, () => {}))
+  pull(
+    pull.values([bytes]),
+    doubleline.parse(),
+    pull.drain((one: unknown) => {
+      frame = one
+      frames += 1
+    }, () => {})
+  )
   const parsed = heapAfterGc() - before
   return { parsed: frame === null ? 0 : parsed, frames }
 }
@@ -27,9 +31,16 @@ test('uses at most 50 times the size of a frame when it parses deep or wide JSON
   const wide = (piece: string): string => `{"m":[${`${piece},`.repeat(Math.floor((size - 20) / (piece.length + 1)))}1]}`
   const levels = limits.frameDepthMax - 2
   const texts = {
-    'arrays in arrays': `{"m":${'['.repeat(levels)}${']'.repeat(levels)}}`, 'objects in objects': `{"m":${'{"":'.repeat(levels)}1${'}'.repeat(levels)}}`,
-    'empty arrays': wide('[]'), 'empty objects': wide('{}'), 'arrays of one': wide('[1]'), 'objects of one': wide('{"a":1}'), 'objects all different': `{"m":{${Array.from({ length: 80_000 }, (_, i) => `"${i.toString(36)}":1`).join()}}}`,
-    'short strings': wide('""'), 'large numbers': wide('1e9'), 'fractions': wide('0.5')
+    'arrays in arrays': `{"m":${'['.repeat(levels)}${']'.repeat(levels)}}`,
+    'objects in objects': `{"m":${'{"":'.repeat(levels)}1${'}'.repeat(levels)}}`,
+    'empty arrays': wide('[]'),
+    'empty objects': wide('{}'),
+    'arrays of one': wide('[1]'),
+    'objects of one': wide('{"a":1}'),
+    'objects all different': `{"m":{${Array.from({ length: 80_000 }, (_, i) => `"${i.toString(36)}":1`).join()}}}`,
+    'short strings': wide('""'),
+    'large numbers': wide('1e9'),
+    'fractions': wide('0.5')
   }
   for (const [what, text] of Object.entries(texts)) {
     const { parsed, frames } = weightOf(text)
@@ -42,8 +53,10 @@ test('uses at most 50 times the size of a frame when it parses deep or wide JSON
 
 test('uses at most ten times the size of a frame when it stores changes of any shape', (t) => {
   const bodies: [string, string, (i: number) => unknown][] = [
-    ['later', 'empty objects', () => Array.from({ length: 5_000 }, () => ({}))], ['later', 'arrays in arrays', () => JSON.parse(`${'['.repeat(60)}${']'.repeat(60)}`) as Json],
-    ['register', 'empty objects', () => [1, Array.from({ length: 5_000 }, () => ({}))]], ['register', 'numbers', () => [1, Array.from({ length: 7_000 }, (_, j) => j % 10)]],
+    ['later', 'empty objects', () => Array.from({ length: 5_000 }, () => ({}))],
+    ['later', 'arrays in arrays', () => JSON.parse(`${'['.repeat(60)}${']'.repeat(60)}`) as Json],
+    ['register', 'empty objects', () => [1, Array.from({ length: 5_000 }, () => ({}))]],
+    ['register', 'numbers', () => [1, Array.from({ length: 7_000 }, (_, j) => j % 10)]],
     ['set', 'removals', (i) => [0, Object.fromEntries(Array.from({ length: 300 }, (_, j) => [`a${i}b${j}~1`, 1])), {}]]
   ]
   for (const [kind, what, body] of bodies) {
@@ -64,7 +77,10 @@ test('uses at most ten times the size of a frame when it stores changes of any s
     foe.heard.length = 0
     const kept = heapAfterGc() - before
     // Divide by two, because the honest host holds a copy too.
-    t.ok(target.store.statistics().cells >= 60 && kept / 2 <= 10 * bytes, `${kind} of ${what}: ${(kept / 2 / bytes).toFixed(1)} times ${bytes} bytes`)
+    t.ok(
+      target.store.statistics().cells >= 60 && kept / 2 <= 10 * bytes,
+      `${kind} of ${what}: ${(kept / 2 / bytes).toFixed(1)} times ${bytes} bytes`
+    )
   }
   t.end()
 })

@@ -16,7 +16,13 @@ const batch = 2_000
 function frame(author: number, first: boolean, from: number, to: number, plus: number, offset: number): string {
   const names = Array.from({ length: to - from }, (_, i) => `name${String(from + i).padStart(12, '0')}`)
   const q = names.map((_, i) => (i === 0 ? offset + from + 1 : 1))
-  return JSON.stringify({ s: first ? [author, `h${author}~1`] : author, k: 'counter', q, n: names, c: names.map(() => [plus, 0]) })
+  return JSON.stringify({
+    s: first ? [author, `h${author}~1`] : author,
+    k: 'counter',
+    q,
+    n: names,
+    c: names.map(() => [plus, 0])
+  })
 }
 
 /** Bytes that an author costs who has one cell and writes it again and again, the change itself included. */
@@ -55,7 +61,9 @@ function unknownKind(kinds: number): number {
 function tell(hand: FakePeer, author: number, count: number, plus: number, offset = 0): number {
   let ns = 0
   for (let from = 0; from < count; from += batch) {
-    const parsed: unknown = JSON.parse(frame(author, from === 0 && offset === 0, from, Math.min(count, from + batch), plus, offset))
+    const parsed: unknown = JSON.parse(
+      frame(author, from === 0 && offset === 0, from, Math.min(count, from + batch), plus, offset)
+    )
     const startedAt = process.hrtime.bigint()
     hand.say(parsed)
     ns += Number(process.hrtime.bigint() - startedAt)
@@ -96,7 +104,8 @@ function measure(count: number): Record<string, number> {
   const startedAt = process.hrtime.bigint()
   for (let i = 0; i < count; i += 1) other.store.counter(`name${String(i).padStart(12, '0')}`).increment()
   step('own', Math.round(Number(process.hrtime.bigint() - startedAt) / count))
-  if (store.statistics().cells + other.store.statistics().cells + warm.store.statistics().cells < 3 * count) throw new Error('a store lost cells')
+  if (store.statistics().cells + other.store.statistics().cells + warm.store.statistics().cells < 3 * count)
+    throw new Error('a store lost cells')
   return { cells, ...steps, hotAuthor: hotAuthor(1_000, 500), unknownKind: unknownKind(5 * batch) }
 }
 

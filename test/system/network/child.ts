@@ -40,7 +40,7 @@ export class Child {
 
   /** Resolves when the host's state meets the condition. */
   async until(what: string, isSo: (state: State) => boolean): Promise<void> {
-    for (const endAt = Date.now() + deadlineMs; ; await ms(lookMs)) {
+    for (const endAt = Date.now() + deadlineMs;; await ms(lookMs)) {
       const state = await this.state()
       if (isSo(state)) return
       if (Date.now() > endAt) throw new Error(`the deadline passed before ${this.host} ${what}: ${JSON.stringify(state)}`)

@@ -31,7 +31,15 @@ class Crowd {
   private host(host: string): Host {
     const { chance, clock } = this
     const journal = chance.odds(0.4) ? { journal: new Shelf(chance).open(clock) } : {}
-    const gossip = createGossip({ host, time: clock, now: clock.date, random: () => chance.next(), limits, kinds: [budget], ...journal })
+    const gossip = createGossip({
+      host,
+      time: clock,
+      now: clock.date,
+      random: () => chance.next(),
+      limits,
+      kinds: [budget],
+      ...journal
+    })
     const [store, bus] = [createStore({ gossip }), createBus({ gossip })]
     store.on('error', (error) => this.faults.push(`${host}: ${String(error)}`))
     return { store, bus }
@@ -42,7 +50,9 @@ class Crowd {
     const { chance, clock, hosts } = this
     const [{ store, bus }, other] = [chance.pick(hosts), chance.pick(hosts).store]
     const [many, tag, expire] = [chance.pick([1, 20, 2_500]), chance.whole(0, 1e6), clock.date() + chance.whole(500, 6_000)]
-    const each = (write: (i: number) => void): void => { for (let i = 0; i < many; i += 1) write(i) }
+    const each = (write: (i: number) => void): void => {
+      for (let i = 0; i < many; i += 1) write(i)
+    }
     const acts: (() => void)[] = [
       () => each((i) => store.counter(`c${tag}.${i}`).increment(1, { expire })),
       () => each((i) => store.register(`r${tag}.${i}`).write(i, { expire })),
@@ -53,8 +63,12 @@ class Crowd {
       () => store.set('tags').clear(),
       () => each((i) => bus.emit('many', i)),
       () => store.use(budget, 'credit').grant(5),
-      () => { for (const { name } of store.names('c').slice(0, 400)) store.counter(name).extend(expire + 3_000) },
-      () => this.turn(store, other), () => this.turn(store, other), () => this.turn(store, other)
+      () => {
+        for (const { name } of store.names('c').slice(0, 400)) store.counter(name).extend(expire + 3_000)
+      },
+      () => this.turn(store, other),
+      () => this.turn(store, other),
+      () => this.turn(store, other)
     ]
     try {
       chance.pick(acts)()
@@ -77,19 +91,30 @@ class Crowd {
   end(): string[] {
     const { clock, hosts: [a, b, c] } = this
     for (const cut of this.links.values()) cut()
-    if (a !== undefined && b !== undefined && c !== undefined) for (const [one, other] of [[a, b], [b, c], [c, a]] as const) link(one.store, other.store)
+    if (a !== undefined && b !== undefined && c !== undefined) {
+      for (const [one, other] of [[a, b], [b, c], [c, a]] as const) link(one.store, other.store)
+    }
     clock.run(60_000)
-    const held = this.hosts.map(({ store }) => JSON.stringify([store.set('tags').values().sort(), store.names().length, store.statistics().cells]))
-    return [...this.faults, ...(new Set(held).size === 1 ? [] : [`hosts differ: ${held.map((text) => text.slice(-60)).join(' ')}`])]
+    const held = this.hosts.map(({ store }) =>
+      JSON.stringify([store.set('tags').values().sort(), store.names().length, store.statistics().cells])
+    )
+    return [
+      ...this.faults,
+      ...(new Set(held).size === 1 ? [] : [`hosts differ: ${held.map((text) => text.slice(-60)).join(' ')}`])
+    ]
   }
 }
 
 test('keeps hosts in agreement when thousands of names, elements and events are created and dropped', (t) => {
   const seeds = seedsOf(20, 2)
-  t.deepEqual(faultsIn(seeds, (seed) => {
-    const crowd = new Crowd(seed)
-    for (let i = 0; i < 40; i += 1) crowd.act()
-    return crowd.end()
-  }), [], toldOf(seeds))
+  t.deepEqual(
+    faultsIn(seeds, (seed) => {
+      const crowd = new Crowd(seed)
+      for (let i = 0; i < 40; i += 1) crowd.act()
+      return crowd.end()
+    }),
+    [],
+    toldOf(seeds)
+  )
   t.end()
 })

@@ -28,7 +28,9 @@ test('replicates again long before TCP would retransmit when a partition heals',
   const start = async (host: 'a' | 'b', more: Partial<NodeStart>): Promise<void> => {
     const other = host === 'a' ? 'b' : 'a'
     const node = network.start(host, 'node', { host, limits, countMs: 50, ...more } satisfies NodeStart)
-    t.teardown(() => { node.kill('SIGKILL') })
+    t.teardown(() => {
+      node.kill('SIGKILL')
+    })
     let count = 0
     node.on('message', (told: NodeTold) => {
       const now = told.type === 'counts' ? told.counts[other] ?? 0 : 0

@@ -50,7 +50,10 @@ function state(): State {
   const peers = store.peers().filter(({ synced }) => synced)
   const digest = createHash('sha256').update(JSON.stringify(holdingOf(store))).digest('hex')
   return {
-    done, coherent: store.coherent, digest, peers: [...new Set(peers.map((peer) => peer.host))].sort(),
+    done,
+    coherent: store.coherent,
+    digest,
+    peers: [...new Set(peers.map((peer) => peer.host))].sort(),
     lag: Math.max(0, ...peers.map(({ lag }) => lag))
   }
 }
@@ -61,7 +64,14 @@ function report(): Report {
   return {
     host,
     holding: holdingOf(store),
-    traffic: { bytesOut: sentBytes, changesIn: recvChanges, duplicates, refused, connections, cpuMs: Math.round((user + system) / 1_000) },
+    traffic: {
+      bytesOut: sentBytes,
+      changesIn: recvChanges,
+      duplicates,
+      refused,
+      connections,
+      cpuMs: Math.round((user + system) / 1_000)
+    },
     rttMs: Object.fromEntries(store.peers().map((peer) => [peer.host, Math.round(peer.rttMs ?? 0)]))
   }
 }
@@ -80,12 +90,16 @@ function obey(order: Order): void {
       void pause()
       return
     }
-    case 'state': return tell({ type: 'state', state: state() })
-    case 'report': return tell({ type: 'report', report: report() })
+    case 'state':
+      return tell({ type: 'state', state: state() })
+    case 'report':
+      return tell({ type: 'report', report: report() })
   }
 }
 
-store.on('connect', () => { connections += 1 })
+store.on('connect', () => {
+  connections += 1
+})
 // Exit when the parent process is gone.
 process.on('disconnect', () => process.exit(0))
 process.on('message', obey)

@@ -14,7 +14,9 @@ type Figures = { grown: number; before: Record<string, number>; after: Record<st
 const run = promisify(execFile)
 
 const [ofMemory, ofTcp] = [['memory', process.env.VISITS ?? '10000'], ['tcp', process.env.VISITS ?? '1000']].map(async (args) => {
-  const { stdout } = await run(process.execPath, ['--expose-gc', ...argsOf('test/system/network/leaks.ts'), ...args], { timeout: 200_000 })
+  const { stdout } = await run(process.execPath, ['--expose-gc', ...argsOf('test/system/network/leaks.ts'), ...args], {
+    timeout: 200_000
+  })
   return JSON.parse(stdout) as Figures
 }) as [Promise<Figures>, Promise<Figures>]
 

@@ -21,7 +21,8 @@ void [process.stdout, process.stderr]
 /** What keeps a process alive, by kind; what is read of files, as by the loading of modules, is over by itself. */
 function handles(): Record<string, number> {
   const counts: Record<string, number> = {}
-  for (const kind of process.getActiveResourcesInfo()) if (kind !== 'Immediate' && !kind.endsWith('Req')) counts[kind] = (counts[kind] ?? 0) + 1
+  for (const kind of process.getActiveResourcesInfo())
+    if (kind !== 'Immediate' && !kind.endsWith('Req')) counts[kind] = (counts[kind] ?? 0) + 1
   return counts
 }
 
@@ -36,7 +37,9 @@ const hub = make('hub')
 const guests = Array.from({ length: 25 }, (_, i) => make(`guest ${i}`))
 await Promise.all([hub, ...guests].map((node) => node.ready()))
 let messages = 0
-hub.on('message', () => { messages += 1 })
+hub.on('message', () => {
+  messages += 1
+})
 
 async function visit(guest: GossipNode, i: number): Promise<void> {
   const { host } = guest

@@ -17,7 +17,9 @@ process.on('message', ({ add, remove = [] }: MemberOrder) => {
   for (const host of remove) node.remove(host)
   const there = node.members().filter(({ state }) => state === 'there').map(({ host }) => host)
   // The host of `connect` is disconnected, where other members are missing.
-  const doubts = node.store.doubts().map(({ host, why }) => (['missing', 'disconnected', 'silent'].includes(why) ? host : `${host} ${why}`))
+  const doubts = node.store.doubts().map((
+    { host, why }
+  ) => (['missing', 'disconnected', 'silent'].includes(why) ? host : `${host} ${why}`))
   process.send?.({ total: calls.value, there, doubts: doubts.sort() } satisfies MemberState)
 })
 // Exit when the parent process is gone.

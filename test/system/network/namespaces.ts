@@ -21,7 +21,9 @@ export class Namespaces {
     const flags = ['--net', '--mount', ...(user ? ['--map-root-user'] : [])]
     const keeper = spawn('unshare', [...flags, 'sh', '-c', keep], { stdio: ['pipe', 'pipe', 'pipe'] })
     let complaint = ''
-    keeper.stderr.setEncoding('utf8').on('data', (text: string) => { complaint += text })
+    keeper.stderr.setEncoding('utf8').on('data', (text: string) => {
+      complaint += text
+    })
     const ended = new Promise<never>((_, reject) => {
       keeper.once('error', reject)
       keeper.once('close', () => reject(new Error(`there are no namespaces to be had: ${complaint.trim()}`)))
@@ -44,7 +46,11 @@ export class Namespaces {
 
   /** Starts a module of this folder as a process in a namespace, with an IPC channel. */
   start(name: string, module: string, start: unknown): ChildProcess {
-    const [file, ...args] = this.command(name, [process.execPath, ...argsOf(`test/system/network/${module}.ts`), JSON.stringify(start)])
+    const [file, ...args] = this.command(name, [
+      process.execPath,
+      ...argsOf(`test/system/network/${module}.ts`),
+      JSON.stringify(start)
+    ])
     // The child's output goes to stderr, to keep it out of the test's output.
     return spawn(file, args, { stdio: ['ignore', 2, 2, 'ipc'] })
   }

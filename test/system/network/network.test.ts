@@ -24,7 +24,9 @@ const mustRun = process.env['CI'] !== undefined
 const skip = mustRun ? false : lack(lackOf(machine))
 
 const spoilers = {
-  netem: 'netem', wire: 'test/system/network/wire.ts, since there is no netem', none: 'nothing, since there is neither netem nor VXLAN'
+  netem: 'netem',
+  wire: 'test/system/network/wire.ts, since there is no netem',
+  none: 'nothing, since there is neither netem nor VXLAN'
 }
 
 /** Returns why this machine cannot run the test, or null. CI also requires traffic shaping. */
@@ -44,7 +46,8 @@ function isInside(pid: string): boolean {
 
 test('makes five hosts on a bad network agree within 15 s after a partition heals', { skip }, async (t) => {
   const missing = lackOf(machine)
-  if ('missing' in machine || missing !== null) return t.fail(`${missing}. It takes Linux, iproute2, and root or users who may have namespaces.`)
+  if ('missing' in machine || missing !== null)
+    return t.fail(`${missing}. It takes Linux, iproute2, and root or users who may have namespaces.`)
   t.comment(`frames are spoilt by ${spoilers[machine.shaping]}`)
   const story = await Story.begin(t, machine.shaping)
   await story.inStep(hosts)
@@ -104,16 +107,31 @@ test('plans 2,000 changes of each kind for every host', (t) => {
 
 test('detects wrong, missing and extra values at a host', (t) => {
   const expected = new Expected([
-    [{ kind: 'counter', name: 'a', by: 1 }, { kind: 'register', name: 'b', value: 'x' }, { kind: 'set', name: 'c', element: 'd', isIn: true }],
-    [{ kind: 'counter', name: 'a', by: 2 }, { kind: 'register', name: 'b', value: 'y' }, { kind: 'set', name: 'c', element: 'all/1', isIn: true }]
+    [
+      { kind: 'counter', name: 'a', by: 1 },
+      { kind: 'register', name: 'b', value: 'x' },
+      { kind: 'set', name: 'c', element: 'd', isIn: true }
+    ],
+    [
+      { kind: 'counter', name: 'a', by: 2 },
+      { kind: 'register', name: 'b', value: 'y' },
+      { kind: 'set', name: 'c', element: 'all/1', isIn: true }
+    ]
   ])
   const right: Holding = { counters: [['a', 3]], registers: [['b', 'y']], sets: [['c', ['all/1', 'd']]] }
   const wrong: Holding = { counters: [['a', 4]], registers: [['b', 'z']], sets: [['c', ['all/1']]] }
   const empty: Holding = { counters: [], registers: [], sets: [] }
-  const more: Holding = { counters: [...right.counters, ['e', 0]], registers: [...right.registers, ['e', 1]], sets: [...right.sets, ['e', ['f']]] }
+  const more: Holding = {
+    counters: [...right.counters, ['e', 0]],
+    registers: [...right.registers, ['e', 1]],
+    sets: [...right.sets, ['e', ['f']]]
+  }
   for (const [name, holding] of Object.entries({ right, wrong, empty, more })) {
     const found = [
-      expected.wrongCounters(holding), expected.wrongRegisters(holding), expected.wrongElements(holding), differences(holding, right),
+      expected.wrongCounters(holding),
+      expected.wrongRegisters(holding),
+      expected.wrongElements(holding),
+      differences(holding, right),
       differences(right, holding)
     ]
     t.deepEqual(found.map((faults) => faults.length > 0), found.map(() => name !== 'right'), name)

@@ -109,7 +109,11 @@ export class Network {
   private async lay(): Promise<void> {
     this.namespaces.ip(null, ...[centre, air, ...this.hosts].map((name) => `netns add ${name}`))
     this.namespaces.ip(
-      centre, 'link set dev lo up', 'link add dev bridge type bridge', 'link set dev bridge up', 'link add dev aside type bridge',
+      centre,
+      'link set dev lo up',
+      'link add dev bridge type bridge',
+      'link set dev bridge up',
+      'link add dev aside type bridge',
       'link set dev aside up'
     )
     if (this.shaping === 'wire') await this.startWire()
@@ -119,12 +123,22 @@ export class Network {
   private async startWire(): Promise<void> {
     const addresses = (own: string): string => `address add ${own}/30 dev air`
     // VXLAN adds a header to each frame, so the MTU must be larger.
-    this.namespaces.ip(centre, 'link add dev air mtu 2000 type veth peer name air mtu 2000 netns air', addresses(endsAddress), 'link set dev air up')
+    this.namespaces.ip(
+      centre,
+      'link add dev air mtu 2000 type veth peer name air mtu 2000 netns air',
+      addresses(endsAddress),
+      'link set dev air up'
+    )
     this.namespaces.ip(air, 'link set dev lo up', addresses(wireAddress), 'link set dev air up')
     const shapes = this.hosts.map((host): [number, Shape] => [this.endOf(host), this.layout.get(host) ?? {}])
     const start: WireStart = { address: wireAddress, port: wirePort, ends: endsAddress, shapes: Object.fromEntries(shapes) }
     this.wire = this.namespaces.start(air, 'wire', start)
-    await Promise.race([once(this.wire, 'message'), once(this.wire, 'exit').then(() => { throw new Error('the wire broke.') })])
+    await Promise.race([
+      once(this.wire, 'message'),
+      once(this.wire, 'exit').then(() => {
+        throw new Error('the wire broke.')
+      })
+    ])
   }
 
   /**
@@ -145,7 +159,10 @@ export class Network {
     // Use static ARP entries. Otherwise an isolated host would notice the partition when ARP fails.
     const others = this.hosts.filter((other) => other !== host)
     this.namespaces.ip(
-      host, 'link set dev lo up', `link set dev eth0 address ${this.macOf(host)} up`, `address add ${this.addressOf(host)}/24 dev eth0`,
+      host,
+      'link set dev lo up',
+      `link set dev eth0 address ${this.macOf(host)} up`,
+      `address add ${this.addressOf(host)}/24 dev eth0`,
       ...others.map((other) => `neighbour add ${this.addressOf(other)} lladdr ${this.macOf(other)} nud permanent dev eth0`)
     )
     if (shape !== null && this.shaping === 'netem') this.namespaces.tc(host, `qdisc add dev eth0 root ${netemOf(shape)}`)
@@ -160,7 +177,10 @@ export class Network {
     ]
     const near = `${host}-near`
     this.namespaces.ip(
-      centre, ...end(host, this.endOf(host) ^ 1), ...end(near, this.endOf(host)), `link set dev ${near} netns ${host}`
+      centre,
+      ...end(host, this.endOf(host) ^ 1),
+      ...end(near, this.endOf(host)),
+      `link set dev ${near} netns ${host}`
     )
     this.namespaces.ip(host, `link set dev ${near} name eth0`)
   }

@@ -12,7 +12,9 @@ export type NodeTold = { type: 'listening' } | { type: 'counts'; counts: Record<
 
 const { countMs, ...options } = JSON.parse(process.argv[2] ?? '') as NodeStart
 const node = createNode(options)
-const tell = (told: NodeTold): void => { process.send?.(told) }
+const tell = (told: NodeTold): void => {
+  process.send?.(told)
+}
 
 node.on('listening', () => tell({ type: 'listening' }))
 node.store.on('change', () => {

@@ -14,7 +14,11 @@ export type Host = (typeof hosts)[number]
 
 /** The hosts that each host dials. */
 const dials: Record<Host, Host[]> = {
-  alpha: ['beta', 'gamma'], beta: ['gamma', 'delta'], gamma: ['delta'], delta: ['epsilon'], epsilon: ['alpha']
+  alpha: ['beta', 'gamma'],
+  beta: ['gamma', 'delta'],
+  gamma: ['delta'],
+  delta: ['epsilon'],
+  epsilon: ['alpha']
 }
 
 /** Three hosts have bad links. */
@@ -51,7 +55,10 @@ export class Story {
 
   async start(host: Host): Promise<void> {
     const start: Start = {
-      host, address: this.network.addressOf(host), expect: neighbours(host), plan: hosts.indexOf(host),
+      host,
+      address: this.network.addressOf(host),
+      expect: neighbours(host),
+      plan: hosts.indexOf(host),
       dials: dials[host].map((other) => this.network.addressOf(other))
     }
     const child = new Child(host, this.network.start(host, 'host', start))
@@ -136,7 +143,8 @@ export class Story {
     const reports = await Promise.all(hosts.map((host) => this.child(host).report()))
     for (const report of reports) this.t.comment(costOf(report))
     const { frames, lost, held, overtaking } = await this.network.figures() ?? {}
-    if (frames !== undefined) this.t.comment(`of ${frames} frames on wires ${lost} were lost, ${held} held back, ${overtaking} overtook those`)
+    if (frames !== undefined)
+      this.t.comment(`of ${frames} frames on wires ${lost} were lost, ${held} held back, ${overtaking} overtook those`)
     return reports
   }
 

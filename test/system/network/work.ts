@@ -8,9 +8,9 @@ import { type Json, type Store } from '../../../index.js'
 import { type Holding } from './orders.js'
 
 export type Change =
-  | { kind: 'counter'; name: string; by: number }
-  | { kind: 'register'; name: string; value: string }
-  | { kind: 'set'; name: string; element: string; isIn: boolean }
+  { kind: 'counter'; name: string; by: number } |
+  { kind: 'register'; name: string; value: string } |
+  { kind: 'set'; name: string; element: string; isIn: boolean }
 
 export const changesPerKind = 2_000
 export const changesMax = 3 * changesPerKind
@@ -91,7 +91,9 @@ export class Expected {
 
   wrongRegisters({ registers }: Holding): string[] {
     const held = new Map(registers)
-    const wrong = [...this.last].filter(([name, values]) => !values.has(held.get(name))).map(([name]) => lineOf([name, held.get(name)]))
+    const wrong = [...this.last].filter(([name, values]) => !values.has(held.get(name))).map(([name]) =>
+      lineOf([name, held.get(name)])
+    )
     return [...wrong, ...registers.filter(([name]) => !this.last.has(name)).map(lineOf)]
   }
 

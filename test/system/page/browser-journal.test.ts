@@ -32,7 +32,11 @@ test('stores all data again when the browser clears the site data of an open pag
     await inPage(page, 'new Promise((done) => journal.write([], done))')
     await page.reload({ timeout: deadlineMs })
     await inPage(page, 'open()')
-    t.deepEqual(await inPage(page, '[clicks.value, store.host]'), [value, name], write === '' ? 'without a further write' : 'with one')
+    t.deepEqual(
+      await inPage(page, '[clicks.value, store.host]'),
+      [value, name],
+      write === '' ? 'without a further write' : 'with one'
+    )
   }
 })
 
@@ -41,7 +45,10 @@ test('stores a write when the same click leaves the page', { skip }, async (t) =
   const clicks = 20
   for (let i = 0; i < clicks; i += 1) {
     await inPage(page, 'open()')
-    await inPage(page, `document.body.innerHTML = '<a href="/">leave</a>'; document.querySelector('a').onclick = () => { clicks.increment() }`)
+    await inPage(
+      page,
+      `document.body.innerHTML = '<a href="/">leave</a>'; document.querySelector('a').onclick = () => { clicks.increment() }`
+    )
     await Promise.all([page.waitForNavigation({ timeout: deadlineMs }), page.click('a')])
   }
   await inPage(page, 'open()')
@@ -61,11 +68,14 @@ test('refuses a second tab when the first tab answers, and admits it when the fi
   // The test fires this page's timer by hand.
   await second.addInitScript('globalThis.setInterval = (step) => { globalThis.step = step }')
   await second.goto(at, { timeout: deadlineMs })
-  await inPage(second, `{
+  await inPage(
+    second,
+    `{
     globalThis.outcome = open().then(() => 'opened', String)
     globalThis.answer = new Promise((resolve) => { new BroadcastChannel('pull-gossip clicks').onmessage = ({ data }) => { if (data > 0) resolve() } })
     step()
-  }`)
+  }`
+  )
   await inPage(second, 'answer')
   await inPage(second, 'step()')
   t.match(String(await inPage(second, 'outcome')), /ERR_LOCKED: another tab has this journal/)
@@ -94,11 +104,14 @@ async function inNextPage(t: Test, first: Page, code: string): Promise<void> {
 
 test('reconnects without a failed write when the browser closes the database and fires no event', { skip }, async (t) => {
   const { page } = await visited(t)
-  await inPage(page, `{
+  await inPage(
+    page,
+    `{
     const { transaction } = IDBDatabase.prototype
     IDBDatabase.prototype.transaction = function (...args) { return transaction.apply(globalThis.database = this, args) }
     open()
-  }`)
+  }`
+  )
   for (let i = 0; i < 3; i += 1) {
     t.equal(await inPage(page, click), 'stored')
     await inPage(page, 'database.close()')
@@ -135,19 +148,29 @@ test('stores again after the back/forward cache when no other page wrote to the 
   t.equal(await inPage(page, 'navigator.locks.query().then(({ held }) => held.length)'), 1, 'the page has the lock again')
 
   await inPage(page, `cache('pagehide'); ${takeLock}`)
-  await (await page.context().newCDPSession(page)).send('Storage.clearDataForOrigin', { origin: page.url(), storageTypes: 'indexeddb' })
+  await (await page.context().newCDPSession(page)).send('Storage.clearDataForOrigin', {
+    origin: page.url(),
+    storageTypes: 'indexeddb'
+  })
   await inNextPage(t, page, 'clicks.value')
   t.equal(await inPage(page, `cache('pageshow'); ${click}`), 'stored', 'the next page found no data, and chose another host')
   t.equal(await stored(page), 3)
 })
 
-test('waits for the first journal to close when one page opens it twice, as StrictMode does, or else blames this page', { skip }, async (t) => {
-  const { page } = await visited(t)
-  await inPage(page, "openJournal('clicks').then((first) => { setTimeout(() => first.close(), 700) }); open()")
-  t.equal(await inPage(page, click), 'stored', 'close() needs no callback')
-  await inPage(page, '{ const every = setInterval; globalThis.setInterval = (step) => every(step, 5) }')
-  t.match(String(await inPage(page, "open().then(() => 'opened', String)")), /ERR_LOCKED: this page has already opened this journal/)
-})
+test(
+  'waits for the first journal to close when one page opens it twice, as StrictMode does, or else blames this page',
+  { skip },
+  async (t) => {
+    const { page } = await visited(t)
+    await inPage(page, "openJournal('clicks').then((first) => { setTimeout(() => first.close(), 700) }); open()")
+    t.equal(await inPage(page, click), 'stored', 'close() needs no callback')
+    await inPage(page, '{ const every = setInterval; globalThis.setInterval = (step) => every(step, 5) }')
+    t.match(
+      String(await inPage(page, "open().then(() => 'opened', String)")),
+      /ERR_LOCKED: this page has already opened this journal/
+    )
+  }
+)
 
 test('marks the journal so that Vue and Alpine do not wrap it in a proxy', { skip }, async (t) => {
   const { page } = await visited(t)
@@ -157,7 +180,9 @@ test('marks the journal so that Vue and Alpine do not wrap it in a proxy', { ski
 
 test('creates unique host names when crypto.randomUUID is missing, as over plain HTTP', async (t) => {
   const { randomUUID } = crypto
-  t.teardown(() => { crypto.randomUUID = randomUUID })
+  t.teardown(() => {
+    crypto.randomUUID = randomUUID
+  })
   Object.defineProperty(crypto, 'randomUUID', { value: undefined, configurable: true, writable: true })
   const hosts = [createStore(), createStore()].map((store) => store.host)
   t.ok(hosts.every((one) => one.startsWith('page-')) && hosts[0] !== hosts[1], hosts.join(' '))
@@ -175,12 +200,18 @@ test('keeps waiting for the lock while the page is prerendered', async (t) => {
   const document = { prerendering: true }
   let tick = (): void => {}
   let grant = (): unknown => null
-  const request = (_name: string, { signal }: { signal: AbortSignal }, callback: () => Promise<void>): Promise<void> => new Promise((resolve, reject) => {
-    grant = () => signal.aborted || callback().then(resolve)
-    signal.addEventListener('abort', () => reject(signal.reason as Error))
-  })
+  const request = (_name: string, { signal }: { signal: AbortSignal }, callback: () => Promise<void>): Promise<void> =>
+    new Promise((resolve, reject) => {
+      grant = () => signal.aborted || callback().then(resolve)
+      signal.addEventListener('abort', () => reject(signal.reason as Error))
+    })
   Object.defineProperty(globalThis, 'navigator', { value: { locks: { request } }, configurable: true })
-  Object.assign(globalThis, { document, setInterval: (run: () => void) => { tick = run } })
+  Object.assign(globalThis, {
+    document,
+    setInterval: (run: () => void) => {
+      tick = run
+    }
+  })
   const opened = openJournal('clicks').then(String, (error: Error) => error.message)
   for (let i = 0; i < 100; i += 1) tick()
   document.prerendering = false
@@ -191,8 +222,15 @@ test('keeps waiting for the lock while the page is prerendered', async (t) => {
 
 test('rejects with ERR_DISK, not ERR_LOCKED, when the browser allows no storage', async (t) => {
   const before = Object.getOwnPropertyDescriptor(globalThis, 'navigator')
-  t.teardown(() => before === undefined ? Reflect.deleteProperty(globalThis, 'navigator') : Object.defineProperty(globalThis, 'navigator', before))
+  t.teardown(() =>
+    before === undefined
+      ? Reflect.deleteProperty(globalThis, 'navigator')
+      : Object.defineProperty(globalThis, 'navigator', before)
+  )
   const request = (): Promise<void> => Promise.reject(new DOMException('access is denied', 'SecurityError'))
   Object.defineProperty(globalThis, 'navigator', { value: { locks: { request } }, configurable: true })
-  t.match(await openJournal('clicks').then(String, (error: Error) => error.message), /^ERR_DISK: this browser stores nothing for this page: SecurityError: access is denied/)
+  t.match(
+    await openJournal('clicks').then(String, (error: Error) => error.message),
+    /^ERR_DISK: this browser stores nothing for this page: SecurityError: access is denied/
+  )
 })

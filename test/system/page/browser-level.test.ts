@@ -9,7 +9,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium, type BrowserContext, type Page } from 'playwright-core'
 import test, { type Test } from 'tape'
-import { args, executablePath, host, inPage, inTime, pageOf, pageOfCode, served, skip, type Pages } from '../../support/chromium.js'
+import {
+  args,
+  executablePath,
+  host,
+  inPage,
+  inTime,
+  pageOf,
+  pageOfCode,
+  served,
+  skip,
+  type Pages
+} from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 
 /** A whole browser that can be killed. */
@@ -18,10 +29,12 @@ type Killable = { context: BrowserContext; kill: () => Promise<void> }
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-browser-'))
 let started: Promise<Killable> | null = null
 let pages: Promise<Pages> | null = null
-test.onFinish(() => void (async () => {
-  await started?.then(({ kill }) => kill(), () => {})
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
-})())
+test.onFinish(() =>
+  void (async () => {
+    await started?.then(({ kill }) => kill(), () => {})
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+  })()
+)
 
 /** Returns the browser, and starts it if needed. */
 function running(): Promise<Killable> {
@@ -30,8 +43,18 @@ function running(): Promise<Killable> {
 }
 
 async function start(): Promise<Killable> {
-  const quick = ['--disable-extensions', '--disable-default-apps', '--no-default-browser-check', '--password-store=basic', '--mute-audio']
-  const child = spawn(executablePath, [...args, ...quick, '--headless', '--remote-debugging-port=0', `--user-data-dir=${folder}`], { detached: true, stdio: ['ignore', 'ignore', 'pipe'] })
+  const quick = [
+    '--disable-extensions',
+    '--disable-default-apps',
+    '--no-default-browser-check',
+    '--password-store=basic',
+    '--mute-audio'
+  ]
+  const child = spawn(
+    executablePath,
+    [...args, ...quick, '--headless', '--remote-debugging-port=0', `--user-data-dir=${folder}`],
+    { detached: true, stdio: ['ignore', 'ignore', 'pipe'] }
+  )
   const end = once(child, 'exit')
   const kill = async (): Promise<void> => {
     // Kills the whole process group.
@@ -83,14 +106,23 @@ test('passes the conformance suite on browser-level', { skip }, async (t) => {
 test('keeps all values across reloads, and becomes a new author only after batch mode without close', { skip }, async (t) => {
   const page = await opened(t, await url(t))
   await inPage(page, "open('sync')")
-  await inPage(page, "for (let i = 0; i < 3000; i += 1) store.counter('Zähler № ' + i).increment(i); store.set('tags').add('x'); store.register('r').write({ of: ['any'] })")
+  await inPage(
+    page,
+    "for (let i = 0; i < 3000; i += 1) store.counter('Zähler № ' + i).increment(i); store.set('tags').add('x'); store.register('r').write({ of: ['any'] })"
+  )
   await write(page, 3)
   const [first] = await inPage(page, 'authors()') as string[]
   await page.reload({ timeout: deadlineMs })
   await inPage(page, "open('sync')")
   await write(page, 4)
   t.deepEqual(await inPage(page, 'authors()'), [first], 'the life continues')
-  t.deepEqual(await inPage(page, "[clicks.value, store.names().length, store.counter('Zähler № 2999').value, store.set('tags').values(), store.register('r').value]"), [7, 3_002, 2_999, ['x'], { of: ['any'] }])
+  t.deepEqual(
+    await inPage(
+      page,
+      "[clicks.value, store.names().length, store.counter('Zähler № 2999').value, store.set('tags').values(), store.register('r').value]"
+    ),
+    [7, 3_002, 2_999, ['x'], { of: ['any'] }]
+  )
   await page.reload({ timeout: deadlineMs })
   await inPage(page, "open('batch')")
   await write(page, 5)
@@ -148,7 +180,8 @@ test('fails with ERR_DISK while the quota is exceeded, and recovers afterwards',
   await tools.send('Storage.overrideQuotaForOrigin', { origin: at, quotaSize: 100_000 })
   await inPage(page, "open('sync')")
   await write(page, 1)
-  const fill = "clicks.increment(); for (let i = 0; i < 15; i += 1) store.register('large ' + i).write('x'.repeat(10_000)); store.settled({ disk: true }).catch(({ code }) => code)"
+  const fill =
+    "clicks.increment(); for (let i = 0; i < 15; i += 1) store.register('large ' + i).write('x'.repeat(10_000)); store.settled({ disk: true }).catch(({ code }) => code)"
   t.equal(await inPage(page, fill), 'ERR_DISK')
   t.equal(await inPage(page, '(() => { try { clicks.increment() } catch ({ code }) { return code } })()'), 'ERR_DISK')
   t.equal(await inPage(page, 'clicks.value'), 2, 'reads still work')

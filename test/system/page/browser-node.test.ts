@@ -18,7 +18,9 @@ import { deadlineMs } from '../../support/deadline.js'
 import { nodeOf, next, until } from '../../support/nodes.js'
 
 // Imported by URL, because the compiled test lies in another folder.
-const { install, pack, sh } = await import(new URL('../../support/package.mjs', import.meta.url).href) as typeof import('../../support/package.mjs')
+const { install, pack, sh } = await import(
+  new URL('../../support/package.mjs', import.meta.url).href
+) as typeof import('../../support/package.mjs')
 
 const skip = unseen || unsigned
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-pages-'))
@@ -26,13 +28,23 @@ let browser: Browser | undefined
 test.onFinish(() => void Promise.resolve(browser?.close()).then(() => rmSync(folder, { recursive: true, force: true })))
 
 /** Installs the package, and bundles the scripts of the docs with it. Also returns its entries for Node. */
-async function installed(): Promise<{ scripts: Record<string, string>; plain: string; entry: typeof import('../../../lib/node/index.js'); kinds: typeof import('../../../lib/host/store/handles/index.js') }> {
+async function installed(): Promise<
+  {
+    scripts: Record<string, string>
+    plain: string
+    entry: typeof import('../../../lib/node/index.js')
+    kinds: typeof import('../../../lib/host/store/handles/index.js')
+  }
+> {
   const docs = readFileSync(new URL('../../../docs/browsers.md', import.meta.url), 'utf8')
-  const [counter = '', , chat = '', vueHook = '', , parts = '', kept = '', worker = '', tab = '', timed = ''] = [...docs.matchAll(/^```js\n(.*?)^```$/gms)].map(([, code]) => code)
+  const [counter = '', , chat = '', vueHook = '', , parts = '', kept = '', worker = '', tab = '', timed = ''] = [
+    ...docs.matchAll(/^```js\n(.*?)^```$/gms)
+  ].map(([, code]) => code)
   const project = join(folder, 'project')
   const home = install(process.env['TARBALL'] ?? pack(folder), project)
   symlinkSync(fileURLToPath(new URL('../../../node_modules/ws', import.meta.url)), join(home, '../ws'))
-  const [, spender = ''] = /^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/budgets.md', import.meta.url), 'utf8')) ?? []
+  const [, spender = ''] =
+    /^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/budgets.md', import.meta.url), 'utf8')) ?? []
   const client = counter.replace('ws://localhost:8080/gossip', '/gossip')
   // The handles of a store work like those of a client.
   const button = counter.slice(counter.indexOf('const calls')).replace('client.', 'node.store.')
@@ -52,27 +64,62 @@ async function installed(): Promise<{ scripts: Record<string, string>; plain: st
     Object.assign(globalThis, { node, title, tags })`
   // As much of Vue as the hook uses: a ref that shows what it is given.
   const vue = join(folder, 'vue.js')
-  writeFileSync(vue, `export const onScopeDispose = () => {}
-    export const shallowRef = () => ({ set value(value) { document.querySelector('button').textContent = value } })`)
+  writeFileSync(
+    vue,
+    `export const onScopeDispose = () => {}
+    export const shallowRef = () => ({ set value(value) { document.querySelector('button').textContent = value } })`
+  )
   const ref = `import { createClient } from 'pull-gossip/client'
     ${vueHook}
     useValue(createClient().counter('calls'))`
-  const codes = { '/chat.js': chat, '/ref.js': ref, '/memory.js': made, '/kept.js': kept + button, '/alone.js': kept.replace(/\.catch\(.*$/m, ''), '/late.js': late, '/list.js': list,
-    '/spender.js': `${spender}\nglobalThis.left = node.store.use(budget, 'left')\nglobalThis.ready = node.ready()`, '/worker.js': worker, '/tab.js': `${tab}\n${button}` }
+  const codes = {
+    '/chat.js': chat,
+    '/ref.js': ref,
+    '/memory.js': made,
+    '/kept.js': kept + button,
+    '/alone.js': kept.replace(/\.catch\(.*$/m, ''),
+    '/late.js': late,
+    '/list.js': list,
+    '/spender.js': `${spender}\nglobalThis.left = node.store.use(budget, 'left')\nglobalThis.ready = node.ready()`,
+    '/worker.js': worker,
+    '/tab.js': `${tab}\n${button}`
+  }
   // Preact has the hooks of React.
-  const alias = { react: fileURLToPath(new URL('../../../node_modules/preact/compat/dist/compat.module.js', import.meta.url)), vue }
-  const built = await Promise.all(Object.entries(codes).map(async ([path, code]) => {
-    const { outputFiles, warnings } = await build({ stdin: { contents: code, resolveDir: project }, alias, bundle: true, format: 'esm', write: false, logLevel: 'silent' })
-    if (warnings.length > 0) throw new Error(`bundlers complain: ${warnings.map(({ text }) => text).join()}`)
-    return [path, outputFiles[0]?.text ?? '']
-  }))
+  const alias = {
+    react: fileURLToPath(new URL('../../../node_modules/preact/compat/dist/compat.module.js', import.meta.url)),
+    vue
+  }
+  const built = await Promise.all(
+    Object.entries(codes).map(async ([path, code]) => {
+      const { outputFiles, warnings } = await build({
+        stdin: { contents: code, resolveDir: project },
+        alias,
+        bundle: true,
+        format: 'esm',
+        write: false,
+        logLevel: 'silent'
+      })
+      if (warnings.length > 0) throw new Error(`bundlers complain: ${warnings.map(({ text }) => text).join()}`)
+      return [path, outputFiles[0]?.text ?? '']
+    })
+  )
   // A site below a path, without a bundler.
-  const [, command = '', plain = ''] = /### Without a bundler[^]*?^```sh\nnpx ([^]*?)^```[^]*?^```html\n([^]*?)^```/m.exec(docs) ?? []
+  const [, command = '', plain = ''] =
+    /### Without a bundler[^]*?^```sh\nnpx ([^]*?)^```[^]*?^```html\n([^]*?)^```/m.exec(docs) ?? []
   sh(`${JSON.stringify(fileURLToPath(new URL('../../../node_modules/.bin/', import.meta.url)))}${command}`, project)
-  const files = readdirSync(join(project, 'pull-gossip')).map((name) => [`/shop/pull-gossip/${name}`, readFileSync(join(project, 'pull-gossip', name), 'utf8')])
-  const scripts = Object.fromEntries([...built, ...files, ['/shop/counter.js', client.replace('/gossip\'', './gossip\'')]]) as Record<string, string>
-  const entry = await import(pathToFileURL(join(home, 'dist/esm/lib/node/index.js')).href) as typeof import('../../../lib/node/index.js')
-  const kinds = await import(pathToFileURL(join(home, 'dist/esm/lib/host/store/handles/index.js')).href) as typeof import('../../../lib/host/store/handles/index.js')
+  const files = readdirSync(join(project, 'pull-gossip')).map((
+    name
+  ) => [`/shop/pull-gossip/${name}`, readFileSync(join(project, 'pull-gossip', name), 'utf8')])
+  const scripts = Object.fromEntries([...built, ...files, [
+    '/shop/counter.js',
+    client.replace("/gossip'", "./gossip'")
+  ]]) as Record<string, string>
+  const entry = await import(
+    pathToFileURL(join(home, 'dist/esm/lib/node/index.js')).href
+  ) as typeof import('../../../lib/node/index.js')
+  const kinds = await import(
+    pathToFileURL(join(home, 'dist/esm/lib/host/store/handles/index.js')).href
+  ) as typeof import('../../../lib/host/store/handles/index.js')
   return { scripts, plain, entry, kinds }
 }
 
@@ -92,7 +139,9 @@ class Site {
       if (script !== undefined) response.writeHead(200, { 'content-type': 'text/javascript' }).end(script)
       else {
         const html = url === '/shop/' ? this.user.plain : `<script type="module" src="${url}.js"></script>`
-        response.writeHead(200, { 'content-type': 'text/html' }).end(`<!doctype html><link rel="icon" href="data:,"><button></button><form><input></form><output></output>${html}`)
+        response.writeHead(200, { 'content-type': 'text/html' }).end(
+          `<!doctype html><link rel="icon" href="data:,"><button></button><form><input></form><output></output>${html}`
+        )
       }
     })
     this.server.listen(port, host)
@@ -101,7 +150,14 @@ class Site {
     // A page that sleeps is missed soon.
     const limits = { pingMs: 200, timeoutMs: 1_000, backoffMsMin: 50 }
     const { createNode, ws } = this.user.entry
-    this.node = createNode({ host: 'server', listen: ['/gossip', '/shop/gossip'].map((path) => `wss://${host}:${taken}${path}`), journal: join(folder, 'journal'), kinds: [this.user.kinds.budget], limits, transports: { wss: ws({ server: this.server }) } })
+    this.node = createNode({
+      host: 'server',
+      listen: ['/gossip', '/shop/gossip'].map((path) => `wss://${host}:${taken}${path}`),
+      journal: join(folder, 'journal'),
+      kinds: [this.user.kinds.budget],
+      limits,
+      transports: { wss: ws({ server: this.server }) }
+    })
     return taken
   }
 
@@ -115,122 +171,142 @@ class Site {
 
 /** Waits until a page shows a value. */
 async function shows(page: Page, value: number | string): Promise<void> {
-  await inTime(`a page showed ${value}`, page.waitForFunction(`document.querySelector('button').textContent === '${value}'`, undefined, { timeout: deadlineMs }))
+  await inTime(
+    `a page showed ${value}`,
+    page.waitForFunction(`document.querySelector('button').textContent === '${value}'`, undefined, { timeout: deadlineMs })
+  )
 }
 
-test('two pages and a host in Node count together through a reload, a restart of the server and a tab that sleeps', { skip }, async (t) => {
-  const site = new Site(await installed(), new Authority())
-  const port = await site.start()
-  t.teardown(() => site.stop())
-  // `ignoreHTTPSErrors` of a context does not apply to shared workers.
-  browser = await chromium.launch({ executablePath, args: [...args, '--ignore-certificate-errors'], headless: true, timeout: deadlineMs })
-  const open = async (path: string): Promise<Page> => {
-    const context = await (browser as Browser).newContext({ ignoreHTTPSErrors: true })
-    const page = await context.newPage()
-    page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
-    await page.goto(`https://${host}:${port}${path}`, { timeout: deadlineMs })
-    return page
+test(
+  'two pages and a host in Node count together through a reload, a restart of the server and a tab that sleeps',
+  { skip },
+  async (t) => {
+    const site = new Site(await installed(), new Authority())
+    const port = await site.start()
+    t.teardown(() => site.stop())
+    // `ignoreHTTPSErrors` of a context does not apply to shared workers.
+    browser = await chromium.launch({
+      executablePath,
+      args: [...args, '--ignore-certificate-errors'],
+      headless: true,
+      timeout: deadlineMs
+    })
+    const open = async (path: string): Promise<Page> => {
+      const context = await (browser as Browser).newContext({ ignoreHTTPSErrors: true })
+      const page = await context.newPage()
+      page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
+      await page.goto(`https://${host}:${port}${path}`, { timeout: deadlineMs })
+      return page
+    }
+    const [kept, memory] = await Promise.all([open('/kept'), open('/memory')])
+    const count = (): void => {
+      site.node.store.counter('calls').increment()
+    }
+    const all = async (value: number): Promise<void> => {
+      await Promise.all([
+        shows(kept, value),
+        shows(memory, value),
+        until(`the server had ${value}`, () => site.node.store.counter('calls').value === value)
+      ])
+      t.pass(`all hold ${value}`)
+    }
+    count()
+    await Promise.all([kept.click('button'), memory.click('button')])
+    await all(3)
+
+    const { authors } = site.node.store.statistics()
+    await kept.reload()
+    await kept.click('button')
+    await all(4)
+    t.equal(site.node.store.statistics().authors, authors, 'a page with a journal goes on as the same author')
+
+    const second = await kept.context().newPage()
+    const complaint = new Promise<string>((resolve) => second.on('pageerror', (error) => resolve(error.message)))
+    await second.goto(`https://${host}:${port}/alone`)
+    t.match(await inTime('the second tab complained', complaint), /ERR_LOCKED: another tab/)
+    await second.goto(`https://${host}:${port}/kept`)
+    await shows(second, 4)
+    await second.click('button')
+    await all(5)
+    await second.close()
+
+    await site.stop()
+    await Promise.all([kept.click('button'), memory.click('button')])
+    await Promise.all([shows(kept, 6), shows(memory, 6)])
+    await site.start(port)
+    await all(7)
+
+    // As on a machine that sleeps, nothing of the page runs, and its socket stays open.
+    const sleep = await memory.context().newCDPSession(memory)
+    await sleep.send('Debugger.enable')
+    const missed = next(site.node, 'disconnect')
+    await sleep.send('Debugger.pause')
+    await missed
+    count()
+    await shows(kept, 8)
+    await sleep.send('Debugger.resume')
+    await all(8)
+    await memory.click('button')
+    await all(9)
+
+    site.node.store.register('title').write(10)
+    const visitor = await browser.newContext({ ignoreHTTPSErrors: true })
+    await visitor.addInitScript('{ const { now } = Date; Date.now = () => now() - 172_800_000 }')
+    const late = await visitor.newPage()
+    await late.goto(`https://${host}:${port}/late`)
+    await shows(late, 10)
+    t.pass('a page whose clock is two days behind reads what was just written, also behind a cache')
+
+    const list = await open('/list')
+    await shows(list, '9 10 []')
+    site.node.store.set('tags').add('red')
+    await shows(list, '9 10 ["red"]')
+    await inPage(list, "title.write({ text: 'x' }); tags.clear()")
+    await shows(list, '9 {"text":"x"} []')
+    t.pass('a component shows values of all kinds as they change')
+
+    await shows(await open('/ref'), 9)
+    t.pass('so does one of Vue')
+
+    const shop = await open('/shop/')
+    await shows(shop, 9)
+    await shop.click('button')
+    await all(10)
+    t.pass('a client counts with them, without a bundler, on a site below a path')
+
+    const chat = await open('/chat')
+    await chat.fill('input', '<b>hello</b>', { timeout: deadlineMs })
+    await chat.keyboard.press('Enter')
+    await until('the server had the message', () => site.node.store.names('chat/').length === 1)
+    await chat.waitForFunction("document.querySelector('output').innerText === '1 online\\nann: <b>hello</b>'", undefined, {
+      timeout: deadlineMs
+    })
+    t.pass('the chat shows a message, and who is online')
+
+    const spender = await open('/spender')
+    await inPage(spender, 'ready.then(() => left.grant(10))')
+    const left = site.node.store.use(site.user.kinds.budget, 'left')
+    await until('the server knew of it', () => left.left === 10)
+    await spender.close()
+    await until('the server had the rights', () => left.available === 10)
+    t.pass('a page that is closed leaves its server what it could spend')
+
+    const first = await open('/tab')
+    const tab = async (): Promise<Page> => {
+      const page = await first.context().newPage()
+      await page.goto(`https://${host}:${port}/tab`, { timeout: deadlineMs })
+      return page
+    }
+    const other = await tab()
+    await Promise.all([shows(first, 10), shows(other, 10)])
+    await site.node.close()
+    await first.click('button')
+    await shows(other, 11)
+    await Promise.all([first.close(), other.close()])
+    await shows(await tab(), 11)
+    t.pass('tabs share a worker, which keeps what they wrote without the server')
   }
-  const [kept, memory] = await Promise.all([open('/kept'), open('/memory')])
-  const count = (): void => { site.node.store.counter('calls').increment() }
-  const all = async (value: number): Promise<void> => {
-    await Promise.all([shows(kept, value), shows(memory, value), until(`the server had ${value}`, () => site.node.store.counter('calls').value === value)])
-    t.pass(`all hold ${value}`)
-  }
-  count()
-  await Promise.all([kept.click('button'), memory.click('button')])
-  await all(3)
-
-  const { authors } = site.node.store.statistics()
-  await kept.reload()
-  await kept.click('button')
-  await all(4)
-  t.equal(site.node.store.statistics().authors, authors, 'a page with a journal goes on as the same author')
-
-  const second = await kept.context().newPage()
-  const complaint = new Promise<string>((resolve) => second.on('pageerror', (error) => resolve(error.message)))
-  await second.goto(`https://${host}:${port}/alone`)
-  t.match(await inTime('the second tab complained', complaint), /ERR_LOCKED: another tab/)
-  await second.goto(`https://${host}:${port}/kept`)
-  await shows(second, 4)
-  await second.click('button')
-  await all(5)
-  await second.close()
-
-  await site.stop()
-  await Promise.all([kept.click('button'), memory.click('button')])
-  await Promise.all([shows(kept, 6), shows(memory, 6)])
-  await site.start(port)
-  await all(7)
-
-  // As on a machine that sleeps, nothing of the page runs, and its socket stays open.
-  const sleep = await memory.context().newCDPSession(memory)
-  await sleep.send('Debugger.enable')
-  const missed = next(site.node, 'disconnect')
-  await sleep.send('Debugger.pause')
-  await missed
-  count()
-  await shows(kept, 8)
-  await sleep.send('Debugger.resume')
-  await all(8)
-  await memory.click('button')
-  await all(9)
-
-  site.node.store.register('title').write(10)
-  const visitor = await browser.newContext({ ignoreHTTPSErrors: true })
-  await visitor.addInitScript('{ const { now } = Date; Date.now = () => now() - 172_800_000 }')
-  const late = await visitor.newPage()
-  await late.goto(`https://${host}:${port}/late`)
-  await shows(late, 10)
-  t.pass('a page whose clock is two days behind reads what was just written, also behind a cache')
-
-  const list = await open('/list')
-  await shows(list, '9 10 []')
-  site.node.store.set('tags').add('red')
-  await shows(list, '9 10 ["red"]')
-  await inPage(list, "title.write({ text: 'x' }); tags.clear()")
-  await shows(list, '9 {"text":"x"} []')
-  t.pass('a component shows values of all kinds as they change')
-
-  await shows(await open('/ref'), 9)
-  t.pass('so does one of Vue')
-
-  const shop = await open('/shop/')
-  await shows(shop, 9)
-  await shop.click('button')
-  await all(10)
-  t.pass('a client counts with them, without a bundler, on a site below a path')
-
-  const chat = await open('/chat')
-  await chat.fill('input', '<b>hello</b>', { timeout: deadlineMs })
-  await chat.keyboard.press('Enter')
-  await until('the server had the message', () => site.node.store.names('chat/').length === 1)
-  await chat.waitForFunction("document.querySelector('output').innerText === '1 online\\nann: <b>hello</b>'", undefined, { timeout: deadlineMs })
-  t.pass('the chat shows a message, and who is online')
-
-  const spender = await open('/spender')
-  await inPage(spender, 'ready.then(() => left.grant(10))')
-  const left = site.node.store.use(site.user.kinds.budget, 'left')
-  await until('the server knew of it', () => left.left === 10)
-  await spender.close()
-  await until('the server had the rights', () => left.available === 10)
-  t.pass('a page that is closed leaves its server what it could spend')
-
-  const first = await open('/tab')
-  const tab = async (): Promise<Page> => {
-    const page = await first.context().newPage()
-    await page.goto(`https://${host}:${port}/tab`, { timeout: deadlineMs })
-    return page
-  }
-  const other = await tab()
-  await Promise.all([shows(first, 10), shows(other, 10)])
-  await site.node.close()
-  await first.click('button')
-  await shows(other, 11)
-  await Promise.all([first.close(), other.close()])
-  await shows(await tab(), 11)
-  t.pass('tabs share a worker, which keeps what they wrote without the server')
-})
+)
 
 test('a host that only reads leaves no author behind', async (t) => {
   const server = nodeOf(t, 'server', { listen: 'ws://127.0.0.1:0' })

@@ -12,7 +12,19 @@ import { createStore, type Store, type StoreEvents } from '../../../index.js'
 import { duplexOf } from '../../../lib/transport/websocket.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { until } from '../../support/arrival.js'
-import { args, bundle, executablePath, host, inPage, inTime, pageOf, pageOfCode, root, served, skip } from '../../support/chromium.js'
+import {
+  args,
+  bundle,
+  executablePath,
+  host,
+  inPage,
+  inTime,
+  pageOf,
+  pageOfCode,
+  root,
+  served,
+  skip
+} from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 
 let started: Promise<Browser> | null = null
@@ -45,7 +57,9 @@ async function opened(t: Test): Promise<{ node: Store; page: Page }> {
 
 test('stores and the codec bundle for browsers, import nothing of Node, and leave out unused code', async (t) => {
   const entries = [
-    ['the main entry', 'index.ts', 220_000], ['createStore of the main entry', 'test/system/page/store.ts', 220_000], ['a store without parts', 'lib/host/store/create-small.ts', 120_000],
+    ['the main entry', 'index.ts', 220_000],
+    ['createStore of the main entry', 'test/system/page/store.ts', 220_000],
+    ['a store without parts', 'lib/host/store/create-small.ts', 120_000],
     ['the codec alone', 'lib/protocol/wire/codec.ts', 12_000]
   ] as const
   for (const [name, path, most] of entries) {
@@ -90,7 +104,11 @@ test('two stores replicate between a page and Node over a WebSocket in a real he
   const names = Array.from({ length: 5_000 }, (_, i) => `Zähler für Seite № ${i}`).sort()
   for (const name of names) node.counter(name).increment()
   await inTime('Node had settled', node.settled())
-  t.deepEqual(await inPage(page, "store.names('Zähler').map(({ name }) => name)"), names, 'and many, with their names as they were')
+  t.deepEqual(
+    await inPage(page, "store.names('Zähler').map(({ name }) => name)"),
+    names,
+    'and many, with their names as they were'
+  )
 })
 
 test('a page gets its earlier counts back when it is reloaded, and counts on', { skip }, async (t) => {
@@ -110,14 +128,17 @@ test('a page gets its earlier counts back when it is reloaded, and counts on', {
 
 test('timers of a page keep running while it iterates over many entries', { skip }, async (t) => {
   const { page } = await opened(t)
-  const turns = await inPage(page, `(async () => {
+  const turns = await inPage(
+    page,
+    `(async () => {
     for (let i = 0; i < 20_000; i += 1) store.counter('calls/' + i).increment()
     let turns = 0
     const timer = setInterval(() => { turns += 1 })
     for await (const { name } of store.entries('calls/')) void name
     clearInterval(timer)
     return turns
-  })()`)
+  })()`
+  )
   t.ok(Number(turns) > 10, `timers had ${String(turns)} turns`)
 })
 

@@ -26,16 +26,26 @@ test.onFinish(() => rmSync(folder, { recursive: true, force: true, maxRetries: 1
 function install(): void {
   cpSync(example, folder, { recursive: true, filter: (path) => !['node_modules', 'data'].includes(basename(path)) })
   cpSync(realpathSync(openToday().path('')), join(folder, 'node_modules/pull-gossip'), { recursive: true })
-  for (const name of ['esbuild', 'ws']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
+  for (const name of ['esbuild', 'ws'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
 }
 
 /** Runs `npm start` without the step that installs. `stop` acts like Ctrl-C. */
 async function start(t: Test, port: string): Promise<{ url: string; stop: () => Promise<void> }> {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
-  const npm = spawn('npm', ['start', '--ignore-scripts', '--no-update-notifier', '--', port], { cwd: folder, env, detached: true })
+  const npm = spawn('npm', ['start', '--ignore-scripts', '--no-update-notifier', '--', port], {
+    cwd: folder,
+    env,
+    detached: true
+  })
   let [text, isOver] = ['', false]
-  for (const stream of [npm.stdout, npm.stderr]) stream.on('data', (chunk) => { text += String(chunk) })
-  const ended = once(npm, 'close').then(() => { isOver = true })
+  for (const stream of [npm.stdout, npm.stderr])
+    stream.on('data', (chunk) => {
+      text += String(chunk)
+    })
+  const ended = once(npm, 'close').then(() => {
+    isOver = true
+  })
   const stop = async (): Promise<void> => {
     if (!isOver) process.kill(-(npm.pid as number), 'SIGINT')
     await inTime('the site had stopped', ended)
@@ -74,8 +84,12 @@ async function misbehave(t: Test, url: string): Promise<{ tried: string[]; refus
   const first = chat.value[0]?.[0] ?? ''
   const counts = [['vote/Tea', 100], ['vote/Coffee', -1], ['vote/Beer', 1]] as const
   const writes: [string, unknown][] = [
-    [first, ['Ann', 'forged']], [`chat/${Date.now()}-a`, 5], [`chat/${Date.now()}-b`, ['Eve', 'x'.repeat(301)]],
-    ['chat/9999999999999-c', ['Eve', 'pinned']], ['here/eve', {}], ['other', 1]
+    [first, ['Ann', 'forged']],
+    [`chat/${Date.now()}-a`, 5],
+    [`chat/${Date.now()}-b`, ['Eve', 'x'.repeat(301)]],
+    ['chat/9999999999999-c', ['Eve', 'pinned']],
+    ['here/eve', {}],
+    ['other', 1]
   ]
   for (const [name, amount] of counts) client.counter(name).increment(amount)
   for (const [name, value] of writes) client.register<unknown>(name).write(value)

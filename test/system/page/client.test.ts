@@ -40,13 +40,16 @@ const script = `import { createClient } from 'pull-gossip/client'
     }
   })`
 
-const voteWhileLeaving = "for (const type of ['pagehide', 'visibilitychange']) addEventListener(type, () => vote(1), { once: true })"
+const voteWhileLeaving =
+  "for (const type of ['pagehide', 'visibilitychange']) addEventListener(type, () => vote(1), { once: true })"
 
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-clients-'))
 let code: Promise<string> | undefined
 let browser: Promise<Browser> | undefined
 test.onFinish(() => {
-  void Promise.resolve(browser).then((one) => one?.close()).finally(() => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }))
+  void Promise.resolve(browser).then((one) => one?.close()).finally(() =>
+    rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
+  )
 })
 
 /** A tab. It runs code by the DevTools protocol, because Playwright loses a page that is restored. */
@@ -116,7 +119,9 @@ test('counts each vote once when the page is left, closed or crashes at any mome
     ...[0, 5].map((ms) => `vote(1); setTimeout(() => { vote(1); location.reload() }, ${ms})`)
   ]
   const reloadBy = async (code: string): Promise<void> => {
-    await tab.run(`client.ready().then(() => client.settled()).then(() => { globalThis.isOld = true; setTimeout(() => { ${code} }) })`)
+    await tab.run(
+      `client.ready().then(() => client.settled()).then(() => { globalThis.isOld = true; setTimeout(() => { ${code} }) })`
+    )
     await tab.until("!globalThis.isOld && typeof client === 'object'")
   }
   for (const reload of reloads) {
@@ -164,7 +169,11 @@ test('counts each vote once when a tunnel swallows answers and writes, without k
   await context.clock.fastForward(15_000)
   await tab.until('!client.coherent')
   await tab.run('vote(4)')
-  t.deepEqual(await tab.run('[votes.value, client.status.value]'), [9, { coherent: false, pending: 9 }], 'the page notices the silence')
+  t.deepEqual(
+    await tab.run('[votes.value, client.status.value]'),
+    [9, { coherent: false, pending: 9 }],
+    'the page notices the silence'
+  )
   front.drops = 'nothing'
   front.ports = [port]
   await isExact(t, tab, port, 9, 'after the tunnel')

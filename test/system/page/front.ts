@@ -14,7 +14,13 @@ import type { Project } from '../../support/released.js'
 /** Bundles a script with the package that is installed in a project. Rejects on a warning. */
 export async function bundled(contents: string, { folder }: Project, alias: Record<string, string> = {}): Promise<string> {
   const { outputFiles, warnings } = await build({
-    stdin: { contents, resolveDir: folder }, alias, bundle: true, minify: true, format: 'esm', write: false, logLevel: 'silent'
+    stdin: { contents, resolveDir: folder },
+    alias,
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    write: false,
+    logLevel: 'silent'
   })
   if (warnings.length > 0) throw new Error(`bundlers complain: ${warnings.map(({ text }) => text).join()}`)
   return outputFiles[0]?.text ?? ''

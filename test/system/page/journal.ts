@@ -32,7 +32,11 @@ function locked(name: string): Promise<void> {
 /** Opens the store when no other page has it. */
 async function open(durable: Durable): Promise<void> {
   await locked('journal')
-  const store = createStore({ host: 'page', journal: await openLevel(new BrowserLevel('journal'), { durable }), limits: { diskRetryMs: 50 } })
+  const store = createStore({
+    host: 'page',
+    journal: await openLevel(new BrowserLevel('journal'), { durable }),
+    limits: { diskRetryMs: 50 }
+  })
   const events: string[] = []
   store.on('unwritable', () => events.push('unwritable'))
   store.on('writable', () => events.push('writable'))

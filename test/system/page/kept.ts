@@ -11,7 +11,7 @@ async function open(): Promise<void> {
 
 /** Fires the events with which a browser puts this page into the back/forward cache, or takes it out. */
 function cache(type: 'pagehide' | 'pageshow'): void {
-  (globalThis as unknown as EventTarget).dispatchEvent(Object.assign(new Event(type), { persisted: true }))
+  ;(globalThis as unknown as EventTarget).dispatchEvent(Object.assign(new Event(type), { persisted: true }))
 }
 
 Object.assign(globalThis, { open, openJournal, cache })

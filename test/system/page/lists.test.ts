@@ -12,14 +12,21 @@ import { freePort } from '../../support/loopback.js'
 import { Program } from '../../support/program.js'
 
 /** What the page shows: an `x` and the text of each item. */
-const shown = "[...document.querySelectorAll('li')].map(({ children: [done, text] }) => (done.checked ? 'x ' : '') + text.value).join()"
+const shown =
+  "[...document.querySelectorAll('li')].map(({ children: [done, text] }) => (done.checked ? 'x ' : '') + text.value).join()"
 
 async function shows(page: Page, items: string): Promise<void> {
-  await inTime(`a page showed ${items}`, page.waitForFunction(`${shown} === ${JSON.stringify(items)}`, undefined, { timeout: deadlineMs }))
+  await inTime(
+    `a page showed ${items}`,
+    page.waitForFunction(`${shown} === ${JSON.stringify(items)}`, undefined, { timeout: deadlineMs })
+  )
 }
 
 async function says(page: Page, selector: string, text: string): Promise<void> {
-  await inTime(`a page said ${text}`, page.waitForFunction(`document.querySelector('${selector}').textContent === '${text}'`, undefined, { timeout: deadlineMs }))
+  await inTime(
+    `a page said ${text}`,
+    page.waitForFunction(`document.querySelector('${selector}').textContent === '${text}'`, undefined, { timeout: deadlineMs })
+  )
 }
 
 async function add(page: Page, text: string): Promise<void> {
@@ -30,7 +37,8 @@ async function add(page: Page, text: string): Promise<void> {
 /** The browser of a user who has just logged in. A full disk has 100 kB left. */
 async function visit(t: Test, browser: Browser, at: string, user: string, isFull = false): Promise<Page> {
   const page = await (await browser.newContext()).newPage()
-  if (isFull) await (await page.context().newCDPSession(page)).send('Storage.overrideQuotaForOrigin', { origin: at, quotaSize: 100_000 })
+  if (isFull)
+    await (await page.context().newCDPSession(page)).send('Storage.overrideQuotaForOrigin', { origin: at, quotaSize: 100_000 })
   page.on('pageerror', (error) => t.fail(`the page of ${user} threw ${error.stack ?? error.message}`))
   await page.goto(`${at}/login?as=${user}`, { timeout: deadlineMs })
   await says(page, '#state', 'in step')
@@ -44,17 +52,25 @@ async function opened(t: Test): Promise<{ browser: Browser; at: string; start: (
   const port = await freePort()
   const browser = await chromium.launch({ executablePath, args, headless: true, timeout: deadlineMs })
   t.teardown(() => browser.close())
-  return { browser, at: `http://127.0.0.1:${port}`, async start() {
-    const server = new Program(t, 'example/lists/server.mts', String(port), join(folder, 'journal'))
-    await server.says(/^open http/m)
-    return server
-  } }
+  return {
+    browser,
+    at: `http://127.0.0.1:${port}`,
+    async start() {
+      const server = new Program(t, 'example/lists/server.mts', String(port), join(folder, 'journal'))
+      await server.says(/^open http/m)
+      return server
+    }
+  }
 }
 
 test('users and their tabs share a list, change it while the server is down, and merge their changes', { skip }, async (t) => {
   const { browser, at, start } = await opened(t)
   const server = await start()
-  const [ann, bob, cid] = await Promise.all([visit(t, browser, at, 'ann'), visit(t, browser, at, 'bob'), visit(t, browser, at, 'cid')])
+  const [ann, bob, cid] = await Promise.all([
+    visit(t, browser, at, 'ann'),
+    visit(t, browser, at, 'bob'),
+    visit(t, browser, at, 'cid')
+  ])
   await says(ann, '#online', 'ann, bob, cid')
   await add(ann, '<b>Milk</b> 🥛')
   await Promise.all([ann, bob, cid].map((page) => shows(page, '<b>Milk</b> 🥛')))

@@ -31,9 +31,12 @@ export async function opened(t: Test, url: string): Promise<Page> {
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
   page.on('console', (message) => {
     // A stopped host ends its streams and causes 503 responses. The browser logs both as errors.
-    if (message.type() === 'error' && !/status of 503|ERR_INCOMPLETE_CHUNKED|ERR_CONNECTION_REFUSED/.test(message.text())) t.fail(`the page logged an error: ${message.text()}`)
+    if (message.type() === 'error' && !/status of 503|ERR_INCOMPLETE_CHUNKED|ERR_CONNECTION_REFUSED/.test(message.text()))
+      t.fail(`the page logged an error: ${message.text()}`)
   })
-  page.on('request', (request) => { if (!request.url().startsWith(url)) t.fail(`the page asked for ${request.url()}`) })
+  page.on('request', (request) => {
+    if (!request.url().startsWith(url)) t.fail(`the page asked for ${request.url()}`)
+  })
   await page.goto(url)
   return page
 }

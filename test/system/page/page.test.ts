@@ -25,7 +25,8 @@ function corpus(t: Test): string {
   return folder
 }
 
-const cable = (page: Page, state: string): Promise<unknown> => page.waitForSelector(`.cable.${state}[data-cable="α-β"]`, { state: 'attached' })
+const cable = (page: Page, state: string): Promise<unknown> =>
+  page.waitForSelector(`.cable.${state}[data-cable="α-β"]`, { state: 'attached' })
 const agree = (page: Page): Promise<unknown> => page.waitForSelector('[data-agree="true"]')
 
 test('five hosts appear; a link is cut by a click and the flag turns; it is healed, and all hosts agree', { skip }, async (t) => {
@@ -86,19 +87,30 @@ test('shows untrusted text as text, never as markup', { skip }, async (t) => {
   const [, socket = ''] = await host.says(/its socket is (\S+)/)
   const page = await opened(t, url)
   await flag(page, 'incoherent')
-  for (const command of [['counter', 'incr', evil], ['register', 'set', '<script>document.title=1</script>', JSON.stringify(evil)], ['set', 'add', 's', evil]]) {
+  for (const command of [
+    ['counter', 'incr', evil],
+    ['register', 'set', '<script>document.title=1</script>', JSON.stringify(evil)],
+    ['set', 'add', 's', evil]
+  ]) {
     await run([...command, '--socket', socket])
   }
   await run(['emit', evil, JSON.stringify(`${evil}\u2028`), JSON.stringify('x'.repeat(10_000)), '--socket', socket])
   const event = page.locator('.tail li', { hasText: 'event' })
   await event.waitFor()
-  t.ok((await event.innerText()).includes(evil) && (await event.innerText()).length < 400, 'an event of the bus is shown, cut short')
+  t.ok(
+    (await event.innerText()).includes(evil) && (await event.innerText()).length < 400,
+    'an event of the bus is shown, cut short'
+  )
   await page.locator('.row', { hasText: evil }).first().waitFor()
   await page.locator('.tail li', { hasText: '<script>' }).waitFor()
   t.match(await page.locator('.doubts').innerText(), /<b>bold<\/b> disconnected/)
   t.equal(await page.locator('.panels img, .panels script, .panels bdi :not(bdi)').count(), 0)
   t.equal(await page.title(), 'β – pull-gossip')
-  t.equal(await page.getByRole('button', { name: /Count|\+1/ }).count(), 0, 'and where writes are off there is nothing to write with')
+  t.equal(
+    await page.getByRole('button', { name: /Count|\+1/ }).count(),
+    0,
+    'and where writes are off there is nothing to write with'
+  )
 })
 
 test('lists all members, and shows a killed one first with the time since it is missing', { skip }, async (t) => {
@@ -106,7 +118,8 @@ test('lists all members, and shows a killed one first with the time since it is 
   const flags = ['--connect', uri, '--no-mesh']
   const [{ url }, far] = await Promise.all([served(t, 'near', ...flags), hosted(t, 'zulu', ...flags)])
   const page = await opened(t, url)
-  const rows = async (): Promise<string> => (await page.locator('.members tbody tr').allInnerTexts()).join('|').replace(/\s+/g, ' ')
+  const rows = async (): Promise<string> =>
+    (await page.locator('.members tbody tr').allInnerTexts()).join('|').replace(/\s+/g, ' ')
   await page.locator('.members tbody tr').nth(2).waitFor()
   t.match(await rows(), new RegExp(`^hub there since [\\d:]+ ${uri}\\|near there since .*\\|zulu there since `))
   far.signal('SIGKILL')
@@ -129,7 +142,9 @@ test('a list that became shorter than it was scrolled shows what is left', { ski
   await page.route('**/names?*', (route) => {
     asked += 1
     const offset = Number(new URL(route.request().url()).searchParams.get('offset'))
-    return route.fulfill({ json: { total: 1, found: 1, offset, rows: offset === 0 ? [{ kind: 'counter', name: 'left', value: '1' }] : [] } })
+    return route.fulfill({
+      json: { total: 1, found: 1, offset, rows: offset === 0 ? [{ kind: 'counter', name: 'left', value: '1' }] : [] }
+    })
   })
   await post(port, '/counters/left', { increment: 1 })
   await page.locator('.row', { hasText: 'left' }).waitFor()
@@ -191,7 +206,9 @@ test('a hundred thousand names are searched and scrolled, and the page holds a w
   await page.setViewportSize({ width: 360, height: 740 })
   // The page draws its curves anew once it has another width.
   // What `waitForFunction` does each time, the page's policy forbids.
-  await page.evaluate('(async () => { while (document.documentElement.scrollWidth !== 360) await new Promise(requestAnimationFrame) })()')
+  await page.evaluate(
+    '(async () => { while (document.documentElement.scrollWidth !== 360) await new Promise(requestAnimationFrame) })()'
+  )
   t.pass('nothing is wider than a small screen')
   await picture(page, 'narrow')
 })

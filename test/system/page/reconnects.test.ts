@@ -14,7 +14,8 @@ test('the page works behind a path of a proxy', { skip }, async (t) => {
   const { port } = await served(t, 'α', '--http-write')
   const proxy = createServer(({ method, url = '', headers }, response) => {
     const path = url.replace(/^\/alpha/, '')
-    request({ port, path, method, headers }, (answer) => answer.pipe(response.writeHead(answer.statusCode ?? 0, answer.headers))).on('error', () => {}).end()
+    request({ port, path, method, headers }, (answer) => answer.pipe(response.writeHead(answer.statusCode ?? 0, answer.headers)))
+      .on('error', () => {}).end()
   }).listen(0, '127.0.0.1')
   await once(proxy, 'listening')
   t.teardown(() => {
@@ -74,14 +75,19 @@ test('the page and the EventSource of the docs reconnect after a proxy answered 
   let isDown = false
   const proxy = createServer((asked, response) => {
     const { url: path = '', method, headers } = asked
-    if (!isDown) return void asked.pipe(request({ port, host: '127.0.0.1', path, method, headers }, (answer) => {
-      answer.on('error', () => {}).pipe(response.writeHead(answer.statusCode ?? 502, answer.headers))
-    }).on('error', () => response.destroy()))
+    if (!isDown)
+      return void asked.pipe(
+        request({ port, host: '127.0.0.1', path, method, headers }, (answer) => {
+          answer.on('error', () => {}).pipe(response.writeHead(answer.statusCode ?? 502, answer.headers))
+        }).on('error', () => response.destroy())
+      )
     refused.add(path.replace(/\?.*/, ''))
     response.writeHead(502).end('Bad Gateway')
   }).listen(0, '127.0.0.1')
   await once(proxy, 'listening')
-  t.teardown(() => { proxy.close().closeAllConnections() })
+  t.teardown(() => {
+    proxy.close().closeAllConnections()
+  })
   const page = await opened(t, `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`)
   page.removeAllListeners('console')
   await flag(page, 'coherent')

@@ -21,7 +21,11 @@ async function scriptsOf(project: Project, folder: string): Promise<Record<strin
   const [first = '', , , kept = '', worker = '', tab = '', timed = '', hook = '', , parts = ''] = blocks
   const counter = first.slice(first.indexOf('const calls'))
   const codes = {
-    memory: first.replace('ws://localhost:8080', ''), kept: kept + counter, worker, tab: tab + counter, timed: timed + counter,
+    memory: first.replace('ws://localhost:8080', ''),
+    kept: kept + counter,
+    worker,
+    tab: tab + counter,
+    timed: timed + counter,
     hook: `${parts.replace(/key: '.*?', /, '')}${hook}
       import { createElement, render } from 'react'
       const calls = node.store.counter('calls')
@@ -30,7 +34,9 @@ async function scriptsOf(project: Project, folder: string): Promise<Record<strin
   }
   // Preact has the hooks of React.
   const react = fileURLToPath(new URL('../../../node_modules/preact/compat/dist/compat.module.js', import.meta.url))
-  const built = Object.entries(codes).map(async ([name, code]) => [`${folder}/${name}.js`, await bundled(code, project, { react })])
+  const built = Object.entries(codes).map(async (
+    [name, code]
+  ) => [`${folder}/${name}.js`, await bundled(code, project, { react })])
   return Object.fromEntries(await Promise.all(built)) as Record<string, string>
 }
 
@@ -42,7 +48,10 @@ test("pages written against 0.2.0 count with today's host, with the old package 
   const browser = await chromium.launch({ executablePath, args, headless: true, timeout: deadlineMs })
   t.teardown(() => browser.close())
   const [{ port }, page, before, today] = await Promise.all([
-    served(t, 'web', '--http-write'), browser.newPage(), scriptsOf(old as Project, '/old'), scriptsOf(openToday(), '/today')
+    served(t, 'web', '--http-write'),
+    browser.newPage(),
+    scriptsOf(old as Project, '/old'),
+    scriptsOf(openToday(), '/today')
   ])
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
   const front = await Front.open(t, { ...before, ...today })

@@ -10,7 +10,13 @@ import { opened, picture } from './opened.js'
 
 /** Hosts as they are called: in clouds, in other scripts, and by those who try what a name may be. */
 const names = [
-  'ip-10-0-12-234.eu-central-1.compute.internal.example.com', 'x'.repeat(64), 'שרת-ראשי', 'خادم رقم ١', 'rtl\u202eevil', 'two\u2028lines', '<b>bold</b><img src=x>',
+  'ip-10-0-12-234.eu-central-1.compute.internal.example.com',
+  'x'.repeat(64),
+  'שרת-ראשי',
+  'خادم رقم ١',
+  'rtl\u202eevil',
+  'two\u2028lines',
+  '<b>bold</b><img src=x>',
   ...Array.from({ length: 23 }, (_, i) => `node-${i}.lan`)
 ]
 
@@ -35,7 +41,14 @@ const faults = `(() => {
 })()`
 
 test('nothing is cut off on any screen, however many peers there are and whatever they are called', { skip }, async (t) => {
-  const { host, url } = await served(t, 'α', '--http-write', '--listen', 'tcp://127.0.0.1:0', ...names.slice(4).flatMap((name) => ['--expect', name]))
+  const { host, url } = await served(
+    t,
+    'α',
+    '--http-write',
+    '--listen',
+    'tcp://127.0.0.1:0',
+    ...names.slice(4).flatMap((name) => ['--expect', name])
+  )
   const [, uri = ''] = await host.says(/ listens at (tcp:\S+)/)
   const nodes = names.slice(0, 8).map((name) => createNode({ host: name, connect: [uri] }))
   t.teardown(() => Promise.all(nodes.map((node) => node.close())))
@@ -66,12 +79,16 @@ test('the page is used with a keyboard, and read by a screen reader', { skip }, 
   const { url } = await served(t, 'α', '--http-write', '--expect', 'β')
   const page = await opened(t, url)
   await page.getByRole('row', { name: /β/ }).waitFor()
-  const focused = (): Promise<string> => page.evaluate('document.activeElement.getAttribute("aria-label") ?? document.activeElement.textContent')
+  const focused = (): Promise<string> =>
+    page.evaluate('document.activeElement.getAttribute("aria-label") ?? document.activeElement.textContent')
   const press = async (key: string): Promise<string> => {
     await page.keyboard.press(key)
     return focused()
   }
-  t.deepEqual([await press('Tab'), await press('Tab'), await press('Tab'), await press('Tab')], ['Search names', 'Kind', 'Names', 'Name of a counter'])
+  t.deepEqual(
+    [await press('Tab'), await press('Tab'), await press('Tab'), await press('Tab')],
+    ['Search names', 'Kind', 'Names', 'Name of a counter']
+  )
   await page.keyboard.type('calls')
   await page.keyboard.press('Enter')
   await page.getByRole('button', { name: '+1 to calls' }).waitFor()
@@ -83,7 +100,16 @@ test('the page is used with a keyboard, and read by a screen reader', { skip }, 
   for (const width of [1_240, 320]) {
     await page.setViewportSize({ width, height: 900 })
     const told = await page.locator('#page').ariaSnapshot()
-    for (const part of ['heading "α"', 'status: not coherent since', 'img "Network', 'table "Peers"', 'columnheader "round trip"', 'rowheader "β"', /cell "(state )?away"/, 'list "Newest changes and events"']) {
+    for (const part of [
+      'heading "α"',
+      'status: not coherent since',
+      'img "Network',
+      'table "Peers"',
+      'columnheader "round trip"',
+      'rowheader "β"',
+      /cell "(state )?away"/,
+      'list "Newest changes and events"'
+    ]) {
       t.ok(typeof part === 'string' ? told.includes(part) : part.test(told), `${width} pixels: ${part}`)
     }
   }
@@ -110,12 +136,21 @@ test('explains why each peer lacks a name when its button is pressed, also by ke
   await picture(page, 'explain')
   await page.keyboard.press('Escape')
   await page.locator('dialog').waitFor({ state: 'detached' })
-  t.equal(await page.evaluate('document.activeElement.getAttribute("aria-label")'), `explain ${name}`, 'the focus returns to the button')
+  t.equal(
+    await page.evaluate('document.activeElement.getAttribute("aria-label")'),
+    `explain ${name}`,
+    'the focus returns to the button'
+  )
 
   await page.setViewportSize({ width: 320, height: 640 })
   await buttons.nth(1).click()
   await page.getByText('full has not acknowledged 2 of 2 changes').waitFor()
-  t.ok(await page.evaluate('(({ scrollWidth, clientWidth, offsetWidth }) => scrollWidth <= clientWidth && offsetWidth <= 320)(document.querySelector("dialog"))'), 'it fits a phone')
+  t.ok(
+    await page.evaluate(
+      '(({ scrollWidth, clientWidth, offsetWidth }) => scrollWidth <= clientWidth && offsetWidth <= 320)(document.querySelector("dialog"))'
+    ),
+    'it fits a phone'
+  )
   await picture(page, 'explain-narrow')
   const late = createNode({ host: markup, connect: uri })
   t.teardown(() => late.close())

@@ -25,5 +25,8 @@ test('a page reports that its server is unreachable, and what to check', { skip 
   await once(silent, 'listening')
   t.teardown(() => silent.close())
   const slow = `ws://${host}:${(silent.address() as AddressInfo).port}/gossip`
-  t.equal(await inPage(page, `failure('${slow}', 100)`), `ERR_TIMEOUT: nobody answered at ${slow} for 100 ms; it is dialled again.`)
+  t.equal(
+    await inPage(page, `failure('${slow}', 100)`),
+    `ERR_TIMEOUT: nobody answered at ${slow} for 100 ms; it is dialled again.`
+  )
 })

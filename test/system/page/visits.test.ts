@@ -24,13 +24,20 @@ test('the page keeps its values and typed text while its host does not answer', 
   t.match(await page.locator('.flag').innerText(), /^no answer since \d\d:/)
   t.equal(await page.locator('.row .value').innerText(), '5')
   await page.getByRole('button', { name: 'Count it up' }).click()
-  t.match(await page.getByRole('alert').innerText(), /no answer.*may have been/i, 'whoever writes is told that nobody knows whether it was done')
+  t.match(
+    await page.getByRole('alert').innerText(),
+    /no answer.*may have been/i,
+    'whoever writes is told that nobody knows whether it was done'
+  )
   // The page reads the events that it missed once the host is back.
   await post(port, '/counters/calls', { increment: 1 })
   await page.context().setOffline(false)
   await flag(page, 'coherent')
   await page.locator('.row .value', { hasText: /^6$/ }).waitFor()
-  t.deepEqual([await page.getByLabel('Search names').inputValue(), await page.getByLabel('Name of a counter').inputValue()], ['call', 'call backs'])
+  t.deepEqual(
+    [await page.getByLabel('Search names').inputValue(), await page.getByLabel('Name of a counter').inputValue()],
+    ['call', 'call backs']
+  )
 })
 
 test('the page shows the result of a write, for any counter name and during other changes', { skip }, async (t) => {
@@ -54,7 +61,11 @@ test('the page shows the result of a write, for any counter name and during othe
   await page.getByRole('alert').waitFor()
   await post(port, '/counters/other', { increment: 1 })
   await page.locator('.row', { hasText: 'other' }).waitFor()
-  t.match(await page.getByRole('alert').innerText(), /ERR_RANGE.*nothing was changed/, 'a refusal stays when the list is read anew')
+  t.match(
+    await page.getByRole('alert').innerText(),
+    /ERR_RANGE.*nothing was changed/,
+    'a refusal stays when the list is read anew'
+  )
 })
 
 test('the page keeps a search in its address, and has the name of the host as its title', { skip }, async (t) => {
@@ -100,7 +111,9 @@ test('the legend distinguishes links by more than colour, and a time of another 
   const page = await opened(t, url)
   await flag(page, 'coherent')
   t.match(await page.locator('.flag').innerText(), /since \d\d:\d\d:\d\d$/)
-  const styles = await page.evaluate('[...document.querySelectorAll(".legend span")].map((one) => getComputedStyle(one, "::before").borderTopStyle)')
+  const styles = await page.evaluate(
+    '[...document.querySelectorAll(".legend span")].map((one) => getComputedStyle(one, "::before").borderTopStyle)'
+  )
   t.deepEqual(styles, ['solid', 'dashed', 'dotted', 'dashed'])
   await page.clock.install({ time: Date.now() + 3 * 86_400_000 })
   await page.reload()
@@ -151,8 +164,11 @@ test('the newest changes show the same names and values as the list', { skip }, 
   await flag(page, 'coherent')
   const lines = page.locator('.tail li')
   const writes: [string, object, string][] = [
-    ['/counters/calls', { decrement: 5 }, 'counter calls -5'], ['/windows/hits', { add: 4 }, 'window hits 4'], ['/budgets/ann', { grant: 10 }, 'budget ann 10'],
-    ['/sets/online', { add: ['bob', 'ann'] }, 'set online 2: ann, bob'], ['/registers/level', { value: { debug: true } }, 'register level {"debug":true}']
+    ['/counters/calls', { decrement: 5 }, 'counter calls -5'],
+    ['/windows/hits', { add: 4 }, 'window hits 4'],
+    ['/budgets/ann', { grant: 10 }, 'budget ann 10'],
+    ['/sets/online', { add: ['bob', 'ann'] }, 'set online 2: ann, bob'],
+    ['/registers/level', { value: { debug: true } }, 'register level {"debug":true}']
   ]
   for (const [path, body, told] of writes) {
     await post(port, path, body)

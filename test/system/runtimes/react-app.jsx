@@ -14,7 +14,9 @@ function counted(handle) {
   const { subscribe, initial } = handle
   return {
     initial,
-    get value() { return handle.value },
+    get value() {
+      return handle.value
+    },
     subscribe(listener) {
       const unsubscribe = subscribe(listener)
       seen.subscriptions += 1
@@ -58,9 +60,14 @@ function Cell({ source, i }) {
 export function App({ source }) {
   return (
     <StrictMode>
-      <Votes source={source} /><Note source={source} /><Settings source={source} /><Choice source={source} />
+      <Votes source={source} />
+      <Note source={source} />
+      <Settings source={source} />
+      <Choice source={source} />
       {Array.from({ length: 1_000 }, (_, i) => <Cell key={i} source={source} i={i} />)}
-      <nav><Vote /></nav>
+      <nav>
+        <Vote />
+      </nav>
     </StrictMode>
   )
 }

@@ -22,7 +22,9 @@ import { lack } from '../../support/lack.js'
 import { nodeOf, until } from '../../support/nodes.js'
 
 // Imported by URL, because the compiled test lies in another folder.
-const { install, pack } = await import(new URL('../../support/package.mjs', import.meta.url).href) as typeof import('../../support/package.mjs')
+const { install, pack } = await import(
+  new URL('../../support/package.mjs', import.meta.url).href
+) as typeof import('../../support/package.mjs')
 
 const here = join(root, 'test/system/runtimes')
 const isInstalled = existsSync(join(here, 'node_modules/react-refresh'))
@@ -54,21 +56,33 @@ const sources = {
 
 async function bundled(platform: 'node' | 'browser', contents: string): Promise<string> {
   const { outputFiles } = await build({
-    stdin: { contents, resolveDir: project, loader: 'jsx' }, platform, format: platform === 'node' ? 'cjs' : 'esm', bundle: true,
-    write: false, jsx: 'automatic', define: { 'process.env.NODE_ENV': '"development"' }, logLevel: 'error'
+    stdin: { contents, resolveDir: project, loader: 'jsx' },
+    platform,
+    format: platform === 'node' ? 'cjs' : 'esm',
+    bundle: true,
+    write: false,
+    jsx: 'automatic',
+    define: { 'process.env.NODE_ENV': '"development"' },
+    logLevel: 'error'
   })
   return outputFiles[0]?.text ?? ''
 }
 
 /** Renders the app in another process, whose store has other values than any page. */
 async function rendered(): Promise<string> {
-  writeFileSync(join(project, 'server.cjs'), await bundled('node', `import { createStore } from 'pull-gossip'
+  writeFileSync(
+    join(project, 'server.cjs'),
+    await bundled(
+      'node',
+      `import { createStore } from 'pull-gossip'
     import { renderToString } from 'react-dom/server'
     import { App } from './app.jsx'
     const store = createStore({ host: 'server' })
     store.counter('votes').increment(100)
     store.register('note').write('only here')
-    process.stdout.write(renderToString(<App source={store} />))`))
+    process.stdout.write(renderToString(<App source={store} />))`
+    )
+  )
   return execFileSync(process.execPath, [join(project, 'server.cjs')], { encoding: 'utf8', timeout: deadlineMs })
 }
 
@@ -78,7 +92,9 @@ const renderedOnce = (): Promise<string> => rendering ??= rendered()
 /** Serves the app with a node, and opens it. An error in the page, such as a mismatch, fails the test. */
 async function opened(t: Test, source: string): Promise<{ page: Page; store: Store }> {
   const html = `<!doctype html><main>${await renderedOnce()}</main><aside></aside><script type=module src=page.js></script>`
-  const script = await bundled('browser', `import './refresh.js'
+  const script = await bundled(
+    'browser',
+    `import './refresh.js'
     import refresh from 'react-refresh/runtime'
     import { createElement } from 'react'
     import { createRoot, hydrateRoot } from 'react-dom/client'
@@ -86,7 +102,8 @@ async function opened(t: Test, source: string): Promise<{ page: Page; store: Sto
     ${source}
     await new Promise((resolve) => source.counter('votes').subscribe(resolve))
     const root = hydrateRoot(document.querySelector('main'), <App source={source} />)
-    Object.assign(globalThis, { createElement, createRoot, edition, refresh, root, seen, source })`)
+    Object.assign(globalThis, { createElement, createRoot, edition, refresh, root, seen, source })`
+  )
   const server = createServer(({ url }, response) => {
     response.setHeader('content-type', url === '/page.js' ? 'text/javascript' : 'text/html')
     response.end(url === '/page.js' ? script : html)
@@ -176,7 +193,11 @@ export function useTypes(store: Store, client: Client): unknown[] {
   // @ts-expect-error Without a handle, the result is undefined.
   useValue(maybe).toFixed()
   return [
-    useValue(store.counter('n')), useValue(maybe, 7), useValue(store.set('s')), useValue(note), useValue(client.status).pending,
+    useValue(store.counter('n')),
+    useValue(maybe, 7),
+    useValue(store.set('s')),
+    useValue(note),
+    useValue(client.status).pending,
     useValue(client.list<string>('chat/'))
   ] satisfies [number, number, string[], string | undefined, number, [string, string][]]
 }

@@ -16,17 +16,24 @@ import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 
 // Imported by URL, because the compiled test lies in another folder.
-const { install, pack } = await import(new URL('../../support/package.mjs', import.meta.url).href) as typeof import('../../support/package.mjs')
+const { install, pack } = await import(
+  new URL('../../support/package.mjs', import.meta.url).href
+) as typeof import('../../support/package.mjs')
 
 const here = join(root, 'test/system/runtimes')
-const skip = lack(existsSync(join(here, 'node_modules')) ? null : 'Deno, Bun, React and zone.js are not installed: npm ci --prefix test/system/runtimes')
+const skip = lack(
+  existsSync(join(here, 'node_modules'))
+    ? null
+    : 'Deno, Bun, React and zone.js are not installed: npm ci --prefix test/system/runtimes'
+)
 const project = mkdtempSync(join(tmpdir(), 'pull-gossip-runtimes-'))
 test.onFinish(() => rmSync(project, { recursive: true, force: true }))
 
 if (!skip) {
   install(process.env['TARBALL'] ?? pack(project), project)
   symlinkSync(join(root, 'node_modules/ws'), join(project, 'node_modules/ws'), 'junction')
-  for (const name of ['react', 'react-dom', 'zone.js']) symlinkSync(join(here, 'node_modules', name), join(project, 'node_modules', name), 'junction')
+  for (const name of ['react', 'react-dom', 'zone.js'])
+    symlinkSync(join(here, 'node_modules', name), join(project, 'node_modules', name), 'junction')
   for (const name of ['smoke.mjs', 'zone.mjs']) copyFileSync(join(here, name), join(project, name))
 }
 
@@ -63,35 +70,60 @@ async function bundleApp(platform: 'node' | 'browser', code: string): Promise<st
   }
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
   const { outputFiles } = await build({
-    stdin: { contents: `import { app, bytes } from './app.js'\n${code}`, resolveDir: folder }, platform, format: platform === 'node' ? 'cjs' : 'esm',
-    bundle: true, write: false, jsx: 'automatic', loader: { '.js': 'jsx' }, define: { 'process.env.NODE_ENV': '"development"' }, logLevel: 'error'
+    stdin: { contents: `import { app, bytes } from './app.js'\n${code}`, resolveDir: folder },
+    platform,
+    format: platform === 'node' ? 'cjs' : 'esm',
+    bundle: true,
+    write: false,
+    jsx: 'automatic',
+    loader: { '.js': 'jsx' },
+    define: { 'process.env.NODE_ENV': '"development"' },
+    logLevel: 'error'
   })
   return outputFiles[0]?.text ?? ''
 }
 
 test('two nodes replicate over TCP and WebSockets, and keep a journal, under Deno and Bun', { skip }, async (t) => {
   const [bin, smoke] = [join(here, 'node_modules/.bin'), join(project, 'smoke.mjs')]
-  const [deno, bun] = await Promise.all([run(join(bin, 'deno'), 'run', '--allow-all', smoke), run(join(bin, 'bun'), '--no-install', smoke)])
+  const [deno, bun] = await Promise.all([
+    run(join(bin, 'deno'), 'run', '--allow-all', smoke),
+    run(join(bin, 'bun'), '--no-install', smoke)
+  ])
   t.equal(deno, 'tcp 5 5\nws 10 10\njournal 10\n', 'Deno')
   t.equal(bun, 'tcp 5 5\nws 10 10\njournal 10\n', 'Bun')
 })
 
-test('a zone of zone.js has no pending timer while stores are linked, and timers still call back in that zone', { skip }, async (t) => {
-  t.equal(await run(process.execPath, join(project, 'zone.mjs')), '{"hasTimers":false,"name":"app","peers":1}\n')
-})
+test(
+  'a zone of zone.js has no pending timer while stores are linked, and timers still call back in that zone',
+  { skip },
+  async (t) => {
+    t.equal(await run(process.execPath, join(project, 'zone.mjs')), '{"hasTimers":false,"name":"app","peers":1}\n')
+  }
+)
 
-test('the React code of the docs renders on a server, hydrates in StrictMode with one node, and shows a bigint', { skip: skip || noChromium }, async (t) => {
+test('the React code of the docs renders on a server, hydrates in StrictMode with one node, and shows a bigint', {
+  skip: skip || noChromium
+}, async (t) => {
   const server = join(project, 'server.cjs')
-  writeFileSync(server, await bundleApp('node', "import { renderToString } from 'react-dom/server'\nprocess.stdout.write(renderToString(app))"))
+  writeFileSync(
+    server,
+    await bundleApp('node', "import { renderToString } from 'react-dom/server'\nprocess.stdout.write(renderToString(app))")
+  )
   const html = await run(process.execPath, server)
   t.equal(html, '<button>…</button><b>0</b>')
 
   const site = createStore({ host: 'site' })
   t.teardown(() => site.close())
   site.counter('calls').increment(2)
-  const script = await bundleApp('browser', "import { hydrateRoot } from 'react-dom/client'\nhydrateRoot(document.querySelector('main'), app)\nglobalThis.bytes = bytes")
+  const script = await bundleApp(
+    'browser',
+    "import { hydrateRoot } from 'react-dom/client'\nhydrateRoot(document.querySelector('main'), app)\nglobalThis.bytes = bytes"
+  )
   const pages = {
-    '/': { type: 'text/html; charset=utf-8', text: `<!doctype html><main>${html}</main><script type="module" src="/page.js"></script>` },
+    '/': {
+      type: 'text/html; charset=utf-8',
+      text: `<!doctype html><main>${html}</main><script type="module" src="/page.js"></script>`
+    },
     '/page.js': { type: 'text/javascript', text: script }
   }
   let connections = 0

@@ -174,7 +174,8 @@ export class BudgetKeeper implements CoreSubscriber {
     const texts = [...this.changed]
     this.changed.clear()
     // Rights may still arrive after this host has withdrawn its requests.
-    if (this.#isClosed) return this.withdraw(texts.flatMap((text) => this.core.replica.log.names.find(this.kind.kind, text) ?? []))
+    if (this.#isClosed)
+      return this.withdraw(texts.flatMap((text) => this.core.replica.log.names.find(this.kind.kind, text) ?? []))
     for (const text of texts) {
       this.waiters.get(text)?.review()
       this.give(text, 0)
@@ -286,10 +287,13 @@ export class BudgetKeeper implements CoreSubscriber {
 
   private lookLater(text: string, turn: number): void {
     if (this.later.has(text)) return
-    this.later.set(text, this.core.time.after(turnMs, () => {
-      this.later.delete(text)
-      this.give(text, turn)
-    }, true))
+    this.later.set(
+      text,
+      this.core.time.after(turnMs, () => {
+        this.later.delete(text)
+        this.give(text, turn)
+      }, true)
+    )
   }
 
   /**

@@ -28,8 +28,8 @@ export type BudgetValue = {
  * aborted.
  */
 export type SpendOptions =
-  | { timeoutMs: number; signal?: AbortSignal | undefined }
-  | { timeoutMs?: undefined; signal: AbortSignal }
+  { timeoutMs: number; signal?: AbortSignal | undefined } |
+  { timeoutMs?: undefined; signal: AbortSignal }
 
 const remedy = 'use a new name for the next period'
 
@@ -223,4 +223,3 @@ export const budget: StoreKind<Budget> = {
     return { handle: (name, options) => new Budget(name, kind as BudgetKind, store, keeper, options) }
   }
 }
-

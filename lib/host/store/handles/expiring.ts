@@ -72,7 +72,9 @@ export abstract class Expiring<K extends ExpiringKind<Kept>, Kept, Value> extend
     const { kind, store } = this
     const now = store.now()
     // Peers refuse what this host wrote while its clock was far ahead. Its next write repairs that.
-    const cells = this.found()?.cells().filter(({ author, body }) => author !== store.replica.own || kind.aheadMs(body, now) === 0)
+    const cells = this.found()?.cells().filter(({ author, body }) =>
+      author !== store.replica.own || kind.aheadMs(body, now) === 0
+    )
     return kind.entries(cells ?? [], now)
   }
 

@@ -145,7 +145,11 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
    * name after the write.
    */
   protected putIn(
-    name: Name | undefined, part: string, body: unknown, until: Expire, mine = name?.find(this.store.replica.own, part)
+    name: Name | undefined,
+    part: string,
+    body: unknown,
+    until: Expire,
+    mine = name?.find(this.store.replica.own, part)
   ): Name | undefined {
     const { kind, store: { replica, trial } } = this
     const { limits, own } = replica
@@ -173,7 +177,9 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
     const { replica, expireDefault } = this.store
     const phase = replica.lifetimes.phase(name)
     if (phase === 'dying' || phase === 'resting') {
-      throw this.expired(`has ended and can be made anew from ${new Date(replica.lifetimes.newAt(name as Name)).toISOString()} on`)
+      throw this.expired(
+        `has ended and can be made anew from ${new Date(replica.lifetimes.newAt(name as Name)).toISOString()} on`
+      )
     }
     if (until !== null) return until === 0 ? 0 : this.checkAhead(until)
     if (phase === 'live') return null

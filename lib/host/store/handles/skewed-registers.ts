@@ -54,7 +54,7 @@ export function skewedRegisters(core: Core): CoreSubscriber {
  * Scans all names repeatedly, and rewrites this host's registers that are ahead of its clock. Each
  * step yields the pause that follows it.
  */
-function *repair(replica: Replica): Generator<number, never> {
+function* repair(replica: Replica): Generator<number, never> {
   const kind = replica.kind(registers.kind) as RegisterKind
   for (;;) {
     let dropped = 0

@@ -33,7 +33,11 @@ type Count = { leavesAt: number; count: number }
 /** The counts of one fixed period, which starts at a multiple of the span. */
 class Period extends Handle<WindowKind, number> {
   constructor(
-    name: string, kind: WindowKind, store: BasicStore, private readonly fromMs: number, private readonly spanMs: number
+    name: string,
+    kind: WindowKind,
+    store: BasicStore,
+    private readonly fromMs: number,
+    private readonly spanMs: number
   ) {
     super(windowName(name, fromMs, spanMs), kind, store, { expire: untilOf(fromMs, spanMs) })
   }
