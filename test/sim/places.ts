@@ -97,6 +97,7 @@ export const places = {
   'whether changes flow from the peer': getter(Session, (it) => it.receives),
   'whether this host filters what the peer reads': getter(Session, (it) => it.withholds),
   'whether a peer may read a change': method(Permit, (it) => it.canRead),
+  'whether a peer may write a change': method(Permit, (it) => it.canWrite),
   'whether the peer knows own changes that this host lost': getter(Session, (it) => it.ahead),
   'which number a new session gets': method(Sessions, (it) => it.add),
   'whether the peer has received the catch-up': getter(Sender, (it) => it.isCatchUpReceived),

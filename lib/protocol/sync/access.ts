@@ -56,12 +56,21 @@ export type Content = {
   value?: Json | undefined
 }
 
+/** A write that the right `write` is asked about. */
+export type Write = Place & Content & {
+  /**
+   * The host that made the change, also if the peer only relays it. For the write of a client it is
+   * the peer that brings the write.
+   */
+  author: string
+}
+
 /** The rights of a peer. A right that is left out is granted, except for `server`. */
 export type Rights = {
   /** What the peer may read: everything, nothing, or some names. */
   read?: boolean | ((place: Place) => boolean) | undefined
   /** What the peer may write. */
-  write?: boolean | ((place: Place & Content) => boolean) | undefined
+  write?: boolean | ((write: Write) => boolean) | undefined
   /** The other hosts whose changes the peer may relay: all, none, or some. */
   relay?: boolean | readonly string[] | ((host: string) => boolean) | undefined
   /**
@@ -108,17 +117,18 @@ export class Permit {
 
   /** Whether the peer may write a change of that author to that name. */
   canWrite(author: Author, kind: string, text: string): boolean {
-    return (author.host === this.host || this.#relays(author.host)) && this.allows('write', kind, text)
+    return (author.host === this.host || this.#relays(author.host)) && this.allows('write', kind, text, { author: author.host })
   }
 
-  /** Whether the peer may read or write a name. */
-  allows(access: 'read' | 'write', kind: string, name: string, content?: Content): boolean {
+  /** Whether the peer may read or write a name. The author of a write defaults to the peer. */
+  allows(access: 'read' | 'write', kind: string, name: string, write?: Partial<Write>): boolean {
     if (!this.isServer && isServerName(name)) {
       this.onServerName?.()
       return false
     }
-    const right = this.rights[access] ?? true
-    return typeof right === 'function' ? right({ kind, name, ...content }) : right
+    const { read = true, write: canWrite = true } = this.rights
+    if (access === 'read') return typeof read === 'function' ? read({ kind, name }) : read
+    return typeof canWrite === 'function' ? canWrite({ kind, name, author: this.host, ...write }) : canWrite
   }
 
   /** Whether the peer may send a packet or a question on a channel. */

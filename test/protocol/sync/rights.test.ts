@@ -146,6 +146,21 @@ test('accepts changes of the peer itself, and of the hosts that it may relay', (
   t.end()
 })
 
+function ownNames(t: Test): void {
+  const court = new Court(() => ({ write: ({ name, author }) => name.startsWith(`${author}/`) }))
+  const hub = court.guest('hub')
+  const carol = new Court(undefined, { host: 'carol' }, court.clock)
+  hub.join(carol)
+  count(carol.store, 'carol/posts', 'hub/posts')
+  hub.store.counter('carol/posts').increment(10)
+  hub.store.counter('hub/posts').increment(10)
+  court.clock.run(500)
+  t.deepEqual(values(court.store, 'carol/posts', 'hub/posts'), [1, 10])
+  t.end()
+}
+
+test('tells the right to write who the author is, also when the peer only relays the change', ownNames)
+
 test('informs a peer without rights, and sends it nothing', (t) => {
   const court = new Court(() => false)
   count(court.store, 'secret')
@@ -355,6 +370,14 @@ const mutations: (Mutation & { run: (t: Test) => void })[] = [
     patches: [replace('whether a change is stored', (real) =>
       function(change) {
         return real.call(this, { ...change, permit: null })
+      })]
+  },
+  {
+    name: 'the relaying peer is taken for the author',
+    run: ownNames,
+    patches: [replace('whether a peer may write a change', () =>
+      function(_author, kind, text) {
+        return this.allows('write', kind, text)
       })]
   },
   {

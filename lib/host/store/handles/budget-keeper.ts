@@ -349,7 +349,8 @@ export class BudgetKeeper implements CoreSubscriber {
     let [receiver, most]: [string | null, number] = [null, -returnsMax]
     for (const { peer, synced, permit } of sessions) {
       // A peer without write or relay permission could neither spend these rights nor pass them on.
-      if (peer === null || !synced || permit?.canWrite(own, kind, text) === false) continue
+      const isAllowed = permit === null || (permit.canWrite(own, kind, text) && permit.allows('write', kind, text))
+      if (peer === null || !synced || !isAllowed) continue
       const id = `${peer.host}~${peer.life}`
       const rank = -(this.returns.get(`${id} ${text}`) ?? 0) || (shares.get(id)?.rights ?? 1)
       // The peer must know budgets. Its hello lists kinds only if it audits, so having a share
