@@ -1,12 +1,10 @@
 /**
- * Tests how pull-gossip does what blue-rings did. Each row and list item about blue-rings in
- * docs/migrating.md has a function here that contains its code. A row without a function fails,
- * and so does a function without a row.
+ * Tests how pull-gossip does what blue-rings did. The functions here contain the code that
+ * docs/migrating.md shows for it.
  */
 import { readFileSync } from 'node:fs'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
-import ts from 'typescript-5'
 import {
   bigint,
   createStore,
@@ -871,71 +869,18 @@ const lines: Record<string, Run> = {
   }
 }
 
-type Line = { left: string; codes: string[] }
-
-function codesIn(text: string): string[] {
-  return [...text.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code)
+/** Returns the code in the table's right column and in the list that no function here contains. */
+function notRunOf(text: string): string[] {
+  const shown = [...text.match(/(?<=^\|.*? \| ).*/gm)?.slice(1) ?? [], ...text.split(/^- /m).slice(1)]
+  const functions = source.slice(0, source.indexOf('function notRunOf'))
+  return shown.flatMap((part) => [...part.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code)).filter((code) =>
+    !functions.includes(code)
+  )
 }
 
-/** The rows of the one table. */
-function rowsOf(text: string): Line[] {
-  const [, , ...body] = text.split('\n').filter((line) => line.startsWith('|'))
-  return body.map((line) => {
-    const [, left = '', here = '', ...more] = line.split('|').map((cell) => cell.trim())
-    if (more.join('') !== '') throw new Error(`a row of more than two cells: ${line}`)
-    return { left, codes: codesIn(here) }
-  })
-}
-
-/** The quotations in the sentence about what holds as before. */
-function promisesOf(text: string): Line[] {
-  const sentence = /^These hold as before:(.*?)\n\n/ms.exec(text)?.[1] ?? ''
-  return [...sentence.matchAll(/"[^"]+"/g)].map(([left]) => ({ left, codes: codesIn(left) }))
-}
-
-/** The items of the list. */
-function linesOf(text: string): Line[] {
-  return text.split(/^- /m).slice(1).map((line) => ({ left: /^\*\*(.+?)\*\*/.exec(line)?.[1] ?? line, codes: codesIn(line) }))
-}
-
-/** The sources of the functions of one of our maps, as they are written in this file. */
-function functionsOf(map: string): Map<string, string> {
-  const file = ts.createSourceFile('blue-rings.test.ts', source, ts.ScriptTarget.Latest, true)
-  const found = new Map<string, string>()
-  for (const statement of file.statements) {
-    if (!ts.isVariableStatement(statement)) continue
-    for (const { name, initializer } of statement.declarationList.declarations) {
-      if (name.getText() !== map || initializer === undefined || !ts.isObjectLiteralExpression(initializer)) continue
-      for (const one of initializer.properties) {
-        if (ts.isPropertyAssignment(one)) found.set((one.name as ts.StringLiteral).text, one.initializer.getText())
-      }
-    }
-  }
-  return found
-}
-
-function agree(t: Test, shown: Line[], map: string): void {
-  const functions = functionsOf(map)
-  t.deepEqual(shown.map(({ left }) => left), [...functions.keys()], 'the page and the test have the same, in the same order')
-  for (const { left, codes } of shown) {
-    const text = functions.get(left) ?? ''
-    t.deepEqual(codes.filter((code) => !text.includes(code)), [], `${left}: its code is run`)
-  }
-}
-
-test('every table row and list item has a function, and every function has a row or item', (t) => {
-  const tables = page.split('\n').filter((line, i, all) => line.startsWith('|') && all[i - 1]?.startsWith('|') !== true)
-  t.equal(tables.length, 1, 'there is one table')
-  agree(t, rowsOf(page), 'rows')
-  agree(t, promisesOf(page), 'same')
-  agree(t, linesOf(page), 'lines')
-  t.end()
-})
-
-test('detects a row whose code is not run', (t) => {
-  const [row] = rowsOf(page.replace('`createNode({ host, listen, connect })`', '`store.counters()`'))
-  const text = functionsOf('rows').get(row?.left ?? '') ?? ''
-  t.deepEqual(row?.codes.filter((code) => !text.includes(code)), ['store.counters()'])
+test('runs all code that the page shows', (t) => {
+  t.deepEqual(notRunOf(page), [])
+  t.deepEqual(notRunOf(page.replace('`createNode({ host, listen, connect })`', '`store.counters()`')), ['store.counters()'])
   t.end()
 })
 

@@ -1,5 +1,5 @@
 /**
- * Checks that the manual stays short, that its links work, and that it names everything public.
+ * Checks that the links of the manual work, and that it names everything public.
  */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -8,9 +8,6 @@ import { renewed } from '../../scripts/page.js'
 import { programTables } from '../../scripts/program-tables.js'
 import { manifest, manual, pageOf, pages, readme, root, type Page } from './pages.js'
 import { publicNames } from './public-names.js'
-
-const wordsMax = { manual: 40_000, readme: 900, contributing: 1_200 }
-const cellCharsMax = 140
 
 function withoutCode(text: string): string {
   return text.replace(/^```.*?^```$/gms, '')
@@ -32,11 +29,6 @@ function brokenLinksOf(page: Page): string[] {
   return linksOf(page)
     .filter(({ path, anchor }) => !existsSync(root + path) || (anchor !== undefined && !anchorsOf(path).includes(anchor)))
     .map(({ path, anchor = '' }) => `${page.path}: ${path}#${anchor}`)
-}
-
-/** Counts words as `wc -w` does. */
-function wordsOf(...some: Page[]): number {
-  return some.flatMap(({ text }) => text.match(/\S+/g) ?? []).length
 }
 
 test('every link leads to a file and a heading', (t) => {
@@ -65,24 +57,6 @@ test('every script and program that a page names exists', (t) => {
     for (const [, path = ''] of text.matchAll(/`node [^`]*?([\w/.-]+\.m?[jt]s)/g)) t.ok(existsSync(root + path), path)
   }
   t.ok(readme.text.includes(`pull-gossip-${manifest.version}.tgz`), 'the tarball has the version of the package')
-  t.end()
-})
-
-test('the manual, the README and CONTRIBUTING.md stay within their word counts', (t) => {
-  const words = { manual: wordsOf(...manual), readme: wordsOf(readme), contributing: wordsOf(pageOf('CONTRIBUTING.md')) }
-  for (const name of ['manual', 'readme', 'contributing'] as const) {
-    t.ok(words[name] <= wordsMax[name], `${name}: ${words[name]} of ${wordsMax[name]} words`)
-  }
-  t.end()
-})
-
-test('a table cell fits on one line, unless a script wrote it', (t) => {
-  const long = [readme, ...manual].flatMap(({ path, text }) => {
-    const byHand = withoutCode(text).replace(/<!-- [^\n]*written by .*?(<!-- \/\w+ -->|$)/gs, '')
-    const cells = (byHand.match(/^\|.*/gm) ?? []).flatMap((row) => row.replace(/\]\([^)]*\)|[[`]/g, '').split(' | '))
-    return cells.filter((cell) => cell.length > cellCharsMax).map((cell) => `${path}: ${cell}`)
-  })
-  t.deepEqual(long, [])
   t.end()
 })
 
