@@ -40,7 +40,7 @@ export async function compile(root, place) {
     sourcesContent: false
   }
   const tape = join(folder, 'tape/index.cjs')
-  await build({ ...shared, stdin: { contents: "module.exports = require('tape')", resolveDir: root }, outfile: tape })
+  await build({ ...shared, entryPoints: ['test/runner/tape.cjs'], outfile: tape })
   const tests = readdirSync(join(root, 'test'), { recursive: true }).filter((path) =>
     path.endsWith('.test.ts') && !path.includes('node_modules')
   ).map((path) => join('test', path))

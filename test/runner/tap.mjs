@@ -66,14 +66,15 @@ function countsOf(output) {
     failed: lines(/^not ok /gm),
     skippedHere,
     skipped: skippedHere + lines(/^# SKIP /gm),
+    leftOut: lines(/^# left out$/gm),
     lacks
   }
 }
 
 /** The counts of a file, and what is wrong with it; nothing, when all is well. */
-function judged({ passed, failed, skipped, lacks }, end, whole) {
+function judged({ passed, failed, skipped, leftOut, lacks }, end, whole) {
   const why = end.late || failed === 0
-    ? reason(end) || (passed + skipped === 0 ? 'no assertion' : whole ? '' : 'no summary')
+    ? reason(end) || (passed + skipped + leftOut === 0 ? 'no assertion' : whole ? '' : 'no summary')
     : `${failed} failed`
   return { passed, failed: failed === 0 && why !== '' ? 1 : failed, skipped, lacks, why }
 }

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
 const { COMPILED: folder } = process.env
-const test = createRequire(import.meta.url)(join(folder, 'tape/index.cjs'))
+const { whole: test } = createRequire(import.meta.url)(join(folder, 'tape/index.cjs'))
 
 function begin([file, ...others]) {
   if (file === undefined) return

@@ -1,8 +1,8 @@
 /**
  * Chooses the seeds that a test of random histories plays, beginning at `SEED`.
  *
- * `npm test` plays the first tenth of them, to save minutes. CI then plays another tenth, which goes with the commit. test/run.mjs sets `SKIPPED` and `SHARE`
- * for that. `npm run test:seeds`, and a test file that is run alone, play all.
+ * `npm test` plays the first hundredth of them, and `npm run test:all` the first tenth. test/run.mjs
+ * sets `SKIPPED` and `SHARE` for that. `npm run test:seeds`, and a file that is run alone, play all.
  */
 import test, { type TestCase } from 'tape'
 

@@ -1,0 +1,56 @@
+/**
+ * Runs a process of the tests to its end or its deadline, and collects its output.
+ */
+import { spawn } from 'node:child_process'
+import { constants, setPriority } from 'node:os'
+import { root } from './plan.mjs'
+import { begins } from './tap.mjs'
+
+/** Time limit of each file and step. */
+const deadlineMs = 240_000
+const children = new Set()
+
+/** Ends a process together with all that it started. */
+function kill(child) {
+  try {
+    process.kill(-child.pid, 'SIGKILL')
+  } catch {
+    child.kill('SIGKILL')
+  }
+}
+
+/** The deadline restarts with each file that shares the process. */
+export function run({ command, args = [], shell = false, env, isComputing = false }) {
+  const startedAt = performance.now()
+  return new Promise((resolve) => {
+    const child = spawn(command, args, { cwd: root, env, shell, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+    if (isComputing && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW)
+    const [all, out, err] = [[], [], []]
+    let late = false
+    children.add(child)
+    const timer = setTimeout(() => {
+      late = true
+      kill(child)
+    }, deadlineMs)
+    const hear = (chunk, ...lists) => lists.forEach((list) => list.push(chunk))
+    child.stdout.on('data', (chunk) => {
+      hear(chunk, all, out)
+      if (begins(chunk)) timer.refresh()
+    })
+    child.stderr.on('data', (chunk) => hear(chunk, all, err))
+    child.on('error', (error) => hear(Buffer.from(`${error.message}\n`), all, err))
+    child.on('close', (code) => {
+      clearTimeout(timer)
+      children.delete(child)
+      const text = (chunks) => Buffer.concat(chunks).toString()
+      resolve({ all: text(all), out: text(out), err: text(err), code, late, ms: Math.round(performance.now() - startedAt) })
+    })
+  })
+}
+
+for (const signal of ['SIGINT', 'SIGTERM']) {
+  process.on(signal, () => {
+    for (const child of children) kill(child)
+    process.exit(1)
+  })
+}

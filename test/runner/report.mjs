@@ -1,0 +1,38 @@
+/**
+ * Prints the result of each step and file, and the totals. Output is shown only after a failure.
+ */
+import { traced } from './compiled.mjs'
+
+export class Report {
+  sum = { passed: 0, failed: 0, skipped: 0 }
+  /** The files with skipped tests, by the reason. */
+  #notTried = new Map()
+  #unmarked = []
+
+  /** `compiled` is the folder of the compiled tests. */
+  constructor(compiled) {
+    this.compiled = compiled
+  }
+
+  add({ name, text, ms, why, lacks = [], isStep = false, ...counts }) {
+    const { passed, failed, skipped } = counts
+    const figures = isStep ? '' : `${passed} passed`
+    const notes = [skipped > 0 ? `, ${skipped} skipped` : '', why === '' ? '' : `, ${why}`].join('')
+    if (failed > 0) console.log(`\n--- ${name}\n${traced(this.compiled, text.trimEnd())}\n---`)
+    console.log(`${failed > 0 ? 'FAIL' : 'ok  '} ${name.padEnd(56)} ${figures.padStart(12)} ${String(ms).padStart(7)} ms${notes}`)
+    for (const key of Object.keys(this.sum)) this.sum[key] += counts[key]
+    for (const lack of lacks) this.#notTried.set(lack, [...new Set([...this.#notTried.get(lack) ?? [], name])])
+    for (const [, test] of text.matchAll(/^# unmarked: (.*)$/gm)) this.#unmarked.push(`${name}: ${test}`)
+  }
+
+  end() {
+    const { passed, failed, skipped } = this.sum
+    printList('Slow here, but not marked as slow (test/support/slow.ts):', this.#unmarked)
+    printList('Not tried on this machine:', [...this.#notTried].map(([lack, names]) => `${lack} (${names.join(', ')})`))
+    console.log(`\n${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`)
+  }
+}
+
+function printList(title, lines) {
+  if (lines.length > 0) console.log(`\n${title}\n${lines.map((line) => `  ${line}`).join('\n')}`)
+}
