@@ -8,6 +8,7 @@ import { promisify } from 'node:util'
 import test from 'tape'
 import { createBus, createStore, link } from '../../index.js'
 import { Emitter, type Events } from '../../lib/base/emitter.js'
+import { slow } from '../support/slow.js'
 
 type Told = Events & { word: [word: string, count: number]; silence: [] }
 
@@ -193,7 +194,7 @@ async function fate(program: string): Promise<string> {
   return stdout.trim()
 }
 
-test("rethrows a listener's exception in a microtask when error has no listener", async (t) => {
+test("rethrows a listener's exception in a microtask when error has no listener", slow, async (t) => {
   t.equal(
     await fate(`
     speaker.on('word', () => { throw new Error('mine') })
@@ -204,7 +205,7 @@ test("rethrows a listener's exception in a microtask when error has no listener"
   )
 })
 
-test('rethrows an exception of an error listener instead of emitting it', async (t) => {
+test('rethrows an exception of an error listener instead of emitting it', slow, async (t) => {
   t.equal(
     await fate(`
     speaker.on('error', () => { throw new Error('mine') })
@@ -214,7 +215,7 @@ test('rethrows an exception of an error listener instead of emitting it', async 
   )
 })
 
-test('does not crash when a listener writes to a closing host', async (t) => {
+test('does not crash when a listener writes to a closing host', slow, async (t) => {
   t.equal(
     await fate(`
     const { createStore, link } = await import('./index.ts')
@@ -229,7 +230,7 @@ test('does not crash when a listener writes to a closing host', async (t) => {
   )
 })
 
-test('does not throw an emitted error that has no listener', async (t) => {
+test('does not throw an emitted error that has no listener', slow, async (t) => {
   t.equal(await fate("speaker.say('error', new Error('ours'))"), 'went on', 'only what users throw is')
 })
 

@@ -33,6 +33,7 @@ import { Chance } from '../../lib/sim/chance.js'
 import { VirtualClock } from '../../lib/sim/clock.js'
 import { FaultyDisk } from '../../lib/sim/disk.js'
 import { holds } from '../support/property.js'
+import { slow } from '../support/slow.js'
 
 const small = { journalBytesMin: 2_000 }
 const firstBoot = 'first boot'
@@ -84,7 +85,7 @@ function found(bytes: Uint8Array, boot = firstBoot): Place {
   return place
 }
 
-test('passes the conformance suite on a real and a simulated disk, with frequent compactions', async (t) => {
+test('passes the conformance suite on a real and a simulated disk, with frequent compactions', slow, async (t) => {
   for (const durable of ['batch', 'sync'] as const) {
     t.deepEqual(
       await journalFaults(() => {
@@ -147,7 +148,7 @@ test('the conformance suite reports journals that drop or reorder entries, skip 
   )
 })
 
-test('keeps all records before the cut, and accepts writes, when the file is truncated at any byte', async (t) => {
+test('keeps all records before the cut, and accepts writes, when the file is truncated at any byte', slow, async (t) => {
   const bytes = await sample()
   const wholeBefore = wholes(bytes)
   const wrong: string[] = []
@@ -162,7 +163,7 @@ test('keeps all records before the cut, and accepts writes, when the file is tru
   t.deepEqual(wrong, [], `${bytes.length} bytes`)
 })
 
-test('keeps exactly the records before the damage, and reports it, when any bit is flipped', async (t) => {
+test('keeps exactly the records before the damage, and reports it, when any bit is flipped', slow, async (t) => {
   const bytes = await sample()
   const wholeBefore = wholes(bytes)
   const wrong: string[] = []
@@ -639,7 +640,7 @@ test('removes the new file of a compaction when the journal is closed or the dis
   t.end()
 })
 
-test('refuses a folder while its owner runs, and takes over the lock when the owner is dead', async (t) => {
+test('refuses a folder while its owner runs, and takes over the lock when the owner is dead', slow, async (t) => {
   const path = folder()
   const journal = await openJournal(path)
   t.match(

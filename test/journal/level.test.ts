@@ -15,11 +15,12 @@ import { openLevel, type LevelDatabase } from '../../lib/journal/level/index.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { all, close, rejected, write } from './places.js'
 import { until } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-level-'))
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))
 
-test('passes the conformance suite on classic-level, memory-level, and a sublevel with another encoding', async (t) => {
+test('passes the conformance suite on classic-level, memory-level, and a sublevel with another encoding', slow, async (t) => {
   for (const durable of ['batch', 'sync'] as const) {
     const opened: ClassicLevel[] = []
     t.deepEqual(

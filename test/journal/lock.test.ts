@@ -17,6 +17,7 @@ import { createNode } from '../../lib/node/index.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { close, rejected, write } from './places.js'
 import { thrown } from '../support/thrown.js'
+import { slow } from '../support/slow.js'
 
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-lock-'))
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))
@@ -112,7 +113,7 @@ test('waits up to waitMs for another process to free the lock, and does not wait
   t.end()
 })
 
-test('a new process continues the journal when the old process closes it later, as in a roll-out', async (t) => {
+test('a new process continues the journal when the old process closes it later, as in a roll-out', slow, async (t) => {
   const path = folder()
   const old = spawn(process.execPath, [
     '--import',
@@ -162,6 +163,7 @@ test(
 )
 
 test('takes over the lock of a worker thread only when that thread has ended', {
+  ...slow,
   skip: existsSync('/proc/thread-self') ? false : 'the system names no threads'
 }, async (t) => {
   const path = folder()
@@ -230,7 +232,7 @@ test('refuses all writes when its lock file was removed', async (t) => {
   t.equal(await rejected(close(journal)), 'ERR_LOCKED')
 })
 
-test('renews the lock while the process runs', { timeout: 20_000 }, async (t) => {
+test('renews the lock while the process runs', { ...slow, timeout: 20_000 }, async (t) => {
   const path = folder()
   const journal = await openJournal(path)
   const before = statSync(join(path, 'lock')).mtimeMs
@@ -280,21 +282,25 @@ test('takes over a stale lock when the disk is full, and says to make room when 
 const contained = ['-Urpf', '--mount-proc', '--kill-child', process.execPath]
 const unable = spawnSync('unshare', [...contained, '-e', '']).status === 0 ? false : 'no PID namespace can be made here'
 
-test('refuses the second of two containers when both hosts are process 1', { skip: unable, timeout: 60_000 }, async (t) => {
-  const path = folder()
-  const script = [
-    '--import',
-    'tsx',
-    '--input-type=module',
-    '-e',
-    `import { openJournal } from './lib/journal/index.ts'
+test(
+  'refuses the second of two containers when both hosts are process 1',
+  { ...slow, skip: unable, timeout: 60_000 },
+  async (t) => {
+    const path = folder()
+    const script = [
+      '--import',
+      'tsx',
+      '--input-type=module',
+      '-e',
+      `import { openJournal } from './lib/journal/index.ts'
     openJournal(${
       JSON.stringify(path)
     }, { waitMs: 0 }).then(() => { console.log(process.pid, 'open'); setInterval(() => {}, 1000) }, (error) => { console.log(process.pid, error.code) })`
-  ]
-  const first = spawn('unshare', [...contained, ...script], { stdio: ['ignore', 'pipe', 'inherit'] })
-  t.teardown(() => first.kill('SIGKILL'))
-  t.equal(String(await new Promise((resolve) => first.stdout.once('data', resolve))), '1 open\n')
-  t.equal(spawnSync('unshare', [...contained, ...script], { encoding: 'utf8' }).stdout, '1 ERR_LOCKED\n')
-  t.equal(await rejected(openJournal(path, { waitMs: 0 })), 'ERR_LOCKED', 'a process outside the containers is refused too')
-})
+    ]
+    const first = spawn('unshare', [...contained, ...script], { stdio: ['ignore', 'pipe', 'inherit'] })
+    t.teardown(() => first.kill('SIGKILL'))
+    t.equal(String(await new Promise((resolve) => first.stdout.once('data', resolve))), '1 open\n')
+    t.equal(spawnSync('unshare', [...contained, ...script], { encoding: 'utf8' }).stdout, '1 ERR_LOCKED\n')
+    t.equal(await rejected(openJournal(path, { waitMs: 0 })), 'ERR_LOCKED', 'a process outside the containers is refused too')
+  }
+)

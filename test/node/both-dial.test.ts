@@ -7,6 +7,7 @@
 import test, { type Test } from 'tape'
 import type { GossipNode } from '../../lib/node/index.js'
 import { loopback, next, nodeOf, until } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 
 const pairs = 8
 const rounds = Math.ceil(Number(process.env.ROUNDS ?? 1_000) / pairs)
@@ -69,7 +70,7 @@ async function play(t: Test, left: string, right: string): Promise<{ several: nu
   return { several, counts: [one.count, other.count] }
 }
 
-test(`keeps one link of two or three simultaneous dials, in ${pairs * rounds} rounds`, async (t) => {
+test(`keeps one link of two or three simultaneous dials, in ${pairs * rounds} rounds`, slow, async (t) => {
   const all = await Promise.all(Array.from({ length: pairs }, (_, i) => play(t, `a ${i}`, `b ${i}`)))
   const counts = all.flatMap((one) => one.counts)
   t.deepEqual([...new Set(counts.map(({ changes }) => changes))], [rounds], 'each change of the peer was reported once')

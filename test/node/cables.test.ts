@@ -14,6 +14,7 @@ import type { Dial } from '../../lib/node/browser/redial.js'
 import { SmallNode } from '../../lib/node/browser/small-node.js'
 import { createSmallStore } from '../../lib/host/store/create-small.js'
 import { next, nodeOf, until } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 
 /** A TCP proxy that can break its connections in several ways. */
 class Cable {
@@ -141,7 +142,7 @@ async function count(t: Test, nodes: readonly GossipNode[], value: number, what:
 const quick = { limits: { pingMs: 50, timeoutMs: 1_000, probeMs: 50, backoffMsMin: 1, backoffMsMax: 20 } }
 
 for (const [scheme, { skip = false, listen, of }] of Object.entries(carriers)) {
-  test(`loses no count over ${scheme}:// when the connection breaks in any way`, { skip }, async (t) => {
+  test(`loses no count over ${scheme}:// when the connection breaks in any way`, { ...slow, skip }, async (t) => {
     const { cable, nodes } = await cabled(t, scheme, quick)
     let value = 0
     for (const fault of ['cut', 'reset', 'stall', 'halve'] as const) {
@@ -150,7 +151,7 @@ for (const [scheme, { skip = false, listen, of }] of Object.entries(carriers)) {
     }
   })
 
-  test(`cuts off a flood of invalid frames over ${scheme}://, and keeps other links`, { skip }, async (t) => {
+  test(`cuts off a flood of invalid frames over ${scheme}://, and keeps other links`, { ...slow, skip }, async (t) => {
     const node = nodeOf(t, 'node', { listen: listen(t), transports: { [scheme]: of('node') } })
     const [uri] = await next(node, 'listening')
     const flooder = await of('flooder').connect(uri, AbortSignal.timeout(5_000))
@@ -173,7 +174,7 @@ for (const [scheme, { skip = false, listen, of }] of Object.entries(carriers)) {
   })
 }
 
-test('keeps links open through a proxy whose idle timeout is longer than pingMs', async (t) => {
+test('keeps links open through a proxy whose idle timeout is longer than pingMs', slow, async (t) => {
   t.ok(silentPings * limits.pingMs < 30_000, 'with the defaults, one that does so after 30 seconds')
   await Promise.all(
     Object.entries(carriers).filter(([, { skip = false }]) => skip === false).map(async ([scheme]) => {
@@ -185,7 +186,7 @@ test('keeps links open through a proxy whose idle timeout is longer than pingMs'
   )
 })
 
-test('reconnects and loses nothing when a proxy cuts links before the next ping', async (t) => {
+test('reconnects and loses nothing when a proxy cuts links before the next ping', slow, async (t) => {
   await Promise.all(
     Object.entries(carriers).filter(([, { skip = false }]) => skip === false).map(async ([scheme]) => {
       const { cable, nodes } = await cabled(t, scheme, { limits: { backoffMsMin: 1, backoffMsMax: 20 } }, 100)
@@ -195,7 +196,7 @@ test('reconnects and loses nothing when a proxy cuts links before the next ping'
   )
 })
 
-test('keeps dialling when a link works again in only one direction', async (t) => {
+test('keeps dialling when a link works again in only one direction', slow, async (t) => {
   // TCP retransmits in each direction separately. After a cut of some seconds, that can take twice
   // as long.
   const patient = { ...quick.limits, timeoutMs: 60_000 }

@@ -6,6 +6,7 @@ import test, { type Test } from 'tape'
 import { memory, type Channel, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
 import { listening, loopback, memberOf, next, nodeOf, told, until } from '../support/nodes.js'
 import { codeOf } from '../support/stores.js'
+import { slow } from '../support/slow.js'
 
 async function pairOf(t: Test, options: Partial<NodeOptions> = {}): Promise<[GossipNode, GossipNode]> {
   const network = memory()
@@ -89,7 +90,7 @@ test('refuses an invalid name, receiver or packet', (t) => {
   t.end()
 })
 
-test('names the channel in the field ch when the peer has the feature', async (t) => {
+test('names the channel in the field ch when the peer has the feature', slow, async (t) => {
   const node = nodeOf(t, 'node', { listen: loopback })
   await listening(node)
   const heard = eventsOf(node.channel('chat'), 'message')
@@ -113,7 +114,7 @@ for (const frame of [{ m: 1, ch: 5 }, { m: 1, ch: 'x'.repeat(65) }, { m: 1, ch: 
   })
 }
 
-test('sends no packet of a channel when the peer lacks the feature', async (t) => {
+test('sends no packet of a channel when the peer lacks the feature', slow, async (t) => {
   const node = nodeOf(t, 'node', { listen: loopback })
   await listening(node)
   const channel = node.channel('chat')

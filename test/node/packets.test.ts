@@ -7,6 +7,7 @@ import { memory, type GossipNode, type Transport } from '../../lib/node/index.js
 import { doubleline } from '../../lib/protocol/wire/codec.js'
 import { frozen, listening, loopback, memberOf, next, nodeOf, peerOf, told, until } from '../support/nodes.js'
 import { codeOf } from '../support/stores.js'
+import { slow } from '../support/slow.js'
 
 test('delivers packets to connected hosts in order, as they were when sent', async (t) => {
   const network = memory()
@@ -130,7 +131,7 @@ test('reports queued packets as lost however their host stops being kept', async
   }
 })
 
-test('emits drain once each time that a full queue has room again', async (t) => {
+test('emits drain once each time that a full queue has room again', slow, async (t) => {
   const network = memory()
   const [a, b] = [memberOf(t, network, 'a', { limits: { packetsMax: 10 } }), memberOf(t, network, 'b')]
   await listening(a, b)

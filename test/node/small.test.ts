@@ -11,6 +11,7 @@ import type { Limits } from '../../lib/base/limits.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import type { Transport } from '../../lib/transport/transport.js'
 import { frozen, listening, memberOf, next, until } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 
 const quick = { backoffMsMin: 10, backoffMsMax: 20, closeMs: 200 }
 
@@ -87,7 +88,7 @@ test('waits for the server until timeoutMs', async (t) => {
   t.match(await failure(node.ready({ timeoutMs: 20 })), /^ERR_CLOSED/)
 })
 
-test('dials immediately when the network is back, and replaces a dead link', async (t) => {
+test('dials immediately when the network is back, and replaces a dead link', slow, async (t) => {
   const network = frozen()
   const long = { pingMs: 20, timeoutMs: 60_000, probeMs: 100, backoffMsMin: 100_000, backoffMsMax: 100_000 }
   const { node, wake, told } = smallOf(t, network, long)

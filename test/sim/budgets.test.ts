@@ -8,6 +8,7 @@ import { budgetMutations } from './mutations/budget.js'
 import { budgets, type BudgetOptions } from './budgets.js'
 import { find } from './mutations.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
+import { slow } from '../support/slow.js'
 
 const sorts: [sort: string, histories: number, options: BudgetOptions][] = [
   ['cuts, crashes and old copies', 1_000, {}],
@@ -16,7 +17,7 @@ const sorts: [sort: string, histories: number, options: BudgetOptions][] = [
 ]
 
 for (const [sort, count, options] of sorts) {
-  test(`${sort}: nothing is overspent, and any host can spend the whole remainder`, (t) => {
+  test(`${sort}: nothing is overspent, and any host can spend the whole remainder`, slow, (t) => {
     const seeds = seedsOf(Number(process.env['HISTORIES'] ?? count))
     t.deepEqual(faultsIn(seeds, (seed) => budgets(seed, options)), [], toldOf(seeds))
     t.end()
@@ -30,7 +31,7 @@ test('a host still receives spending rights when it sometimes runs without its j
 })
 
 for (const mutation of budgetMutations) {
-  testOnce(`finds the planted bug: ${mutation.name}`, (t) => {
+  testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
     const found = find(mutation, 200, (seed) => budgets(seed, mutation.budget))
     t.notEqual(found, null, found === null ? 'no history up to 200 finds it' : `found by seed ${found}`)
     t.end()

@@ -14,19 +14,20 @@ import { brisk, checkedNetwork } from './checked.js'
 import { eventfulNetwork } from './eventful.js'
 import { faultsIn, knownSeeds, seedsOf, testOnce, toldOf } from './seeds.js'
 import { tooFarAhead } from './stories.js'
+import { slow } from '../support/slow.js'
 
 /** Seeds that found bugs in long runs. */
 const found = knownSeeds(68, 212, 239, 815, 548_535_573)
 
 const foundInEvents = knownSeeds(819, 974)
 
-test('passes all checks, during the run and at rest, when every fault is enabled', (t) => {
+test('passes all checks, during the run and at rest, when every fault is enabled', slow, (t) => {
   const seeds = seedsOf(40)
   t.deepEqual(faultsIn([...found, ...seeds], (seed) => checkedNetwork(seed)), [], toldOf(seeds))
   t.end()
 })
 
-test('delivers events once and in order, or reports gaps, when every fault is enabled', (t) => {
+test('delivers events once and in order, or reports gaps, when every fault is enabled', slow, (t) => {
   const seeds = seedsOf(20)
   t.deepEqual(faultsIn([...foundInEvents, ...seeds], eventfulNetwork), [], toldOf(seeds))
   t.end()
@@ -55,7 +56,7 @@ const planted: Record<string, string> = {
 /** The seed that finds each bug, unless seed 1 does. */
 const foundAt: Record<string, number> = { merge: 4, sums: 4, bounds: 10, doubts: 2, newest: 5 }
 
-testOnce('finds the planted bug of each check', (t) => {
+testOnce('finds the planted bug of each check', slow, (t) => {
   t.deepEqual(Object.keys(checks(new Network())).filter((check) => !(check in planted)), [], 'none is left out')
   for (const [check, name] of Object.entries(planted)) {
     const mutation = mutations.find((one) => one.name === name)

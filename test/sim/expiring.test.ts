@@ -7,6 +7,7 @@ import { expiringHistory } from './expiring.js'
 import { find, type Mutation } from './mutations.js'
 import { replace } from './plant.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
+import { slow } from '../support/slow.js'
 
 for (const audit of [false, true]) {
   test(`hosts agree on expiring names, and keep nothing of them, ${audit ? 'with audits and long cuts' : 'without audits'}`, (t) => {
@@ -51,7 +52,7 @@ const mutations: Mutation[] = [
 ]
 
 for (const mutation of mutations) {
-  testOnce(`finds the planted bug: ${mutation.name}`, (t) => {
+  testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
     const found = find(mutation, 500, (seed) => expiringHistory(seed, { audit: false }))
     t.notEqual(found, null, `found by seed ${found}`)
     t.end()

@@ -21,6 +21,7 @@ import type { Limits } from '../../lib/base/limits.js'
 import { faultsIn, from, seedsOf, toldOf } from './seeds.js'
 import { codeOf } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
+import { slow } from '../support/slow.js'
 
 /**
  * Adversaries that cause justified doubts: they impersonate a host, or cause permanent refusals.
@@ -137,20 +138,20 @@ function siege(seed: number, kinds: readonly FoeKind[], options: FoesOptions = {
 const kinds = Object.keys(foeKinds) as FoeKind[]
 
 for (const kind of kinds) {
-  test(`keeps honest hosts working when this adversary attacks: ${kind}`, (t) => {
+  test(`keeps honest hosts working when this adversary attacks: ${kind}`, slow, (t) => {
     const seeds = seedsOf(2)
     t.deepEqual(faultsIn(seeds, (seed) => siege(seed, [kind])), [], toldOf(seeds))
     t.end()
   })
 }
 
-test('keeps honest hosts working when all kinds of adversaries attack together', (t) => {
+test('keeps honest hosts working when all kinds of adversaries attack together', slow, (t) => {
   const seeds = seedsOf(2)
   t.deepEqual(faultsIn(seeds, (seed) => siege(seed, kinds, { actMs: 400 })), [], toldOf(seeds))
   t.end()
 })
 
-test('converges on one body, and on the true one for running authors, when a doubler reuses sequence numbers', (t) => {
+test('converges on one body, and on the true one for running authors, when a doubler reuses sequence numbers', slow, (t) => {
   t.comment(`seeds ${from} to ${from + 7}`)
   let doubled = 0
   for (let seed = from; seed < from + 8; seed += 1) {
@@ -197,7 +198,7 @@ function differing({ hosts }: Network): number {
 }
 
 for (const [what, bytesMax] of [['more cells and authors than fit', limits.bytesMax], ['more than bytesMax', 100_000]] as const) {
-  test(`stays within its limits and keeps replicating known names when a flood brings ${what}`, (t) => {
+  test(`stays within its limits and keeps replicating known names when a flood brings ${what}`, slow, (t) => {
     t.comment(`seed ${from}`)
     const bounds = {
       cellsMax: 400,
@@ -363,7 +364,7 @@ test('accepts changes of any number of authors over one session when few exist a
   t.end()
 })
 
-test('bounds the memory of a session when it refuses changes of many authors', (t) => {
+test('bounds the memory of a session when it refuses changes of many authors', slow, (t) => {
   const { network, γ, hand } = line({ authorsMax: 100 })
   const session = [...replicaOf(γ.store).sessions].find(({ peer }) => peer?.host === 'hand') as Session
   for (let i = 0; i < 5_000; i += 1) {

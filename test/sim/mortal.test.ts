@@ -5,6 +5,7 @@
 import test from 'tape'
 import { mortalHistory, type MortalOptions } from './mortal.js'
 import { faultsIn, knownSeeds, seedsOf, testOnce } from './seeds.js'
+import { slow } from '../support/slow.js'
 
 test('hosts with skewed clocks agree on expired, extended and recreated names when no partition outlasts the grace period', (t) => {
   t.deepEqual(faultsIn(seedsOf(600), mortalHistory), [])
@@ -16,13 +17,17 @@ function differing(seeds: readonly number[], options: MortalOptions): number {
   return seeds.filter((seed) => mortalHistory(seed, options).length > 0).length
 }
 
-testOnce('hosts rarely differ on names that one extended and others dropped when partitions outlast the grace period', (t) => {
-  const seeds = seedsOf(100, 30)
-  const [audited, unaudited] = [true, false].map((audit) => differing(seeds, { cuts: 3.5, audit })) as [number, number]
-  t.comment(`${audited} of ${seeds.length} with audits, ${unaudited} without`)
-  t.ok(5 * audited < unaudited)
-  t.end()
-})
+testOnce(
+  'hosts rarely differ on names that one extended and others dropped when partitions outlast the grace period',
+  slow,
+  (t) => {
+    const seeds = seedsOf(100, 30)
+    const [audited, unaudited] = [true, false].map((audit) => differing(seeds, { cuts: 3.5, audit })) as [number, number]
+    t.comment(`${audited} of ${seeds.length} with audits, ${unaudited} without`)
+    t.ok(5 * audited < unaudited)
+    t.end()
+  }
+)
 
 test('hosts agree on every name after long partitions, once the expiring names are gone', (t) => {
   // At the two known seeds hosts differ before that.
@@ -30,7 +35,7 @@ test('hosts agree on every name after long partitions, once the expiring names a
   t.end()
 })
 
-testOnce('hosts rarely differ when a host without a journal writes to expiring names before it has synced', (t) => {
+testOnce('hosts rarely differ when a host without a journal writes to expiring names before it has synced', slow, (t) => {
   const seeds = seedsOf(200, 30)
   t.ok(differing(seeds, { eager: true }) <= Math.ceil(seeds.length / 100))
   t.end()

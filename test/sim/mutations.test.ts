@@ -16,6 +16,7 @@ import {
   unknownEnd
 } from './audit-stories.js'
 import { doubtsAfterSilence, asksOthers, claimsAllAfterPass, keptAgain, lateArrival, servesAll, tooFarAhead } from './stories.js'
+import { slow } from '../support/slow.js'
 
 const seedMax = 2_000
 
@@ -23,7 +24,7 @@ const seedMax = 2_000
 const finders = new Map<string, { seed: number; mutation: Mutation }>()
 
 for (const mutation of mutations) {
-  test(`finds the planted bug: ${mutation.name}`, (t) => {
+  test(`finds the planted bug: ${mutation.name}`, slow, (t) => {
     const found = find(mutation, seedMax)
     t.notEqual(
       found,
@@ -36,7 +37,7 @@ for (const mutation of mutations) {
   })
 }
 
-test('passes the same histories and stories when no bug is planted', (t) => {
+test('passes the same histories and stories when no bug is planted', slow, (t) => {
   for (const { seed, mutation } of finders.values())
     t.deepEqual(faultsAt(seed, mutation), [], `${mutation.history ?? 'plain'} seed ${seed}`)
   t.notOk(

@@ -4,7 +4,7 @@
  * `npm test` plays the first hundredth of them, and `npm run test:all` the first tenth. test/run.mjs
  * sets `SKIPPED` and `SHARE` for that. `npm run test:seeds`, and a file that is run alone, play all.
  */
-import test, { type TestCase } from 'tape'
+import test, { type TestCase, type TestOptions } from 'tape'
 
 /** The first seed. */
 export const from = Number(process.env['SEED'] ?? 1)
@@ -28,8 +28,10 @@ export function knownSeeds(...seeds: readonly number[]): readonly number[] {
  * Defines a test that plays no random histories, or that compares how often some fail: any tenth may have too few of those. CI runs it only in the first run of
  * its file.
  */
-export function testOnce(name: string, run: TestCase): void {
-  if (skipped === 0) test(name, run)
+export function testOnce(name: string, ...rest: [TestCase] | [TestOptions, TestCase]): void {
+  if (skipped > 0) return
+  if (rest.length === 1) test(name, rest[0])
+  else test(name, ...rest)
 }
 
 /** How a comment tells some seeds. */

@@ -8,6 +8,7 @@ import { checks, faultsOf, Simulation } from '../../lib/sim/index.js'
 import { find, type Mutation } from './mutations.js'
 import { replace } from './plant.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
+import { slow } from '../support/slow.js'
 
 function history(seed: number): string[] {
   const work = { names: 3, weights: { spend: 5, recent: 5, visit: 10 } }
@@ -25,7 +26,7 @@ function history(seed: number): string[] {
   return faultsOf(all)
 }
 
-test('hosts agree on budgets, windows and distinct counts, and on a merge of them', (t) => {
+test('hosts agree on budgets, windows and distinct counts, and on a merge of them', slow, (t) => {
   const seeds = seedsOf(40)
   t.deepEqual(faultsIn(seeds, history), [], toldOf(seeds))
   t.end()
@@ -48,7 +49,7 @@ const mutations: Mutation[] = [
 ]
 
 for (const mutation of mutations) {
-  testOnce(`finds the planted bug: ${mutation.name}`, (t) => {
+  testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
     const found = find(mutation, 20, history)
     t.notEqual(found, null, `found by seed ${found}`)
     t.end()

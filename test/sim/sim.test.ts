@@ -15,6 +15,7 @@ import type { ScheduleOptions } from './schedule.js'
 import { faultsIn, from, seedsOf, testOnce, toldOf } from './seeds.js'
 import { sent } from './sent.js'
 import { claimsAllAfterPass, cutShort, lateArrival, overload, overstated } from './stories.js'
+import { slow } from '../support/slow.js'
 
 /** Plays some histories: how many failed, in how many an idle reconnect sent changes, and what was wrong. */
 function run(t: Test, count: number, options: ScheduleOptions = {}): { failed: number; resending: number; faults: string[] } {
@@ -67,12 +68,16 @@ function sharesAny(one: unknown, other: unknown): boolean {
   return within(other, (part) => all.has(part))
 }
 
-test('after random histories honest surviving hosts agree, counters are exact, and an idle reconnect sends no change', (t) => {
-  const { faults, resending } = run(t, 1_000)
-  t.deepEqual(faults, [], 'nothing is lost, differs, or is sent back')
-  t.equal(resending, 0, 'idle reconnects send nothing')
-  t.end()
-})
+test(
+  'after random histories honest surviving hosts agree, counters are exact, and an idle reconnect sends no change',
+  slow,
+  (t) => {
+    const { faults, resending } = run(t, 1_000)
+    t.deepEqual(faults, [], 'nothing is lost, differs, or is sent back')
+    t.equal(resending, 0, 'idle reconnects send nothing')
+    t.end()
+  }
+)
 
 test('surviving hosts agree on registers and sets, lose no add that was not removed, and keep no removed element', (t) => {
   const { faults, resending } = run(t, 500, { kinds: true })
@@ -88,7 +93,7 @@ test('surviving hosts also agree when they forget the removals of sets', (t) => 
   t.end()
 })
 
-test('hosts agree without audits when they delay changes that other peers also deliver', (t) => {
+test('hosts agree without audits when they delay changes that other peers also deliver', slow, (t) => {
   const { faults } = run(t, 1_000, { audit: false, brisk: true })
   t.deepEqual(faults, [])
   t.end()
@@ -101,7 +106,7 @@ test('surviving hosts agree when they keep only three ranges per author', (t) =>
   t.end()
 })
 
-test('a peer that lies in have breaks far fewer histories when claims are capped by the highest seq seen', (t) => {
+test('a peer that lies in have breaks far fewer histories when claims are capped by the highest seq seen', slow, (t) => {
   const capped = run(t, 200, { liar: true }).failed
   const undo = plant(uncapped.patches)
   let [believed, of] = [0, 0]
@@ -125,7 +130,7 @@ testOnce('a cell that arrives in the middle of a catch-up blocks no other cell',
   t.end()
 })
 
-testOnce('resends nothing that arrived before a disconnection without a claim, in any number of ranges', (t) => {
+testOnce('resends nothing that arrived before a disconnection without a claim, in any number of ranges', slow, (t) => {
   t.equal(cutShort(32, 100, 33), 0)
   t.equal(cutShort(40, 100, 33), 0)
   t.equal(cutShort(40, 100, 3), 0)

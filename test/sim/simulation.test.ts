@@ -13,6 +13,7 @@ import { argsOf } from '../support/program.js'
 import { holds } from '../support/property.js'
 import { thrown } from '../support/thrown.js'
 import { brisk, shapes } from './checked.js'
+import { slow } from '../support/slow.js'
 
 /** Builds a network with one host per character of `names`, and links such as `a-b`. */
 function networkOf(
@@ -42,7 +43,7 @@ function fine(t: Test, report: Report, sentence: string): void {
   t.ok(coherentMs !== null, 'and it was so in time')
 }
 
-test('produces the same trace and report for the same seed, and others for another seed', (t) => {
+test('produces the same trace and report for the same seed, and others for another seed', slow, (t) => {
   for (const faults of [false, true]) {
     const options = {
       hosts: 6,
@@ -60,7 +61,7 @@ test('produces the same trace and report for the same seed, and others for anoth
   t.end()
 })
 
-test('connects all hosts in every topology, without self-links or duplicate links', (t) => {
+test('connects all hosts in every topology, without self-links or duplicate links', slow, (t) => {
   const counts = fc.integer({ min: 1, max: 60 })
   const degrees = fc.integer({ min: 2, max: 9 })
   const any = fc.oneof(
@@ -100,7 +101,7 @@ function degreesOf(shape: Topology, count: number): number[] {
   return degrees.sort((a, b) => a - b)
 }
 
-test('gives each host the number of links that its topology specifies', (t) => {
+test('gives each host the number of links that its topology specifies', slow, (t) => {
   t.deepEqual(degreesOf('line', 4), [1, 1, 2, 2])
   t.deepEqual(degreesOf('ring', 4), [2, 2, 2, 2])
   t.deepEqual(degreesOf('star', 4), [1, 1, 1, 3])
@@ -128,7 +129,7 @@ test('gives each host the number of links that its topology specifies', (t) => {
   t.end()
 })
 
-test('misses nothing in any topology when no fault is enabled', (t) => {
+test('misses nothing in any topology when no fault is enabled', slow, (t) => {
   for (const topology of shapes) {
     for (const hosts of [2, 5, 30]) {
       const report = simulate({ hosts, topology, seconds: hosts === 30 ? 1 : 4, seed: hosts })
@@ -144,7 +145,7 @@ test('misses nothing in any topology when no fault is enabled', (t) => {
   t.end()
 })
 
-test('injects each kind of fault when only that kind is enabled', (t) => {
+test('injects each kind of fault when only that kind is enabled', slow, (t) => {
   const run = (faults: SimulationOptions['faults']): Report => {
     return simulate({ hosts: 5, topology: 'ring', seconds: 20, seed: 3, faults, limits: brisk })
   }
@@ -162,7 +163,7 @@ test('injects each kind of fault when only that kind is enabled', (t) => {
   t.end()
 })
 
-test('runs delayed callbacks first when another callback is due just as a host resumes', (t) => {
+test('runs delayed callbacks first when another callback is due just as a host resumes', slow, (t) => {
   const network = new Network()
   const host = network.add('a')
   const done: string[] = []
@@ -178,7 +179,7 @@ test('runs delayed callbacks first when another callback is due just as a host r
   t.end()
 })
 
-test('reports one and two hops and no duplicates for a line of three hosts', (t) => {
+test('reports one and two hops and no duplicates for a line of three hosts', slow, (t) => {
   const world = networkOf('abc', ['a-b', 'b-c'])
   const before = rested(world)
   t.deepEqual(
@@ -197,7 +198,7 @@ test('reports one and two hops and no duplicates for a line of three hosts', (t)
   t.end()
 })
 
-test('reports a redundancy of 1 for a ring of three hosts', (t) => {
+test('reports a redundancy of 1 for a ring of three hosts', slow, (t) => {
   const world = networkOf('abc', ['a-b', 'b-c', 'c-a'])
   world.network.host('a').store.counter('calls').increment()
   const { hops, received, kept, redundancy, running, lives, links } = rested(world)
@@ -209,7 +210,7 @@ test('reports a redundancy of 1 for a ring of three hosts', (t) => {
   t.end()
 })
 
-test('reports the frames and bytes that links delivered', (t) => {
+test('reports the frames and bytes that links delivered', slow, (t) => {
   const network = new Network({ seed: 1 })
   for (const name of 'abc') network.add(name)
   for (const [a, b] of [['a', 'b'], ['b', 'c'], ['c', 'a']] as const) network.link(a, b)
@@ -237,7 +238,7 @@ test('reports the frames and bytes that links delivered', (t) => {
   t.end()
 })
 
-test('measures the time until agreement from the last heal or restart', (t) => {
+test('measures the time until agreement from the last heal or restart', slow, (t) => {
   const world = networkOf('ab', ['a-b'], { latencyMs: 100 })
   const { network, reporter } = world
   network.part(['a'], ['b'])
@@ -256,7 +257,7 @@ test('measures the time until agreement from the last heal or restart', (t) => {
   t.end()
 })
 
-test('counts received changes of crashed lives too', (t) => {
+test('counts received changes of crashed lives too', slow, (t) => {
   const world = networkOf('ab', ['a-b'])
   const { network } = world
   network.host('a').store.counter('calls').increment()
@@ -280,7 +281,7 @@ function dropping({ store }: SimHost): void {
   }
 }
 
-test('reports missed changes, also downstream, when a host drops every third change', (t) => {
+test('reports missed changes, also downstream, when a host drops every third change', slow, (t) => {
   const world = networkOf('abc', ['a-b', 'b-c'], {}, false)
   dropping(world.network.host('b'))
   for (let i = 1; i <= 9; i += 1) {
@@ -301,7 +302,7 @@ test('reports missed changes, also downstream, when a host drops every third cha
   t.end()
 })
 
-test('reports a miscount when an increment is unplanned or lost', (t) => {
+test('reports a miscount when an increment is unplanned or lost', slow, (t) => {
   const { network, work } = new Simulation({ hosts: 3, topology: 'mesh', seed: 1 })
   work.start()
   network.run(3_000)
@@ -321,7 +322,7 @@ test('reports a miscount when an increment is unplanned or lost', (t) => {
   t.end()
 })
 
-test('writes according to the options weights, rate and writers', (t) => {
+test('writes according to the options weights, rate and writers', slow, (t) => {
   const none = { count: 0, write: 0, add: 0, delete: 0, clear: 0, mortal: 0, brief: 0 }
   const run = (
     weights: object,
@@ -363,7 +364,7 @@ test('writes according to the options weights, rate and writers', (t) => {
   t.end()
 })
 
-test('expires names, and counts refused writes when they come too late or the store is full', (t) => {
+test('expires names, and counts refused writes when they come too late or the store is full', slow, (t) => {
   const simulation = new Simulation({
     hosts: 4,
     topology: 'ring',
@@ -394,7 +395,7 @@ test('expires names, and counts refused writes when they come too late or the st
   t.end()
 })
 
-test('formats a report as JSON, and as text that ends with the number of missed cells', (t) => {
+test('formats a report as JSON, and as text that ends with the number of missed cells', slow, (t) => {
   const report = simulate({ hosts: 3, topology: 'line', seconds: 2, seed: 4 })
   t.deepEqual(JSON.parse(JSON.stringify(report)), report)
   const lines = text(report).split('\n')
@@ -422,7 +423,7 @@ function isWellFormed(xml: string): boolean {
   return open.length === 0
 }
 
-test('draws a well-formed SVG with the hops of each host when names contain special characters', (t) => {
+test('draws a well-formed SVG with the hops of each host when names contain special characters', slow, (t) => {
   t.notOk(
     isWellFormed('<a><b></a></b>') || isWellFormed('<a>&</a>') || isWellFormed('<a b="<"/>') || isWellFormed('<a>'),
     'the check can fail'
@@ -458,7 +459,7 @@ function atOf(picture: string): string | undefined {
   return /hop 3 at ([0-9.]+) ms/.exec(picture)?.[1]
 }
 
-test('draws a small, complete and repeatable SVG when there are many hosts', (t) => {
+test('draws a small, complete and repeatable SVG when there are many hosts', slow, (t) => {
   const simulation = new Simulation({ hosts: 400, topology: 'random:4', seconds: 0.2, rate: 50, seed: 9 })
   const report = simulation.run()
   const draw = (): string => drawing(simulation.network, report, simulation.reporter.spreads.widest)
@@ -471,7 +472,7 @@ test('draws a small, complete and repeatable SVG when there are many hosts', (t)
   t.end()
 })
 
-test('throws ERR_OPTION when an option is unknown or invalid', (t) => {
+test('throws ERR_OPTION when an option is unknown or invalid', slow, (t) => {
   const wrong: Record<string, unknown>[] = [
     { hosts: 0 },
     { hosts: 1.5 },
@@ -516,7 +517,7 @@ test('throws ERR_OPTION when an option is unknown or invalid', (t) => {
   t.end()
 })
 
-test('prints the report on the command line, and exits with 1 when changes are missed', (t) => {
+test('prints the report on the command line, and exits with 1 when changes are missed', slow, (t) => {
   const run = (...args: string[]): { status: number | null; lines: string[] } => {
     const { status, stdout } = spawnSync(process.execPath, [...argsOf('test/sim/run.ts'), ...args], { encoding: 'utf8' })
     return { status, lines: stdout.trimEnd().split('\n') }

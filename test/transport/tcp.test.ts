@@ -11,6 +11,7 @@ import type { GossipError } from '../../lib/base/errors.js'
 import { connect, createServer, type Connection, type Server } from '../../lib/transport/tcp.js'
 import { ask, deferred, freePort, Manual, readAll, soon } from '../support/loopback.js'
 import { codeOf } from '../support/thrown.js'
+import { slow } from '../support/slow.js'
 
 const host = '127.0.0.1'
 const root = new URL('../..', import.meta.url)
@@ -194,7 +195,7 @@ test('stops listening on close, keeps connections, and calls back when all have 
   t.error(await close(server), 'a second close succeeds')
 })
 
-test('lets the process exit after closing, even if the peer never closes', async (t) => {
+test('lets the process exit after closing, even if the peer never closes', slow, async (t) => {
   const peer = net.createServer({ allowHalfOpen: true }, (socket) => socket.on('error', () => {}).resume())
   peer.listen(0, host)
   await once(peer, 'listening')

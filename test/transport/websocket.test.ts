@@ -13,6 +13,7 @@ import { checkWs, remedyOf } from '../../lib/transport/ws-package.js'
 import { host, inTime, served } from '../support/chromium.js'
 import { ask, deferred, Manual, readAll } from '../support/loopback.js'
 import { codeOf } from '../support/thrown.js'
+import { slow } from '../support/slow.js'
 
 /** Opens a WebSocket, and returns both ends. */
 async function pair(t: Test): Promise<{ near: WebSocket; far: WebSocket }> {
@@ -29,7 +30,7 @@ function read({ source }: Connection): ReturnType<typeof ask> {
   return ask(source)
 }
 
-test("resolves a path against the page's address, also in a worker created from a string", (t) => {
+test("resolves a path against the page's address, also in a worker created from a string", slow, (t) => {
   t.teardown(() => {
     Reflect.deleteProperty(globalThis, 'location')
   })
@@ -43,7 +44,7 @@ test("resolves a path against the page's address, also in a worker created from 
   t.end()
 })
 
-test('parses addresses without URL.canParse, as in Safari 16', (t) => {
+test('parses addresses without URL.canParse, as in Safari 16', slow, (t) => {
   const { canParse } = URL
   t.teardown(() => {
     Object.assign(URL, { canParse })
@@ -54,12 +55,12 @@ test('parses addresses without URL.canParse, as in Safari 16', (t) => {
   t.end()
 })
 
-test('refuses a bare path outside a page, and says where it works', (t) => {
+test('refuses a bare path outside a page, and says where it works', slow, (t) => {
   t.throws(() => pageAddress('/gossip'), /ERR_OPTION.*in pages "\/gossip", not "\/gossip"/)
   t.end()
 })
 
-test('carries bytes and text both ways, and ends both directions together', async (t) => {
+test('carries bytes and text both ways, and ends both directions together', slow, async (t) => {
   const { near, far } = await pair(t)
   const [left, right] = [duplexOf(near), duplexOf(far)]
   const upstream = new Manual()
@@ -70,7 +71,7 @@ test('carries bytes and text both ways, and ends both directions together', asyn
   t.equal((await read(right)).end, true)
 })
 
-test('ends with ERR_RESET at both ends when a WebSocket breaks or closes with an error', async (t) => {
+test('ends with ERR_RESET at both ends when a WebSocket breaks or closes with an error', slow, async (t) => {
   const acts: Record<string, (socket: WebSocket, upstream: Manual) => void> = {
     broken: (socket) => socket.terminate(),
     failed: (_, upstream) => upstream.open(new Error('enough'))
@@ -91,7 +92,7 @@ test('ends with ERR_RESET at both ends when a WebSocket breaks or closes with an
   }
 })
 
-test('lets the sink send last data after the source is aborted, and then closes', async (t) => {
+test('lets the sink send last data after the source is aborted, and then closes', slow, async (t) => {
   for (const word of ['bye', '']) {
     const { near, far } = await pair(t)
     const [left, right] = [duplexOf(near), duplexOf(far)]
@@ -106,7 +107,7 @@ test('lets the sink send last data after the source is aborted, and then closes'
   }
 })
 
-test('pauses sending while bufferedAmount is high', async (t) => {
+test('pauses sending while bufferedAmount is high', slow, async (t) => {
   type Listener = (event: { code: number; reason: string; data: unknown; error?: unknown }) => void
   const listeners = new Map<string, Listener>()
   const socket = {
@@ -142,13 +143,13 @@ test('pauses sending while bufferedAmount is high', async (t) => {
   t.equal(await inTime('upstream was aborted', aborted.promise), true)
 })
 
-test('refuses a package ws older than version 8', async (t) => {
+test('refuses a package ws older than version 8', slow, async (t) => {
   const ws = await import('ws')
   t.equal(checkWs(ws), ws)
   t.throws(() => checkWs({ WebSocket: ws.WebSocket } as unknown as typeof ws), /^Error: it is older than version 8$/)
 })
 
-test('names the remedy when a bundler has replaced bufferutil with an empty module', (t) => {
+test('names the remedy when a bundler has replaced bufferutil with an empty module', slow, (t) => {
   const Sender = {
     frame: () => {
       throw new TypeError('b.mask is not a function')
@@ -158,7 +159,7 @@ test('names the remedy when a bundler has replaced bufferutil with an empty modu
   t.end()
 })
 
-test('distinguishes a missing package ws from one that a bundler has broken', (t) => {
+test('distinguishes a missing package ws from one that a bundler has broken', slow, (t) => {
   const remedies = [
     "Cannot find package 'ws' imported from /app/node_modules/pull-gossip/dist/node/node.js",
     "Cannot find module 'ws'\nRequire stack:\n- /app/main.js",

@@ -8,6 +8,7 @@ import test, { type Test } from 'tape'
 import type { Limits } from '../../../index.js'
 import type { GossipNode } from '../../../lib/node/index.js'
 import { loopback, next, nodeOf, until } from '../../support/nodes.js'
+import { slow } from '../../support/slow.js'
 
 const hello = (host: string, features = '["node"]'): string => `{"v":1,"h":"${host}","i":"1","x":"none","f":${features}}\n\n`
 
@@ -76,7 +77,7 @@ test('closes a link after timeoutMs when a frame never ends', async (t) => {
   t.match(heard(), /\{"b":"timeout"\}/)
 })
 
-test('accepts honest hosts during thousands of silent connections, which it limits and closes', async (t) => {
+test('accepts honest hosts during thousands of silent connections, which it limits and closes', slow, async (t) => {
   const { node, port, refused, reasons } = await target(t, { helloMs: 500, pendingMax: 40, pendingAddressMax: 20 })
   let open = 0
   const attack = async (): Promise<void> => {
@@ -101,7 +102,7 @@ test('accepts honest hosts during thousands of silent connections, which it limi
   t.deepEqual(node.peers().map(({ host }) => host), ['honest'])
 })
 
-test('bounds the memory for a peer that never reads, and disconnects it', async (t) => {
+test('bounds the memory for a peer that never reads, and disconnects it', slow, async (t) => {
   const { node, port } = await target(t, { pingMs: 100, timeoutMs: 1_000, closeMs: 200 })
   for (let i = 0; i < 2_000; i += 1) node.store.register(`name ${i}`).write('x'.repeat(8_000))
   const { socket } = await raw(t, port, { reads: false })
@@ -117,7 +118,7 @@ test('bounds the memory for a peer that never reads, and disconnects it', async 
   await until('the peer is disconnected', () => !node.peers().some(({ host }) => host === 'deaf'))
 })
 
-test('leaks nothing and keeps an honest link when hundreds of links open and close', async (t) => {
+test('leaks nothing and keeps an honest link when hundreds of links open and close', slow, async (t) => {
   const { node, port } = await target(t)
   const honest = nodeOf(t, 'honest', { connect: `tcp://127.0.0.1:${port}` })
   await honest.ready()

@@ -13,6 +13,7 @@ import test from 'tape'
 import { isGossipError } from '../../../index.js'
 import { Dice, mutated } from '../../support/mutate.js'
 import { loopback, nodeOf, until } from '../../support/nodes.js'
+import { slow } from '../../support/slow.js'
 
 const sessions = Number(process.env.FUZZ ?? 200)
 const seed = Number(process.env.SEED ?? Date.now() % 0x7fffffff)
@@ -65,7 +66,7 @@ function attack(port: number, dice: Dice): Promise<void> {
   })
 }
 
-test(`serves honest peers during ${sessions} corrupted sessions over sockets, from seed ${seed}`, async (t) => {
+test(`serves honest peers during ${sessions} corrupted sessions over sockets, from seed ${seed}`, slow, async (t) => {
   t.comment(`SEED=${seed} FUZZ=${sessions}`)
   const limits = { faultsMax: 1_000_000, helloMs: 2_000, closeMs: 200, pendingMax: 100, pendingAddressMax: 100, graceMs: 1_000 }
   const node = nodeOf(t, 'β2', { listen: loopback, limits })

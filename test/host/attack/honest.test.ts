@@ -9,6 +9,7 @@ import { Network, pairsOf } from '../../../lib/sim/index.js'
 import { sessions } from '../../../lib/sim/checks/all.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import type { HostOptions } from '../../../lib/sim/host.js'
+import { slow } from '../../support/slow.js'
 
 const limits = { repeatsMax: 1, roundMs: 200, askMs: 200, graceMs: 2_000, skewMsMax: 400 }
 
@@ -52,7 +53,7 @@ function hard(
   return { faults: fair.faults(), repeats, rounds, paced, agree }
 }
 
-test('does not penalize repeats when saturated links need full passes over hot names', (t) => {
+test('does not penalize repeats when saturated links need full passes over hot names', slow, (t) => {
   const { faults, repeats, rounds, paced, agree } = hard(1, {}, (network) => {
     for (let j = 0; j < 60; j += 1)
       network.chance.pick(network.hosts).store.counter(`hot ${network.chance.whole(0, 2_000)}`).increment()
@@ -62,7 +63,7 @@ test('does not penalize repeats when saturated links need full passes over hot n
   t.end()
 })
 
-test('does not penalize repeated requests when links break and stores are full', (t) => {
+test('does not penalize repeated requests when links break and stores are full', slow, (t) => {
   const { faults, repeats, paced } = hard(2, { limits: { ...limits, cellsMax: 150, rangesMax: 2 } }, (network, i) => {
     const { store } = network.chance.pick(network.hosts)
     try {
@@ -78,7 +79,7 @@ test('does not penalize repeated requests when links break and stores are full',
   t.end()
 })
 
-test('does not penalize resent changes when permissions keep changing', (t) => {
+test('does not penalize resent changes when permissions keep changing', slow, (t) => {
   let narrow = false
   const { faults, repeats, paced, agree } = hard(3, {
     authorize: () => (narrow ? { read: ({ name }) => name.startsWith('hot 1') } : true)
@@ -93,7 +94,7 @@ test('does not penalize resent changes when permissions keep changing', (t) => {
   t.end()
 })
 
-test('neither throttles nor disconnects a host when it catches up with 100,000 changes', (t) => {
+test('neither throttles nor disconnects a host when it catches up with 100,000 changes', slow, (t) => {
   const network = new Network({ seed: 4, links: { bytesPerMs: 100_000, windowBytes: 1 << 22 } })
   const fair = sessions(network)
   const [a, b] = [network.add('a'), network.add('b')]

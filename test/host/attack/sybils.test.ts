@@ -8,6 +8,7 @@ import type { Mutation } from '../../sim/mutations.js'
 import { plant, replace } from '../../sim/plant.js'
 import { uncapped } from '../../sim/mutations/sync.js'
 import { behaviours, siegeOf, type Behaviour } from './sybils.js'
+import { slow } from '../../support/slow.js'
 
 const size = { hosts: 20, sessions: 400, seconds: 3, rate: 8, seed: Number(process.env.SEED ?? 1) }
 
@@ -15,7 +16,7 @@ const size = { hosts: 20, sessions: 400, seconds: 3, rate: 8, seed: Number(proce
 const p99MsMax = 1_600
 
 for (const behaviour of Object.keys(behaviours) as Behaviour[]) {
-  test(`delivers all changes in time and within the limits under a Sybil attack: ${behaviours[behaviour]}`, (t) => {
+  test(`delivers all changes in time and within the limits under a Sybil attack: ${behaviours[behaviour]}`, slow, (t) => {
     t.comment(`SEED=${size.seed}`)
     const { delivered, missed, p50Ms, p99Ms, maxMs, cells, authors, entries, open, faults } = siegeOf({ ...size, behaviour })
     t.comment(
@@ -42,7 +43,7 @@ const credulous: Mutation = {
   ]
 }
 
-test(`detects the planted bug: ${credulous.name}`, (t) => {
+test(`detects the planted bug: ${credulous.name}`, slow, (t) => {
   const calm = { ...size, seconds: 2 }
   const undo = plant(credulous.patches)
   const [alone, besieged] = [siegeOf({ ...calm, behaviour: null }), siegeOf({ ...calm, behaviour: 'silent' })]

@@ -6,6 +6,7 @@ import test from 'tape'
 import { createStore, limits, type Json } from '../../../index.js'
 import { FakePeer } from '../../support/stores.js'
 import { changes, far, Target } from './target.js'
+import { slow } from '../../support/slow.js'
 
 test('treats Object.prototype keys as ordinary names, authors, parts and kinds', (t) => {
   const target = new Target()
@@ -44,7 +45,7 @@ test('treats Object.prototype keys as ordinary names, authors, parts and kinds',
   t.end()
 })
 
-test('keeps known authors when a peer fills the author table with invented ones', (t) => {
+test('keeps known authors when a peer fills the author table with invented ones', slow, (t) => {
   const target = new Target({ authorsMax: 500 })
   const foe = target.foe()
   for (let i = 0; i < 300; i += 1) {

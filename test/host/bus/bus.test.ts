@@ -23,6 +23,7 @@ import { eventName } from '../../../lib/protocol/kinds/event.js'
 import { Clock } from '../../support/clock.js'
 import { codeOf, FakePeer } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 /** A bus on a virtual clock, with a record of its received events and gaps. */
 function busAt(
@@ -61,7 +62,7 @@ test('delivers an event once and in order to all hosts but the emitter, directly
   t.end()
 })
 
-test('delivers 5,000 events of one tick to every connected host, and asks the emitter to wait', async (t) => {
+test('delivers 5,000 events of one tick to every connected host, and asks the emitter to wait', slow, async (t) => {
   const clock = new Clock()
   const [a, b] = [busAt(clock, 'a'), busAt(clock, 'b')]
   link(a.bus, b.bus)

@@ -12,6 +12,7 @@ import { connect, createServer } from '../../../lib/transport/tcp.js'
 import { Clock } from '../../support/clock.js'
 import { argsOf } from '../../support/program.js'
 import { thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -57,19 +58,23 @@ class Peer {
   }
 }
 
-test('runs the README example of pull-flood between processes, with its published modules', { timeout: 30_000 }, async (t) => {
-  const server = new Peer(t)
-  const [, port = ''] = await server.says(/port (\d+)/)
-  const [one, other] = [new Peer(t, port), new Peer(t, port)]
-  await Promise.all([one.says(/connected/), other.says(/connected/), server.says(/connected[^]*connected/)])
-  one.append('hello')
-  await Promise.all([one, server, other].map((peer) => peer.says(/received hello/)))
-  other.append('and back')
-  await Promise.all([one, server, other].map((peer) => peer.says(/received and back/)))
-  one.kill()
-  await server.says(/disconnected/)
-  t.pass('all three heard both')
-})
+test(
+  'runs the README example of pull-flood between processes, with its published modules',
+  { ...slow, timeout: 30_000 },
+  async (t) => {
+    const server = new Peer(t)
+    const [, port = ''] = await server.says(/port (\d+)/)
+    const [one, other] = [new Peer(t, port), new Peer(t, port)]
+    await Promise.all([one.says(/connected/), other.says(/connected/), server.says(/connected[^]*connected/)])
+    one.append('hello')
+    await Promise.all([one, server, other].map((peer) => peer.says(/received hello/)))
+    other.append('and back')
+    await Promise.all([one, server, other].map((peer) => peer.says(/received and back/)))
+    one.kill()
+    await server.says(/disconnected/)
+    t.pass('all three heard both')
+  }
+)
 
 test('runs the same example with the API and the TCP transport of this package', { timeout: 30_000 }, async (t) => {
   const heard: Json[] = []

@@ -9,6 +9,7 @@ import { Chance } from '../../../lib/sim/chance.js'
 import { Clock, doneIn } from '../../support/clock.js'
 import { leavingHost } from '../../sim/leaving.js'
 import { codeOf, FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
 
 /** The hosts that a store names as it closes. */
 function missedBy(store: Store): string[] {
@@ -235,7 +236,7 @@ test('resolves settled() when the host closes in the meantime', async (t) => {
   t.equal(await a.settled().catch(codeOf), 'ERR_CLOSED')
 })
 
-test('delivers all writes to healthy peers and reports the others, in random networks', (t) => {
+test('delivers all writes to healthy peers and reports the others, in random networks', slow, (t) => {
   for (let seed = 1; seed <= 40; seed += 1) t.deepEqual(leavingHost(seed), [], `seed ${seed}`)
   t.end()
 })

@@ -10,6 +10,7 @@ import { Clock } from '../../support/clock.js'
 import { holds } from '../../support/property.js'
 import { join, storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 type Group = { name: string; clear: boolean; remove: string[]; add: string[] }
 
@@ -56,7 +57,7 @@ function isRoomy(store: Store, { name, clear, remove, add }: Group): boolean {
   return store.statistics().cells + more <= limits.cellsMax && (clear ? 0 : cells) + more <= limits.elementsMax
 }
 
-test('makes all writes or none, and refuses them only when room is short', (t) => {
+test('makes all writes or none, and refuses them only when room is short', slow, (t) => {
   let [refused, taken] = [0, 0]
   holds(
     t,

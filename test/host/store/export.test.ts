@@ -11,6 +11,7 @@ import pull from 'pull-stream'
 import test from 'tape'
 import { bigint, createStore, limits, link, type Imported, type Store } from '../../../index.js'
 import { rejected } from '../../journal/places.js'
+import { slow } from '../../support/slow.js'
 
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-export-'))
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))
@@ -245,7 +246,7 @@ test('refuses and counts invalid lines, and imports the others', async (t) => {
   await Promise.all([alpha.close(), other.close()])
 })
 
-test('imports an export that an editor has saved again', async (t) => {
+test('imports an export that an editor has saved again', slow, async (t) => {
   const alpha = filled()
   const { lines, changes } = await text(alpha)
   const forms: Record<string, string | Uint8Array> = {

@@ -19,6 +19,7 @@ import { Shelf } from '../../../lib/sim/journal.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer } from '../../support/stores.js'
 import { made } from '../../sim/world.js'
+import { slow } from '../../support/slow.js'
 
 const limits = { graceMs: 1_000, skewMsMax: 100, pingMs: 500, timeoutMs: 4_000, haveMs: 20, askMs: 200, diskRetryMs: 100 }
 
@@ -191,7 +192,7 @@ async function play(event: keyof StoreEvents, call: (scene: Scene) => unknown, a
 }
 
 for (const event of events) {
-  test(`allows every call inside ${event}`, async (t) => {
+  test(`allows every call inside ${event}`, slow, async (t) => {
     for (const [name, call] of Object.entries(calls)) {
       for (const always of [false, true])
         t.deepEqual(await play(event, call, always), [], `${name}${always ? ', each time' : ''}`)

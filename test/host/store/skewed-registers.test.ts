@@ -10,6 +10,7 @@ import { skewedRegisters } from '../../../lib/host/store/handles/skewed-register
 import { createSmallStore } from '../../../lib/host/store/create-small.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
 
 const hour = 3_600_000
 
@@ -134,7 +135,7 @@ test('keeps the expiry of a register that a new life rewrites', (t) => {
   t.end()
 })
 
-test('scans and rewrites only some names in each turn', (t) => {
+test('scans and rewrites only some names in each turn', slow, (t) => {
   const pair = new Pair()
   const { clock, web, peer } = pair
   const count = 5_000

@@ -14,6 +14,7 @@ import { createSmallStore } from '../../../lib/host/store/create-small.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
 
 const { SEED = '1' } = process.env
 const histories = Number(process.env['HISTORIES'] ?? 60)
@@ -112,7 +113,7 @@ function heldBy(store: Store): unknown {
   })
 }
 
-test('converges when full hosts are connected only through small ones', (t) => {
+test('converges when full hosts are connected only through small ones', slow, (t) => {
   const faults: string[] = []
   for (let seed = Number(SEED); seed < Number(SEED) + histories; seed += 1) {
     const chance = new Chance(seed)

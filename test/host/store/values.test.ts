@@ -9,6 +9,7 @@ import { budget, distinct, slidingWindow } from '../../../lib/host/store/handles
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 const kinds = [budget, distinct, slidingWindow]
 
@@ -213,7 +214,7 @@ test('lists the entries of all kinds in order, with their values', async (t) => 
   await store.close()
 })
 
-test('does not block other work while it lists many entries', async (t) => {
+test('does not block other work while it lists many entries', slow, async (t) => {
   const store = createStore({ host: 'alpha' })
   const count = 100_000
   for (let i = 0; i < count; i += 1) store.counter(`calls/${(i * 7_919) % count}`).increment(i + 1)

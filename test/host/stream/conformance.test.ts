@@ -12,6 +12,7 @@ import { duplexOf } from '../../../lib/transport/socket.js'
 import { Clock } from '../../support/clock.js'
 import { pair } from '../../support/loopback.js'
 import { codeOf, FakePeer, storeAt } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
 
 const hello = { v: 1, h: 'hand', i: '1', x: 'nothing' }
 
@@ -29,7 +30,7 @@ function session(): DuplexSubject {
   return { duplex: store.createStream(), settle: () => clock.settle() }
 }
 
-test('a session keeps the rules of pull-streams', async (t) => {
+test('a session keeps the rules of pull-streams', slow, async (t) => {
   t.deepEqual(await duplexFaults(session, { item: frameOf }), [])
 })
 
@@ -72,7 +73,7 @@ test('a session or a reader answers with ERR_BUSY when a read is already open', 
   t.end()
 })
 
-test('both throughs of the codec keep the rules of pull-streams', async (t) => {
+test('both throughs of the codec keep the rules of pull-streams', slow, async (t) => {
   const spaces = { item: () => '\n' }
   t.deepEqual(await throughFaults(() => ({ through: doubleline.parse() }), spaces), [], 'parse, of items without a frame')
   t.deepEqual(await throughFaults(() => ({ through: doubleline.parse() }), { item: (i) => `[${i}]\n\n` }), [], 'parse')

@@ -11,6 +11,7 @@ import { link, type Abort, type Duplex, type Frame, type Source, type SourceCall
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { Clock } from '../../support/clock.js'
 import { codeOf, FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
 
 const hello = { v: 1, h: 'hand', i: '1', x: 'nothing' }
 
@@ -416,7 +417,7 @@ test('sends acknowledgements together with changes while changes flow both ways,
   t.end()
 })
 
-test('a process ends by itself once its stores are closed', async (t) => {
+test('a process ends by itself once its stores are closed', slow, async (t) => {
   const source = `
     import { createStore, link } from './index.ts'
     const a = createStore({ host: 'a' })

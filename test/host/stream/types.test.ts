@@ -10,6 +10,7 @@ import ts from 'typescript-5'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type Abort, type Duplex, type Sink, type Source, type SourceCallback, type Through } from '../../../lib/base/pull.js'
+import { slow } from '../../support/slow.js'
 
 type Expect<Holds extends true> = Holds
 type Assignable<From, To> = [From] extends [To] ? true : false
@@ -73,7 +74,7 @@ function complaints(...lines: string[]): string[] {
   return ts.getPreEmitDiagnostics(program).map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))
 }
 
-test('the compiler accepts the stream types of this package and of pull-stream for each other', (t) => {
+test('the compiler accepts the stream types of this package and of pull-stream for each other', slow, (t) => {
   const found = complaints(
     'export const a = (theirs: pull.Duplex<string, number>): ours.Duplex<string, number> => theirs',
     'export const b = (mine: ours.Duplex<string, number>): pull.Duplex<string, number> => mine'
@@ -82,7 +83,7 @@ test('the compiler accepts the stream types of this package and of pull-stream f
   t.end()
 })
 
-test('the compiler refuses a stream when its item type differs', (t) => {
+test('the compiler refuses a stream when its item type differs', slow, (t) => {
   const [first, ...more] = complaints(
     'export const a = (theirs: pull.Source<string>): ours.Source<string> => theirs',
     'export const b = (theirs: pull.Source<string>): ours.Source<number> => theirs'

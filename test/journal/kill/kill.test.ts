@@ -16,6 +16,7 @@ import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 import test from 'tape'
 import { Chance } from '../../../lib/sim/chance.js'
+import { slow } from '../../support/slow.js'
 
 const kills = Number(process.env['KILLS'] ?? 15)
 const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1e9))
@@ -137,7 +138,7 @@ async function ports(count: number): Promise<number[]> {
   return all
 }
 
-test(`loses no acknowledged write when three busy hosts are killed ${kills} times`, async (t) => {
+test(`loses no acknowledged write when three busy hosts are killed ${kills} times`, slow, async (t) => {
   const chance = new Chance(seed)
   const [one, two, three] = await ports(3) as [number, number, number]
   const hosts = [

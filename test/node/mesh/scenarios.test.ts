@@ -5,14 +5,15 @@ import test from 'tape'
 import { seedsOf, testOnce, toldOf } from '../../sim/seeds.js'
 import { meshHistory } from './history.js'
 import { scenarios } from './scenarios.js'
+import { slow } from '../../support/slow.js'
 
 for (const [name, play] of Object.entries(scenarios)) {
-  testOnce(`a mesh ${name}`, async (t) => {
+  testOnce(`a mesh ${name}`, slow, async (t) => {
     for (const size of [3, 8]) t.deepEqual((await play(size, 1)).faults, [], `${size} hosts`)
   })
 }
 
-testOnce('a mesh of 30 hosts stays together when the only known host is killed', async (t) => {
+testOnce('a mesh of 30 hosts stays together when the only known host is killed', slow, async (t) => {
   t.deepEqual((await scenarios['stays together when the only known host is killed'](30, 1)).faults, [])
 })
 

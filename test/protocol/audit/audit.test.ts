@@ -16,6 +16,7 @@ import { flip } from '../../support/flip.js'
 import type { Message } from '../../sim/link.js'
 import type { Host } from '../../sim/host.js'
 import { hello, met, type Probe } from '../../sim/world.js'
+import { slow } from '../../support/slow.js'
 
 const brisk = { pingMs: 500, timeoutMs: 4_000, helloMs: 2_000, graceMs: 4_000, skewMsMax: 400 }
 
@@ -107,7 +108,7 @@ function provenMsAgo({ store }: SimHost, network: Network): number[] {
   return [...best.values()].map((at) => network.clock.now() - at)
 }
 
-test('idle hosts prove equal content within two pings when they reconnect after random partitions', (t) => {
+test('idle hosts prove equal content within two pings when they reconnect after random partitions', slow, (t) => {
   const late: string[] = []
   for (let seed = 1; seed <= 60; seed += 1) {
     const { network, hosts } = line('abcd', seed)
@@ -132,7 +133,7 @@ test('idle hosts prove equal content within two pings when they reconnect after 
   t.end()
 })
 
-test('stores stay coherent while both ends of slow links write continuously', (t) => {
+test('stores stay coherent while both ends of slow links write continuously', slow, (t) => {
   const network = new Network({
     seed: 1,
     hosts: { limits: brisk },

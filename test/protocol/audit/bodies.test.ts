@@ -25,6 +25,7 @@ import { holds } from '../../support/property.js'
 import { doubleHistory } from '../../sim/doubles.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from '../../sim/seeds.js'
 import { flip } from '../../support/flip.js'
+import { slow } from '../../support/slow.js'
 
 const brisk = { pingMs: 500, timeoutMs: 4_000, helloMs: 2_000, graceMs: 4_000, skewMsMax: 400 }
 
@@ -165,7 +166,7 @@ function turned(value: Json): Json {
   return Object.fromEntries(Object.entries(value as Record<string, Json>).reverse().map(([key, item]) => [key, turned(item)]))
 }
 
-testOnce('a hash of JSON depends on the value, and not on the order of keys', (t) => {
+testOnce('a hash of JSON depends on the value, and not on the order of keys', slow, (t) => {
   holds(
     t,
     'turned',

@@ -20,6 +20,7 @@ import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { Clock } from '../../support/clock.js'
 import { holds } from '../../support/property.js'
 import { storeAt } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
 
 const spanMs = 1_000
 const kinds = ['counter', 'set'] as const
@@ -152,7 +153,7 @@ function sumFrom(digest: CellChecksums, index: number): Omit<Part, 'touched'> {
   return { low, high, bodies, cells }
 }
 
-test('checksums match the content after puts, drops and expiry changes in any order', (t) => {
+test('checksums match the content after puts, drops and expiry changes in any order', slow, (t) => {
   holds(
     t,
     'as counted anew',

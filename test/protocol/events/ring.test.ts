@@ -4,10 +4,11 @@
  */
 import test from 'tape'
 import { ring } from '../../support/ring.js'
+import { slow } from '../../support/slow.js'
 
 test(
   'delivers 50,000 events through a ring of three hosts once, in order, in constant memory',
-  { timeout: 60_000 },
+  { ...slow, timeout: 60_000 },
   async (t) => {
     const { heard, faults, keptMax } = await ring(50_000)
     t.deepEqual([heard, faults], [[50_000, 50_000], []])

@@ -13,6 +13,7 @@ import { Clock, doneIn, runPromises } from '../../support/clock.js'
 import { next, nodeOf } from '../../support/nodes.js'
 import { storeAt } from '../../support/stores.js'
 import { codeOf, thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 type Each<Names extends string[], What> = { [I in keyof Names]: What }
 
@@ -224,7 +225,7 @@ test('transfers its rights to a peer when a host without a journal closes, and g
   await Promise.all([again.close(), beta.close()])
 })
 
-test('keeps 1.4 kB of bytesMax in each budget for a host that left', (t) => {
+test('keeps 1.4 kB of bytesMax in each budget for a host that left', slow, (t) => {
   const clock = new Clock()
   const pods: Store[] = []
   const begin = (i: number): void => {
@@ -322,7 +323,7 @@ test('transfers rights to the remaining host when the others close at the same m
   }
 })
 
-test('transfers rights to the remaining host when the others leave within milliseconds', async (t) => {
+test('transfers rights to the remaining host when the others leave within milliseconds', slow, async (t) => {
   for (let seed = 1; seed <= 60; seed += 1) {
     const network = new Network({ seed, links: { latencyMs: { mean: 2 } } })
     const names = ['a', 'b', 'c', 'd', 'e']

@@ -10,6 +10,7 @@ import { distinct } from '../../../lib/host/store/handles/index.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 /** The ranks of a sketch of `count` texts. */
 function sketch(seed: string, count: number): Uint8Array {
@@ -21,7 +22,7 @@ function sketch(seed: string, count: number): Uint8Array {
   return ranks
 }
 
-test('estimates with an error of 1.6 % and no bias, from ten texts to a million', (t) => {
+test('estimates with an error of 1.6 % and no bias, from ten texts to a million', slow, (t) => {
   for (const [count, rounds] of [[10, 400], [1_000, 400], [10_000, 200], [100_000, 60], [1_000_000, 8]] as const) {
     for (const seed of ['', '10.0.', 'caller-']) {
       const errors = Array.from({ length: rounds }, (_, round) => estimateOf(sketch(`${seed}${round}/`, count)) / count - 1)
@@ -37,7 +38,7 @@ test('estimates with an error of 1.6 % and no bias, from ten texts to a million'
   t.end()
 })
 
-test('counts the texts of all hosts together, and keeps one cell', (t) => {
+test('counts the texts of all hosts together, and keeps one cell', slow, (t) => {
   const clock = new Clock()
   const stores = ['alpha', 'beta', 'gamma'].map((host) => storeAt(clock, host, { kinds: [distinct] })) as [Store, Store, Store]
   const [alpha, beta] = stores.map((store) => store.use(distinct, 'callers'))
@@ -60,7 +61,7 @@ test('counts the texts of all hosts together, and keeps one cell', (t) => {
   t.end()
 })
 
-test('reaches the same sketch when changes arrive in any order and repeatedly', (t) => {
+test('reaches the same sketch when changes arrive in any order and repeatedly', slow, (t) => {
   const texts = fc.array(fc.array(fc.string(), { maxLength: 30 }), { minLength: 1, maxLength: 4 })
   fc.assert(
     fc.property(texts, fc.infiniteStream(fc.nat()), (sets, order) => {

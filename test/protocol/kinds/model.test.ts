@@ -20,6 +20,7 @@ import {
   type Meaning
 } from '../../support/model.js'
 import { holds } from '../../support/property.js'
+import { slow } from '../../support/slow.js'
 
 /** One step of a random history: a host receives some changes, and then writes. */
 type Step = {
@@ -141,7 +142,7 @@ function whole(history: History): ModelHost {
   return new ModelHost('r').learnAll(history.facts)
 }
 
-test('converges when replicas receive the same changes in any order', (t) => {
+test('converges when replicas receive the same changes in any order', slow, (t) => {
   ofHistories(t, 'any order', (history, dice) => {
     const { facts } = history
     const one = whole(history)
@@ -183,7 +184,7 @@ function fed(from: readonly ModelHost[], dice: readonly number[]): ModelHost {
   return replica
 }
 
-test('reaches the same state whichever replica forwards a change, and whatever arrived before', (t) => {
+test('reaches the same state whichever replica forwards a change, and whatever arrived before', slow, (t) => {
   ofHistories(t, 'a part of it, then the rest, or through replicas that forward what they hold', (history, dice) => {
     const state = whole(history).state()
     const some = part(history, dice, 3)
@@ -388,7 +389,7 @@ function deliver(facts: readonly Fact[], wanted: string, ways: readonly number[]
   return ways.length
 }
 
-test('matches the model for every small history of a set, in every order', (t) => {
+test('matches the model for every small history of a set, in every order', slow, (t) => {
   const on = (element: string): Move['what'][] => (['add', 'delete', 'fold'] as const).map((act) => ({ act, element }))
   const clear = { act: 'clear', element: '' } as const
   const universes: [what: string, authors: string[], whats: Move['what'][]][] = [

@@ -26,6 +26,7 @@ import { Clock } from '../../support/clock.js'
 import { character, holds } from '../../support/property.js'
 import { FakePeer, storeAt, storesAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 type Expect<Holds extends true> = Holds
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends (<T>() => T extends B ? 1 : 2) ? true : false
@@ -386,7 +387,7 @@ test('lets the later of two concurrent writes win, and the greater author when s
 const act = fc.constantFrom('write', 'write', 'clear', 'join', 'cut')
 const move = fc.record({ by: fc.nat(2), act, after: fc.constantFrom(0, 1, 60, 400) })
 
-test('converges to a value that no host overwrote when clocks differ', (t) => {
+test('converges to a value that no host overwrote when clocks differ', slow, (t) => {
   const skews = fc.array(fc.integer({ min: -29_000, max: 29_000 }), { minLength: 3, maxLength: 3 })
   holds(
     t,

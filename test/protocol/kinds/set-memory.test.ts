@@ -8,6 +8,7 @@ import { Clock } from '../../support/clock.js'
 import { codeOf, storeAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'
 import { cellsOf, chain, fakePeer, said, values } from './sets.js'
+import { slow } from '../../support/slow.js'
 
 test('holds few cells when one host, or two in turn, add and remove an element repeatedly', (t) => {
   for (const others of [[], ['stays']]) {
@@ -81,7 +82,7 @@ test('adds and removes elements without end when one element always stays', (t) 
   t.end()
 })
 
-test('adds and removes elements without end, in any order, while fewer than half of elementsMax are present', (t) => {
+test('adds and removes elements without end, in any order, while fewer than half of elementsMax are present', slow, (t) => {
   for (const count of [100, 300, 450]) {
     const set = storeAt(new Clock(), 'α', { limits: { elementsMax: 1_000 } }).set('s')
     const chance = new Chance(count)
@@ -111,7 +112,7 @@ test('accepts new elements in a once full set when most are removed, whichever s
   t.end()
 })
 
-test('can empty a set when many lives of a host have added to it', (t) => {
+test('can empty a set when many lives of a host have added to it', slow, (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'α')
   store.set('s').add('stays')

@@ -5,6 +5,7 @@ import test from 'tape'
 import { bigint, link, type Store } from '../../../index.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt, storesAt } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
 
 const elementsMax = 400
 
@@ -16,7 +17,7 @@ function pair(clock: Clock): [Store, Store] {
   return [a, b]
 }
 
-test('adds and removes any number of elements when few are present at a time', (t) => {
+test('adds and removes any number of elements when few are present at a time', slow, (t) => {
   for (const lasting of [[], ['stays', 'stays too']]) {
     const clock = new Clock()
     const [a, b] = pair(clock)

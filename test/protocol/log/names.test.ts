@@ -7,6 +7,7 @@ import test from 'tape'
 import { hashOf, type HashKey } from '../../../lib/base/siphash.js'
 import { Names, type Name } from '../../../lib/protocol/log/names.js'
 import { character, holds } from '../../support/property.js'
+import { slow } from '../../support/slow.js'
 
 const key: HashKey = [0x03020100, 0x07060504]
 
@@ -130,7 +131,7 @@ function remove(names: Names, name: Name): void {
 
 const phase = fc.record({ goes: fc.boolean(), from: fc.nat(400), count: fc.nat(300) })
 
-test('finds the same names as a Map after random adds and removals', (t) => {
+test('finds the same names as a Map after random adds and removals', slow, (t) => {
   holds(
     t,
     'after every step',
@@ -183,7 +184,7 @@ test('leaves nothing of a removed name, at any size of the table', (t) => {
   t.end()
 })
 
-test('moves at most one segment of 1,024 slots in a step', (t) => {
+test('moves at most one segment of 1,024 slots in a step', slow, (t) => {
   const names = new Names(key)
   let most = 0
   const step = (act: () => void): void => {

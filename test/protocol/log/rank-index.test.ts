@@ -10,6 +10,7 @@ import { noRow, type Change } from '../../../lib/protocol/log/change.js'
 import { Log } from '../../../lib/protocol/log/log.js'
 import { RankIndex } from '../../../lib/protocol/log/rank-index.js'
 import { holds } from '../../support/property.js'
+import { slow } from '../../support/slow.js'
 
 /** The same value as in lib/protocol/log/rank-index.ts. */
 const blockMax = 512
@@ -167,7 +168,7 @@ test('lists changes in order after random inserts and drops', (t) => {
   t.end()
 })
 
-test('lists changes in order when they fill many blocks', (t) => {
+test('lists changes in order when they fill many blocks', slow, (t) => {
   for (const [what, by] of orders) {
     const pair = new Pair(by)
     let state = 11
@@ -203,7 +204,7 @@ test('lists changes in order when they fill many blocks', (t) => {
   t.end()
 })
 
-test('keeps no stale entry when one change stays and all others are overwritten repeatedly', (t) => {
+test('keeps no stale entry when one change stays and all others are overwritten repeatedly', slow, (t) => {
   for (const [what, by] of orders) {
     const pair = new Pair(by)
     const others = 2 * blockMax

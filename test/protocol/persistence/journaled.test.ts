@@ -7,6 +7,7 @@ import { journaled, type JournaledOptions } from '../../sim/journaled.js'
 import { countAfterUnkeptConfirmation, fullDisk, journalMutations } from '../../sim/mutations/persistence.js'
 import { find } from '../../sim/mutations.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from '../../sim/seeds.js'
+import { slow } from '../../support/slow.js'
 
 const seeds = seedsOf(Number(process.env['HISTORIES'] ?? 40))
 
@@ -48,7 +49,7 @@ testOnce('counts nothing twice when a host met its peer while its disk was full'
 })
 
 for (const mutation of journalMutations) {
-  testOnce(`finds the planted bug: ${mutation.name}`, (t) => {
+  testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
     // An audit would repair the damage of some bugs.
     const faultsAt = (i: number): string[] => journaled(i, { ...mutation.journal, audit: false })
     const found = find(mutation, 400, faultsAt)

@@ -12,6 +12,7 @@ import { Program } from '../../support/program.js'
 import { storeAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'
 import { cellsOf, chain, ends, goTo, graceMs, keptMs, lifeMs, mortal, newMs, skewMsMax, sorts } from './ending.js'
+import { slow } from '../../support/slow.js'
 
 const silence: GossipListener = {
   change: () => {},
@@ -48,7 +49,7 @@ function total(steps: number[]): number {
   return steps.reduce((sum, n) => sum + n, 0)
 }
 
-test('drops 200,000 names that are due together in bounded steps', (t) => {
+test('drops 200,000 names that are due together in bounded steps', slow, (t) => {
   const count = 200_000
   const counter = new CounterKind(integer)
   let now = 1_700_000_000_000
@@ -186,7 +187,7 @@ test('leaves no timer when the store is closed', (t) => {
   t.end()
 })
 
-test('does not keep the process alive for names that will expire', async (t) => {
+test('does not keep the process alive for names that will expire', slow, async (t) => {
   const code = `
     import { createStore } from './index.ts'
     const store = createStore({ host: 'α', expireDefault: 3_600_000 })

@@ -18,10 +18,11 @@ import {
   sendsHeldInPass,
   sentAfterAck
 } from '../../sim/copy-stories.js'
+import { slow } from '../../support/slow.js'
 
 // A frame takes 1 ms and 0.1 ms of jitter. A route has one link among 8 hosts, and two among 30.
 for (const [hosts, p99Ms] of [[8, 1.7], [30, 2.8]] as const) {
-  test(`brings a change about once and by the shortest route when ${hosts} hosts form a mesh`, (t) => {
+  test(`brings a change about once and by the shortest route when ${hosts} hosts form a mesh`, slow, (t) => {
     const network = mesh({ hosts })
     warmUp(network, { writers: hosts, what: 'changes' })
     const loads: Load[] = [
@@ -52,7 +53,7 @@ const failures: [string, number, (network: Network) => void][] = [
 ]
 
 for (const [failure, maxMs, cause] of failures) {
-  test(`delivers each event once and in order within ${maxMs} ms when ${failure}`, (t) => {
+  test(`delivers each event once and in order within ${maxMs} ms when ${failure}`, slow, (t) => {
     const network = mesh({ hosts: 16 })
     const load: Load = { what: 'events', rate: 20, turns: 30, writers: 1 }
     warmUp(network, load)
@@ -74,7 +75,7 @@ for (const [failure, maxMs, cause] of failures) {
 }
 
 for (const hosts of [8, 30]) {
-  test(`is as fast as flooding with at most two copies when the links of ${hosts} hosts take 1 to 10 ms`, (t) => {
+  test(`is as fast as flooding with at most two copies when the links of ${hosts} hosts take 1 to 10 ms`, slow, (t) => {
     const network = mesh({ hosts, latencyMs: (_, link) => 1 + link * 7 % 10 })
     const load: Load = { what: 'changes', rate: 20, turns: hosts, writers: hosts }
     // The first change of each author is flooded.
@@ -86,7 +87,7 @@ for (const hosts of [8, 30]) {
   })
 }
 
-test('returns to one copy within seconds when all links were slow for a moment', (t) => {
+test('returns to one copy within seconds when all links were slow for a moment', slow, (t) => {
   let slowMs = 0
   const network = mesh({ hosts: 16, latencyMs: ({ chance }) => 1 + chance.span(0.1) + slowMs })
   const load: Load = { what: 'changes', rate: 20, turns: 16, writers: 16 }
@@ -100,7 +101,7 @@ test('returns to one copy within seconds when all links were slow for a moment',
   t.end()
 })
 
-test('acknowledges at most six times a second on a link that carries no changes', (t) => {
+test('acknowledges at most six times a second on a link that carries no changes', slow, (t) => {
   const network = mesh({ hosts: 8 })
   const load: Load = { what: 'changes', rate: 100, turns: 200, writers: 1 }
   const frames = (): number => {
@@ -115,7 +116,7 @@ test('acknowledges at most six times a second on a link that carries no changes'
   t.end()
 })
 
-test('takes the route with more links when it is faster', (t) => {
+test('takes the route with more links when it is faster', slow, (t) => {
   const network = mesh({ hosts: 0 })
   for (const name of ['writer', 'far', 'near', 'nearer', 'reader']) network.add(name)
   network.link('far', 'reader', { latencyMs: 40 })
@@ -128,27 +129,27 @@ test('takes the route with more links when it is faster', (t) => {
   t.end()
 })
 
-test('takes another route at once when a link ends', (t) => {
+test('takes another route at once when a link ends', slow, (t) => {
   t.ok(delayAfterCut() <= 20)
   t.end()
 })
 
-test('delays only the first changes when a route falls silent', (t) => {
+test('delays only the first changes when a route falls silent', slow, (t) => {
   t.ok(delayBehindSilence() <= 20)
   t.end()
 })
 
-test('delays only the first changes when a route becomes slow', (t) => {
+test('delays only the first changes when a route becomes slow', slow, (t) => {
   t.ok(delayBehindLateSource() <= 20)
   t.end()
 })
 
-test('keeps more than bufferMax events while they are held back', (t) => {
+test('keeps more than bufferMax events while they are held back', slow, (t) => {
   t.equal(eventsLostBehindSilence(), 0)
   t.end()
 })
 
-test('claims only what held-back changes do not affect', (t) => {
+test('claims only what held-back changes do not affect', slow, (t) => {
   t.deepEqual(claimedWhileHolding(), [3], 'the other author')
   t.deepEqual(claimedWhileHolding(true), [], 'no author behind the clear of a set')
   t.ok(sendsHeldInPass(), 'a full pass sends them before its claim')
@@ -157,7 +158,7 @@ test('claims only what held-back changes do not affect', (t) => {
   t.end()
 })
 
-test('passes on the counts of members once the changes before them are acknowledged', async (t) => {
+test('passes on the counts of members once the changes before them are acknowledged', slow, async (t) => {
   t.deepEqual([checkpointsWhileHolding(true), checkpointsWhileHolding(false)], [6, 1])
   const fleet = new Fleet(1)
   for (let i = 1; i <= 4; i += 1) fleet.start(`h${i}`, { connect: uriOf(i % 4 + 1) })
@@ -175,12 +176,12 @@ test('passes on the counts of members once the changes before them are acknowled
   t.end()
 })
 
-test('sends only the unacknowledged held-back changes when their time is up', (t) => {
+test('sends only the unacknowledged held-back changes when their time is up', slow, (t) => {
   t.deepEqual(sentAfterAck(), ['three'])
   t.end()
 })
 
-test('returns to one copy when the source stays slower than an equal route after an outage', (t) => {
+test('returns to one copy when the source stays slower than an equal route after an outage', slow, (t) => {
   const network = mesh({ hosts: 0 })
   for (const name of ['writer', 'left', 'right', 'reader']) network.add(name)
   const pairs = [['writer', 'left'], ['writer', 'right'], ['left', 'reader'], ['right', 'reader']] as const

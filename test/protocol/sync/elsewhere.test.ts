@@ -10,8 +10,9 @@ import { Network } from '../../../lib/sim/network.js'
 import { simulate } from '../../../lib/sim/simulation.js'
 import { behindEachOther, latestAfterSilence, lostBehindEvents } from '../../sim/stories.js'
 import { FakePeer } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
 
-test('delivers a change about once to each host in a full mesh', (t) => {
+test('delivers a change about once to each host in a full mesh', slow, (t) => {
   const { redundancy, missed, frames, writes } = simulate({
     hosts: 6,
     topology: 'mesh',
@@ -28,7 +29,7 @@ test('delivers a change about once to each host in a full mesh', (t) => {
   t.end()
 })
 
-test('keeps duplicates low over time when hosts seldom write', (t) => {
+test('keeps duplicates low over time when hosts seldom write', slow, (t) => {
   const { redundancy } = simulate({
     hosts: 5,
     topology: 'mesh',
@@ -162,7 +163,7 @@ test('stops waiting when two hosts each rely on the other for a third host’s c
   t.end()
 })
 
-test('detects such mutual waiting after one wait of at most half a second', (t) => {
+test('detects such mutual waiting after one wait of at most half a second', slow, (t) => {
   for (const seed of [2, 3, 4, 5]) {
     const behindMs = behindEachOther(seed)
     t.ok(behindMs <= 500, `${behindMs} ms with seed ${seed}`)

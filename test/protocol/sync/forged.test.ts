@@ -6,6 +6,7 @@ import { forgedUnder } from '../../sim/forged.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { theftHistory } from '../../sim/theft.js'
 import { World, hello, made, together } from '../../sim/world.js'
+import { slow } from '../../support/slow.js'
 
 test('forwards both changes that share an author and seq, in frames of any size', (t) => {
   for (const batchBytes of [1, 150, 65_536]) {
@@ -102,7 +103,7 @@ test('takes the later expiry and drops nothing when a held change returns with a
   t.end()
 })
 
-test('delivers new writes of every host after random histories with forgers', (t) => {
+test('delivers new writes of every host after random histories with forgers', slow, (t) => {
   const seeds = seedsOf(400)
   t.deepEqual(faultsIn(seeds, theftHistory), [], toldOf(seeds))
   t.end()

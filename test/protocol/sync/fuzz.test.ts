@@ -23,6 +23,7 @@ import { epoch, placeOf, ModelHost, type Fact } from '../../support/model.js'
 import { Dice, madeUp, mutated, pieces, type Universe } from '../../support/mutate.js'
 import { argsOf } from '../../support/program.js'
 import { seedsOf, testOnce } from '../../sim/seeds.js'
+import { slow } from '../../support/slow.js'
 
 type Fields = Record<string, unknown>
 
@@ -632,7 +633,7 @@ function tests(): void {
 
   let heap: Promise<Record<string, number>> | null = null
 
-  testOnce('keeps no memory after 20,000 refused frames', async (t) => {
+  testOnce('keeps no memory after 20,000 refused frames', slow, async (t) => {
     const { ended = Infinity } = await (heap ??= measured(20_000))
     t.ok(ended < 1_000_000, `${ended} bytes once their sessions ended`)
   })

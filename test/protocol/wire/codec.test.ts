@@ -11,6 +11,7 @@ import type { Abort, Source } from '../../../lib/base/pull.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { Sized, sizeOf } from '../../../lib/protocol/wire/size.js'
 import { codeOf } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 type Chunk = Uint8Array | string
 type Result<T> = { end: Abort; items: T[] }
@@ -168,7 +169,7 @@ test('reads a frame of 1 MiB that arrives one byte at a time', (t) => {
   t.end()
 })
 
-test('does not overflow the stack on a million synchronous frames or chunks', (t) => {
+test('does not overflow the stack on a million synchronous frames or chunks', slow, (t) => {
   let count = 0
   const many: Source<string> = (abort, cb) => cb(abort || (count++ === 1_000 ? true : null), '1\n\n'.repeat(1_000))
   t.equal(run(doubleline.parse()(many)).items.length, 1_000_000)

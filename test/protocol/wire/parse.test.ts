@@ -13,6 +13,7 @@ import type { Parsed } from '../../../lib/protocol/wire/parse.js'
 import { parseAll as parse } from '../../../lib/protocol/wire/parse-optional.js'
 import { World } from '../../sim/world.js'
 import { thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 type Fields = Record<string, unknown>
 
@@ -339,7 +340,7 @@ function property(t: Test, run: (bytes: Uint8Array) => void): void {
   t.end()
 }
 
-test('parses corrupted golden frames, or throws only coded errors', (t) => {
+test('parses corrupted golden frames, or throws only coded errors', slow, (t) => {
   let passed = 0
   property(t, (bytes) =>
     fed(bytes, (frame) => {
@@ -348,7 +349,7 @@ test('parses corrupted golden frames, or throws only coded errors', (t) => {
   console.log(`# ${passed} messages passed`)
 })
 
-test('accepts corrupted frames or ends the session with a code, and keeps own changes intact', (t) => {
+test('accepts corrupted frames or ends the session with a code, and keeps own changes intact', slow, (t) => {
   const greeting = JSON.parse(texts[0] as string) as unknown
   const first = JSON.parse(texts.find((text) => text.startsWith('{"s":[1,')) as string) as unknown
   property(t, (bytes) => {
