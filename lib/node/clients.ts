@@ -7,7 +7,7 @@ import { isGossipError } from '../base/errors.js'
 import type { Store } from '../host/store/store.js'
 import { mismatchOf } from './links/link-refusals.js'
 import type { Messenger } from './packets/messenger.js'
-import type { Platform } from './options.js'
+import type { Platform } from './platform.js'
 
 export function clientServerOf(node: Messenger, store: Store, platform: Platform, random?: () => number): ClientServer {
   const { links } = node

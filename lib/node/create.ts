@@ -11,7 +11,8 @@ import { readAddress } from '../transport/uri.js'
 import { ws } from '../transport/ws.js'
 import { Mesh } from './mesh/mesh.js'
 import type { GossipNode } from './node.js'
-import type { NodeOptions, Platform } from './options.js'
+import type { NodeOptions } from './options.js'
+import type { Platform } from './platform.js'
 import { ProcessNode } from './process-node.js'
 
 function throwNoCertificates(): never {

@@ -17,7 +17,8 @@ import { Links } from './links/links.js'
 import { Listening } from './links/listening.js'
 import type { Member, NodeMesh } from './mesh/members.js'
 import { Messenger } from './packets/messenger.js'
-import { nodeOptions, openCore, tooManyKept, type NodeOptions, type Platform } from './options.js'
+import { nodeOptions, openCore, tooManyKept, type NodeOptions } from './options.js'
+import type { Platform } from './platform.js'
 import { PacketQueues } from './packets/packet-queues.js'
 import { peersOf, type NodePeer } from './links/peers.js'
 import { Questions } from './packets/questions.js'
@@ -62,7 +63,7 @@ export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
     this.questions = new Questions(this, this.core, random() * 2 ** 32 >>> 0)
     this.readyWaiters = new Waiters(this.core.time)
     this.core.on('coherent', () => this.readyWaiters.review())
-    this.links.mesh = this.createMesh(platform, mesh === true)
+    this.links.attachMesh(this.createMesh(platform, mesh === true))
     this.listening = new Listening(transports, this.links, (uri) => this.onListening(uri), (error) => this.onListenError(error))
     this.listening.open(listen)
     this.cancelOnWake = platform.onWake?.(() => this.links.handle({ type: 'wake' }))

@@ -3,19 +3,19 @@
  */
 import type { Core } from '../host/core/core.js'
 import { createCore } from '../host/core/create.js'
-import type { Membership } from '../host/members/membership.js'
 import { checkOptions, flag, type CoreOptions, type Rule, type Rules } from '../host/core/options.js'
 import { GossipError, misuse } from '../base/errors.js'
 import type { Journal } from '../protocol/persistence/journal.js'
 import { isObject } from '../base/json.js'
-import { uriBytesMax, urisMax, withLimits, type GivenLimits, type Limits } from '../base/limits.js'
+import { uriBytesMax, urisMax, withLimits, type Limits } from '../base/limits.js'
 import { exceeds } from '../base/utf8.js'
 import { storeFactory, type NameOptions } from '../host/store/options.js'
 import { withoutSecrets } from '../transport/secrets.js'
-import type { OwnTransport, Transport } from '../transport/transport.js'
-import type { Links } from './links/links.js'
-import type { NodeMesh } from './mesh/members.js'
+import type { OwnTransport } from '../transport/transport.js'
 import { Transports } from './links/transports.js'
+import type { Platform } from './platform.js'
+
+export type { Platform }
 
 /** The options of `createNode`: those of `createStore`, and where to listen and to dial. */
 export type NodeOptions = Omit<CoreOptions, 'journal'> & NameOptions & {
@@ -66,37 +66,6 @@ function nodeRules(): Rules<NodeOptions> {
     mesh: ["true, false or 'passive'", (value) => typeof value === 'boolean' || value === 'passive'],
     advertise: addresses
   }
-}
-
-export type AddressUse = 'dial' | 'listen'
-
-/** What the mesh needs of its node. */
-export type MeshContext = {
-  core: Core
-  membership: Membership
-  links: Links
-  transports: Transports
-  /** Whether the node tells its addresses and dials members. Otherwise it only keeps the list. */
-  isActive: boolean
-  /** See `MemberNode.onReview`. */
-  onReview: () => void
-  warn: (message: string) => void
-}
-
-/** What differs between Node and a browser. */
-export interface Platform {
-  /** Returns the default transports, by scheme. */
-  transports(): Record<string, Transport>
-  /** Returns the full form of an address, with its scheme. Throws `ERR_OPTION` if it is invalid. */
-  address(given: unknown, use: AddressUse): string
-  /** Opens the journal for a string in the option `journal`. */
-  journal(name: string, limits: GivenLimits | undefined): Journal
-  /** Creates the mesh of a node. A browser has none. */
-  mesh?(context: MeshContext): NodeMesh
-  /** Shows an error to the developer, without ending the program. */
-  warn(error: unknown): void
-  /** Calls `wake` whenever the network may be back. Returns a function that cancels this. */
-  onWake?(wake: () => void): () => void
 }
 
 type NodeCoreOptions = Pick<NodeOptions, keyof CoreOptions>

@@ -31,13 +31,13 @@ export type OverIp = {
 const loopbacks = ['127.0.0.1', '::1']
 
 export function overIp({ scheme, lookup, serve, dial }: OverIp): Transport {
-  const places = async (uri: string, signal: AbortSignal): Promise<string[]> => {
+  const resolve = async (uri: string, signal: AbortSignal): Promise<string[]> => {
     const { host, port } = readIp(uri, scheme)
     if (isIP(host) !== 0 || (isLocalhost(host) && lookup === undefined)) return [uri]
     return (await addressesOf(host, lookup ?? dns.lookup, signal)).map((address) => writeIp(scheme, address, port))
   }
   return {
-    places,
+    places: resolve,
     async listen(uri, accept, refuse = () => {}) {
       const { host, port } = readIp(uri, scheme)
       const make = (): Server => serve((connection) => accept(connection, connection.remoteAddress ?? null), refuse)
@@ -49,8 +49,8 @@ export function overIp({ scheme, lookup, serve, dial }: OverIp): Transport {
       if (signal.aborted) throw unreached(signal.reason)
       if (isIP(host) !== 0) return dial(host, port, signal)
       const isLoopbackName = isLocalhost(host) && lookup === undefined
-      const found = isLoopbackName ? loopbacks.map((address) => writeIp(scheme, address, port)) : await places(uri, signal)
-      return (await race(found, (place, attempt) => dial(readIp(place, scheme).host, port, attempt), signal)).connection
+      const found = isLoopbackName ? loopbacks.map((address) => writeIp(scheme, address, port)) : await resolve(uri, signal)
+      return (await race(found, (resolved, attempt) => dial(readIp(resolved, scheme).host, port, attempt), signal)).connection
     },
     check: (uri) => {
       readIp(uri, scheme)

@@ -14,12 +14,12 @@ const staggerMs = 250
  * Resolves with the first connection and its address. Rejects if all attempts fail, or on abort.
  */
 export function race(
-  places: readonly string[],
-  connect: (place: string, signal: AbortSignal) => Promise<Connection>,
+  resolvedUris: readonly string[],
+  connect: (resolved: string, signal: AbortSignal) => Promise<Connection>,
   signal: AbortSignal
-): Promise<{ connection: Connection; place: string }> {
+): Promise<{ connection: Connection; resolved: string }> {
   return new Promise((resolve, reject) => {
-    const waiting = [...places]
+    const waiting = [...resolvedUris]
     const attempts = new Set<AbortController>()
     const failures: unknown[] = []
     let timer: NodeJS.Timeout | undefined
@@ -36,17 +36,17 @@ export function race(
     }
     const begin = (): void => {
       clearTimeout(timer)
-      const place = waiting.shift()
-      if (place === undefined) return
+      const resolved = waiting.shift()
+      if (resolved === undefined) return
       const attempt = new AbortController()
       attempts.add(attempt)
       if (waiting.length > 0) timer = setTimeout(begin, staggerMs)
       // A custom transport may throw instead of rejecting.
-      Promise.resolve().then(() => connect(place, attempt.signal)).then((connection) => {
+      Promise.resolve().then(() => connect(resolved, attempt.signal)).then((connection) => {
         attempts.delete(attempt)
         if (isOver) return connection.destroy()
         finish()
-        resolve({ connection, place })
+        resolve({ connection, resolved })
       }, (error: unknown) => {
         attempts.delete(attempt)
         failures.push(error)

@@ -8,6 +8,6 @@ const password = /^(\w+:\/\/[^/?#@:]*:)[^/?#@]+(?=@)/
 
 /** Returns an address that is safe to show. */
 export function withoutSecrets(address: string): string {
-  const [place = '', ...query] = address.split(/(?=\?)/)
-  return place.replace(password, '$1***') + query.join('').replace(secret, '$1***')
+  const [base = '', ...query] = address.split(/(?=\?)/)
+  return base.replace(password, '$1***') + query.join('').replace(secret, '$1***')
 }

@@ -141,7 +141,10 @@ test('reaches a slow address of a name among dead ones', async (t) => {
     })
   }
   const won = await race(['dead', 'refused', 'slow', 'last'], connect, new AbortController().signal)
-  t.deepEqual([won, begun, given], [{ connection: left, place: 'slow' }, ['dead', 'refused', 'slow', 'last'], ['dead', 'last']])
+  t.deepEqual(
+    [won, begun, given],
+    [{ connection: left, resolved: 'slow' }, ['dead', 'refused', 'slow', 'last'], ['dead', 'last']]
+  )
 })
 
 test('names each reason when no address of a name answers', async (t) => {

@@ -55,6 +55,10 @@ export class Membership implements MemberDoubts {
     coherence.members = this
   }
 
+  attachNode(node: MemberNode): void {
+    this.node = node
+  }
+
   /** Lets a new session carry the list, if changes flow both ways. */
   attach(session: Session): void {
     if (!session.options.send || !session.options.receive) return

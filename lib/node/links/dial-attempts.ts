@@ -1,5 +1,5 @@
 /**
- * Performs the dials of a node. An address may resolve to several IP addresses, called "places".
+ * Performs the dials of a node. An address may resolve to several IP addresses.
  * The dial tries them in a race, and uses the first connection that opens.
  */
 import type { DialInput } from '../../protocol/dial/actions.js'
@@ -34,7 +34,11 @@ export class DialAttempts {
   }
 
   async #dial(attempt: DialAttempt, signal: AbortSignal): Promise<DialInput<Connection>> {
-    const found = await this.transports.dial(attempt.uri, signal, (places) => this.links.dial.placesToTry(attempt, places))
+    const found = await this.transports.dial(
+      attempt.uri,
+      signal,
+      (resolvedUris) => this.links.dial.resolvedToTry(attempt, resolvedUris)
+    )
     return found === null ? { type: 'dialSkipped', attempt } : { type: 'dialled', attempt, ...found }
   }
 }

@@ -3,7 +3,7 @@
  */
 import type { NodeEvents } from '../events.js'
 import { mismatchOf, RepeatFilter } from './link-refusals.js'
-import type { Platform } from '../options.js'
+import type { Platform } from '../platform.js'
 
 /**
  * After this many failed dials, the address is probably wrong. The dials take about 30 s, which

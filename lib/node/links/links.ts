@@ -10,6 +10,7 @@ import type { DialAction, DialInput } from '../../protocol/dial/actions.js'
 import { Dial, type DialOptions } from '../../protocol/dial/dial.js'
 import type { CloseReason, Link, LinkEnd, LinkMessage } from '../../protocol/dial/link.js'
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
+import { BoundedMap } from '../../base/bounded-map.js'
 import type { GossipError } from '../../base/errors.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
@@ -33,6 +34,8 @@ export class Links {
   readonly #queue = new ActionQueue<Action>((action) => this.#perform(action))
   readonly #attempts: DialAttempts
   readonly #refusals = new RepeatFilter()
+  /** Bounded, because hosts behind a DNS name may go away for good. */
+  readonly #failures: BoundedMap<string, Error | null>
   readonly #alarm: Alarm
   #isClosed = false
 
@@ -44,8 +47,21 @@ export class Links {
   ) {
     this.#alarm = alarmOf(core.time, () => this.handle({ type: 'tick' }))
     this.dial = new Dial({ host: core.host, limits: core.limits, random, advertise })
+    this.#failures = new BoundedMap(2 * core.limits.outboundMax)
     this.#attempts = new DialAttempts(transports, this)
     this.open = new OpenLinks(core, this)
+  }
+
+  attachMesh(mesh: NodeMesh | null): void {
+    this.mesh = mesh
+  }
+
+  /**
+   * Returns why the last dial of a host or an address failed; undefined once it has a link. Null
+   * means that the connection to an address was closed without an error, before any hello.
+   */
+  failureOf(hostOrUri: string): Error | null | undefined {
+    return this.#failures.get(hostOrUri)
   }
 
   /** Passes an input to `Dial`, and performs the resulting actions. */
@@ -150,6 +166,7 @@ export class Links {
         return this.reportLost(action.host)
       case 'backoff': {
         const { hostOrUri, waitMs, failures, error } = action
+        if (error !== null || hostOrUri.includes('://')) this.#failures.set(hostOrUri, error)
         return node.emit('backoff', hostOrUri, { waitMs, failures, error })
       }
       case 'drain':
@@ -160,7 +177,11 @@ export class Links {
   }
 
   #connected({ host, link, how }: Extract<Action, { type: 'connected' }>): void {
-    if (how !== 'moved') this.node.emit(how === 'new' ? 'connect' : 'reconnect', host, uriOf(link))
+    if (how !== 'moved') {
+      const uri = uriOf(link)
+      for (const hostOrUri of [host, uri ?? host]) this.#failures.delete(hostOrUri)
+      this.node.emit(how === 'new' ? 'connect' : 'reconnect', host, uri)
+    }
     // Packets may be waiting for this link.
     this.open.get(link)?.session.wake()
   }
@@ -175,12 +196,9 @@ export class Links {
     }
   }
 
-  /** Closes a link. If no other link takes over, it first sends the queued packets. */
   #closeLink(link: Link, reason: CloseReason): void {
-    const open = this.open.get(link)
-    if (open === undefined) return
-    open.isDraining = reason === 'close' || reason === 'unkept'
-    open.session.close(reason)
+    if (this.open.get(link) === undefined) return
+    this.open.close(link, reason)
     if (reason === 'name') this.reportRefusal(reason, link.address ?? link.uri, nameTaken(link.peer?.host ?? ''))
   }
 }

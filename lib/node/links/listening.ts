@@ -51,6 +51,10 @@ export class Listening {
     return this.listeners.map(({ uri }) => uri)
   }
 
+  serveClients(clients: ClientListener): void {
+    this.clients = clients
+  }
+
   /** Whether all listeners are open. Throws the error of the first one that failed. */
   isOpen(): boolean {
     if (this.#failure !== null) throw this.#failure.error

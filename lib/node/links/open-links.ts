@@ -2,7 +2,7 @@
  * Holds the open links of a node. Each joins a connection, the codec and a session.
  */
 import type { Core } from '../../host/core/core.js'
-import type { Link } from '../../protocol/dial/link.js'
+import type { CloseReason, Link } from '../../protocol/dial/link.js'
 import { GossipError } from '../../base/errors.js'
 import type { Access } from '../../protocol/sync/access.js'
 import type { Session } from '../../protocol/sync/session.js'
@@ -47,7 +47,7 @@ export class OpenLinks {
    * @throws GossipError as `createStream` does. The connection is then untouched.
    */
   start(link: Link, connection: Connection): void {
-    link.proven = connection.host !== undefined
+    if (connection.host !== undefined) link.markProven()
     const port = new LinkPort(link, this.links)
     const options = {
       id: connection.user ?? link.uri ?? link.address,
@@ -63,9 +63,17 @@ export class OpenLinks {
       onEnd: (error) => this.links.ended(link, { error, left: session.left, mirrored: session.mirrored }),
       onDone: () => this.#remove(link)
     })
-    port.session = session
+    port.attach(session)
     this.#all.set(link, { link, connection, port, session, isDraining: false })
     pipeFrames(stream, connection, this.core.limits)
+  }
+
+  /** Closes a link. If no other link takes over, it first sends the queued packets. */
+  close(link: Link, reason: CloseReason): void {
+    const open = this.#all.get(link)
+    if (open === undefined) return
+    open.isDraining = reason === 'close' || reason === 'unkept'
+    open.session.close(reason)
   }
 
   /** Marks all links as draining. */

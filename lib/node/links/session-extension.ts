@@ -44,6 +44,10 @@ export class LinkPort implements Extension {
     return this.sent.length === 0 && this.links.outbox(this.link)?.hasUnsent !== true
   }
 
+  attach(session: Session): void {
+    this.session = session
+  }
+
   next(now: number): Frame | null {
     const { session, message } = this
     if (message !== null) {

@@ -6,7 +6,7 @@ import { misuse, shown } from '../../base/errors.js'
 import type { Connection } from '../../transport/connection.js'
 import { race } from '../../transport/race.js'
 import type { OwnTransport, Transport } from '../../transport/transport.js'
-import type { AddressUse, Platform } from '../options.js'
+import type { AddressUse, Platform } from '../platform.js'
 
 export class Transports {
   private readonly byScheme: Map<string, Transport>
@@ -79,19 +79,19 @@ export class Transports {
     })
   }
 
-  /** Dials an address. `choose` picks among its places; if it picks none, the result is null. */
+  /** Dials an address. `choose` picks among the resolved ones. If it picks none, gives null. */
   async dial(
     uri: string,
     signal: AbortSignal,
-    choose: (places: readonly string[]) => readonly string[]
-  ): Promise<{ connection: Connection; place: string | null } | null> {
+    choose: (resolvedUris: readonly string[]) => readonly string[]
+  ): Promise<{ connection: Connection; resolved: string | null } | null> {
     const transport = this.of(uri)
-    const connect = async (place: string, stop: AbortSignal): Promise<Connection> =>
-      connectionOf(await transport.connect(place, stop))
-    const resolved = await transport.places?.(uri, signal)
-    if (resolved === undefined) return { connection: await connect(uri, signal), place: null }
-    const places = choose(resolved)
-    return places.length === 0 ? null : race(places, connect, signal)
+    const connect = async (resolved: string, stop: AbortSignal): Promise<Connection> =>
+      connectionOf(await transport.connect(resolved, stop))
+    const all = await transport.places?.(uri, signal)
+    if (all === undefined) return { connection: await connect(uri, signal), resolved: null }
+    const resolvedUris = choose(all)
+    return resolvedUris.length === 0 ? null : race(resolvedUris, connect, signal)
   }
 }
 

@@ -94,7 +94,8 @@ export class MeshDials {
     const cancelTimeout = time.after(limits.dialMs, fail, true)
     this.#running.set(host, fail)
     // The policy also applies to the IP addresses of a name.
-    const allowed = (places: readonly string[]): string[] => places.filter((place) => this.#policy.allows(place))
+    const allowed = (resolvedUris: readonly string[]): string[] =>
+      resolvedUris.filter((resolved) => this.#policy.allows(resolved))
     this.transports.dial(uri, signal, allowed).then((found) => {
       if (found === null) return fail()
       const { connection } = found

@@ -2,8 +2,12 @@
  * Defines what a node shows of its members, and how it calls its mesh. The mesh itself (`mesh.ts`)
  * needs Node.js, so web pages do not load it.
  */
+import type { Core } from '../../host/core/core.js'
+import type { Membership } from '../../host/members/membership.js'
 import type { DialInput } from '../../protocol/dial/actions.js'
 import type { Connection } from '../../transport/connection.js'
+import type { Links } from '../links/links.js'
+import type { Transports } from '../links/transports.js'
 
 /** A host on the member list. */
 export type Member = {
@@ -27,6 +31,19 @@ export type MemberUpdate = Omit<Member, 'state'> & { state: Member['state'] | 'l
  * member, because the network has no key. `membersMax`: the list is full.
  */
 export type MeshProblem = 'address' | 'untrusted' | 'membersMax'
+
+/** What the mesh needs of its node. */
+export type MeshContext = {
+  core: Core
+  membership: Membership
+  links: Links
+  transports: Transports
+  /** Whether the node tells its addresses and dials members. Otherwise it only keeps the list. */
+  isActive: boolean
+  /** See `MemberNode.onReview`. */
+  onReview: () => void
+  warn: (message: string) => void
+}
 
 /** The mesh of a node. */
 export interface NodeMesh {

@@ -12,10 +12,9 @@ import { freshMs } from '../../host/members/entry.js'
 import type { MemberChange, MemberStatus } from '../../host/members/member-list.js'
 import type { Connection } from '../../transport/connection.js'
 import { isToken } from '../../protocol/wire/checks.js'
-import type { Member, MemberUpdate, MeshProblem, NodeMesh } from './members.js'
+import type { Member, MemberUpdate, MeshContext, MeshProblem, NodeMesh } from './members.js'
 import { isLocal, isOwnAddress, isWildcard, scopeOf } from './addresses.js'
 import { MeshDials } from './dials.js'
-import type { MeshContext } from '../options.js'
 import { LinkPort } from '../links/session-extension.js'
 
 export class Mesh implements MemberNode, NodeMesh {
@@ -28,7 +27,7 @@ export class Mesh implements MemberNode, NodeMesh {
   constructor(private readonly context: MeshContext) {
     const { core, membership, links, transports, isActive } = context
     this.#dials = isActive ? new MeshDials(core, links, transports, () => membership.list.statuses()) : null
-    membership.node = this
+    membership.attachNode(this)
     this.#advertise()
   }
 
@@ -50,7 +49,7 @@ export class Mesh implements MemberNode, NodeMesh {
   observe(input: DialInput<Connection>): void {
     const { links, isActive } = this.context
     if (input.type === 'hello' && isActive) {
-      input.link.isLasting = links.open.get(input.link)?.session.peer?.greeting.features.has('members') === true
+      if (links.open.get(input.link)?.session.peer?.greeting.features.has('members') === true) input.link.markLasting()
     }
     if (input.type === 'listening') this.#advertise()
     if (input.type === 'close') this.#cancelAddressCheck?.()

@@ -10,7 +10,7 @@ import type { Reply } from '../../protocol/wire/message.js'
 import { canCarry, Channel, type SendResult } from './channel.js'
 import type { NodeEvents } from '../events.js'
 import type { Links } from '../links/links.js'
-import type { Platform } from '../options.js'
+import type { Platform } from '../platform.js'
 import type { PacketQueues } from './packet-queues.js'
 import type { Answerer, AskOptions, Questions } from './questions.js'
 
@@ -86,13 +86,12 @@ export abstract class Messenger extends Emitter<NodeEvents> {
    */
   answer(answerer: Answerer | null): void {
     if (answerer !== null) check('an answerer', call, answerer)
-    this.questions.answerer = answerer
+    this.questions.answerWith(answerer)
   }
 
   /** @internal Implements `send`, of a channel or of the node. Returns a result for each host. */
   sendOn(channel: string | null, to: string | readonly string[], packet: Json): SendResult[] {
-    const pending = this.packets.prepare(packet)
-    if (channel !== null) pending.frame.ch = channel
+    const pending = this.packets.prepare(packet, channel === null ? {} : { ch: channel })
     if (typeof to === 'string') return [this.offer(to, pending)]
     if (!Array.isArray(to) || to.some((host) => typeof host !== 'string')) {
       throw wrongOption('the receiver', 'a host or an array of hosts', to)

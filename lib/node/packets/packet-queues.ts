@@ -6,6 +6,7 @@ import { misuse } from '../../base/errors.js'
 import { flawIn, textOf, type Json } from '../../base/json.js'
 import type { Limits } from '../../base/limits.js'
 import { bytesOf } from '../../base/utf8.js'
+import type { Packet } from '../../protocol/wire/message.js'
 
 export class PacketQueues {
   readonly #outboxes = new Map<string, PacketOutbox>()
@@ -27,17 +28,18 @@ export class PacketQueues {
   }
 
   /**
-   * Validates and copies a packet, so that later changes by the caller have no effect.
+   * Validates and copies a packet, so that later changes by the caller have no effect. `fields`
+   * are added to its frame.
    *
    * @throws GossipError `ERR_OPTION` if it is not JSON, is nested too deeply, or exceeds
    * `packetBytesMax`.
    */
-  prepare(packet: unknown): PendingPacket {
+  prepare(packet: unknown, fields: Omit<Packet, 'm'> = {}): PendingPacket {
     const { packetBytesMax, depthMax } = this.limits
     const text = textOf(packet, packetBytesMax, depthMax)
     if (text === undefined) throw misuse(flawIn(packet, 'packet', packetBytesMax, depthMax, 'packetBytesMax'))
     const copy = JSON.parse(text) as Json
-    return { packet: copy, frame: { m: copy }, bytes: bytesOf(text) }
+    return { packet: copy, frame: { m: copy, ...fields }, bytes: bytesOf(text) }
   }
 
   /** Queues a packet for a host. Returns false if there is no room. */

@@ -19,7 +19,7 @@ export type AskOptions = { timeoutMs?: number | undefined }
 type OpenQuestion = { host: string; end: (error: GossipError | null, answer: Json) => void }
 
 export class Questions {
-  answerer: Answerer | null = null
+  private answerer: Answerer | null = null
   readonly #open = new Map<number, OpenQuestion>()
 
   constructor(
@@ -32,6 +32,10 @@ export class Questions {
     private lastNumber: number
   ) {}
 
+  answerWith(answerer: Answerer | null): void {
+    this.answerer = answerer
+  }
+
   /** See `Messenger.ask`. Also rejects with `ERR_RESET` if the question cannot be queued. */
   async ask(host: string, packet: unknown, options: AskOptions): Promise<Json> {
     const { node, core } = this
@@ -40,8 +44,7 @@ export class Questions {
     if (node.closing !== null) throw new GossipError('ERR_CLOSED', `the node was closed; "${host}" was not asked.`)
     const { timeoutMs = core.limits.timeoutMs } = options
     const number = (this.lastNumber += 1)
-    const pending = node.packets.prepare(packet)
-    pending.frame.q = number
+    const pending = node.packets.prepare(packet, { q: number })
     return new Promise((resolve, reject) => {
       const cancelTimeout = core.time.after(timeoutMs, () => {
         node.packets.outbox(host)?.cancel(pending)
@@ -99,14 +102,11 @@ export class Questions {
     const { answerer, node } = this
     let answer: PendingPacket | null = null
     try {
-      if (answerer !== null) answer = node.packets.prepare((await answerer(packet, host)) ?? null)
+      if (answerer !== null) answer = node.packets.prepare((await answerer(packet, host)) ?? null, { r: question })
     } catch (error) {
       // Another host's question must not end this process.
       node.warn(error)
     }
-    const reply = answer ?? node.packets.prepare(null)
-    reply.frame.r = question
-    if (answer === null) reply.frame.e = true
-    node.enqueue(host, reply)
+    node.enqueue(host, answer ?? node.packets.prepare(null, { r: question, e: true }))
   }
 }

@@ -24,12 +24,12 @@ export type DialInput<Connection = unknown> =
   /** Another host dialled this node. The result is `open` or `refuse`. */
   { type: 'accepted'; connection: Connection; address: string | null } |
   /**
-   * A dial succeeded. `place` is the resolved address that answered (see `places.ts`). The result
-   * is `open` or `destroy`.
+   * A dial succeeded. `resolved` is the address that answered, if the transport resolves names.
+   * The result is `open` or `destroy`.
    */
-  { type: 'dialled'; attempt: DialAttempt; connection: Connection; place: string | null } |
+  { type: 'dialled'; attempt: DialAttempt; connection: Connection; resolved: string | null } |
   { type: 'dialFailed'; attempt: DialAttempt; error: Error | null } |
-  /** A dial was not made, because its address leads only to other hosts (`Dial.placesToTry`). */
+  /** A dial was not made, because its address leads only to other hosts (`Dial.resolvedToTry`). */
   { type: 'dialSkipped'; attempt: DialAttempt } |
   /** The mesh has dialled a member. The result is `open`. Another host's hello closes the link. */
   { type: 'memberDialled'; host: string; uri: string; connection: Connection } |

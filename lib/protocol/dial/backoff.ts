@@ -26,6 +26,11 @@ export class Backoff {
     return Math.ceil(this.random() * Math.min(backoffMsMax, backoffMsMin * 2 ** rounds))
   }
 
+  /** Forgets the failures above this number. */
+  cap(failuresMax: number): void {
+    this.failures = Math.min(this.failures, failuresMax)
+  }
+
   reset(): void {
     this.failures = 0
   }

@@ -118,14 +118,13 @@ export class Dial<Connection = unknown> {
   }
 
   /**
-   * Returns those of `places` that are worth dialling. `places` are the results of resolving the
-   * attempt's address, for example by DNS.
+   * Returns those resolved addresses of an attempt that are worth dialling.
    *
    * Returns none if they all lead to other hosts that are connected. The caller then reports
    * `dialSkipped`.
    */
-  placesToTry(attempt: DialAttempt, places: readonly string[]): readonly string[] {
-    return this.dialler.placesToTry(attempt, places)
+  resolvedToTry(attempt: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
+    return this.dialler.resolvedToTry(attempt, resolvedUris)
   }
 
   /** For the classes in this folder: adds an action to the result of the running `handle`. */
@@ -162,7 +161,7 @@ export class Dial<Connection = unknown> {
       case 'accepted':
         return this.#accepted(input.connection, input.address, now)
       case 'dialled':
-        return this.#dialled(input.attempt, input.connection, input.place)
+        return this.#dialled(input.attempt, input.connection, input.resolved)
       case 'dialFailed':
         return this.dialler.failed(input.attempt, input.error, now)
       case 'dialSkipped':
@@ -194,11 +193,11 @@ export class Dial<Connection = unknown> {
     if (isKept) {
       targets.markBack(known)
       const target = known ?? targets.add(host, [], now)
-      target.isNamed = true
+      target.keepByName()
       const link = this.link(host)
       // Start with the dialled address. If the host has sent a link message, `#review` replaces it
       // with the addresses in that message.
-      if (link !== null) target.advertised = link.uri === null ? [] : [link.uri]
+      if (link !== null) target.setAdvertised(link.uri === null ? [] : [link.uri])
     } else if (known !== undefined) {
       this.dialler.abandon(known)
     }
@@ -230,14 +229,13 @@ export class Dial<Connection = unknown> {
     this.request({ type: 'open', link, connection })
   }
 
-  #dialled(attempt: DialAttempt, connection: Connection, place: string | null): void {
-    const link = this.createLink(attempt.uri, null, place)
+  #dialled(attempt: DialAttempt, connection: Connection, resolved: string | null): void {
+    const link = this.createLink(attempt.uri, null, resolved)
     this.request(this.dialler.dialled(attempt, link) ? { type: 'open', link, connection } : { type: 'destroy', connection })
   }
 
   #memberDialled({ host, uri, connection }: Extract<DialInput<Connection>, { type: 'memberDialled' }>): void {
-    const link = this.createLink(uri, null, null)
-    link.member = host
+    const link = this.createLink(uri, null, null, host)
     this.request({ type: 'open', link, connection })
   }
 
@@ -251,15 +249,15 @@ export class Dial<Connection = unknown> {
     this.reportIfAway(host)
   }
 
-  private createLink(uri: string | null, address: string | null, place: string | null): Link {
+  private createLink(uri: string | null, address: string | null, resolved: string | null, member: string | null = null): Link {
     this.#linkCount += 1
-    return new Link(this.#linkCount, uri, address, place)
+    return new Link(this.#linkCount, uri, address, resolved, member)
   }
 
   #hello(link: Link, peer: PeerIdentity, now: number): void {
     this.#inbound.countHello(link)
     if ((link.member ?? peer.host) !== peer.host) return this.request({ type: 'close', link, reason: 'unkept' })
-    link.peer = peer
+    link.identify(peer)
     this.dialler.hello(link, peer, now)
     const pair = this.pairs.get(peer.host) ?? new Pair(this, peer.host)
     this.pairs.set(peer.host, pair)
@@ -281,7 +279,7 @@ export class Dial<Connection = unknown> {
   #silence(link: Link, isSilent: boolean, now: number): void {
     const pair = this.#pairOf(link)
     if (pair?.chosen !== link) return
-    pair.isSilent = isSilent
+    pair.setSilent(isSilent)
     if (isSilent) this.dialler.seekSoon(now)
   }
 
@@ -337,7 +335,7 @@ export class Dial<Connection = unknown> {
   #review(pair: Pair, error: Error | null, now: number): void {
     const { host, chosen } = pair
     const target = this.dialler.targets.kept(host)
-    if (target !== undefined && chosen?.message != null) target.advertised = chosen.message.uris
+    if (target !== undefined && chosen?.message != null) target.setAdvertised(chosen.message.uris)
     // The report waits for the first link message, which has the host's addresses.
     if (chosen !== null && chosen.isKeptByPeer !== null) this.#reportConnected(host, chosen, now)
     if (chosen?.isKeptByPeer === false && target === undefined && !chosen.isLasting) pair.close('unkept')

@@ -5,13 +5,13 @@
  * address may lead to one host, to this node itself, or to several hosts (a service name in DNS).
  * That can change between two dials.
  *
- * A "place" (`places.ts`) is one result of resolving an address. A "seeker" is an extra target that
- * dials an address again after a host has answered there, to find more hosts.
+ * A "seeker" is an extra target that dials an address again after a host has answered there, to
+ * find more hosts. `resolved-addresses.ts` remembers which host answered where.
  */
 import { GossipError } from '../../base/errors.js'
 import type { Dial } from './dial.js'
 import type { Link, LinkEnd, PeerIdentity } from './link.js'
-import { Places } from './places.js'
+import { ResolvedAddresses } from './resolved-addresses.js'
 import type { DialAttempt, Target } from './target.js'
 import { Targets } from './targets.js'
 
@@ -22,8 +22,8 @@ const selfDialsMax = 4
 const seekMs = 1_000
 
 /**
- * If an address resolves to one place only, a seeker dials that place this many times. A different
- * host may answer, which shows that the place is a load balancer.
+ * If a name resolves to one address only, a seeker dials that address this many times. A different
+ * host may answer, which shows that the address is a load balancer.
  */
 const rechecksMax = 3
 
@@ -35,11 +35,11 @@ export class Dialler {
   /** The dialled links that wait for a hello. */
   readonly #handshakes = new Map<Link, Target>()
   readonly #attempts = new Set<DialAttempt>()
-  readonly #places: Places
+  readonly #resolved: ResolvedAddresses
 
   constructor(private readonly dial: Dial) {
     this.targets = new Targets(dial)
-    this.#places = new Places(dial)
+    this.#resolved = new ResolvedAddresses(dial)
   }
 
   /** Whether `outboundMax` targets are kept. */
@@ -74,7 +74,7 @@ export class Dialler {
     this.targets.markBack(known)
     for (const uri of uris) known.uris.add(uri)
     known.backoff.reset()
-    known.dialAt = now
+    known.schedule(now)
   }
 
   /**
@@ -94,21 +94,20 @@ export class Dialler {
     for (const target of [...this.targets.all]) this.#remove(target)
   }
 
-  /** See `Dial.placesToTry`. */
-  placesToTry({ target }: DialAttempt, places: readonly string[]): readonly string[] {
-    target.hadSeveralPlaces = places.length > 1
-    const free = places.filter((place) => {
-      const owner = this.#places.owner(place)
+  /** See `Dial.resolvedToTry`. */
+  resolvedToTry({ target }: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
+    target.noteResolved(resolvedUris.length)
+    const free = resolvedUris.filter((resolved) => {
+      const owner = this.#resolved.owner(resolved)
       if (owner === undefined || owner === target.host) return true
-      // Another host answered here before. Skip the place if that is this node, or is still
+      // Another host answered here before. Skip the address if that is this node, or is still
       // connected. But an address from `connect` that has no host yet may lead to a connected host.
-      return owner !== this.dial.host && (!this.#places.isOccupied(place) || (target.host === null && !target.isSeeker))
+      return owner !== this.dial.host && (!this.#resolved.isOccupied(resolved) || (target.host === null && !target.isSeeker))
     })
     if (free.length > 0 || target.host !== null) return free
-    // Every place leads to a known host, so dial them again. A seeker does that only for a single
-    // place, and only a few times. That place may be a load balancer, where another host answers
-    // next time.
-    return target.isSeeker && (places.length > 1 || target.backoff.failures >= rechecksMax) ? free : places
+    // All lead to known hosts, so dial them again. A seeker does that only for a single address,
+    // and only a few times. It may be a load balancer, where another host answers next time.
+    return target.isSeeker && (resolvedUris.length > 1 || target.backoff.failures >= rechecksMax) ? free : resolvedUris
   }
 
   /** Handles a dial whose address leads only to other hosts. */
@@ -116,7 +115,7 @@ export class Dialler {
     if (!this.#finish(attempt)) return
     const { target, uri } = attempt
     if (target.isSeeker) {
-      target.dialAt = now + this.dial.limits.backoffMsMax
+      target.schedule(now + this.dial.limits.backoffMsMax)
       return
     }
     target.removeAddress(uri)
@@ -126,7 +125,7 @@ export class Dialler {
   /** Handles a successful dial. Returns false if the dial was aborted before. */
   dialled(attempt: DialAttempt, link: Link): boolean {
     if (!this.#finish(attempt)) return false
-    attempt.target.link = link
+    attempt.target.startHandshake(link)
     this.#handshakes.set(link, attempt.target)
     return true
   }
@@ -140,19 +139,19 @@ export class Dialler {
    * at the address, and starts a seeker if more hosts may be there.
    */
   hello(link: Link, { host, life }: PeerIdentity, now: number): void {
-    const { uri, place } = link
+    const { uri, resolved } = link
     this.targets.markBack(this.targets.of(host))
     const target = this.#endHandshake(link)
     if (target === null || uri === null) return
     const { isSeeker } = target
     this.targets.resetSelfDials(target, uri)
-    const wasThere = place !== null && this.#places.owner(place) === host
-    if (place !== null) this.#places.record(place, host, life)
-    const isShared = place !== null && this.#places.isShared(place)
-    // A seeker backs off if it found a kept host again, at the same place or through a load
+    const wasThere = resolved !== null && this.#resolved.owner(resolved) === host
+    if (resolved !== null) this.#resolved.record(resolved, host, life)
+    const isShared = resolved !== null && this.#resolved.isShared(resolved)
+    // A seeker backs off if it found a kept host again, at the same address or through a load
     // balancer. It also backs off if it found a new host, but `outboundMax` is reached.
     if (isSeeker && (this.dial.keeps(host) ? wasThere || isShared : this.isFull)) return this.backOff(target, null, now)
-    const mayLeadToMore = place !== null && (place !== uri || isShared)
+    const mayLeadToMore = resolved !== null && (resolved !== uri || isShared)
     if (target.host !== null && target.host !== host) {
       if (target.uris.has(uri)) this.targets.giveAddress(host, uri, now)
       // Another host answered, so the target loses this address. Exception: the address leads to
@@ -169,16 +168,17 @@ export class Dialler {
     const target = this.#endHandshake(link)
     if (target === null) return
     if (!mirrored) return this.backOff(target, error, now)
-    const { uri, place } = link
-    if (place !== null) this.#places.record(place)
-    // The other places of the address must still be tried. They show whether the host is gone.
-    if (target.host !== null && target.hadSeveralPlaces && place !== null) return this.backOff(target, error, now, selfDialsMax)
+    const { uri, resolved } = link
+    if (resolved !== null) this.#resolved.record(resolved)
+    // The other addresses of the name must still be tried. They show whether the host is gone.
+    if (target.host !== null && target.hadSeveralResolved && resolved !== null)
+      return this.backOff(target, error, now, selfDialsMax)
     target.countSelfDial(uri ?? '')
     if (target.host === null && !target.isSeeker && target.selfDials === selfDialsMax) {
       this.dial.request({ type: 'forget', hostOrUri: target.name })
     }
     // The address is still dialled, because a service name may lead to another host next time.
-    if (target.host !== null && target.foreignAddresses.length > 0) target.dialAt = now
+    if (target.host !== null && target.foreignAddresses.length > 0) target.schedule(now)
     else this.backOff(target, error, now, selfDialsMax)
   }
 
@@ -187,7 +187,7 @@ export class Dialler {
     for (const target of this.targets.all) {
       if (target.isSeeker || !this.#needsDial(target)) continue
       const soon = now + this.dial.random() * this.dial.limits.backoffMsMin
-      target.dialAt = Math.min(target.dialAt, Math.max(soon, target.dialledAt + soonIntervalMs))
+      target.schedule(Math.min(target.dialAt, Math.max(soon, target.dialledAt + soonIntervalMs)))
     }
   }
 
@@ -196,7 +196,7 @@ export class Dialler {
     for (const target of this.targets.all) {
       if (!target.isSeeker) continue
       target.backoff.reset()
-      target.dialAt = now + seekMs
+      target.schedule(now + seekMs)
     }
   }
 
@@ -231,8 +231,7 @@ export class Dialler {
       const uri = target.nextAddress()
       if (uri === undefined) continue
       const attempt = { target, uri, timeoutAt: now + dialMs }
-      target.dialledAt = now
-      target.attempt = attempt
+      target.startAttempt(attempt, now)
       this.#attempts.add(attempt)
       this.dial.request({ type: 'dial', attempt })
     }
@@ -251,7 +250,7 @@ export class Dialler {
   /** Ends an attempt. Returns false if it had already ended. */
   #finish(attempt: DialAttempt): boolean {
     if (!this.#attempts.delete(attempt)) return false
-    attempt.target.attempt = null
+    attempt.target.endAttempt()
     return true
   }
 
@@ -259,7 +258,7 @@ export class Dialler {
   #endHandshake(link: Link): Target | null {
     const target = this.#handshakes.get(link) ?? null
     this.#handshakes.delete(link)
-    if (target !== null) target.link = null
+    target?.endHandshake()
     return target
   }
 

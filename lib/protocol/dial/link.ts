@@ -27,8 +27,6 @@ export class Link {
   message: LinkMessage | null = null
   /** Whether the transport has authenticated the peer. */
   proven = false
-  /** The member for which the mesh dialled this link; null for all other links. */
-  member: string | null = null
   /** Whether the link stays open although neither end keeps the other, as in a mesh. */
   isLasting = false
   /** When `Pair` chose this link as the one to use for its host. */
@@ -42,7 +40,9 @@ export class Link {
     /** The remote address of an inbound link, for the limits per address. */
     readonly address: string | null,
     /** The address that `uri` resolved to; null if the transport does not resolve names. */
-    readonly place: string | null = null
+    readonly resolved: string | null = null,
+    /** The member for which the mesh dialled this link; null for all other links. */
+    readonly member: string | null = null
   ) {}
 
   /**
@@ -52,5 +52,25 @@ export class Link {
   get isKeptByPeer(): boolean | null {
     if (this.peer?.isNode === false) return true
     return this.message?.keeps ?? null
+  }
+
+  identify(peer: PeerIdentity): void {
+    this.peer = peer
+  }
+
+  receive(message: LinkMessage): void {
+    this.message = message
+  }
+
+  markProven(): void {
+    this.proven = true
+  }
+
+  markLasting(): void {
+    this.isLasting = true
+  }
+
+  markChosen(now: number): void {
+    this.chosenAt = now
   }
 }

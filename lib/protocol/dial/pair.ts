@@ -61,8 +61,12 @@ export class Pair {
   }
 
   receive(link: Link, message: LinkMessage, now: number): void {
-    link.message = message
+    link.receive(message)
     this.settle(now)
+  }
+
+  setSilent(isSilent: boolean): void {
+    this.isSilent = isSilent
   }
 
   /** Removes a link that has ended. */
@@ -182,7 +186,7 @@ export class Pair {
     if (link === null) return
     this.chosen = link
     this.isSilent = false
-    link.chosenAt = now
+    link.markChosen(now)
     if (!this.decides(link)) return
     this.#choice = this.dial.nextChoice()
     if (link.peer?.isNode === true) this.#send(link, this.#choice)

@@ -35,8 +35,8 @@ export class Target {
   dialAt: number
   /** When the last dial started. */
   dialledAt = -Infinity
-  /** Whether the address of the last dial resolved to several places. */
-  hadSeveralPlaces = false
+  /** Whether the name of the last dial resolved to several addresses. */
+  hadSeveralResolved = false
   attempt: DialAttempt | null = null
   /** A dialled link that waits for the peer's hello. */
   link: Link | null = null
@@ -90,6 +90,59 @@ export class Target {
     return Math.min(...[...this.uris].map((uri) => this.#selfDials.get(uri) ?? 0))
   }
 
+  /** Records the host that has answered. A seeker becomes the target of that host. */
+  identify(host: string): void {
+    this.host = host
+    this.isSeeker = this.hasLeft = false
+  }
+
+  keepByName(): void {
+    this.isNamed = true
+  }
+
+  markSeeker(): void {
+    this.isSeeker = true
+  }
+
+  markLeft(): void {
+    this.hasLeft = true
+    this.advertised = []
+  }
+
+  markBack(): void {
+    this.hasLeft = false
+  }
+
+  setAdvertised(uris: readonly string[]): void {
+    this.advertised = uris
+  }
+
+  schedule(dialAt: number): void {
+    this.dialAt = dialAt
+  }
+
+  startAttempt(attempt: DialAttempt, now: number): void {
+    this.attempt = attempt
+    this.dialledAt = now
+  }
+
+  /** Records to how many addresses the name of the running dial has resolved. */
+  noteResolved(count: number): void {
+    this.hadSeveralResolved = count > 1
+  }
+
+  endAttempt(): void {
+    this.attempt = null
+  }
+
+  startHandshake(link: Link): void {
+    this.link = link
+  }
+
+  endHandshake(): void {
+    this.link = null
+  }
+
   countSelfDial(uri: string): void {
     this.#selfDials.set(uri, (this.#selfDials.get(uri) ?? 0) + 1)
   }
@@ -113,7 +166,7 @@ export class Target {
     // previous process, which will end soon.
     else if (isGossipError(error) && error.code === 'ERR_NAME') rounds = 4
     else return
-    this.backoff.failures = Math.min(this.backoff.failures, rounds * this.addresses.length)
+    this.backoff.cap(rounds * this.addresses.length)
   }
 
   removeAddress(uri: string): void {

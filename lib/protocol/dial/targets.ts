@@ -61,7 +61,7 @@ export class Targets {
 
   /** Starts to look for more hosts at an address, unless a seeker already does. */
   addSeeker(uri: string, dialAt: number): void {
-    if (this.seeker(uri) === undefined) this.#create(null, [uri], dialAt).isSeeker = true
+    if (this.seeker(uri) === undefined) this.#create(null, [uri], dialAt).markSeeker()
   }
 
   delete(target: Target): void {
@@ -72,15 +72,14 @@ export class Targets {
 
   /** Stops keeping and expecting a host that leaves. The user's addresses are still dialled. */
   markLeft(target: Target): void {
-    target.hasLeft = true
-    target.advertised = []
+    target.markLeft()
     this.dial.request({ type: 'forget', hostOrUri: target.name })
   }
 
   /** Keeps and expects a host again, if it had left. */
   markBack(target: Target | undefined): void {
     if (target?.hasLeft !== true) return
-    target.hasLeft = false
+    target.markBack()
     this.dial.request({ type: 'expect', hostOrUri: target.name })
   }
 
@@ -99,8 +98,7 @@ export class Targets {
       for (const uri of target.uris) known.uris.add(uri)
       this.all.delete(target)
     } else {
-      target.host = host
-      target.isSeeker = target.hasLeft = false
+      target.identify(host)
       this.#byHost.set(host, target)
       this.dial.request({ type: 'expect', hostOrUri: host })
     }

@@ -7,6 +7,7 @@ import { isGossipError } from '../../../lib/base/errors.js'
 import { bigint } from '../../../lib/protocol/kinds/bigint.js'
 import { budget, distinct, slidingWindow } from '../../../lib/host/store/handles/index.js'
 import type { Store } from '../../../lib/host/store/store.js'
+import { reasonOf } from '../../common/link-failure.js'
 import { rowsMax, shownMax } from '../../common/limits.js'
 import { kinds, type KindName } from '../../common/kinds.js'
 import { refusalsOf } from '../../common/refusal-advice.js'
@@ -50,14 +51,17 @@ export function factRoutes(watch: Watch): Route[] {
  * Reports whether the host is coherent, since when, and why not. A closed store is never coherent.
  * `unwritable` reports a failing journal, but does not affect the status.
  */
-function health({ node, since, failures, journalless }: Watch): Answer {
+function health({ node, since, journalless }: Watch): Answer {
   const closed = isClosed(node)
   const coherent = node.store.coherent && !closed
   const unwritable = journalFault(node)
   const doubts = node.store.doubts().map((doubt): Doubted => {
     const { host, why } = doubt
     const causes: Partial<Record<Doubt['why'], () => string | undefined>> = {
-      disconnected: () => failures.get(host),
+      disconnected: () => {
+        const failure = node.links.failureOf(host)
+        return failure === undefined ? undefined : reasonOf(host, failure)?.why
+      },
       unclaimed: () => (journalless.has(host) ? 'its journal cannot be written; see its own log' : undefined),
       refused: () => (
         node.store.peers().flatMap((peer) => (peer.host === host ? refusalsOf(node.host, peer) : [])).join('; ') || undefined

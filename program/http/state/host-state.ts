@@ -12,7 +12,6 @@ import { mismatches, type RefusalReason } from '../../../lib/node/links/link-ref
 import type { ChangeView } from '../../../lib/host/store/changes.js'
 import { hostsMax, tailMax } from '../../common/limits.js'
 import type { Expiry } from '../../host/certificates.js'
-import { reasonOf } from '../../common/link-failure.js'
 import { DepartedAuthors } from './departed.js'
 import { Directory } from './name-index.js'
 import { Heard } from './bus-buffer.js'
@@ -42,8 +41,6 @@ export class Watch {
   readonly news: News
   /** Refused inbound links, by reason. Each starts at 0, so that alerts see the first refusal. */
   readonly refusals = new Map<RefusalReason, number>([...bounds, ...mismatches].map((why) => [why, 0]))
-  /** Why the last dial of a host or an address failed. An entry is removed when the link is up. */
-  readonly failures = new Map<string, string>()
   /** Hosts that ended a session because their journal failed. They stay here until synced. */
   readonly journalless = new Set<string>()
   readonly traffic: Traffic
@@ -69,15 +66,6 @@ export class Watch {
       this.refusals.set(why, (this.refusals.get(why) ?? 0) + 1)
     }
     node.on('refusal', refused)
-    node.on('backoff', (whom, { error }) => {
-      const reason = reasonOf(whom, error)
-      if (reason !== null) this.failures.set(whom, reason.why)
-    })
-    for (const event of ['connect', 'reconnect'] as const) {
-      node.on(event, (host, uri) => {
-        for (const whom of [host, uri ?? host]) this.failures.delete(whom)
-      })
-    }
     node.store.on('disconnect', ({ host }, error) => {
       if (isGossipError(error) && error.cause === 'disk') this.journalless.add(host)
     })

@@ -206,7 +206,7 @@ test('stops dialling a host that left when the user disconnects it', (t) => {
   t.end()
 })
 
-test('gives the place of a host that left to a new address at outboundMax', (t) => {
+test('gives the room of a host that left to a new address at outboundMax', (t) => {
   const a = afterLeave({ outboundMax: 1 })
   t.equal(a.dial.isFull, false)
   a.dial.connect(['m:c'], 2)
@@ -257,7 +257,7 @@ test('goes on keeping a host when the hello of its new life overtakes the leave 
   t.end()
 })
 
-test('dials a place of a service name again when its host is back in another life', (t) => {
+test('dials an address of a service name again when its host is back in another life', (t) => {
   const a = new Record('a')
   a.dial.connect(['m:service'], 0)
   const old = a.dialled('m:1')
@@ -266,7 +266,7 @@ test('dials a place of a service name again when its host is back in another lif
   a.dial.tick(500)
   a.meet(a.dialled('m:2'), 'b', 500, 'life2')
   a.dial.tick(2_000)
-  t.deepEqual(a.placesToTry(['m:1', 'm:2']), ['m:1'], 'another host may have the old place')
+  t.deepEqual(a.resolvedToTry(['m:1', 'm:2']), ['m:1'], 'another host may have the old address')
   t.end()
 })
 
@@ -291,8 +291,8 @@ test('reserves no room under peersMax for a host that left', (t) => {
 })
 
 /** Lets the last dial reach the node itself. */
-function mirror(record: Record, now: number, place: string | null = null): void {
-  record.end(record.dialled(place), now, { mirrored: true, error: new Error('self') })
+function mirror(record: Record, now: number, resolved: string | null = null): void {
+  record.end(record.dialled(resolved), now, { mirrored: true, error: new Error('self') })
 }
 
 test('dials an address again that leads to the node itself, and stops expecting it after four times', (t) => {
@@ -356,20 +356,20 @@ test('dials a known host at its service name and its advertised address, althoug
 
 test('finds each host behind a service name once, and skips the node itself', (t) => {
   const a = new Record('a')
-  const places = ['m:1', 'm:2', 'm:3', 'm:4']
+  const resolvedUris = ['m:1', 'm:2', 'm:3', 'm:4']
   a.dial.connect(['m:service'], 0)
-  t.deepEqual(a.placesToTry(places), places)
+  t.deepEqual(a.resolvedToTry(resolvedUris), resolvedUris)
   mirror(a, 1, 'm:1')
   a.dial.tick(300)
-  t.deepEqual(a.placesToTry(places), ['m:2', 'm:3', 'm:4'])
+  t.deepEqual(a.resolvedToTry(resolvedUris), ['m:2', 'm:3', 'm:4'])
   const first = a.dialled('m:3')
   a.meet(first, 'c', 301)
   a.dial.tick(1_301)
-  t.deepEqual(a.placesToTry(places), ['m:2', 'm:4'])
+  t.deepEqual(a.resolvedToTry(resolvedUris), ['m:2', 'm:4'])
   a.meet(a.dialled('m:2'), 'b', 1_302)
-  t.deepEqual(a.placesToTry(places), ['m:4'], 'the next at once')
+  t.deepEqual(a.resolvedToTry(resolvedUris), ['m:4'], 'the next at once')
   a.meet(a.dialled('m:4'), 'c', 1_303)
-  t.deepEqual([a.placesToTry(places), a.dial.hosts()], [[], ['c', 'b']], 'a host may have two addresses')
+  t.deepEqual([a.resolvedToTry(resolvedUris), a.dial.hosts()], [[], ['c', 'b']], 'a host may have two addresses')
   a.dial.answered(first, 1_304)
   a.done()
   a.skip(1_304)
@@ -385,16 +385,16 @@ test('stops keeping a host when its service name leads only to others, and finds
   a.dial.hear(first, { choice: 0, keeps: true, uris: [] }, 0)
   a.dial.tick(1_000)
   a.meet(a.dialled('m:2'), 'c', 1_000)
-  t.deepEqual(a.placesToTry(['m:1', 'm:2']), [])
+  t.deepEqual(a.resolvedToTry(['m:1', 'm:2']), [])
   a.skip(1_000)
   a.end(first, 20_000)
   a.dial.tick(20_300)
-  t.deepEqual(a.placesToTry(['m:2']), [])
+  t.deepEqual(a.resolvedToTry(['m:2']), [])
   a.done()
   a.skip(20_301)
   t.deepEqual(a.done(), ['forget b', 'disconnect b'])
   a.dial.tick(60_000)
-  t.deepEqual(a.placesToTry(['m:1', 'm:2']), ['m:1'])
+  t.deepEqual(a.resolvedToTry(['m:1', 'm:2']), ['m:1'])
   a.meet(a.dialled('m:1'), 'b', 60_001)
   t.deepEqual([a.dial.keeps('b'), a.dial.keeps('c')], [true, true])
   a.dial.disconnect('b', 70_000)
@@ -403,15 +403,15 @@ test('stops keeping a host when its service name leads only to others, and finds
   t.end()
 })
 
-test('looks for more hosts at a place where several have answered', (t) => {
+test('looks for more hosts at an address where several have answered', (t) => {
   const a = new Record('a')
   a.dial.connect(['m:balancer'], 0)
   mirror(a, 1, 'm:balancer')
   a.dial.tick(300)
-  t.deepEqual(a.placesToTry(['m:balancer']), ['m:balancer'])
+  t.deepEqual(a.resolvedToTry(['m:balancer']), ['m:balancer'])
   a.meet(a.dialled('m:balancer'), 'b', 301)
   a.dial.tick(1_301)
-  t.deepEqual(a.placesToTry(['m:balancer']), ['m:balancer'])
+  t.deepEqual(a.resolvedToTry(['m:balancer']), ['m:balancer'])
   a.meet(a.dialled('m:balancer'), 'c', 1_302)
   t.deepEqual(a.dial.hosts(), ['b', 'c'])
   let dials = 0
@@ -429,7 +429,7 @@ test('looks for more hosts at a place where several have answered', (t) => {
   t.end()
 })
 
-test('looks for hosts at a shared place soon when a link falls silent', (t) => {
+test('looks for hosts at a shared address soon when a link falls silent', (t) => {
   const a = new Record('a')
   a.dial.connect(['m:balancer'], 0)
   mirror(a, 1, 'm:balancer')
@@ -452,23 +452,23 @@ test('looks for more hosts when another host answers at its own port', (t) => {
   const a = new Record('a')
   a.dial.input({ type: 'listening', uris: ['m:port'] })
   a.dial.connect(['m:port'], 0)
-  a.placesToTry(['m:port'])
+  a.resolvedToTry(['m:port'])
   a.meet(a.dialled('m:port'), 'b', 0)
   a.dial.tick(1_000)
-  t.deepEqual(a.placesToTry(['m:port']), ['m:port'])
+  t.deepEqual(a.resolvedToTry(['m:port']), ['m:port'])
   a.meet(a.dialled('m:port'), 'c', 1_000)
   t.deepEqual(a.dial.hosts(), ['b', 'c'])
   t.end()
 })
 
-test('dials the only place of a name three more times, to detect a load balancer', (t) => {
+test('dials the only address of a name three more times, to detect a load balancer', (t) => {
   const a = new Record('a')
   a.dial.connect(['m:service'], 0)
-  a.placesToTry(['m:1'])
+  a.resolvedToTry(['m:1'])
   a.meet(a.dialled('m:1'), 'b', 0)
   let looks = 0
   let now = a.dial.deadlineAt
-  for (a.dial.tick(now); a.placesToTry(['m:1']).length > 0; a.dial.tick(now)) {
+  for (a.dial.tick(now); a.resolvedToTry(['m:1']).length > 0; a.dial.tick(now)) {
     const again = a.dialled('m:1')
     a.meet(again, 'b', now)
     a.end(again, now)

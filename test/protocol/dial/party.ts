@@ -246,15 +246,15 @@ export class Party {
     world.clock.after(Math.ceil(world.random() * world.delayMs), () => {
       if (this.gone || this.aborted.has(attempt)) return
       const isService = attempt.uri === 'm:service'
-      const places = this.dial.placesToTry(attempt, isService ? [...world.listeners.keys()] : [])
-      if (isService && places.length === 0) return this.handle({ type: 'dialSkipped', attempt })
-      const place = isService ? places[Math.floor(world.random() * places.length)] ?? null : null
-      const other = world.listeners.get(place ?? attempt.uri)
+      const resolvedUris = this.dial.resolvedToTry(attempt, isService ? [...world.listeners.keys()] : [])
+      if (isService && resolvedUris.length === 0) return this.handle({ type: 'dialSkipped', attempt })
+      const resolved = isService ? resolvedUris[Math.floor(world.random() * resolvedUris.length)] ?? null : null
+      const other = world.listeners.get(resolved ?? attempt.uri)
       // A dial across a partition is not refused: it hangs until its timeout.
       if (world.cut.has(this) !== (other !== undefined && world.cut.has(other))) return
       if (other === undefined) return this.handle({ type: 'dialFailed', attempt, error: new Error('refused') })
       const wire = new Wire(world, this, other)
-      this.handle({ type: 'dialled', attempt, connection: wire.left, place })
+      this.handle({ type: 'dialled', attempt, connection: wire.left, resolved })
       other.handle({ type: 'accepted', connection: wire.right, address: this.host })
     })
   }

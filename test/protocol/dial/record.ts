@@ -119,20 +119,20 @@ export class Record {
     return link
   }
 
-  /** Lets the last dial succeed, at one of the places of its address. */
-  dialled(place: string | null = null): Link {
-    const [action] = this.dial.input({ type: 'dialled', attempt: this.#lastAttempt, connection: null, place })
+  /** Lets the last dial succeed, at one of its resolved addresses. */
+  dialled(resolved: string | null = null): Link {
+    const [action] = this.dial.input({ type: 'dialled', attempt: this.#lastAttempt, connection: null, resolved })
     if (action?.type !== 'open') throw new Error('nothing was dialled')
     this.links.push(action.link)
     return action.link
   }
 
-  /** Returns those of these places that the last dial should try. */
-  placesToTry(places: readonly string[]): readonly string[] {
-    return this.dial.placesToTry(this.#lastAttempt, places)
+  /** Returns those of these resolved addresses that the last dial should try. */
+  resolvedToTry(resolvedUris: readonly string[]): readonly string[] {
+    return this.dial.resolvedToTry(this.#lastAttempt, resolvedUris)
   }
 
-  /** Reports that the last dial had no place to try. */
+  /** Reports that the last dial had no address to try. */
   skip(now: number): void {
     this.dial.input({ type: 'dialSkipped', attempt: this.#lastAttempt }, now)
   }

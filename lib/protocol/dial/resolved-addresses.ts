@@ -1,0 +1,52 @@
+/**
+ * Remembers which host answered at each resolved address, to find all hosts behind one DNS name.
+ * For example, `tcp://db:4000` may resolve to `tcp://10.0.0.7:4000` and `tcp://10.0.0.8:4000`.
+ *
+ * A resolved address normally leads to one host. It is "shared" if it leads to several, as a load
+ * balancer does. That shows when a second host answers there while the first is still connected.
+ */
+import { BoundedMap } from '../../base/bounded-map.js'
+import type { Dial } from './dial.js'
+
+/** Above this many addresses, the oldest is evicted. That costs one extra dial. */
+const addressesMax = 1_000
+
+/** The host that last answered at an address. `life` identifies its process; null means this node. */
+type KnownHost = { host: string; life: string | null; isShared: boolean }
+
+export class ResolvedAddresses {
+  readonly #entries = new BoundedMap<string, KnownHost>(addressesMax)
+
+  constructor(private readonly dial: Dial) {}
+
+  /** Records that a host answered at an address; by default this node itself. */
+  record(uri: string, host = this.dial.host, life: string | null = null): void {
+    // This node listens at this address, but another host answered. So several processes listen on
+    // the same port. Record this node first, so that the code below marks the address as shared.
+    if (life !== null && this.dial.uris.includes(uri)) this.record(uri)
+    const before = this.#entries.get(uri)
+    const isShared = before !== undefined && (before.isShared || (before.host !== host && this.isOccupied(uri)))
+    this.#entries.set(uri, { host, life, isShared })
+  }
+
+  /** Returns the only host at an address; undefined if the address is unknown or shared. */
+  owner(uri: string): string | undefined {
+    const entry = this.#entries.get(uri)
+    return entry?.isShared === false ? entry.host : undefined
+  }
+
+  /**
+   * Whether the last process that answered at an address is this node, or is connected.
+   *
+   * If that host has restarted since, its link does not count. It may now run on another machine,
+   * and another host may have taken over the address.
+   */
+  isOccupied(uri: string): boolean {
+    const entry = this.#entries.get(uri)
+    return entry !== undefined && (entry.life === null || this.dial.link(entry.host)?.peer?.life === entry.life)
+  }
+
+  isShared(uri: string): boolean {
+    return this.#entries.get(uri)?.isShared === true
+  }
+}
