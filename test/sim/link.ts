@@ -52,7 +52,7 @@ export class Link {
     }
     this.ends = [endOf(left, options.left), endOf(right, options.right)]
     for (const end of this.ends) {
-      end.session.wake = () => this.pumpSoon(end)
+      end.session.onWake(() => this.pumpSoon(end))
       this.pumpSoon(end)
     }
   }

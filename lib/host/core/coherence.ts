@@ -104,7 +104,7 @@ export class Coherence {
       const why = doubtOf(session)
       if (order.indexOf(why) > order.indexOf(known.why)) Object.assign(known, { why, count: session.audit.open })
     }
-    sessions.absent = absentOf(best, sessions, ended?.peer)
+    sessions.setAbsent(absentOf(best, sessions, ended?.peer))
     this.members?.amend(best)
     const doubts = new Map<string, Doubt>()
     for (const [host, { why, count, since: began = now }] of best) {

@@ -88,7 +88,7 @@ export class GracefulClose {
   private isDone({ peer, sends, withholds, refusedByPeer, state, options, sender }: Session): boolean {
     if (state !== 'open') return true
     if (peer === null) return this.#holds(peer) || !options.send
-    const isAnswered = peer.echoedTo >= sender.ackSender.askedAt
+    const isAnswered = sender.ackSender.question.isAnsweredBy(peer.echoedTo)
     return !sends || peer.lag === 0 || (isAnswered && (withholds || refusedByPeer.size > 0 || this.#holds(peer)))
   }
 

@@ -60,7 +60,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
     private readonly trace: Trace | null = null
   ) {
     this.#alarm = alarmOf(time, () => this.#tick())
-    session.wake = () => this.#wake()
+    session.onWake(() => this.#wake())
     this.#arm()
   }
 

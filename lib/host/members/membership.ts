@@ -63,7 +63,7 @@ export class Membership implements MemberDoubts {
   attach(session: Session): void {
     if (!session.options.send || !session.options.receive) return
     const link = new MemberLink(session, this, this.core.time.now())
-    session.members = link
+    session.shareMembers(link)
     this.#links.add(link)
   }
 

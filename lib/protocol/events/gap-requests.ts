@@ -32,8 +32,7 @@ const requestsMax = 256
 export function askPeers(sessions: readonly Session[], author: Author, after: Seq, before: Seq, done: () => void): number {
   const asked = sessions.filter(({ receives }) => receives)
   for (const session of asked) {
-    session.gapRequests ??= new GapRequests(session)
-    session.gapRequests.ask(author, after, before, done)
+    session.openGapRequests(GapRequests).ask(author, after, before, done)
     session.wake()
   }
   return asked.length

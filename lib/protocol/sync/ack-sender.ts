@@ -17,6 +17,7 @@
 import type { Author } from '../log/author.js'
 import type { Ask, Have } from '../wire/message.js'
 import { heldMs } from './held-back.js'
+import { Question } from './question.js'
 import type { Session } from './session.js'
 
 /** A snapshot of one author's vector entry, or a part of it. */
@@ -46,11 +47,7 @@ export class AckSender {
    * answer to a request of the peer.
    */
   isClaimDue = true
-  /**
-   * When this host last asked for the peer's vector (`question` in sender.ts), as the timestamp of
-   * the ping sent with it. `Infinity` while a caller waits and the question is not sent yet.
-   */
-  askedAt = 0
+  readonly question = new Question()
   /** Authors whose id was sent in this session. Later messages name them only by number. */
   readonly introduced = new Set<Author>()
   /** The numbers that the next `have` tells the peer about routes (routes.ts). */
@@ -90,6 +87,11 @@ export class AckSender {
     this.#reportedMoves = this.#claimedMoves = this.#claimedSomeMoves = moves ?? 0
   }
 
+  /** Schedules a claim, even if the vector has not changed. */
+  oweClaim(): void {
+    this.isClaimDue = true
+  }
+
   /** Discards the claim of the current full pass, and schedules a claim of the current vector. */
   reconsider(): void {
     this.noted = null
@@ -121,7 +123,7 @@ export class AckSender {
     const isUnclaimed = this.#reportedMoves > (drained ? this.#claimedMoves : this.#claimedSomeMoves)
     const isDue = moved || (isUnclaimed && (drained || sender.isServed))
     if (!isDue) return Infinity
-    return this.askedAt < Infinity ? this.#collectUntil(alone) : this.#reportedAt
+    return this.question.isWanted ? this.#reportedAt : this.#collectUntil(alone)
   }
 
   /** Returns until when acknowledgements are collected: usually for `haveMs`. */
@@ -161,7 +163,7 @@ export class AckSender {
     if (!drained) return have
     // Only a full claim answers the peer's request. A full pass may have begun before the request.
     this.isClaimDue = false
-    sender.backlog.heldBack.claimAt = Infinity
+    sender.backlog.heldBack.claimed()
     this.claim(this.#reportedMoves)
     have[this.session.withholds ? 'p' : 'y'] = true
     return have

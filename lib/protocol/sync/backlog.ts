@@ -139,9 +139,14 @@ export class Backlog {
     const { from } = heldBack
     this.#released = { to: this.cursor, authors: heldBack.clear() }
     this.cursor = from
-    this.ackSender.isClaimDue = true
+    this.ackSender.oweClaim()
     this.session.replica.events?.dropSent()
     this.session.wake()
+  }
+
+  /** Moves the cursor to a position up to which the peer holds, or was sent, everything. */
+  skipTo(position: number): void {
+    this.cursor = position
   }
 
   /** Advances the cursor past changes that need not be sent. */

@@ -45,6 +45,14 @@ export class Handshake {
 
   constructor(private readonly lock: Lock) {}
 
+  setOurs(hello: Greeting): void {
+    this.ours = hello
+  }
+
+  setTheirs(hello: Greeting): void {
+    this.theirs = hello
+  }
+
   /** Returns the message with one proof for each key; null until both hellos are known. */
   prove(): KeyProof | null {
     const { ours, theirs } = this

@@ -57,6 +57,27 @@ export class Heartbeat {
     this.#pingAt = now + limits.pingMs
   }
 
+  /** Notes a frame from the peer, and returns whether it ends a silence. */
+  hear(now: number): boolean {
+    const wasSilent = this.silent
+    this.heardAt = now
+    this.silent = false
+    return wasSilent
+  }
+
+  /** Notes that the stream pulls, and returns whether that ends a stall. */
+  pulled(now: number): boolean {
+    const wasStalled = this.stalled
+    this.pulledAt = now
+    this.stalled = false
+    return wasStalled
+  }
+
+  /** Notes that the peer has identified itself. */
+  greeted(): void {
+    this.helloAt = Infinity
+  }
+
   /**
    * Marks the peer silent or stalled if the time is up, and returns whether it did. `isIdle` means
    * that no frame waits to be sent.

@@ -56,6 +56,11 @@ export class HeldBack {
     return this.generations.some(({ supersedesOthers }) => supersedesOthers)
   }
 
+  /** Notes that a full claim was made. */
+  claimed(): void {
+    this.claimAt = Infinity
+  }
+
   /** Whether changes of an author wait. */
   has(author: Author): boolean {
     return this.generations.some(({ seqs }) => seqs.has(author))
@@ -72,7 +77,7 @@ export class HeldBack {
     if (this.authors.size === 0 || !this.authors.has(change.author)) return false
     const { author, seq, arrival, name, body } = change
     const { generations, session: { replica, heartbeat, sender: { ackSender } } } = this
-    if (ackSender.isClaimDue || ackSender.askedAt === Infinity) return false
+    if (ackSender.isClaimDue || ackSender.question.isWanted) return false
     if (this.isEmpty) this.#startTimer(heartbeat.pulledAt)
     this.claimAt = Math.min(this.claimAt, heartbeat.pulledAt + claimMs)
     const generation = generations[1] ?? { from: arrival - 1, seqs: new Map<Author, Seq>(), supersedesOthers: false }

@@ -147,6 +147,23 @@ export class Peer {
     this.unclaimed.delete(author)
   }
 
+  markClaimed(): void {
+    this.claimed = true
+  }
+
+  /** Notes that the peer has sent everything, up to this log position and this echoed ping. */
+  answered(position: number, echoedTo: number): void {
+    this.claimedTo = position
+    this.echoedTo = echoedTo
+  }
+
+  /** Takes the vector entry in `ahead` as true, once this host's life is confirmed. */
+  catchUp(): void {
+    const stated = this.ahead?.stated
+    this.ahead = null
+    if (stated !== undefined) this.state(stated)
+  }
+
   /**
    * Moves entries from `unknownAuthors` to `vector`, for authors that have become known meanwhile.
    */

@@ -30,7 +30,7 @@ export class Receiver {
   take(message: Parsed, now: number): void {
     const { session, session: { peer, extension, audit } } = this
     const { type } = message
-    if (type === 'unknown' || this.#lacksPart(type)) session.counts.unknown += 1
+    if (type === 'unknown' || this.#lacksPart(type)) session.counts.addUnknown()
     else if (type === 'bye') this.#bye(message)
     else if (type === 'hello') this.hello(message)
     else if (type === 'proof') this.#proof(message)
@@ -68,7 +68,7 @@ export class Receiver {
       throw sessionError('ERR_NET', `${host} belongs to ${named(net)}, we to ${named(replica.net)}`, untold)
     }
     if (host === replica.own.host) {
-      session.mirrored = life === replica.own.life
+      if (life === replica.own.life) session.markMirrored()
       const problem = `the peer has this host's name, "${host}": a stream led back, or two hosts share a name`
       throw sessionError('ERR_SELF', problem, untold)
     }
@@ -80,7 +80,7 @@ export class Receiver {
     }
     if (handshake === null) return this.greet(message)
     if (nonce === null) throw sessionError('ERR_KEY', `${host} has no key, and this host has one`, untold)
-    handshake.theirs = message
+    handshake.setTheirs(message)
   }
 
   /** Checks the proof of the key. Until then, the other end does not count as a peer. */
@@ -96,14 +96,7 @@ export class Receiver {
   /** Creates the peer, once its identity is established. */
   private greet(greeting: Greeting): void {
     const { session, session: { replica } } = this
-    const peer = new Peer(greeting, replica, replica.sessions.unknownAuthorQuota)
-    session.permit = replica.keyCheck.authorize(session.options, peer)
-    session.peer = peer
-    session.heartbeat.helloAt = Infinity
-    session.audit.greet(greeting.features)
-    replica.listener.connect(session)
-    session.compare()
-    session.extension?.greet(peer)
+    session.admit(new Peer(greeting, replica, replica.sessions.unknownAuthorQuota))
   }
 
   /** Returns the error for a wrong proof, or for a message that came before the hello and proof. */
@@ -132,10 +125,10 @@ export class Receiver {
     }
     if (believed === 'all') this.#believeAll(peer, authors)
     if (isAnswer) this.#answered(partial, peer)
-    if (refused !== null) this.#refused(refused)
+    if (refused !== null) session.takeRefusals(refused)
     backlog.heldBack.acknowledge()
     for (const one of distances) this.#distance(one, peer)
-    if (claim !== null || partial) peer.claimed = true
+    if (claim !== null || partial) peer.markClaimed()
     // The peer's first vector is complete, so the catch-up can start.
     if (!more && !session.serving) {
       backlog.startFrom(peer.vector)
@@ -160,9 +153,8 @@ export class Receiver {
    */
   #answered(partial: boolean, peer: Peer): void {
     const { session, session: { replica, heartbeat: { echoedTo } } } = this
-    session.peerWithholds = partial
-    peer.claimedTo = replica.log.end
-    peer.echoedTo = echoedTo
+    session.takeWithholding(partial)
+    peer.answered(replica.log.end, echoedTo)
     session.gapRequests?.answered(echoedTo)
     replica.events?.claimed(session)
     // The peer listed changes that this host never sent, but the journal has them too. So the peer
@@ -197,29 +189,17 @@ export class Receiver {
     return true
   }
 
-  #refused(refused: ReadonlyMap<string, number>): void {
-    const { session } = this
-    const before = session.refusedByPeer
-    session.refusedByPeer = refused
-    for (const [code, count] of refused) {
-      const more = count - (before.get(code) ?? 0)
-      if (more > 0) session.replica.listener.refused(session, code, more, 'peer')
-    }
-  }
-
   #changes(message: Of<'change'>, peer: Peer): void {
     const { session } = this
     const { replica, counts, refusals, repeats } = session
     const { number, id, seqs } = message
-    counts.changesIn += seqs.length
+    counts.addChangesIn(seqs.length)
     if (!session.options.receive) return void peer.idOfNumber(number, id)
     const author = peer.author(number, id)
     if (author === null) this.#refuseUnknownAuthor(message, peer)
     else this.#changesOf(author, message, peer)
-    const { unreported } = refusals
-    if (unreported.size > 0) {
-      refusals.unreported = new Map()
-      for (const [code, count] of unreported) replica.listener.refused(session, code, count, 'us')
+    if (refusals.unreported.size > 0) {
+      for (const [code, count] of refusals.takeUnreported()) replica.listener.refused(session, code, count, 'us')
       session.review()
     }
     if (repeats.count > 0) repeats.check(session.name, counts.changesIn)
@@ -236,8 +216,8 @@ export class Receiver {
       // The peer sent the change, so it holds this seq. The exception is a change that may be
       // forged (`impostor`, `lacked`): the peer may then lack the real change with that seq.
       if (outcome !== 'impostor' && outcome !== 'lacked') peer.show(author, seq)
-      if (outcome === 'duplicate' || outcome === 'repeat' || outcome === 'past') session.counts.duplicates += 1
-      if (outcome === 'repeat') session.repeats.count += 1
+      if (outcome === 'duplicate' || outcome === 'repeat' || outcome === 'past') session.counts.addDuplicate()
+      if (outcome === 'repeat') session.repeats.add()
     }
     // Forget an author of which nothing was stored. Otherwise a peer could fill the table of
     // authors with changes that are refused.
@@ -331,14 +311,15 @@ export class Receiver {
       if (name !== undefined) session.sender.backlog.repeatName(name)
     }
     session.sender.backlog.release()
-    session.sender.ackSender.isClaimDue = true
+    session.sender.ackSender.oweClaim()
   }
 
   #bye({ code: cause, leave }: Of<'bye'>): void {
     const { session } = this
-    session.left = leave
-    if (normalByeCodes.has(cause)) session.end(null)
-    else session.end(new GossipError('ERR_BYE', `${session.name} ended the session: ${cause}.`, { cause }))
+    const error = normalByeCodes.has(cause)
+      ? null
+      : new GossipError('ERR_BYE', `${session.name} ended the session: ${cause}.`, { cause })
+    session.takeBye(cause, leave, error)
   }
 }
 

@@ -46,7 +46,7 @@ export class Refusals {
   /** Rises whenever the list of refusals changes. */
   moves = 0
   /** The value of `moves` when the session was last reviewed. */
-  reviewed = 0
+  #reviewed = 0
   /** Authors that are still to be requested, because their changes may be accepted now. */
   private asking: string[] = []
   #askedAt = -Infinity
@@ -109,7 +109,19 @@ export class Refusals {
   /** Whether a refusal was added or removed since the last review. */
   get moved(): boolean {
     this.#remembered()
-    return this.moves !== this.reviewed
+    return this.moves !== this.#reviewed
+  }
+
+  /** Notes that the session was reviewed, which resets `moved`. */
+  review(): void {
+    this.#reviewed = this.moves
+  }
+
+  /** Returns `unreported`, and begins it anew. */
+  takeUnreported(): ReadonlyMap<RefusalCode, number> {
+    const { unreported } = this
+    this.unreported = new Map()
+    return unreported
   }
 
   /** How many refused changes are still not held, by code. */

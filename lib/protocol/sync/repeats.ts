@@ -28,6 +28,10 @@ export class Repeats {
 
   constructor(private readonly replica: Replica) {}
 
+  add(): void {
+    this.count += 1
+  }
+
   /** Counts a refused change. `again` means that it was refused before. */
   refuse(again: boolean): void {
     if (again) this.count += 1

@@ -165,7 +165,7 @@ export class Sender {
    */
   confirm(): void {
     this.pausedUntil = -Infinity
-    this.ackSender.askedAt = Infinity
+    this.ackSender.question.want()
     this.backlog.release()
     this.session.wake()
   }
@@ -211,10 +211,8 @@ export class Sender {
   /** Returns `question` if a caller awaits an acknowledgement, and everything else was sent. */
   private askPeer(now: number): Frame | null {
     const { ackSender, drained } = this
-    if (ackSender.askedAt < Infinity || !drained || now >= ackSender.nextAt(drained)) return null
-    // A placeholder until `#question` sets the real time. It is later than any ping, so that the
-    // answer to an earlier ping does not count as the answer to the question.
-    ackSender.askedAt = 1e99
+    if (!ackSender.question.isWanted || !drained || now >= ackSender.nextAt(drained)) return null
+    ackSender.question.queue()
     return question
   }
 
@@ -225,8 +223,7 @@ export class Sender {
   #question(now: number): Frame {
     const { ackSender, session } = this
     const ping = session.heartbeat.ping(now, true)
-    // `Infinity` means that a caller awaits newer changes, which need another question.
-    if (ackSender.askedAt < Infinity) ackSender.askedAt = ping.t[0]
+    ackSender.question.send(ping.t[0])
     return [question, ping]
   }
 
@@ -247,12 +244,12 @@ export class Sender {
       const { liveFrame } = sessions
       if (liveFrame?.from === backlog.cursor && backlog.live && this.canReuse(liveFrame)) {
         sent = liveFrame
-        backlog.cursor = liveFrame.to
+        backlog.skipTo(liveFrame.to)
       } else sent = this.#build(now)
     }
     if (backlog.drained) this.waitingSince = this.#behindSince = null
     if (sent === null) return null
-    counts.changesOut += sent.size
+    counts.addChangesOut(sent.size)
     // The pause grows with the number of writes per cell since the last frame. All sessions that
     // send a frame pause equally long, so they can share the next one too.
     if (sent.size > manyChanges && backlog.drained && sent.everyAuthor((author) => author === own)) {
@@ -283,7 +280,7 @@ export class Sender {
     if (batch.size === 0) return null
     const { size } = ackSender.introduced
     batch.close(backlog.cursor, (author) => ackSender.introduce(author))
-    if (sessions.size > 1 && live && !backlog.hasSkipped && ackSender.introduced.size === size) sessions.liveFrame = batch
+    if (sessions.size > 1 && live && !backlog.hasSkipped && ackSender.introduced.size === size) sessions.share(batch)
     return batch
   }
 

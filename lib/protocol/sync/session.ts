@@ -14,6 +14,7 @@ import { parse, type Parsed } from '../wire/parse.js'
 import type { GapRequests } from '../events/gap-requests.js'
 import type { Replica } from '../replica/replica.js'
 import type { Permit } from './access.js'
+import { Counts } from './counts.js'
 import { noAudit, type Extension, type SessionAudit, type SessionMembers } from './extensions.js'
 import type { Greeting, Handshake } from './handshake.js'
 import { Heartbeat } from './heartbeat.js'
@@ -79,16 +80,11 @@ export class Session {
   readonly repeats = new Repeats(this.replica)
   /** Asks the peer for missing events; null until this host first misses an event. */
   gapRequests: GapRequests | null = null
-  readonly counts = { changesIn: 0, changesOut: 0, framesIn: 0, framesOut: 0, duplicates: 0, unknown: 0 }
-  /**
-   * Called when there may be a frame to pull, and when the session ends. The stream sets it.
-   *
-   * The stream must pull after the current turn. A change that is pulled at once may lack the new
-   * expiry of its name, and that expiry is not sent later.
-   */
+  readonly counts = new Counts()
+  /** Tells the stream that there may be a frame to pull, or that the session has ended. */
   wake: () => void = () => {}
   readonly audit: SessionAudit = this.replica.checksums?.open(this) ?? noAudit
-  /** Null if this host keeps no member list. It is set before the first frame. */
+  /** Null if this host keeps no member list. */
   members: SessionMembers | null = null
   readonly sender: Sender = new Sender(this)
   readonly #receiver = new Receiver(this)
@@ -116,6 +112,26 @@ export class Session {
 
   constructor(readonly replica: Replica, readonly options: SessionOptions, now: number) {
     this.heartbeat = new Heartbeat(replica.limits, this.extension, now)
+  }
+
+  /**
+   * Sets the stream's function for `wake`.
+   *
+   * The stream must pull after the current turn. A change that is pulled at once may lack the new
+   * expiry of its name, and that expiry is not sent later.
+   */
+  onWake(wake: () => void): void {
+    this.wake = wake
+  }
+
+  /** Lets the session exchange the member list. Call it before the first frame. */
+  shareMembers(members: SessionMembers): void {
+    this.members = members
+  }
+
+  /** Returns `gapRequests`. Only hosts with events load that class, so the caller passes it. */
+  openGapRequests(Requests: typeof GapRequests): GapRequests {
+    return this.gapRequests ??= new Requests(this)
   }
 
   /** Whether the peer's version vector is known. No changes are sent before that. */
@@ -170,29 +186,23 @@ export class Session {
   receive(frame: unknown, now: number): number {
     if (this.state !== 'open' && !this.#isDraining) return 0
     const { counts, heartbeat, replica, replica: { sessions } } = this
-    counts.framesIn += 1
+    counts.addFrameIn()
     this.heardAt = replica.clock()
-    heartbeat.heardAt = now
-    if (heartbeat.silent) {
-      heartbeat.silent = false
-      this.review()
-    }
+    if (heartbeat.hear(now)) this.review()
     let count = -counts.changesIn
-    sessions.receiving = this
+    sessions.beginFrame(this)
     try {
       const messages = parse(frame, replica.limits, replica.parseOther)
       count += messages.length
       for (const message of messages) {
         const isHandled = this.state === 'open' || (this.#isDraining && handledWhileDraining.has(message.type))
-        if (!isHandled) continue
-        if (message.type === 'bye') this.byeCode ??= message.code
-        this.#receiver.take(message, now)
+        if (isHandled) this.#receiver.take(message, now)
       }
     } catch (error) {
       this.fail(error as Error)
       if (!(error instanceof GossipError)) replica.listener.fault(error)
     } finally {
-      sessions.receiving = null
+      sessions.endFrame()
     }
     this.wake()
     return count + counts.changesIn
@@ -202,12 +212,8 @@ export class Session {
   pull(now: number): Frame | null | 'ended' {
     if (this.state === 'closed') return 'ended'
     const { heartbeat, sender, sender: { backlog: { servedTo } }, replica } = this
-    heartbeat.pulledAt = now
-    replica.sessions.awake = false
-    if (heartbeat.stalled) {
-      heartbeat.stalled = false
-      this.review()
-    }
+    replica.sessions.pulled()
+    if (heartbeat.pulled(now)) this.review()
     try {
       const frame = this.ourHello === null
         ? this.#hello()
@@ -215,7 +221,7 @@ export class Session {
         ? this.#nextWhileClosing(now)
         : this.#next(now)
       this.isReadOpen = frame === null
-      if (frame !== null) this.counts.framesOut += 1
+      if (frame !== null) this.counts.addFrameOut()
       if (sender.backlog.servedTo !== servedTo) replica.events?.dropSent()
       return frame
     } catch (error) {
@@ -281,6 +287,48 @@ export class Session {
     this.#terminate(error, null)
   }
 
+  /** Ends the session after the peer's bye. `error` is null for a normal end. */
+  takeBye(code: string, leave: boolean, error: Error | null): void {
+    this.byeCode ??= code
+    this.left = leave
+    this.end(error)
+  }
+
+  /** Notes that the hello at the other end is this host's own. */
+  markMirrored(): void {
+    this.mirrored = true
+  }
+
+  /**
+   * Admits the peer, once its identity is established.
+   *
+   * @throws GossipError if the peer has no rights here.
+   */
+  admit(peer: Peer): void {
+    this.permit = this.replica.keyCheck.authorize(this.options, peer)
+    this.peer = peer
+    this.heartbeat.greeted()
+    this.audit.greet(peer.greeting.features)
+    this.replica.listener.connect(this)
+    this.compare()
+    this.extension?.greet(peer)
+  }
+
+  /** Takes the peer's word on whether it filters what this host may read. */
+  takeWithholding(withholds: boolean): void {
+    this.peerWithholds = withholds
+  }
+
+  /** Takes the peer's counts of the changes that it refused, and reports those that are new. */
+  takeRefusals(refused: ReadonlyMap<string, number>): void {
+    const before = this.refusedByPeer
+    this.refusedByPeer = refused
+    for (const [code, count] of refused) {
+      const more = count - (before.get(code) ?? 0)
+      if (more > 0) this.replica.listener.refused(this, code, more, 'peer')
+    }
+  }
+
   /**
    * Compares the digests of both hellos.
    *
@@ -294,7 +342,7 @@ export class Session {
     if (ourHello !== null) ackSender.start(isEqual ? ourHello.moves : null)
     if (isEqual) {
       peer.assume(ourHello.moves)
-      backlog.cursor = ourHello.end
+      backlog.skipTo(ourHello.end)
       this.serve(peer)
     }
     this.review()
@@ -320,7 +368,7 @@ export class Session {
       this.audit.begin()
       this.replica.listener.sync(this)
     }
-    this.refusals.reviewed = this.refusals.moves
+    this.refusals.review()
     this.replica.events?.dropSent()
     this.replica.listener.review()
   }
@@ -342,7 +390,7 @@ export class Session {
     if (handshake !== null) frame.nonce = handshake.nonce
     if (features.length > 0) frame.f = features
     // The proof covers the hello as the peer parses it.
-    if (handshake !== null) handshake.ours = parse(frame, replica.limits)[0] as Greeting
+    if (handshake !== null) handshake.setOurs(parse(frame, replica.limits)[0] as Greeting)
     this.compare()
     return barrier === null ? frame : barrier.put(frame)
   }

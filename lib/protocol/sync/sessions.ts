@@ -19,14 +19,14 @@ export class Sessions {
   liveFrame: Batch | null = null
   readonly routes = new Routes()
   /** The session that is handling a received frame; null if there is none. */
-  receiving: Session | null = null
+  #receiving: Session | null = null
   readonly #byNumber = new Map<Origin, Session>()
   /** How often a new change arrived although a peer had claimed that this host holds it. */
   misled = 0
   /** Expected hosts that are away, with what they held when they left; null if that is unknown. */
   absent: ReadonlyMap<string, Peer | null> = new Map()
   /** Whether all sessions were woken, and none was pulled since. */
-  awake = false
+  #isAwake = false
   /** Counts all sessions ever added, so that their numbers are unique. */
   #made = 0
 
@@ -57,14 +57,37 @@ export class Sessions {
     this.routes.remove(session)
   }
 
+  /** Call before a session handles a received frame, and `endFrame` after it. */
+  beginFrame(session: Session): void {
+    this.#receiving = session
+  }
+
+  endFrame(): void {
+    this.#receiving = null
+  }
+
+  /** Call when any session is pulled. */
+  pulled(): void {
+    this.#isAwake = false
+  }
+
+  /** Offers a frame of new changes to the other sessions. */
+  share(batch: Batch): void {
+    this.liveFrame = batch
+  }
+
+  setAbsent(absent: ReadonlyMap<string, Peer | null>): void {
+    this.absent = absent
+  }
+
   /**
    * Wakes all sessions except the receiving one. That session wakes itself afterwards, so that
    * changes are forwarded before they are acknowledged.
    */
   wake(): void {
-    if (this.awake) return
-    this.awake = true
-    for (const session of this) if (session !== this.receiving) session.wake()
+    if (this.#isAwake) return
+    this.#isAwake = true
+    for (const session of this) if (session !== this.#receiving) session.wake()
   }
 
   /**
@@ -74,9 +97,7 @@ export class Sessions {
   confirmed(): void {
     for (const { peer, serving, sender } of this) {
       if (peer?.ahead == null) continue
-      const { stated } = peer.ahead
-      peer.ahead = null
-      peer.state(stated)
+      peer.catchUp()
       if (serving) sender.backlog.startFrom(peer.vector)
     }
     this.replica.wake()

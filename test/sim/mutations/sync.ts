@@ -240,9 +240,10 @@ export const syncMutations: readonly Mutation[] = [
       function(now) {
         const { ackSender } = this
         const { heartbeat } = this['session']
-        if (ackSender.askedAt < Infinity) return null
+        if (!ackSender.question.isWanted) return null
+        ackSender.question.queue()
         const ping = heartbeat.ping(now, true)
-        ackSender.askedAt = ping.t[0]
+        ackSender.question.send(ping.t[0])
         return [ackSender.ask([]), ping]
       })]
   },

@@ -1,0 +1,37 @@
+/**
+ * Counts what a session has sent and received.
+ */
+export class Counts {
+  changesIn = 0
+  changesOut = 0
+  framesIn = 0
+  framesOut = 0
+  /** Received changes that this host already held. */
+  duplicates = 0
+  /** Received messages of a type that this session does not support. */
+  unknown = 0
+
+  addFrameIn(): void {
+    this.framesIn += 1
+  }
+
+  addFrameOut(): void {
+    this.framesOut += 1
+  }
+
+  addChangesIn(count: number): void {
+    this.changesIn += count
+  }
+
+  addChangesOut(count: number): void {
+    this.changesOut += count
+  }
+
+  addDuplicate(): void {
+    this.duplicates += 1
+  }
+
+  addUnknown(): void {
+    this.unknown += 1
+  }
+}
