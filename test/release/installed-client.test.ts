@@ -21,11 +21,11 @@ node.on('listening', () => console.log('listening with', node.store.counter('n')
 process.on('SIGTERM', () => node.close())
 `
 
-/** Counts with four clients until SIGINT. Each dial leads to a random server. */
+/** Counts with four clients until SIGINT, on top of an earlier count. Each dial leads to a random server. */
 const clients = `
 import { createClient } from 'pull-gossip/client'
 import { WebSocket } from 'ws'
-const urls = process.argv.slice(2)
+const [before, ...urls] = process.argv.slice(2)
 class Balanced extends WebSocket {
   constructor(_, protocol) { super(urls[Math.floor(Math.random() * urls.length)], protocol) }
 }
@@ -42,7 +42,7 @@ const timer = setInterval(() => {
 process.once('SIGINT', async () => {
   clearInterval(timer)
   await Promise.all(all.map((client) => client.settled()))
-  while (all.some((client) => client.counter('n').value < made)) await new Promise((resolve) => setTimeout(resolve, 20))
+  while (all.some((client) => client.counter('n').value < Number(before) + made)) await new Promise((resolve) => setTimeout(resolve, 20))
   console.log('made', made, 'shown', all.map((client) => client.counter('n').value).join())
   await Promise.all(all.map((client) => client.close()))
 })
@@ -58,6 +58,15 @@ async function addressOf(): Promise<string> {
   return `ws://127.0.0.1:${await freePort()}`
 }
 
+/** Counts for a moment with the clients of a project. Returns the number of their writes, and the values that they then show. */
+async function count(t: Test, project: Project, url: string, before = 0): Promise<{ made: number; shown: number[] }> {
+  const pages = start(t, project, clients, String(before), url)
+  await pages.says(/(coherent\n.*){4}/s)
+  pages.signal('SIGINT')
+  const [, made, shown = ''] = await pages.says(/made (\d+) shown (.*)\n/)
+  return { made: Number(made), shown: shown.split(',').map(Number) }
+}
+
 test('counts each write once when two servers behind a balancer are killed at random', async (t) => {
   const [chance, folder, urls] = [new Chance(Number(process.env['SEED'] ?? 1)), folderOf(t), [
     await addressOf(),
@@ -68,7 +77,7 @@ test('counts each write once when two servers behind a balancer are killed at ra
     return one.says(/listening/).then(() => one)
   }
   const servers = [await serve(0), await serve(1)]
-  const pages = start(t, today, clients, ...urls)
+  const pages = start(t, today, clients, '0', ...urls)
   await pages.says(/coherent/)
   for (let kills = 0; kills < Number(process.env['KILLS'] ?? 4); kills += 1) {
     await new Promise((resolve) => setTimeout(resolve, chance.whole(100, 500)))
@@ -86,19 +95,21 @@ test('counts each write once when two servers behind a balancer are killed at ra
 })
 
 forEachRelease('a server', (released, version) => {
-  test(`lets ${version} open a journal with visits, and says ERR_VERSION to its server`, async (t) => {
+  const hasClients = version !== '0.1.0' && version !== '0.2.0'
+  test(`lets ${version} open a journal with visits, and ${hasClients ? 'counts at' : 'says ERR_VERSION to'} its server`, async (t) => {
     const [journal, url] = [folderOf(t), await addressOf()]
     const first = start(t, today, server, 'a', journal, url)
     await first.says(/listening/)
-    const pages = start(t, today, clients, url)
-    await pages.says(/coherent/)
-    pages.signal('SIGINT')
-    const [, made] = await pages.says(/made (\d+)/)
+    const { made, shown } = await count(t, hasClients ? released : today, url)
+    t.deepEqual(shown, Array(4).fill(made), "the clients show what they counted at today's server")
     first.signal('SIGTERM')
     await first.end()
     // 0.1.0 has no WebSockets.
     const listen = version === '0.1.0' ? 'tcp://127.0.0.1:0' : url
-    t.equal((await start(t, released, server, 'a', journal, listen).says(/listening with (\d+)/))[1], made)
-    if (listen === url) t.ok(await start(t, today, clients, url).says(/ERR_VERSION/))
+    t.equal((await start(t, released, server, 'a', journal, listen).says(/listening with (\d+)/))[1], String(made))
+    if (hasClients) {
+      const next = await count(t, today, url, made)
+      t.deepEqual(next.shown, Array(4).fill(made + next.made), "today's clients show what was counted at both servers")
+    } else if (listen === url) t.ok(await start(t, today, clients, '0', url).says(/ERR_VERSION/))
   })
 })

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
-import { tls, type createNode, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
+import { createNode, tls, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
 import { Authority, skip } from '../support/certificates.js'
 import { listening, loopback, nodeOf, until } from '../support/nodes.js'
 import { forEachRelease } from '../support/released.js'
@@ -107,5 +107,25 @@ forEachRelease('a mesh with hosts', (project, version) => {
       ]
     )
     t.deepEqual(a.store.doubts().map(({ host, why }) => `${host} ${why}`), ['first unlisted'])
+  })
+
+  if (version === '0.1.0' || version === '0.2.0') return
+  test(`forms one mesh with members of ${version}, and lists one that closes`, async (t) => {
+    const released = await project.load<{ createNode: typeof createNode }>('./node')
+    const nodes: GossipNode[] = []
+    t.teardown(() => Promise.all(nodes.map((node) => node.close())).then(() => {}))
+    for (const [i, create] of [released.createNode, createNode, released.createNode, createNode].entries()) {
+      const connect = nodes.at(-1)?.info() ?? []
+      const node = create({ host: `h${i}`, mesh: true, expect: 'all', listen: loopback, connect }).on('backoff', () => {})
+      nodes.push(node)
+      await node.ready()
+      node.store.counter('calls').increment()
+    }
+    await until('all are linked', () => nodes.every((node) => node.peers().length === 3 && node.store.coherent))
+    await until('all agree', () => nodes.every((node) => node.store.counter('calls').value === 4))
+    t.deepEqual(nodes.map(there), Array(4).fill('h0,h1,h2,h3'))
+    await Promise.all(nodes.splice(2).map((node) => node.close()))
+    await until('both are closed', () => nodes.every((node) => there(node) === 'h0,h1' && node.store.coherent))
+    t.deepEqual(nodes.map((node) => node.members().filter(({ state }) => state === 'closed').length), [2, 2])
   })
 })

@@ -1,5 +1,5 @@
 /**
- * Shares budgets, windows and distinct counts with released versions. Hosts of 0.1.0 do not know these kinds, but store and forward them. Hosts of 0.2.0
+ * Shares budgets, windows and distinct counts with released versions. Hosts of 0.1.0 do not know these kinds, but store and forward them. Later hosts
  * use them.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { openJournal } from '../../lib/journal/index.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/host/store/handles/index.js'
 import { Clock } from '../support/clock.js'
 import { lack } from '../support/lack.js'
-import { openRelease, type Project } from '../support/released.js'
+import { openRelease, versions, type Project, type Version } from '../support/released.js'
 
 type Main = typeof import('../../index.js')
 type Journals = typeof import('../../lib/journal/index.js')
@@ -102,7 +102,7 @@ async function playUnknown(project: Project): Promise<void> {
   })
 }
 
-async function playKnown(project: Project): Promise<void> {
+async function playKnown(project: Project, version: Version): Promise<void> {
   const old = {
     ...await project.load<Main>('.'),
     ...await project.load<Journals>('./journal'),
@@ -123,8 +123,8 @@ async function playKnown(project: Project): Promise<void> {
 
   for (
     const [from, to, source, target] of [
-      [old, today, '0.2.0', "today's version"],
-      [today, old, "today's version", '0.2.0']
+      [old, today, version, "today's version"],
+      [today, old, "today's version", version]
     ] as const
   ) {
     test(`${target} spends a budget that ${source} granted, and both count together`, (t) => {
@@ -212,11 +212,11 @@ const defined = new Promise<void>((resolve) => {
 })
 test('loads the released versions', () => defined)
 
-for (const [version, play] of [['0.1.0', playUnknown], ['0.2.0', playKnown]] as const) {
+for (const version of versions) {
   const { project, why } = openRelease(version)
   if (project === null) test(`the newer kinds beside ${version}`, { skip: lack(why) }, () => {})
   else {
-    await play(project)
+    await (version === '0.1.0' ? playUnknown(project) : playKnown(project, version))
     playExpiring(project, version)
   }
 }

@@ -2,7 +2,7 @@
  * Compares today's program with each released one: flags and their environment variables, output and exit codes of commands, HTTP routes and metrics.
  * The answers of a release are recorded in test/release/program-VERSION.json. To record them:
  *
- *     RELEASED=0.2.0 node --import tsx test/release/released-program.test.ts
+ *     RELEASED=0.3.0 node --import tsx test/release/released-program.test.ts
  */
 import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -132,7 +132,7 @@ const requests: Request[] = [
   ['GET', '/counters/a%2Fb']
 ]
 
-/** What 0.2.0 added. It is asked last, so that it does not change the earlier answers. */
+/** What 0.2.0 and 0.3.0 added. It is asked last, so that it does not change the earlier answers. */
 const newer = {
   groups: [
     'budget grant',
@@ -143,7 +143,9 @@ const newer = {
     'window add',
     'window get',
     'distinct add',
-    'distinct get'
+    'distinct get',
+    'members ls',
+    'members rm'
   ],
   commands: `
 budget grant ann 10
@@ -160,6 +162,9 @@ counter incr jobs --once jobs/17 --json
 counter incr jobs --once jobs/17 --json
 names --prefix jo --csv
 completion tcsh
+members --json
+members rm nobody
+members rm beta
 `.trim().split('\n'),
   requests: [
     ['POST', '/budgets/bob', { grant: 10 }],
@@ -172,7 +177,10 @@ completion tcsh
     ['POST', '/batch', { counts: [['batch/a', 1], ['batch/b', 2]] }],
     ['GET', '/names?prefix=batch/&after=batch/a&afterKind=counter'],
     ['GET', '/alive'],
-    ['GET', '/ready']
+    ['GET', '/ready'],
+    ['GET', '/members'],
+    ['POST', '/members', { remove: 'nobody' }],
+    ['POST', '/members', { remove: 'beta' }]
   ] as Request[]
 }
 
@@ -367,8 +375,8 @@ async function ask(t: Test, path: string): Promise<Said> {
   return said
 }
 
-// 0.1.0 cannot be recorded again: it lacks the newer commands, and its packed program fails at /metrics.
-for (const version of versions.slice(1).filter((one) => one === process.env['RELEASED'])) {
+// Only the latest release can be recorded, because earlier ones lack the newer commands.
+for (const version of versions.slice(-1).filter((one) => one === process.env['RELEASED'])) {
   test(`records the answers of the program of ${version}`, async (t) => {
     const { project, why } = openRelease(version)
     if (project === null) return t.fail(why)

@@ -103,7 +103,7 @@ function play(project: Project, version: Version): void {
   const names = entriesOf(project).map(({ name }, i) => `import * as entry${i} from '${name}'
 say('${name}', Object.fromEntries(Object.entries(entry${i}).map(([name, one]) => [name, typeof one])))`)
   compare(project, `each entry exports what it did in ${version}`, names.join('\n'))
-  for (const name of readdirSync(programs).filter((one) => one.endsWith('.mjs')).sort()) {
+  for (const name of readdirSync(programs).filter((one) => one.endsWith('.mjs') && one !== 'packaging.mjs').sort()) {
     compare(project, `${name} prints what it did with ${version}`, readFileSync(new URL(name, programs), 'utf8'))
   }
 
