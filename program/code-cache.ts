@@ -3,8 +3,11 @@
  *
  * Node's own `enableCompileCache` needs Node 22.8. The cache is optional: a start that cannot read
  * or write it only takes longer. The cache is executed, so its folder must be private.
+ *
+ * V8 crashes on a damaged cache, and on one of another build of Node with the same V8. So the file
+ * begins with a line that names the script, the Node executable, and the checksum of the rest.
  */
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Script } from 'node:vm'
 import { makeFolder, ownFolder } from './common/socket-folders.js'
@@ -19,7 +22,7 @@ const writeAfterMs = 1_000
  */
 export function evaluate(filename: string, name: string): unknown {
   const source = readFileSync(filename, 'utf8')
-  const build = Buffer.from(source.slice(0, source.indexOf('\n')))
+  const build = source.slice(0, source.indexOf('\n'))
   const folder = `${ownFolder()}-code`
   const path = join(folder, name)
   // A logout removes the parent folder, which a cache must not bring back.
@@ -30,7 +33,7 @@ export function evaluate(filename: string, name: string): unknown {
   if (isUsable && script.cachedDataRejected !== false) {
     const save = (): void => {
       process.off('exit', save)
-      write(path, Buffer.concat([build, script.createCachedData()]))
+      write(path, build, script)
     }
     process.on('exit', save)
     setTimeout(save, writeAfterMs).unref()
@@ -38,21 +41,31 @@ export function evaluate(filename: string, name: string): unknown {
   return script.runInThisContext()
 }
 
-function read(path: string, build: Buffer): Buffer | undefined {
+/** Returns the first line of the file that holds `code`. Throws if the runtime lacks `crc32`. */
+function headerOf(build: string, code: Buffer): string {
+  const { version, arch, execPath } = process
+  const { size, mtimeMs } = statSync(execPath)
+  return `${build} ${version} ${arch} ${size} ${mtimeMs} ${process.getBuiltinModule('node:zlib').crc32(code)}\n`
+}
+
+function read(path: string, build: string): Buffer | undefined {
   try {
     const bytes = readFileSync(path)
-    return build.equals(bytes.subarray(0, build.length)) ? bytes.subarray(build.length) : undefined
+    const at = bytes.indexOf('\n') + 1
+    const code = bytes.subarray(at)
+    return bytes.toString('latin1', 0, at) === headerOf(build, code) ? code : undefined
   } catch {
     return undefined
   }
 }
 
-/** Replaces the file in one step, because V8 does not notice a damaged cache. */
-function write(path: string, bytes: Buffer): void {
+/** Replaces the file in one step, because other starts may be reading it. */
+function write(path: string, build: string, script: Script): void {
   const draft = `${path}.${Math.random()}`
   try {
     try {
-      writeFileSync(draft, bytes, { flush: true })
+      const code = script.createCachedData()
+      writeFileSync(draft, Buffer.concat([Buffer.from(headerOf(build, code)), code]))
       renameSync(draft, path)
     } finally {
       rmSync(draft, { force: true })

@@ -11,8 +11,8 @@ import { env, folderOf, program } from '../support/built.js'
 function setUp(t: Test) {
   const runtime = folderOf(t)
   const folder = join(runtime, 'pull-gossip-code')
-  const help = (file = program, more = {}): string => {
-    const { status, stdout, stderr } = spawnSync(process.execPath, [file, '--help'], {
+  const help = (file = program, more = {}, nodeFlags: string[] = []): string => {
+    const { status, stdout, stderr } = spawnSync(process.execPath, [...nodeFlags, file, '--help'], {
       env: { ...env, XDG_RUNTIME_DIR: runtime, ...more },
       encoding: 'utf8'
     })
@@ -31,6 +31,28 @@ test('writes its code cache once, and again when the file was cut', (t) => {
     writeFileSync(cache, readFileSync(cache).subarray(0, bytes))
     t.deepEqual([help(), statSync(cache).size > bytes, readdirSync(folder)], [first, true, ['command']], `${bytes} bytes`)
   }
+  t.end()
+})
+
+test('starts, and replaces its code cache, when bytes of the file are damaged', (t) => {
+  const { cache, help } = setUp(t)
+  const first = help()
+  for (const [from, to] of [[2_000, undefined], [-100, -99]]) {
+    const bytes = readFileSync(cache)
+    bytes.subarray(from, to).forEach((byte, i, part) => part[i] = ~byte)
+    writeFileSync(cache, bytes)
+    t.deepEqual([help(), readFileSync(cache).equals(bytes)], [first, false], `from byte ${from}`)
+  }
+  t.end()
+})
+
+test('does not use a code cache that another version of Node wrote', (t) => {
+  const { cache, help } = setUp(t)
+  const older = join(folderOf(t), 'older.cjs')
+  writeFileSync(older, "Object.defineProperty(process, 'version', { value: 'v20.19.0' })")
+  const first = help(program, {}, ['--require', older])
+  const written = readFileSync(cache)
+  t.deepEqual([help(), readFileSync(cache).equals(written)], [first, false])
   t.end()
 })
 
