@@ -22,7 +22,11 @@ export const manual = readdirSync(`${root}docs`).filter((name) => name.endsWith(
   pageOf(`docs/${name}`)
 )
 export const readme = pageOf('README.md')
-export const pages = [readme, ...['CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md', 'bench/README.md'].map(pageOf), ...manual]
+export const pages = [
+  readme,
+  ...['CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md', 'bench/README.md', 'example/README.md'].map(pageOf),
+  ...manual
+]
 
 export function pageOf(path: string): Page {
   const text = readFileSync(root + path, 'utf8')

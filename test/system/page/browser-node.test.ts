@@ -1,5 +1,6 @@
 /**
- * Runs the scripts of docs/browsers.md in a headless Chromium. They are bundled from the installed package, and connect to a host in Node over `wss://`.
+ * Runs the scripts of docs/browsers.md and docs/whole-store.md in a headless Chromium.
+ * They are bundled from the installed package, and connect to a host in Node over `wss://`.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:https'
@@ -36,7 +37,9 @@ async function installed(): Promise<
     kinds: typeof import('../../../lib/host/store/handles/index.js')
   }
 > {
-  const docs = readFileSync(new URL('../../../docs/browsers.md', import.meta.url), 'utf8')
+  const docs = ['browsers', 'whole-store'].map((page) =>
+    readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8')
+  ).join('\n')
   const [counter = '', , chat = '', vueHook = '', , parts = '', kept = '', worker = '', tab = '', timed = ''] = [
     ...docs.matchAll(/^```js\n(.*?)^```$/gms)
   ].map(([, code]) => code)
