@@ -12,13 +12,10 @@ export type Counting = 'integer' | 'bigint'
 
 /** One thing that a packet says of its name. */
 export type Fact =
-  { kind: 'counter'; host: string; way: 'up' | 'down'; total: bigint } // what that host added, or took away, in all
-   |
-  { kind: 'ticket'; ticket: string; amount: bigint } // one increment, before 1.1
-   |
-  { kind: 'register'; value: Json; stamp: bigint } // nanoseconds since the writer's machine started; 0 if never written
-   |
-  { kind: 'set'; element: Element; removed: boolean }
+  | { kind: 'counter'; host: string; way: 'up' | 'down'; total: bigint } // what that host added, or took away, in all
+  | { kind: 'ticket'; ticket: string; amount: bigint } // one increment, before 1.1
+  | { kind: 'register'; value: Json; stamp: bigint } // nanoseconds since the writer's machine started; 0 if never written
+  | { kind: 'set'; element: Element; removed: boolean }
 
 /** An element of a set: a ring could not tell two objects apart, nor know one again. */
 export type Element = string | number | boolean

@@ -51,34 +51,34 @@ import { isObject } from './json.js'
  * - `ERR_BYE`: the code in the peer's bye
  */
 export type GossipErrorCode =
-  'ERR_OPTION' |
-  'ERR_RANGE' |
-  'ERR_FULL' |
-  'ERR_CLOSED' |
-  'ERR_FRAME' |
-  'ERR_SIZE' |
-  'ERR_CUT' |
-  'ERR_VERSION' |
-  'ERR_NET' |
-  'ERR_SELF' |
-  'ERR_HELLO' |
-  'ERR_TIMEOUT' |
-  'ERR_LOST' |
-  'ERR_BYE' |
-  'ERR_BUSY' |
-  'ERR_RESET' |
-  'ERR_PEERS' |
-  'ERR_EXPIRED' |
-  'ERR_DISK' |
-  'ERR_JOURNAL' |
-  'ERR_LOCKED' |
-  'ERR_KEY' |
-  'ERR_RIGHT' |
-  'ERR_IMPORT' |
-  'ERR_REPEAT' |
-  'ERR_NAME' |
-  'ERR_CERTIFICATE' |
-  'ERR_ANSWER'
+  | 'ERR_OPTION'
+  | 'ERR_RANGE'
+  | 'ERR_FULL'
+  | 'ERR_CLOSED'
+  | 'ERR_FRAME'
+  | 'ERR_SIZE'
+  | 'ERR_CUT'
+  | 'ERR_VERSION'
+  | 'ERR_NET'
+  | 'ERR_SELF'
+  | 'ERR_HELLO'
+  | 'ERR_TIMEOUT'
+  | 'ERR_LOST'
+  | 'ERR_BYE'
+  | 'ERR_BUSY'
+  | 'ERR_RESET'
+  | 'ERR_PEERS'
+  | 'ERR_EXPIRED'
+  | 'ERR_DISK'
+  | 'ERR_JOURNAL'
+  | 'ERR_LOCKED'
+  | 'ERR_KEY'
+  | 'ERR_RIGHT'
+  | 'ERR_IMPORT'
+  | 'ERR_REPEAT'
+  | 'ERR_NAME'
+  | 'ERR_CERTIFICATE'
+  | 'ERR_ANSWER'
 
 const brand = Symbol.for('pull-gossip.error')
 

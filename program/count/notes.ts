@@ -4,21 +4,21 @@
 import { plain } from '../common/text.js'
 
 type Topic =
-  'access' |
-  'columns' |
-  'cut' |
-  'disk' |
-  'elsewhere' |
-  'encoding' |
-  'expired' |
-  'json' |
-  'missing' |
-  'older' |
-  'parallel' |
-  'quotes' |
-  'returns' |
-  'title' |
-  'unfinished'
+  | 'access'
+  | 'columns'
+  | 'cut'
+  | 'disk'
+  | 'elsewhere'
+  | 'encoding'
+  | 'expired'
+  | 'json'
+  | 'missing'
+  | 'older'
+  | 'parallel'
+  | 'quotes'
+  | 'returns'
+  | 'title'
+  | 'unfinished'
 
 const exampleLengthMax = 80
 

@@ -7,30 +7,30 @@ import type { FoundWord } from './words.js'
 /** A message from the demo to a host. */
 export type HostCommand =
   /** Join the mesh through the host at this port. */
-  { type: 'dial'; port: number } |
+  | { type: 'dial'; port: number }
   /** Count the words of these files: once, or in an endless loop. */
-  { type: 'count'; folder: string; files: string[]; forever: boolean } |
+  | { type: 'count'; folder: string; files: string[]; forever: boolean }
   /** Suspend or resume counting. */
-  { type: 'hold'; on: boolean } |
+  | { type: 'hold'; on: boolean }
   /** Stop after the current file, and answer when a peer has acknowledged all counts. */
-  { type: 'pause' } |
+  | { type: 'pause' }
   /** Break the link to a neighbour, and block new connections to it. */
-  { type: 'cut'; port: number } |
+  | { type: 'cut'; port: number }
   /** Allow connections again. The node must reconnect by itself. */
-  { type: 'heal'; port: number } |
+  | { type: 'heal'; port: number }
   /** Answer when every peer has acknowledged all changes. */
-  { type: 'settle' } |
-  { type: 'report' } |
-  { type: 'close' }
+  | { type: 'settle' }
+  | { type: 'report' }
+  | { type: 'close' }
 
 /** A message from a host to the demo. */
 export type HostMessage =
-  { type: 'listening'; port: number } |
-  { type: 'progress'; progress: Progress } |
-  { type: 'paused'; counted: number; claimedBy: string[] } |
-  { type: 'settled' } |
-  { type: 'report'; report: Report } |
-  { type: 'note'; text: string }
+  | { type: 'listening'; port: number }
+  | { type: 'progress'; progress: Progress }
+  | { type: 'paused'; counted: number; claimedBy: string[] }
+  | { type: 'settled' }
+  | { type: 'report'; report: Report }
+  | { type: 'note'; text: string }
 
 export type Progress = {
   /** The number of files that this process counted, and of their words. */

@@ -30,9 +30,9 @@ export type Request = {
  * so the answer does not wait for the journal.
  */
 export type Answer =
-  { status?: number; json: unknown; headers?: Record<string, string>; refuses?: boolean } |
-  { status?: number; type: string; text: string | Uint8Array; headers?: Record<string, string> } |
-  { stream: (response: ServerResponse) => void }
+  | { status?: number; json: unknown; headers?: Record<string, string>; refuses?: boolean }
+  | { status?: number; type: string; text: string | Uint8Array; headers?: Record<string, string> }
+  | { stream: (response: ServerResponse) => void }
 
 /** Answers a request. Returns null if the path belongs to another route. */
 export type Route = (request: Request) => Answer | null | Promise<Answer | null>

@@ -17,23 +17,15 @@ import { posix } from 'node:path'
 export type Sources = ReadonlyMap<string, string>
 
 export type Rule =
-  'place' // the file is in no layer
-   |
-  'missing' // it imports a file that does not exist, or a path that is not a literal
-   |
-  'outside' // it imports a package that is not listed, or a file outside lib
-   |
-  'up' // it imports from a higher layer
-   |
-  'sibling' // it imports from another module of its own layer
-   |
-  'cycle' // files import each other in a cycle
-   |
-  'node' // it imports a Node module, which its folder may not
-   |
-  'impure' // it uses time, randomness or the environment below the layer of streams
-   |
-  'browser' // an entry for browsers imports code that would not run there
+  | 'place' // the file is in no layer
+  | 'missing' // it imports a file that does not exist, or a path that is not a literal
+  | 'outside' // it imports a package that is not listed, or a file outside lib
+  | 'up' // it imports from a higher layer
+  | 'sibling' // it imports from another module of its own layer
+  | 'cycle' // files import each other in a cycle
+  | 'node' // it imports a Node module, which its folder may not
+  | 'impure' // it uses time, randomness or the environment below the layer of streams
+  | 'browser' // an entry for browsers imports code that would not run there
 
 export interface Fault {
   rule: Rule

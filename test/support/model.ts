@@ -29,10 +29,10 @@ export type Fact = { author: string; seq: number; kind: string; name: string; pa
 
 /** What an author meant by a change. */
 export type Meaning =
-  { act: 'count'; n: bigint } |
-  { act: 'assign'; value: Json } |
-  { act: 'add' | 'delete'; element: string } |
-  { act: 'clear' | 'extend' }
+  | { act: 'count'; n: bigint }
+  | { act: 'assign'; value: Json }
+  | { act: 'add' | 'delete'; element: string }
+  | { act: 'clear' | 'extend' }
 
 /** One change, what was meant by it, and which deeds of the history its author had heard of or done before. */
 export type Deed = { fact: Fact; meaning: Meaning; seen: ReadonlySet<number> }

@@ -10,8 +10,8 @@ import { checkOptions, hasCalls, type Rule, type Rules } from './options.js'
  * `{ gossip, host }`, which the call refuses.
  */
 export type OwnOrShared<Own, Shared> =
-  (Own & { gossip?: undefined }) |
-  (Shared & { [Name in Exclude<keyof Own, keyof Shared>]?: undefined })
+  | (Own & { gossip?: undefined })
+  | (Shared & { [Name in Exclude<keyof Own, keyof Shared>]?: undefined })
 
 /** A factory's name for error messages, and the validation rules for its two sets of options. */
 export type Factory<Own, Shared> = { name: string; own: Rules<Own>; shared: Rules<Omit<Shared, 'gossip'>> }

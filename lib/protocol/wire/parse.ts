@@ -45,7 +45,7 @@ type Checksum = { from: number; text: string; bodies: string | null }
 
 /** A validated message. */
 export type Parsed =
-  {
+  | {
     type: 'hello'
     version: number
     host: string
@@ -54,9 +54,9 @@ export type Parsed =
     digest: string
     features: ReadonlySet<string>
     nonce: string | null
-  } |
-  { type: 'proof'; proofs: string[] } |
-  {
+  }
+  | { type: 'proof'; proofs: string[] }
+  | {
     type: 'have'
     stated: Stated[]
     sent: number
@@ -65,8 +65,8 @@ export type Parsed =
     partial: boolean
     more: boolean
     distances: Stated[]
-  } |
-  {
+  }
+  | {
     type: 'change'
     number: number
     id: string | null
@@ -76,15 +76,15 @@ export type Parsed =
     parts: string[] | null
     expires: Expires | null
     bodies: unknown[]
-  } |
-  { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null } |
-  { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][] } |
-  { type: 'packet'; packet: Json; reply: Reply | null; channel?: string } |
-  { type: 'bye'; code: string; leave: boolean } |
-  { type: 'link'; choice: number; keeps: boolean; uris: string[] } |
-  ParsedAudit |
-  ParsedMembers |
-  { type: 'unknown' }
+  }
+  | { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null }
+  | { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][] }
+  | { type: 'packet'; packet: Json; reply: Reply | null; channel?: string }
+  | { type: 'bye'; code: string; leave: boolean }
+  | { type: 'link'; choice: number; keeps: boolean; uris: string[] }
+  | ParsedAudit
+  | ParsedMembers
+  | { type: 'unknown' }
 
 /** Validates a message of an optional type. */
 export type ParseOther = (fields: Fields, limits: Limits) => Parsed

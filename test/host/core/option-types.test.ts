@@ -37,26 +37,26 @@ type Strict<Options> = Options extends object
 type StrictField<Options, Name extends keyof Options> = Record<Name, undefined> extends Pick<Options, Name> ? never : Name
 
 type PublicOptions =
-  CoreOptions |
-  StoreOptions |
-  SharedStoreOptions |
-  BusOptions |
-  SharedBusOptions |
-  FloodOptions |
-  SharedFloodOptions |
-  StreamOptions |
-  WriteOptions |
-  RegisterOptions<string> |
-  WindowOptions |
-  ConfirmOptions |
-  Ending |
-  ExportOptions |
-  ImportOptions |
-  BrowserNodeOptions |
-  Parts |
-  NonNullable<CoreOptions['limits']> |
-  Parameters<Store['close' | 'settled' | 'changes'] | Bus['end']>[0] |
-  Parameters<Store['prove']>[1]
+  | CoreOptions
+  | StoreOptions
+  | SharedStoreOptions
+  | BusOptions
+  | SharedBusOptions
+  | FloodOptions
+  | SharedFloodOptions
+  | StreamOptions
+  | WriteOptions
+  | RegisterOptions<string>
+  | WindowOptions
+  | ConfirmOptions
+  | Ending
+  | ExportOptions
+  | ImportOptions
+  | BrowserNodeOptions
+  | Parts
+  | NonNullable<CoreOptions['limits']>
+  | Parameters<Store['close' | 'settled' | 'changes'] | Bus['end']>[0]
+  | Parameters<Store['prove']>[1]
 
 test('accepts undefined for every optional option', async (t) => {
   const found: Record<Strict<PublicOptions | { probe?: boolean }>, true> = { probe: true }

@@ -26,11 +26,11 @@ const spanMs = 1_000
 const kinds = ['counter', 'set'] as const
 
 type Step =
-  { what: 'put'; kind: number; name: number; part: number; author: number; seq: number; body: number } |
-  { what: 'drop'; nth: number } |
-  { what: 'extend'; kind: number; name: number; end: Expire } |
-  { what: 'count' | 'embody'; max: number } |
-  { what: 'recount' }
+  | { what: 'put'; kind: number; name: number; part: number; author: number; seq: number; body: number }
+  | { what: 'drop'; nth: number }
+  | { what: 'extend'; kind: number; name: number; end: Expire }
+  | { what: 'count' | 'embody'; max: number }
+  | { what: 'recount' }
 
 const small = fc.integer({ min: 0, max: 3 })
 const seqs = fc.oneof(fc.integer({ min: 1, max: 9 }), fc.constantFrom(2 ** 32, 2 ** 32 + 1, 2 ** 53 - 1))

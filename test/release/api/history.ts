@@ -13,22 +13,22 @@ export type Setup = {
 
 /** What somebody does to a host, or within a listener of it. */
 export type Deed =
-  { do: 'count'; name: string; by: number } |
-  { do: 'write'; name: string } |
-  { do: 'clear'; name: string } |
-  { do: 'add' | 'delete'; name: string; element: string } |
-  { do: 'emit'; times: number } |
-  { do: 'close' } |
-  { do: 'link' }
+  | { do: 'count'; name: string; by: number }
+  | { do: 'write'; name: string }
+  | { do: 'clear'; name: string }
+  | { do: 'add' | 'delete'; name: string; element: string }
+  | { do: 'emit'; times: number }
+  | { do: 'close' }
+  | { do: 'link' }
 
 /** One step; `host` and `other` are places in the list of hosts, `ms` is how long nothing else happens afterwards: at 0 the next step is in the same turn. */
 export type Step =
-  { host: number; other: number; ms: number } &
-  (
-    Deed |
-    { do: 'listen'; event: string; deed: Deed } |
-    { do: 'cut' | 'stall' | 'settle' | 'store' | 'read' | 'copy' | 'crash' | 'blackout' | 'tear' | 'start' | 'fill' | 'lie' } |
-    { do: 'clock'; aheadMs: number }
+  & { host: number; other: number; ms: number }
+  & (
+    | Deed
+    | { do: 'listen'; event: string; deed: Deed }
+    | { do: 'cut' | 'stall' | 'settle' | 'store' | 'read' | 'copy' | 'crash' | 'blackout' | 'tear' | 'start' | 'fill' | 'lie' }
+    | { do: 'clock'; aheadMs: number }
   )
 
 export type History = { seed: number; hosts: Setup[]; bufferMax: number; latencyMs: number; steps: Step[] }

@@ -9,15 +9,15 @@
 export type Change = { cell: string; seq: number }
 
 export type Write =
-  { id: number; host: string; at: number } &
-  (
-    { kind: 'counter'; name: string; by: number } |
+  & { id: number; host: string; at: number }
+  & (
+    | { kind: 'counter'; name: string; by: number }
     /** `over` is the write that was read just before; `value` is null if the register was cleared. */
-    { kind: 'register'; name: string; value: number | null; over: number | null } |
+    | { kind: 'register'; name: string; value: number | null; over: number | null }
     /** `change` is the change that came of it: its cell, and its place among those of its author. */
-    { kind: 'add'; name: string; element: string; change: Change } |
+    | { kind: 'add'; name: string; element: string; change: Change }
     /** What of the element's adds the host had heard of since its start, or may have heard of before. */
-    { kind: 'delete'; name: string; element: string; seen: readonly number[]; perhaps: readonly number[] }
+    | { kind: 'delete'; name: string; element: string; seen: readonly number[]; perhaps: readonly number[] }
   )
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never

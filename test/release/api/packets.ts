@@ -8,8 +8,8 @@ import { type Clock } from './host.js'
 
 /** The package that is played. */
 export type Nodes =
-  Pick<typeof import('../../../lib/node/index.js'), 'createNode' | 'memory'> &
-  Pick<typeof import('../../../lib/sim/index.js'), 'VirtualClock'>
+  & Pick<typeof import('../../../lib/node/index.js'), 'createNode' | 'memory'>
+  & Pick<typeof import('../../../lib/sim/index.js'), 'VirtualClock'>
 type Packet = { id: number; from: string; to: string; heard: number; lost: 'no' | 'unsent' | 'sent' }
 
 const hosts = ['alpha', 'beta', 'gamma']

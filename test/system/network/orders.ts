@@ -18,18 +18,18 @@ export type Start = {
 /** A command to a host. */
 export type Order =
   /** Start the planned writes at index `from`. */
-  { type: 'write'; from: number } |
+  | { type: 'write'; from: number }
   /** Stop writing, wait for an acknowledgement, and report the progress. */
-  { type: 'pause' } |
-  { type: 'state' } |
-  { type: 'report' }
+  | { type: 'pause' }
+  | { type: 'state' }
+  | { type: 'report' }
 
 /** A reply of a host. */
 export type Told =
-  { type: 'listening' } |
-  { type: 'paused'; done: number; claimedBy: string[] } |
-  { type: 'state'; state: State } |
-  { type: 'report'; report: Report }
+  | { type: 'listening' }
+  | { type: 'paused'; done: number; claimedBy: string[] }
+  | { type: 'state'; state: State }
+  | { type: 'report'; report: Report }
 
 /** The current state of a host. */
 export type State = {

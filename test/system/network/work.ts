@@ -8,9 +8,9 @@ import { type Json, type Store } from '../../../index.js'
 import { type Holding } from './orders.js'
 
 export type Change =
-  { kind: 'counter'; name: string; by: number } |
-  { kind: 'register'; name: string; value: string } |
-  { kind: 'set'; name: string; element: string; isIn: boolean }
+  | { kind: 'counter'; name: string; by: number }
+  | { kind: 'register'; name: string; value: string }
+  | { kind: 'set'; name: string; element: string; isIn: boolean }
 
 export const changesPerKind = 2_000
 export const changesMax = 3 * changesPerKind

@@ -28,8 +28,8 @@ export type BudgetValue = {
  * aborted.
  */
 export type SpendOptions =
-  { timeoutMs: number; signal?: AbortSignal | undefined } |
-  { timeoutMs?: undefined; signal: AbortSignal }
+  | { timeoutMs: number; signal?: AbortSignal | undefined }
+  | { timeoutMs?: undefined; signal: AbortSignal }
 
 const remedy = 'use a new name for the next period'
 
