@@ -1,5 +1,5 @@
 /**
- * Tests that lib keeps its layers.
+ * Tests that lib and program keep their layers.
  *
  * First, small sample sources show that the checker (layers.ts) finds each kind of fault, and
  * accepts code that only looks like one. Then the checker runs on the real sources.
@@ -23,26 +23,28 @@ function each(t: Test, expected: Rule[], cases: Record<string, Record<string, st
 
 /** Returns a file of a pure layer with this text, and a file that it may import. */
 function vector(text: string): Record<string, string> {
-  return { 'lib/log/vector.ts': text, 'lib/limits.ts': 'export const limits = 1' }
+  return { 'lib/protocol/log/vector.ts': text, 'lib/base/limits.ts': 'export const limits = 1' }
 }
 
 test('accepts every form of import from a lower layer', (t) => {
   each(t, [], {
     'one layer down': {
-      'lib/kinds/set.ts': "import { put } from '../log/log.js'\nput()",
-      'lib/log/log.ts': 'export const put = () => 1'
+      'lib/protocol/kinds/set.ts': "import { put } from '../log/log.js'\nput()",
+      'lib/protocol/log/log.ts': 'export const put = () => 1'
     },
-    'several layers down': { 'lib/store.ts': "export * from './errors.js'", 'lib/errors.ts': 'export {}' },
+    'several layers down': {
+      'lib/host/store/store.ts': "export * from '../../base/errors.js'",
+      'lib/base/errors.ts': 'export {}'
+    },
     'within a folder': {
-      'lib/log/log.ts': "import { a } from './vector.js'\na()",
-      'lib/log/vector.ts': 'export const a = () => 1'
+      'lib/protocol/log/log.ts': "import { a } from './vector.js'\na()",
+      'lib/protocol/log/vector.ts': 'export const a = () => 1'
     },
-    'a file and the folder of its name': {
-      'lib/store.ts': "export * from './store/names.js'",
-      'lib/store/names.ts': 'export {}'
+    'within the lowest layer': { 'lib/base/limits.ts': "import './errors.js'", 'lib/base/errors.ts': 'export {}' },
+    'from the top': {
+      'index.ts': "export { limits } from './lib/base/limits.js'",
+      'lib/base/limits.ts': 'export const limits = 1'
     },
-    'within the lowest layer': { 'lib/limits.ts': "import './errors.js'", 'lib/errors.ts': 'export {}' },
-    'from the top': { 'index.ts': "export { limits } from './lib/limits.js'", 'lib/limits.ts': 'export const limits = 1' },
     'Node where it is allowed': { 'lib/transport/tcp.ts': "import net from 'node:net'\nnet.connect(1)" }
   })
   t.end()
@@ -50,63 +52,63 @@ test('accepts every form of import from a lower layer', (t) => {
 
 test('reports every form of import from a higher layer', (t) => {
   const up = (text: string) => ({
-    'lib/log/log.ts': text,
-    'lib/gossip/session.ts': 'export type Session = 1\nexport const session = 1'
+    'lib/protocol/log/log.ts': text,
+    'lib/protocol/session.ts': 'export type Session = 1\nexport const session = 1'
   })
   each(t, ['up'], {
-    'a value': up("import { session } from '../gossip/session.js'\nsession"),
-    'a type': up("import type { Session } from '../gossip/session.js'\nexport type A = Session"),
-    'a type in place': up("export type A = import('../gossip/session.js').Session"),
-    'an export': up("export { session } from '../gossip/session.js'"),
-    'an export of everything': up("export * from '../gossip/session.js'"),
-    'for side effects': up("import '../gossip/session.js'"),
-    'dynamic': up("export const a = () => import('../gossip/session.js')"),
-    'by require': up("import a = require('../gossip/session.js')\na"),
-    'the main entry': { 'program/page.ts': "import '../../index.js'", 'index.ts': 'export {}' }
+    'a value': up("import { session } from '../session.js'\nsession"),
+    'a type': up("import type { Session } from '../session.js'\nexport type A = Session"),
+    'a type in place': up("export type A = import('../session.js').Session"),
+    'an export': up("export { session } from '../session.js'"),
+    'an export of everything': up("export * from '../session.js'"),
+    'for side effects': up("import '../session.js'"),
+    'dynamic': up("export const a = () => import('../session.js')"),
+    'by require': up("import a = require('../session.js')\na"),
+    'the main entry': { 'program/page.ts': "import '../index.js'", 'index.ts': 'export {}' }
   })
   t.end()
 })
 
 test('reports an import between two modules of one layer', (t) => {
   each(t, ['sibling'], {
-    'kinds from wire': { 'lib/kinds/set.ts': "import '../wire/parse.js'", 'lib/wire/parse.ts': 'export {}' },
-    'wire from kinds': { 'lib/wire/parse.ts': "import '../kinds/set.js'", 'lib/kinds/set.ts': 'export {}' },
-    'store from transport': { 'lib/store.ts': "import './transport/tcp.js'", 'lib/transport/tcp.ts': 'export {}' }
+    'kinds from wire': { 'lib/protocol/kinds/set.ts': "import '../wire/parse.js'", 'lib/protocol/wire/parse.ts': 'export {}' },
+    'wire from kinds': { 'lib/protocol/wire/parse.ts': "import '../kinds/set.js'", 'lib/protocol/kinds/set.ts': 'export {}' },
+    'store from transport': { 'lib/host/store/store.ts': "import '../../transport/tcp.js'", 'lib/transport/tcp.ts': 'export {}' }
   })
   t.end()
 })
 
 test('reports a file in no layer, a missing file, and an import from outside lib', (t) => {
-  each(t, ['place'], { 'a file': { 'lib/utils.ts': 'export {}' }, 'a folder': { 'lib/helpers/a.ts': 'export {}' } })
+  each(t, ['layer'], { 'a file': { 'lib/utils.ts': 'export {}' }, 'a folder': { 'lib/helpers/a.ts': 'export {}' } })
   each(t, ['missing'], {
-    'a file that is not there': { 'lib/store.ts': "import './gone.js'" },
-    'a path without its ending': { 'lib/store.ts': "import './errors'", 'lib/errors.ts': 'export {}' },
-    'a path known only at run time': { 'lib/store.ts': 'export const load = (name: string) => import(name)' }
+    'a file that is not there': { 'lib/host/store/store.ts': "import './gone.js'" },
+    'a path without its ending': { 'lib/host/store/store.ts': "import './errors'", 'lib/base/errors.ts': 'export {}' },
+    'a path known only at run time': { 'lib/host/store/store.ts': 'export const load = (name: string) => import(name)' }
   })
   each(t, ['outside'], {
-    'a package': { 'lib/store.ts': "import pull from 'pull-stream'\npull()" },
-    'a type of a package': { 'lib/store.ts': "import type pull from 'pull-stream'\nexport type A = pull.Source<1>" },
-    'a test': { 'lib/store.ts': "import '../layers.js'" }
+    'a package': { 'lib/host/store/store.ts': "import pull from 'pull-stream'\npull()" },
+    'a type of a package': { 'lib/host/store/store.ts': "import type pull from 'pull-stream'\nexport type A = pull.Source<1>" },
+    'a test': { 'lib/host/store/store.ts': "import '../../../test/layers.js'" }
   })
   t.end()
 })
 
-test('reports an import cycle, unless it needs a type import and stays in one folder', (t) => {
-  const pair = (a: string, b: string) => ({ 'lib/log/a.ts': a, 'lib/log/b.ts': b })
+test('reports an import cycle, unless it needs a type import and stays in one module', (t) => {
+  const pair = (a: string, b: string) => ({ 'lib/protocol/log/a.ts': a, 'lib/protocol/log/b.ts': b })
   each(t, ['cycle'], {
     'two': pair("import { b } from './b.js'\nexport const a = () => b", "import { a } from './a.js'\nexport const b = () => a"),
-    'itself': { 'lib/log/a.ts': "import * as a from './a.js'\nexport const b = () => a" },
+    'itself': { 'lib/protocol/log/a.ts': "import * as a from './a.js'\nexport const b = () => a" },
     'three': {
       ...pair("import './b.js'", "import './c.js'"),
-      'lib/log/c.ts': "import './a.js'"
+      'lib/protocol/log/c.ts': "import './a.js'"
     },
-    'values of two folders of gossip': {
-      'lib/gossip/sync/a.ts': "import '../events/b.js'",
-      'lib/gossip/events/b.ts': "import '../sync/a.js'"
+    'values of two folders of the protocol': {
+      'lib/protocol/sync/a.ts': "import '../events/b.js'",
+      'lib/protocol/events/b.ts': "import '../sync/a.js'"
     },
     'types of two folders': {
-      'lib/store/a.ts': "import type { B } from '../store.js'\nexport type A = B",
-      'lib/store.ts': "import type { A } from './store/a.js'\nexport type B = A | 1"
+      'lib/journal/file/a.ts': "import type { B } from '../level/b.js'\nexport type A = B",
+      'lib/journal/level/b.ts': "import type { A } from '../file/a.js'\nexport type B = A | 1"
     }
   })
   each(t, [], {
@@ -114,9 +116,9 @@ test('reports an import cycle, unless it needs a type import and stays in one fo
       "import type { B } from './b.js'\nexport type A = B[]",
       "import { type A } from './a.js'\nexport type B = A | 1"
     ),
-    'types of two folders of gossip': {
-      'lib/gossip/sync/a.ts': "import type { B } from '../events/b.js'\nexport type A = B[]",
-      'lib/gossip/events/b.ts': "import type { A } from '../sync/a.js'\nexport type B = A | 1"
+    'types of two folders of the protocol': {
+      'lib/protocol/sync/a.ts': "import type { B } from '../events/b.js'\nexport type A = B[]",
+      'lib/protocol/events/b.ts': "import type { A } from '../sync/a.js'\nexport type B = A | 1"
     },
     'a type one way, a value the other': pair(
       "import type { B } from './b.js'\nexport const a = (b: B) => b",
@@ -126,18 +128,18 @@ test('reports an import cycle, unless it needs a type import and stays in one fo
   t.end()
 })
 
-test('reports an import of Node outside transport, node, journal and cli', (t) => {
+test('reports an import of Node outside transport, node, journal and the program', (t) => {
   each(t, ['node'], {
     'in the log': vector("import { hrtime } from 'node:process'\nhrtime()"),
     'without its prefix': vector("import fs from 'fs'\nfs.readFileSync('x')"),
     'as a type': vector("import type { Socket } from 'node:net'\nexport type A = Socket"),
-    'in a stream': { 'lib/stream/duplex.ts': "import 'node:timers'" },
+    'in a stream': { 'lib/host/core/duplex.ts': "import 'node:timers'" },
     'in the simulator': { 'lib/sim/clock.ts': "import 'node:timers'" }
   })
   t.end()
 })
 
-test('reports every form of time, randomness and environment below the layer of streams', (t) => {
+test('reports every form of time, randomness and environment in the protocol', (t) => {
   const names = 'Date setTimeout setInterval setImmediate queueMicrotask process performance crypto console'.split(' ')
   each(t, ['impure'], Object.fromEntries(names.map((name) => [name, vector(`export const a = () => ${name}`)])))
   each(t, ['impure'], {
@@ -159,8 +161,8 @@ test('reports every form of time, randomness and environment below the layer of 
     'the same name in another scope': vector(
       'export function a(process: string) { return process }\nexport const b = () => process'
     ),
-    'in gossip': { 'lib/gossip/session.ts': 'export const a = setTimeout(() => 1, 1)' },
-    'in a dial': { 'lib/dial/link.ts': 'export const a = setTimeout(() => 1, 1)' }
+    'in a session': { 'lib/protocol/session.ts': 'export const a = setTimeout(() => 1, 1)' },
+    'in a dial': { 'lib/protocol/dial/link.ts': 'export const a = setTimeout(() => 1, 1)' }
   })
   t.end()
 })
@@ -177,45 +179,64 @@ test('accepts code that only looks like time, randomness or environment', (t) =>
     'a property destructured': vector('export const a = ({ process: b }: { process: number }) => b'),
     'a parameter': vector('export const a = (self: number, process = 1) => self + process'),
     'a local': vector('export function a() { const process = 1\n  return { process } }'),
-    'an import': vector("import { limits as process } from '../limits.js'\nexport const a = process"),
+    'an import': vector("import { limits as process } from '../../base/limits.js'\nexport const a = process"),
     'a type': vector('export type A = Date\nexport interface B extends Date { process: typeof process }'),
     'an implements clause': vector('export class A implements Console { declare b: Date }\ninterface Console { b: Date }'),
     'the rest of Math': vector('export const a = Math.max(Math.PI, 1)'),
-    'a timer in a stream': { 'lib/stream/duplex.ts': 'export const a = () => setTimeout(() => Date.now(), 1)' }
+    'a timer in a stream': { 'lib/host/core/duplex.ts': 'export const a = () => setTimeout(() => Date.now(), 1)' }
   })
   t.end()
 })
 
+test('reports a timer that the protocol imports, and one in a file that only decides', (t) => {
+  each(t, ['impure'], {
+    'imported': { 'lib/protocol/sync/a.ts': "import '../../base/time.js'", 'lib/base/time.ts': 'export const a = setTimeout' },
+    'in the member list': { 'lib/host/members/member-list.ts': 'export const a = Date.now()' }
+  })
+  t.end()
+})
+
+test('reports the replica in the program and in an adapter', (t) => {
+  each(t, ['wall'], {
+    'a property': { 'program/http/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
+    'destructured': { 'lib/adapters/a.ts': 'export const a = ({ replica: b }: Record<string, 1>) => b' },
+    'in brackets': { 'program/a.ts': "export const a = (core: Record<string, 1>) => core['replica']" }
+  })
+  each(t, [], { 'in a store': { 'lib/host/store/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' } })
+  t.end()
+})
+
 test('reports Node code that the main entry imports', (t) => {
-  const top = "export { a } from './lib/store.js'"
+  const top = "export { a } from './lib/host/store/store.js'"
   each(t, ['browser'], {
     'Node, far down': {
       'index.ts': top,
-      'lib/store.ts': "export { a } from './stream/duplex.js'",
-      'lib/stream/duplex.ts': 'export const a = () => Buffer.alloc(1)'
+      'lib/host/store/store.ts': "export { a } from '../core/duplex.js'",
+      'lib/host/core/duplex.ts': 'export const a = () => Buffer.alloc(1)'
     },
     'the types of a transport': {
       'index.ts': "export type { A } from './lib/transport/tcp.js'",
       'lib/transport/tcp.ts': "import type { A } from 'node:net'\nexport type { A }"
     },
-    'process': { 'index.ts': top, 'lib/store.ts': 'export const a = () => process.pid' }
+    'process': { 'index.ts': top, 'lib/host/store/store.ts': 'export const a = () => process.pid' }
   })
   each(t, [], {
     'a file that it does not import': {
       'index.ts': 'export {}',
       'lib/transport/tcp.ts': "import 'node:net'\nexport const a = Buffer"
     },
-    'a timer': { 'index.ts': top, 'lib/store.ts': 'export const a = () => setTimeout(() => 1, 1)' }
+    'a timer': { 'index.ts': top, 'lib/host/store/store.ts': 'export const a = () => setTimeout(() => 1, 1)' }
   })
   t.end()
 })
 
-test('finds no fault in lib', (t) => {
-  const paths = readdirSync(join(root, 'lib'), { recursive: true, encoding: 'utf8' })
+test('finds no fault in lib and program', (t) => {
+  const paths = ['lib', 'program']
+    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)))
     .filter((path) => path.endsWith('.ts'))
-    .map((path) => `lib/${path.split(sep).join('/')}`)
+    .map((path) => path.split(sep).join('/'))
   if (existsSync(join(root, 'index.ts'))) paths.push('index.ts')
-  t.ok(paths.includes('lib/limits.ts') && paths.includes('lib/pull.ts'), `${paths.length} files were read`)
+  t.ok(paths.includes('lib/base/limits.ts') && paths.includes('lib/base/pull.ts'), `${paths.length} files were read`)
   for (const { rule, file, what } of faults(new Map(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')])))) {
     t.fail(`${rule}: ${file} ${what}`)
   }

@@ -1,10 +1,10 @@
 /**
- * Checks the layers of lib: which file may import which, and which globals it may use.
+ * Checks the layers of lib and program: which file may import which, and which globals it may use.
  *
- * Imports go down only (CONTRIBUTING.md, "Layers"). Files of one module, or of the lowest layer,
- * may import each other, but not in a cycle. Two modules in the same layer may not. Layers below
- * `stream` use no time, randomness or IO. The entries for browsers import only code that runs
- * there.
+ * Imports go down only (ARCHITECTURE.md). Files of one module may import each other, but not in a
+ * cycle. Two modules in the same layer may not. The protocol uses no time, randomness or IO. The
+ * program and the adapters do not reach the replica. The entries for browsers import only code
+ * that runs there.
  *
  * Imports come from the syntax tree, and names are resolved by TypeScript's scopes. So a comment, a
  * string, a property named `process` or a local named `self` is no fault.
@@ -17,14 +17,15 @@ import { posix } from 'node:path'
 export type Sources = ReadonlyMap<string, string>
 
 export type Rule =
-  | 'place' // the file is in no layer
+  | 'layer' // the file is in no layer
   | 'missing' // it imports a file that does not exist, or a path that is not a literal
   | 'outside' // it imports a package that is not listed, or a file outside lib
   | 'up' // it imports from a higher layer
   | 'sibling' // it imports from another module of its own layer
   | 'cycle' // files import each other in a cycle
   | 'node' // it imports a Node module, which its folder may not
-  | 'impure' // it uses time, randomness or the environment below the layer of streams
+  | 'impure' // it uses time, randomness or the environment in the protocol
+  | 'wall' // the program or an adapter uses the replica
   | 'browser' // an entry for browsers imports code that would not run there
 
 export interface Fault {
@@ -42,35 +43,47 @@ interface File {
   path: string
   imports: Import[]
   globals: string[]
+  usesReplica: boolean
 }
 
-/** The layers, lowest first. Each name is a module: a file of lib, a folder, or both. */
+/** The layers, lowest first. Each name is a module: a folder, without its own modules. */
 const layers: readonly (readonly string[])[] = [
-  ['limits', 'errors', 'pull', 'json', 'shown'],
-  ['log'],
-  ['kinds', 'wire'],
-  ['gossip', 'dial', 'mesh'],
-  ['stream', 'emitter'],
-  ['core', 'client'],
-  ['store', 'flood', 'bus', 'transport'],
-  ['journal', 'client-server'],
+  ['base'],
+  ['protocol/log'],
+  ['protocol/kinds', 'protocol/wire'],
+  ['protocol', 'protocol/dial'],
+  ['host', 'client'],
+  ['host/store', 'host/bus', 'transport'],
+  ['journal', 'client/server'],
   ['node', 'sim'],
-  ['plugs', 'cli']
+  ['adapters', 'program']
 ]
 
-const streamLayer = layers.findIndex((layer) => layer.includes('stream'))
+/** Longest first, so that a module is found before the folder around it. */
+const modules = layers.flat().sort((a, b) => b.length - a.length)
+
+/** The files of base that may use time. The protocol may not import their values. */
+const timed = /^lib\/base\/(time|pump|emitter|wait)\.ts$/
+
+/** Files above the protocol that only decide, so that simulations can repeat what they do. */
+const deciders =
+  /^lib\/(host\/members\/(entry|exchange|member-list)|node\/(mesh\/neighbours|links\/action-queue|packets\/outbox))\.ts$/
+
+/** These modules ask about a host through lib/host/core/inspect.ts. */
+const walledOff = new Set(['adapters', 'program'])
+
 const main = 'index.ts'
 
 /** The entries that must run in a browser, with everything that they import. */
 const browserEntries = [main, 'lib/node/browser/index.ts', 'lib/adapters/react.ts', 'lib/client/index.ts']
 
-const nodeAllowed = new Set(['transport', 'node', 'journal', 'cli'])
+const nodeAllowed = new Set(['transport', 'node', 'journal', 'program'])
 
 /** The packages that may be imported. The program bundles its own, and users install `ws`. */
 const packages: Readonly<Record<string, readonly string[]>> = {
   transport: ['ws'],
-  plugs: ['react', 'socket.io-adapter'],
-  cli: ['commander', 'fastest-levenshtein', 'prom-client', 'string-width']
+  adapters: ['react', 'socket.io-adapter'],
+  program: ['commander', 'fastest-levenshtein', 'prom-client', 'string-width']
 }
 const impure = new Set(
   ('Date Math.random setTimeout setInterval setImmediate queueMicrotask process performance crypto console ' +
@@ -83,23 +96,31 @@ const watched = new Set([...impure, ...nodeOnly, 'Math'])
 export function faults(sources: Sources): Fault[] {
   const files = read(sources)
   return [
-    ...[...files.values()].flatMap((file) => [...placeFaults(file), ...importFaults(file, files), ...purityFaults(file)]),
+    ...[...files.values()].flatMap((
+      file
+    ) => [...layerFaults(file), ...importFaults(file, files), ...purityFaults(file), ...wallFaults(file)]),
     ...cycleFaults(files),
     ...browserFaults(files)
   ]
 }
 
-/** Returns a file's module: `log` for `lib/log/vector.ts`, `store` for `lib/store.ts`. */
+/** Returns a file's module: `protocol/log` for `lib/protocol/log/names.ts`; '' if it is in none. */
 function moduleOf(path: string): string {
-  return path === main ? main : (path.split('/')[1] ?? '').replace(/\.ts$/, '')
+  if (path === main) return main
+  if (path.startsWith('program/')) return 'program'
+  return modules.find((name) => path.startsWith(`lib/${name}/`)) ?? ''
+}
+
+function isPure(path: string): boolean {
+  return /^lib\/(base|protocol)\//.test(path) ? !timed.test(path) : deciders.test(path)
 }
 
 function layer(path: string): number {
   return path === main ? layers.length : layers.findIndex((modules) => modules.includes(moduleOf(path)))
 }
 
-function placeFaults({ path }: File): Fault[] {
-  return layer(path) < 0 ? [{ rule: 'place', file: path, what: `${moduleOf(path)} is in no layer` }] : []
+function layerFaults({ path }: File): Fault[] {
+  return layer(path) < 0 ? [{ rule: 'layer', file: path, what: 'is in no layer' }] : []
 }
 
 function importFaults({ path, imports }: File, files: ReadonlyMap<string, File>): Fault[] {
@@ -112,32 +133,42 @@ function importFaults({ path, imports }: File, files: ReadonlyMap<string, File>)
 function importRule(from: string, to: string, files: ReadonlyMap<string, File>): Rule | null {
   if (isBuiltin(to)) return nodeAllowed.has(moduleOf(from)) ? null : 'node'
   if (packages[moduleOf(from)]?.includes(to) === true) return null
-  if (to !== main && !to.startsWith('lib/')) return 'outside'
+  if (to !== main && !/^(lib|program)\//.test(to)) return 'outside'
   if (!files.has(to)) return 'missing'
   if (layer(to) > layer(from)) return 'up'
   const neighbours = layer(to) === layer(from) && moduleOf(to) !== moduleOf(from)
-  return neighbours && layer(from) > 0 ? 'sibling' : null
+  return neighbours ? 'sibling' : null
 }
 
-function purityFaults({ path, globals }: File): Fault[] {
-  if (layer(path) >= streamLayer) return []
-  return globals.filter((name) => impure.has(name)).map((name) => ({ rule: 'impure', file: path, what: `uses ${name}` }))
+function purityFaults({ path, globals, imports }: File): Fault[] {
+  if (!isPure(path)) return []
+  const files = imports.flatMap(({ to, typeOnly }) => (to !== null && !typeOnly && timed.test(to) ? [to] : []))
+  return [...globals.filter((name) => impure.has(name)), ...files].map((name) => ({
+    rule: 'impure',
+    file: path,
+    what: `uses ${name}`
+  }))
 }
 
-/**
- * A cycle of values is always a fault. A cycle that needs a type import is allowed in one folder.
- */
+function wallFaults({ path, usesReplica, imports }: File): Fault[] {
+  const isThrough = usesReplica || imports.some(({ to }) => to === 'lib/protocol/replica/replica.ts')
+  return isThrough && walledOff.has(moduleOf(path)) ? [{ rule: 'wall', file: path, what: 'uses the replica' }] : []
+}
+
+/** A cycle that needs a type import is allowed in one folder, and between the folders of `typeCircles`. */
 function cycleFaults(files: ReadonlyMap<string, File>): Fault[] {
   const faultOf = (cycle: string[]): Fault => ({ rule: 'cycle', file: cycle[0] ?? '', what: cycle.join(' → ') })
   const ofValues = cycles(files, (edge) => !edge.typeOnly)
-  const ofAll = cycles(files, () => true).filter((cycle) => new Set(cycle.map(folderOf)).size > 1)
+  const ofAll = cycles(files, () => true).filter((cycle) => new Set(cycle.map(circleOf)).size > 1)
   const known = new Set(ofValues.map((cycle) => cycle.join()))
   return [...ofValues, ...ofAll.filter((cycle) => !known.has(cycle.join()))].map(faultOf)
 }
 
-/** The folders of lib/gossip count as one: they are parts of one host, and name each other's classes. */
-function folderOf(path: string): string {
-  return path.startsWith('lib/gossip/') ? 'lib/gossip' : posix.dirname(path)
+/** The folders of these modules are parts of one object, and name each other's classes. */
+const typeCircles = new Set(['protocol', 'host', 'host/store', 'node'])
+
+function circleOf(path: string): string {
+  return typeCircles.has(moduleOf(path)) ? moduleOf(path) : posix.dirname(path)
 }
 
 /** Returns the shortest cycle of each file, unless the file is in a cycle reported before. */
@@ -210,8 +241,9 @@ function read(sources: Sources): Map<string, File> {
 }
 
 function readFile(path: string, source: ts.SourceFile, checker: ts.TypeChecker): File {
-  const file: File = { path, imports: [], globals: [] }
+  const file: File = { path, imports: [], globals: [], usesReplica: false }
   const visit = (node: ts.Node): void => {
+    if ((ts.isIdentifier(node) || ts.isStringLiteral(node)) && node.text === 'replica') file.usesReplica = true
     const found = readImport(node, path)
     if (found !== null) file.imports.push(found)
     const name = ts.isIdentifier(node) && watched.has(node.text) && isGlobal(node, checker) ? globalName(node) : null
