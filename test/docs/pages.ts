@@ -24,7 +24,7 @@ export const manual = readdirSync(`${root}docs`).filter((name) => name.endsWith(
 export const readme = pageOf('README.md')
 export const pages = [
   readme,
-  ...['CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md', 'bench/README.md', 'example/README.md'].map(pageOf),
+  ...['ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md', 'bench/README.md', 'example/README.md'].map(pageOf),
   ...manual
 ]
 
