@@ -173,7 +173,11 @@ test('has correct proofs in the golden session with a key, and in docs/protocol.
   const [β, α] = said as [Hello, Hello]
   t.deepEqual(said[2]?.proof, [proofOf('the key of the example', α, β)])
   t.deepEqual(said[3]?.proof, ['the key to come: 2', 'the key of the example'].map((secret) => proofOf(secret, β, α)))
-  t.ok(readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8').includes(`\n${said[2]?.proof?.[0] ?? '?'}\n`))
+  const page = readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8')
+  t.ok(page.includes(`\n${said[2]?.proof?.[0] ?? '?'}\n`))
+  t.ok(page.includes(`> ${JSON.stringify(α)}\n< ${JSON.stringify(β)}\n`), 'the page shows both hellos')
+  const input = /^17:pull-gossip key 1,\n.*\n.*/m.exec(page)?.[0].replaceAll('\n', '') ?? ''
+  t.equal(createHmac('sha256', 'the key of the example').update(input).digest('hex'), said[2]?.proof?.[0], 'and the input')
   t.end()
 })
 
