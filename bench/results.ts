@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { renewed } from '../scripts/page.js'
 import { chartOf } from './chart.js'
 import type { Outcome } from './figures.js'
+import { planningOf } from './planning.js'
 import { readRuns, runsFile } from './runs.js'
 import { headlineOf, ratiosOf } from './table.js'
 
@@ -33,13 +34,15 @@ export function record(result: Result, order: readonly string[]): void {
   renewDocs()
 }
 
-/** Writes the chart, the table of docs/figures.md, and the headline of each page that has a place for one. */
+/** Writes the chart, the scoreboard, and the figures of the manual and the README. */
 export function renewDocs(): void {
   const outcomes = readResults()
-  writeFileSync(fileAt('../docs/bench.svg'), chartOf(outcomes))
-  for (const page of [fileAt('../docs/figures.md'), fileAt('../README.md')]) {
+  writeFileSync(fileAt('bench.svg'), chartOf(outcomes))
+  for (const page of ['scoreboard.md', '../docs/figures.md', '../README.md'].map(fileAt)) {
     let text = readFileSync(page, 'utf8')
-    for (const [name, part] of Object.entries({ ratios: ratiosOf(outcomes), headline: headlineOf() })) {
+    for (
+      const [name, part] of Object.entries({ ratios: ratiosOf(outcomes), planning: planningOf(outcomes), headline: headlineOf() })
+    ) {
       if (text.includes(`<!-- ${name}: `)) text = renewed(text, name, part)
     }
     writeFileSync(page, text)

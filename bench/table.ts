@@ -1,5 +1,5 @@
 /**
- * Outcomes as text: for a terminal, and as the table of docs/figures.md.
+ * Outcomes as text: for a terminal, and as the table of scoreboard.md.
  */
 import { holds, median, type Outcome } from './figures.js'
 import { mediansOf, readRuns } from './runs.js'

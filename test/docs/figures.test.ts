@@ -1,9 +1,11 @@
 /**
- * Compares the figures of docs/figures.md and README.md with the simulation and the last benchmark.
+ * Compares the figures of docs/figures.md, bench/scoreboard.md and README.md with the simulation
+ * and the last benchmark.
  */
 import { readFileSync } from 'node:fs'
 import test from 'tape'
-import type { Outcome } from '../../bench/figures.js'
+import { planningOf } from '../../bench/planning.js'
+import type { Result } from '../../bench/results.js'
 import { headlineOf, ratiosOf } from '../../bench/table.js'
 import { createStore, link, type Source, type Store } from '../../index.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
@@ -13,6 +15,7 @@ import { flood, frame } from '../sim/cost.js'
 import { pageOf, readme, root } from './pages.js'
 
 const figures = pageOf('docs/figures.md').text
+const scoreboard = pageOf('bench/scoreboard.md').text
 
 /** Connects two stores until both are coherent, and returns the bytes of both directions. */
 async function reconnect(a: Store, b: Store): Promise<number> {
@@ -53,13 +56,14 @@ test('the figures of changes and floods match the simulation', (t) => {
   const { perWrite, most } = flood(false)
   t.ok(figures.includes(`| ${frame(1).bytes} bytes |`), `${frame(1).bytes} bytes for one change`)
   t.ok(figures.includes(`| ${Math.round(frame(1_000).bytesEach)} bytes a change |`), `${frame(1_000).bytesEach} bytes in a batch`)
-  t.ok(figures.includes(`sent ${Math.round(perWrite)} times, bound 2E − (N − 1) = ${most} |`), `${perWrite} of ${most}`)
+  t.ok(scoreboard.includes(`sent ${Math.round(perWrite)} times, bound 2E − (N − 1) = ${most} |`), `${perWrite} of ${most}`)
   t.end()
 })
 
 test('the ratios match the last full benchmark', (t) => {
-  const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Outcome[] }
-  t.equal(figures, renewed(figures, 'ratios', ratiosOf(outcomes)))
+  const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Result[] }
+  t.equal(scoreboard, renewed(scoreboard, 'ratios', ratiosOf(outcomes)))
+  t.equal(figures, renewed(figures, 'planning', planningOf(outcomes)), 'and so do the figures of the manual')
   t.equal(readme.text, renewed(readme.text, 'headline', headlineOf()), 'and so do those of the README')
   t.end()
 })

@@ -1,0 +1,101 @@
+/**
+ * Selects the figures that users plan with, as the table of docs/figures.md.
+ */
+import { median } from './figures.js'
+import type { Result } from './results.js'
+import { shown } from './table.js'
+
+/** One line of the table. `ours` and the values of `others` are subjects of figures in `row`. */
+type Line = { what: string; row: string; unit: string; ours: string; others?: Record<string, string> }
+
+const lines: readonly Line[] = [
+  {
+    what: 'Changes from one host to another: 300,000 different counters, until the writer knows that all arrived',
+    row: 'store',
+    unit: 'a second',
+    ours: 'ours',
+    others: { yjs: 'yjs', NATS: 'NATS', 'msgpackr, which stores nothing,': 'msgpackr' }
+  },
+  {
+    what: 'Writes of eight hosts together, at full speed, each delivered to all',
+    row: 'saturated',
+    unit: 'a second',
+    ours: 'ours',
+    others: { scuttlebutt: 'scuttlebutt' }
+  },
+  {
+    what: 'Delay of one change in a quiet network, from the write to the listener at a peer; median',
+    row: 'latency',
+    unit: 'µs',
+    ours: 'ours: p50, µs',
+    others: { 'epidemic-broadcast-trees': 'EBT: p50, µs', NATS: 'NATS: p50, µs', Redis: 'Redis: p50, µs' }
+  },
+  { what: 'First sync of an empty host with a million counters', row: 'first', unit: 'names a second', ours: 'ours' },
+  {
+    what: 'Delay of a write to all survivors, after half of eight hosts in a mesh are killed',
+    row: 'mesh',
+    unit: 'ms',
+    ours: 'ours, 8 hosts: a write after half are killed, ms',
+    others: { NATS: 'NATS, 8 hosts: a write after half are killed, ms' }
+  },
+  {
+    what: 'One hit of a rate limit that two processes share; median',
+    row: 'plugs',
+    unit: 'µs',
+    ours: 'ours: a hit of a rate limit, p50, µs',
+    others: { Redis: 'Redis: a hit of a rate limit, p50, µs' }
+  },
+  {
+    what: 'Socket.IO broadcasts between two processes',
+    row: 'plugs',
+    unit: 'a second',
+    ours: 'ours: Socket.IO messages/s',
+    others: { Redis: 'Redis: Socket.IO messages/s' }
+  },
+  {
+    what: 'Visits of clients that connect, read a counter and add one',
+    row: 'visits',
+    unit: 'a second',
+    ours: 'ours: visits/s',
+    others: { 'Socket.IO': 'socket.io: visits/s' }
+  },
+  {
+    what: 'Time between two values, for 10,000 clients that watch one busy counter',
+    row: 'watchers',
+    unit: 's',
+    ours: 'ours: 10,000 clients, seconds between two values'
+  },
+  {
+    what: 'CPU of a host with 1,000 idle peers',
+    row: 'peers',
+    unit: 'ms a second',
+    ours: 'ours',
+    others: { NATS: 'NATS', Redis: 'Redis' }
+  },
+  {
+    what: 'Start of the program, until its first answer',
+    row: 'start',
+    unit: 'ms',
+    ours: 'ours: until its first answer',
+    others: { NATS: 'NATS: until its first answer', Redis: 'Redis: until its first answer' }
+  }
+]
+
+/** Returns the table in Markdown, and its machines. A figure that was not measured is left out. */
+export function planningOf(results: readonly Result[]): string {
+  const machines = new Set<string>()
+  const rows = lines.flatMap(({ what, row, unit, ours, others = {} }) => {
+    const result = results.find((one) => one.row === row)
+    if (result === undefined) return []
+    machines.add(result.machine)
+    const rivals = Object.entries(others).flatMap(([name, subject]) => figureOf(result, subject).map((one) => `${name} ${one}`))
+    return figureOf(result, ours).map((one) => `| ${what} | ${one} ${unit} | ${rivals.join('; ')} | \`${row}\` |`)
+  })
+  const head = ['| what | pull-gossip | others | row |', '|---|---|---|---|']
+  return [...head, ...rows, '', `Measured with ${[...machines].join('; ')}.`].join('\n')
+}
+
+/** Returns the median in two digits, or nothing if the row lacks that figure. */
+function figureOf({ figures }: Result, subject: string): string[] {
+  return figures.filter((one) => one.subject === subject).map(({ runs }) => shown(Number(median(runs).toPrecision(2))))
+}
