@@ -173,7 +173,7 @@ test('detects an outdated docs/errors.md, and an undocumented code', (t) => {
   t.deepEqual(check(), { status: 0, stderr: '' })
   const cases: [path: string, from: string, to: string, complaint: RegExp][] = [
     ['docs/errors.md', '| `ERR_CUT` |', '| `ERR_CUT`|', /errors\.md is not what .* say; run: node scripts\/errors-doc\.mjs/],
-    ['lib/base/errors.ts', "| 'ERR_CUT'", "| 'ERR_CUT'\n  | 'ERR_NEW'", /lib\/errors\.ts has no row for `ERR_NEW`/],
+    ['lib/base/errors.ts', "| 'ERR_CUT'", "| 'ERR_CUT'\n  | 'ERR_NEW'", /base\/errors\.ts has no row for `ERR_NEW`/],
     ['lib/protocol/replica/acceptance.ts', "| 'room'", "| 'room' | 'newcomer'", /docs\/protocol\.md has no row for `newcomer`/],
     ['docs/protocol.md', '| `room` |', '| `rooms` |', /docs\/protocol\.md has no row for `room`/],
     ['scripts/errors-doc.mjs', '  room: ', '  rooms: ', /does not say what to do about `room`/]

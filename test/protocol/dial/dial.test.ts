@@ -17,6 +17,7 @@ import { Party, World } from './party.js'
 import { Record } from './record.js'
 import { runRound } from './round.js'
 import { plant } from '../../sim/plant.js'
+import { slow } from '../../support/slow.js'
 
 const rounds = Number(process.env.ROUNDS ?? 10_000)
 const leaveRounds = Math.ceil(rounds / 25)
@@ -32,7 +33,7 @@ function wrongOf(seed: number): string[] {
   }
 }
 
-test(`keeps the same single link at both ends, and loses none needlessly, in ${rounds} rounds from seed ${from}`, (t) => {
+test(`keeps the same single link at both ends, and loses none needlessly, in ${rounds} rounds from seed ${from}`, slow, (t) => {
   const failed: string[] = []
   for (let seed = from; seed < from + rounds && failed.length < 5; seed += 1) {
     const wrong = wrongOf(seed)

@@ -638,7 +638,7 @@ function tests(): void {
     t.ok(ended < 1_000_000, `${ended} bytes once their sessions ended`)
   })
 
-  testOnce('keeps no memory after 20,000 peers that sent only refused changes', async (t) => {
+  testOnce('keeps no memory after 20,000 peers that sent only refused changes', slow, async (t) => {
     const { open: bytes = Infinity } = await (heap ??= measured(20_000))
     t.ok(bytes < 1_000_000, `${bytes} bytes, the session going on`)
   })
