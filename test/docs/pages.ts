@@ -24,7 +24,15 @@ export const manual = readdirSync(`${root}docs`).filter((name) => name.endsWith(
 export const readme = pageOf('README.md')
 export const pages = [
   readme,
-  ...['ARCHITECTURE.md', 'CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md', 'bench/README.md', 'example/README.md'].map(pageOf),
+  ...[
+    'ARCHITECTURE.md',
+    'CONTRIBUTING.md',
+    'SECURITY.md',
+    'CHANGELOG.md',
+    'bench/README.md',
+    'bench/scoreboard.md',
+    'example/README.md'
+  ].map(pageOf),
   ...manual
 ]
 

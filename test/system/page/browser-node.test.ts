@@ -40,9 +40,11 @@ async function installed(): Promise<
   const docs = ['browsers', 'whole-store'].map((page) =>
     readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8')
   ).join('\n')
-  const [counter = '', , chat = '', vueHook = '', , parts = '', kept = '', worker = '', tab = '', timed = ''] = [
+  const [counter = '', , chat = '', , parts = '', kept = '', worker = '', tab = '', timed = ''] = [
     ...docs.matchAll(/^```js\n(.*?)^```$/gms)
   ].map(([, code]) => code)
+  const [, vueHook = ''] =
+    /^## Vue$.*?^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/frameworks.md', import.meta.url), 'utf8')) ?? []
   const project = join(folder, 'project')
   const home = install(process.env['TARBALL'] ?? pack(folder), project)
   symlinkSync(fileURLToPath(new URL('../../../node_modules/ws', import.meta.url)), join(home, '../ws'))
