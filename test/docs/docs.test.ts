@@ -135,5 +135,5 @@ test('the table of limits matches lib/base/limits.ts, and the check fails when i
   writeFileSync(other, pageOf('docs/limits.md').text.replace('| `pingMs` | 5,000 |', '| `pingMs` | 4,000 |'))
   const { code, stderr } = await check(other)
   t.equal(code, 1)
-  t.match(stderr, /is not that of lib\/limits\.ts/)
+  t.match(stderr, /is not that of lib\/base\/limits\.ts/)
 })
