@@ -4,6 +4,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
+import { get } from 'node:http'
 import { dirname, join } from 'node:path'
 import test from 'tape'
 import { checkEnvironment } from '../../program/common/environment.js'
@@ -121,22 +122,38 @@ test('the manifest is YAML, and its probes, ports and variables are those of the
   const { template, serviceName, volumeClaimTemplates } = set.spec
   const { containers: [host], volumes } = template.spec
   t.deepEqual([service.kind, set.kind, serviceName], ['Service', 'StatefulSet', service.metadata.name])
-  t.ok(isTaken(Object.fromEntries(host.env.map(({ name, value }) => [name, value]))))
+  const ours = host.env.filter(({ name }) => name.startsWith('PULL_GOSSIP_'))
+  t.ok(isTaken(Object.fromEntries(ours.map(({ name, value }) => [name, value]))))
   t.deepEqual([host.livenessProbe.httpGet.path, host.readinessProbe.httpGet.path], ['/alive', '/ready'])
   t.deepEqual(
     host.ports.map(({ name, containerPort }) => [name, containerPort]),
     service.spec.ports.map(({ name, port }) => [name, port])
   )
-  const mesh = [`tcp://${service.metadata.name}:${service.spec.ports[0]?.port}`, '1']
+  const mesh = [`tcp://${service.metadata.name}:${service.spec.ports[0]?.port}`, '1', '1']
   const valueOf = (variable: string): string | undefined => host.env.find(({ name }) => name === variable)?.value
   t.deepEqual(
-    ['PULL_GOSSIP_CONNECT', 'PULL_GOSSIP_EXPECT_ALL'].map(valueOf),
+    ['PULL_GOSSIP_CONNECT', 'PULL_GOSSIP_EXPECT_ALL', 'PULL_GOSSIP_LEAVE'].map(valueOf),
     mesh,
-    'each host dials the service, and expects all'
+    'each host dials the service, expects all, and hands its budgets over when it stops'
   )
   const names = [...volumes, ...volumeClaimTemplates.map(({ metadata }) => metadata)].map(({ name }) => name)
   t.deepEqual(host.volumeMounts.map(({ name }) => name).filter((name) => !names.includes(name)), [])
   t.end()
+})
+
+test('answers at the names of the Service in the manifest', async (t) => {
+  const manifest = blockOf('yaml').replaceAll('$(NAMESPACE)', 'shop')
+  const [, names = ''] = /PULL_GOSSIP_HTTP_NAME\s+value: '(.*)'/.exec(manifest) ?? []
+  const alpha = await hosted(t, 'alpha', '--http', '0', '--http-name', names)
+  const [, port = ''] = await alpha.says(/its page is http:\S+:(\d+)/)
+  const statusAt = (name: string): Promise<number | undefined> => new Promise((resolve) => {
+    get(
+      { host: '127.0.0.1', port, path: '/metrics', headers: { host: `${name}:8080` } },
+      (answer) => resolve(answer.resume().statusCode)
+    )
+  })
+  const asked = ['pull-gossip', 'pull-gossip.shop', 'pull-gossip.shop.svc.cluster.local', 'other']
+  t.deepEqual(await Promise.all(asked.map(statusAt)), [200, 200, 200, 421])
 })
 
 type Named = { name: string }
