@@ -34,21 +34,27 @@ function matches(rule: string, target: URL): boolean {
   const host = withoutBrackets(target.hostname)
   const domain = rule.replace(/^\*?\./, '')
   if (rule === '*' || rule === host) return true
-  if (isIP(host) === 4 && isInRange(host, rule)) return true
+  if (isIP(host) !== 0 && isInRange(host, rule)) return true
   return [target.hostname, authorityOf(target)].some((name) => `.${name}`.endsWith(`.${domain}`) && domain !== '')
 }
 
-/** Whether an IPv4 address is within `10.0.0.1-10.0.0.9` or `10.0.0.0/8`. */
+/**
+ * Whether an IP address is within `10.0.0.1-10.0.0.9`, `10.0.0.0/8` or `fd00::/8`, or equals a
+ * single address. IPv6 addresses may have brackets, and any of their spellings.
+ */
 function isInRange(address: string, rule: string): boolean {
-  const [, first = '', last = '', prefix] = /^([\d.]+)(?:-([\d.]+)|\/(\d+))$/.exec(rule) ?? []
+  const [, first = '', last = first, prefix] = /^([\da-f.:]+)(?:-([\da-f.:]+)|\/(\d+))?$/.exec(rule.replace(/[[\]]/g, '')) ?? []
+  const family = isIP(address) === 6 ? 'ipv6' : 'ipv4'
+  // Without its brackets, `[::1]:80` would read as another address.
+  if (isIP(first) !== isIP(address) || rule.includes(']:')) return false
   const range = new BlockList()
   try {
-    if (prefix === undefined) range.addRange(first, last)
-    else range.addSubnet(first, Number(prefix))
+    if (prefix === undefined) range.addRange(first, last, family)
+    else range.addSubnet(first, Number(prefix), family)
   } catch {
     return false
   }
-  return range.check(address)
+  return range.check(address, family)
 }
 
 function authorityOf({ hostname, port, protocol }: URL): string {

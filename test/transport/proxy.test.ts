@@ -78,7 +78,13 @@ test('uses a proxy only when it is switched on and NO_PROXY does not cover the a
       ['10.0.0.7', '10.0.0.7:8', '10.0.0.0/8', '10.0.0.1-10.0.0.9'],
       ['10.0.0.70', '10.1.0.0/16', '10.0.0.0/99']
     ],
-    ['wss://[::1]', ['::1', '[::1]', '[::1]:443'], ['::2']]
+    ['wss://[::1]', ['::1', '[::1]', '[::1]:443'], ['::2']],
+    [
+      'wss://[fd00::7]',
+      ['fd00::/8', '[fd00::]/64', 'FD00:0:0::7', 'fd00::1-fd00::9'],
+      ['fe00::/8', 'fd00::/200', '0.0.0.0/0', '[fd00::7]:80']
+    ],
+    ['wss://[fd00::7:80]', [], ['[fd00::7]:80']]
   ]
   for (const [uri, direct, proxied] of cases) {
     t.deepEqual([...direct, ...proxied].filter((rule) => isProxied(uri, { NO_PROXY: rule })), proxied, uri)
