@@ -3,9 +3,9 @@
  */
 import dns, { type LookupAddress } from 'node:dns'
 import { isIP, type AddressInfo, type ListenOptions, type LookupFunction, type Server, type Socket } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import type { Server as TlsServer, TLSSocket } from 'node:tls'
 import { GossipError } from '../base/errors.js'
+import { interfaceAddresses, needsZone, withoutZone, zoneOf } from './interfaces.js'
 import { race } from './race.js'
 import { unreached, type Connection } from './connection.js'
 import { duplexOf } from './socket.js'
@@ -66,13 +66,19 @@ export function overIp({ scheme, lookup, serve, dial }: OverIp): Transport {
  * Returns the address at which this machine can dial a peer. The peer listens at `advertised`, and
  * is connected from `remote`, if that is known.
  *
- * Throws if another machine advertises a loopback address, as a host behind a proxy does. Here that
- * address would lead to an unrelated process.
+ * Throws if that address is not known. For example, another machine may advertise a loopback
+ * address, as a host behind a proxy does. Here that address would lead to an unrelated process.
  */
 export function reached(advertised: string, remote: string | undefined): string {
   if (remote === undefined) return advertised
   // A peer that listens on all interfaces cannot know which address this machine uses.
-  if (advertised === '0.0.0.0' || advertised === '::') return remote
+  if (advertised === '::') return remote
+  if (advertised === '0.0.0.0') {
+    if (isIP(remote) !== 6 || remote.startsWith('::ffff:')) return remote
+    if (remote === '::1') return '127.0.0.1'
+    throw new GossipError('ERR_OPTION', `the peer listens on IPv4 alone, and is connected from ${remote}.`)
+  }
+  if (needsZone(advertised) && zoneOf(remote) !== '') return withoutZone(advertised) + zoneOf(remote)
   if (isLoopback(advertised) && !isOwnAddress(remote)) {
     throw new GossipError('ERR_OPTION', `${advertised} is a loopback address of another machine.`)
   }
@@ -82,7 +88,7 @@ export function reached(advertised: string, remote: string | undefined): string 
 /** Whether an address belongs to one of this machine's interfaces. */
 function isOwnAddress(address: string): boolean {
   const plain = address.replace(/^::ffff:/, '')
-  return isLoopback(plain) || Object.values(networkInterfaces()).flat().some((one) => one?.address === plain)
+  return isLoopback(plain) || interfaceAddresses().flat().includes(plain)
 }
 
 /** Whether a host is `localhost` or a loopback address. */

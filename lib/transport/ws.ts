@@ -10,6 +10,7 @@ import type { WebSocket } from 'ws'
 import { misuse, shown, wrongOption } from '../base/errors.js'
 import { limits } from '../base/limits.js'
 import { unreached, type Connection } from './connection.js'
+import { needsZone } from './interfaces.js'
 import { reached, withoutBrackets } from './ip.js'
 import { agentFor, proxyFor } from './proxy.js'
 import type { SecuredTransport } from './transport.js'
@@ -87,6 +88,7 @@ export function ws(
     reach(advertised, { remoteAddress }) {
       const url = read(advertised)
       const host = reached(withoutBrackets(url.hostname), remoteAddress)
+      if (needsZone(host)) throw misuse(`a WebSocket address cannot hold the zone that ${host} needs`)
       url.hostname = isIP(host) === 6 ? `[${host}]` : host
       return url.href.replace(/\/$/, '')
     }

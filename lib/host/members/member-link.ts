@@ -85,7 +85,7 @@ export class MemberLink implements SessionMembers {
     if (this.exchange === null) return
     if (rows.length === 0) this.exchange = null
     else this.exchange.receive(rows, this.sentAt(now))
-    if (seen !== null) this.membership.node?.onSeen(seen)
+    if (seen !== null) this.membership.node?.onSeen(seen, this.session)
     this.membership.received(this)
   }
 

@@ -18,8 +18,10 @@ export interface MemberNode {
   addressOf(session: Session): string | null
   /** Whether a member that is there tells this address. */
   isThereAt(uri: string): boolean
-  /** A peer sees this host at this IP address. */
-  onSeen(address: string): void
+  /** Whether a host is expected only because a name of several hosts has led to it. */
+  isKeptByService(host: string): boolean
+  /** The peer of a session sees this host at this IP address. */
+  onSeen(address: string, session: Session): void
   /** A member did not fit into `membersMax`. */
   onFull(): void
   /** A member left or was removed, and has no link. */
@@ -111,7 +113,7 @@ export class Membership implements MemberDoubts {
     if (!this.expectsAll) return
     for (const [host, finding] of findings) {
       const isLinkDoubt = finding.why === 'disconnected' || finding.why === 'silent' || finding.why === 'unclaimed'
-      if (isLinkDoubt && this.#isThere(host)) finding.why = null
+      if (isLinkDoubt && (this.#isThere(host) || this.#hasClosedInService(host))) finding.why = null
     }
     const add = (host: string, finding: Finding): void => {
       if ((findings.get(host)?.why ?? null) === null) findings.set(host, finding)
@@ -127,6 +129,11 @@ export class Membership implements MemberDoubts {
   #isThere(hostOrUri: string): boolean {
     const state = this.list.stateOf(hostOrUri)
     return state === undefined ? this.node?.isThereAt(hostOrUri) === true : state === 'there'
+  }
+
+  /** DNS may list a pod long after it has closed. The user has not asked for that very host. */
+  #hasClosedInService(host: string): boolean {
+    return this.list.stateOf(host) === 'closed' && !this.coherence.named.has(host) && this.node?.isKeptByService(host) === true
   }
 
   /** Returns why this host may not know all members behind a link; null if it does. */

@@ -5,7 +5,7 @@
  * same sort as an address that the user gave.
  */
 import { BlockList, isIP } from 'node:net'
-import { networkInterfaces } from 'node:os'
+import { needsZone, withoutZone } from '../../transport/interfaces.js'
 
 /** Where an IP address leads. */
 type Scope = 'loopback' | 'linkLocal' | 'private' | 'public'
@@ -21,7 +21,7 @@ let lists: [Scope, BlockList][] | undefined
 
 /** Returns the scope of an IP address or of `localhost`. Other names count as public. */
 export function scopeOf(host: string): Scope {
-  const address = host.replace(/%.*$/, '')
+  const address = withoutZone(host)
   if (/(^|\.)localhost\.?$/i.test(address)) return 'loopback'
   if (isIP(address) === 0) return 'public'
   lists ??= Object.entries(subnets).map(([scope, all]) => [scope as Scope, blockListOf(all)])
@@ -60,22 +60,34 @@ export function isLocal(uri: string): boolean {
   return schemeOf(uri) === 'unix' || ['loopback', 'linkLocal'].includes(scopeOf(hostOf(uri)))
 }
 
-/** Whether an IP address is on an interface of this machine. */
-export function isOwnAddress(address: string): boolean {
-  return scopeOf(address) === 'loopback' || Object.values(networkInterfaces()).flat().some((one) => one?.address === address)
+/** Matches the zone in an address like `tcp://[fe80::1%eth0]:4000`, or the spot for one. */
+const zonePattern = /(%[^\]]*)?(?=\])/
+
+/** Gives a link-local IPv6 address another zone, such as `%eth0`, or none. */
+export function withZone(uri: string, zone: string): string {
+  return needsZone(hostOf(uri)) ? uri.replace(zonePattern, () => zone) : uri
 }
 
 /** Learns from the addresses that the user gave which others the mesh may dial. */
 export class DialPolicy {
   readonly #schemes = { dial: new Set<string>(), listen: new Set<string>() }
   readonly #scopes = new Set<Scope>(['private', 'public'])
+  /** The zones of the user's link-local addresses. */
+  readonly #zones = new Set<string>()
 
   /** Records addresses of `connect` or `listen`. */
   allowLike(uris: readonly string[], use: 'dial' | 'listen'): void {
     for (const uri of uris) {
       this.#schemes[use].add(schemeOf(uri))
       if (!isWildcard(uri) || use === 'dial') this.#scopes.add(scopeOf(hostOf(uri)))
+      if (needsZone(hostOf(uri))) this.#zones.add(zonePattern.exec(uri)?.[0] ?? '')
     }
+  }
+
+  /** Returns those of a member's addresses that the mesh may dial, with this machine's zones. */
+  dialable(uris: readonly string[]): string[] {
+    const zoned = uris.flatMap((uri) => (needsZone(hostOf(uri)) ? [...this.#zones].map((zone) => withZone(uri, zone)) : uri))
+    return zoned.filter((uri) => this.allows(uri))
   }
 
   /** The schemes are those of `connect`, or else of `listen`. `tls` excludes all others. */

@@ -1,19 +1,23 @@
 /**
  * Performs the dials that `Neighbours` decides on, and hands their connections to the node's links.
  *
- * These dials cause no `backoff`, warning or doubt: a member that does not answer is normal.
+ * These dials cause no `backoff` or doubt: a member that does not answer is normal. `Unreachable`
+ * gets their failures, and finds the members that run nevertheless.
  */
 import type { Core } from '../../host/core/core.js'
 import type { DialInput } from '../../protocol/dial/actions.js'
+import type { Link } from '../../protocol/dial/link.js'
 import type { MemberStatus } from '../../host/members/member-list.js'
 import { Neighbours, type MemberDial } from './neighbours.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
 import type { Links } from '../links/links.js'
 import { DialPolicy } from './addresses.js'
+import { Unreachable } from './unreachable.js'
 import type { Transports } from '../links/transports.js'
 
 export class MeshDials {
+  readonly unreachable = new Unreachable()
   readonly #policy = new DialPolicy()
   readonly #neighbours: Neighbours
   /** The dials by member, until the hello. Calling the value aborts one. */
@@ -35,7 +39,9 @@ export class MeshDials {
   update(members: readonly MemberStatus[]): void {
     for (const member of members) {
       if (member.host === this.core.host) continue
-      this.#neighbours.update({ ...member, uris: member.uris.filter((uri) => this.#policy.allows(uri)) }, this.core.time.now())
+      const uris = this.#policy.dialable(member.uris)
+      this.#neighbours.update({ ...member, uris }, this.core.time.now())
+      this.unreachable.update(member, uris.length, this.core.time.now())
     }
     this.#arm()
   }
@@ -49,6 +55,7 @@ export class MeshDials {
     } else if (input.type === 'hello' || input.type === 'ended' || input.type === 'silence') {
       const { link, link: { member, peer } } = input
       if (member !== null && (input.type === 'hello' || peer === null)) this.#running.delete(member)
+      this.#noteAnswer(input, now)
       // The member has restarted without a list, as after a downgrade. It would end every link.
       if (input.type === 'hello' && member === input.peer.host && !link.isLasting) this.#neighbours.forget(member)
       const isParting = input.type === 'ended' && link.message !== null && this.links.open.get(link)?.session.byeCode === 'close'
@@ -60,6 +67,15 @@ export class MeshDials {
       for (const abort of this.#running.values()) abort()
       this.#arm()
     }
+  }
+
+  #noteAnswer(input: Extract<DialInput<Connection>, { link: Link }>, now: number): void {
+    const { member, peer } = input.link
+    if (input.type === 'hello' && peer !== null) this.unreachable.linked(peer.host, now)
+    if (input.type !== 'ended' || member === null || peer !== null) return
+    const other = input.end.mirrored ? 'this host itself' : this.links.open.get(input.link)?.session.peer?.host
+    const why = other === undefined ? input.end.error?.message ?? 'the connection was closed' : `${other} answers there`
+    this.unreachable.failed(member, why, now)
   }
 
   #arm(): void {
@@ -83,21 +99,22 @@ export class MeshDials {
     const { time, limits } = this.core
     const controller = new AbortController()
     const { signal } = controller
-    const fail = (): void => {
+    const fail = (why: unknown): void => {
       if (signal.aborted) return
+      this.unreachable.failed(host, why instanceof Error ? why.message : String(why), time.now())
       cancelTimeout()
       controller.abort()
       this.#running.delete(host)
       this.#neighbours.reviewSoon(time.now())
       this.#arm()
     }
-    const cancelTimeout = time.after(limits.dialMs, fail, true)
-    this.#running.set(host, fail)
+    const cancelTimeout = time.after(limits.dialMs, () => fail(`no answer within ${limits.dialMs} ms`), true)
+    this.#running.set(host, () => fail('this host has closed'))
     // The policy also applies to the IP addresses of a name.
     const allowed = (resolvedUris: readonly string[]): string[] =>
       resolvedUris.filter((resolved) => this.#policy.allows(resolved))
     this.transports.dial(uri, signal, allowed).then((found) => {
-      if (found === null) return fail()
+      if (found === null) return fail('its name resolves to no address that this host may dial')
       const { connection } = found
       if (signal.aborted) return connection.destroy()
       cancelTimeout()

@@ -28,9 +28,10 @@ export type MemberUpdate = Omit<Member, 'state'> & { state: Member['state'] | 'l
 
 /**
  * `address`: the node has no address to tell, and needs `advertise`. `untrusted`: a peer is no
- * member, because the network has no key. `membersMax`: the list is full.
+ * member, because the network has no key. `membersMax`: the list is full. `unreachable`: a member
+ * runs, but this node cannot dial it.
  */
-export type MeshProblem = 'address' | 'untrusted' | 'membersMax'
+export type MeshProblem = 'address' | 'untrusted' | 'membersMax' | 'unreachable'
 
 /** What the mesh needs of its node. */
 export type MeshContext = {

@@ -8,27 +8,34 @@ import { misuse } from '../../base/errors.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { urisMax } from '../../base/limits.js'
 import { byBytes } from '../../base/utf8.js'
-import { freshMs } from '../../host/members/entry.js'
+import { countMs, freshMs, isSameList } from '../../host/members/entry.js'
 import type { MemberChange, MemberStatus } from '../../host/members/member-list.js'
 import type { Connection } from '../../transport/connection.js'
 import { isToken } from '../../protocol/wire/checks.js'
 import type { Member, MemberUpdate, MeshContext, MeshProblem, NodeMesh } from './members.js'
-import { isLocal, isOwnAddress, isWildcard, scopeOf } from './addresses.js'
+import { isLocal, isWildcard, scopeOf, withZone } from './addresses.js'
 import { MeshDials } from './dials.js'
+import { OwnAddresses } from './own-addresses.js'
 import { LinkPort } from '../links/session-extension.js'
+
+/** The interval between two checks of the addresses. */
+const reviewMs = countMs
 
 export class Mesh implements MemberNode, NodeMesh {
   readonly #dials: MeshDials | null
-  /** The addresses of this machine from which peers have seen this node. */
-  readonly #seen = new Set<string>()
+  readonly #own = new OwnAddresses((address) => this.#urisAt(address))
+  /** Where a peer sees this node, and since when, if that has shown no address to tell. */
+  #seenElsewhere: { address: string; at: number } | null = null
   readonly #reported = new Set<MeshProblem>()
-  #cancelAddressCheck: (() => void) | null = null
+  #cancelReview: (() => void) | null = null
 
   constructor(private readonly context: MeshContext) {
     const { core, membership, links, transports, isActive } = context
     this.#dials = isActive ? new MeshDials(core, links, transports, () => membership.list.statuses()) : null
     membership.attachNode(this)
-    this.#advertise()
+    if (!isActive) return
+    links.dial.attachMembers({ there: () => membership.list.statuses().filter(({ state }) => state === 'there') })
+    this.#review()
   }
 
   members(): Member[] {
@@ -52,7 +59,7 @@ export class Mesh implements MemberNode, NodeMesh {
       if (links.open.get(input.link)?.session.peer?.greeting.features.has('members') === true) input.link.markLasting()
     }
     if (input.type === 'listening') this.#advertise()
-    if (input.type === 'close') this.#cancelAddressCheck?.()
+    if (input.type === 'close') this.#cancelReview?.()
     this.#dials?.observe(input)
   }
 
@@ -73,18 +80,11 @@ export class Mesh implements MemberNode, NodeMesh {
     return address === null ? null : isToken(address) ? address.replace(/^::ffff:(?=.*\.)/, '') : 'unknown'
   }
 
-  onSeen(address: string): void {
-    const { core, membership, isActive } = this.context
-    if (!isActive || this.#seen.has(address) || !this.#given.some(isWildcard)) return
-    if (this.#seen.size < urisMax && isOwnAddress(address)) {
-      this.#seen.add(address)
-      return this.#advertise()
-    }
-    // Another peer may yet see this node at an address of its own.
-    this.#cancelAddressCheck ??= core.time.after(freshMs, () => {
-      if (membership.list.own.uris.length > 0) return
-      this.#report('address', `peers see it at ${address}, which is not its own address, so no member dials it. Set advertise.`)
-    }, true)
+  onSeen(address: string, session: Session): void {
+    const { core, isActive } = this.context
+    if (!isActive || !this.#given.some(isWildcard)) return
+    if (this.#own.learn(address, this.addressOf(session))) this.#advertise()
+    else this.#seenElsewhere ??= { address, at: core.time.now() }
   }
 
   onFull(): void {
@@ -99,6 +99,10 @@ export class Mesh implements MemberNode, NodeMesh {
 
   isThereAt(uri: string): boolean {
     return this.#membersAt(uri).some(({ state }) => state === 'there') && !isLocal(uri)
+  }
+
+  isKeptByService(host: string): boolean {
+    return this.context.links.dial.keepsByService(host)
   }
 
   onChanges(changes: readonly MemberChange[]): void {
@@ -123,15 +127,51 @@ export class Mesh implements MemberNode, NodeMesh {
     return list.statuses().filter(({ host, state, uris }) => state !== 'left' && host !== core.host && uris.includes(uri))
   }
 
-  /** Tells the addresses of this node. `0.0.0.0` becomes each address at which peers see it. */
+  /** Returns the wildcard addresses of this node, with an IP address in place of the wildcard. */
+  #urisAt(remoteAddress: string): string[] {
+    const uris = this.context.transports.reachable(this.#given.filter(isWildcard), { remoteAddress } as Connection)
+    return uris.filter((uri) => !isWildcard(uri))
+  }
+
+  /** Tells the addresses of this node. */
   #advertise(): void {
-    const { core, membership, transports, isActive } = this.context
+    const { core, membership, isActive } = this.context
     if (!isActive) return
-    const wildcards = this.#given.filter(isWildcard)
-    const seen = [...this.#seen].flatMap((remoteAddress) => transports.reachable(wildcards, { remoteAddress } as Connection))
-    const uris = [...this.#given, ...seen].filter((uri) => !isWildcard(uri))
-    membership.list.advertise([...new Set(uris)].slice(0, urisMax), core.time.now())
+    const given = this.#given.filter((uri) => !isWildcard(uri)).map((uri) => withZone(uri, ''))
+    const uris = [...new Set([...given, ...this.#own.uris()])].slice(0, urisMax)
+    if (isSameList(uris, membership.list.own.uris)) return
+    membership.list.advertise(uris, core.time.now())
     membership.updateSoon()
+  }
+
+  /** Follows the addresses of this machine, and reports those that lead nowhere. Repeats itself. */
+  #review(): void {
+    const { time } = this.context.core
+    this.#advertise()
+    this.#checkOwnAddress(time.now())
+    this.#checkMembers(time.now())
+    this.#cancelReview = time.after(reviewMs, () => this.#review(), true)
+  }
+
+  #checkOwnAddress(now: number): void {
+    if (!this.context.membership.list.own.uris.every(isLocal)) this.#seenElsewhere = null
+    // Another peer may yet see this node at an address of its own.
+    if (this.#seenElsewhere === null || now < this.#seenElsewhere.at + freshMs - reviewMs) return
+    const { address } = this.#seenElsewhere
+    this.#report(
+      'address',
+      `peers see it at ${address}, where it does not listen, so other machines cannot dial it. Set advertise.`
+    )
+  }
+
+  #checkMembers(now: number): void {
+    const { links: { dial }, membership: { list } } = this.context
+    const found = this.#dials?.unreachable.find(list.entries(), (host) => !dial.needsLink(host), now)
+    if (found === undefined) return
+    const { host, uris, why } = found
+    const problem = `${host} runs, but cannot be dialled at ${uris.join(' or ')} (${why.replace(/\.$/, '')})`
+    const remedy = `Set advertise at ${host} to an address that all members reach, or open its port.`
+    this.#report('unreachable', `${problem}. The network splits if the hosts between them fail. ${remedy}`)
   }
 
   #viewOf({ host, state, sinceAt, uris }: MemberStatus): MemberUpdate {

@@ -18,6 +18,12 @@ import type { DialAttempt } from './target.js'
 
 export type DialOptions = { host: string; limits: Limits; random: () => number; advertise?: readonly string[] | null | undefined }
 
+/** The members of a mesh that makes links of its own. */
+export interface DialMembers {
+  /** Returns the members that are there, including this host, and the addresses that they tell. */
+  there(): readonly { host: string; uris: readonly string[] }[]
+}
+
 /**
  * The errors that only a broken peer, or one from outside the network, causes. They count towards
  * `faultsMax`.
@@ -32,6 +38,8 @@ export class Dial<Connection = unknown> {
   uris: readonly string[] = []
   /** The addresses that this node tells others instead of `uris`, if the user gave any. */
   readonly advertise: readonly string[] | null
+  /** Null unless the node dials members. */
+  members: DialMembers | null = null
   readonly #inbound: InboundLimits
   /** The hosts reported as `connected`, with their link; null for a kept host that has lost it. */
   readonly #reported = new Map<string, Link | null>()
@@ -51,6 +59,10 @@ export class Dial<Connection = unknown> {
     this.random = random
     this.dialler = new Dialler(this)
     this.#inbound = new InboundLimits(limits)
+  }
+
+  attachMembers(members: DialMembers): void {
+    this.members = members
   }
 
   /** Applies an input. Returns the actions to perform, in order, before the next input. */
@@ -85,6 +97,11 @@ export class Dial<Connection = unknown> {
 
   keeps(host: string): boolean {
     return this.dialler.targets.kept(host) !== undefined
+  }
+
+  /** Whether a host is kept only because a name of several hosts has led to it. */
+  keepsByService(host: string): boolean {
+    return this.dialler.keepsByService(host)
   }
 
   /** Whether one of these addresses is already kept. */
@@ -256,7 +273,8 @@ export class Dial<Connection = unknown> {
 
   #hello(link: Link, peer: PeerIdentity, now: number): void {
     this.#inbound.countHello(link)
-    if ((link.member ?? peer.host) !== peer.host) return this.request({ type: 'close', link, reason: 'unkept' })
+    const isUnwanted = (link.member ?? peer.host) !== peer.host || this.dialler.declines(link, peer, now)
+    if (isUnwanted) return this.request({ type: 'close', link, reason: 'unkept' })
     link.identify(peer)
     this.dialler.hello(link, peer, now)
     const pair = this.pairs.get(peer.host) ?? new Pair(this, peer.host)

@@ -7,6 +7,9 @@
  *
  * A "seeker" is an extra target that dials an address again after a host has answered there, to
  * find more hosts. `resolved-addresses.ts` remembers which host answered where.
+ *
+ * In a mesh, a name with many addresses is "crowded". It only serves to find hosts that are no
+ * members yet. The mesh chooses the links among members; otherwise all pairs would be linked.
  */
 import { GossipError } from '../../base/errors.js'
 import type { Dial } from './dial.js'
@@ -29,6 +32,9 @@ const rechecksMax = 3
 
 /** `dialSoon` leaves at least this time between two dials of one target. */
 const soonIntervalMs = 1_000
+
+/** A name with more addresses is crowded. Up to this size, a mesh links most pairs anyway. */
+const uncrowdedMax = 16
 
 export class Dialler {
   readonly targets: Targets
@@ -95,9 +101,10 @@ export class Dialler {
   }
 
   /** See `Dial.resolvedToTry`. */
-  resolvedToTry({ target }: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
+  resolvedToTry({ target, uri }: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
     target.noteResolved(resolvedUris.length)
-    const free = resolvedUris.filter((resolved) => {
+    this.#resolved.noteName(uri, resolvedUris, this.#isCrowded(target))
+    const free = this.#withoutMembers(target, resolvedUris).filter((resolved) => {
       const owner = this.#resolved.owner(resolved)
       if (owner === undefined || owner === target.host) return true
       // Another host answered here before. Skip the address if that is this node, or is still
@@ -108,6 +115,26 @@ export class Dialler {
     // All lead to known hosts, so dial them again. A seeker does that only for a single address,
     // and only a few times. It may be a load balancer, where another host answers next time.
     return target.isSeeker && (resolvedUris.length > 1 || target.backoff.failures >= rechecksMax) ? free : resolvedUris
+  }
+
+  /** See `Dial.keepsByService`. */
+  keepsByService(host: string): boolean {
+    const target = this.targets.kept(host)
+    return target?.isNamed === false && [...target.uris].every((uri) => this.#resolved.isService(uri))
+  }
+
+  /**
+   * Handles a hello, if a seeker at a crowded name has only found a member. Returns whether that is
+   * so; the link is then to be closed. It happens if members tell other addresses than DNS does.
+   */
+  declines(link: Link, { host, life }: PeerIdentity, now: number): boolean {
+    const target = this.#handshakes.get(link)
+    if (target?.isSeeker !== true || !this.#isCrowded(target)) return false
+    if (this.dial.members?.there().some((member) => member.host === host) !== true) return false
+    this.#endHandshake(link)
+    if (link.resolved !== null) this.#resolved.record(link.resolved, host, life)
+    this.backOff(target, null, now)
+    return true
   }
 
   /** Handles a dial whose address leads only to other hosts. */
@@ -160,7 +187,7 @@ export class Dialler {
       return this.#retryOrRemove(target, now)
     }
     if (target.host === null) this.targets.identify(target, host)
-    if (mayLeadToMore) this.targets.addSeeker(uri, isSeeker ? now : now + seekMs)
+    if (mayLeadToMore) this.targets.addSeeker(uri, now + (this.#isCrowded(target) ? this.#crowdedSeekMs : isSeeker ? 0 : seekMs))
   }
 
   /** Handles the end of a link. Only a dialled link that ends before its hello matters here. */
@@ -171,7 +198,7 @@ export class Dialler {
     const { uri, resolved } = link
     if (resolved !== null) this.#resolved.record(resolved)
     // The other addresses of the name must still be tried. They show whether the host is gone.
-    if (target.host !== null && target.hadSeveralResolved && resolved !== null)
+    if (target.host !== null && target.resolvedCount > 1 && resolved !== null)
       return this.backOff(target, error, now, selfDialsMax)
     target.countSelfDial(uri ?? '')
     if (target.host === null && !target.isSeeker && target.selfDials === selfDialsMax) {
@@ -235,6 +262,24 @@ export class Dialler {
       this.#attempts.add(attempt)
       this.dial.request({ type: 'dial', attempt })
     }
+  }
+
+  #isCrowded(target: Target): boolean {
+    return this.dial.members !== null && target.resolvedCount > uncrowdedMax
+  }
+
+  /** A member list comes only after a sync, which may take long. So each host found adds a wait. */
+  get #crowdedSeekMs(): number {
+    return Math.min(seekMs * this.targets.keptCount, this.dial.limits.backoffMsMax)
+  }
+
+  /** Leaves out the addresses of other members that are there, once a crowded name has answered. */
+  #withoutMembers(target: Target, resolvedUris: readonly string[]): readonly string[] {
+    if (!this.#isCrowded(target) || (target.host === null && !target.isSeeker)) return resolvedUris
+    const others = this.dial.members?.there().filter(({ host }) => host !== target.host) ?? []
+    const hosts = new Set<string | undefined>(others.map(({ host }) => host))
+    const told = new Set(others.flatMap(({ uris }) => uris))
+    return resolvedUris.filter((resolved) => !told.has(resolved) && !hosts.has(this.#resolved.owner(resolved)))
   }
 
   /**

@@ -16,6 +16,8 @@ type KnownHost = { host: string; life: string | null; isShared: boolean }
 
 export class ResolvedAddresses {
   readonly #entries = new BoundedMap<string, KnownHost>(addressesMax)
+  /** The names that have led to several hosts at one time. */
+  readonly #services = new BoundedMap<string, null>(addressesMax)
 
   constructor(private readonly dial: Dial) {}
 
@@ -27,6 +29,17 @@ export class ResolvedAddresses {
     const before = this.#entries.get(uri)
     const isShared = before !== undefined && (before.isShared || (before.host !== host && this.isOccupied(uri)))
     this.#entries.set(uri, { host, life, isShared })
+  }
+
+  /** Records what a name resolves to. `isService` says that it is known to have several hosts. */
+  noteName(name: string, resolvedUris: readonly string[], isService: boolean): void {
+    const hosts = new Set(resolvedUris.filter((uri) => this.isOccupied(uri)).map((uri) => this.owner(uri)))
+    if (isService || hosts.size > 1 || resolvedUris.some((uri) => this.isShared(uri))) this.#services.set(name, null)
+  }
+
+  /** Whether a name has led to several hosts at one time. */
+  isService(name: string): boolean {
+    return this.#services.has(name)
   }
 
   /** Returns the only host at an address; undefined if the address is unknown or shared. */

@@ -35,8 +35,8 @@ export class Target {
   dialAt: number
   /** When the last dial started. */
   dialledAt = -Infinity
-  /** Whether the name of the last dial resolved to several addresses. */
-  hadSeveralResolved = false
+  /** To how many addresses the name of the last dial resolved. */
+  resolvedCount = 0
   attempt: DialAttempt | null = null
   /** A dialled link that waits for the peer's hello. */
   link: Link | null = null
@@ -128,7 +128,7 @@ export class Target {
 
   /** Records to how many addresses the name of the running dial has resolved. */
   noteResolved(count: number): void {
-    this.hadSeveralResolved = count > 1
+    this.resolvedCount = count
   }
 
   endAttempt(): void {

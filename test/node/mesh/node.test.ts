@@ -164,6 +164,35 @@ test('tells no address when advertise is empty, and says so when it is a wildcar
   t.deepEqual([fleet.node('h1').members().map(({ uris }) => uris), problems], [[[uriOf(1)], [], []], ['address']])
 })
 
+/** Starts h2 and h3 behind h1, and returns what they report. */
+async function problemsOf(optionsOf: (name: string) => HostOptions, play?: (fleet: Fleet) => void): Promise<string[]> {
+  const fleet = await meshOf(1)
+  const problems: string[] = []
+  for (const name of ['h2', 'h3']) {
+    fleet.start(name, { connect: uriOf(1), ...optionsOf(name) }).on('meshProblem', (why, text) => problems.push(`${why} ${text}`))
+  }
+  await fleet.run(2_000)
+  play?.(fleet)
+  await fleet.run(60_000)
+  return problems.sort()
+}
+
+test('says once that a running member cannot be dialled, and why', async (t) => {
+  const causes = [[uriOf(9), /refused/], [uriOf(1), /h1 answers there/], ['tcp://127.0.0.1:4000', /dials only/]] as const
+  for (const [advertise, why] of causes) {
+    const problems = await problemsOf(() => ({ advertise }))
+    t.equal(problems.length, 2, advertise)
+    t.match(problems[0] ?? '', /^unreachable .*h3 .*advertise/)
+    t.match(problems[0] ?? '', why)
+  }
+  t.equal((await problemsOf(() => ({}), (fleet) => fleet.cut((a, b) => a === 'h2' && b === 'h3'))).length, 2, 'a firewall')
+})
+
+test('reports no member that dials in by itself, or that has lost power', async (t) => {
+  t.deepEqual(await problemsOf((name) => (name === 'h3' ? { advertise: uriOf(9) } : {})), [])
+  t.deepEqual(await problemsOf(() => ({}), (fleet) => fleet.crash('h3', 'power')), [])
+})
+
 test('leaves a pair apart after disconnect, until one of the two restarts', async (t) => {
   const fleet = await meshOf(3)
   fleet.node('h2').disconnect('h3')

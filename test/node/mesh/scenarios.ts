@@ -10,9 +10,6 @@ export type Scenario = (size: number, seed: number) => Promise<Outcome>
 /** At most this many hosts write, or are replaced. Each costs a frame on every link of the network. */
 const activeMax = 30
 
-/** Behind the name of a service, all pairs are linked. So that scenario plays at most this many hosts. */
-const pairwiseMax = 100
-
 /** Collects the outcome of one scenario. */
 class Trial implements Outcome {
   readonly faults: string[] = []
@@ -191,15 +188,14 @@ export const scenarios = {
     await trial.within('whole again', 16_000, fleet.isWhole)
   }),
 
-  'ends a rolling update behind the name of a service': (hosts, seed) =>
-    scenario(async (trial, fleet, size) => {
-      for (let i = 1; i <= Math.min(size, activeMax); i += 1) {
-        const node = fleet.start(`new${i}`, { connect: service })
-        trial.must(await fleet.until(() => node.store.coherent, 10_000) < Infinity, `new${i} does not become coherent`)
-        await fleet.close(`h${i}`)
-      }
-      await trial.within('exactly the new members', 30_000, () => fleet.isWhole() && trial.isCoherent())
-    }, { connect: service })(Math.min(hosts, pairwiseMax), seed),
+  'ends a rolling update behind the name of a service': scenario(async (trial, fleet, size) => {
+    for (let i = 1; i <= Math.min(size, activeMax); i += 1) {
+      const node = fleet.start(`new${i}`, { connect: service })
+      trial.must(await fleet.until(() => node.store.coherent, 10_000) < Infinity, `new${i} does not become coherent`)
+      await fleet.close(`h${i}`)
+    }
+    await trial.within('exactly the new members', 30_000, () => fleet.isWhole() && trial.isCoherent())
+  }, { connect: service }),
 
   'ends a rolling update with old names': rollingUpdate({ leave: false, isRenamed: false }),
   'ends a rolling update with old names and leave': rollingUpdate({ leave: true, isRenamed: false }),

@@ -1,0 +1,77 @@
+/**
+ * Tests a mesh whose hosts all dial one DNS name, in virtual time.
+ */
+import test from 'tape'
+import { slow } from '../../support/slow.js'
+import { Fleet, service, uriOf, type HostOptions } from './fleet.js'
+import { doubtsOf } from './stories.js'
+
+const size = 30
+
+async function behindName(count: number, optionsOf: (i: number, fleet: Fleet) => HostOptions = () => ({})): Promise<Fleet> {
+  const fleet = new Fleet(1)
+  for (let i = 1; i <= count; i += 1) fleet.start(`h${i}`, { connect: service, ...optionsOf(i, fleet) })
+  await fleet.run(10_000)
+  return fleet
+}
+
+/** Returns the share of all pairs that have a link. */
+function linkedShare({ running }: Fleet): number {
+  const ends = running.flatMap(({ node }) => node.peers().filter(({ connected }) => connected))
+  return ends.length / (running.length * (running.length - 1))
+}
+
+/** Returns the most hosts that one node keeps. */
+function keptMax({ running }: Fleet): number {
+  return Math.max(...running.map(({ node }) => node.peers().filter(({ kept }) => kept).length))
+}
+
+test('leaves many pairs without a link, and heals a partition, when a name has many addresses', slow, async (t) => {
+  const fleet = await behindName(size)
+  t.ok(fleet.isWhole() && linkedShare(fleet) < 0.8, `linked: ${linkedShare(fleet)}`)
+  const isOdd = (name: string): boolean => Number(name.slice(1)) % 2 === 1
+  fleet.cut((a, b) => isOdd(a) !== isOdd(b))
+  await fleet.run(25_000)
+  t.equal(fleet.named('h1').length, size / 2)
+  fleet.cut()
+  const isHealed = (): boolean => fleet.isWhole() && fleet.running.every(({ node }) => node.store.coherent)
+  t.ok(await fleet.until(isHealed, 15_000, 500) < Infinity)
+  await fleet.run(5_000)
+  t.ok(keptMax(fleet) <= 6, `kept afterwards: ${keptMax(fleet)}`)
+})
+
+test('finds a host at a name with many addresses, although no member knows it', slow, async (t) => {
+  const fleet = await behindName(20)
+  fleet.start('quiet')
+  t.ok(await fleet.until(fleet.isWhole, 35_000, 500) < Infinity)
+})
+
+test('keeps few hosts when members tell other addresses than the name has', slow, async (t) => {
+  const fleet = await behindName(20, (i, { names }) => {
+    names.set(`tcp://h${i}:4000`, [uriOf(i)])
+    return { advertise: `tcp://h${i}:4000` }
+  })
+  await fleet.run(30_000)
+  t.ok(fleet.isWhole() && keptMax(fleet) <= 3, `kept: ${keptMax(fleet)}`)
+})
+
+test('keeps every host when a name has at most 16 addresses', slow, async (t) => {
+  const fleet = await behindName(16)
+  t.equal(fleet.node('h1').peers().filter(({ kept }) => kept).length, 15)
+})
+
+test('doubts no closed host that DNS still lists, unless the user has named it', async (t) => {
+  const fleet = new Fleet(1)
+  const [all, own] = ['tcp://all:4000', 'tcp://h3.all:4000']
+  fleet.names.set(all, [1, 2, 3].map((i) => uriOf(i))).set(own, [uriOf(3)])
+  for (const name of ['h1', 'h2', 'h3']) fleet.start(name, { connect: all })
+  fleet.node('h2').keep('h3')
+  fleet.start('h4', { connect: own })
+  await fleet.run(5_000)
+  await fleet.close('h3')
+  await fleet.run(1_000)
+  t.deepEqual(['h1', 'h2', 'h4'].map((name) => doubtsOf(fleet, name).length), [0, 1, 1])
+  fleet.crash('h2')
+  await fleet.run(1_000)
+  t.equal(doubtsOf(fleet, 'h1').length, 1, 'a crashed host is a doubt')
+})
