@@ -5,6 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { isGossipError, type GossipErrorCode } from '../../lib/base/errors.js'
 import { integer } from '../../lib/protocol/kinds/numbers.js'
 import { isServerName } from '../../lib/protocol/log/server-names.js'
+import { addQueryFields } from './query-fields.js'
 import { Refusal, wrongMethod } from './refusal.js'
 
 export { Refusal, wrongMethod }
@@ -112,13 +113,16 @@ export function checkWriter({ method, writer }: Request, why = ''): void {
 }
 
 /**
- * Returns the fields of the body. Refuses unknown fields, so that a misspelt one is not ignored.
+ * Returns the fields of the body and the query. Refuses unknown fields, so that a misspelt one is
+ * not ignored.
  */
 export async function fields(request: Request, known: readonly string[]): Promise<Map<string, unknown>> {
   const body = await request.body()
   if (typeof body !== 'object' || body === null || Array.isArray(body)) throw new Refusal(400, 'the body must be an object.')
   const given = new Map(Object.entries(body))
+  addQueryFields(given, request.query, known)
   for (const key of given.keys()) {
+    if (key === 'spanMs' || key === 'numbers') throw new Refusal(400, `${key} goes into the query; nothing was changed.`)
     if (!known.includes(key)) throw new Refusal(400, `there is no field ${JSON.stringify(key)}; there are ${known.join(', ')}.`)
   }
   checkName(request, given.get('once'))

@@ -13,6 +13,7 @@ import type { KindPath } from '../../common/kinds.js'
 import { fields, nameIn, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
 import { Note, noteFields, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
+import { unwrittenIn } from '../query-fields.js'
 
 /** The answer about one name. */
 export type Answered<Value> = { name: string; value: Value; coherent: boolean; doubts?: Doubt[] }
@@ -27,9 +28,12 @@ export function valueRoutes(store: Store): Route[] {
 
 /** Creates the route `/PATH/NAME`. A slash in the name must be percent-encoded. */
 export function named(path: KindPath, answer: (name: string, request: Request) => Promise<Answer>): Route {
-  return (request) => {
+  return async (request) => {
     const name = nameIn(request, path)
-    return name === null ? null : answer(name, request)
+    if (name === null) return null
+    const answered = await answer(name, request)
+    const warning = request.method === 'GET' ? unwrittenIn(request.query) : null
+    return warning !== null && 'json' in answered ? { ...answered, json: { ...answered.json as object, warning } } : answered
   }
 }
 
