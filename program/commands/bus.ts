@@ -6,7 +6,9 @@ import type { Gap } from '../../lib/protocol/events/topic-readers.js'
 import type { Json } from '../../lib/base/json.js'
 import { requestBytesMax } from '../common/limits.js'
 import type { Client } from '../common/host-client.js'
-import { Lines } from '../count/lines.js'
+import { decode } from '../count/decode.js'
+import { Lines, type Line } from '../count/lines.js'
+import { Notes } from '../count/notes.js'
 import { exits, Failure } from '../common/failure.js'
 import { flag, numberFlag } from '../common/flags.js'
 import { jsonArgument } from '../common/parse-number.js'
@@ -95,7 +97,7 @@ async function emitLines(event: string, given: readonly string[], flags: EmitFla
   let [line, emitted, repeated] = [0, 0, 0]
   /** The first answer that lacks acknowledgements, or else the last. Its warnings are printed. */
   let last: EmitAnswer | null = null
-  for await (const text of linesOf(process.stdin as AsyncIterable<Buffer>)) {
+  for await (const text of linesOf(process.stdin as AsyncIterable<Buffer>, terminal)) {
     line += 1
     if (text.trim() === '') continue
     try {
@@ -119,12 +121,19 @@ async function emitLines(event: string, given: readonly string[], flags: EmitFla
   if (last?.settled === false) process.exitCode = exits.failed
 }
 
-async function* linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<string> {
+/** Yields the lines of a text in any form that `count` reads. */
+async function* linesOf(input: AsyncIterable<Buffer>, terminal: Terminal): AsyncGenerator<string> {
+  // Loaded here, because zlib would slow the start of every command.
+  const { lineTextOf } = await import('../count/unpack.js')
   const lines = new Lines(requestBytesMax)
-  // The decoder removes the byte-order mark that Windows programs write.
-  const decoder = new TextDecoder()
-  for await (const piece of input) for (const { text } of lines.take(piece)) yield decoder.decode(text)
-  for (const { text } of lines.end()) yield decoder.decode(text)
+  const notes = new Notes((text) => terminal.note(text))
+  const textOf = (line: Line): string => {
+    const { text, isForeign } = decode(line.text)
+    if (isForeign && !line.isCut) notes.once('encoding', 'some lines are not in UTF-8; they are read as Windows-1252.', text)
+    return text.replace(/^\ufeff/, '')
+  }
+  for await (const piece of lineTextOf(input)) for (const line of lines.take(piece)) yield textOf(line)
+  for (const line of lines.end()) yield textOf(line)
 }
 
 /** Warns if some hosts may not get the event. */

@@ -16,12 +16,14 @@ import type { LogPath } from './input.js'
 import { LogFiles } from './log-files.js'
 import { furtherElsewhere, isOfOtherMachine, owningLog, readPosition } from './other-positions.js'
 import type { Position } from './position.js'
-import { textOf } from './unpack.js'
+import { lineTextOf } from './unpack.js'
 
 /** How long an older file must be idle before its last line counts without a line end. */
 const idleMs = 2_000
 const retryMs = 500
 const progressMs = 200
+/** A shorter wait for the host is normal at a start, and is not logged. */
+const quietWaitMs = 2_000
 const oneHostOnly = 'Let one host at a time count a log.'
 
 export type Host = Pick<Client, 'get' | 'post'>
@@ -40,6 +42,8 @@ export class Counting {
   private readonly batch: Batch
   private readonly startedAt = performance.now()
   private shownAt = 0
+  /** The current wait for the host, and the reason that was last logged. */
+  private waiting: { since: number; why: string | null } | null = null
 
   constructor(
     private readonly client: Host,
@@ -59,10 +63,10 @@ export class Counting {
     const { plan } = this.options
     this.signal.addEventListener('abort', () => input.destroy(), { once: true })
     const parser = parserOf(plan)
-    const onWait = (): void => this.terminal.progress('waiting for the host')
+    const onWait = (): void => this.noteWait('it takes no counts')
     const send = (): Promise<boolean> => this.retry(() => this.batch.send(null), this.isTemporary, onWait)
     try {
-      for await (const chunk of textOf(input)) await this.add(parser.take(chunk), send)
+      for await (const chunk of lineTextOf(input)) await this.add(parser.take(chunk), send)
     } catch (error) {
       if (!this.signal.aborted) throw error
     }
@@ -89,6 +93,7 @@ export class Counting {
     const { client, options: { plan } } = this
     const { notes } = plan
     const host = await this.waitForHost()
+    this.endWait()
     const owner = await owningLog(client, input, host, { name: plan.prefix, by: plan.by })
     if (owner !== null) {
       return notes.once(
@@ -198,7 +203,9 @@ export class Counting {
   private async retry<T>(request: () => Promise<T>, shouldRetry: (error: unknown) => boolean, onWait: () => unknown): Promise<T> {
     for (;;) {
       try {
-        return await request()
+        const result = await request()
+        this.endWait()
+        return result
       } catch (error) {
         if (!shouldRetry(error) || this.signal.aborted) throw error
         await wait(retryMs)
@@ -209,17 +216,31 @@ export class Counting {
 
   /** Returns the host's name when it answers and, without `--even-so`, is coherent. */
   private async waitForHost(): Promise<string> {
-    for (;;) {
+    for (const since = performance.now();;) {
       try {
         const { coherent, host } = await this.client.get('/health', [503]) as { coherent: boolean; host: string }
         if (coherent || this.options.evenSo) return host
-        this.terminal.progress('the host has not heard from all expected peers; --even-so does not wait')
+        this.noteWait('it has not heard from all expected peers; --even-so does not wait', since)
       } catch (error) {
         if (!isAway(error)) throw error
-        this.terminal.progress('the host does not answer')
+        this.noteWait('it does not answer', since)
       }
-      if (this.signal.aborted) throw new Failure('stopped before the host was ready.', 130)
+      if (this.signal.aborted) throw new Failure('stopped before the host was ready.', Number(process.exitCode ?? 130))
       await wait(retryMs)
     }
+  }
+
+  /** Shows why counting waits. Logs each reason of a long wait, since a service has no terminal. */
+  private noteWait(why: string, since = performance.now()): void {
+    const waiting = this.waiting ??= { since, why: null }
+    if (waiting.why === why) return
+    if (performance.now() - waiting.since < quietWaitMs) return this.terminal.progress(`waiting for the host: ${why}`)
+    waiting.why = why
+    this.terminal.note(`count: waiting for the host: ${why}.`)
+  }
+
+  private endWait(): void {
+    if (typeof this.waiting?.why === 'string') this.terminal.note('count: the host is ready; counting continues.')
+    this.waiting = null
   }
 }

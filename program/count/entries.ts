@@ -3,14 +3,16 @@
  */
 import { lineBytesMax, titleRowsMax } from '../common/limits.js'
 import { exits, Failure } from '../common/failure.js'
-import { plain } from '../common/text.js'
+import { cut, plain } from '../common/text.js'
 import { PartJoiner } from './containers.js'
 import { decode, wholeCharacters } from './decode.js'
 import { columnAt, fieldOf, isColumnNumber, isTruncated } from './field.js'
+import { isHeaderOf, mayBeHeader } from './header.js'
 import { Lines, type Line } from './lines.js'
 import { CounterNames } from './counter-names.js'
 import { Notes } from './notes.js'
-import { delimiterOf, Rows, type Delimiter } from './rows.js'
+import { delimitersOf, Rows, type Delimiter } from './rows.js'
+import { directiveFields, valuesOf } from './w3c.js'
 
 export type LogEntry = {
   bytes: number
@@ -53,14 +55,15 @@ export function parserOf(plan: Plan, resume: Resume | null = null): EntryParser 
 
 const carriageReturns = 'has carriage returns, which do not end a line here; convert them with `tr "\\r" "\\n"`.'
 
-/** A line in which a W3C extended log (IIS, CloudFront) describes itself. */
-const directive = /^#(?:Version|Software|Date|Start-Date|End-Date|Remark|(Fields)):(.*)$/
+const shifted = 'so another column may be counted for them.'
 
 class LineParser implements EntryParser {
   private readonly lines = new Lines(lineBytesMax)
   private readonly names: CounterNames
   private readonly joiner = new PartJoiner()
   column: number | null
+  /** How many fields the last `#Fields:` line has. Unknown in the middle of a file. */
+  private width = Infinity
 
   constructor(private readonly plan: Plan, resume: Resume | null) {
     this.names = new CounterNames(plan.prefix)
@@ -99,18 +102,31 @@ class LineParser implements EntryParser {
     const text = textOf(line, notes)
     if (text.trim() === '') return { bytes: line.bytes, name: null }
     const fields = directiveFields(text)
+    const isByWord = format === 'text' && isColumnNumber(by)
     if (fields !== null) {
-      if (fields.length > 0 && !isColumnNumber(by)) this.findColumn(by, fields)
+      if (fields.length > 0 && !isByWord) this.findColumn(by, fields)
       return { bytes: line.bytes, name: null }
     }
-    const at = this.column ?? (format === 'text' && isColumnNumber(by) ? Number(by) : null)
-    const value = at === null ? fieldOf(text, by, notes) : columnAt(text, at, null)
+    const value = this.column !== null
+      ? this.declaredValue(text, this.column, notes)
+      : isByWord
+      ? columnAt(text, Number(by), null)
+      : fieldOf(text, by, notes)
     notes.countLine(value === null)
     return { bytes: line.bytes, name: this.names.of(value) }
   }
 
+  private declaredValue(text: string, column: number, notes: Notes): string | null {
+    const values = valuesOf(text)
+    if (values.length > this.width) {
+      notes.once('width', `some lines have more values than #Fields names, ${shifted} A value with spaces needs quotes.`, text)
+    }
+    return values[column - 1] || null
+  }
+
   private findColumn(by: string, fields: readonly string[]): void {
-    this.column = indexOfColumn(fields, by) + 1
+    this.width = fields.length
+    this.column = isColumnNumber(by) ? Number(by) : indexOfColumn(fields, by) + 1
     if (this.column > 0) return
     const names = plain(fields.join(' '))
     this.plan.notes.once('missing', `there is no field ${plain(by)}; such lines count as "(none)". The log has: ${names}`)
@@ -126,22 +142,21 @@ class TableParser implements EntryParser {
   private delimiter: Delimiter | null
   /** The index of the column. Null until the header is read. */
   private at: number | null = null
-  /** The cells of the header. Empty if `--by` is a number. */
+  /** The cells of the header. Empty if the table has none. */
   private header: string[] = []
+  /** How many cells the header or the first row has. */
+  private width = 0
   /** Rows above the header, such as a title. */
   private readonly titles: string[][] = []
   /** Bytes of the unfinished row. */
   private bytes = 0
   private readonly names: CounterNames
 
-  constructor(private readonly plan: Plan, private readonly by: string, resume: Resume | null) {
+  constructor(private readonly plan: Plan, private readonly by: string, private readonly resume: Resume | null) {
     this.names = new CounterNames(plan.prefix)
     this.delimiter = plan.format === 'tsv' ? '\t' : null
     if (resume === null) return
-    for (const line of new Lines(lineBytesMax).take(resume.head)) {
-      this.row(line)
-      if (this.at !== null) break
-    }
+    for (const _ of this.entries(new Lines(lineBytesMax).take(resume.head))) if (this.at !== null) break
     this.bytes = 0
   }
 
@@ -155,14 +170,16 @@ class TableParser implements EntryParser {
     if (this.at === null && this.titles.length > 0) throw this.missingColumn()
   }
 
-  private *entries(lines: Iterable<Line>): Generator<LogEntry> {
-    for (const line of lines) {
-      const entry = this.row(line)
+  private *entries(given: Iterable<Line>): Generator<LogEntry> {
+    const lines = [...given]
+    for (const [i, line] of lines.entries()) {
+      const entry = this.row(line, this.at === null ? lines.slice(i + 1, i + 1 + titleRowsMax) : [])
       if (entry !== null) yield entry
     }
   }
 
-  private row(line: Line): LogEntry | null {
+  /** `below` are the next lines, as far as they have arrived. */
+  private row(line: Line, below: readonly Line[]): LogEntry | null {
     const { format, notes } = this.plan
     const text = textOf(line, notes)
     const declared = this.bytes === 0 ? /^sep=([,;\t|])$/.exec(text)?.[1] : undefined
@@ -172,7 +189,7 @@ class TableParser implements EntryParser {
     }
     // A title may use another delimiter than the table below it.
     const isAbove = this.at === null && this.bytes === 0
-    const rows = this.rows === null || isAbove ? new Rows(this.delimiter ?? delimiterOf(text), format === 'tsv') : this.rows
+    const rows = this.rows === null || isAbove ? this.rowsFor(text) : this.rows
     this.rows = rows
     this.bytes += line.bytes
     const cells = rows.take(text)
@@ -184,23 +201,34 @@ class TableParser implements EntryParser {
     this.bytes = 0
     // Spreadsheets write empty rows at the end of a table.
     if (cells.every((cell) => cell.trim() === '')) return { bytes, name: null }
-    if ((this.at === null && this.findHeader(cells, text)) || this.isHeader(cells)) return { bytes, name: null }
+    if ((this.at === null && this.findHeader(cells, text, below)) || this.isHeader(cells)) return { bytes, name: null }
     if (format === 'tsv' && cells.some((cell) => cell.startsWith('"'))) {
       notes.once('quotes', 'some cells have an unclosed quote. A TSV row is one line; use --format csv for quoted cells.', text)
+    }
+    if (cells.length > this.width && cells.slice(this.width).some((cell) => cell.trim() !== '')) {
+      const advice = 'A cell with the delimiter in it needs quotes.'
+      notes.once('width', `some rows have more cells than the first row, ${shifted} ${advice}`, text)
     }
     const value = cells[this.at ?? 0]?.trim() ?? null
     notes.countLine(value === null)
     return { bytes, name: this.names.of(value) }
   }
 
-  /** Looks for the header. Returns true for a header or title, and false if `--by` is a number. */
-  private findHeader(cells: string[], text: string): boolean {
+  /** Splits at the delimiter that yields the column's name, or else at the most frequent one. */
+  private rowsFor(text: string): Rows {
+    const delimiters = this.delimiter === null ? delimitersOf(text) : [this.delimiter]
+    const hasName = (one: Delimiter): boolean => indexOfColumn(new Rows(one).take(text) ?? [], this.by) >= 0
+    const named = isColumnNumber(this.by) ? undefined : delimiters.find((one) => text.includes(one) && hasName(one))
+    return new Rows(named ?? delimiters[0] ?? ',', this.plan.format === 'tsv')
+  }
+
+  /** Looks for the header. Returns true for a header or title, and false for a row that counts. */
+  private findHeader(cells: string[], text: string, below: readonly Line[]): boolean {
     if (text.includes('\r')) throw new Failure(`the first row ${carriageReturns} Nothing was counted.`, exits.usage)
-    if (isColumnNumber(this.by)) {
-      this.at = Number(this.by) - 1
-      return false
-    }
+    this.width = cells.length
     const at = indexOfColumn(cells, this.by)
+    // A number beyond the last column may be a name, such as a year.
+    if (isColumnNumber(this.by) && (at < 0 || Number(this.by) <= cells.length)) return this.guessHeader(cells, text, below)
     if (at < 0) {
       this.titles.push(cells)
       if (this.titles.length > titleRowsMax) throw this.missingColumn()
@@ -213,6 +241,20 @@ class TableParser implements EntryParser {
       }
     }
     return true
+  }
+
+  /** Returns whether the first row is a header, if `--by` is a number. Notes the guess. */
+  private guessHeader(cells: string[], text: string, below: readonly Line[]): boolean {
+    this.at = Number(this.by) - 1
+    if (!mayBeHeader(cells)) return false
+    const rows = this.rowsFor(text)
+    const isHeader = isHeaderOf(cells, below.map((line) => rows.take(decode(line.text).text)).filter((row) => row !== null))
+    if (isHeader) this.header = cells
+    const guess = isHeader
+      ? 'is taken for a header, and is not counted.'
+      : "is counted. If it is a header, give --by the column's name."
+    if (this.resume === null) this.plan.notes.once('title', `the first row (${plain(cut(text, 80))}) ${guess}`)
+    return isHeader
   }
 
   /** Whether the row repeats the header, as in concatenated tables. */
@@ -233,14 +275,6 @@ class TableParser implements EntryParser {
         'Fix the quote, or use --format text.'
     )
   }
-}
-
-/** The names in a `#Fields:` line. Empty for other directives, and null for any other line. */
-function directiveFields(line: string): string[] | null {
-  const found = directive.exec(line)
-  if (found === null) return null
-  const [, isFields, declared = ''] = found
-  return isFields === undefined ? [] : declared.trim().split(/\s+/)
 }
 
 /** The index of a column, or -1. An exact match wins over one that ignores case. */

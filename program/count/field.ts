@@ -20,11 +20,11 @@ export function isColumnNumber(by: string): boolean {
 export function fieldOf(line: string, by: string, notes: Notes): string | null {
   if (/^\s*\{/.test(line)) {
     try {
-      const found = jsonField(line, by)
+      const found = jsonField(line, by, notes)
       const logged = found === null ? dockerRecord(line) : null
       return logged === null ? found : fieldOf(logged.log.trimEnd(), by, notes)
     } catch {
-      notes.once('json', 'some lines are not JSON objects; they count as "(none)".', line)
+      notes.once('json', `some lines are not JSON objects; they count as "(none)".${adviceOnJson(line)}`, line)
       return null
     }
   }
@@ -34,7 +34,7 @@ export function fieldOf(line: string, by: string, notes: Notes): string | null {
   if (found !== undefined) return found
   const paired = pairField(line, by)
   if (paired !== null) return paired
-  const prefixed = prefixedJsonField(line, by)
+  const prefixed = prefixedJsonField(line, by, notes)
   if (prefixed !== undefined) return prefixed
   if (!isAccess && accessField(line, 'status') !== undefined) {
     const fields = 'remote, user, method, path, status or bytes'
@@ -43,17 +43,23 @@ export function fieldOf(line: string, by: string, notes: Notes): string | null {
   }
   if (hasPairs(line)) return null
   const what = isAccess ? 'not in the common or combined format of access logs' : 'not JSON objects'
-  const advice = 'A table needs --format csv or --format tsv.'
-  notes.once(isAccess ? 'access' : 'json', `some lines are ${what}; they count as "(none)". ${advice}`, line)
+  const advice = adviceOnJson(line) || ' A table needs --format csv or --format tsv.'
+  notes.once(isAccess ? 'access' : 'json', `some lines are ${what}; they count as "(none)".${advice}`, line)
   return null
 }
 
+/** Returns advice for the first line of a JSON list or of an indented object, or an empty text. */
+function adviceOnJson(line: string): string {
+  if (/^\s*\[\s*(?:\{|$)/.test(line)) return " For a JSON list, use `jq -c '.[]' FILE | pull-gossip count`."
+  return line.trim() === '{' ? ' For indented JSON, use `jq -c . FILE | pull-gossip count`.' : ''
+}
+
 /** Reads JSON that follows a prefix, such as that of syslog. Undefined if there is no such JSON. */
-function prefixedJsonField(line: string, by: string): string | null | undefined {
+function prefixedJsonField(line: string, by: string, notes: Notes): string | null | undefined {
   const from = line.indexOf('{')
   if (from < 0 || !line.trimEnd().endsWith('}')) return undefined
   try {
-    return jsonField(line.slice(from), by)
+    return jsonField(line.slice(from), by, notes)
   } catch {
     return undefined
   }
@@ -86,13 +92,19 @@ export function columnAt(line: string, at: number, notes: Notes | null): string 
 
 /**
  * Returns a JSON field as text. `a.b` is the key "a.b", or "b" in the object at "a". Returns null
- * if the field is missing, null, an array or an object.
+ * if the field is missing or null. Also returns null for an array or an object, with a note.
  *
  * @throws SyntaxError if the line is not JSON.
  */
-function jsonField(line: string, path: string): string | null {
+function jsonField(line: string, path: string, notes: Notes): string | null {
   const value = valueAtPath(JSON.parse(quoteLongNumbers(line)), path)
-  return value === undefined || typeof value === 'object' ? null : String(value)
+  if (typeof value !== 'object') return value === undefined ? null : String(value)
+  const [key] = Object.keys(value ?? {})
+  if (key !== undefined) {
+    const [what, part] = Array.isArray(value) ? ['a list', 'its first element'] : ['an object', 'one of its fields']
+    notes.once('nested', `${path} is ${what} in some lines; they count as "(none)". --by ${path}.${key} counts ${part}.`, line)
+  }
+  return null
 }
 
 function valueAtPath(value: unknown, path: string): unknown {

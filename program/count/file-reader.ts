@@ -5,6 +5,7 @@ import { plain } from '../common/text.js'
 import { parserOf, type LogEntry, type EntryParser, type Plan } from './entries.js'
 import { checksum, endOf, extendSteps, type FilePosition, type PartialLine } from './position.js'
 import { windowBytes, type TextFile } from './text-file.js'
+import { refuseArchive } from './unpack.js'
 
 /** An entry to count. */
 export type Count = {
@@ -140,6 +141,7 @@ export class FileReader {
   }
 
   private *take(chunk: Buffer): Generator<Count> {
+    if (this.head.length === 0) refuseArchive(chunk)
     this.activeAt = performance.now()
     this.tail = this.currentTail()
     const before = this.latest.text.subarray(-windowBytes)

@@ -13,12 +13,14 @@ type Topic =
   | 'expired'
   | 'json'
   | 'missing'
+  | 'nested'
   | 'older'
   | 'parallel'
   | 'quotes'
   | 'returns'
   | 'title'
   | 'unfinished'
+  | 'width'
 
 const exampleLengthMax = 80
 
@@ -44,7 +46,7 @@ export class Notes {
 
   /** Warns if no line so far had the field, because `--by` may be misspelt. */
   checkField(by: string | null): void {
-    if (by === null || this.lines === 0 || this.linesWithoutField < this.lines) return
+    if (by === null || this.lines === 0 || this.linesWithoutField < this.lines || this.printed.has('nested')) return
     this.once('missing', `no line has the field ${plain(by)} so far; such lines count as "(none)".`)
   }
 }

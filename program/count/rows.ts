@@ -7,6 +7,8 @@
  */
 export type Delimiter = ',' | ';' | '\t' | '|'
 
+const delimiters: readonly Delimiter[] = [',', ';', '\t', '|']
+
 export class Rows {
   private cells: string[] = []
   private cell = ''
@@ -55,19 +57,23 @@ export class Rows {
 }
 
 /**
- * Returns the most frequent delimiter in a line.
+ * Returns the delimiters that a line may have, the most frequent one first.
  *
  * Spreadsheets use semicolons or tabs if numbers have decimal commas, as in 12,50;3,20. So commas
  * are ignored if the other delimiters leave at most one decimal comma in each cell.
+ * Spreadsheets do not quote the commas of a text then: those in brackets are ignored too, and those
+ * before a space lose a tie.
  */
-export function delimiterOf(line: string): Delimiter {
-  const bare = line.replace(/"[^"]*"/g, '')
+export function delimitersOf(line: string): Delimiter[] {
+  const bare = line.replace(/"[^"]*"|\([^(),;\t|]*,[^();\t|]*\)/g, '')
   const cells = bare.split(/[;\t|]/)
   const hasDecimals = cells.length > 1 && cells.every((cell) => /^[^,]*(?:\d,\d[^,]*)?$/.test(cell))
-  const cellsBy = (delimiter: Delimiter): number => (delimiter === ',' && hasDecimals ? 0 : bare.split(delimiter).length)
-  return ([',', ';', '\t', '|'] as const).reduce((best, one) => (cellsBy(one) > cellsBy(best) ? one : best))
+  const isProse = cells.length > 1 && !/,\S/.test(bare)
+  const commaCells = hasDecimals ? 0 : bare.split(',').length - (isProse ? 0.5 : 0)
+  const cellsBy = (delimiter: Delimiter): number => (delimiter === ',' ? commaCells : bare.split(delimiter).length)
+  return delimiters.toSorted((a, b) => cellsBy(b) - cellsBy(a))
 }
 
-function unquoted(cell: string): string {
+export function unquoted(cell: string): string {
   return cell.length > 1 && cell.startsWith('"') && cell.endsWith('"') ? cell.slice(1, -1).replaceAll('""', '"') : cell
 }

@@ -14,6 +14,8 @@ const unsupported: readonly [magic: string, name: string, tool: string][] = [
   ['28b52ffd', 'zstd', 'zstdcat'],
   ['fd377a58', 'xz', 'xzcat'],
   ['425a68', 'bzip2', 'bzcat'],
+  ['04224d18', 'lz4', 'lz4cat'],
+  ['377abcaf', '7-Zip', '7z x -so'],
   ['504b0304', 'zip', 'unzip -p']
 ]
 
@@ -38,10 +40,18 @@ export function formOf(first: Buffer): Form {
   // Without a byte-order mark, UTF-16 shows by its zeros: every second byte of Western text is 0.
   if (hex.startsWith('fffe') || /^(?!00)..00(?!00)..00$/.test(hex)) return 'utf-16le'
   if (hex.startsWith('feff') || /^00(?!00)..00(?!00)..$/.test(hex)) return 'utf-16be'
+  if (hex === 'd0cf11e0') throw new Failure('this is a file of Microsoft Office; save it as CSV.', exits.usage)
   const other = unsupported.find(([magic]) => hex.startsWith(magic))
   if (other === undefined) return 'plain'
   const [, name, tool] = other
-  throw new Failure(`this is compressed with ${name}, which is unsupported; use \`${tool} FILE | pull-gossip …\`.`, exits.usage)
+  const advice = `use \`${tool} FILE | pull-gossip …\`.${name === 'zip' ? ' Save a spreadsheet (.xlsx, .ods) as CSV.' : ''}`
+  throw new Failure(`this is compressed with ${name}, which is unsupported; ${advice}`, exits.usage)
+}
+
+/** @throws Failure if the first chunk of a text starts a tar archive, whose headers are no lines. */
+export function refuseArchive(first: Buffer): void {
+  if (!['ustar\0', 'ustar '].includes(first.toString('latin1', 257, 263)) || !first.subarray(0, 257).includes(0)) return
+  throw new Failure('this is a tar archive, which is unsupported; use `tar -xOf FILE | pull-gossip …`.', exits.usage)
 }
 
 /**
@@ -62,6 +72,16 @@ export async function* textOf(input: AsyncIterable<Buffer>, onForm?: (form: Form
     }
   } finally {
     await chunks.close()
+  }
+}
+
+/** Like `textOf`, for a stream that is read as lines. Also refuses a tar archive. */
+export async function* lineTextOf(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let isFirst = true
+  for await (const chunk of textOf(input)) {
+    if (isFirst) refuseArchive(chunk)
+    isFirst = false
+    yield chunk
   }
 }
 

@@ -186,11 +186,11 @@ test('finds a JSON field when keys have dots, numbers are long, or the value is 
     '-1234567890123456790': 1
   })
   await counts(t, 'digits in text', '{"t":"a\\"1234567890123456789","id":7}\n{"t":"\\\\","id":7.0}', 'id', { 7: 2 })
-  await counts(t, 'other values', '{"a":true}\n{"a":null}\n{"a":[1]}\n{"a":{}}\n  {"a":false}', 'a', {
+  t.deepEqual((await counted('{"a":true}\n{"a":null}\n{"a":[1]}\n{"a":{}}\n  {"a":false}', 'a')).counts, {
     true: 1,
     false: 1,
     '(none)': 3
-  })
+  }, 'other values')
   const { warnings } = await counted('{"a":1}\n{"a":1,}\n', 'a')
   t.match(warnings.join(), /not JSON.* The first is: \{"a":1,\}/)
   t.match((await counted('{"status":200}\n', 'staus')).warnings.join(), /no line has the field staus/)
@@ -198,7 +198,7 @@ test('finds a JSON field when keys have dots, numbers are long, or the value is 
 
 test('finds a column of CSV, TSV or text by number or by name', async (t) => {
   const csv = 'status,user\r\n200,"Smith, Zoë"\r\n404,"a ""b""\nc"\r\n200,5" pipe\r\n'
-  await counts(t, 'a column of CSV', csv, '1', { status: 1, 200: 2, 404: 1 }, 'csv')
+  t.deepEqual((await counted(csv, '1', 'csv')).counts, { 200: 2, 404: 1 }, 'a column of CSV')
   await counts(t, 'by its name', csv, 'user', { 'Smith, Zoë': 1, 'a "b"\nc': 1, '5" pipe': 1 }, 'csv')
   await counts(t, 'semicolons, as spreadsheets write', '\ufeff"a b";c\n1,5;x\n', 'a b', { '1,5': 1 }, 'csv')
   await counts(t, 'a delimiter that Excel names', 'sep=;\na;b\n1,5;x\n', 'a', { '1,5': 1 }, 'csv')
@@ -430,4 +430,44 @@ test("recognises the names of a log's older files, and rejects those of other lo
   )
   t.ok(isAlike('day1.log', 'day2.log.gz') && !isAlike('day1.log', 'night2.log'))
   t.end()
+})
+
+test('reads a W3C value with spaces when it is quoted or between tabs, and warns otherwise', async (t) => {
+  const head = '#Fields: time cs(User-Agent) sc-status\n'
+  const quoted = `${head}10:00 "Fox (a ""b"" c)" 200\n10:01 "" 404\n10:02 "stray 500\n`
+  for (const by of ['sc-status', '3']) await counts(t, `quoted, by ${by}`, quoted, by, { 200: 1, 404: 1, 500: 1 })
+  await counts(t, 'the text itself', quoted, 'cs(User-Agent)', { 'Fox (a "b" c)': 1, '(none)': 1, '"stray': 1 })
+  await counts(t, 'tabs', `${head}10:00\tFox 1.0\t200\n10:01\t\t404\n`, 'sc-status', { 200: 1, 404: 1 })
+  t.match((await counted(`${head}10:00 Fox 1.0 200\n`, 'sc-status')).warnings.join(), /more values than #Fields.*Fox 1\.0/)
+})
+
+test('warns when a row has more cells than the header, unless they are empty', async (t) => {
+  t.match((await counted('who,state\nDoe, Jo,ok\n', 'state', 'csv')).warnings.join(), /more cells.*Doe, Jo,ok/)
+  await counts(t, 'a delimiter at the end', 'who,state\njo,ok,\n', 'state', { ok: 1 }, 'csv')
+})
+
+test('splits at semicolons when the cells have commas', async (t) => {
+  await counts(t, 'in the header', 'Ort;Preis, netto, alt\nUlm;1\n', 'Ort', { Ulm: 1 }, 'csv')
+  await counts(t, 'in the name', 'Ort;Preis, netto, alt\nUlm;1\n', 'Preis, netto, alt', { 1: 1 }, 'csv')
+  await counts(t, 'by number', 'Doe, Jo;1\nRoe (a,b);1\n', '2', { 1: 2 }, 'csv')
+  await counts(t, 'commas and a semicolon', 'id, a;b\n1, x\n', 'id', { 1: 1 }, 'csv')
+})
+
+test('skips a header above figures when the column is a number, and says what it guessed', async (t) => {
+  const headed = await counted('who,code\njo,200\nwho,code\nal,200\n', '1', 'csv')
+  t.deepEqual(headed.counts, { jo: 1, al: 1 })
+  t.match(headed.warnings.join(), /who,code.*not counted/)
+  const words = await counted('jo,ok\nal,late\n', '2', 'csv')
+  t.deepEqual(words.counts, { ok: 1, late: 1 })
+  t.match(words.warnings.join(), /jo,ok.* is counted/)
+  t.deepEqual((await counted('jo,none\njo,200\n', '1', 'csv')).counts, { jo: 2 }, 'a word that comes again is no name')
+  await counts(t, 'no header', 'jo,200\nal,200\n', '2', { 200: 2 }, 'csv')
+  await counts(t, 'a year as a name', 'who,2030\njo,5\n', '2030', { 5: 1 }, 'csv')
+})
+
+test('names the cause when the field or the whole file is a JSON list', async (t) => {
+  const { warnings } = await counted('{"tags":["a","b"]}\n', 'tags')
+  t.deepEqual(warnings.map((one) => /tags is a list.*--by tags\.0/.test(one)), [true])
+  t.match((await counted('{"user":{"id":1}}\n', 'user')).warnings.join(), /user is an object.*--by user\.id/)
+  t.match((await counted('[{"a":1},{"a":2}]\n', 'a')).warnings.join(), /jq -c '\.\[\]'/)
 })
