@@ -476,3 +476,23 @@ for (const mutation of mutations) {
     t.end()
   })
 }
+
+/** Whether two hosts with these keys come to hold the same. */
+function doJoin(ours: NonNullable<StoreOptions['key']>, theirs: NonNullable<StoreOptions['key']>): boolean {
+  const { store, clock } = new Fort({ key: ours })
+  const guest = createStore({ host: 'guest', key: theirs, time: clock, now: clock.date })
+  join(store.createStream(), guest.createStream())
+  clock.run(1_000)
+  return guest.counter('secret').value === 7
+}
+
+test('joins a host with the bare key when the key is the content of a key file', (t) => {
+  const texts = [`${key}\n`, `\ufeff${key}\r\n`, `# since May\n ${key}\n\n`]
+  for (const content of [...texts, Buffer.from(`${key}\n`), Buffer.from(`\ufeff${key}\r\n`, 'utf16le')]) {
+    t.ok(doJoin(content, key), JSON.stringify(String(content)))
+  }
+  t.ok(doJoin(`${key}\n`, [`${key}\n`, other]), 'the exact bytes stay a key')
+  t.notOk(doJoin(`${other}\n${key}\n`, other), 'one of several lines is no key')
+  t.notOk(doJoin(`${key}\n`, `${other}\n`))
+  t.end()
+})
