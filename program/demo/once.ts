@@ -5,7 +5,7 @@
  * the end, each host must have the same counters, sets and registers as a single-process count.
  */
 import { names, Network, seed, type Name } from './network.js'
-import { linesOf, verdictOf, type Screen } from './report.js'
+import { summaryOf, verdictOf, type Screen } from './report.js'
 import { deal, listCorpus, countExpected } from './words.js'
 
 const deadlineMs = 90_000
@@ -38,7 +38,7 @@ async function countAndCompare(network: Network, screen: Screen, corpus: string)
 
   await network.open()
   await Promise.all(network.running.map((host) => host.until(({ coherent }) => coherent)))
-  screen.say(`the mesh is complete: the hosts knew only ${seed}'s address, and found each other`)
+  screen.say(`the mesh is complete: the hosts found each other through ${seed} alone`)
   for (const [name, share] of shares) network.child(name)?.send({ type: 'count', folder: corpus, files: share, forever: false })
   await injectFaults(network, screen, corpus, shares)
 
@@ -50,7 +50,7 @@ async function countAndCompare(network: Network, screen: Screen, corpus: string)
   const reports = await Promise.all(network.running.map(async (host) => (await host.ask({ type: 'report' }, 'report')).report))
   await network.close()
   const { equal, lines } = verdictOf(reports, countExpected(corpus, shares))
-  screen.print([...reports.flatMap(linesOf), ...lines])
+  screen.print([...summaryOf(reports), ...lines])
   return equal
 }
 

@@ -2,13 +2,14 @@
  * Prints the output of the demo: events, progress, and the comparison at the end.
  */
 import { eraseLine } from '../common/terminal.js'
-import { figure } from '../common/text.js'
-import type { Progress, Report, Traffic } from './messages.js'
+import { bytes, figure, table } from '../common/text.js'
+import type { Progress, Report } from './messages.js'
 import { longer, type FoundWord, type Expected } from './words.js'
 
-const topMax = 10
+const topMax = 5
 const differencesMax = 10
-const wordMax = 40
+const wordMax = 20
+const columnsMax = 80
 const plainProgressMs = 1_000
 
 export class Screen {
@@ -30,9 +31,9 @@ export class Screen {
     this.out.write(lines.map((line) => `${line}\n`).join(''))
   }
 
-  /** Shows the progress: in place on a terminal, otherwise as one line per second. */
-  progress(hosts: readonly { name: string; progress: Progress }[]): void {
-    const text = hosts.map(({ name, progress }) => progressOf(name, progress)).join(' | ')
+  /** Shows the progress: in one line on a terminal, otherwise as one line per second. */
+  progress(hosts: readonly { progress: Progress }[]): void {
+    const text = progressOf(hosts.map(({ progress }) => progress))
     if (this.out.isTTY) {
       this.out.write(`${eraseLine}${text.slice(0, this.out.columns - 1)}`)
       this.isProgressShown = true
@@ -52,18 +53,34 @@ export class Screen {
   }
 }
 
-/** Describes one host's final state and traffic. */
-export function linesOf({ host, coherent, counts, files, longest, last, links }: Report): string[] {
+/** Describes the final state and traffic of all hosts, and the results that the first one holds. */
+export function summaryOf(reports: readonly Report[]): string[] {
+  const head = ['host', 'words', 'distinct', 'files', 'coherent', 'links', 'reconnected', 'received', 'duplicates']
+  return ['', ...table([head, ...reports.map(rowOf)]).split('\n'), '', ...reports.slice(0, 1).flatMap(resultsOf)]
+}
+
+function rowOf({ host, coherent, counts, files, links }: Report): string[] {
+  const total = (field: 'bytesIn' | 'duplicates'): number => links.reduce((sum, link) => sum + link[field], 0)
+  const again = links.filter(({ connections }) => connections > 1).map(({ peer }) => peer)
+  return [
+    host,
+    ...[sumOf(counts), counts.length, files.length].map(figure),
+    coherent ? 'yes' : 'NO',
+    figure(links.length),
+    again.sort().join('') || '-',
+    bytes(total('bytesIn')),
+    figure(total('duplicates'))
+  ]
+}
+
+function resultsOf({ counts, longest, last }: Report): string[] {
   const top = [...counts].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1)).slice(0, topMax)
   const foundWords = longest.map(([, found]) => found)
   return [
-    '',
-    `${host}  ${figure(sumOf(counts))} words, ${figure(counts.length)} distinct, ${coherent ? 'coherent' : 'NOT coherent'}`,
-    `   top: ${top.map(([word, count]) => `${word} ${figure(count)}`).join(', ')}`,
-    `   ${figure(files.length)} files, the last of them ${last}`,
-    ...foundWords.slice(0, 1).map((first) => `   longest: ${textOf(foundWords.reduce(longer, first))}`),
-    ...links.map(trafficOf)
-  ]
+    `top: ${top.map(([word, count]) => `${word} ${figure(count)}`).join(', ')}`,
+    ...foundWords.slice(0, 1).map((first) => `longest: ${textOf(foundWords.reduce(longer, first))}`),
+    `last file: ${last ?? 'none'}`
+  ].map((line) => (line.length > columnsMax ? `${line.slice(0, columnsMax - 1)}…` : line))
 }
 
 /** Returns one sentence for each difference between a host and the single-process count. */
@@ -118,23 +135,22 @@ export function verdictOf(reports: readonly Report[], expected: Expected): { equ
   const faults = [...incoherent, ...unlike, ...differences]
   if (faults.length === 0) {
     const words = `${figure(sumOf(expected.counts))} words, ${figure(expected.counts.size)} distinct`
-    const more = `the set of ${figure(expected.files.size)} files and the longest words`
-    const line = `EQUAL: every counter at every host is that of a single-process count (${words}), and so are ${more}.`
-    return { equal: true, lines: ['', line] }
+    const lines = [
+      'EQUAL: every counter at every host is that of a single-process count',
+      `(${words}), and so are the set of ${figure(expected.files.size)} files`,
+      'and the longest words.'
+    ]
+    return { equal: true, lines: ['', ...lines] }
   }
   const more = faults.length > differencesMax ? [`… and ${figure(faults.length - differencesMax)} more.`] : []
   return { equal: false, lines: ['', 'DIFFERENT:', ...faults.slice(0, differencesMax), ...more] }
 }
 
-function progressOf(name: string, { words, lag, coherent }: Progress): string {
-  return `${name} ${figure(words)} words, lag ${figure(lag)}${coherent ? '' : ', incoherent'}`
-}
-
-function trafficOf({ peer, connections, bytesIn, bytesOut, changesIn, changesOut, duplicates }: Traffic): string {
-  const over = connections === 1 ? 'one connection' : `${connections} connections`
-  const inward = `${figure(bytesIn)} bytes, ${figure(changesIn)} changes`
-  const outward = `${figure(bytesOut)} bytes, ${figure(changesOut)} changes`
-  return `   link to ${peer}, ${over}: in ${inward}, out ${outward}, ${figure(duplicates)} duplicates`
+function progressOf(hosts: readonly Progress[]): string {
+  const words = hosts.reduce((most, { total }) => Math.max(most, total), 0)
+  const lag = hosts.reduce((most, host) => Math.max(most, host.lag), 0)
+  const { length } = hosts.filter(({ coherent }) => coherent)
+  return `${figure(words)} words, lag ${figure(lag)}, ${length} of ${hosts.length} hosts coherent`
 }
 
 function isSame(a: FoundWord | undefined, b: FoundWord | undefined): boolean {

@@ -7,6 +7,7 @@
  */
 import { addedKinds } from '../http/routes/added-kinds.js'
 import { setTimeout as wait } from 'node:timers/promises'
+import { isGossipError } from '../../lib/base/errors.js'
 import type { Json } from '../../lib/base/json.js'
 import { createNode } from '../../lib/node/create.js'
 import type { GossipNode } from '../../lib/node/node.js'
@@ -21,6 +22,9 @@ import { elementOf, isFoundWord, longer, wordsOf, type FoundWord } from './words
 
 const turnMs = 20
 const progressMs = 100
+
+/** Two hosts that dial each other end one connection. The other one is greeted within this time. */
+const handoverMs = 500
 
 /** No word contains a slash, so this name cannot collide with a word. */
 const totalName = 'words/counted'
@@ -192,11 +196,20 @@ export class Worker {
 
   private watchLinks(): void {
     const { name } = this.options
+    const linked = new Set<string>()
+    const noteLoss = (host: string, why: string): void => {
+      if (!process.connected || this.store.peers().some((peer) => peer.host === host && peer.connected)) return
+      if (linked.delete(host)) this.send({ type: 'note', text: `${name} lost ${host} (${why})` })
+    }
     this.store.on('disconnect', (peer, error) => {
       this.pastTraffic.set(peer.host, addTraffic(this.pastTraffic.get(peer.host), peer))
-      this.send({ type: 'note', text: `${name} lost ${peer.host} (${error?.message ?? 'its connection ended'})` })
+      if (error === null) setTimeout(noteLoss, handoverMs, peer.host, 'its connection ended').unref()
+      else noteLoss(peer.host, isGossipError(error) ? error.code : error.message)
     })
-    this.store.on('sync', (peer) => this.send({ type: 'note', text: `${name} is in sync with ${peer.host}` }))
+    this.store.on('sync', ({ host }) => {
+      if (!linked.has(host)) this.send({ type: 'note', text: `${name} is in sync with ${host}` })
+      linked.add(host)
+    })
     this.store.on('refused', ({ peer, code, count, by }) => {
       this.send({ type: 'note', text: `${count} changes were refused between ${name} and ${peer.host}: ${code}, by ${by}` })
     })

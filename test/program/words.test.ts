@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path'
 import test, { type Test } from 'tape'
 import type { Report } from '../../program/demo/messages.js'
 import { makeSocketFolder } from '../../program/demo/network.js'
-import { differencesOf, linesOf, verdictOf } from '../../program/demo/report.js'
+import { differencesOf, summaryOf, verdictOf } from '../../program/demo/report.js'
 import {
   deal,
   elementOf,
@@ -80,25 +80,32 @@ test('five processes count alike to the last word, through a cut link and a kill
   const places = story.map((what) => job.out.indexOf(what))
   t.ok(places.every((place, i) => place > (places[i - 1] ?? -1)), 'everything happened, one after the other')
   const total = (filesMax * wordsPerFile).toLocaleString('en')
-  for (const host of hosts) t.match(job.out, new RegExp(`^${host}  ${total} words, \\d+ distinct, coherent$`, 'm'))
-  t.equal(job.out.match(/top: the 1,800,/g)?.length, 5, 'each host says what occurs most')
-  t.equal(
-    job.out.match(new RegExp(`^ +${filesMax} files, the last of them package\\d+/`, 'gm'))?.length,
-    5,
-    'which files have words, and which came last'
+  const summary = job.out.slice(job.out.indexOf('\n\n')).trimEnd().split('\n')
+  t.ok(summary.length <= 24 && summary.every((line) => line.length <= 80), 'the summary fits a screen')
+  const rows = hosts.map((host) =>
+    new RegExp(`^${host} +${total} +\\d+ +${filesMax} +yes +4 +(\\S+) +[\\d.]+ kB`, 'm').exec(job.out)
   )
-  t.equal(job.out.match(/^ +longest: größe112 \(8 in package0\/README\.md\)$/gm)?.length, 5, 'and what is longest')
-  t.match(job.out, new RegExp(`^EQUAL: every counter .*, and so are the set of ${filesMax} files and the longest words\\.$`, 'm'))
-  t.equal(job.out.match(/^ +link to /gm)?.length, 20, 'each host has found the four others')
-  const reports = hosts.map((host) => job.out.split('\n\n').find((report) => report.startsWith(`${host}  `)) ?? '')
-  const again = /link to (.), [2-9] connections: in [\d,]+ bytes, [\d,]+ changes, out [\d,]+ bytes/g
-  const reconnected = hosts.flatMap((host, i) => [...reports[i]?.matchAll(again) ?? []].map(([, peer]) => `${host}${peer}`))
+  t.notOk(rows.includes(null), 'each host has all words and files, and has found the four others')
+  t.match(job.out, /^top: the 1,800,/m, 'it says what occurs most')
+  t.match(job.out, /^last file: package\d+\//m, 'which file came last')
+  t.match(job.out, /^longest: größe112 \(8 in package0\/README\.md\)$/m, 'and what is longest')
+  t.match(
+    job.out,
+    new RegExp(`^EQUAL: every counter [^]*, and so are the set of ${filesMax} files\\sand the longest words\\.$`, 'm')
+  )
+  const lastWords = [...job.out.split('CUT')[0]?.matchAll(/(\S) (lost|is in sync with) (\S)/g) ?? []]
+  t.notOk(
+    [...new Map(lastWords.map(([, a, what, b]) => [`${a}${b}`, what])).values()].includes('lost'),
+    'no link is lost before the cut'
+  )
+  t.match(job.out, /α lost β/)
+  const reconnected = hosts.flatMap((host, i) => (rows[i]?.[1] ?? '').split('').map((peer) => `${host}${peer}`))
   t.deepEqual(
     ['αβ', 'βα', 'αγ', 'βγ', 'δγ', 'εγ'].filter((link) => !reconnected.includes(link)),
     [],
     'each link that broke says so'
   )
-  t.match(job.out, /s  α [\d,]+ words, lag [\d,]+/, 'it told how far it was')
+  t.match(job.out, /s  [\d,]+ words, lag [\d,]+/, 'it told how far it was')
   t.equal(new Set(pids(job.out)).size, 6, 'the host that was killed came back as another process')
   t.deepEqual(pids(job.out).filter(lives), [], 'no process is left')
 })
@@ -226,7 +233,7 @@ test('every kind of difference from the expected count is found', (t) => {
   t.notOk(verdictOf([report(right, { coherent: false })], expected).equal, 'a host that is not coherent')
   const many = verdictOf([report([])], { ...expected, counts: new Map(Array.from({ length: 25 }, (_, i) => [`word${i}`, 1])) })
   t.equal(many.lines.at(-1), '… and 16 more.')
-  t.match(linesOf(report([['b', 2], ['a', 2], ['c', 3]])).join('\n'), /top: c 3, a 2, b 2$/m)
+  t.match(summaryOf([report([['b', 2], ['a', 2], ['c', 3]])]).join('\n'), /top: c 3, a 2, b 2$/m)
   t.end()
 })
 
