@@ -1,7 +1,7 @@
 /**
  * Defines the commands `names`, `peers`, `stats`, `health` and `explain`.
  *
- * Their routes are in `server/facts.ts`.
+ * Their routes are in `http/routes/status.ts`.
  */
 import type { Command } from 'commander'
 import { remedyOf } from '../../lib/journal/remedy.js'
@@ -10,6 +10,7 @@ import type { Explanation } from '../../lib/host/store/explanation.js'
 import { exits } from '../common/failure.js'
 import { flag } from '../common/flags.js'
 import { kinds } from '../common/kinds.js'
+import { shownSpan } from '../common/parse-time.js'
 import { groupPending } from '../common/pending.js'
 import type { Doubted, Row } from '../http/routes/status.js'
 import type { Terminal } from '../common/terminal.js'
@@ -55,8 +56,11 @@ export function factCommands(program: Command): void {
 }
 
 /** Formats a name and its value for people. */
-function shownRow({ kind, name, value, elements }: Row, terminal: Terminal): string {
-  const size = elements === undefined ? '' : `  (${figure(elements)})`
+function shownRow({ kind, name, value, elements, spans }: Row, terminal: Terminal): string {
+  const more = elements === undefined
+    ? spans?.map((one) => `${one.value} in ${shownSpan(one.spanMs)}`).join(', ')
+    : figure(elements)
+  const size = more === undefined ? '' : `  (${more})`
   return `${terminal.paint('gray', kind.padEnd(14))}  ${plain(name)}  ${terminal.paint('bold', plain(value))}${size}`
 }
 
@@ -66,7 +70,7 @@ async function peers(flags: AskFlags): Promise<void> {
   await ask<Coherent & { value: NodePeer[] }>(flags, '/peers', null, ({ value }) => {
     if (value.length === 0) return 'nobody'
     const state = ({ connected, silent, synced }: NodePeer): string => (
-      !connected ? 'away' : silent ? 'silent' : synced ? 'in step' : 'catching up'
+      !connected ? 'away' : silent ? 'silent' : synced ? 'in sync' : 'catching up'
     )
     const rows = value.map((peer) => [
       plain(peer.host),
@@ -103,7 +107,7 @@ type Health = { coherent: boolean; doubts: Doubted[]; since: number; host: strin
 /** Default explanations, for doubts that come without a cause. */
 const meanings: Partial<Record<Doubted['why'], string>> = {
   silent: 'it is connected, but has sent nothing for a while',
-  unclaimed: 'it is not in step yet',
+  unclaimed: 'it is not in sync yet',
   unproven: 'it sends no checksum of its data',
   differs: 'its data differs, and is being repaired',
   missing: 'no host hears it; if it is gone for good, run pull-gossip members rm',

@@ -25,6 +25,12 @@ export function span(text: string): number {
   return ms
 }
 
+/** Formats a duration as `span` reads it, in the largest unit that divides it. */
+export function shownSpan(ms: number): string {
+  const [unitMs, [name]] = units.findLast(([one]) => ms % one === 0) ?? [1, ['ms']]
+  return `${ms / unitMs}${name}`
+}
+
 /**
  * Parses an expiry: a duration from now, an instant, or `never`. A time without a zone is local. A
  * date alone is midnight UTC.

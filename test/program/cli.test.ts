@@ -188,7 +188,7 @@ test('two hosts replicate, and every command asks either', async (t) => {
     name: 'calls',
     value: '4'
   })
-  t.match(await says(t, ['peers', ...at]), /^gamma +in step/m)
+  t.match(await says(t, ['peers', ...at]), /^gamma +in sync/m)
   t.match(await says(t, ['stats', ...at]), /^peers +1$/m)
   t.match(await says(t, ['health', ...there]), /^gamma is coherent since /)
   t.match(await says(t, ['explain', 'calls', ...at]), /^counter "calls" is live.*\n  (alpha|gamma)~\w+ wrote \[/)

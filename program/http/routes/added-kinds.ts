@@ -16,6 +16,9 @@ import { ending, named, reading } from './values.js'
  */
 export const addedKinds = [budget, distinct, slidingWindow, expiringCounter, expiringRegister]
 
+/** The span of a window for which a request names none. */
+export const defaultSpanMs = 60_000
+
 export function addedRoutes(store: Store): Route[] {
   return [
     named('budgets', (name, request) => budgets(store, name, request)),
@@ -30,7 +33,7 @@ export function shownName(kind: string, text: string): string {
 }
 
 async function windows(store: Store, name: string, request: Request): Promise<Answer> {
-  const spanMs = new Query(request.query, ['name', 'spanMs']).whole('spanMs', 60_000, Number.MAX_SAFE_INTEGER)
+  const spanMs = new Query(request.query, ['name', 'spanMs']).whole('spanMs', defaultSpanMs, Number.MAX_SAFE_INTEGER)
   const held = store.use(slidingWindow, name, { spanMs })
   if (!writing(request)) return { json: reading(store, name, held.value) }
   const given = await fields(request, ['add', 'max'])

@@ -127,6 +127,6 @@ class ChangeReader {
     if (!isServer && isServerName(name)) return
     const { core, store } = this.watch.node
     const view = { ...viewOf(core.replica, change), name }
-    this.stream.tell('change', { ...view, value: rowOf(store, view.kind, view.name).value })
+    this.stream.tell('change', { ...view, value: rowOf(store, view.kind, view.name, () => [Number(change.part)]).value })
   }
 }

@@ -13,14 +13,25 @@ import { kinds, type KindName } from '../../common/kinds.js'
 import { refusalsOf } from '../../common/refusal-advice.js'
 import { version } from '../../common/version.js'
 import { atPath, checkReading, nameIn, type Answer, type Request, type Route } from '../answer.js'
+import { defaultSpanMs } from './added-kinds.js'
 import { doubted, reading } from './values.js'
 import { peersOf } from '../state/traffic.js'
 import { isClosed, journalFault } from './probes.js'
 import { Query } from '../query.js'
 import type { Watch } from '../state/host-state.js'
 
-/** One name in a list. A set also has its size, and a budget its total grants. */
-export type Row = { kind: string; name: string; value: string; elements?: number; granted?: number }
+/**
+ * One name in a list. A set also has its size, and a budget its total grants. A window with another
+ * span than the default has the value of each span.
+ */
+export type Row = {
+  kind: string
+  name: string
+  value: string
+  elements?: number
+  granted?: number
+  spans?: { spanMs: number; value: number }[]
+}
 
 /**
  * A host in doubt, with the cause if known: a failed dial, refused changes, or a failing journal.
@@ -95,13 +106,13 @@ async function names(watch: Watch, request: Request): Promise<object> {
   const [from, to] = found.rangeOf(query.text('prefix') ?? '')
   const first = after === null ? from + offset : Math.min(to, Math.max(from, found.offsetAfter(after, afterKind)))
   const rows = found.slice(first, Math.max(0, Math.min(limit, to - first))).map((title) => (
-    rowOf(node.store, title.kind, title.text)
+    rowOf(node.store, title.kind, title.text, () => directory.spansOf(title.text))
   ))
   return { total: directory.size, found: to - from, offset: first - from, rows, ...doubted(node.store) }
 }
 
 /** How lists show a value of each kind. */
-const summaries: Record<KindName, (store: Store, name: string) => Omit<Row, 'kind' | 'name'>> = {
+const summaries: Record<KindName, (store: Store, name: string, spansOf: () => number[]) => Omit<Row, 'kind' | 'name'>> = {
   counter: (store, name) => ({ value: String(store.counter(name).value) }),
   'counter:bigint': (store, name) => ({ value: cut(String(store.counter(name, bigint).value)) }),
   register: (store, name) => ({ value: cut(JSON.stringify(store.register(name).value) ?? '') }),
@@ -114,17 +125,21 @@ const summaries: Record<KindName, (store: Store, name: string) => Omit<Row, 'kin
     const { left, granted } = store.use(budget, name)
     return { value: String(left), granted }
   },
-  window: (store, name) => ({ value: String(store.use(slidingWindow, name).value) }),
+  window(store, name, spansOf) {
+    const spans = spansOf().map((spanMs) => ({ spanMs, value: store.use(slidingWindow, name, { spanMs }).value }))
+    const shown = spans.find(({ spanMs }) => spanMs === defaultSpanMs) ?? spans[0]
+    return { value: String(shown?.value ?? 0), ...(spans.some(({ spanMs }) => spanMs !== defaultSpanMs) ? { spans } : {}) }
+  },
   distinct: (store, name) => ({ value: String(store.use(distinct, name).value) })
 }
 
 /**
  * Returns a name with its shortened value. The value is empty if this host cannot read the kind or
- * the name.
+ * the name. `spansOf` says which spans of a window to read.
  */
-export function rowOf(store: Store, kind: string, name: string): Row {
+export function rowOf(store: Store, kind: string, name: string, spansOf = () => [defaultSpanMs]): Row {
   try {
-    return { kind, name, ...(Object.hasOwn(summaries, kind) ? summaries[kind as KindName](store, name) : { value: '' }) }
+    return { kind, name, ...(Object.hasOwn(summaries, kind) ? summaries[kind as KindName](store, name, spansOf) : { value: '' }) }
   } catch (error) {
     // A peer can write a name that no handle accepts. Streams call this from timers, where an error
     // would end the host.

@@ -81,9 +81,9 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
 }
 
 /** Formats a change with the current value of its name. */
-function changeLine(store: Store, { number, at, change: { host, kind, name: given }, from }: Noted): TailLine {
+function changeLine(store: Store, { number, at, change: { host, kind, name: given, part }, from }: Noted): TailLine {
   const name = shownName(kind, given)
-  const { value, elements } = rowOf(store, kind, name)
+  const { value, elements } = rowOf(store, kind, name, () => [Number(part)])
   return { number, at, host, from, kind, name, text: elements === undefined ? value : `${elements}: ${value}` }
 }
 

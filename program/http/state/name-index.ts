@@ -56,6 +56,12 @@ export class Directory {
     return [...this.known.groups.values()].map(({ kind, size }) => [kind, size])
   }
 
+  /** The spans in which a window has counted, shortest first. */
+  spansOf(window: string): number[] {
+    const cells = [...this.parts.get(window) ?? []].flatMap((text) => this.held('window', text)?.cells() ?? [])
+    return [...new Set(cells.map(({ part }) => Number(part)))].sort((a, b) => a - b)
+  }
+
   /** Adds the name of an accepted change, unless the name has expired. */
   add(kind: string, name: string): void {
     if (this.known.find(kind, name) === undefined) this.put(this.held(kind, name))
