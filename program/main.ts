@@ -31,7 +31,7 @@ run().catch((error: unknown) => {
 
 async function run(): Promise<void> {
   const program = programOf()
-  checkEnvironment(program, process.env)
+  checkEnvironment(program, process.env, process.argv.slice(2))
   await program.parseAsync()
 }
 

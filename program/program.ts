@@ -18,6 +18,8 @@ import { watchCommand } from './commands/watch.js'
 import { demoCommand } from './demo/demo.js'
 import { hostCommand } from './commands/host.js'
 import { journalCommand } from './commands/journal.js'
+import { flagByMeaning } from './common/meanings.js'
+import { expandPaths } from './common/paths.js'
 import { version } from './common/version.js'
 
 /** Creates the root command with all subcommands. */
@@ -27,6 +29,7 @@ export function programOf(): Command {
     .version(version, '-V, --version')
     .helpCommand('help [command]', 'help for a command')
     .exitOverride()
+    .hook('preAction', (_, command) => expandPaths(command))
     .addHelpText(
       'after',
       `
@@ -64,7 +67,7 @@ and from a third
   decodeCommand(program)
   shellCommands(program)
   inherit(program, program, program.name())
-  return program.configureOutput({ outputError: (text, write) => write(withPlace(withOwners(text, program), program)) })
+  return program.configureOutput({ outputError: (text, write) => write(withFlagHint(withOwners(text, program), program)) })
 }
 
 /**
@@ -73,17 +76,19 @@ and from a third
 function inherit(command: Command, program: Command, words: string): void {
   command.copyInheritedSettings(program)
   command.showHelpAfterError(`(${words} --help ${command.commands.length > 0 ? 'lists the commands' : 'says what it takes'})`)
-  command.configureOutput({ outputError: (text, write) => write(withPlace(text, command)) })
+  command.configureOutput({ outputError: (text, write) => write(withFlagHint(text, command)) })
   for (const below of command.commands) inherit(below, program, `${words} ${below.name()}`)
 }
 
-/** Adds a hint to "unknown option" if a subcommand takes that flag. */
-function withPlace(text: string, { commands }: Command): string {
+/** Adds a hint to "unknown option" if the flag has another name, or a subcommand takes it. */
+function withFlagHint(text: string, command: Command): string {
   const [, flag = ''] = /^error: unknown option '([^'=]+)/.exec(text) ?? []
+  const meant = flagByMeaning(flag.slice(2), command)
+  if (meant !== undefined) return `error: unknown option '${flag}'\n(Did you mean ${meant.flags}?)\n`
   const isBelow = ({ options, commands: below }: Command): boolean => (
     options.some(({ long }) => long === flag) || below.some(isBelow)
   )
-  return flag !== '' && commands.some(isBelow) ? `${text}(Write ${flag} at the end, behind the command.)\n` : text
+  return flag !== '' && command.commands.some(isBelow) ? `${text}(Write ${flag} at the end, behind the command.)\n` : text
 }
 
 /** Commands, by the words that other programs or the docs use for them. */

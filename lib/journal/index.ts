@@ -12,6 +12,7 @@ import { FileJournal } from './file/file.js'
 import { Folder, makeFolder } from './file/folder.js'
 import { Lock } from './file/lock.js'
 import { bootOf } from './file/owner.js'
+import { hasTilde, withHome } from './home.js'
 import { remedyOf } from './remedy.js'
 
 export { check } from './file/check.js'
@@ -86,8 +87,13 @@ function* open(given: string, options: JournalOptions): Generator<number, Journa
   const bounds = withLimits(limits)
   let folder = given
   try {
+    const path = withHome(given)
     // The process may change its working directory while the journal is open.
-    folder = resolve(given)
+    folder = resolve(path)
+    if (hasTilde(path)) {
+      const advice = 'A start from another folder does not find it; move it, and give its full path'
+      process.emitWarning(`the journal is in ${folder}, not in the home folder. ${advice}`, 'PullGossipWarning')
+    }
     makeFolder(folder)
     const lock = yield* Lock.take(folder, waitMs)
     try {

@@ -6,7 +6,8 @@
  */
 import type { Command, Option } from 'commander'
 import { exits, Failure } from './failure.js'
-import { nearest, variablePrefix as prefix } from './flags.js'
+import { variablePrefix as prefix } from './flags.js'
+import { flagMeantBy, wordOf } from './meanings.js'
 
 /** Variables with the prefix that only the tests read. */
 const foreign = new Set(['PULL_GOSSIP_CHROMIUM'])
@@ -27,11 +28,11 @@ const yes: readonly string[] = ['1', 'true', 'yes', 'on']
 const no: readonly string[] = ['', '0', 'false', 'no', 'off']
 
 /**
- * Checks the variables, and deletes those that turn a switch off.
+ * Checks the variables, and deletes those that turn a switch off. `words` is the command line.
  *
  * @throws Failure for an unknown variable, or for a switch that is neither on nor off.
  */
-export function checkEnvironment(program: Command, env: NodeJS.ProcessEnv): void {
+export function checkEnvironment(program: Command, env: NodeJS.ProcessEnv, words: readonly string[] = []): void {
   const known = new Map(flagsOf(program).map((option) => [option.envVar as string, option]))
   for (const [name, given = ''] of Object.entries(env)) {
     if (!name.startsWith(prefix) || foreign.has(name) || isOfService(name, given)) continue
@@ -41,7 +42,7 @@ export function checkEnvironment(program: Command, env: NodeJS.ProcessEnv): void
       continue
     }
     const option = known.get(name)
-    if (option === undefined) throw new Failure(`there is no variable ${name}${nearest(name, [...known.keys()])}`, exits.usage)
+    if (option === undefined) throw unknownVariable(name, commandOf(program, words))
     // An env file saved on Windows leaves a carriage return in each value.
     const value = given.replace(/[\r\n]+$/, '')
     env[name] = value
@@ -50,6 +51,19 @@ export function checkEnvironment(program: Command, env: NodeJS.ProcessEnv): void
     // Commander treats any value as "on".
     if (switchOf(value) === false) delete env[name]
   }
+}
+
+/** Suggests only a variable that the command reads. */
+function unknownVariable(name: string, command: Command): Failure {
+  const meant = flagMeantBy(wordOf(name) ?? '', command)
+  const takes = meant?.name() === 'key-file' ? ' It takes the path of a file with the key.' : ''
+  const advice = meant?.envVar === undefined ? '.' : `; did you mean ${meant.envVar}?${takes}`
+  return new Failure(`there is no variable ${name}${advice}`, exits.usage)
+}
+
+function commandOf(command: Command, [word, ...rest]: readonly string[]): Command {
+  const below = command.commands.find((one) => one.name() === word)
+  return below === undefined ? command : commandOf(below, rest)
 }
 
 /** Parses an on/off value. Returns null for any other text. */

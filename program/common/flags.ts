@@ -63,7 +63,8 @@ export function limitFlag(): Option {
 export function limitsOf(said: readonly string[] = []): Partial<Limits> {
   const limits = Object.fromEntries(said.map((one) => {
     const [, name = '', value = ''] = /^([^=]+)=\s*(.+)$/.exec(one) ?? []
-    if (name !== '' && !Number.isNaN(Number(value))) return [name.trim(), Number(value)]
+    const number = limitIn(value.trim(), one)
+    if (name !== '' && !Number.isNaN(number)) return [name.trim(), number]
     const hint = /^\d+$/.test(one) ? ': numbers are written without commas' : ''
     throw new Failure(`--limit takes a name and a number, like cellsMax=1000000, not "${one}"${hint}.`, exits.usage)
   }))
@@ -75,6 +76,16 @@ export function limitsOf(said: readonly string[] = []): Partial<Limits> {
   }
   withLimits(limits)
   return limits
+}
+
+/** Limits are whole numbers, so a point before three digits separates thousands. */
+function limitIn(text: string, said: string): number {
+  if (!/^[1-9]\d{0,2}([\s_.'’])\d{3}(\1\d{3})*$/.test(text)) return Number(text)
+  const digits = text.replace(/\D/g, '')
+  if (!Number.isNaN(Number(text))) {
+    process.emitWarning(`--limit ${said} is read as ${digits}; write the number without a point`, 'PullGossipWarning')
+  }
+  return Number(digits)
 }
 
 /** A flag for a whole number of at least `min`. */

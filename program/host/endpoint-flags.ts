@@ -4,7 +4,7 @@
 import { dirname } from 'node:path'
 import { exceeds } from '../../lib/base/utf8.js'
 import { isLoopback } from '../../lib/transport/ip.js'
-import { httpAddress, pageOrigin } from './http-address.js'
+import { headerName, httpAddress, pageOrigin } from './http-address.js'
 import { switchOf } from '../common/environment.js'
 import { exits, Failure } from '../common/failure.js'
 import { makeFolder, socketPaths } from '../common/socket-folders.js'
@@ -72,7 +72,7 @@ export function endpointsOf(
       port,
       write: httpWrite,
       token: httpToken,
-      names: httpName,
+      names: [...httpName, ...httpName.map(headerName)],
       origins: httpOrigin.map(pageOrigin),
       clients: httpClients
     }

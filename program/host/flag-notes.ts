@@ -5,6 +5,10 @@
  * quotes and comments in values, so `PULL_GOSSIP_JOURNAL="/data/journal"` is not on the volume.
  */
 import type { Command, Option } from 'commander'
+import { variablePrefix } from '../common/flags.js'
+import { flagByMeaning, wordOf } from '../common/meanings.js'
+import { isPath } from '../common/paths.js'
+import type { HostFlags } from './run.js'
 
 /**
  * Watches the flags of a command. Call the result after parsing to get one sentence per mistake.
@@ -16,21 +20,59 @@ export function notesOn(command: Command): () => string[] {
       if (text?.trim() === '') empty.add(option)
     })
   }
-  return () => command.options.flatMap((option) => {
-    const value: unknown = command.getOptionValue(option.attributeName())
-    const source = command.getOptionValueSource(option.attributeName())
-    const variable = source === 'env' ? option.envVar : undefined
-    const more = variable === undefined ? null : addedTo(process.env[variable] ?? '')
-    if (more !== null) {
-      return [
-        `${variable} is taken with the ${more}, as \`docker run --env-file\` passes it: remove that from the file, ` +
-        `unless it is intended`
-      ]
-    }
-    if (!Array.isArray(value)) return []
-    if (value.length === 0) return [`${variable ?? option.long} is empty: the host runs without it`]
-    return empty.has(option) ? [`one ${option.long} is empty, and is ignored`] : []
+  return () => [
+    ...command.options.flatMap((option) => valueNotes(command, option, empty.has(option))),
+    ...Object.keys(process.env).flatMap((name) => variableNotes(command, name)),
+    ...nameNotes(command.opts<HostFlags>())
+  ]
+}
+
+function valueNotes(command: Command, option: Option, hasEmpty: boolean): string[] {
+  const value: unknown = command.getOptionValue(option.attributeName())
+  const source = command.getOptionValueSource(option.attributeName())
+  const variable = source === 'env' ? option.envVar : undefined
+  const more = variable === undefined ? null : addedTo(process.env[variable] ?? '')
+  if (more !== null) {
+    return [
+      `${variable} is taken with the ${more}, as \`docker run --env-file\` passes it: remove that from the file, ` +
+      `unless it is intended`
+    ]
+  }
+  if (isPath(option) && typeof value === 'string' && /^(\$\{?\w|%\w+%|~\w)/.test(value)) {
+    return [`${variable ?? option.long} is taken as ${value}, because no shell has expanded it: give the full path`]
+  }
+  if (!Array.isArray(value)) return []
+  if (value.length === 0) return [`${variable ?? option.long} is empty: the host runs without it`]
+  return hasEmpty ? [`one ${option.long} is empty, and is ignored`] : []
+}
+
+/** Finds a variable of another command, or in another case, that stands for a flag which is unset. */
+function variableNotes(command: Command, name: string): string[] {
+  const word = wordOf(name)
+  if (word === null || process.env[name] === '') return []
+  const same = name.startsWith(variablePrefix) ? undefined : command.options.find((option) => option.name() === word)
+  // Kubernetes sets PULL_GOSSIP_PORT for a service.
+  const meant = word === 'port' ? undefined : same ?? flagByMeaning(word, command)
+  if (meant === undefined || ['cli', 'env'].includes(command.getOptionValueSource(meant.attributeName()) ?? '')) return []
+  const isToken = meant.name() === 'http-token'
+  if (isToken && command.opts<HostFlags>().http === undefined) return []
+  return [`a host ignores ${name}${isToken ? ', so HTTP is open without a token' : ''}: did you mean ${meant.envVar}?`]
+}
+
+/** Finds valid names that probably match nothing. */
+function nameNotes({ expect = [], http, httpName = [] }: HostFlags): string[] {
+  const expected = expect.flatMap((name) => {
+    const waits = `--expect waits for one host that is called "${name}"`
+    if (/^(all|\*)$/i.test(name)) return [`${waits}: to wait for all members, use --expect-all`]
+    return /:\/\/|:\d+$|[\s;]/.test(name) ? [`${waits}: it takes what peers have as --host, separated by commas`] : []
   })
+  return [
+    ...expected,
+    ...(http === undefined && httpName.length > 0 ? ['--http-name means nothing without --http'] : []),
+    ...httpName.filter((name) => /^\.|[*\s;]/.test(name)).map((name) => (
+      `--http-name ${name} matches no request: it takes whole names, separated by commas`
+    ))
+  ]
 }
 
 /** Names the shell syntax that an env file left in a value. Returns null if there is none. */

@@ -1,5 +1,5 @@
 /**
- * Parses the values of `--http` and `--http-origin`.
+ * Parses the values of `--http`, `--http-name` and `--http-origin`.
  */
 import { isIP } from 'node:net'
 import { exits, Failure } from '../common/failure.js'
@@ -25,4 +25,10 @@ export function pageOrigin(text: string): string {
   const origin = `${protocol}//${host}`
   if (host !== '' && (pathname === '' || pathname === '/') && href === `${origin}${pathname}`) return origin
   throw new Failure(`--http-origin takes the origin of a page, like http://localhost:5173, not "${text}".`, exits.usage)
+}
+
+/** Returns the name that a `Host` header has for `Example.org:8080` or `https://example.org/`. */
+export function headerName(text: string): string {
+  const url = text.includes('://') ? text : `http://${text}`
+  return URL.canParse(url) ? new URL(url).hostname : text
 }

@@ -2,13 +2,14 @@
  * Tests that the program takes requests, flags and files as people type and save them, or names
  * the cause.
  */
-import { writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import test from 'tape'
-import { folderOf, hosted, program, run, says } from '../support/built.js'
+import { env, folderOf, hosted, program, run, says } from '../support/built.js'
 import { Program } from '../support/program.js'
-import { post, read, served, until } from '../support/requests.js'
+import { ask, post, read, served, until } from '../support/requests.js'
 
 test('applies the options of a write when they are in the query', async (t) => {
   const { port } = await served(t, 'α', '--http-write')
@@ -64,4 +65,37 @@ test('logs why count waits, and ends with 143 when it is stopped meanwhile', asy
   t.match(count.err, /waiting for the host: it has not heard/)
   count.signal('SIGTERM')
   t.equal((await count.end).code, 143)
+})
+
+test('serves an --http-name when it has a scheme, a port or other letters than ASCII', async (t) => {
+  const { port } = await served(t, 'α', '--http-name', 'https://A.example/,b.example:8080,bücher.example')
+  const statuses = ['a.example', 'b.example:8080', 'xn--bcher-kva.example', 'c.example'].map(async (host) => (
+    (await ask(port, '/names', { headers: { host } })).status
+  ))
+  t.deepEqual(await Promise.all(statuses), [200, 200, 200, 421])
+})
+
+test('lists the count of a window in each span that was used', async (t) => {
+  const { port } = await served(t, 'α', '--http-write')
+  await post(port, '/windows/w?spanMs=3600000', { add: 5 })
+  t.match(await says(t, ['names']), /w +5 +\(5 in 1h\)$/)
+  await post(port, '/windows/w', { add: 2 })
+  t.match(await says(t, ['names']), /w +2 +\(2 in 1m, 5 in 1h\)$/)
+})
+
+test('finds ~/ in the home folder, unless a folder named ~ has the path', (t) => {
+  const [home, cwd] = [folderOf(t), folderOf(t)]
+  const journal = (...args: string[]): string => (
+    execFileSync(process.execPath, [program, 'journal', ...args], { cwd, env: { ...env, HOME: home }, stdio: 'pipe' }).toString()
+  )
+  const change = '{"author":"x~1","seq":1,"kind":"counter","name":"n","body":[1,0]}'
+  writeFileSync(join(home, 'export'), `{"pullGossip":"changes","version":1,"host":"x"}\n${change}\n`)
+  journal('import', '~/data', '~/export', '--host', 'old')
+  journal('export', '~/data', '--output=~/copy')
+  t.deepEqual([join(home, 'data'), join(home, 'copy'), join(cwd, '~')].map((path) => existsSync(path)), [true, true, false])
+  mkdirSync(join(cwd, '~'))
+  renameSync(join(home, 'data'), join(cwd, '~', 'data'))
+  mkdirSync(join(home, 'data'))
+  t.match(journal('check', '~/data'), /^host +old$/m)
+  t.end()
 })

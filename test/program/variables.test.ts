@@ -41,7 +41,7 @@ test('skips the variables of a Kubernetes service called pull-gossip, but refuse
     ] as const
   ) {
     t.throws(
-      () => checkEnvironment(programOf(), { [name]: value }),
+      () => checkEnvironment(programOf(), { [name]: value }, ['host']),
       new RegExp(`there is no variable ${name}${nearest.replace('?', '\\?')}`)
     )
   }
@@ -224,4 +224,41 @@ test('refuses an empty flag for the host immediately, and ignores an empty varia
   const more = { PULL_GOSSIP_HOST: '', PULL_GOSSIP_SOCKET: '', PULL_GOSSIP_URL: '', PULL_GOSSIP_TOKEN: '' }
   t.equal((await run(['counter', 'incr', 'calls'], { more })).out, '1\n')
   only.signal('SIGTERM')
+})
+
+test('suggests a variable by its meaning, and only one that the command reads', (t) => {
+  const advice = (word: string, ...words: string[]): string | undefined => {
+    try {
+      checkEnvironment(programOf(), { [`PULL_GOSSIP_${word}`]: 'x' }, words)
+    } catch (error) {
+      return /did you mean PULL_GOSSIP_(\w+)/.exec(messageOf(error))?.[1]
+    }
+    return 'accepted'
+  }
+  const atHost = { KEY: 'KEY_FILE', SECRET: 'KEY_FILE', PEERS: 'CONNECT', DATA_DIR: 'JOURNAL', JOURNLA: 'JOURNAL', KE: undefined }
+  for (const [word, meant] of Object.entries(atHost)) t.equal(advice(word, 'host'), meant, word)
+  t.equal(advice('KEY', 'names'), undefined)
+  t.equal(advice('PEERS', 'counter', 'get'), undefined)
+  t.equal(advice('EXPRIE', 'counter', 'incr'), 'EXPIRE')
+  t.end()
+})
+
+test('reads a limit as meant when its thousands are separated', (t) => {
+  for (const text of ['500.000', '500_000', '500 000', '5e5', '500000.000']) {
+    t.deepEqual(limitsOf([`cellsMax=${text}`]), { cellsMax: 500_000 }, text)
+  }
+  t.end()
+})
+
+test('warns when a variable or a name at a host cannot do what it seems to', async (t) => {
+  const more = { PULL_GOSSIP_TOKEN: 'hidden-word', pull_gossip_journal: 'data', ...ofService('pull-gossip') }
+  const flags = ['--http', '0', '--expect', 'all', '--http-name', '*.example.org']
+  const alpha = new Process(t, [...host, 'alpha', ...flags], { ...env, ...more })
+  const { input: log } = await alpha.says(/its page is/)
+  t.match(log, /HTTP is open without a token: did you mean PULL_GOSSIP_HTTP_TOKEN/)
+  t.match(log, /ignores pull_gossip_journal: did you mean PULL_GOSSIP_JOURNAL/)
+  t.match(log, /use --expect-all/)
+  t.match(log, /\*\.example\.org matches no request/)
+  t.doesNotMatch(log, /hidden-word|_PORT/)
+  t.match((await run(['host', '--key=hidden-word'])).err, /^error: unknown option '--key'\n.*--key-file/)
 })

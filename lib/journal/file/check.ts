@@ -4,6 +4,7 @@
 import { GossipError, shown } from '../../base/errors.js'
 import { lifeKey } from '../../protocol/persistence/entries.js'
 import type { Durable } from '../../protocol/persistence/journal.js'
+import { withHome } from '../home.js'
 import { Folder } from './folder.js'
 import { holderOf } from './lock.js'
 import { scanFile, noFile } from './reading.js'
@@ -40,10 +41,11 @@ export type Checked = {
  *
  * Rejects with `ERR_JOURNAL` for a newer format, `ERR_DISK` if it cannot be read, or `ERR_OPTION`.
  */
-export async function check(folder: string): Promise<Checked> {
-  if (typeof folder !== 'string' || folder === '') {
-    throw new GossipError('ERR_OPTION', `check needs the path of a folder, not ${shown(folder)}.`)
+export async function check(given: string): Promise<Checked> {
+  if (typeof given !== 'string' || given === '') {
+    throw new GossipError('ERR_OPTION', `check needs the path of a folder, not ${shown(given)}.`)
   }
+  const folder = withHome(given)
   try {
     const disk = new Folder(folder)
     const [file, aside] = [disk.reader('journal'), disk.reader('journal.damaged')]
