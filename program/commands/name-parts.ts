@@ -30,10 +30,10 @@ export async function* partsOf(
   onWait: (isWaiting: boolean) => void,
   patienceMs = restartMs
 ): AsyncGenerator<Part> {
-  let place = ''
+  let cursor = ''
   let isCoherent = true
   for (let count = 0, more = true; more;) {
-    const path = `/names?${query}&limit=${rowsMax}${place}`
+    const path = `/names?${query}&limit=${rowsMax}${cursor}`
     const part = await client.get(path).catch((error: unknown) => {
       if (count === 0 || !isAway(error)) throw error
       return askAgain(client, path, { error, isCoherent, onWait, patienceMs }).finally(() => onWait(false))
@@ -51,7 +51,7 @@ export async function* partsOf(
     const last = part.rows.at(-1)
     // `after` stays correct when names are added or removed. Older hosts use `offset`.
     if (last !== undefined) {
-      place = `&offset=${count}&after=${encodeURIComponent(last.name)}&afterKind=${encodeURIComponent(last.kind)}`
+      cursor = `&offset=${count}&after=${encodeURIComponent(last.name)}&afterKind=${encodeURIComponent(last.kind)}`
     }
     yield part
   }

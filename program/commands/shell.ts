@@ -4,7 +4,7 @@
 import { Argument, type Command } from 'commander'
 
 /** A command, with the words that lead to it. */
-type Placed = { path: string[]; command: Command }
+type Subcommand = { path: string[]; command: Command }
 
 export function shellCommands(program: Command): void {
   program.command('completion').summary('complete commands in a shell')
@@ -30,14 +30,14 @@ Examples:
 
 /** Returns a shell script that completes commands and flags. */
 function completionOf(program: Command, shell: string): string {
-  const all = placed(program)
+  const all = subcommandsOf(program)
   return shell === 'fish'
     ? fish(all)
     : `${shell === 'zsh' ? 'autoload -U +X compinit bashcompinit && compinit && bashcompinit\n' : ''}${bash(all)}`
 }
 
-function placed(command: Command, path: string[] = []): Placed[] {
-  return [{ path, command }, ...below(command).flatMap((one) => placed(one, [...path, one.name()]))]
+function subcommandsOf(command: Command, path: string[] = []): Subcommand[] {
+  return [{ path, command }, ...below(command).flatMap((one) => subcommandsOf(one, [...path, one.name()]))]
 }
 
 /** Returns the subcommands that the help shows. */
@@ -61,27 +61,27 @@ function wordsOf(command: Command): [word: string, summary: string][] {
   return [...names, ...argChoices.map((choice): [string, string] => [choice, description])]
 }
 
-function bash(all: readonly Placed[]): string {
-  const places = all.filter(({ path }) => path.length > 0).map(({ path }) => `'${path.join(' ')}'`)
+function bash(all: readonly Subcommand[]): string {
+  const paths = all.filter(({ path }) => path.length > 0).map(({ path }) => `'${path.join(' ')}'`)
   const cases = all.flatMap(({ path, command }) => {
-    const place = `'${path.join(' ')}':`
+    const label = `'${path.join(' ')}':`
     const words = [...wordsOf(command).map(([word]) => word), ...flagsOf(command), '--help']
     // After a flag that takes a value, only its choices fit. Without choices the shell completes
     // file names.
     const values = command.options.filter(({ required }) => required).map(({ long, argChoices = [] }) => {
-      return `    ${place}${long}) words='${argChoices.join(' ')}' ;;`
+      return `    ${label}${long}) words='${argChoices.join(' ')}' ;;`
     })
-    return [...values, `    ${place}*) words='${words.join(' ')}' ;;`]
+    return [...values, `    ${label}*) words='${words.join(' ')}' ;;`]
   })
   return `_pull_gossip() {
-  local i place='' next words='' word="\${COMP_WORDS[COMP_CWORD]}" before="\${COMP_WORDS[COMP_CWORD-1]}"
+  local i typed='' next words='' word="\${COMP_WORDS[COMP_CWORD]}" before="\${COMP_WORDS[COMP_CWORD-1]}"
   if [[ "$word" == '=' ]]; then word=''; elif [[ "$before" == '=' ]]; then before="\${COMP_WORDS[COMP_CWORD-2]}"; fi
   for ((i = 1; i < COMP_CWORD; i++)); do
-    next="\${place:+$place }\${COMP_WORDS[i]}"
+    next="\${typed:+$typed }\${COMP_WORDS[i]}"
     case "$next" in
-    ${places.join('|')}) place="$next" ;; esac
+    ${paths.join('|')}) typed="$next" ;; esac
   done
-  case "$place:$before" in
+  case "$typed:$before" in
 ${cases.join('\n')}
   esac
   COMPREPLY=($(compgen -W "$words" -- "$word"))
@@ -91,9 +91,9 @@ complete -o default -F _pull_gossip pull-gossip
 }
 
 /** As in bash, a word is a command only in a command's position: a counter may be called "set". */
-function fish(all: readonly Placed[]): string {
+function fish(all: readonly Subcommand[]): string {
   const quoted = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`
-  const places = all.filter(({ path }) => path.length > 0).map(({ path }) => quoted(path.join(' ')))
+  const paths = all.filter(({ path }) => path.length > 0).map(({ path }) => quoted(path.join(' ')))
   const lines = all.flatMap(({ path, command }) => {
     const start = `complete -c pull-gossip -n ${quoted(['__pull_gossip_at', ...path].join(' '))}`
     return [
@@ -105,12 +105,12 @@ function fish(all: readonly Placed[]): string {
     ]
   })
   return `function __pull_gossip_at
-  set -l place
+  set -l typed
   for word in (commandline -opc)
-    set -l next $place $word
-    contains -- "$next" ${places.join(' ')}; and set place $next
+    set -l next $typed $word
+    contains -- "$next" ${paths.join(' ')}; and set typed $next
   end
-  test "$place" = "$argv"
+  test "$typed" = "$argv"
 end
 complete -c pull-gossip -l help -d 'display help for command'
 ${lines.join('\n')}
@@ -119,7 +119,7 @@ ${lines.join('\n')}
 
 /** Returns all help texts as a man page. */
 function manOf(program: Command): string {
-  const sections = placed(program).filter(({ path }) => path.length > 0).map(({ path, command }) => (
+  const sections = subcommandsOf(program).filter(({ path }) => path.length > 0).map(({ path, command }) => (
     `.SS pull\\-gossip ${escaped(path.join(' '))}\n${verbatim(helpOf(command))}`
   ))
   return [

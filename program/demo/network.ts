@@ -140,12 +140,12 @@ export class Network {
   }
 }
 
-/** Creates a folder for the sockets in the first place that is writable and has a short path. */
-export function makeSocketFolder(places: readonly string[] = [tmpdir(), '/tmp']): string {
+/** Creates a folder for the sockets in the first parent that is writable and has a short path. */
+export function makeSocketFolder(parents: readonly string[] = [tmpdir(), '/tmp']): string {
   const problems = new Set<string>()
-  for (const place of places) {
-    const path = join(place, 'pull-gossip-demo-')
-    if (exceeds(`${path}XXXXXX/0.sock`, pathBytesMax)) problems.add(`${place}: its path is too long`)
+  for (const parent of parents) {
+    const path = join(parent, 'pull-gossip-demo-')
+    if (exceeds(`${path}XXXXXX/0.sock`, pathBytesMax)) problems.add(`${parent}: its path is too long`)
     else {
       try {
         return mkdtempSync(path)

@@ -221,7 +221,7 @@ export class HttpServer {
  * Emits `close` on a pipelined response if its connection ends while the response still waits
  * behind another one.
  *
- * Node does not emit it then. A stream would never free its timers or its place in `watchersMax`.
+ * Node does not emit it then. A stream would never free its timers or its slot in `watchersMax`.
  */
 function closeIfAbandoned(response: ServerResponse, signal: AbortSignal): void {
   const close = (): void => void response.destroy().emit('close')

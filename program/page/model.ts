@@ -5,9 +5,9 @@
 import type { DemoPeer, DemoView } from '../demo/shapes.js'
 import type { View } from '../http/routes/view.js'
 
-export type Place = 'self' | 'up' | 'doubt' | 'down' | 'far'
+export type HostState = 'self' | 'up' | 'doubt' | 'down' | 'far'
 
-export type Dot = { name: string; place: Place; note: string }
+export type Dot = { name: string; state: HostState; note: string }
 
 export type LinkState = 'live' | 'catching' | 'silent' | 'away' | 'cut'
 
@@ -43,14 +43,14 @@ export function pictureOf(view: View): Picture {
   const doubts = new Map(view.doubts.map(({ host, why }) => [host, why]))
   const peers = view.peers.map(({ host, connected }): Dot => {
     const why = doubts.get(host)
-    return { name: host, place: why !== undefined ? 'doubt' : connected ? 'up' : 'down', note: why ?? '' }
+    return { name: host, state: why !== undefined ? 'doubt' : connected ? 'up' : 'down', note: why ?? '' }
   })
-  const self: Dot = { name: view.host, place: 'self', note: 'this host' }
+  const self: Dot = { name: view.host, state: 'self', note: 'this host' }
   const missing = new Set(view.members.filter(({ state }) => state === 'missing').map(({ host }) => host))
   const others = new Set([...view.members.map(({ host }) => host), ...view.others])
   for (const { name } of [self, ...peers]) others.delete(name)
   const far = [...others].map((name): Dot => (
-    missing.has(name) ? { name, place: 'down', note: 'missing' } : { name, place: 'far', note: 'no link from here' }
+    missing.has(name) ? { name, state: 'down', note: 'missing' } : { name, state: 'far', note: 'no link from here' }
   ))
   return { dots: [self, ...peers, ...far], lines: view.peers.map((peer) => lineOf(view.host, peer)), centre: view.host }
 }
@@ -60,7 +60,7 @@ export function demoPicture(view: DemoView, seenFrom: string): Picture {
   const byName = new Map(view.hosts.map((host) => [host.name, host]))
   const dots = view.hosts.map(({ name, pid, coherent }): Dot => {
     const note = pid === null ? 'down' : coherent ? 'coherent' : 'not coherent'
-    return { name, place: pid === null ? 'down' : name === seenFrom ? 'self' : coherent ? 'up' : 'doubt', note }
+    return { name, state: pid === null ? 'down' : name === seenFrom ? 'self' : coherent ? 'up' : 'doubt', note }
   })
   const lines = view.cables.map(({ a, b, cut }): Line => {
     const peer = byName.get(a)?.peers.find(({ host }) => host === b) ??
@@ -86,7 +86,7 @@ export type Point = { x: number; y: number }
  * Places hosts on an ellipse, and `centre` in the middle. This layout fits any network and is
  * stable. `margin` stays free for names.
  */
-export function placed(all: readonly string[], centre: string | null, area: Point, margin: Point): Map<string, Point> {
+export function pointsOf(all: readonly string[], centre: string | null, area: Point, margin: Point): Map<string, Point> {
   const names = all.filter((name) => name !== centre)
   const turn = (2 * Math.PI) / Math.max(1, names.length)
   const angles = names.map((_, i) => i * turn - Math.PI / 2)
@@ -112,12 +112,12 @@ export type Box = Point & { width: number; height: number }
  * omitted; the list of peers shows it.
  */
 export function labelled(
-  places: ReadonlyMap<string, Point>,
+  points: ReadonlyMap<string, Point>,
   radius: number,
   area: Point,
   sizeOf: (name: string) => { width: number; height: number }
 ): Map<string, Box> {
-  const circles = [...places].map(([name, { x, y }]) => ({
+  const circles = [...points].map(([name, { x, y }]) => ({
     name,
     x: x - radius,
     y: y - radius,
@@ -125,7 +125,7 @@ export function labelled(
     height: 2 * radius
   }))
   const boxes = new Map<string, Box>()
-  for (const [name, { x, y }] of places) {
+  for (const [name, { x, y }] of points) {
     const { width, height } = sizeOf(name)
     if (Math.hypot(width, height) <= 2 * radius) {
       boxes.set(name, { x: x - width / 2, y: y - height / 2, width, height })

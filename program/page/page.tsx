@@ -181,7 +181,7 @@ function Legend({ demo }: { demo: boolean }): JSX.Element {
     <p class="legend">
       {['live', 'catching', 'silent', 'away'].map((state) => (
         <span key={state} class={state}>
-          {{ live: 'in step', catching: 'catching up', silent: 'silent', away: demo ? 'cut or no link' : 'no link' }[state]}
+          {{ live: 'in sync', catching: 'catching up', silent: 'silent', away: demo ? 'cut or no link' : 'no link' }[state]}
         </span>
       ))}
       {demo && <span class="hint">click a link to cut it, a host to see its view</span>}
@@ -215,8 +215,8 @@ function Lock({ wrong, onToken }: { wrong: boolean; onToken: (token: string) => 
   )
 }
 
-const place = document.getElementById('page')
-if (place !== null) {
-  place.textContent = ''
-  render(<App />, place)
+const container = document.getElementById('page')
+if (container !== null) {
+  container.textContent = ''
+  render(<App />, container)
 }

@@ -9,7 +9,7 @@ import { Foreign } from './foreign.js'
 import { clock, short } from './rates.js'
 
 function stateOf({ connected, silent, synced }: NodePeer): string {
-  return !connected ? 'away' : silent ? 'silent' : synced ? 'in step' : 'catching up'
+  return !connected ? 'away' : silent ? 'silent' : synced ? 'in sync' : 'catching up'
 }
 
 /** The columns after a peer's name. The narrow layout omits cells with "–". */

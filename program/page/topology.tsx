@@ -4,14 +4,14 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { JSX } from 'preact'
 import { Foreign, plain } from './foreign.js'
-import { labelled, placed, type Line, type LinkState, type Picture, type Point } from './model.js'
+import { labelled, pointsOf, type Line, type LinkState, type Picture, type Point } from './model.js'
 import { perSecond } from './rates.js'
 import { Travel } from './travel.js'
 
 const linePx = 18
 
 const stateTexts: Record<LinkState, string> = {
-  live: 'in step',
+  live: 'in sync',
   catching: 'catching up',
   silent: 'silent',
   away: 'no link',
@@ -31,11 +31,11 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
   const width = useWidth(frame)
   const area = { x: width, y: Math.round(Math.min(420, Math.max(300, width * 0.5))) }
   const radius = Math.max(6, Math.min(22, 260 / picture.dots.length))
-  const [places, labels] = useMemo(() => {
+  const [points, labels] = useMemo(() => {
     const all = picture.dots.map(({ name }) => name)
     const sizeOf = (name: string): { width: number; height: number } => sizeIn(plain(name), Math.max(110, width / 5))
     const beside = Math.max(...all.map((name) => sizeOf(name).width)) + 4
-    const found = placed(all, centre, area, { x: radius + (beside + radius < width / 4 ? beside : 8), y: radius + linePx + 8 })
+    const found = pointsOf(all, centre, area, { x: radius + (beside + radius < width / 4 ? beside : 8), y: radius + linePx + 8 })
     return [found, labelled(found, radius, area, sizeOf)]
   }, [names, centre, width])
   const layer = useRef<SVGGElement>(null)
@@ -44,7 +44,7 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
     if (layer.current !== null) travel.current = new Travel(layer.current)
     return () => travel.current?.stop()
   }, [])
-  useEffect(() => travel.current?.show(picture.lines, places, 250), [picture])
+  useEffect(() => travel.current?.show(picture.lines, points, 250), [picture])
   const isPressed = onHost !== undefined || onLine !== undefined
   return (
     <div class="topology" ref={frame}>
@@ -53,15 +53,15 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
         role={isPressed ? 'group' : 'img'}
         aria-label={isPressed ? 'Network' : 'Network: the hosts that are listed under Peers'}
       >
-        {picture.lines.map((line) => <Cable key={`${line.a}\n${line.b}`} line={line} places={places} onLine={onLine} />)}
+        {picture.lines.map((line) => <Cable key={`${line.a}\n${line.b}`} line={line} points={points} onLine={onLine} />)}
         <g ref={layer} />
-        {picture.dots.map(({ name, place, note }) => {
-          const { x, y } = places.get(name) ?? { x: 0, y: 0 }
+        {picture.dots.map(({ name, state, note }) => {
+          const { x, y } = points.get(name) ?? { x: 0, y: 0 }
           const text = `${plain(name)}${note === '' ? '' : `: ${note}`}`
           return (
             <g
               key={name}
-              class={`host ${place}`}
+              class={`host ${state}`}
               data-host={name}
               transform={`translate(${x} ${y})`}
               {...pressed(onHost && (() => onHost(name)), text)}
@@ -112,10 +112,10 @@ function sizeIn(name: string, widthMax: number): { width: number; height: number
 }
 
 function Cable(
-  { line, places, onLine }: { line: Line; places: ReadonlyMap<string, Point>; onLine: Actions['onLine'] }
+  { line, points, onLine }: { line: Line; points: ReadonlyMap<string, Point>; onLine: Actions['onLine'] }
 ): JSX.Element | null {
   const rate = perSecond(`cable ${line.a}\n${line.b}`, line.bytes)
-  const [a, b] = [places.get(line.a), places.get(line.b)]
+  const [a, b] = [points.get(line.a), points.get(line.b)]
   if (a === undefined || b === undefined) return null
   const trip = line.rttMs === null ? '' : `, round trip ${line.rttMs.toFixed(1)} ms`
   const text = `${plain(line.a)} – ${plain(line.b)}: ${stateTexts[line.state]}, lag ${line.lag}${trip}`

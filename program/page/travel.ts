@@ -18,12 +18,12 @@ export class Travel {
   constructor(private readonly layer: SVGGElement) {}
 
   /** Starts dots for the changes that crossed the links since the last call. */
-  show(lines: readonly Line[], places: ReadonlyMap<string, Point>, spreadMs: number): void {
+  show(lines: readonly Line[], points: ReadonlyMap<string, Point>, spreadMs: number): void {
     for (const line of lines) {
       const key = `${line.a}\u0000${line.b}`
       const before = this.before.get(key)
       this.before.set(key, { out: line.changesOut, in: line.changesIn })
-      const [a, b] = [places.get(line.a), places.get(line.b)]
+      const [a, b] = [points.get(line.a), points.get(line.b)]
       if (before === undefined || a === undefined || b === undefined || line.state === 'cut') continue
       this.send(line.changesOut - before.out, a, b, spreadMs)
       this.send(line.changesIn - before.in, b, a, spreadMs)

@@ -19,7 +19,7 @@ import { Note, noteFields, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
 import type { Watch } from '../state/host-state.js'
 
-/** `enter` takes one of the limited places for streams, or throws. */
+/** `enter` takes one of the limited slots for streams, or throws. */
 export function busRoutes(watch: Watch, enter: () => () => void): Route[] {
   return [
     (request) => {

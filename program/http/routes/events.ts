@@ -24,7 +24,7 @@ import type { Watch } from '../state/host-state.js'
 /** The filters of a reader, and its last event id. `isServer` is that of its request. */
 type Wanted = { pattern: string | null; kind: string | null; old: boolean; last: string | null; isServer: boolean }
 
-/** `enter` takes one of the limited places for streams, or throws. */
+/** `enter` takes one of the limited slots for streams, or throws. */
 export function eventRoute(watch: Watch, enter: () => () => void): Route {
   return atPath('events', ({ query: given, raw, isServer }) => {
     const query = new Query(given, ['names', 'kind', 'old', 'lastEventId'])

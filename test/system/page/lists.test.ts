@@ -41,7 +41,7 @@ async function visit(t: Test, browser: Browser, at: string, user: string, isFull
     await (await page.context().newCDPSession(page)).send('Storage.overrideQuotaForOrigin', { origin: at, quotaSize: 100_000 })
   page.on('pageerror', (error) => t.fail(`the page of ${user} threw ${error.stack ?? error.message}`))
   await page.goto(`${at}/login?as=${user}`, { timeout: deadlineMs })
-  await says(page, '#state', 'in step')
+  await says(page, '#state', 'in sync')
   return page
 }
 
