@@ -8,7 +8,7 @@ import { CommanderError } from 'commander'
 import { isGossipError } from '../lib/base/errors.js'
 import { tooFewFiles } from './common/descriptors.js'
 import { checkEnvironment } from './common/environment.js'
-import { exits, Failure, messageOf, placeOf } from './common/failure.js'
+import { exits, Failure, messageOf, callersOf } from './common/failure.js'
 import { programOf } from './program.js'
 import { plain } from './common/text.js'
 
@@ -48,7 +48,7 @@ function report(error: unknown): number {
   if (shortage !== null) return exits.failed
   if (error instanceof Failure) return error.exitCode
   if (isGossipError(error)) return error.code === 'ERR_OPTION' ? exits.usage : exits.failed
-  say(`this error was unexpected; it occurred in ${placeOf(error) || 'no function of the program'}.`)
+  say(`this error was unexpected; it occurred in ${callersOf(error) || 'no function of the program'}.`)
   return exits.failed
 }
 

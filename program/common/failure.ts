@@ -57,7 +57,7 @@ const namesMax = 8
  * Returns the function names of a stack, innermost first. The full stack of the minified program is
  * too long to show.
  */
-export function placeOf(error: unknown): string {
+export function callersOf(error: unknown): string {
   const stack = error instanceof Error ? error.stack ?? '' : ''
   const names = [...stack.matchAll(/^ +at (?:async )?(?:new )?([\w$.<>#]+) \(/gm)].map(([, name = '']) => name)
   return names.slice(0, namesMax).join(' < ')

@@ -13,7 +13,7 @@ export function tokenOf(given: string | undefined, flag: '--token' | '--http-tok
   const at = token?.search(/[^\t\u0020-\u007e\u0080-\u00ff]/) ?? -1
   if (at < 0) return token
   throw new Failure(
-    `${flag} has a character at place ${at + 1} that no HTTP header can carry; use printable ASCII characters.`,
+    `${flag} has a character at position ${at + 1} that no HTTP header can carry; use printable ASCII characters.`,
     exits.usage
   )
 }

@@ -13,7 +13,7 @@ import type { GossipNode } from '../../lib/node/node.js'
 import { expiryMs, reasonsMax, steadyMs } from '../common/limits.js'
 import type { Expiry } from './certificates.js'
 import { EventLosses, type Loss } from './event-losses.js'
-import { placeOf } from '../common/failure.js'
+import { callersOf } from '../common/failure.js'
 import { hintOn, reasonOf } from '../common/link-failure.js'
 import { refusalsOf } from '../common/refusal-advice.js'
 import type { DepartedAuthors } from '../http/state/departed.js'
@@ -61,9 +61,9 @@ export class HostLog {
   /** Logs a non-fatal error once per reason. An unexpected one gets its stack's function names. */
   fault(what: string, error: unknown): void {
     const isForeseen = isGossipError(error) || (error instanceof Error && 'syscall' in error)
-    const place = isForeseen ? '' : ` (in ${placeOf(error) || 'no function of the program'})`
+    const callers = isForeseen ? '' : ` (in ${callersOf(error) || 'no function of the program'})`
     const why = causeOf(error)
-    this.once(what, why, 'error', { what, why }, `${what}: ${why}${place}`)
+    this.once(what, why, 'error', { what, why }, `${what}: ${why}${callers}`)
   }
 
   /** Logs once that the process has no file descriptor left. Does nothing for null. */
@@ -191,13 +191,13 @@ export class HostLog {
     store.on('undelivered', (hosts) => {
       // A failing journal gets one more attempt after this event.
       const isKept = journalOf(node.core)?.failure === null
-      const place = isKept
+      const fate = isKept
         ? 'The journal has it: start this host again before you remove its folder'
         : 'What no other host has is lost'
       this.say(
         'undelivered',
         { hosts },
-        `${listed(hosts)} ${hosts.length === 1 ? 'has' : 'have'} not confirmed all that was written here. ${place}`
+        `${listed(hosts)} ${hosts.length === 1 ? 'has' : 'have'} not confirmed all that was written here. ${fate}`
       )
     })
     store.on('impostor', ({ author, peer }) => {

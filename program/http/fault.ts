@@ -1,7 +1,7 @@
 /**
  * Formats unexpected request errors for the log, without the values that users sent.
  */
-import { messageOf, placeOf } from '../common/failure.js'
+import { messageOf, callersOf } from '../common/failure.js'
 import { plain } from '../common/text.js'
 
 /** Formats a request without the values of its query, which may be elements of a set. */
@@ -19,5 +19,5 @@ export function causeOf(error: unknown): string {
 
 /** Writes an error to stderr. Servers without a log use it. */
 export function logFault(error: unknown, during: string): void {
-  process.stderr.write(`${during} failed: ${plain(causeOf(error))} (in ${placeOf(error) || 'no function of the program'})\n`)
+  process.stderr.write(`${during} failed: ${plain(causeOf(error))} (in ${callersOf(error) || 'no function of the program'})\n`)
 }

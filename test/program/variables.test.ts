@@ -110,7 +110,7 @@ test('accepts a token from an env file saved on Windows, in hosts and in command
   for (const args of [['host', '--http', '0', '--http-token', 'geh€im'], ['stats', '--url', url, '--token', 'geh€im']]) {
     const { code, err } = await run(args)
     t.deepEqual(
-      [code, /has a character at place 4 that no HTTP header can carry/.test(err), err.includes('geh')],
+      [code, /has a character at position 4 that no HTTP header can carry/.test(err), err.includes('geh')],
       [2, true, false]
     )
   }
