@@ -12,6 +12,7 @@ import { exceeds } from '../base/utf8.js'
 import { storeFactory, type NameOptions } from '../host/store/options.js'
 import { withoutSecrets } from '../transport/secrets.js'
 import type { OwnTransport } from '../transport/transport.js'
+import { entriesOf, isBlank } from './links/address-lists.js'
 import { Transports } from './links/transports.js'
 import type { Platform } from './platform.js'
 
@@ -26,7 +27,10 @@ export type NodeOptions = Omit<CoreOptions, 'journal'> & NameOptions & {
    * interfaces. Default: nowhere.
    */
   listen?: string | readonly string[] | undefined
-  /** The hosts to stay connected to: for each one an address, or an array of its addresses. */
+  /**
+   * The hosts to stay connected to: for each one an address, or an array of its addresses. Commas
+   * may separate hosts, and blank entries are skipped, so `process.env.PEERS` works as it is.
+   */
   connect?: string | readonly (string | readonly string[])[] | undefined
   /**
    * With `true`, the node learns all members of its network from any one of them, and keeps links
@@ -91,17 +95,17 @@ export function nodeOptions(options: NodeOptions, platform: Platform): CheckedOp
   const { mesh = false, advertise, ...core } = rest
   if (mesh !== false && platform.mesh === undefined) throw misuse('a web page cannot be a member: leave out the option mesh')
   const transports = new Transports(platform, given, options.host)
-  const hosts = [connect].flat().map((one) => transports.readAll(one, 'dial'))
+  const hosts = entriesOf(connect).map((one) => transports.readAll(one, 'dial'))
   const limits = withLimits(core.limits)
   if (hosts.length > limits.outboundMax) throw tooManyKept(limits)
-  const listenAt = [listen].flat().map((one) => transports.read(one, 'listen'))
-  const told = advertise === undefined ? null : readAdvertised(advertise, platform)
+  const listenAt = entriesOf(listen).map((one) => transports.read(one, 'listen'))
+  const told = advertise === undefined || isBlank(advertise) ? null : readAdvertised(advertise, platform)
   return { core, expireDefault, listen: listenAt, connect: hosts, mesh, advertise: told, replay, transports }
 }
 
 /** This node needs no transport for these addresses, because only others dial them. */
 function readAdvertised(given: string | readonly string[], platform: Platform): string[] {
-  const uris = [given].flat().map((one) => platform.address(one, 'dial'))
+  const uris = entriesOf(given).map((one) => platform.address(one, 'dial'))
   if (uris.some((uri) => withoutSecrets(uri) !== uri)) {
     throw misuse('advertise takes no token or password, because every peer and page sees it: use a key instead')
   }

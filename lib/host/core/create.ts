@@ -22,5 +22,11 @@ export function createGossip(options: CoreOptions): Core {
 
 /** Creates a core. The caller must have checked the names of the options. */
 export function createCore(options: CoreOptions, isMember = false): Core {
-  return new Core(options, { access, audits, bounds, events, journals, members, nodes, values }, isMember)
+  const expect = withoutBlanks(options.expect)
+  return new Core({ ...options, expect }, { access, audits, bounds, events, journals, members, nodes, values }, isMember)
+}
+
+/** Splitting a variable that is empty, or that ends with a comma, leaves a blank entry. */
+function withoutBlanks(expect: CoreOptions['expect']): CoreOptions['expect'] {
+  return Array.isArray(expect) ? expect.filter((host) => typeof host !== 'string' || host.trim() !== '') : expect
 }

@@ -6,6 +6,7 @@ import { misuse, shown } from '../../base/errors.js'
 import type { Connection } from '../../transport/connection.js'
 import { race } from '../../transport/race.js'
 import type { OwnTransport, Transport } from '../../transport/transport.js'
+import { isBlank } from './address-lists.js'
 import type { AddressUse, Platform } from '../platform.js'
 
 export class Transports {
@@ -50,7 +51,7 @@ export class Transports {
 
   /** Like `read`, for one address or an array that is not empty. */
   readAll(given: unknown, use: AddressUse): string[] {
-    const all: unknown[] = Array.isArray(given) ? given : [given]
+    const all: unknown[] = !Array.isArray(given) ? [given] : isBlank(given) ? given : given.filter((one) => !isBlank(one))
     if (all.length === 0) throw misuse('the array of addresses is empty: give one like "tcp://10.0.0.7:4000"')
     return all.map((one) => this.read(one, use))
   }
