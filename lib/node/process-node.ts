@@ -6,7 +6,7 @@ import type { AnyEvents, EventMap } from '../host/bus/bus.js'
 import { GossipError, isGossipError } from '../base/errors.js'
 import { clientServerOf } from './clients.js'
 import type { NodeEvents } from './events.js'
-import { LinkWarnings } from './links/link-warnings.js'
+import { explainFailure, LinkWarnings } from './links/link-warnings.js'
 import { GossipNode } from './node.js'
 import type { NodeOptions } from './options.js'
 import type { Platform } from './platform.js'
@@ -47,6 +47,7 @@ export class ProcessNode<E extends EventMap<E> = AnyEvents> extends GossipNode<E
 
   private reasonOf(hostOrUri: string): string | null {
     const error = this.links.failureOf(hostOrUri)
-    return error == null ? null : `No link to ${hostOrUri}: ${error.message}`
+    if (error === undefined) return null
+    return `No link to ${hostOrUri}: ${explainFailure(hostOrUri, error)}`
   }
 }

@@ -11,6 +11,7 @@ import { unreached, type Connection } from './connection.js'
 import { duplexOf } from './socket.js'
 import type { Refuse, Transport } from './transport.js'
 import { readIp, writeIp } from './uri.js'
+import { explained } from './wrong-scheme.js'
 
 /** Resolves host names, with the signature of `dns.lookup`. */
 export type Lookup = LookupFunction
@@ -131,7 +132,7 @@ export function opened(socket: Socket, event: 'connect' | 'secureConnect', signa
     }
     signal.addEventListener('abort', stop)
     socket.once('error', (error) => {
-      cause = error
+      cause = event === 'secureConnect' ? explained(error, 'tls') : error
     })
     socket.once('close', closed)
     socket.once(event, () => {

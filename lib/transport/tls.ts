@@ -12,11 +12,12 @@ import { limits } from '../base/limits.js'
 import { crypto, tls as tlsOf } from './builtin.js'
 import { boundHandshakes, opened, overIp, type Lookup } from './ip.js'
 import { type Connection } from './connection.js'
+import { adviceOn, hasCertificate, noAuthority, pemOf } from './pem.js'
 import { duplexOf } from './socket.js'
 import type { SecuredTransport } from './transport.js'
 import { turnAway } from './turn-away.js'
 
-/** PEM text, or the bytes of a PEM file. */
+/** PEM text, or the bytes of a file in PEM or DER. */
 export type Pem = string | Uint8Array
 
 /** Options of `tls`. */
@@ -78,7 +79,7 @@ export function tls({ lookup, ...given }: TlsOptions): SecuredTransport<Omit<Tls
         const options = { ...pem, ...both, requestCert: true, handshakeTimeout: limits.helloMs }
         const server = tlsOf().createServer(options, (socket) => {
           const connection = duplexOf(socket)
-          const fault = verifyPeer(socket, connection)
+          const fault = verifyPeer(socket, connection, pem.ca)
           if (fault === null) return accept(connection)
           turnAway(connection, 'certificate')
           refuse(connection.remoteAddress ?? null, fault)
@@ -101,7 +102,7 @@ export function tls({ lookup, ...given }: TlsOptions): SecuredTransport<Omit<Tls
         }
         const socket = tlsOf().connect({ host, port, ...pem, ...both, checkServerIdentity: () => undefined })
         const connection = await opened(socket, 'secureConnect', signal)
-        const fault = verifyPeer(socket, connection)
+        const fault = verifyPeer(socket, connection, pem.ca)
         if (fault === null) return connection
         turnAway(connection, 'certificate')
         throw fault
@@ -111,7 +112,7 @@ export function tls({ lookup, ...given }: TlsOptions): SecuredTransport<Omit<Tls
 }
 
 /** Sets `connection.host` from the peer's certificate. Returns an error if that is not valid. */
-function verifyPeer(socket: TLSSocket, connection: Connection): GossipError | null {
+function verifyPeer(socket: TLSSocket, connection: Connection, ca: readonly Buffer[]): GossipError | null {
   const { remoteAddress, remotePort } = connection
   const subject = `the certificate at ${remoteAddress}:${remotePort}`
   const refusal = (why: string, options?: ErrorOptions): GossipError => (
@@ -120,6 +121,7 @@ function verifyPeer(socket: TLSSocket, connection: Connection): GossipError | nu
   const certificate = socket.getPeerX509Certificate()
   if (!socket.authorized) {
     const cause = socket.authorizationError
+    if (!ca.some(hasCertificate)) return refusal(`cannot be checked: ${noAuthority(ca[0])}`, { cause })
     // Node uses the same code for a missing certificate as for a missing root authority.
     const why = certificate === undefined ? 'is missing' : faults.get(String(cause))
     return refusal(why ?? `is refused (${String(cause)})`, { cause })
@@ -144,12 +146,14 @@ function canDial({ keyUsage }: { keyUsage: readonly string[] | undefined }): boo
 function checked({ cert, key, ca }: Omit<TlsOptions, 'lookup'>): { cert: Buffer; key: Buffer; ca: Buffer[] } {
   try {
     const authorities = Array.isArray(ca) ? ca as Pem[] : [ca as Pem]
-    const pem = { cert: Buffer.from(cert), key: Buffer.from(key), ca: authorities.map((one) => Buffer.from(one)) }
+    const pem = { cert: pemOf(cert), key: pemOf(key), ca: authorities.map(pemOf) }
     tlsOf().createSecureContext(pem)
     return pem
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
-    const message = `tls takes cert, key and ca in PEM, and key must match cert: ${why}; nothing was changed.`
+    const message = `tls takes cert, key and ca in PEM or DER, and key must match cert: ${why}${
+      adviceOn(cert)
+    }; nothing was changed.`
     throw new GossipError('ERR_OPTION', message, { cause })
   }
 }

@@ -9,13 +9,14 @@ import { GossipError, misuse } from '../base/errors.js'
 import { limits } from '../base/limits.js'
 import { http, https, tls } from './builtin.js'
 import { boundHandshakes, isLoopback, listenAt, withoutBrackets } from './ip.js'
+import { adviceOn, pemOf } from './pem.js'
 import type { Listener, Refuse, Transport } from './transport.js'
 import { routeUpgrades } from './upgrades.js'
 import { writeIp } from './uri.js'
 import { duplexOf, refused, type WebSocketLike } from './websocket.js'
 import { loadWs } from './ws-package.js'
 
-/** Certificates in PEM, for listening and for dialling. */
+/** Certificates in PEM or DER, for listening and for dialling. */
 export type Certificates = {
   cert?: string | Uint8Array | undefined
   key?: string | Uint8Array | undefined
@@ -128,13 +129,14 @@ function checked({ cert, key }: Certificates): { cert: Buffer | undefined; key: 
     tls().createSecureContext(context)
     return context
   } catch (cause) {
-    const message = `ws takes cert and key in PEM, and key must match cert: ${(cause as Error).message}; nothing was changed.`
+    const why = (cause as Error).message + adviceOn(cert)
+    const message = `ws takes cert and key in PEM or DER, and key must match cert: ${why}; nothing was changed.`
     throw new GossipError('ERR_OPTION', message, { cause })
   }
 }
 
 export function pem(given: string | Uint8Array | undefined): Buffer | undefined {
-  return given === undefined ? undefined : Buffer.from(given)
+  return given === undefined ? undefined : pemOf(given)
 }
 
 /**

@@ -12,15 +12,17 @@ import { limits } from '../base/limits.js'
 import { unreached, type Connection } from './connection.js'
 import { needsZone } from './interfaces.js'
 import { reached, withoutBrackets } from './ip.js'
+import { hasCertificate, noAuthority } from './pem.js'
 import { agentFor, proxyFor } from './proxy.js'
 import type { SecuredTransport } from './transport.js'
 import { opened } from './websocket.js'
 import { loadWs } from './ws-package.js'
 import { checkOrigin, listenForWebSockets, pem, SecuredServers } from './ws-server.js'
+import { explained } from './wrong-scheme.js'
 
 /** Options of `ws`. */
 export type WebSocketOptions = {
-  /** The PEM certificate to listen at `wss://`. Not needed at `ws://` behind a TLS proxy. */
+  /** The certificate to listen at `wss://`. Not needed at `ws://` behind a TLS proxy. */
   cert?: string | Uint8Array | undefined
   /** The private key of `cert`. */
   key?: string | Uint8Array | undefined
@@ -80,7 +82,7 @@ export function ws(
       socket.once('upgrade', (response: { socket: Socket | null }) => {
         if (proxy === null) remoteAddress = response.socket?.remoteAddress ?? remoteAddress
       })
-      return Object.assign(await dialled(socket, signal), { remoteAddress, isPublic: true })
+      return Object.assign(await dialled(socket, url, ca, signal), { remoteAddress, isPublic: true })
     },
     check: (uri) => {
       read(uri)
@@ -96,10 +98,11 @@ export function ws(
 }
 
 /** Resolves when a dialling socket opens. Rejects with the error of `ws` as the cause. */
-function dialled(socket: WebSocket, signal: AbortSignal): Promise<Connection> {
+function dialled(socket: WebSocket, { protocol }: URL, ca: Buffer | undefined, signal: AbortSignal): Promise<Connection> {
   let cause: unknown
   socket.once('error', (error) => {
-    cause = error
+    cause = explained(error, protocol.slice(0, -1))
+    if (ca !== undefined && !hasCertificate(ca) && /certificate/.test(error.message)) error.message += `: ${noAuthority(ca)}`
   })
   return opened(socket, signal, (closed) => unreached(signal.reason ?? cause ?? closed))
 }

@@ -22,8 +22,7 @@ export function reasonOf(whom: string, error: Error | null): { kind: string; why
 const hints: readonly [RegExp, string][] = [
   [/^ERR_(CUT|FRAME|HELLO|SIZE):/, 'no host answers there: give the address of its --listen, not of its --http'],
   [/^whoever answers there closes/, 'a host that listens at tls:// does that, and a load balancer without hosts'],
-  [/^Unexpected server response/, 'a host takes WebSockets at /gossip of its --http address, if it has --http-write'],
-  [/^Parse Error/, 'that port does not accept WebSockets: use tcp:// if the host listens on TCP']
+  [/^Unexpected server response/, 'a host takes WebSockets at /gossip of its --http address, if it has --http-write']
 ]
 
 /** Returns advice for a reason, or an empty text. */

@@ -3,6 +3,7 @@
  */
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
+import { adviceOn, hasCertificate, pemOf } from '../../lib/transport/pem.js'
 import { tls } from '../../lib/transport/tls.js'
 import type { SecuredTransport } from '../../lib/transport/transport.js'
 import { ws } from '../../lib/transport/ws.js'
@@ -56,7 +57,8 @@ function securedBy({ listen = [], connect = [], tlsCert, tlsKey }: CertificateFl
     throw usage(`the key in ${tlsKey} has a passphrase; \`openssl pkey -in ${tlsKey} -out NEW\` writes it without one.`)
   }
   for (const [file, pem, what] of [[tlsCert, cert, 'CERTIFICATE'], [tlsKey, key, 'PRIVATE KEY']] as const) {
-    if (pem?.includes(`${what}-----`) === false) throw usage(`there is no ${what.toLowerCase()} in PEM in ${file}.`)
+    if (pem?.includes(`${what}-----`) === false)
+      throw usage(`there is no ${what.toLowerCase()} in PEM in ${file}${adviceOn(pem)}.`)
   }
   const wssAddress = listen.find((address) => /^\s*wss:/i.test(address))
   if (wssAddress !== undefined && cert === undefined) {
@@ -76,13 +78,16 @@ export type Expiry = { file: string; at: number }
 /** Returns warnings about probable mistakes in the certificates. The host starts anyway. */
 export function mistakesIn({ listen = [], connect = [], tlsCert, tlsCa }: CertificateFlags): string[] {
   const uses = (scheme: RegExp): boolean => [...listen, ...connect].some((address) => scheme.test(address))
+  const ca = read('--tls-ca', tlsCa)
+  if (ca !== undefined && !hasCertificate(ca))
+    return [`there is no certificate in PEM or DER in ${tlsCa}${adviceOn(ca)}: no peer is trusted`]
   if (tlsCert === undefined) return []
   if (!uses(/(^|\|)\s*(tls|wss):/i)) {
     return [`the certificate in ${tlsCert} is not used, and nothing is encrypted: no address begins with tls:// or wss://`]
   }
   // The authority signs the last certificate of the chain.
   const last = certificatesIn(read('--tls-cert', tlsCert)).at(-1)
-  const isSigned = last === undefined || certificatesIn(read('--tls-ca', tlsCa))
+  const isSigned = last === undefined || certificatesIn(ca)
     .some((one) => one.raw.equals(last.raw) || (last.checkIssued(one) && last.verify(one.publicKey)))
   if (isSigned || !uses(/(^|\|)\s*tls:/i)) return []
   return [`no authority in ${tlsCa} signed the certificate in ${tlsCert}: hosts with the same authorities refuse this host`]
@@ -122,7 +127,7 @@ function certificatesIn(pem: Buffer | undefined): X509Certificate[] {
 function read(flag: string, path: string | undefined): Buffer | undefined {
   if (path === undefined) return undefined
   try {
-    return readFileSync(path)
+    return pemOf(readFileSync(path))
   } catch (error) {
     throw usage(`cannot read the file of ${flag}: ${unreadable(path, error)}`)
   }

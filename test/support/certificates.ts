@@ -6,7 +6,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'tape'
-import type { TlsOptions } from '../../lib/node/index.js'
 import { lack } from './lack.js'
 
 const page = readFileSync(new URL('../../docs/transports.md', import.meta.url), 'utf8')
@@ -23,6 +22,8 @@ function runs(command: string, ...args: string[]): boolean {
   }
 }
 
+type Files = { cert: Buffer; key: Buffer; ca: Buffer }
+
 type Issue = { days?: number; address?: string; extension?: string; signer?: string; subject?: string }
 
 /** A certificate authority. Its files are removed when the tests finish. */
@@ -38,7 +39,7 @@ export class Authority {
    * Issues the certificate of a host. `address` is its IP address, as web sites need it.
    * `signer` names an intermediate authority that was issued before.
    */
-  of(host: string, { days = 365, address, extension, signer = 'ca', subject = `/CN=${host}` }: Issue = {}): TlsOptions {
+  of(host: string, { days = 365, address, extension, signer = 'ca', subject = `/CN=${host}` }: Issue = {}): Files {
     const [ofAuthority = '', ofHost = ''] = commands.split(/(?<=ca\.pem\n)/)
     if (!this.made) this.run(ofAuthority)
     this.made = true

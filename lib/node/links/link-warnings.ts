@@ -1,6 +1,7 @@
 /**
  * Emits process warnings about links, if the user has no listener for `backoff` or `refused`.
  */
+import { isGossipError } from '../../base/errors.js'
 import type { NodeEvents } from '../events.js'
 import { mismatchOf, RepeatFilter } from './link-refusals.js'
 import type { Platform } from '../platform.js'
@@ -10,6 +11,13 @@ import type { Platform } from '../platform.js'
  * gives a host time to start.
  */
 const failuresMax = 8
+
+/** Says why a dial failed. At an address where no host was met, the scheme may be the wrong one. */
+export function explainFailure(hostOrUri: string, error: Error | null): string {
+  if (error === null) return 'the connection was closed without a word. A port that expects TLS does that: check the scheme.'
+  const isOtherProtocol = hostOrUri.includes('://') && isGossipError(error) && error.code === 'ERR_CUT'
+  return isOtherProtocol ? `${error.message} A port that speaks HTTP does that: dial it with ws:// or wss://.` : error.message
+}
 
 export class LinkWarnings {
   readonly #repeats = new RepeatFilter()
@@ -25,12 +33,12 @@ export class LinkWarnings {
    * hosts.
    */
   onBackoff(hostOrUri: string, { error, failures }: NodeEvents['backoff'][1], hasListener: boolean): void {
-    if (error === null || hasListener) return
+    if (hasListener) return
     const why = mismatchOf(error)?.why
     const isDue = why === undefined
       ? failures === failuresMax && hostOrUri.includes('://')
       : why !== 'self' && this.#repeats.take(why, hostOrUri, performance.now())
-    if (isDue) this.platform.warn(`${this.host} has no link to ${hostOrUri}: ${error.message}`)
+    if (isDue) this.platform.warn(`${this.host} has no link to ${hostOrUri}: ${explainFailure(hostOrUri, error)}`)
   }
 
   /**
