@@ -2,7 +2,7 @@
  * Provides `useValue`, a React hook for the handles of stores and clients. It needs React 18 or
  * later, and no provider.
  */
-import { useRef, useSyncExternalStore } from 'react'
+import { useEffect, useRef, useSyncExternalStore } from 'react'
 import { wrongOption } from '../base/errors.js'
 
 /** A handle of a store or a client, as far as `useValue` needs it. */
@@ -34,14 +34,21 @@ export function useValue<T>(handle: Subscribable<T> | null | undefined, serverVa
   const subscribe = handle == null ? subscribeToNothing : handle.subscribe
   if (typeof subscribe !== 'function') throw wrongOption('the first argument of useValue', 'a handle', handle)
   // A new handle has new copies. They would run effects again, which may render again without end.
-  const last = useRef<{ read?: T | undefined; kept?: T | undefined }>({}).current
+  const committed = useRef<{ read?: T | undefined; kept?: T | undefined }>({})
+  // React may discard a render, as in a transition. So each render works on its own copy.
+  const last = { ...committed.current }
   const keep = (value: T | undefined): T | undefined => {
     if (value !== last.read && !isEqual(value, last.kept)) last.kept = value
     last.read = value
     return last.kept
   }
   const onServer = (): T | undefined => keep(serverValue === undefined ? handle?.initial : serverValue)
-  return useSyncExternalStore(subscribe, handle == null ? onServer : () => keep(handle.value), onServer)
+  const value = useSyncExternalStore(subscribe, handle == null ? onServer : () => keep(handle.value), onServer)
+  const rendered = { ...last }
+  useEffect(() => {
+    committed.current = rendered
+  })
+  return value
 }
 
 /** Compares arrays and plain objects by content and order, and all else by identity. */

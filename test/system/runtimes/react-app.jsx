@@ -2,7 +2,7 @@
  * The app of react.test.ts, for its server and its page. `source` makes handles, like a client.
  * Every component makes its handle anew in each render. The test writes vote.jsx from the docs.
  */
-import { StrictMode, useEffect, useState } from 'react'
+import { startTransition, StrictMode, Suspense, useEffect, useState } from 'react'
 import { useValue } from 'pull-gossip/react'
 import { Vote } from './vote.jsx'
 
@@ -78,4 +78,32 @@ export function edition(source, name) {
     const [clicks, setClicks] = useState(0)
     return <p onClick={() => setClicks(clicks + 1)}>{`${name} ${clicks} ${useValue(counted(source.counter(name)))}`}</p>
   }
+}
+
+const never = new Promise(() => {})
+
+function Named({ source, name }) {
+  const value = useValue(source.register(name))
+  useEffect(() => void (seen.effects += 1), [value])
+  if (name !== 'settings') {
+    seen.hasSuspended = true
+    throw never
+  }
+  return null
+}
+
+/** Each click renders again, and starts a transition to another name that never ends. */
+export function Waiting({ source }) {
+  const [name, setName] = useState('settings')
+  const [clicks, setClicks] = useState(0)
+  useEffect(() => {
+    seen.hasSuspended = false
+    startTransition(() => setName(`other/${clicks}`))
+  }, [clicks])
+  return (
+    <Suspense>
+      <u onClick={() => setClicks(clicks + 1)}>{clicks}</u>
+      <Named source={source} name={name} />
+    </Suspense>
+  )
 }

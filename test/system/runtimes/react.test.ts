@@ -98,11 +98,11 @@ async function opened(t: Test, source: string): Promise<{ page: Page; store: Sto
     import refresh from 'react-refresh/runtime'
     import { createElement } from 'react'
     import { createRoot, hydrateRoot } from 'react-dom/client'
-    import { App, edition, seen } from './app.jsx'
+    import { App, edition, seen, Waiting } from './app.jsx'
     ${source}
     await new Promise((resolve) => source.counter('votes').subscribe(resolve))
     const root = hydrateRoot(document.querySelector('main'), <App source={source} />)
-    Object.assign(globalThis, { createElement, createRoot, edition, refresh, root, seen, source })`
+    Object.assign(globalThis, { createElement, createRoot, edition, refresh, root, seen, source, Waiting })`
   )
   const server = createServer(({ url }, response) => {
     response.setHeader('content-type', url === '/page.js' ? 'text/javascript' : 'text/html')
@@ -175,6 +175,15 @@ for (const [kind, source] of Object.entries(sources)) {
     store.counter('cell/1').increment()
     await shows('p', 'cell/1 1 6', 'follows the new handle')
     t.equal(await inPage(page, 'seen.subscriptions'), 1, 'and has left the old one')
+
+    const mount = "createRoot(document.body.appendChild(document.createElement('div')))"
+    await inPage(page, `seen.effects = 0; ${mount}.render(createElement(Waiting, { source }))`)
+    for (const clicks of ['1', '2']) {
+      await page.waitForFunction('seen.hasSuspended', undefined, { timeout: deadlineMs })
+      await page.click('u')
+      await shows('u', clicks, 'renders while a transition waits')
+    }
+    t.equal(await inPage(page, 'seen.effects'), 1, 'runs no effect again meanwhile')
   })
 }
 
