@@ -52,10 +52,14 @@ class UpgradeRouter {
     else if (this.isOnlyListener) socket.end('HTTP/1.1 404 Not Found\r\nconnection: close\r\n\r\n', () => socket.destroy())
   }
 
-  /** The route for `/` takes all remaining paths, because a proxy may add a prefix. */
+  /**
+   * A slash at the end of a path makes no difference, unless it has its own route. The route for `/`
+   * takes all remaining paths, because a proxy may add a prefix.
+   */
   private routeOf({ url = '' }: IncomingMessage): Route | undefined {
     const [routes, wanted] = [[...this.routes], pathOf(url)]
-    return routes.find(({ path }) => path === wanted) ?? routes.find(({ path }) => path === '/')
+    return routes.find(({ path }) => path === wanted) ??
+      routes.find(({ path }) => `${path}/` === wanted || path === `${wanted}/`) ?? routes.find(({ path }) => path === '/')
   }
 }
 
