@@ -13,7 +13,13 @@ declare const globalThis: { location?: { href: string } }
 export function dialSocket(uri: string, signal: AbortSignal): Promise<Connection> {
   // Browsers hide the cause from pages.
   const message = `the server was not reached at ${uri}; nothing was changed. See that it runs, and takes WebSockets there.`
-  return opened(new WebSocket(uri), signal, (cause) => new GossipError('ERR_RESET', message, { cause }))
+  const unreached = (cause: unknown): GossipError => new GossipError('ERR_RESET', message, { cause })
+  const socket = new WebSocket(uri)
+  return new Promise((resolve, reject) => {
+    opened(socket, signal, unreached).then(resolve, reject)
+    // The WebSocket of Node 22 emits no `close` after a failed dial. Others do, with more detail.
+    socket.addEventListener('error', (event) => setTimeout(() => reject(unreached(event))))
+  })
 }
 
 /** Creates the transport for pages. */

@@ -146,6 +146,38 @@ test('resets the backoff of both kinds of nodes when the network may be back', a
   t.deepEqual([failures.small[0], failures.full[0]], [1, 1])
 })
 
+test('replaces only a dead link of both kinds of nodes when the page is shown again', slow, async (t) => {
+  const document = new EventTarget()
+  t.teardown(() => {
+    Reflect.deleteProperty(globalThis, 'document')
+  })
+  Object.assign(globalThis, { document })
+  // No regular ping or timeout comes during the test.
+  const limits = { ...quick, pingMs: 600_000, timeoutMs: 3_600_000 }
+  const pairs = await Promise.all([true, false].map(async (isDead) => {
+    const network = frozen()
+    const server = memberOf(t, network, 'server', { limits })
+    await listening(server)
+    const dials: string[] = []
+    const connect: Transport['connect'] = (uri, signal) => {
+      dials.push(uri)
+      return network.connect(uri, signal)
+    }
+    const memory = { ...network, connect }
+    const full = createFullNode({ connect: 'memory://server', transports: { memory }, limits })
+    t.teardown(() => full.close())
+    const { node: small, wake } = smallOf(t, memory, limits)
+    await Promise.all([small.ready(), full.ready()])
+    if (isDead) network.freeze()
+    server.store.counter('news').increment()
+    return { stores: [small.store, full.store], wake, dials }
+  }))
+  for (const { wake } of pairs.reverse()) wake()
+  document.dispatchEvent(new Event('visibilitychange'))
+  await until('all had the news', () => pairs.every(({ stores }) => stores.every((store) => store.counter('news').value === 1)))
+  t.deepEqual(pairs.map(({ dials }) => dials.length), [2, 4])
+})
+
 test('stops dialling and expecting a host after disconnect', async (t) => {
   const network = frozen()
   const server = memberOf(t, network, 'server')
@@ -158,6 +190,25 @@ test('stops dialling and expecting a host after disconnect', async (t) => {
   t.deepEqual([node.store.peers(), node.store.coherent], [[], true])
   await new Promise((resolve) => setTimeout(resolve, 100))
   t.deepEqual(told, ['connect server', 'disconnect server'])
+})
+
+test('dials again when a failed dial emits no close, as in Node 22', async (t) => {
+  const before = Object.getOwnPropertyDescriptor(globalThis, 'WebSocket')
+  t.teardown(() => {
+    if (before === undefined) Reflect.deleteProperty(globalThis, 'WebSocket')
+    else Object.defineProperty(globalThis, 'WebSocket', before)
+  })
+  class Socket extends EventTarget {
+    close = (): unknown => this.dispatchEvent(new Event('error'))
+    timer = setImmediate(this.close)
+  }
+  Object.defineProperty(globalThis, 'WebSocket', { configurable: true, value: Socket })
+  const node = createNode({ connect: 'ws://site.test' })
+  const codes: unknown[] = []
+  node.on('backoff', (_, { error }) => codes.push((error as { code?: string }).code))
+  await until('it had dialled twice', () => codes.length > 1)
+  await node.close()
+  t.deepEqual(codes.slice(0, 2), ['ERR_RESET', 'ERR_RESET'])
 })
 
 test('retries a dial that is not answered', async (t) => {

@@ -6,6 +6,8 @@ import type { Parts } from '../../host/core/parts.js'
 import { checkOptions, coreRules } from '../../host/core/options.js'
 import type { CoreOptions, Rules } from '../../host/core/options.js'
 import { misuse } from '../../base/errors.js'
+import { realTime } from '../../base/time.js'
+import { watchWakes } from '../../base/wake.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
 import { newHost, type PageJournal } from '../../journal/level/indexed-db.js'
 import type { BasicStore } from '../../host/store/basic-store.js'
@@ -15,6 +17,7 @@ import type { Connection } from '../../transport/connection.js'
 import { dialSocket, pageAddress, pageSocket } from '../../transport/page.js'
 import { GossipNode } from '../node.js'
 import type { NodeOptions, Platform } from '../options.js'
+import { probe } from './probe.js'
 import { SmallNode } from './small-node.js'
 import { portConnection, type Port } from './tab.js'
 
@@ -67,20 +70,9 @@ function storeRules(): Rules<BrowserStoreOptions> {
   return { ...coreRules, ...nameRules, parts: null }
 }
 
-/** All is optional: a worker has no `document`, and server-side rendering has no global events. */
-declare const globalThis: Partial<EventTarget> & { document?: EventTarget }
-
-/**
- * Calls `wake` whenever the network may be back. Returns a function that stops the calls.
- *
- * Timers are not enough, because browsers slow them down in hidden pages.
- */
+/** Calls `wake` whenever the network may be back. Returns a function that stops the calls. */
 function onWake(wake: () => void): () => void {
-  // The controller is passed as the options `{ signal }`, so `abort` removes both listeners.
-  const listening = new AbortController()
-  globalThis.addEventListener?.('online', wake, listening)
-  globalThis.document?.addEventListener('visibilitychange', wake, listening)
-  return () => listening.abort()
+  return watchWakes(globalThis, realTime, wake)
 }
 
 /**
@@ -151,7 +143,10 @@ export function createTab(worker: () => Port, options: BrowserStoreOptions = {})
 export function createFullNode(options: FullNodeOptions): GossipNode {
   const platform: Platform = {
     transports: () => ({ ws: pageSocket(), wss: pageSocket() }),
-    onWake,
+    onWake: (wake) => onWake(() => {
+      for (const { session } of node.links.open.byHost().values()) probe(session, node.core.time)
+      wake()
+    }),
     // Addresses of custom transports stay unchanged.
     address: (given) => (/^(?!(http|ws)s?:)[\w+.-]+:\/\//i.test(given as string) ? `${given as string}` : pageAddress(given)),
     // The browser logs an unhandled rejection, and the page keeps running.
@@ -162,7 +157,8 @@ export function createFullNode(options: FullNodeOptions): GossipNode {
       throw misuse('open a journal first: await openJournal(name)')
     }
   }
-  return new GossipNode({ ...options, host: hostOf(options) }, platform)
+  const node: GossipNode = new GossipNode({ ...options, host: hostOf(options) }, platform)
+  return node
 }
 
 function hostOf(options: PageOptions): string {

@@ -9,6 +9,7 @@ import { GossipError } from '../../base/errors.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Connection } from '../../transport/connection.js'
 import { pipeFrames } from '../../protocol/wire/pipe.js'
+import { probe } from './probe.js'
 
 /** Dials an address. Rejects if the dial fails, or when `signal` is aborted. */
 export type Dial = (uri: string, signal: AbortSignal) => Promise<Connection>
@@ -67,6 +68,7 @@ export class Redial {
     this.#backoff.reset()
     this.session?.tick(this.core.time.now())
     if (this.#isLost) this.begin()
+    else probe(this.session as Session, this.core.time)
   }
 
   /** Stops dialling. An open link stays open. */

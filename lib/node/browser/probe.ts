@@ -1,0 +1,18 @@
+/**
+ * Tests a page's link after a sleep or a change of network, which may have ended it without a word.
+ */
+import { sessionError } from '../../base/errors.js'
+import type { Time } from '../../base/time.js'
+import { probeMs } from '../../base/wake.js'
+import type { Session } from '../../protocol/sync/session.js'
+
+/** Sends a ping. Ends the session unless a frame arrives within `probeMs`, so that the node redials. */
+export function probe(session: Session, time: Time): void {
+  const { heartbeat, heartbeat: { heardAt } } = session
+  heartbeat.ask(-Infinity)
+  session.wake()
+  time.after(probeMs, () => {
+    if (session.state !== 'open' || heartbeat.heardAt > heardAt) return
+    session.end(sessionError('ERR_TIMEOUT', `the peer did not answer a ping within ${probeMs} ms`))
+  }, true)
+}
