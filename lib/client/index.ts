@@ -5,7 +5,7 @@ import { realTime } from '../base/time.js'
 import { Client, type ClientOptions } from './page/client.js'
 
 export type { Client, ClientEvents, ClientOptions, ListOptions, Status, WaitOptions } from './page/client.js'
-export type { Write } from './page/outbox.js'
+export type { Write } from './page/pending.js'
 export type { Counter, Reading, Register, Value } from './page/values.js'
 
 /**

@@ -30,6 +30,7 @@ class History {
   titleAt = -Infinity
   readonly hasJournals: boolean
   readonly hasSmallTable: boolean
+  readonly canFreeze: boolean
   hasLostMemory = false
   hasSkippedDay = false
   hasFailedStorage = false
@@ -40,6 +41,7 @@ class History {
     const { chance } = world
     this.hasJournals = chance.odds(0.7)
     this.hasSmallTable = chance.odds(0.3)
+    this.canFreeze = chance.odds(0.7)
     const options = {
       limits: { clientAmountMax: 4 ** digits, visitsMax: this.hasSmallTable ? 1 : 1_000 },
       authorize: ({ host }: { host: string }) =>
@@ -56,6 +58,7 @@ class History {
     const page = world.page({
       route: () => chance.pick(servers),
       skewMs: chance.pick([0, 3_600_000, -3_600_000]),
+      canFreeze: this.canFreeze,
       ...storage && { storage }
     })
     const tab: Tab = { page, storage, open: [] }
@@ -80,8 +83,8 @@ class History {
 
   /** With one server, a page never shows a write twice. */
   checkShown({ page }: Tab, name: string): void {
-    const { coherent, value } = page.client.counter(name).read()
-    if (this.world.servers.length > 1 || !coherent || page.options.storage !== undefined) return
+    const { value } = page.client.counter(name)
+    if (this.world.servers.length > 1) return
     if (this.increments.some((one) => one.name === name && timesOf(value, one) > 1))
       this.faults.push(`a page shows a write of ${name} twice`)
   }
@@ -99,7 +102,7 @@ class History {
   /** A page knows the server's time only as well as the hello was fast. So writes are far apart. */
   writeTitle({ page: { client } }: Tab): void {
     const now = this.world.clock.now()
-    if (!client.coherent || now < this.titleAt + 11_000) return
+    if (!client.coherent || now < this.titleAt + 14_000) return
     this.title = this.titleAt = now
     client.register('title').write(now)
   }
@@ -116,9 +119,9 @@ class History {
     // A page that has just opened may be closed before its database is open.
     const isKept = tab.storage?.fails === 'never' && how !== 'crash' &&
       this.world.clock.now() > (this.openedAt.get(tab) ?? 0) + 200
-    if (!isKept && (how !== 'frozen' || tab.storage !== undefined)) this.lose(tab)
     if (how === 'crash') tab.page.crash()
-    else await tab.page.hide(how)
+    else await tab.page.hide(how, ...Array.from({ length: chance.whole(0, 2) }, () => () => this.increment(tab)))
+    if (!isKept && how !== 'frozen') this.lose(tab)
   }
 
   comeBack(index: number): void {
@@ -154,7 +157,7 @@ class History {
 
   disturbServer(server: Server): void {
     if (!server.isUp) return void server.start()
-    server.kill()
+    server.kill().skewMs = this.world.chance.pick([0, 0, -3_000])
     this.hasLostMemory ||= server.shelf === null
     if (this.world.chance.odds(0.6)) server.start()
   }

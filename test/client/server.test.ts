@@ -45,8 +45,8 @@ test('tells authorize the user, the amount and the value, and takes a refused wr
   client.register('big').write('x'.repeat(20_000))
   await world.run(500)
   t.deepEqual(asked, [
-    ['client', 'ann', false, { kind: 'counter', name: 'x', amount: 2 }],
-    ['client', 'ann', false, { kind: 'register', name: 'r', value: [1] }]
+    ['client', 'ann', false, { kind: 'counter', name: 'x', author: 'client', amount: 2 }],
+    ['client', 'ann', false, { kind: 'register', name: 'r', author: 'client', value: [1] }]
   ])
   t.deepEqual(
     [client.counter('x').value, server.counter('x'), page.events],

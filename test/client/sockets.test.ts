@@ -3,6 +3,9 @@
  */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { fileURLToPath } from 'node:url'
+import { runInNewContext } from 'node:vm'
+import { build } from 'esbuild'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
 import { createClient, type Client } from '../../lib/client/index.js'
@@ -11,6 +14,7 @@ import { Chance } from '../../lib/sim/chance.js'
 import { Shelf } from '../../lib/sim/journal.js'
 import { realTime } from '../../lib/base/time.js'
 import { nodeOf, until } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 
 const key = 'a key that nobody can guess'
 
@@ -101,4 +105,72 @@ test('refuses clients when the node has a key, unless the option clients lets th
   client.counter('_server/x').subscribe(() => {})
   t.deepEqual([await outcomeOf(client), client.counter('_server/x').value], ['ready', 0])
   t.throws(() => ws({ clients: 'yes' as never }), /clients must be true or false/)
+})
+
+test('connects when the path has a slash too many, and names the status when the path is wrong', async (t) => {
+  const address = (await serverOf(t)).info() ?? ''
+  t.equal(await outcomeOf(clientOf(t, `${address}/?token=1`)), 'ready')
+  t.equal(
+    await outcomeOf(clientOf(t, (await serverOf(t, { listen: 'ws://127.0.0.1:0/gossip/' })).info()?.slice(0, -1) ?? '')),
+    'ready'
+  )
+  t.match(await outcomeOf(clientOf(t, `${address}s`)), /^ERR_RESET: .*404/)
+})
+
+test('backs off at once when a failed dial emits no close, as in Node 22', async (t) => {
+  class Socket extends EventTarget {
+    close = (): unknown => this.dispatchEvent(new Event('error'))
+    timer = setImmediate(this.close)
+  }
+  const client = createClient({ connect: 'ws://site.test', WebSocket: Socket as never })
+  t.teardown(() => client.close())
+  t.match(await outcomeOf(client), /^ERR_RESET/)
+})
+
+test('frees its socket soon after close when the server does not answer', slow, async (t) => {
+  const sockets: WebSocket[] = []
+  class Socket extends WebSocket {
+    constructor(url: string, protocol: string) {
+      super(url, protocol)
+      sockets.push(this)
+    }
+  }
+  const client = createClient({ connect: (await serverOf(t)).info() ?? '', WebSocket: Socket })
+  await client.ready()
+  const [socket] = sockets as [WebSocket]
+  socket.pause()
+  let isTerminated = false
+  socket.terminate = () => {
+    isTerminated = true
+    WebSocket.prototype.terminate.call(socket)
+  }
+  await client.close()
+  await until('the socket was closed', () => socket.readyState === WebSocket.CLOSED)
+  t.ok(isTerminated, 'it has not waited for the timeout of ws')
+})
+
+test('works with only the globals of React Native, and where a look at storage throws', async (t) => {
+  const server = await serverOf(t)
+  const text = 'größe 🌍'.repeat(1_000)
+  for (let i = 0; i < 8; i += 1) server.store.register(`r${i}`).write(text)
+  const entryPoints = [fileURLToPath(new URL('../../lib/client/index.ts', import.meta.url))]
+  const { outputFiles } = await build({ entryPoints, bundle: true, write: false, globalName: 'lib' })
+  const globals = { WebSocket, URL, TextEncoder, setTimeout, clearTimeout, queueMicrotask, performance }
+  const native = `delete globalThis.FinalizationRegistry
+    globalThis.URL = class { constructor(text) { Object.defineProperty(this, 'href', { value: text + '/' }) } }`
+  const forbidding = `globalThis.location = { href: 'https://site.test/' }
+    globalThis.navigator = { locks: { request: async (name, options, hold) => hold({}) } }
+    Object.defineProperty(globalThis, 'indexedDB', { get() { throw new Error('SecurityError') } })`
+  for (const [name, setUp, expected] of [['größe', native, []], ['höhe', forbidding, ['ERR_DISK']]] as const) {
+    const script = `${setUp}\n${outputFiles[0]?.text}\nlib.createClient({ connect: '${server.info()}', keep: 'ann' })`
+    const client = runInNewContext(script, { ...globals }) as Client
+    t.teardown(() => client.close())
+    const errors: unknown[] = []
+    client.on('error', (error) => errors.push((error as { code: string }).code))
+    client.list('r').subscribe(() => {})
+    client.counter(name).increment()
+    await Promise.all([client.ready(), client.settled()])
+    const equal = client.list('r').value.filter(([, value]) => value === text).length
+    t.deepEqual([equal, server.store.counter(name).value, errors], [8, 1, expected])
+  }
 })

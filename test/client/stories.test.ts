@@ -7,6 +7,8 @@ import { Rounds } from '../../lib/client/server/rounds.js'
 import { Visits } from '../../lib/client/server/visits.js'
 import { Writes } from '../../lib/client/server/writes.js'
 import { WriteOutbox } from '../../lib/client/page/outbox.js'
+import { PendingIndex } from '../../lib/client/page/pending.js'
+import { ServerClock } from '../../lib/client/page/server-clock.js'
 import { Transactions } from '../../lib/protocol/persistence/transactions.js'
 import { stories, type Story } from './stories.js'
 
@@ -64,7 +66,7 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
     'counts a write once when a load balancer leads the page to another server',
     () => replace(WriteOutbox, 'begin', outbox.begin, (real) =>
       function(this: WriteOutbox) {
-        for (const one of this.all) delete one.sent
+        this.adopt(this.clear().map(({ write, stamp }) => ({ write, stamp })))
         real.call(this)
       })
   ],
@@ -74,8 +76,24 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
     () =>
       replace(WriteOutbox, 'take', outbox.take, (real) =>
         function(this: WriteOutbox) {
-          return real.call(this, () => true)
+          return real.call(this, () => false, false)
         })
+  ],
+  [
+    'a write that another page has sent is added to the value of the server',
+    'shows a write once when it takes over the write from a closed tab',
+    () => replace(PendingIndex, 'add', PendingIndex.prototype.add, (real) =>
+      function(this: PendingIndex, one) {
+        real.call(this, one, false)
+      })
+  ],
+  [
+    'an offline write is stamped when it is sent',
+    'lets the newer draft win when tabs wrote before they had heard a server',
+    () => replace(ServerClock, 'stamp', ServerClock.prototype.stamp, (real) =>
+      function(this: ServerClock, above) {
+        return real.call(this, above)
+      })
   ],
   [
     'a register is stamped on arrival',

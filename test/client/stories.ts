@@ -238,7 +238,8 @@ export const stories = {
     await world.run(100_000)
     const { pending } = page.client.status.value
     world.skippedMs += 86_400_000
-    await world.run(31_000)
+    // The jump is a sleep, after which the client dials again, and retries for a minute.
+    await world.run(65_000)
     return [[pending, page.client.status.value.pending, page.told('unsure')], [1, 0, ['unsure x']]]
   },
 
@@ -261,6 +262,136 @@ export const stories = {
     page.isOffline = false
     await world.run(15_000)
     return [[server.node.store.register('title').value, page.client.status.value.pending], ['late', 0]]
+  },
+
+  'counts a write once when the server comes back with its clock set back': async () => {
+    const outcomes = []
+    for (const backMs of [5_000, 3_600_000]) {
+      const scene = await sceneOf()
+      const { world, server, page } = scene
+      await world.run(30_000)
+      page.end.reset()
+      await world.run(1_000)
+      page.end.other.isHeld = true
+      page.client.counter('x').increment()
+      await world.run(100)
+      server.kill().skewMs = -backMs
+      server.start()
+      await world.run(3_000)
+      outcomes.push(outcomeOf(scene))
+    }
+    return [outcomes, [once, once]]
+  },
+
+  'counts the writes of its last listeners once when a page is left and never comes back': async () => {
+    const [seen, expected] = [[] as unknown[], [] as unknown[]]
+    for (const [state, canFreeze] of [['gone', true], ['frozen', true], ['gone', false], ['frozen', false]] as const) {
+      for (const hasKeep of [false, true]) {
+        const { world, server, page } = await sceneOf({}, (one) => ({ canFreeze, ...hasKeep && { storage: one.storage() } }))
+        const x = page.client.counter('x')
+        x.increment()
+        await page.hide(state, () => x.increment(10), () => x.increment(100))
+        await world.run(500)
+        const before = server.counter('x')
+        world.page(page.options)
+        await world.run(2_000)
+        seen.push([before, server.counter('x')])
+        // Without `freeze`, the client leaves the last writes to the next page.
+        expected.push([hasKeep && state === 'frozen' && !canFreeze ? 1 : 111, 111])
+      }
+    }
+    return [seen, expected]
+  },
+
+  'counts the writes of a page once when keep cannot store them, and the page returns from the cache': async () => {
+    const outcomes = []
+    for (const trouble of [{ isForbidden: true }, { fails: 'put' }, { fails: 'always' }]) {
+      const scene = await sceneOf({}, (world) => ({ storage: Object.assign(world.storage(), trouble), canFreeze: false }))
+      const { world, page } = scene
+      page.isOffline = true
+      page.dispatch('offline')
+      page.client.counter('x').increment()
+      await world.run(100)
+      await page.hide('frozen', () => page.client.counter('x').increment(10))
+      await world.run(1_000)
+      page.isOffline = false
+      page.show()
+      await world.run(60_000)
+      outcomes.push([outcomeOf(scene), page.told('error')])
+    }
+    return [outcomes, Array(3).fill([[11, 11, 0, []], ['error ERR_DISK']])]
+  },
+
+  'counts a write once when its record cannot be updated, and the page returns from the cache': async () => {
+    const scene = await sceneOf({}, (world) => ({ storage: world.storage() }))
+    const { world, page } = scene
+    const storage = page.options.storage as ReturnType<World['storage']>
+    page.isOffline = true
+    page.dispatch('offline')
+    page.client.counter('x').increment()
+    await world.run(100)
+    storage.fails = 'always'
+    page.client.counter('x').increment(10)
+    await page.hide('frozen')
+    await world.run(100)
+    ;[storage.fails, page.isOffline] = ['never', false]
+    page.show()
+    await world.run(3_000)
+    return [outcomeOf(scene), [11, 11, 0, []]]
+  },
+
+  'lets the newer draft win when tabs wrote before they had heard a server': async () => {
+    const winners = new Set<unknown>()
+    for (const order of ['older newer', 'newer older', 'older', 'newer', '']) {
+      const { world, server } = await sceneOf()
+      const storage = world.storage()
+      const online = new Set<string>()
+      const tabs = new Map<string, Page>()
+      for (const draft of ['older', 'newer']) {
+        const tab = world.page({ storage, skewMs: 3_600_000, route: () => (online.has(draft) ? server : undefined) })
+        tabs.set(draft, tab)
+        tab.client.register('draft').write(draft)
+        await world.run(2_000)
+      }
+      // The tabs in `order` reach the server. The others are closed, and a later page sends for them.
+      for (const draft of order.split(' ')) {
+        online.add(draft)
+        tabs.get(draft)?.dispatch('online')
+        await world.run(500)
+      }
+      for (const tab of tabs.values()) await tab.hide('gone')
+      const later = world.page({ storage, skewMs: 3_600_000 })
+      const draft = later.watch(later.client.register('draft'))
+      await world.run(2_000)
+      winners.add(server.node.store.register('draft').value).add(draft.value)
+    }
+    return [[...winners], ['newer']]
+  },
+
+  'lets its first write win over an earlier value when the hello is slow': async () => {
+    const { world, server } = await sceneOf()
+    server.node.store.register('title').write('earlier')
+    await world.run(2)
+    const page = world.page()
+    page.end.isHeld = true
+    page.client.register('title').write('later')
+    await world.run(2_000)
+    page.end.release()
+    await world.run(500)
+    return [server.node.store.register('title').value, 'later']
+  },
+
+  'shows a write once when it takes over the write from a closed tab': async () => {
+    const scene = await sceneOf({}, (world) => ({ storage: world.storage() }))
+    const { world, page } = scene
+    const other = world.page(page.options)
+    const x = other.client.counter('x')
+    const seen: number[] = []
+    x.subscribe(() => seen.push(x.value))
+    await writeInDoubt(scene)
+    await page.hide('gone')
+    await world.run(5_000)
+    return [[seen, page.options.storage?.records.size], [[1], 0]]
   },
 
   'tells of a refusal when its answer was lost with the connection': async () => {

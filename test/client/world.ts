@@ -10,6 +10,7 @@ import { Chance } from '../../lib/sim/chance.js'
 import { VirtualClock } from '../../lib/sim/clock.js'
 import { Shelf } from '../../lib/sim/journal.js'
 import type { Time } from '../../lib/base/time.js'
+import type { EventSource } from '../../lib/base/wake.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import { Storage, type User } from './storage.js'
 import { connectionOf, wire, type End, type SimConnection } from './wire.js'
@@ -89,6 +90,8 @@ export class Server {
   readonly warnings: string[] = []
   /** Time that only this server's timers have seen pass, as while it computes. */
   busyMs = 0
+  /** How far this server's clock is ahead. */
+  skewMs = 0
   /** The connections of clients, the newest last. */
   readonly connections: SimConnection[] = []
   #accept: ((connection: Connection, from: string | null) => void) | null = null
@@ -134,7 +137,8 @@ export class Server {
         return connectionOf(end)
       }
     }
-    const options = { host, time, now: world.date, random, listen: `sim://${host}`, transports: { sim }, audit: false }
+    const now = (): number => world.date() + this.skewMs
+    const options = { host, time, now, random, listen: `sim://${host}`, transports: { sim }, audit: false }
     const platform = { ...nodePlatform, warn: (warning: unknown) => this.warnings.push(String(warning)) }
     this.node = new ProcessNode({ ...options, journal: this.shelf?.open(time), ...this.options }, platform)
     return this
@@ -173,6 +177,8 @@ export type PageOptions = ClientOptions & {
   address?: string
   /** How far the page's clock is ahead. */
   skewMs?: number
+  /** Whether the browser emits `freeze`, as Chromium does. Default: true. */
+  canFreeze?: boolean
 }
 
 /** A page with one client. */
@@ -182,25 +188,31 @@ export class Page implements User {
   readonly events: string[] = []
   /** This page's ends of its connections, the newest last. */
   readonly ends: End[] = []
+  /** The addresses that the page has dialled. */
+  readonly urls: string[] = []
   state: 'running' | 'frozen' | 'gone' = 'running'
   hasCrashed = false
   /** While true, dials are not answered. */
   isOffline = false
   #frozen: (() => void)[] = []
-  readonly #listeners = new Set<readonly [string, () => void]>()
+  readonly #listeners = new Set<readonly [string, (event: { persisted?: boolean }) => void]>()
 
   constructor(private readonly world: World, readonly options: PageOptions) {
-    const { route: _, storage, user: _user, address: _address, skewMs = 0, ...given } = options
-    const scope: Scope = {
-      ...storage?.scopeOf(this),
-      Date: { now: () => world.date() + skewMs },
-      Math: { random: world.random },
-      location: { href: 'https://site.test/' },
-      WebSocket: this.#socketClass(),
+    const { route: _, storage, user: _user, address: _address, skewMs = 0, canFreeze = true, ...given } = options
+    const target: EventSource = {
       addEventListener: (type, listener) => this.#listeners.add([type, listener]),
       removeEventListener: (type, listener) => {
         for (const one of this.#listeners) if (one[0] === type && one[1] === listener) this.#listeners.delete(one)
       }
+    }
+    const scope: Scope = {
+      ...target,
+      document: { ...target, ...canFreeze && { onfreeze: null } },
+      ...storage?.scopeOf(this),
+      Date: { now: () => world.date() + skewMs },
+      Math: { random: world.random },
+      location: { href: 'https://site.test/' },
+      WebSocket: this.#socketClass()
     }
     // In a browser, `soon` is a microtask, which runs even at `pagehide`.
     const time = { ...timeOf(world.clock, (run) => this.call(run)), soon: queueMicrotask }
@@ -221,8 +233,8 @@ export class Page implements User {
     else if (this.state === 'frozen') this.#frozen.push(run)
   }
 
-  dispatch(type: string): void {
-    for (const one of [...this.#listeners]) if (one[0] === type) one[1]()
+  dispatch(type: string, event = {}): void {
+    for (const one of [...this.#listeners]) if (one[0] === type) one[1](event)
   }
 
   /** The events that begin with this word. */
@@ -236,12 +248,22 @@ export class Page implements User {
     return handle
   }
 
-  /** Leaves the page. It stays in the back/forward cache, or is closed. */
-  async hide(state: 'frozen' | 'gone'): Promise<void> {
-    this.dispatch('pagehide')
+  /**
+   * Leaves the page. It stays in the back/forward cache, or is closed. `listeners` are the page's own,
+   * which run after those of the client.
+   */
+  async hide(state: 'frozen' | 'gone', ...listeners: (() => unknown)[]): Promise<void> {
+    const persisted = state === 'frozen'
+    const freeze = (): unknown => persisted && this.options.canFreeze !== false && this.dispatch('freeze')
+    for (const listener of [() => this.dispatch('pagehide', { persisted }), ...listeners, freeze]) {
+      listener()
+      await new Promise(setImmediate)
+    }
     this.state = state
-    await new Promise(setImmediate)
-    if (state === 'gone') this.options.storage?.release(this)
+    if (persisted && this.options.canFreeze !== false) return
+    // The browser closes the sockets.
+    for (const end of this.ends) end.close()
+    if (!persisted) this.options.storage?.release(this)
   }
 
   /** Brings the page back from the cache. */
@@ -258,14 +280,14 @@ export class Page implements User {
     this.options.storage?.release(this)
   }
 
-  #socketClass(): new() => ClientSocket {
+  #socketClass(): new(url: string) => ClientSocket {
     const dial = (): End | null => {
       const { route = () => this.world.servers[0], user, address } = this.options
       const end = route()?.dial({ client: 'default', user }, address) ?? null
       if (end !== null) this.ends.push(end)
       return end
     }
-    const { world: { clock } } = this
+    const { urls, world: { clock } } = this
     const isOffline = (): boolean => this.isOffline
     const call = (run: () => void): void => this.call(run)
     return class {
@@ -273,7 +295,8 @@ export class Page implements User {
       readonly #listeners = new Map<string, (event: never) => void>()
       readonly #end = isOffline() ? undefined : dial()
 
-      constructor() {
+      constructor(url: string) {
+        urls.push(url)
         const emit = (data: Uint8Array | null): void => call(() => {
           this.#listeners.get(data === null ? 'close' : 'message')?.({ data, code: 1006, reason: '' } as never)
         })

@@ -2,13 +2,15 @@
  * Implements the public API of a client: its options, handles, events and waits.
  */
 import { Emitter, type Events } from '../../base/emitter.js'
-import { GossipError, misuse, shown, wrongOption } from '../../base/errors.js'
-import { exceeds, isObject, type Json } from '../../base/json.js'
+import { GossipError, misuse, wrongOption } from '../../base/errors.js'
+import type { Json } from '../../base/json.js'
 import type { Time } from '../../base/time.js'
-import type { Backoff } from './server-link.js'
-import type { Write } from './outbox.js'
-import { lastMax, placesMax, topicBytesMax, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
-import { fullError, Replicator } from './replicator.js'
+import type { Backoff, ServerLink } from './server-link.js'
+import type { Write } from './pending.js'
+import { isPath, urlOf, type Connect } from './address.js'
+import { checkKeys, checkName } from './checks.js'
+import { lastMax, topicBytesMax, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
+import { Replicator } from './replicator.js'
 import type { ClientSocketClass, Scope } from './scope.js'
 import { copyOf, Counter, Register, Value } from './values.js'
 
@@ -17,8 +19,10 @@ export type ClientOptions = {
   /**
    * The server's address: `wss://example.org/gossip`, or in a page a path like `/gossip`, which is
    * the default. Outside of a page, a client with a path dials nothing.
+   *
+   * A function is called before each dial, and may be async. Use it for a token that expires.
    */
-  connect?: string | undefined
+  connect?: Connect | undefined
   /**
    * Stores unanswered writes in IndexedDB under this name, so that a later page sends them. Use one
    * name for each user. Needs HTTPS or `localhost`. Default: writes are in memory only.
@@ -65,7 +69,10 @@ export type ClientEvents = Events & {
    * was unreachable for a day, or the client was closed without `keep`.
    */
   unsure: [writes: Write[]]
-  /** A dial failed, or the connection was lost. `error` says why. The next dial is in `waitMs`. */
+  /**
+   * A dial failed, or the connection was lost. `error` says why. The next dial is in `waitMs`.
+   * `address` lacks its query, which may hold a token.
+   */
   backoff: [address: string, wait: Backoff]
 }
 
@@ -80,7 +87,7 @@ type HandleClass = new(
 /** How long `close` waits for answers. */
 const closeMs = 1_000
 
-/** The characters that `here` may append to a place. */
+/** The characters that `here` may append to a prefix. */
 const suffixBytes = 32
 
 /** A client of a server. Create it with `createClient`. */
@@ -90,7 +97,8 @@ export class Client extends Emitter<ClientEvents> {
   private readonly replicator: Replicator
   /** The handles by topic. Only subscriptions and users keep a handle alive. */
   private readonly handles = new Map<string, WeakRef<Value<unknown>>>()
-  private readonly collected = new FinalizationRegistry<string>((key) => {
+  /** React Native has no `FinalizationRegistry`. The keys of collected handles then stay. */
+  private readonly collected = typeof FinalizationRegistry !== 'function' ? null : new FinalizationRegistry<string>((key) => {
     if (this.handles.get(key)?.deref() === undefined) this.handles.delete(key)
   })
   /** The checks of the pending calls of `ready` and `settled`. */
@@ -106,26 +114,26 @@ export class Client extends Emitter<ClientEvents> {
     const { connect = '/gossip', keep, WebSocket: Socket = scope.WebSocket } = options
     if (keep !== undefined) checkName('keep', keep)
     if (Socket !== undefined && typeof Socket !== 'function') throw wrongOption('WebSocket', 'a class', Socket)
-    const canKeep = scope.indexedDB !== undefined && scope.navigator?.locks !== undefined
-    const url = urlOf(connect, scope)
+    const canDial = scope.location !== undefined || !isPath(connect)
+    if (canDial && typeof connect !== 'function') urlOf(connect, scope)
     const replicator = this.replicator = new Replicator(
-      { url, Socket, keep: canKeep ? keep : undefined, scope, time },
+      { connect: canDial ? connect : undefined, Socket, keep: canKeep(scope) ? keep : undefined, scope, time },
       {
         refused: (write, code) => this.emit('refused', write, code),
         unsure: (writes) => this.emit('unsure', writes),
-        backoff: (backoff) => this.emit('backoff', connect, backoff),
+        backoff: (address, backoff) => this.emit('backoff', address, backoff),
         error: (error) => this.reportError(error),
+        call: (listener) => this.call(listener),
+        write: () => this.status.notify(),
         review: () => this.review()
       }
     )
     this.status = new Value('status', null, replicator, { coherent: false, pending: 0 }, () => ({
       coherent: this.coherent,
-      pending: replicator.outbox.size
+      pending: replicator.pending.size
     }))
     // Outside of a page, the first write, subscription or wait dials. Server rendering only reads.
-    if (scope.location === undefined) return
-    if (keep !== undefined && !canKeep) time.soon(() => replicator.reportDisk('IndexedDB and Web Locks need HTTPS or localhost'))
-    replicator.start()
+    if (scope.location !== undefined) replicator.start()
   }
 
   /** Whether the client is connected, and the server has sent the subscribed values. */
@@ -186,18 +194,21 @@ export class Client extends Emitter<ClientEvents> {
    * @throws GossipError `ERR_OPTION`, `ERR_FULL` beyond 100 places, `ERR_CLOSED`.
    */
   here(place: string, who: Json): () => void {
-    const { replicator } = this
-    const { places } = replicator
     checkName('a place', place, 1, topicBytesMax - suffixBytes)
-    const presence = { who: copyOf(who) }
-    replicator.checkOpen()
-    if (!places.has(place) && places.size >= placesMax) throw fullError(`is at no more than ${placesMax} places`)
-    places.set(place, presence)
-    replicator.flushSoon()
-    return () => {
-      if (places.get(place) === presence) places.delete(place)
-      replicator.flushSoon()
-    }
+    return this.replicator.here(place, copyOf(who))
+  }
+
+  /**
+   * Ends the connection, and dials now: for example with a new token, or when an app is active again.
+   * `connect` replaces the option of that name. Handles and unanswered writes stay.
+   *
+   * @throws GossipError `ERR_OPTION` if the address is invalid, or the client cannot dial; `ERR_CLOSED`.
+   */
+  reconnect(connect?: Connect): void {
+    this.replicator.checkOpen()
+    const link = this.checkLink()
+    if (connect !== undefined) link.redirect(connect)
+    this.replicator.reconnect()
   }
 
   /**
@@ -245,7 +256,7 @@ export class Client extends Emitter<ClientEvents> {
     }
     const made = new Class(name, topic, this.replicator, empty as never, compute)
     this.handles.set(key, new WeakRef(made))
-    this.collected.register(made, key)
+    this.collected?.register(made, key)
     return made
   }
 
@@ -256,9 +267,7 @@ export class Client extends Emitter<ClientEvents> {
     if (timeoutMs !== undefined && !(Number.isFinite(timeoutMs) && timeoutMs >= 0)) {
       throw wrongOption('timeoutMs', 'a number of milliseconds', timeoutMs)
     }
-    if (replicator.link === null) {
-      throw misuse('outside of a page, a client needs connect: "wss://…", and in Node 20 the option WebSocket')
-    }
+    this.checkLink()
     replicator.start()
     let check = (): void => {}
     let cancel = check
@@ -279,40 +288,27 @@ export class Client extends Emitter<ClientEvents> {
     })
   }
 
+  /** Returns the link. Throws if the client cannot dial. */
+  private checkLink(): ServerLink {
+    const { link } = this.replicator
+    if (link !== null) return link
+    throw misuse('outside of a page, a client needs connect: "wss://…", and in Node 20 the option WebSocket')
+  }
+
   private review(): void {
     const { status, coherent } = this
     const hasTurned = status.isCurrent !== coherent
-    status.isCurrent = coherent
+    status.setCurrent(coherent)
     status.notify()
     if (hasTurned) this.emit(coherent ? 'coherent' : 'incoherent')
     for (const check of this.waits) check()
   }
 }
 
-/** Returns the WebSocket URL of an address; undefined for a path outside of a page. */
-function urlOf(connect: unknown, { location }: Scope): string | undefined {
-  try {
-    // Without this check, a host name without a scheme would be read as a path.
-    if (typeof connect === 'string' && /^[/.]|:\/\//.test(connect)) {
-      if (location === undefined && /^[/.]/.test(connect)) return undefined
-      // `location.href` begins with `blob:` in a worker that was created from a string.
-      const url = new URL(connect, location?.href.replace(/^blob:/, ''))
-      url.protocol = url.protocol.replace(/^http/, 'ws')
-      if (/^wss?:$/.test(url.protocol) && url.hash === '') return url.href
-    }
-  } catch {} // Safari 16 has no `URL.canParse`.
-  throw wrongOption('connect', 'an address like "wss://example.org/gossip", or in a page "/gossip"', connect)
-}
-
-function checkKeys(options: unknown, known: readonly string[], callee: string): void {
-  if (!isObject(options)) throw misuse(`${callee} takes an object of options, not ${shown(options)}`)
-  for (const key of Object.keys(options)) {
-    if (!known.includes(key)) throw misuse(`${callee} has no option ${shown(key)}; it has ${known.join(', ')}`)
-  }
-}
-
-/** `\p{Cs}` matches half of a surrogate pair, which is not UTF-8. */
-function checkName(what: string, name: unknown, min = 1, max = topicBytesMax): void {
-  if (typeof name === 'string' && name.length >= min && !exceeds(name, max) && !/\p{Cs}/u.test(name)) return
-  throw wrongOption(what, `a string of ${min}–${max} bytes of UTF-8`, name)
+/**
+ * Whether to try `keep`. A page reports a failure. Elsewhere, as while a server renders, the option
+ * applies only if there is an IndexedDB. Reading that global throws where storage is forbidden.
+ */
+function canKeep(scope: Scope): boolean {
+  return scope.location !== undefined || 'indexedDB' in scope
 }

@@ -1,117 +1,109 @@
 /**
- * Stores a page's unanswered writes in IndexedDB, for the option `keep`.
+ * Implements the option `keep`: copies the outbox into IndexedDB, leaves it to the next page, and
+ * takes over the writes of closed pages.
  *
- * Each page has one record, and holds the Web Lock of that record. A record with a free lock was
- * left by a closed page. The page that gets this lock adopts the writes.
+ * A write must not be sent while a record may hold it without its number. The next page would send
+ * it as a new write. Any other write is sent at once, because a page may end before it is stored.
  */
-import type { Pending } from './outbox.js'
-import { uniqueName, type Db, type DbStore, type Locks, type Scope } from './scope.js'
+import { GossipError } from '../../base/errors.js'
+import type { WriteOutbox } from './outbox.js'
+import type { Pending } from './pending.js'
+import { Records } from './records.js'
+import type { Scope } from './scope.js'
 
-const storeName = 'writes'
+export interface KeepEvents {
+  /** The outbox has changed. */
+  change(): void
+  /** Writes that had to wait may be free to be sent. */
+  saved(): void
+  error(error: GossipError): void
+}
 
 export class Keep {
-  /** The keys of the records that this page owns. It writes the first, and deletes the others. */
-  #keys: string[]
-  readonly #locked: Promise<unknown>
-  #unlock = (): void => {}
-  readonly #unlocked = new Promise<void>((resolve) => {
-    this.#unlock = resolve
-  })
-  #db: Promise<Db> | null = null
-  /** Whether the database was ever open. If not, this page has no record. */
-  #wasOpen = false
-  #isClosed = false
-  readonly #scope: Scope
-  readonly #name: string
+  /** The number of running searches for the writes of closed pages. */
+  #adopting = 0
+  #saving = 0
+  /** The version of the outbox at the last save. */
+  #version = 0
+  #records!: Records
+  /** Resolves when the writes that this page has left are stored, or are back in the outbox. */
+  #left: Promise<unknown> | undefined
+  /** Whether a failure was reported since writes were last stored. */
+  #hasFailed = false
 
-  /** `scope` must have IndexedDB and Web Locks. */
-  constructor(scope: Scope, name: string) {
-    this.#scope = scope
-    this.#name = name
-    const key = uniqueName(scope)
-    this.#keys = [key]
-    this.#locked = this.#lock(key)
+  constructor(
+    private readonly scope: Scope,
+    private readonly name: string,
+    private readonly outbox: WriteOutbox,
+    private readonly events: KeepEvents
+  ) {}
+
+  get isAdopting(): boolean {
+    return this.#adopting > 0
   }
 
-  /** Calls `onAdopt` with the writes of each closed page. The next `save` deletes their records. */
-  async adopt(onAdopt: (writes: Pending[]) => void): Promise<void> {
-    for (const key of (await this.#transact((store) => store.getAllKeys())).result) {
-      if (!await this.#lock(key) || this.#isClosed) continue
-      const { result = '[]' } = await this.#transact((store) => store.get(key))
-      if (this.#isClosed) return
-      this.#keys.push(key)
-      onAdopt(JSON.parse(result as string) as Pending[])
-    }
+  /** Starts a new record. Call it first, and again after `leave`. */
+  open(): void {
+    this.#records = new Records(this.scope, `pull-gossip client ${this.name}`)
+    void this.adopt()
   }
 
-  /** Replaces this page's records by these writes, in one transaction. */
-  async save(writes: readonly Pending[]): Promise<void> {
-    const [text, keys] = [writes.length > 0 && JSON.stringify(writes), [...this.#keys]]
-    if (!text && !this.#wasOpen) return
-    await this.#transact((store) => {
-      for (const key of keys) store.delete(key)
-      if (text) store.put(text, keys[0] as string)
-    })
+  mustWait(one: Pending): boolean {
+    return this.#records.mayHoldUnsent(one)
+  }
+
+  /** Takes over the writes of closed pages. */
+  async adopt(): Promise<void> {
+    const records = this.#records
+    this.#adopting += 1
+    await this.#left
+    await records.adopt((writes) => this.outbox.adopt(writes)).catch((cause: unknown) => this.#report(cause))
+    this.#adopting -= 1
+    this.events.change()
   }
 
   /**
-   * Saves these writes, and leaves them to the next page.
+   * Stores the outbox if it has changed. Waits for a running save, unless `isLast`.
    *
-   * The locks are released as soon as the transaction has begun. A page that is being left runs no
-   * more callbacks, and later transactions wait for this one.
-   *
-   * Each further call leaves another record. The database stays open for that, because a page that
-   * is being left cannot open it again.
+   * If that fails, it deletes the old record, and the client goes on without one. If that fails too,
+   * the next call tries again.
    */
-  close(writes: readonly Pending[]): Promise<void> {
-    this.#isClosed = true
-    const saved = this.save(writes)
-    this.#keys = [uniqueName(this.#scope)]
-    this.#db?.then(this.#unlock, this.#unlock)
-    return saved
-  }
-
-  /** Resolves with whether the lock of a record was free. This page then holds it until `close`. */
-  #lock(key: string): Promise<boolean> {
-    const locks = this.#scope.navigator?.locks as Locks
-    return new Promise((resolve, reject) => {
-      locks.request(`${this.#name} ${key}`, { ifAvailable: true }, (lock) => {
-        resolve(lock !== null)
-        return lock && this.#unlocked
-      }).catch(reject)
+  async save(isLast: boolean): Promise<void> {
+    const [records, { outbox }] = [this.#records, this]
+    if (this.#version === outbox.version || (this.#saving > 0 && !isLast)) return
+    const writes = outbox.all
+    this.#version = outbox.version
+    this.#saving += 1
+    const isSaved = await records.save(writes).then(() => {
+      if (writes.length > 0) this.#hasFailed = false
+      return true
+    }, (cause: unknown) => {
+      this.#report(cause)
+      return !records.isClosed && records.save([]).then(() => true, () => false)
     })
+    this.#saving -= 1
+    this.events.saved()
+    if (!isSaved) this.#version = -1
   }
 
-  /** Runs a transaction, and resolves when it is on the disk. Transactions keep their order. */
-  #transact<Result>(run: (store: DbStore) => Result): Promise<Result> {
-    this.#db ??= this.#locked.then(() => this.#open())
-    return this.#db.then((db) => new Promise((resolve, reject) => {
-      const transaction = db.transaction(storeName, 'readwrite', { durability: 'strict' })
-      const result = run(transaction.objectStore(storeName))
-      transaction.oncomplete = () => resolve(result)
-      transaction.onabort = () => reject(transaction.error)
-      transaction.commit()
-    }))
-  }
-
-  #open(): Promise<Db> {
-    return new Promise((resolve, reject) => {
-      const request = (this.#scope.indexedDB as NonNullable<Scope['indexedDB']>).open(this.#name)
-      request.onupgradeneeded = () => request.result.createObjectStore(storeName)
-      request.onerror = () => {
-        this.#db = null
-        reject(request.error)
-      }
-      request.onsuccess = () => {
-        const db = request.result
-        // The database is being deleted, or the browser closed it. The next call opens it again.
-        db.onversionchange = db.onclose = () => {
-          db.close()
-          this.#db = null
-        }
-        this.#wasOpen = true
-        resolve(db)
-      }
+  /**
+   * Moves the writes out of the outbox into a record that any page may take over. If they cannot be
+   * stored, they return to the outbox, except for those that an older record will send.
+   */
+  leave(): Promise<unknown> {
+    const records = this.#records
+    const writes = this.outbox.clear()
+    const left = records.close(writes).catch((cause: unknown) => {
+      this.outbox.adopt(writes.filter((one) => !records.mayHoldUnsent(one)))
+      this.#report(cause)
+      this.events.change()
     })
+    return (this.#left = Promise.all([this.#left, left]))
+  }
+
+  #report(cause: unknown): void {
+    if (this.#hasFailed) return
+    this.#hasFailed = true
+    this.events.error(new GossipError('ERR_DISK', 'keep cannot use IndexedDB; closing the page may lose writes.', { cause }))
   }
 }

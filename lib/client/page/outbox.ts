@@ -5,100 +5,130 @@
  * that visit can tell whether it has the write. Register writes are an exception: their stamp makes
  * a repeat harmless, so they move to the current visit.
  */
-import type { Json } from '../../base/json.js'
 import { windowMax, type Did, type Do, type Hello, type WireWrite } from '../../protocol/wire/client-messages.js'
+import { byAge, PendingIndex, type Pending, type Write } from './pending.js'
+import type { ServerClock } from './server-clock.js'
 
-/** A write of a client, as its events show it. A cleared register has the value undefined. */
-export type Write =
-  { kind: 'counter'; name: string; amount: number } |
-  { kind: 'register'; name: string; value: Json | undefined }
+type Sent = Pending & Required<Pick<Pending, 'sent'>>
 
-/** A write without an answer. `keep` stores these objects, so fields may only be added. */
-export type Pending = {
-  /** Null if the write has moved to a later visit, and only its number remains. */
-  write: Write | null
-  /** The stamp of a register write; 0 until the client knows a server's time. */
-  stamp: number
-  /** Set before the write is first sent. `at` is the server's time then. */
-  sent?: { visit: string; server: string; number: number; at: number }
+type Visit = {
+  /** The unanswered writes, by rising number. There is at least one. */
+  writes: Sent[]
+  /** The last number that was sent on the current connection. */
+  sentTo: number
+  /**
+   * How many writes may be under way. The server ignores the writes after a refused one. So this
+   * falls to 1 at a refusal, and grows with each confirmed write.
+   */
+  window: number
 }
-
-type Sent = Required<Pending>
 
 /** The characters of JSON at which a `do` is full. */
 const batchLength = 16_000
 
 export class WriteOutbox {
-  /** The writes in the order in which they were made. */
-  all: Pending[] = []
+  readonly index = new PendingIndex()
   /** The number of calls of `add`. */
   added = 0
-  /** The value of `added` at each write. The writes of closed pages have none. */
-  readonly #order = new WeakMap<Write, number>()
+  /** Rises with each change that `keep` must store. */
+  version = 0
+  /** All writes, each with the value of `added` when it was made; 0 for those of closed pages. */
+  readonly #all = new Map<Pending, number>()
+  readonly #unsent = new Set<Pending>()
+  readonly #visits = new Map<string, Visit>()
   /** The last number that was given out in the current visit. */
   #count = 0
-  /** For each visit, the last number that was sent on the current connection. */
-  readonly #sentTo = new Map<string, number>()
+  /** The visits that `clear` has removed since the last hello, and whose writes no value includes. */
+  readonly #cleared = new Set<string>()
 
-  /** The number of writes that await an answer. */
-  get size(): number {
-    return this.all.filter(({ write }) => write !== null).length
+  constructor(private readonly clock: ServerClock) {}
+
+  get all(): Pending[] {
+    return [...this.#all.keys()]
   }
 
-  /** Adds a write. It replaces an unsent write to the same register, and inherits its order. */
-  add(write: Write, stamp: number): void {
-    const [replaced] = write.kind === 'register'
-      ? this.remove(({ sent, write: other }) => !sent && other?.kind === write.kind && other.name === write.name)
-      : []
-    this.added += 1
-    this.#order.set(write, replaced ? this.#orderOf(replaced) : this.added)
-    this.all.push({ write, stamp })
+  /**
+   * Adds a write. A register write gets a stamp above `above`. It replaces an unsent write to the
+   * same register, and inherits its order.
+   */
+  add(write: Write, above: number): void {
+    let order = this.added += 1
+    if (write.kind === 'counter') return this.#insert({ write, stamp: 0 }, order)
+    for (const one of this.index.writesTo(write.name)) {
+      above = Math.max(above, one.stamp)
+      if (!one.sent) order = Math.min(order, this.#delete(one))
+    }
+    this.#insert({ write, stamp: this.clock.stamp(above), madeAt: this.clock.madeAt() }, order)
+  }
+
+  /** Adds the writes of a closed page, or this page's own that `keep` gives back. */
+  adopt(writes: readonly Pending[]): void {
+    this.version += 1
+    for (const one of writes) {
+      const { sent } = one
+      if (sent && this.#visits.get(sent.visit)?.writes.some((other) => other.sent.number === sent.number)) continue
+      this.#insert(one, 0, sent && !this.#cleared.has(sent.visit))
+      if (sent) this.#enlist(one as Sent).sort((a, b) => a.sent.number - b.sent.number)
+    }
+    this.#stampOld()
   }
 
   /** Whether one of the first `added` writes awaits its answer. */
   awaits(added: number): boolean {
-    return this.all.some((one) => one.write && this.#orderOf(one) <= added)
+    for (const [{ write }, order] of this.#all) if (write && order <= added) return true
+    return false
   }
 
-  /** Starts the visit of a new connection. */
+  /** Starts the visit of a new connection. Set the clock first. */
   begin(): void {
     this.#count = 0
-    this.#sentTo.clear()
+    this.#cleared.clear()
+    this.retry('')
+    this.#stampOld()
   }
 
   /** Makes `take` return the writes of earlier visits again. */
   retry(current: string): void {
-    for (const visit of this.#sentTo.keys()) if (visit !== current) this.#sentTo.delete(visit)
+    for (const [name, visit] of this.#visits) if (name !== current) visit.sentTo = 0
   }
 
-  /** Gives unsent writes their numbers in the current visit. Returns whether anything changed. */
-  assign({ visit, server }: Hello, at: number, nextStamp: () => number): boolean {
-    const count = this.#count
-    this.#moveRegisters(visit)
-    let room = windowMax - this.all.filter(({ sent }) => sent?.visit === visit).length
-    for (const one of this.all) {
-      if (one.write?.kind === 'register') one.stamp ||= nextStamp()
-      if (one.sent || room === 0) continue
-      room -= 1
-      one.sent = { visit, server, number: this.#count += 1, at }
+  /** Returns the visits of other servers that have a write which was sent before `at`. */
+  overdue(server: string, at: number): string[] {
+    return [...this.#visits.keys()].filter((name) =>
+      this.#visits.get(name)?.writes.some(({ sent }) => sent.server !== server && sent.at < at)
+    )
+  }
+
+  /** Gives unsent writes their numbers in the current visit. */
+  assign({ visit, server }: Hello): void {
+    for (const [name, { writes }] of this.#visits) if (name !== visit) this.#moveRegisters(name, writes)
+    for (const one of this.#unsent) {
+      if ((this.#visits.get(visit)?.writes.length ?? 0) >= windowMax) return
+      this.#unsent.delete(one)
+      one.sent = { visit, server, number: this.#count += 1, at: this.clock.now }
+      this.#enlist(one as Sent)
+      this.version += 1
     }
-    return this.#count > count
   }
 
-  /** Returns the messages for the numbered writes that were not sent on this connection. */
-  take(canSend: (one: Sent) => boolean): Do[] {
+  /**
+   * Returns the messages for the numbered writes that were not sent on this connection. A visit stops
+   * at a write that `mustWait`. With `isLast`, no later call may come, so no window holds.
+   */
+  take(mustWait: (one: Pending) => boolean, isLast: boolean): Do[] {
     const messages: Do[] = []
-    for (const [visit, writes] of this.#byVisit()) {
-      const known = (writes[0] as Sent).sent.number - 1
+    for (const [name, visit] of this.#visits) {
+      const known = (visit.writes[0] as Sent).sent.number - 1
       let length = batchLength
-      for (const one of writes) {
+      for (const one of visit.writes.slice(0, isLast ? Infinity : visit.window)) {
         const { server, number } = one.sent
-        if (number <= (this.#sentTo.get(visit) ?? 0) || !canSend(one)) continue
-        this.#sentTo.set(visit, number)
-        if (length >= batchLength) {
+        if (number <= visit.sentTo) continue
+        if (mustWait(one)) break
+        if (length >= batchLength || number > visit.sentTo + 1) {
           length = 0
-          messages.push([visit, server, known, number, []])
+          messages.push([name, server, known, number, []])
         }
+        visit.sentTo = number
         const write = wireOf(one)
         length += JSON.stringify(write).length
         messages.at(-1)?.[4].push(write)
@@ -108,53 +138,72 @@ export class WriteOutbox {
   }
 
   /** Removes the writes that an answer covers, and returns them in order. */
-  answer([visit, last, code]: Did): Pending[] {
-    const answered = this.remove(({ sent }) => sent?.visit === visit && sent.number <= (last ?? Infinity))
-    // The server has ignored the writes after a refused one.
-    if (code !== undefined && answered.length > 0) this.#sentTo.delete(visit)
-    return answered.sort(byNumber)
+  answer([name, last, code]: Did): Pending[] {
+    const visit = this.#visits.get(name)
+    const answered = visit?.writes.filter(({ sent }) => sent.number <= (last ?? Infinity)) ?? []
+    if (visit === undefined || answered.length === 0) return []
+    for (const one of visit.writes.splice(0, answered.length)) this.#delete(one)
+    if (visit.writes.length === 0) this.#visits.delete(name)
+    visit.window = code === undefined ? visit.window + answered.length : 1
+    if (code !== undefined) visit.sentTo = 0
+    return answered
   }
 
-  /** Removes the writes that match, and returns them. */
-  remove(matches: (one: Pending) => boolean): Pending[] {
-    const removed = this.all.filter(matches)
-    this.all = this.all.filter((one) => !matches(one))
-    return removed
-  }
-
-  #orderOf({ write }: Pending): number {
-    return this.#order.get(write as Write) ?? 0
-  }
-
-  /** Makes the register writes of earlier visits unsent again. A placeholder keeps each number. */
-  #moveRegisters(current: string): void {
-    this.all = this.all.flatMap((one): Pending[] => {
-      const { write, stamp, sent } = one
-      if (write?.kind !== 'register' || !sent || sent.visit === current) return [one]
-      return [{ write: null, stamp, sent }, { write, stamp }]
-    })
-    const awaited = new Set(this.all.map(({ write, sent }) => write && sent?.visit))
-    this.remove(({ write, sent }) => write === null && !awaited.has(sent?.visit))
-  }
-
-  /** Returns the numbered writes of each visit, in order. */
-  #byVisit(): Map<string, Sent[]> {
-    const visits = new Map<string, Sent[]>()
-    for (const one of this.all.filter((other): other is Sent => other.sent !== undefined).sort(byNumber)) {
-      if (!visits.get(one.sent.visit)?.push(one)) visits.set(one.sent.visit, [one])
+  /** Removes all writes, and returns them. */
+  clear(): Pending[] {
+    const { all } = this
+    for (const one of all) {
+      if (one.sent && !this.index.isDoubtful(one)) this.#cleared.add(one.sent.visit)
+      this.#delete(one)
     }
-    return visits
+    this.#visits.clear()
+    return all
   }
-}
 
-/** Returns the writes without the placeholders of moved ones. */
-export function writesOf(pending: readonly Pending[]): Write[] {
-  return pending.flatMap(({ write }) => write ?? [])
-}
+  #insert(one: Pending, order: number, isDoubtful = false): void {
+    this.#all.set(one, order)
+    if (!one.sent) this.#unsent.add(one)
+    this.index.add(one, isDoubtful)
+    this.version += 1
+  }
 
-/** The writes of a closed page are older than this page's own, but may get higher numbers. */
-function byNumber(a: Pending, b: Pending): number {
-  return (a as Sent).sent.number - (b as Sent).sent.number
+  /** Returns the order of the write. The caller removes it from its visit. */
+  #delete(one: Pending): number {
+    const order = this.#all.get(one) as number
+    this.#all.delete(one)
+    this.#unsent.delete(one)
+    this.index.delete(one)
+    this.version += 1
+    return order
+  }
+
+  /** Appends a write to its visit, and returns the writes of that visit. */
+  #enlist(one: Sent): Sent[] {
+    const visit = this.#visits.get(one.sent.visit) ?? { writes: [], sentTo: 0, window: Infinity }
+    this.#visits.set(one.sent.visit, visit)
+    visit.writes.push(one)
+    return visit.writes
+  }
+
+  /** Stamps the register writes that were made before their page had heard a server. */
+  #stampOld(): void {
+    let above = 0
+    for (const one of [...this.#unsent].filter(({ write, stamp }) => write?.kind === 'register' && stamp === 0).sort(byAge)) {
+      above = one.stamp = this.clock.stamp(above, one.madeAt)
+      this.version += 1
+    }
+  }
+
+  /** Makes the register writes of an earlier visit unsent again. A placeholder keeps each number. */
+  #moveRegisters(visit: string, writes: Sent[]): void {
+    for (const [i, one] of writes.entries()) {
+      const { sent, ...unsent } = one
+      if (one.write?.kind !== 'register') continue
+      this.#insert(unsent, this.#delete(one))
+      this.#insert(writes[i] = { write: null, stamp: 0, sent }, 0)
+    }
+    if (writes.every(({ write }) => write === null)) this.answer([visit, null])
+  }
 }
 
 function wireOf({ write, stamp }: Pending): WireWrite {

@@ -1,33 +1,41 @@
 /**
- * Keeps a client in step with its server: sends writes, subscriptions and presence, and applies the
- * answers. Follows the life cycle of the page.
- *
- * With `keep`, a write is stored with its number before it is sent. Otherwise the next page would
- * send it as a new write.
+ * Keeps a client in step with its server: decides when writes, subscriptions and presence are sent,
+ * and applies the answers.
  */
 import { GossipError } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import type { Time } from '../../base/time.js'
+import type { Answer, Hello } from '../../protocol/wire/client-messages.js'
+import type { Connect } from './address.js'
+import { fullError } from './checks.js'
 import { Keep } from './keep.js'
-import { ServerLink, type Backoff } from './server-link.js'
-import { WriteOutbox, writesOf, type Pending, type Write } from './outbox.js'
-import { listsMax, topicsMax, type Answer, type Hello, type Request, type Topic } from '../../protocol/wire/client-messages.js'
+import { followLifeCycle } from './life-cycle.js'
+import { WriteOutbox } from './outbox.js'
+import { writesOf, type Pending, type PendingIndex, type Write } from './pending.js'
+import { Presence } from './presence.js'
 import { uniqueName, type ClientSocketClass, type Scope } from './scope.js'
+import { ServerClock } from './server-clock.js'
+import { ServerLink, type Backoff } from './server-link.js'
+import { Subscriptions } from './subscriptions.js'
 import type { Value, ValueContext } from './values.js'
 
 /** What a replicator reports to its client. */
 export interface ReplicatorEvents {
   refused(write: Write, code: string): void
   unsure(writes: Write[]): void
-  backoff(backoff: Backoff): void
+  backoff(address: string, backoff: Backoff): void
   error(error: unknown): void
-  /** `isCoherent` or the number of pending writes may have changed. */
+  /** Runs a user's listener, and reports what it throws. */
+  call(listener: () => void): void
+  /** A write was added. */
+  write(): void
+  /** `isCoherent`, `isAnswered`, `isSettled` or the number of pending writes may have changed. */
   review(): void
 }
 
-/** `url` and `Socket` are missing while a server renders. `keep` is missing without IndexedDB. */
+/** `connect` and `Socket` are missing while a server renders. */
 export type ReplicatorOptions = {
-  url: string | undefined
+  connect: Connect | undefined
   Socket: ClientSocketClass | undefined
   keep: string | undefined
   scope: Scope
@@ -43,72 +51,57 @@ const retryMsMax = 30_000
 /** A write is unsure if its server cannot be reached this long after the write was sent. */
 const unsureMs = 86_400_000
 
-/** As in kinds/hybrid-clock.ts. The client imports nothing of the store. */
-const stampsPerMs = 1_024
-
 export class Replicator implements ValueContext {
   version = 0
+  lastWrite: Write | null = null
   /** Whether the server has answered all that the client asked when it connected. */
   isCoherent = false
-  readonly outbox = new WriteOutbox()
+  readonly outbox: WriteOutbox
   readonly link: ServerLink | null
-  /** The handles that have subscriptions. */
-  readonly watched = new Set<Value<unknown>>()
-  /** The value of `here` for each place. */
-  readonly places = new Map<string, { who: Json }>()
-  /** The handles that the server knows of on this connection, by topic. */
-  readonly #asked = new Map<string, Value<unknown>>()
-  /** The presence that servers were told of, by name. */
-  readonly #announced = new Map<string, { who: Json }>()
-  /** The end of the names of presence. It is new for each connection. */
+  readonly #subscriptions = new Subscriptions()
+  readonly #presence = new Presence()
+  readonly #clock: ServerClock
+  readonly #keep: Keep | null
+  /** The end of the names of presence on this connection. */
   #suffix = ''
-  #keep: Keep | null = null
-  /** The closed `keep` of a page that is being left. It stores what the page's listeners write. */
-  #leftKeep: Keep | null = null
-  /** Whether the outbox has changed since the last save. */
-  #isUnsaved = false
-  #isSaving = false
-  /** The numbers of writes that `keep` has stored. */
-  readonly #stored = new WeakSet<object>()
-  /** The number of running searches for the writes of closed pages. */
-  #adopting = 0
-  #state: 'idle' | 'running' | 'hidden' | 'closed' = 'idle'
+  /** See life-cycle.ts for `leaving` and `suspended`. */
+  #state: 'idle' | 'running' | 'leaving' | 'suspended' | 'closed' = 'idle'
   #isFlushDue = false
-  /** The server's clock minus this one; null before the first hello. */
-  #offsetMs: number | null = null
-  #lastStamp = 0
   #cancelRetry = (): void => {}
-  readonly #pageListeners = Object.entries({
-    pagehide: (): void => void this.#pause('hidden'),
-    pageshow: () => {
-      if (this.#state === 'hidden') this.#run()
-    },
-    offline: () => {
-      if (this.link?.hello) this.link.fail('ERR_RESET', 'was lost, because the browser is offline')
-    },
-    online: () => this.#hurry(),
-    visibilitychange: () => this.#hurry()
-  })
-  readonly #options: ReplicatorOptions
+  #stopFollowing = (): void => {}
+  readonly #scope: Scope
+  readonly #time: Time
   readonly #events: ReplicatorEvents
 
-  constructor(options: ReplicatorOptions, events: ReplicatorEvents) {
-    this.#options = options
+  constructor({ connect, Socket, keep, scope, time }: ReplicatorOptions, events: ReplicatorEvents) {
+    this.#scope = scope
+    this.#time = time
     this.#events = events
-    const { url, Socket, scope, time } = options
-    this.link = url === undefined || Socket === undefined ? null : new ServerLink({
-      url,
+    this.#clock = new ServerClock(scope)
+    this.outbox = new WriteOutbox(this.#clock)
+    this.#keep = keep === undefined ? null : new Keep(scope, keep, this.outbox, {
+      change: () => {
+        this.#bump(null)
+        this.#flush()
+        this.#subscriptions.notify(() => true)
+        this.#review()
+      },
+      saved: () => this.#flush(),
+      error: (error) => events.error(error)
+    })
+    this.link = connect === undefined || Socket === undefined ? null : new ServerLink(connect, {
       Socket,
       scope,
       time,
-      hello: (hello) => this.#onHello(hello),
+      hello: (hello, dialMs) => this.#onHello(hello, dialMs),
       answer: (answer) => this.#onAnswer(answer),
-      end: (backoff) => this.#onEnd(backoff)
+      end: () => this.#onEnd(),
+      backoff: (address, backoff) => events.backoff(address, backoff)
     })
   }
 
-  get pending(): readonly Pending[] {
-    return this.outbox.all
+  get pending(): PendingIndex {
+    return this.outbox.index
   }
 
   get isClosed(): boolean {
@@ -117,262 +110,193 @@ export class Replicator implements ValueContext {
 
   /** Whether the server has answered all subscriptions. */
   get isAnswered(): boolean {
-    return this.link?.hello != null && [...this.watched].every(({ isCurrent }) => isCurrent)
+    return this.link?.hello != null && this.#subscriptions.isAnswered
   }
 
-  /** Whether the first `added` writes are answered. A hidden page has left its writes to `keep`. */
+  /** Whether the first `added` writes are answered. A suspended page has left its writes to `keep`. */
   isSettled(added = Infinity): boolean {
-    return !this.outbox.awaits(added) && this.#adopting === 0 && this.#state !== 'hidden'
+    return !this.outbox.awaits(added) && !this.#keep?.isAdopting && this.#state !== 'suspended'
   }
 
   /** Starts to dial, unless that has happened. */
   start(): void {
-    if (this.#state !== 'idle' || this.link === null) return
-    for (const [type, listener] of this.#pageListeners) this.#options.scope.addEventListener?.(type, listener)
+    const { link } = this
+    if (this.#state !== 'idle' || link === null) return
+    this.#stopFollowing = followLifeCycle(this.#scope, this.#keep !== null, {
+      leave: () => {
+        if (this.#isActive) this.#state = 'leaving'
+        this.#flush()
+      },
+      suspend: () => void this.#stop('suspended'),
+      resume: () => this.#run(),
+      offline: () => {
+        if (link.hello) link.fail('ERR_RESET', 'was lost, because the browser is offline')
+      }
+    })
     this.#run()
+  }
+
+  /** Replaces the connection. A suspended page dials when it is back. */
+  reconnect(): void {
+    if (this.#isActive) this.link?.restart()
+    else this.start()
   }
 
   /** Ends the link for good. Resolves when `keep` has the unanswered writes. */
   async close(): Promise<void> {
-    for (const [type, listener] of this.#pageListeners) this.#options.scope.removeEventListener?.(type, listener)
-    await this.#pause('closed')
-    this.#reportUnsure(this.outbox.remove(() => true))
+    this.#stopFollowing()
+    await this.#stop('closed')
+    const rest = this.outbox.clear()
+    this.#bump(null)
+    this.#reportUnsure(rest)
   }
 
   watch(value: Value<unknown>, isWatched: boolean): void {
-    const { watched } = this
     if (value.topic === null) return
-    const isList = ({ topic }: Value<unknown>): boolean => (topic as Topic)[2] > 0
-    if (!isWatched) watched.delete(value)
-    else if (watched.size < topicsMax && !(isList(value) && [...watched].filter(isList).length >= listsMax)) watched.add(value)
-    else throw fullError(`subscribes to at most ${topicsMax} names, of which ${listsMax} may be lists`)
-    this.flushSoon()
+    this.#subscriptions.watch(value, isWatched)
+    this.#flushSoon()
   }
 
   write(write: Write, above: number): void {
-    if (this.pending.length >= pendingMax) throw fullError(`holds at most ${pendingMax} writes without an answer`)
+    if (this.pending.size >= pendingMax) throw fullError(`holds at most ${pendingMax} writes without an answer`)
     this.checkOpen()
-    // A list may show the register, too.
-    for (const value of this.watched) if (value.covers(write)) above = Math.max(above, value.rows.get(write.name)?.[1] ?? 0)
-    this.outbox.add(write, write.kind === 'register' && this.#offsetMs !== null ? this.#nextStamp(above) : 0)
-    this.#isUnsaved = true
-    this.flushSoon()
-    if (this.#leftKeep !== null) void this.#leaveWrites(this.#leftKeep)
-    else this.#changed([write])
+    this.outbox.add(write, write.kind === 'register' ? Math.max(above, this.#subscriptions.stampOf(write)) : 0)
+    this.#bump(write)
+    this.#flushSoon()
+    if (this.#state === 'suspended' && this.#keep !== null) return void this.#stop('suspended')
+    // A list that sees every write need not be sorted again.
+    this.#subscriptions.notify((value) => value.isList || value.covers(write))
+    this.#events.write()
+  }
+
+  /** See `Presence.set`. */
+  here(prefix: string, who: Json): () => void {
+    this.checkOpen()
+    const remove = this.#presence.set(prefix, who)
+    this.#flushSoon()
+    return () => {
+      remove()
+      this.#flushSoon()
+    }
   }
 
   call(listener: () => void): void {
-    try {
-      listener()
-    } catch (error) {
-      this.#events.error(error)
-    }
+    this.#events.call(listener)
   }
 
   checkOpen(): void {
     if (this.isClosed) throw new GossipError('ERR_CLOSED', 'the client is closed; nothing was changed.')
   }
 
-  /** Sends what is new after this turn. */
-  flushSoon(): void {
-    this.start()
-    if (this.#isFlushDue) return
-    this.#isFlushDue = true
-    this.#options.time.soon(() => {
-      this.#isFlushDue = false
-      this.#flush()
-    })
+  get #isActive(): boolean {
+    return this.#state === 'running' || this.#state === 'leaving'
   }
 
   #run(): void {
-    const { scope, keep } = this.#options
+    if (!this.#isActive) this.#keep?.open()
     this.#state = 'running'
-    this.#leftKeep = null
-    if (keep !== undefined) this.#keep = new Keep(scope, `pull-gossip client ${keep}`)
-    this.#adopt()
-    this.link?.dial()
-  }
-
-  #hurry(): void {
-    if (this.#state === 'running') this.link?.hurry()
+    this.link?.restart()
   }
 
   /**
    * Ends the link, the timers and the locks. With `keep`, the writes leave this page: while it is
    * in the back/forward cache, another page may send them.
    */
-  #pause(state: 'hidden' | 'closed'): Promise<void> | undefined {
-    const keep = this.#keep
-    if (keep === null) this.#flush()
+  #stop(state: 'suspended' | 'closed'): Promise<unknown> | undefined {
+    const keep = this.#state === 'idle' ? null : this.#keep
+    if (this.#isActive) this.#send(true)
     this.#state = state
-    this.#keep = null
-    this.#leftKeep ??= keep
-    const left = keep === null ? undefined : this.#leaveWrites(keep)
+    const left = keep?.leave()
+    this.#bump(null)
     this.link?.stop()
     return left
   }
 
-  async #leaveWrites(keep: Keep): Promise<void> {
-    this.version += 1
-    await keep.close(this.outbox.remove(() => true)).catch((cause: unknown) => this.reportDisk(cause))
+  /** Flushes after this turn. A page that is being left has no next turn, only microtasks. */
+  #flushSoon(): void {
+    this.start()
+    if (this.#isFlushDue) return
+    this.#isFlushDue = true
+    if (this.#state === 'leaving') queueMicrotask(() => this.#flush())
+    else this.#time.soon(() => this.#flush())
   }
 
-  /** Takes over the writes of closed pages. */
-  #adopt(): void {
-    if (this.#keep === null) return
-    this.#adopting += 1
-    void this.#keep.adopt((writes) => {
-      for (const { sent } of writes) if (sent) this.#stored.add(sent)
-      this.outbox.all.unshift(...writes)
-      this.#isUnsaved = true
-    }).catch((cause: unknown) => this.reportDisk(cause)).then(() => {
-      this.#adopting -= 1
-      this.#flush()
-      this.#changed(null)
-    })
-  }
-
-  /** Numbers the new writes, stores them, and sends all that the server lacks. */
+  /** Sends and stores what is new. */
   #flush(): void {
-    const [keep, link, outbox] = [this.#keep, this.link, this.outbox]
-    const hello = link?.hello
-    if (hello && outbox.assign(hello, this.#serverNow, () => this.#nextStamp(0))) this.#isUnsaved = true
-    if (keep !== null && this.#isUnsaved && !this.#isSaving) void this.#save(keep)
-    if (!hello || this.#adopting > 0) return
-    const writes = outbox.take(({ sent }) => keep === null || this.#stored.has(sent))
+    this.#isFlushDue = false
+    if (!this.#isActive) return
+    const isLast = this.#state === 'leaving'
+    this.#send(isLast)
+    void this.#keep?.save(isLast)
+    if (this.link?.hello) this.#review()
+  }
+
+  /** Numbers the new writes, and sends all that the server lacks. `isLast`: nothing can wait. */
+  #send(isLast: boolean): void {
+    const [keep, { link, outbox }] = [this.#keep, this]
+    if (!link?.hello) return
+    outbox.assign(link.hello)
+    // The first values should include the writes of closed pages.
+    if (keep?.isAdopting && !isLast) return
+    const writes = outbox.take((one) => keep?.mustWait(one) === true, isLast).map((one) => ({ do: one }))
     // Writes go before subscriptions, so that no value includes a write that seems unanswered.
-    link.send([...writes.map((one) => ({ do: one })), ...this.#topicRequests(), ...this.#presenceRequests()])
-    this.#review()
+    link.send([...writes, ...this.#subscriptions.takeRequests(), ...this.#presence.takeRequests(this.#suffix)])
   }
 
-  /**
-   * Stores the outbox. If that fails, it deletes the old record, and the client goes on without
-   * one. If that fails too, new writes wait until a later attempt succeeds.
-   */
-  async #save(keep: Keep): Promise<void> {
-    const numbered = this.pending.flatMap(({ sent }) => sent ?? [])
-    this.#isUnsaved = false
-    this.#isSaving = true
-    const isSaved = await keep.save(this.pending).then(() => true, (cause: unknown) => {
-      this.reportDisk(cause)
-      return this.#keep === keep && keep.save([]).then(() => true, () => false)
-    })
-    this.#isSaving = false
-    if (isSaved) {
-      for (const sent of numbered) this.#stored.add(sent)
-    }
-    if (isSaved || this.#keep !== keep) this.#flush()
-    else this.#isUnsaved = true
-  }
-
-  #topicRequests(): Request[] {
-    const [asked, watched] = [this.#asked, this.watched]
-    const requests: Request[] = []
-    for (const [key, value] of asked) {
-      if (watched.has(value)) continue
-      asked.delete(key)
-      value.isCurrent = false
-      requests.push({ drop: value.topic as Topic })
-    }
-    for (const value of watched) {
-      const key = JSON.stringify(value.topic)
-      if (!asked.has(key)) requests.push({ want: value.topic as Topic })
-      asked.set(key, value)
-    }
-    return requests
-  }
-
-  /** Also removes the names of earlier connections, whose end the server may not have noticed. */
-  #presenceRequests(): Request[] {
-    const announced = this.#announced
-    const current = new Map([...this.places].map(([place, presence]) => [place + this.#suffix, presence]))
-    const requests: Request[] = []
-    for (const name of announced.keys()) if (!current.has(name) && announced.delete(name)) requests.push({ here: [name] })
-    for (const [name, presence] of current) {
-      if (announced.get(name) !== presence) requests.push({ here: [name, presence.who] })
-      announced.set(name, presence)
-    }
-    return requests
-  }
-
-  #onHello(hello: Hello): void {
-    const { scope } = this.#options
-    this.#offsetMs = hello.now - scope.Date.now()
-    this.#suffix = uniqueName(scope)
+  #onHello(hello: Hello, dialMs: number): void {
+    this.#clock.set(hello.now, dialMs)
+    this.#suffix = uniqueName(this.#scope)
     this.outbox.begin()
+    this.#bump(null)
     this.#retryAfter(retryMsMin, hello)
     this.#flush()
   }
 
   /** Resends the writes of earlier visits, and looks again for those of closed pages. */
   #retryAfter(ms: number, hello: Hello): void {
-    const { server } = hello
-    this.#cancelRetry = this.#options.time.after(ms, () => {
+    this.#cancelRetry = this.#time.after(ms, () => {
       this.#retryAfter(Math.min(2 * ms, retryMsMax), hello)
       // An old write is first retried a few times, because the page may have been offline for a day.
-      const unsureBefore = ms < retryMsMax ? 0 : this.#serverNow - unsureMs
-      const unsure = this.pending.flatMap(({ sent }) => (
-        sent && sent.server !== server && sent.at < unsureBefore ? sent.visit : []
-      ))
+      const overdue = ms < retryMsMax ? [] : this.outbox.overdue(hello.server, this.#clock.now - unsureMs)
       this.outbox.retry(hello.visit)
-      this.#adopt()
-      this.#onAnswer({ did: [...new Set(unsure)].map((visit) => [visit, null]) })
+      void this.#keep?.adopt()
+      this.#onAnswer({ did: overdue.map((visit) => [visit, null]) })
       this.#flush()
     })
   }
 
   /** Applies values and confirmations together, before any listener runs. */
   #onAnswer({ is = [], did = [], no = [] }: Answer): void {
-    const updated = new Set<Value<unknown>>()
-    for (const [topic, isWhole, rows] of is) {
-      const value = this.#asked.get(JSON.stringify(topic))
-      if (value === undefined) continue
-      if (isWhole) value.rows.clear()
-      value.isCurrent ||= isWhole
-      for (const row of rows) {
-        // A row without a value removes its name from a list.
-        if (row.length > 2 || topic[2] === 0) value.rows.set(row[0], row)
-        else value.rows.delete(row[0])
-      }
-      updated.add(value)
-    }
+    const updated = this.#subscriptions.receive(is)
     const outcomes = did.map((one) => [this.outbox.answer(one), one] as const)
     const answered = outcomes.flatMap(([writes]) => writesOf(writes))
-    if (outcomes.some(([writes]) => writes.length > 0)) {
-      this.#isUnsaved = true
-      this.flushSoon()
-    }
-    this.version += 1
+    if (outcomes.some(([writes]) => writes.length > 0)) this.#flushSoon()
+    this.#bump(null)
     for (const [writes, [, last, code]] of outcomes) {
       const refused = writes.at(-1)?.write
       if (code !== undefined && refused) this.#events.refused(refused, code)
       if (last === null) this.#reportUnsure(writes)
     }
-    for (const [name, code] of no) this.#events.refused({ kind: 'register', name, value: this.#announced.get(name)?.who }, code)
-    this.#changed(answered, updated)
+    for (const [name, code] of no) this.#events.refused({ kind: 'register', name, value: this.#presence.whoOf(name) }, code)
+    this.#subscriptions.notify((value) => updated.has(value) || answered.some((write) => value.covers(write)))
+    this.#review()
   }
 
-  #onEnd(backoff: Backoff | null): void {
+  #onEnd(): void {
     this.#cancelRetry()
-    for (const value of this.#asked.values()) value.isCurrent = false
-    this.#asked.clear()
+    this.#subscriptions.reset()
     this.isCoherent = false
     this.#review()
-    if (backoff !== null) this.#events.backoff(backoff)
   }
 
-  /** Notifies the `updated` handles and those that show one of `writes`; with null, all. */
-  #changed(writes: readonly Write[] | null, updated?: ReadonlySet<Value<unknown>>): void {
+  /** Makes handles compute their values again. `write` is the only change, if there is but one. */
+  #bump(write: Write | null): void {
     this.version += 1
-    for (const value of [...this.watched]) {
-      if (writes === null || updated?.has(value) === true || writes.some((write) => value.covers(write))) value.notify()
-    }
-    this.#review()
+    this.lastWrite = write
   }
 
   #review(): void {
     this.isCoherent ||= this.isAnswered
-    this.version += 1
     this.#events.review()
   }
 
@@ -380,20 +304,4 @@ export class Replicator implements ValueContext {
     const writes = writesOf(pending)
     if (writes.length > 0) this.#events.unsure(writes)
   }
-
-  reportDisk(cause: unknown): void {
-    this.#events.error(new GossipError('ERR_DISK', 'keep cannot use IndexedDB; closing the page may lose writes.', { cause }))
-  }
-
-  get #serverNow(): number {
-    return this.#options.scope.Date.now() + (this.#offsetMs ?? 0)
-  }
-
-  #nextStamp(above: number): number {
-    return (this.#lastStamp = Math.max(Math.floor(this.#serverNow) * stampsPerMs, this.#lastStamp + 1, above + 1))
-  }
-}
-
-export function fullError(what: string): GossipError {
-  return new GossipError('ERR_FULL', `a client ${what}; nothing was changed.`)
 }

@@ -1,13 +1,16 @@
 /**
  * Declares the globals that a client uses. Tests replace them, and Node lacks most.
  */
+import type { WakeScope } from '../../base/wake.js'
 
 /** The part of the WebSocket API that a client uses. */
 export interface ClientSocket {
   binaryType: string
   send(text: string): void
   close(code: number): void
-  addEventListener(type: 'error', listener: () => void): void
+  /** Only in the package `ws`. */
+  terminate?(): void
+  addEventListener(type: 'error', listener: (event: object) => void): void
   addEventListener(type: 'message', listener: (event: { data: unknown }) => void): void
   addEventListener(type: 'close', listener: (event: { code: number; reason: string }) => void): void
 }
@@ -50,15 +53,12 @@ export interface Locks {
   request(name: string, options: { ifAvailable: true }, hold: (lock: unknown) => unknown): Promise<unknown>
 }
 
-export interface Scope {
-  readonly Date: { now(): number }
+export interface Scope extends WakeScope {
   readonly Math: { random(): number }
   readonly WebSocket?: ClientSocketClass | undefined
   readonly location?: { href: string } | undefined
   readonly indexedDB?: { open(name: string): DbRequest<Db> } | undefined
   readonly navigator?: { locks?: Locks } | undefined
-  addEventListener?(type: string, listener: () => void): void
-  removeEventListener?(type: string, listener: () => void): void
 }
 
 /** Returns a name that no other page has. It need not be secret. */

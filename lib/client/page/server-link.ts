@@ -4,21 +4,26 @@
 import { GossipError, type GossipErrorCode } from '../../base/errors.js'
 import type { Time } from '../../base/time.js'
 import { subprotocol, type Answer, type Hello, type Request } from '../../protocol/wire/client-messages.js'
+import { probeMs, watchWakes } from '../../base/wake.js'
+import { urlOf, withoutSecrets, type Connect } from './address.js'
+import { createDecoder } from './decoder.js'
 import type { ClientSocket, ClientSocketClass, Scope } from './scope.js'
 
 /** The argument of the event `backoff`. */
 export type Backoff = { waitMs: number; failures: number; error: Error | null }
 
-/** What a link dials, and whom it calls. */
+/** How a link dials, and whom it calls. */
 export type LinkContext = {
-  url: string
   Socket: ClientSocketClass
   scope: Scope
   time: Time
-  hello(hello: Hello): void
+  /** `dialMs` is the time from the dial to the hello. */
+  hello(hello: Hello, dialMs: number): void
   answer(answer: Answer): void
-  /** The connection has ended. `backoff` is null unless the link dials again by itself. */
-  end(backoff: Backoff | null): void
+  /** The connection has ended. */
+  end(): void
+  /** The link dials again by itself. */
+  backoff(address: string, backoff: Backoff): void
 }
 
 /** The defaults of the limits with these names. A client has no option `limits`. */
@@ -26,6 +31,9 @@ const dialMs = 10_000
 const backoffMsMin = 200
 const backoffMsMax = 30_000
 const stableMs = 10_000
+
+/** How long a closed socket waits for the server's close. `ws` would wait 30 seconds. */
+const lingerMs = 1_000
 
 /** A server sends a message at least every second `pingMs`. */
 const silentPings = 3
@@ -43,50 +51,50 @@ const byeCodes: Record<string, GossipErrorCode> = { key: 'ERR_KEY', right: 'ERR_
 export class ServerLink {
   /** The server's hello; null while there is no connection. */
   hello: Hello | null = null
-  #socket: ClientSocket | null = null
+  #connect: Connect
+  /** The last address as it was given, without its secrets. */
+  #address = ''
+  /** The dial or the connection. It has no socket while `connect` is awaited. */
+  #current: { socket?: ClientSocket } | null = null
   #failures = 0
   #helloAt = 0
+  /** When the socket was made, or last got data. This is the page's clock, which runs in a sleep. */
+  #heardAt = 0
   /** Cancels the timer: the next dial, or the timeout of the connection. */
   #cancelTimer = (): void => {}
+  #stopWatching: (() => void) | null = null
   readonly #context: LinkContext
 
-  constructor(context: LinkContext) {
+  constructor(connect: Connect, context: LinkContext) {
+    this.#connect = connect
     this.#context = context
   }
 
   /** Whether a connection is open or opening. */
   get isActive(): boolean {
-    return this.#socket !== null
+    return this.#current !== null
   }
 
-  /** Dials now, unless a connection is open or opening. */
-  dial(): void {
-    if (this.#socket !== null) return
-    const socket = this.#socket = new this.#context.Socket(this.#context.url, subprotocol)
-    const decoder = new TextDecoder()
-    let rest = ''
-    socket.binaryType = 'arraybuffer'
-    // A close event follows every error. Without this listener, `ws` would throw the error.
-    socket.addEventListener('error', () => {})
-    socket.addEventListener('close', ({ code, reason }) => {
-      if (this.#socket !== socket) return
-      if (code === refused) this.fail('ERR_RIGHT', `refused this client: ${reason.replace(/\.$/, '')}`)
-      else this.fail('ERR_RESET', this.hello ? 'was lost' : 'was not reached')
-    })
-    socket.addEventListener('message', ({ data }) => {
-      const chunk = typeof data === 'string' ? data : decoder.decode(data as ArrayBuffer, { stream: true })
-      const texts = (rest + chunk).split('\n\n')
-      rest = texts.pop() as string
-      for (const text of texts) if (this.#socket === socket) this.#receive(text)
-      if (this.#socket === socket && this.hello) this.#expect(silentPings * this.hello.pingMs)
-    })
-    this.#expect(dialMs)
+  /**
+   * Sets the address of later dials.
+   *
+   * @throws GossipError `ERR_OPTION`
+   */
+  redirect(connect: Connect): void {
+    if (typeof connect !== 'function') urlOf(connect, this.#context.scope)
+    this.#connect = connect
   }
 
-  /** Dials now, and restarts the backoff, because the network may be back. */
-  hurry(): void {
+  /** Dials now. Ends a connection that is open or opening. */
+  restart(): void {
+    const { scope, time } = this.#context
+    this.#stopWatching ??= watchWakes(scope, time, () => this.#onWake())
     this.#failures = 0
-    this.dial()
+    // The dial comes first, because a listener of the end may close the client.
+    const { hello } = this
+    this.#drop()
+    void this.#dial()
+    if (hello) this.#context.end()
   }
 
   send(requests: readonly Request[]): void {
@@ -94,29 +102,91 @@ export class ServerLink {
     for (const request of requests) {
       text += `${JSON.stringify(request)}\n\n`
       if (text.length < messageLength && request !== requests.at(-1)) continue
-      this.#socket?.send(text)
+      this.#current?.socket?.send(text)
       text = ''
     }
   }
 
   /** Ends the connection, and stops dialling. */
-  stop(backoff: Backoff | null = null): void {
-    const socket = this.#socket
-    if (backoff === null) this.#cancelTimer()
-    this.#socket = this.hello = null
-    socket?.close(normal)
-    this.#context.end(backoff)
+  stop(): void {
+    this.#stopWatching?.()
+    this.#stopWatching = null
+    this.#cancelTimer()
+    this.#drop()
+    this.#context.end()
   }
 
   /** Ends the connection, and dials again later. `what` continues "the server at … ". */
   fail(code: GossipErrorCode, what: string, cause?: unknown): void {
-    if (this.hello && this.#context.time.now() >= this.#helloAt + stableMs) this.#failures = 0
-    const waitMs = Math.ceil(this.#context.scope.Math.random() * Math.min(backoffMsMax, backoffMsMin * 2 ** this.#failures))
-    // The query may hold a token.
-    const [address] = this.#context.url.split('?')
-    const error = new GossipError(code, `the server at ${address} ${what}; writes wait for the next dial.`, { cause })
-    this.#setTimer(waitMs, () => this.dial())
-    this.stop({ waitMs, failures: this.#failures += 1, error })
+    const [context, address] = [this.#context, this.#address]
+    if (this.hello && context.time.now() >= this.#helloAt + stableMs) this.#failures = 0
+    const waitMs = Math.ceil(context.scope.Math.random() * Math.min(backoffMsMax, backoffMsMin * 2 ** this.#failures))
+    const error = new GossipError(code, `the server ${address && `at ${address} `}${what}; writes wait for the next dial.`, {
+      cause
+    })
+    const failures = this.#failures += 1
+    this.#setTimer(waitMs, () => void this.#dial())
+    this.#drop()
+    context.end()
+    context.backoff(address, { waitMs, failures, error })
+  }
+
+  /** Never rejects. A function in `connect` is called after this turn, when its client exists. */
+  async #dial(): Promise<void> {
+    const [connect, current] = [this.#connect, this.#current = {}]
+    this.#expect(dialMs)
+    try {
+      const address = typeof connect === 'string' ? connect : await Promise.resolve().then(connect)
+      if (this.#current === current) this.#open(address, current)
+    } catch (cause) {
+      // The cause itself is not passed on, because it may show the token.
+      if (this.#current === current) this.fail('ERR_OPTION', `could not be dialled${detailOf(cause)}`)
+    }
+  }
+
+  #open(address: string, current: { socket?: ClientSocket }): void {
+    const { Socket, scope } = this.#context
+    const url = urlOf(address, scope)
+    this.#address = withoutSecrets(address)
+    this.#heardAt = scope.Date.now()
+    const socket = current.socket = new Socket(url, subprotocol)
+    const decode = createDecoder()
+    let rest = ''
+    const onEnd = (event: { code?: number; reason?: string }): void => {
+      if (this.#current !== current) return
+      if (event.code === refused) this.fail('ERR_RIGHT', `refused this client: ${event.reason?.replace(/\.$/, '')}`)
+      else this.fail('ERR_RESET', (this.hello ? 'was lost' : 'was not reached') + detailOf(event))
+    }
+    socket.binaryType = 'arraybuffer'
+    // The WebSocket of Node 22 emits no `close` after a failed dial.
+    socket.addEventListener('error', onEnd)
+    socket.addEventListener('close', onEnd)
+    socket.addEventListener('message', ({ data }) => {
+      const texts = (rest + (typeof data === 'string' ? data : decode(data as ArrayBuffer))).split('\n\n')
+      rest = texts.pop() as string
+      for (const text of texts) if (this.#current === current) this.#receive(text)
+      if (this.#current !== current || !this.hello) return
+      this.#heardAt = scope.Date.now()
+      this.#expect(silentPings * this.hello.pingMs)
+    })
+  }
+
+  /** Closes the socket, and ignores its later events. */
+  #drop(): void {
+    const socket = this.#current?.socket
+    this.#current = this.hello = null
+    socket?.close(normal)
+    if (socket?.terminate) this.#context.time.after(lingerMs, () => socket.terminate?.(), true)
+  }
+
+  /** Dials without a backoff, or tests the connection: it may have died without a word. */
+  #onWake(): void {
+    const { hello } = this
+    const isSilent = hello && this.#context.scope.Date.now() > this.#heardAt + silentPings * hello.pingMs
+    if (this.#current === null || isSilent) return this.restart()
+    this.#failures = 0
+    if (hello) this.send([{ do: [hello.visit, hello.server, 0, 1, []] }])
+    this.#expect(probeMs)
   }
 
   #receive(text: string): void {
@@ -133,7 +203,7 @@ export class ServerLink {
     if (!this.hello || ping) this.send([{}])
     if (this.hello) return this.#context.answer(message)
     this.#helloAt = this.#context.time.now()
-    this.#context.hello(this.hello = message as Hello)
+    this.#context.hello(this.hello = message as Hello, this.#context.scope.Date.now() - this.#heardAt)
   }
 
   #expect(ms: number): void {
@@ -144,4 +214,10 @@ export class ServerLink {
     this.#cancelTimer()
     this.#cancelTimer = this.#context.time.after(ms, run)
   }
+}
+
+/** Returns the message of an error or an error event, in brackets. Browsers give events none. */
+function detailOf(cause: unknown): string {
+  const message = (cause as { message?: unknown } | null | undefined)?.message
+  return typeof message === 'string' && message !== '' ? ` (${withoutSecrets(message)})` : ''
 }

@@ -5,7 +5,7 @@
 import { misuse, shown, wrongOption } from '../../base/errors.js'
 import { textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
-import type { Pending, Write } from './outbox.js'
+import type { PendingIndex, Write } from './pending.js'
 import type { Row, Topic } from '../../protocol/wire/client-messages.js'
 
 /** The result of a read. */
@@ -19,7 +19,9 @@ export type Reading<T> = {
 export interface ValueContext {
   /** Rises whenever a value may have changed. */
   readonly version: number
-  readonly pending: readonly Pending[]
+  /** The write that has caused the last rise of `version`; null if anything else has. */
+  readonly lastWrite: Write | null
+  readonly pending: PendingIndex
   /** Called before the first subscription of a handle, and after its last. */
   watch(value: Value<unknown>, isWatched: boolean): void
   /** `above` is the stamp that a register write must exceed. */
@@ -33,10 +35,12 @@ const depthMax = 64
 
 /** A value that can be read and subscribed to. `useValue` of `pull-gossip/react` takes it. */
 export class Value<T> extends Shown {
-  /** @internal The server's last rows, by name. */
-  readonly rows = new Map<string, Row>()
   /** @internal Whether the server has answered the subscription on the current connection. */
   isCurrent = false
+  /** The server's last rows, by name. */
+  private readonly rows = new Map<string, Row>()
+  /** Those rows with the unanswered writes applied, sorted by name. */
+  private merged: Row[] = []
   private readonly listeners = new Set<() => void>()
   private cached: { version: number; text: string | undefined; value: T } | undefined
   /** The JSON of the value for which the listeners were last called. */
@@ -62,9 +66,15 @@ export class Value<T> extends Shown {
    * sends values only while there is a subscription.
    */
   get value(): T {
-    const { cached, context: { version } } = this
-    if (cached?.version === version) return cached.value
-    const fresh = this.compute(this.merged()) as T
+    const { cached, topic, context: { version, lastWrite } } = this
+    if (cached?.version === version && topic !== null) return cached.value
+    if (cached?.version !== version - 1 || lastWrite === null || topic === null) this.mergeAll()
+    else if (this.covers(lastWrite)) this.mergeOne(lastWrite)
+    else {
+      cached.version = version
+      return cached.value
+    }
+    const fresh = this.compute(this.merged) as T
     const text = JSON.stringify(fresh) as string | undefined
     this.cached = { version, text, value: cached && cached.text === text ? cached.value : fresh }
     return this.cached.value
@@ -101,6 +111,32 @@ export class Value<T> extends Shown {
     }
   }
 
+  /** @internal */
+  get isList(): boolean {
+    return (this.topic?.[2] ?? 0) > 0
+  }
+
+  /** @internal */
+  setCurrent(isCurrent: boolean): void {
+    this.isCurrent = isCurrent
+  }
+
+  /** @internal Takes rows of the server. With `isWhole`, they replace all earlier ones. */
+  receive(rows: readonly Row[], isWhole: boolean): void {
+    if (isWhole) this.rows.clear()
+    this.isCurrent ||= isWhole
+    for (const row of rows) {
+      // A row without a value removes its name from a list.
+      if (row.length > 2 || !this.isList) this.rows.set(row[0], row)
+      else this.rows.delete(row[0])
+    }
+  }
+
+  /** @internal Returns the stamp of the server's row of a name, or 0. */
+  stampOf(name: string): number {
+    return this.rows.get(name)?.[1] ?? 0
+  }
+
   /** @internal Whether a write changes this value. */
   covers({ kind, name }: Write): boolean {
     const { topic } = this
@@ -120,17 +156,30 @@ export class Value<T> extends Shown {
     return this.cached?.text
   }
 
-  /** Returns the server's rows with the unanswered writes applied, sorted by name. */
-  private merged(): Row[] {
-    const rows = new Map(this.rows)
-    for (const { write, stamp } of this.context.pending) {
-      if (write === null || !this.covers(write)) continue
-      const [, before = 0, value = 0] = rows.get(write.name) ?? []
-      if (write.kind === 'counter') rows.set(write.name, [write.name, 0, (value as number) + write.amount])
-      else if (stamp === 0 || stamp > before) rows.set(write.name, [write.name, stamp, write.value] as Row)
-    }
-    return [...rows.values()].filter((row) => row[2] !== undefined).sort((a, b) => (a[0] < b[0] ? -1 : 1))
+  private mergeAll(): void {
+    if (this.topic === null) return
+    const [[kind, prefix], { rows, context: { pending } }] = [this.topic, this]
+    const written = this.isList ? [...pending.names(kind)].filter((name) => name.startsWith(prefix)) : [prefix]
+    const names = [...new Set([...rows.keys(), ...written])].sort()
+    this.merged = names.map((name) => pending.apply(kind, name, rows.get(name))).filter(hasValue)
   }
+
+  /** Updates only the row of a write, so that a long list is not sorted for each one. */
+  private mergeOne({ kind, name }: Write): void {
+    const { merged } = this
+    let [low, high] = [0, merged.length]
+    while (low < high) {
+      const middle = (low + high) >> 1
+      if ((merged[middle] as Row)[0] < name) low = middle + 1
+      else high = middle
+    }
+    const row = this.context.pending.apply(kind, name, this.rows.get(name))
+    merged.splice(low, merged[low]?.[0] === name ? 1 : 0, ...[row].filter(hasValue))
+  }
+}
+
+function hasValue(row: Row | undefined): row is Row {
+  return row?.[2] !== undefined
 }
 
 /** A client's handle on a counter of safe integers. */
@@ -175,7 +224,7 @@ export class Register<T = Json> extends Value<T | undefined> {
   }
 
   private put(value: Json | undefined): Reading<T | undefined> {
-    this.context.write({ kind: 'register', name: this.name, value }, this.rows.get(this.name)?.[1] ?? 0)
+    this.context.write({ kind: 'register', name: this.name, value }, this.stampOf(this.name))
     return this.read()
   }
 }

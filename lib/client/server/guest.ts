@@ -54,10 +54,10 @@ export class Guest implements RowReader {
   hasSpoken = false
   /** Whether a round has built a message that waits for the journal. */
   isInRound = false
-  /** Whether a round has skipped this guest, because its connection was full. */
-  isSkipped = false
-  /** The number of names that the last `build` looked at. */
+  /** The number of names that the last `beginRound` looked at. */
   steps = 0
+  /** Whether a round has skipped this guest, because its connection was full. */
+  #isSkipped = false
   #hasHello = false
   /** Whether a message was sent since the last `beat`. */
   #wasSent = false
@@ -80,7 +80,7 @@ export class Guest implements RowReader {
     this.socket = new ClientSocket(connection, server.store.core, {
       frame: (frame) => this.#onFrame(frame),
       drain: () => {
-        if (this.isSkipped) server.schedule(this, this.#did.size > 0)
+        if (this.#isSkipped) server.schedule(this, this.#did.size > 0)
       },
       pause: () => server.schedule(this, true),
       end: (error) => server.fail(this, error)
@@ -111,8 +111,14 @@ export class Guest implements RowReader {
     this.server.schedule(this, false)
   }
 
-  /** Returns the pieces of the next message, from the current values; none if nothing is new. */
-  build(): string[] {
+  /**
+   * Returns the pieces of the next message, from the current values; none if nothing is new. Returns
+   * null while the connection is full. The guest then asks for a round when it has room again.
+   */
+  beginRound(): string[] | null {
+    this.isInRound = this.socket.isReady
+    this.#isSkipped = !this.isInRound
+    if (this.#isSkipped) return null
     this.steps = 0
     if (!this.#hasHello) {
       const { replica } = this.server.store
@@ -131,8 +137,9 @@ export class Guest implements RowReader {
     return pieces
   }
 
-  /** Sends a message of `build`. */
-  send(pieces: string[]): void {
+  /** Sends the message of `beginRound`. */
+  endRound(pieces: string[]): void {
+    this.isInRound = false
     if (pieces.length === 0) return
     this.#wasSent = true
     this.socket.send(pieces)
@@ -147,6 +154,7 @@ export class Guest implements RowReader {
 
   /** Ends the subscriptions and the presence. */
   leave(): void {
+    this.isInRound = false
     for (const subscription of this.#subscriptions.values()) subscription.end()
     this.#subscriptions.clear()
     this.presence.leaveAll()

@@ -4,7 +4,7 @@
  * Each register expires after `timeoutMs` unless it is renewed. So the clients of a server that has
  * crashed disappear, too.
  */
-import { placesMax } from '../../protocol/wire/client-messages.js'
+import { presencesMax } from '../../protocol/wire/client-messages.js'
 import { isGossipError } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import type { Store } from '../../host/store/store.js'
@@ -19,7 +19,7 @@ export class Presence {
   /** Writes `who` to a register, or without `who` clears it. Returns a refusal's code, or null. */
   set(name: string, who: Json | undefined, writes: Writes): string | null {
     const wasHere = this.#names.delete(name)
-    const code = this.#names.size >= placesMax ? 'ERR_FULL' : refusalOf(name, who, writes) ?? this.#refusalOfName(name)
+    const code = this.#names.size >= presencesMax ? 'ERR_FULL' : refusalOf(name, who, writes) ?? this.#refusalOfName(name)
     if (code === null && who !== undefined) {
       const failure = attempt(() => this.store.register(name).write(who, { expire: this.#expire }))
       if (failure === null) this.#names.set(name, who)
@@ -29,7 +29,7 @@ export class Presence {
     return who === undefined ? null : code
   }
 
-  /** Leaves the places for which the client has lost its right. Returns their names and codes. */
+  /** Clears the registers for which the client has lost its right. Returns their names and codes. */
   review(writes: Writes): [name: string, code: string][] {
     return [...this.#names].flatMap(([name, who]) => {
       const code = refusalOf(name, who, writes)

@@ -62,7 +62,6 @@ export class Rounds {
     this.#due.delete(guest)
     this.#awaited.delete(guest)
     this.#slow.delete(guest)
-    guest.isInRound = false
   }
 
   /** Schedules a full round, because a view has changes. */
@@ -142,10 +141,9 @@ export class Rounds {
       if (stepsLeft <= 0) break
       this.#due.delete(guest)
       this.#awaited.delete(guest)
-      guest.isInRound = guest.socket.isReady
-      guest.isSkipped = !guest.isInRound
-      if (guest.isSkipped) continue
-      messages.set(guest, guest.build())
+      const pieces = guest.beginRound()
+      if (pieces === null) continue
+      messages.set(guest, pieces)
       stepsLeft -= messageSteps + guest.steps
     }
     return messages
@@ -155,9 +153,8 @@ export class Rounds {
   #send(messages: ReadonlyMap<Guest, string[]>, error: Error | null): Guest[] {
     const guests = [...messages.keys()].filter(({ isInRound }) => isInRound)
     for (const guest of guests) {
-      guest.isInRound = false
       if (error !== null) this.drop(guest, 'disk')
-      else guest.send(messages.get(guest) as string[])
+      else guest.endRound(messages.get(guest) as string[])
       if (guest.socket.unsentLength > 0) this.#slow.add(guest)
     }
     this.#dropSlowest()

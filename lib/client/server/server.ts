@@ -107,7 +107,7 @@ export class ClientServer implements GuestContext {
     const { host, replica } = this.store
     const [target = ''] = writes[1].split('~')
     if (target !== host) return this.passing.pass(target, writes, guest)
-    if (replica.writer === null) {
+    if (replica.writer === null && writes[4].length > 0) {
       this.#warnOnce(
         'journal',
         `${host} confirms the writes of clients without a journal, so a crash can lose them. Give it one.`
@@ -118,7 +118,7 @@ export class ClientServer implements GuestContext {
 
   greeted({ link }: Guest): void {
     this.#limits.countHello(link)
-    link.peer = { host: clientHost, life: '', isNode: false }
+    link.identify({ host: clientHost, life: '', isNode: false })
   }
 
   schedule(guest: Guest, isAwaited: boolean): void {

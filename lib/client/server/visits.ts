@@ -3,7 +3,8 @@
  *
  * A visit is named `at-random`, where `at` is the server's clock. The table forgets the visits that
  * were unused longest. `floor` is the highest `at` that it has forgotten. So an unknown visit above
- * the floor has never written, and any other one may have.
+ * the floor has never written, and any other one may have. No visit has begun above `ceiling`, which
+ * holds even if the clock is set back.
  *
  * The table has a random id, which is part of the server's name. The id changes whenever the table
  * may have lost entries: with each new life of the host, or if a journal lacks the table.
@@ -15,7 +16,8 @@ import { visitKey } from '../../protocol/persistence/entries.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Writes } from './writes.js'
 
-type Head = [life: string, id: string, floor: number]
+/** A table of 0.3.0 has no ceiling. */
+type Head = [life: string, id: string, floor: number, ceiling?: number]
 
 /** `code` is set if the last write was refused. */
 type Outcome = [last: number, code?: string]
@@ -24,6 +26,9 @@ const headKey = visitKey('')
 
 /** An idle iterator keeps every earlier hash table of its Map alive. So it is dropped this often. */
 const movesMax = 10_000
+
+/** How far the ceiling is raised above a new visit. Each raise is one entry in the journal. */
+const headroomMs = 10_000
 
 export class Visits {
   /** The journal's entries of the table, the least recently used first. */
@@ -49,9 +54,11 @@ export class Visits {
 
   /** Starts the visit of a new connection. Flush the journal before sending the result. */
   begin(): { visit: string; server: string } {
-    const { replica, random, head: [, , floor] } = this
-    if (this.server === null) this.#setHead([replica.own.life, hexOf(12, random), floor])
-    const visit = `${this.#latestAt}-${this.#secret()}`
+    const { replica, random, head: [, id, floor, ceiling = 0] } = this
+    const at = this.#latestAt
+    if (this.server === null) this.#setHead([replica.own.life, hexOf(12, random), floor, at + headroomMs])
+    else if (at > ceiling) this.#setHead([replica.own.life, id, floor, at + headroomMs])
+    const visit = `${at}-${this.#secret()}`
     this.open.add(visitKey(visit))
     return { visit, server: this.server as string }
   }
@@ -90,7 +97,8 @@ export class Visits {
     if (entry !== undefined) return JSON.parse(entry) as Outcome
     // An invented visit of the future would raise the floor above all real ones.
     const at = parseInt(visit)
-    return this.open.has(visitKey(visit)) || (at > this.head[2] && at <= this.#latestAt) ? [0] : null
+    const [, , floor, ceiling = 0] = this.head
+    return this.open.has(visitKey(visit)) || (at > floor && at <= Math.max(ceiling, this.#latestAt)) ? [0] : null
   }
 
   /** Returns the writes after number `last`; none if some are missing before them. */
@@ -148,8 +156,8 @@ export class Visits {
   }
 
   private forget(key: string): void {
-    const [life, id, floor] = this.head
-    this.#setHead([life, id, Math.max(floor, parseInt(key.slice(headKey.length)))])
+    const [life, id, floor, ceiling = 0] = this.head
+    this.#setHead([life, id, Math.max(floor, parseInt(key.slice(headKey.length))), ceiling])
     this.set(key, null)
   }
 

@@ -23,8 +23,8 @@ export const listsMax = 100
 /** Entries of a list. */
 export const lastMax = 1_000
 
-/** Places at which one client may be present. */
-export const placesMax = 100
+/** Registers that may show the presence of one client. */
+export const presencesMax = 100
 
 /** Bytes of a name or a prefix in UTF-8. */
 export const topicBytesMax = 256
@@ -43,12 +43,15 @@ export type Row = [name: string, stamp: number, value?: Json]
  * with which another server has refused the write; only servers send it.
  */
 export type WireWrite =
-  ['counter', name: string, amount: number] |
-  ['register', name: string, stamp: number, value?: Json] |
-  0 |
-  string
+  | ['counter', name: string, amount: number]
+  | ['register', name: string, stamp: number, value?: Json]
+  | 0
+  | string
 
-/** Writes of a visit from number `first` on. The client knows the outcomes up to number `known`. */
+/**
+ * Writes of a visit from number `first` on. The client knows the outcomes up to number `known`. The
+ * server answers even if there are no writes, so a client can test its connection.
+ */
 export type Do = [visit: string, server: string, known: number, first: number, writes: WireWrite[]]
 
 /**

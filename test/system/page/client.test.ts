@@ -145,13 +145,31 @@ test('counts each vote once when the page is left, closed or crashes at any mome
   await tab.page.close()
   tab = await Tab.open(t, context, url)
   await isExact(t, tab, port, votes += 1, 'a close right after a vote')
-  // A browser may discard the transactions that a page begins while it is destroyed.
   await reloadBy(`addEventListener('pagehide', () => votes.increment(1))
     addEventListener('visibilitychange', () => votes.increment(10))
     location.reload()`)
-  await tab.until('client.settled().then(async () => !await hasRecords())')
-  const counted = await votesAt(port) - votes
-  t.ok([0, 1, 10, 11].includes(counted), `neither of the last writes, 1 and 10, counts twice: ${counted}`)
+  await reaches(port, votes += 11)
+  await isExact(t, tab, port, votes, 'the writes of the last listeners')
+})
+
+test('counts the votes of its last listeners when a page is left for good, cached or not', { skip }, async (t) => {
+  const [context, { port }] = await Promise.all([contextOf(t), hostOf(t, 'leaving')])
+  const front = await frontOf(t, port)
+  let votes = 0
+  for (const path of ['/memory', '/kept']) {
+    const tab = await Tab.open(t, context, front.url + path)
+    await tab.run(`client.ready().then(() => { ${voteWhileLeaving}; setTimeout(() => { location.href = '/other' }) })`)
+    await reaches(port, votes += 2)
+    await tab.until("location.pathname === '/other' && document.readyState === 'complete'")
+    await tab.run('history.back()')
+    await tab.until(`location.pathname === '${path}' && document.readyState === 'complete' && !document.hidden`)
+    t.equal(await tab.run('restores'), 1, 'the page comes from the cache')
+    await isExact(t, tab, port, votes, `back at ${path}`)
+    await tab.run(voteWhileLeaving)
+    await tab.page.close({ runBeforeUnload: true })
+    await reaches(port, votes += 2)
+    await isExact(t, await Tab.open(t, context, front.url + path), port, votes, `${path} was closed`)
+  }
 })
 
 test('counts each vote once when a tunnel swallows answers and writes, without keep', { skip }, async (t) => {

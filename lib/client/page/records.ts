@@ -1,0 +1,144 @@
+/**
+ * Stores a page's unanswered writes in IndexedDB, for the option `keep`.
+ *
+ * Each page has one record, and holds the Web Lock of that record. A record with a free lock was
+ * left by a closed page. The page that gets this lock adopts the writes.
+ */
+import type { Pending, Write } from './pending.js'
+import { uniqueName, type Db, type DbStore, type Scope } from './scope.js'
+
+const storeName = 'writes'
+
+export class Records {
+  isClosed = false
+  /** The keys of the records that this page owns. It writes the first, and deletes the others. */
+  #keys: string[]
+  readonly #locked: Promise<unknown>
+  #unlock = (): void => {}
+  readonly #unlocked = new Promise<void>((resolve) => {
+    this.#unlock = resolve
+  })
+  #db: Promise<Db> | null = null
+  /** Whether the database was ever open. If not, this page has no record. */
+  #wasOpen = false
+  /**
+   * The writes without a number in each state that the disk may have, the oldest first: the last
+   * successful save, the adopted records, and the running saves.
+   */
+  #states: Set<Write | null>[] = []
+  readonly #scope: Scope
+  readonly #name: string
+
+  /** If the browser lacks or forbids IndexedDB or Web Locks, all calls reject. */
+  constructor(scope: Scope, name: string) {
+    this.#scope = scope
+    this.#name = name
+    const key = uniqueName(scope)
+    this.#keys = [key]
+    this.#locked = this.#lock(key)
+    // The first transaction reports the failure.
+    this.#locked.catch(() => {})
+  }
+
+  /** Whether a record may hold this write without its number. */
+  mayHoldUnsent({ write }: Pending): boolean {
+    return this.#states.some((state) => state.has(write))
+  }
+
+  /** Calls `onAdopt` with the writes of each closed page. The next `save` deletes their records. */
+  async adopt(onAdopt: (writes: Pending[]) => void): Promise<void> {
+    for (const key of (await this.#transact((store) => store.getAllKeys())).result) {
+      if (!await this.#lock(key) || this.isClosed) continue
+      const { result = '[]' } = await this.#transact((store) => store.get(key))
+      if (this.isClosed) return
+      this.#keys.push(key)
+      const writes = JSON.parse(result as string) as Pending[]
+      this.#states.push(unsentOf(writes))
+      onAdopt(writes)
+    }
+  }
+
+  /** Replaces this page's records by these writes, in one transaction. */
+  async save(writes: readonly Pending[]): Promise<void> {
+    const [text, keys] = [writes.length > 0 && JSON.stringify(writes), [...this.#keys]]
+    if (!text && !this.#wasOpen) return
+    const state = unsentOf(writes)
+    this.#states.push(state)
+    try {
+      await this.#transact((store) => {
+        for (const key of keys) store.delete(key)
+        if (text) store.put(text, keys[0] as string)
+      })
+      this.#states.splice(0, this.#states.indexOf(state))
+    } catch (error) {
+      this.#states = this.#states.filter((other) => other !== state)
+      throw error
+    }
+  }
+
+  /**
+   * Saves these writes, and leaves them to the next page.
+   *
+   * The locks are released as soon as the transaction has begun. A page that is being left runs no
+   * more callbacks, and later transactions wait for this one.
+   *
+   * Each further call leaves another record. The database stays open for that, because a page that
+   * is being left cannot open it again.
+   */
+  close(writes: readonly Pending[]): Promise<void> {
+    this.isClosed = true
+    const saved = this.save(writes)
+    this.#keys = [uniqueName(this.#scope)]
+    void (this.#db ?? this.#locked).then(this.#unlock, this.#unlock)
+    return saved
+  }
+
+  /** Resolves with whether the lock of a record was free. This page then holds it until `close`. */
+  #lock(key: string): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      const locks = this.#scope.navigator?.locks
+      if (locks === undefined) throw new Error('Web Locks need HTTPS or localhost')
+      locks.request(`${this.#name} ${key}`, { ifAvailable: true }, (lock) => {
+        resolve(lock !== null)
+        return lock && this.#unlocked
+      }).catch(reject)
+    })
+  }
+
+  /** Runs a transaction, and resolves when it is on the disk. Transactions keep their order. */
+  #transact<Result>(run: (store: DbStore) => Result): Promise<Result> {
+    this.#db ??= this.#locked.then(() => this.#open())
+    return this.#db.then((db) => new Promise((resolve, reject) => {
+      const transaction = db.transaction(storeName, 'readwrite', { durability: 'strict' })
+      const result = run(transaction.objectStore(storeName))
+      transaction.oncomplete = () => resolve(result)
+      transaction.onabort = () => reject(transaction.error)
+      transaction.commit()
+    }))
+  }
+
+  #open(): Promise<Db> {
+    return new Promise((resolve, reject) => {
+      const request = (this.#scope.indexedDB as NonNullable<Scope['indexedDB']>).open(this.#name)
+      request.onupgradeneeded = () => request.result.createObjectStore(storeName)
+      request.onerror = () => {
+        this.#db = null
+        reject(request.error)
+      }
+      request.onsuccess = () => {
+        const db = request.result
+        // The database is being deleted, or the browser closed it. The next call opens it again.
+        db.onversionchange = db.onclose = () => {
+          db.close()
+          this.#db = null
+        }
+        this.#wasOpen = true
+        resolve(db)
+      }
+    })
+  }
+}
+
+function unsentOf(writes: readonly Pending[]): Set<Write | null> {
+  return new Set(writes.filter(({ sent }) => !sent).map(({ write }) => write))
+}

@@ -1,0 +1,48 @@
+/**
+ * Estimates the server's time, and stamps register writes with it. A page's own clock may be wrong
+ * by hours, so it only measures spans.
+ */
+import type { Scope } from './scope.js'
+
+/** As in kinds/hybrid-clock.ts. The client imports nothing of the store. */
+const stampsPerMs = 1_024
+
+export class ServerClock {
+  /** The server's clock minus the page's; null before the first hello. */
+  #offsetMs: number | null = null
+  /** How much too low the offset may be. */
+  #errorMs = 0
+  #lastStamp = 0
+  #lastMadeAt = 0
+
+  constructor(private readonly scope: Scope) {}
+
+  get now(): number {
+    return this.scope.Date.now() + (this.#offsetMs ?? 0)
+  }
+
+  /** Takes the time from a hello. The server has read its clock during the last `dialMs`. */
+  set(now: number, dialMs: number): void {
+    this.#offsetMs = now - this.scope.Date.now()
+    this.#errorMs = Math.max(0, dialMs)
+  }
+
+  /** Returns the page's time for a new write. Each result is above the last. */
+  madeAt(): number {
+    return (this.#lastMadeAt = Math.max(this.scope.Date.now(), this.#lastMadeAt + 1 / stampsPerMs))
+  }
+
+  /**
+   * Returns a stamp above `above` for a write of this moment; 0 while no server's time is known.
+   *
+   * With `madeAt`, the write is of that earlier time of the page. It gets the latest time at which it
+   * can have been made, so that it wins over all that was written before it.
+   */
+  stamp(above: number, madeAt?: number): number {
+    if (this.#offsetMs === null) return 0
+    const at = Math.min(this.now, (madeAt ?? Infinity) + this.#offsetMs + this.#errorMs)
+    const stamp = Math.max(Math.floor(at) * stampsPerMs, above + 1, madeAt === undefined ? this.#lastStamp + 1 : 0)
+    this.#lastStamp = Math.max(this.#lastStamp, stamp)
+    return stamp
+  }
+}
