@@ -48,6 +48,8 @@ export class Core extends Emitter<PeerEvents> {
   readonly clock: () => number
   /** @internal */
   readonly kinds: Kinds
+  /** @internal The option `restored`. */
+  readonly isRestored: boolean
   /** @internal Undefined if this host keeps no member list. */
   readonly membership: Membership | undefined
   /** Replaced, never modified, so that a reader can detach while the list is iterated. */
@@ -71,6 +73,7 @@ export class Core extends Emitter<PeerEvents> {
     const bounds = limitsOf(parts, pingMs === undefined ? limits : { ...limits, pingMs })
     const members = membersFor(parts, expect, isMember)
     this.host = host
+    this.isRestored = options.restored === true
     this.time = time
     this.clock = steady(now)
     this.random = random
@@ -87,6 +90,7 @@ export class Core extends Emitter<PeerEvents> {
       hashKey: unforeseenKey(),
       soon: (wake) => time.soon(wake),
       digest: parts.journals?.digest,
+      timelines: parts.journals?.timelines,
       parseOther: parserOf({ ...parts, members }),
       audit: audit ? partFor(parts, 'audits', 'audit').Audits : undefined,
       events: parts.events?.keep
@@ -95,7 +99,7 @@ export class Core extends Emitter<PeerEvents> {
     this.stopSweeping = sweepBy(time, this.clock, this.replica)
     this.journalCloser = new JournalCloser(this.replica)
     if (journal !== undefined) {
-      partFor(parts, 'journals', 'journal').begin(this.replica, journal, time, (failure) => {
+      partFor(parts, 'journals', 'journal').begin(this.replica, journal, this.isRestored, time, (failure) => {
         if (failure === null) this.notify('writable')
         else this.notify('unwritable', failure)
       })

@@ -61,6 +61,11 @@ export type CoreOptions = {
    * only.
    */
   journal?: Journal | undefined
+  /**
+   * Pass true at the first start after the journal was put back from a backup, or its disk was
+   * cloned. The host keeps all values, and writes as a new author. Default false.
+   */
+  restored?: boolean | undefined
   /** Whether to compare contents with peers, and repair differences. Default true. */
   audit?: boolean | undefined
   /** Logs each frame. It costs nothing while its `enabled` is false. */
@@ -144,6 +149,7 @@ export const coreRules = {
   numbers: list,
   kinds: list,
   journal: ['a journal: await openJournal(folder)', (value) => hasCalls(value, ['load', 'write', 'rewrite', 'close'])],
+  restored: flag,
   audit: flag,
   debug: call,
   now: [
@@ -211,6 +217,7 @@ export function checkCore(options: CoreOptions): void {
   checkValues(options, coreRules)
   check('host', hostName, options.host)
   if (options.expect !== 'all') checkExpected(options.expect ?? [], options.host)
+  if (options.restored === true && options.journal === undefined) throw misuse('restored means nothing without a journal')
 }
 
 /** Validates the names of expected hosts. */

@@ -11,6 +11,7 @@ import type { Replica } from '../../protocol/replica/replica.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
 import { restore, tidy } from '../../protocol/persistence/restore.js'
 import { JournalWriter } from '../../protocol/persistence/writer.js'
+import { Timelines } from '../../protocol/replica/timelines.js'
 import { openKeyCheck, type KeyCheck } from '../../protocol/sync/access.js'
 import { VectorDigest } from '../../protocol/sync/vector-digest.js'
 import { EventKind, eventKind } from '../../protocol/kinds/event.js'
@@ -49,9 +50,13 @@ export const events = {
 /**
  * Writing and restoring a journal: the option `journal`. Includes digests (hashes of version
  * vectors). A restored host often holds the same changes as its peers, and a digest shows that
- * without the whole vector.
+ * without the whole vector. Also includes timelines, by which peers reveal an old journal.
  */
-export const journals = { begin, digest: (log: Log): VectorDigest => new VectorDigest(log) }
+export const journals = {
+  begin,
+  digest: (log: Log): VectorDigest => new VectorDigest(log),
+  timelines: (replica: Replica): Timelines => new Timelines(replica)
+}
 
 /** Registers, sets, and counters of `bigint` or of the option `numbers`. */
 export const values = {
@@ -162,9 +167,18 @@ export function kindsOf(parts: Parts, bounds: Limits, numbers: readonly Numbers<
  * Restores a host from its journal, and starts writing to it. `onTurn` receives the error when
  * writing fails, and null when it works again.
  */
-function begin(replica: Replica, journal: Journal, time: Time, onTurn: (failure: Error | null) => void): void {
+function begin(
+  replica: Replica,
+  journal: Journal,
+  isRestored: boolean,
+  time: Time,
+  onTurn: (failure: Error | null) => void
+): void {
   const visits = new Map<string, string>()
-  const stale = restore(replica, journal, visits)
+  const stale = restore(replica, journal, visits, isRestored)
   replica.writer = new JournalWriter(replica, journal, { after: (ms, run) => time.after(ms, run, true), onTurn }, stale, visits)
+  replica.timelines?.endStart()
+  // The next start must continue the new life, even if this one writes nothing.
+  if (isRestored) replica.writer.keepTimeline(replica.own)
   tidy(replica)
 }

@@ -7,12 +7,12 @@
 import { hasCalls } from '../core/options.js'
 import { promiseOf } from '../core/journal-closer.js'
 import { GossipError, wrongOption } from '../../base/errors.js'
-import { UnconfirmedWrites } from '../../protocol/replica/unconfirmed-writes.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { eventKind } from '../../protocol/kinds/event.js'
 import type { Change } from '../../protocol/log/change.js'
 import { hashOf } from '../../base/siphash.js'
 import type { Sink } from '../../base/pull.js'
+import { ExportedTimelines } from './export-timelines.js'
 
 /** The version of the format. */
 export const exportVersion = 1
@@ -72,6 +72,7 @@ export class Export {
    * changes count as exported.
    */
   readonly #handled = new Set<string>()
+  readonly #timelines: ExportedTimelines
 
   constructor(private readonly replica: Replica, private readonly options: ExportOptions) {
     // The hash key is new with each start, and the hash does not reveal it.
@@ -79,6 +80,7 @@ export class Export {
     const { after = 0 } = options
     this.after = after >= this.from && after < this.from + arrivalsMax ? after - this.from : 0
     this.end = replica.log.end
+    this.#timelines = new ExportedTimelines(replica)
     this.#exported = { changes: 0, position: this.from + this.after }
     this.#head = `${JSON.stringify({ pullGossip: 'changes', version: exportVersion, host: replica.own.host })}\n`
   }
@@ -99,10 +101,9 @@ export class Export {
    */
   private publish(): Promise<void> {
     const { replica } = this
-    const { have } = replica.own.held
     // Normally, if a peer holds changes of this host that were never sent, the journal is outdated.
-    // But any host may import this export, so these changes now count as sent.
-    if (have > replica.reportableUpto(replica.own)) replica.confirm(new UnconfirmedWrites(have))
+    // But any host may import this export.
+    replica.unconfirmed?.publish()
     return promiseOf((done) => (replica.writer === null ? done() : replica.writer.flush(() => done())))
   }
 
@@ -144,7 +145,7 @@ export class Export {
       exported.position = from + change.arrival
       if (change.name.kind === eventKind) return true
       for (const one of [change, ...this.#exportedBefore(change)]) {
-        text += `${lineOf(replica, one)}\n`
+        text += `${lineOf(replica, one, this.#timelines.fieldsOf(one))}\n`
         exported.changes += 1
       }
       return text.length < chunkChars
@@ -177,7 +178,7 @@ export class Export {
  * Serializes a change. `known` is the name's current expiry, if it differs from the change's own.
  * Fields with their default value are omitted.
  */
-function lineOf(replica: Replica, { author, seq, name, part, expire, body }: Change): string {
+function lineOf(replica: Replica, { author, seq, name, part, expire, body }: Change, further: object | null): string {
   const known = name.expiry?.expire ?? null
   return JSON.stringify({
     author: author.id,
@@ -187,6 +188,7 @@ function lineOf(replica: Replica, { author, seq, name, part, expire, body }: Cha
     part: part === '' ? undefined : part,
     expire: expire ?? undefined,
     known: known === expire ? undefined : known,
-    body: replica.kind(name.kind).encode(body, part)
+    body: replica.kind(name.kind).encode(body, part),
+    ...further
   })
 }

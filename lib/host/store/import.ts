@@ -15,6 +15,9 @@ import { readAuthor } from '../../protocol/log/author.js'
 import type { Source } from '../../base/pull.js'
 import { isDeeper } from '../../protocol/wire/depth.js'
 import { isExpire, isToken } from '../../protocol/wire/checks.js'
+import type { Kind } from '../../protocol/kinds/kind.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
+import { ImportedTimelines, type Placed } from './export-timelines.js'
 import { exportVersion } from './export.js'
 
 /**
@@ -22,11 +25,11 @@ import { exportVersion } from './export.js'
  * pull-stream source, or an iterable such as Node's readable streams.
  */
 export type TextSource =
-  string |
-  Uint8Array |
-  Source<string | Uint8Array> |
-  AsyncIterable<string | Uint8Array> |
-  Iterable<string | Uint8Array>
+  | string
+  | Uint8Array
+  | Source<string | Uint8Array>
+  | AsyncIterable<string | Uint8Array>
+  | Iterable<string | Uint8Array>
 
 /** Why a line was refused: a refusal code, or `'line'` if it is not a change. */
 export type LineCode = RefusalCode | 'line'
@@ -68,12 +71,16 @@ export class Import {
   private rest = ''
   /** Whether the header line was read. */
   #hasHeader = false
+  /** The timelines of the current export. */
+  #timelines: ImportedTimelines
 
   constructor(
     private readonly replica: Replica,
     private readonly options: ImportOptions,
     private readonly pause: () => Promise<void>
-  ) {}
+  ) {
+    this.#timelines = new ImportedTimelines(replica)
+  }
 
   /** Resolves when the whole source is read. */
   async from(source: TextSource): Promise<Imported> {
@@ -137,6 +144,7 @@ export class Import {
     if (line === '') return
     const value = this.read(line)
     if (!this.#hasHeader || 'pullGossip' in value) return this.head(value)
+    this.#timelines.read(value)
     if (imported.lines <= (this.options.after ?? 0)) return
     const outcome = this.#learn(value)
     if (isRefusal(outcome)) {
@@ -163,6 +171,7 @@ export class Import {
 
   private head({ pullGossip, version }: Record<string, unknown>): void {
     this.#hasHeader = pullGossip === 'changes' && version === exportVersion
+    this.#timelines = new ImportedTimelines(this.replica)
     if (this.#hasHeader) return
     const what = pullGossip === 'changes'
       ? `an export of version ${shown(version)}, and this version reads ${exportVersion}`
@@ -172,10 +181,17 @@ export class Import {
 
   /** Validates the fields of a line, and stores its change. */
   #learn(fields: Record<string, unknown>): Outcome | 'line' {
-    const { author: id, seq, kind, name: text, part = '', expire = null, known = expire, body } = fields
+    const { author: id, seq, kind, name: text, part = '', expire = null, known = expire, body, was } = fields
     if (typeof id !== 'string' || readAuthor(id) === null || !isWhole(seq) || !isToken(kind) || kind === eventKind) return 'line'
     if (typeof text !== 'string' || typeof part !== 'string' || body === undefined) return 'line'
     if (!isExpire(expire) || !isExpire(known)) return 'line'
+    const type = this.replica.kind(kind)
+    const outcomes = this.#timelines.place(id, type, part, { seq, expire, body }, was)
+      .map((placed) => this.#store(placed, type, text, part, known))
+    return outcomes.find(isRefusal) ?? outcomes.at(-1) as Outcome
+  }
+
+  #store({ id, seq, expire, body, timeline }: Placed, kind: Kind, text: string, part: string, known: Expire): Outcome {
     const { replica } = this
     const { log, limits } = replica
     const author = authorOf(id, log, limits)
@@ -183,13 +199,14 @@ export class Import {
     const outcome = replica.learn({
       author,
       seq,
-      kind: replica.kind(kind),
+      kind,
       text,
       part,
       expire,
       known,
       body,
       from: 0,
+      timeline,
       repairs: null,
       permit: null
     })

@@ -16,6 +16,17 @@ import type { Change } from './change.js'
 import { RankIndex, type Ranked } from './rank-index.js'
 import { exceeds, isWellFormed } from '../../base/utf8.js'
 
+/** A start of a host in which an author wrote. The token is random, and has the form of a life. */
+export type Start = readonly [token: string, first: Seq]
+
+/** See replica/timeline.ts. */
+export type Timeline = {
+  /** The latest starts, oldest first; at least one. */
+  readonly starts: readonly Start[]
+  /** Whether later starts may be missing, because changes came from a host without timelines. */
+  readonly isPartial: boolean
+}
+
 export class Author implements Due {
   /** The author's seqs that this host holds, including those of overwritten and dropped changes. */
   readonly held = new SeqSet()
@@ -46,6 +57,8 @@ export class Author implements Due {
   place = -1
   /** The hash of `id`, for checksums; null until it is first needed. */
   lanes: Sum | null = null
+  /** The starts in which the author wrote; null if they are unknown, or its host has no journal. */
+  timeline: Timeline | null = null
 
   constructor(
     /** `host~life` */
@@ -69,6 +82,16 @@ export class Author implements Due {
       held.note(seq, rangesMax)
       return true
     })
+  }
+
+  /** Returns the live change with that seq. */
+  liveAt(seq: Seq): Change | undefined {
+    let found: Change | undefined
+    this.series.after(seq - 1, (change) => {
+      if (change.seq === seq) found = change
+      return false
+    })
+    return found
   }
 
   /**

@@ -63,6 +63,9 @@ export class Log {
   /** Null if this host does not audit, that is, compare its contents with peers. */
   checksums: LogChecksums | null = null
 
+  /** Called before a change is dropped. */
+  onDrop: ((change: Change) => void) | null = null
+
   /** @param hashKey must be random, and unknown to peers */
   constructor(readonly hashKey: HashKey) {
     this.names = new Names(hashKey)
@@ -165,6 +168,7 @@ export class Log {
     this.complete()
     const { name, author, row } = change
     const cell = change as Cell
+    this.onDrop?.(change)
     this.checksums?.take(change)
     name.remove(cell)
     if (name.isEmpty) this.checksums?.empty(name)

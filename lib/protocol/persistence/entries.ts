@@ -2,14 +2,19 @@
  * Defines the keys and values of journal entries, format 1.
  *
  *     o
- *         ["host","life",since,from,overAt]: the journal's owner. Peers may know this life up to
- *         the sequence number `from`. Changes above `since` were written before a peer confirmed
- *         the life (author-recovery.ts). Both are null after the confirmation. `overAt` is the
- *         latest time at which a dropped name was due for removal (`ClockSetback`).
+ *         ["host","life",since,from,overAt,timeline,publishedTo]: the journal's owner. Peers may
+ *         know this life up to the sequence number `from`. Changes above `since` were written before
+ *         a peer confirmed the life, and those up to `publishedTo` were exported. All three are null
+ *         after the confirmation (author-recovery.ts). `overAt` is the latest time at which a dropped
+ *         name was due for removal (`ClockSetback`).
+ *     b author
+ *         The timeline of another author (timeline.ts). Void if `o` has only five items.
  *     c["kind","name","part","author"]
  *         [seq, expire, body] of a cell. An event also has its arrival.
  *     w["kind","name","part","author"]
  *         [seq, expire, body]: what a cell of this host held before an unconfirmed write.
+ *     u["kind","name","part","author",seq]
+ *         Like `w`: what the cell held at the end of an unconfirmed start.
  *     n["kind","name"]
  *         The name's expiry. It is wrapped in an array once listeners know that the name expired.
  *     h author
@@ -31,6 +36,8 @@ import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Replica } from '../replica/replica.js'
+import { jsonOf } from '../replica/timeline.js'
+import type { UnconfirmedWrites } from '../replica/unconfirmed-writes.js'
 
 type KeyValue = [key: string, value: string]
 
@@ -43,8 +50,13 @@ export function cellKey({ author, part, name: { kind, text } }: Pick<Change, 'au
   return `c${JSON.stringify([kind, text, part, author.id])}`
 }
 
-export function wasKey(change: Change): string {
-  return `w${cellKey(change).slice(1)}`
+/** Returns the key of an earlier content of a cell. */
+export function earlierKey(was: Change, { since }: UnconfirmedWrites): string {
+  return was.seq <= since ? `w${cellKey(was).slice(1)}` : `u${cellKey(was).slice(1, -1)},${was.seq}]`
+}
+
+export function timelineKey({ id }: Author): string {
+  return `b${id}`
 }
 
 export function nameKey({ kind, text }: NameOf): string {
@@ -60,11 +72,17 @@ export function visitKey(visit: string): string {
 }
 
 /** Returns the value for `lifeKey`: the journal's host and its life. */
-export function lifeOf({ own: { host, life }, unconfirmed, clockSetback }: Replica): string {
-  return JSON.stringify([host, life, unconfirmed?.since ?? null, unconfirmed?.from ?? null, clockSetback.overAt])
+export function lifeOf({ own: { host, life, timeline }, unconfirmed, clockSetback }: Replica): string {
+  const { since = null, from = null, publishedTo = null } = unconfirmed?.isOwn === true ? unconfirmed : {}
+  return JSON.stringify([host, life, since, from, clockSetback.overAt, timeline && jsonOf(timeline), publishedTo])
 }
 
-/** Returns the value for `cellKey` or `wasKey`: the content of a cell. */
+/** Returns the value for `timelineKey`. */
+export function timelineOf({ timeline }: Author): string | null {
+  return timeline && JSON.stringify(jsonOf(timeline))
+}
+
+/** Returns the value for `cellKey` or `earlierKey`: the content of a cell. */
 export function contentOf(replica: Replica, { seq, expire, body, part, name, arrival }: Change): string {
   const kind = replica.kind(name.kind)
   const value = [seq, expire, kind.encode(body, part)]
@@ -97,7 +115,13 @@ export function heldEntry({ id, held }: Author, completeTo = Infinity, ...cells:
 export function* entriesOf(replica: Replica): Generator<KeyValue, void, undefined> {
   const { log, own, unconfirmed, eventBuffer } = replica
   yield [lifeKey, lifeOf(replica)]
-  for (const was of unconfirmed?.was ?? []) yield [wasKey(was), contentOf(replica, was)]
+  if (unconfirmed?.isOwn === true) {
+    for (const was of unconfirmed.everyEarlier()) yield [earlierKey(was, unconfirmed), contentOf(replica, was)]
+  }
+  for (const author of log.everyAuthor()) {
+    const timeline = author === own ? null : timelineOf(author)
+    if (timeline !== null) yield [timelineKey(author), timeline]
+  }
   for (const name of log.names) {
     for (const change of log.cellsOf(name)) yield [cellKey(change), contentOf(replica, change)]
     const end = endOf(replica, name)

@@ -6,7 +6,6 @@ import { GossipError, shown } from '../../base/errors.js'
 import { eventKind } from '../kinds/event.js'
 import type { Kind } from '../kinds/kind.js'
 import type { Author } from '../log/author.js'
-import { copyOf } from '../log/change.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import { endsAt } from '../replica/lifetime.js'
@@ -15,6 +14,7 @@ import { UnconfirmedWrites } from '../replica/unconfirmed-writes.js'
 import type { Replica } from '../replica/replica.js'
 import { heldKey, lifeKey, visitKey } from './entries.js'
 import type { Journal } from './journal.js'
+import { restoreEarlier, restoreTimelines } from './restore-unconfirmed.js'
 import { entriesToRedo } from './transactions.js'
 
 /** The prefix of the keys of events. */
@@ -23,7 +23,15 @@ const eventPrefix = `c["${eventKind}"`
 type Entries = ReadonlyMap<string, string>
 
 /** The entry that identifies the journal's owner (see `lifeOf`). */
-type Life = [host?: string, life?: string, since?: Seq | null, from?: Seq | null, overAt?: number]
+type Life = [
+  host?: string,
+  life?: string,
+  since?: Seq | null,
+  from?: Seq | null,
+  overAt?: number,
+  timeline?: unknown,
+  publishedTo?: Seq | null
+]
 
 /**
  * An author's entry in the version vector. Only the journal's own host has `cells`. Even there it
@@ -37,16 +45,18 @@ type VectorEntry = [have: Seq, ranges: [Seq, Seq][], cells?: number]
  *
  * A *life* is one incarnation of the host, with its own author id and seqs. The journal's life
  * continues if the journal has everything that peers may have received. Otherwise the replica keeps
- * the new life that it was created with, and the old life counts as another author.
+ * the new life that it was created with, and the old life counts as another author. With
+ * `isRestored`, the user says that the journal may lack something.
  *
  * @throws GossipError `ERR_JOURNAL` if the journal belongs to another host, or contains data that
  * this store cannot hold.
  */
-export function restore(replica: Replica, journal: Journal, visits: Map<string, string>): string[] | null {
+export function restore(replica: Replica, journal: Journal, visits: Map<string, string>, isRestored = false): string[] | null {
   const entries = load(replica, journal, visits)
   const { log, own, clockSetback } = replica
-  const [, life, since = null, from = since, overAt = 0] = lifeIn(entries, own.host)
-  const before = life === undefined || journal.doubt !== null ? null : log.meet(`${own.host}~${life}`)
+  const owner = lifeIn(entries, own.host)
+  const [, life, , , overAt = 0, timeline] = owner
+  const before = life === undefined || journal.doubt !== null || isRestored ? null : log.meet(`${own.host}~${life}`)
   const now = replica.clock()
   clockSetback.distrust(now)
   // Data is lost in two cases: names were dropped by a clock that has since been set back, or some
@@ -59,11 +69,16 @@ export function restore(replica: Replica, journal: Journal, visits: Map<string, 
   for (const author of [...log.everyAuthor()]) {
     if (author !== own) restoreHeld(replica, author, entries, isLost || journal.damaged)
   }
+  const last = log.author(`${own.host}~${life}`)
+  const staleTimelines = restoreTimelines(replica, entriesOfTypes('b', entries), last, timeline)
   if (isLost) return null
-  if (resumed !== null) resume(replica, resumed, since, from, entries)
+  if (resumed !== null) resume(replica, resumed)
+  if (last !== undefined && !(journal.damaged && resumed === null))
+    replica.unconfirmed = unconfirmedOf(replica, last, owner, entries)
+  const staleEarlier = restoreEarlier(replica, entriesOfTypes('wu', entries), replica.unconfirmed)
   // The journal does not record whose changes were dropped, so some may be this host's.
   clockSetback.note(replica.own, overAt)
-  return keysToRemove(stale, entries)
+  return keysToRemove([...stale, ...staleTimelines, ...staleEarlier], entries)
 }
 
 /**
@@ -239,28 +254,29 @@ function lacksCells(own: Author | null, entries: Entries): boolean {
   return entry === null ? size + entries.size > 1 : (entry[2] ?? size) !== size
 }
 
-/**
- * Continues the life in the journal. It is unconfirmed at first: a peer may still show that the
- * journal lacks some of its changes (author-recovery.ts).
- */
-function resume(replica: Replica, before: Author, since: Seq | null, from: Seq | null, entries: Entries): void {
+/** Continues the life in the journal. */
+function resume(replica: Replica, before: Author): void {
   // This host may have used higher sequence numbers before a crash. It can reuse them, because they
   // were never sent to a peer.
   before.held.raise(before.held.seen)
   replica.resume(before)
-  const { have } = before.held
+}
+
+/**
+ * Returns the unconfirmed writes of the journal's life. A resumed life is always unconfirmed at
+ * first: a peer may still show that the journal lacks some of its changes (author-recovery.ts). An
+ * ended life matters only if it has such writes, and a timeline that says where they may move.
+ */
+function unconfirmedOf(replica: Replica, author: Author, owner: Life, entries: Entries): UnconfirmedWrites | null {
+  const [, , since = null, from = since, , , publishedTo = null] = owner
+  const { have } = author.held
+  if (author !== replica.own && (have <= (since ?? have) || author.timeline === null)) return null
   // The journal has all of this host's changes up to here. Later ones may come from an incomplete
   // batch.
-  const completeTo = vectorEntryOf(entries, before)?.[0] ?? have
-  const newLife = replica.unconfirmed = new UnconfirmedWrites(from ?? Math.min(have, completeTo), since ?? have, have)
-  // Restore the content that this host's cells had when the life was last confirmed.
-  for (const [key, value] of entriesOfTypes('w', entries)) {
-    const [kindName, text, part] = JSON.parse(key.slice(1)) as [string, string, string]
-    const change = replica.log.names.find(kindName, text)?.find(before, part)
-    const [seq, expire, body] = JSON.parse(value) as [Seq, Expire, unknown]
-    const decoded = replica.kind(kindName).decode(body, part)
-    if (change !== undefined && decoded !== undefined) newLife.remember({ ...copyOf(change), seq, expire, body: decoded })
-  }
+  const completeTo = vectorEntryOf(entries, author)?.[0] ?? have
+  const unconfirmed = new UnconfirmedWrites(replica, author, from ?? Math.min(have, completeTo), since ?? have)
+  unconfirmed.publishedTo = Math.max(unconfirmed.since, Math.min(have, publishedTo ?? 0))
+  return unconfirmed
 }
 
 /**

@@ -22,7 +22,8 @@ import type { Seq } from '../log/seq-set.js'
 import type { Name } from '../log/names.js'
 import type { UnconfirmedWrites } from '../replica/unconfirmed-writes.js'
 import type { Replica } from '../replica/replica.js'
-import { cellKey, contentOf, endOf, entriesOf, heldEntry, heldKey, lifeKey, lifeOf, nameKey, wasKey } from './entries.js'
+import { cellKey, contentOf, earlierKey, endOf, entriesOf, heldEntry, heldKey } from './entries.js'
+import { lifeKey, lifeOf, nameKey, timelineKey, timelineOf } from './entries.js'
 import type { Entry, Journal, Source } from './journal.js'
 import { Transactions, type ValueGetter } from './transactions.js'
 
@@ -95,6 +96,10 @@ export class JournalWriter implements Source {
     this.completeTo = replica.own.held.have
     this.#early.set(lifeKey, this.#life)
     for (const key of stale ?? []) this.note(key, removal)
+    // A life that has just ended had its timeline in the owner's entry.
+    for (const author of replica.log.everyAuthor()) {
+      if (replica.resumed === null && author.host === replica.own.host && author.timeline !== null) this.keepTimeline(author)
+    }
     if (stale === null) this.renew()
     replica.lifetimes.onTurn = (name) => this.turn(name)
     journal.source = this
@@ -147,9 +152,20 @@ export class JournalWriter implements Source {
    * Saves the content of one of this host's cells before an unconfirmed write replaces it. A new
    * life needs it to undo that write.
    */
-  keep(change: Change): void {
-    const content = contentOf(this.replica, change)
-    this.note(wasKey(change), () => content)
+  keepEarlier(was: Change, unconfirmed: UnconfirmedWrites): void {
+    const content = contentOf(this.replica, was)
+    this.note(earlierKey(was, unconfirmed), () => content)
+  }
+
+  /** Removes what `keepEarlier` saved, no sooner than the cell itself. */
+  dropEarlier(was: Change, unconfirmed: UnconfirmedWrites): void {
+    this.note(earlierKey(was, unconfirmed), removal, this.replica.lifetimes.isOver(was.name) ? this.#early : this.late)
+  }
+
+  /** Schedules an author's timeline. It is written before the changes that it describes. */
+  keepTimeline(author: Author): void {
+    if (author === this.replica.own) this.note(lifeKey, this.#life)
+    else this.note(timelineKey(author), () => timelineOf(author))
   }
 
   /** Schedules the entry of a name whose expiry changed, or that was forgotten. */
@@ -179,8 +195,9 @@ export class JournalWriter implements Source {
     })
   }
 
-  forget({ id }: Author): void {
-    this.note(heldKey(id), removal, this.late)
+  forget(author: Author): void {
+    this.note(heldKey(author.id), removal, this.late)
+    if (author.timeline !== null) this.note(timelineKey(author), removal)
   }
 
   /** Starts a batch if there is something to write. Updates during a batch go into the next one. */
@@ -191,10 +208,10 @@ export class JournalWriter implements Source {
   /**
    * Records that this host's life is confirmed, and removes the saved earlier content of its cells.
    */
-  confirm({ was, from }: UnconfirmedWrites): void {
-    this.#confirmedTo = from
+  confirm(unconfirmed: UnconfirmedWrites): void {
+    this.#confirmedTo = unconfirmed.from
     this.note(lifeKey, this.#life)
-    for (const change of was) this.note(wasKey(change), removal)
+    for (const was of unconfirmed.everyEarlier()) this.note(earlierKey(was, unconfirmed), removal)
   }
 
   /** Schedules an atomic rewrite of the whole journal, as a new life of this host requires. */

@@ -33,18 +33,18 @@ import type { Replica } from './replica.js'
  * - `remedies` in scripts/errors-doc.mjs, which writes docs/errors.md
  */
 export type RefusalCode =
-  'name' |
-  'part' |
-  'body' |
-  'room' |
-  'unknown' |
-  'authors' |
-  'impostor' |
-  'skew' |
-  'elements' |
-  'disk' |
-  'right' |
-  'share'
+  | 'name'
+  | 'part'
+  | 'body'
+  | 'room'
+  | 'unknown'
+  | 'authors'
+  | 'impostor'
+  | 'skew'
+  | 'elements'
+  | 'disk'
+  | 'right'
+  | 'share'
 
 /** Refusals whose reason does not go away by itself. These changes are not requested again. */
 export const permanentRefusals: ReadonlySet<RefusalCode> = new Set(['name', 'part', 'body', 'impostor', 'right'])
@@ -93,7 +93,11 @@ export function accept(replica: Replica, change: Incoming): Outcome {
   const misplaced = checkPlace(change, limits)
   if (misplaced !== null) return misplaced
 
-  if (author === replica.own && checkOwnChange(replica, change) === 'echo') return 'duplicate'
+  // After a restart, a change of this host may show that the journal is old. A new life begins then.
+  const { unconfirmed } = replica
+  if (author === unconfirmed?.author && seq > unconfirmed.from && replica.isWritable && unconfirmed.takeEcho(change)) {
+    return 'duplicate'
+  }
   const isHeld = author.held.covers(seq)
   const found = log.names.find(kind.kind, text)
   if (isForged(replica, change, found)) return repairs?.answerForged(change) === true ? accept(replica, change) : 'impostor'
@@ -117,24 +121,6 @@ export function accept(replica: Replica, change: Incoming): Outcome {
   return store(replica, change, body, found, old, isHeld, replaces)
 }
 
-/**
- * Checks a received change whose author is this host, after a restart and before a peer has
- * confirmed the journal (see author-recovery.ts).
- *
- * Returns `echo` if the journal had the same change. Begins a new life if this host neither sent
- * the change nor has it in the journal.
- */
-function checkOwnChange(replica: Replica, change: Incoming): 'echo' | null {
-  const { unconfirmed } = replica
-  if (unconfirmed === null || change.seq <= unconfirmed.from || !replica.isWritable) return null
-  if (unconfirmed.takeEcho(change)) return 'echo'
-  // This host never sent the change, and the journal lacks it: the journal is an old copy.
-  replica.beginNewLife()
-  // So earlier echoes matched the journal only by chance. Store them as changes of the old life.
-  for (const echo of unconfirmed.echoes.values()) accept(replica, echo)
-  return null
-}
-
 /** Refuses an empty name, a name or part that is too long or not UTF-8, and a forbidden write. */
 function checkPlace({ author, kind, text, part, permit }: Incoming, { nameBytesMax, partBytesMax }: Limits): RefusalCode | null {
   if (text === '' || !isText(text, nameBytesMax)) return 'name'
@@ -145,16 +131,17 @@ function checkPlace({ author, kind, text, part, permit }: Incoming, { nameBytesM
 /**
  * Whether a received change names this host as its author, although this host did not write it.
  *
- * That is certain if this host has not used the seq yet. It is also certain if the cell holds an
- * older change that was written here.
- *
- * An older change that came back from a peer proves nothing. This host does not remember which of
- * its changes it dropped, and peers may bring back first an old one, then a newer one.
+ * That is certain if this host has not used the seq yet, or if the cell holds an older change that
+ * was written here. Otherwise the change may be one that this host dropped, and a peer brings back.
+ * Peers may bring first an old one, then a newer one.
  */
-function isForged({ own }: Replica, { author, seq, part }: Incoming, name: Name | undefined): boolean {
+function isForged({ own, dropped }: Replica, { author, seq, kind, text, part }: Incoming, name: Name | undefined): boolean {
   if (author !== own) return false
+  if (seq > own.held.have) return true
   const held = name?.find(own, part)
-  return seq > own.held.have || (held !== undefined && held.from === 0 && held.seq < seq)
+  if (held !== undefined && held.seq >= seq) return false
+  if (held?.from === 0 || own.liveAt(seq)?.from === 0) return true
+  return held === undefined && kind.fleeting !== true && !dropped.mayHave(seq, kind.kind, text, part)
 }
 
 /**
@@ -202,6 +189,7 @@ function store(
   const isNew = found === undefined || found.isEmpty
   const name = replica.nameFor(kind, text, found)
   const wasClaimed = wasHeld && kind.fleeting !== true && author !== replica.own
+  replica.timelines?.take(incoming)
   const change = replica.put(kind, author, seq, name, part, expire, body, from, old)
   // Update the version vector and the name's expiry, and drop superseded changes.
   replica.note(author, seq)

@@ -9,60 +9,34 @@
  * version vector shows no such change. Meanwhile `UnconfirmedWrites` keeps the earlier content of
  * each written cell. A peer that does report such changes gets none of the new writes.
  *
- * If such a change arrives, a new life begins. The writes since the start are undone, and redone
- * under the new author. This happens at most once per start, so a lying peer cannot repeat it. An
+ * If such a change arrives, a new life begins, and takes over the unconfirmed writes (fork.ts). An
  * audit (`answerForged` in conflict.ts) or a clock that was set back can begin a new life too.
  */
 import type { Author } from '../log/author.js'
-import { isLive } from '../log/change.js'
-import { latest } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
-import { UnconfirmedWrites, type Written } from './unconfirmed-writes.js'
 import type { Replica } from './replica.js'
 
 /** Begins a new life. Peers learn of it once the whole journal is rewritten. */
 export function beginNewLife(replica: Replica): void {
-  const { own: before, eventBuffer } = replica
-  const unconfirmed = replica.unconfirmed ?? new UnconfirmedWrites(before.held.have)
-  const { from, since } = unconfirmed
-  const written = unconfirmed.written(before)
-  replica.unconfirmed = null
-  replica.own = replica.log.meet(`${before.host}~${replica.nextLife()}`) as Author
-  // Undo all changes before redoing any, because an old one could supersede a new one.
-  const drafts = written.map((one) => prepareRedo(replica, one, before, since))
-  eventBuffer?.beginAnew()
-  for (const one of written) undo(replica, one)
-  for (const issue of drafts) issue()
-  eventBuffer?.renew(before, since)
-  before.held.seen = from
-  resetHeld(replica, before, from)
+  const { own: before, unconfirmed } = replica
+  if (unconfirmed?.isOwn === true) return unconfirmed.abandon()
+  const { have } = before.held
+  changeLife(replica, replica.log.meet(`${before.host}~${replica.nextLife()}`) as Author, have, () => {
+    before.held.seen = have
+    resetHeld(replica, before, have)
+  })
   replica.writer?.renew()
   replica.listener.life({ author: replica.own.id, before: before.id })
 }
 
-/**
- * Returns a function that writes a change again, under the new author. Call this before `undo`,
- * which changes the cell and may remove its name.
- */
-function prepareRedo(replica: Replica, { change, was }: Written, { id }: Author, since: Seq): () => void {
-  const { name: { kind: kindName, text }, part, expire, body } = change
-  const kind = replica.kind(kindName)
-  const until = latest(expire, replica.log.names.find(kindName, text)?.expiry?.expire ?? null)
-  return () => {
-    const again = kind.reissue?.(body, was?.body, replica.nextSeq, { author: id, upto: since }) ?? body
-    if (kind.fleeting === true) replica.eventBuffer?.rewrite(change, (number) => replica.write(kind, text, number, until, again))
-    else replica.write(kind, text, part, until, again)
-  }
-}
-
-/**
- * Undoes one of this host's changes: restores the earlier content of its cell, or drops the cell.
- */
-function undo(replica: Replica, { change, was }: Written): void {
-  if (!isLive(change)) return
-  if (was === undefined) return replica.drop(change)
-  const { author, name, part } = change
-  replica.put(replica.kind(name.kind), author, was.seq, name, part, was.expire, was.body, 0, change)
+/** Makes `after` this host's author. `move` takes over the old author's changes above `cut`. */
+export function changeLife(replica: Replica, after: Author, cut: Seq, move: () => void): void {
+  const { own: before, eventBuffer } = replica
+  replica.writeAs(after, before.held.have - cut)
+  eventBuffer?.beginAnew()
+  move()
+  eventBuffer?.renew(before, cut)
+  if (after.timeline === null) replica.timelines?.endStart()
 }
 
 /** Makes peers resend the names that were dropped while the clock was ahead. See `ClockSetback`. */
@@ -71,6 +45,8 @@ export function recoverDroppedNames(replica: Replica): void {
   const now = replica.clock()
   if (!clockSetback.isEarly(now)) return
   clockSetback.overAt = 0
+  // The reset below would hide how far the original of a copied journal had written.
+  if (replica.unconfirmed?.isOwn === false) replica.confirm()
   if (clockSetback.isEarly(now, own.lostAt)) replica.beginNewLife()
   for (const author of replica.log.everyAuthor()) if (clockSetback.isEarly(now, author.lostAt)) resetHeld(replica, author, 0)
   // Until a new session begins, peers assume that this host holds the dropped changes.

@@ -47,10 +47,12 @@ export class Conflicts {
    * are left. Returns whether a new life began. The change then belongs to the previous life, which
    * is another author, and can be accepted.
    */
-  answerForged({ kind, seq, text, part }: Incoming): boolean {
+  answerForged(change: Incoming): boolean {
+    const { kind, seq, text, part } = change
     const { replica, replica: { own, log } } = this
     if (!replica.isWritable || !this.#compares(kind)) return false
-    if (own === replica.resumed || seq >= seqsMax) replica.beginNewLife()
+    const mayBeLost = own === replica.resumed && replica.timelines?.isOfOwnStart(change) !== true
+    if (mayBeLost || seq >= seqsMax) replica.beginNewLife()
     else {
       own.held.raise(seq)
       replica.write(kind, text, part, null, log.names.find(kind.kind, text)?.find(own, part)?.body ?? kind.empty)

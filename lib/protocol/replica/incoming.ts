@@ -9,6 +9,7 @@ import type { Seq } from '../log/seq-set.js'
 import type { Name } from '../log/names.js'
 import type { Permit } from '../sync/access.js'
 import type { Conflicts } from './conflict.js'
+import type { Timeline } from './timeline.js'
 
 /** A change from a peer or an import. */
 export type Incoming = {
@@ -25,6 +26,8 @@ export type Incoming = {
   readonly body: unknown
   /** The number of the session that received the change; 0 for an import. */
   readonly from: Origin
+  /** The sender's timeline of the author, if it told one. */
+  readonly timeline?: Timeline | null
   /** Resolves a conflict with a change of the same seq. Null unless an audit is repairing. */
   readonly repairs: Conflicts | null
   /** The sender's rights; null if it has all rights. */

@@ -30,12 +30,14 @@ import { Sessions } from '../sync/sessions.js'
 import { accept, type Outcome } from './acceptance.js'
 import { beginNewLife, recoverDroppedNames } from './author-recovery.js'
 import { ClockSetback } from './clock-setback.js'
+import { DroppedCells } from './dropped-cells.js'
 import type { Incoming } from './incoming.js'
 import { endsAt, Lifetimes } from './lifetime.js'
 import { Mentions } from './mentions.js'
 import type { UnconfirmedWrites } from './unconfirmed-writes.js'
 import { Quota } from './quota.js'
 import { sweep } from './sweep.js'
+import type { Timelines } from './timelines.js'
 
 export type ReplicaOptions = {
   host: string
@@ -53,6 +55,8 @@ export type ReplicaOptions = {
    * hold the same changes. Default: hosts always exchange their vectors.
    */
   digest?: ((log: Log) => { readonly text: string }) | undefined
+  /** Keeps the timelines of authors, for hosts with journals. Default: they are not passed on. */
+  timelines?: ((replica: Replica) => Timelines) | undefined
   /** Runs a function after this turn, so that sessions are woken once a turn, not once a change. */
   soon: (wake: () => void) => void
   listener: GossipListener
@@ -84,9 +88,13 @@ export class Replica {
   readonly log: Log
   /** This host's author in its current life. */
   own: Author
+  /** The cells of `own` that were dropped. */
+  dropped: DroppedCells
+  /** Null if this host lacks the part for journals. */
+  readonly timelines: Timelines | null
   /**
-   * This host's writes since a restart. They are redone in a new life if the journal turns out to
-   * be incomplete. Null once a peer has confirmed that it is not. See author-recovery.ts.
+   * The journal's latest writes. They move to a new author if the journal turns out to be old. Null
+   * once a peer has confirmed that it is not. See author-recovery.ts.
    */
   unconfirmed: UnconfirmedWrites | null = null
   /**
@@ -122,6 +130,11 @@ export class Replica {
     this.nextLife = life
     this.net = net
     this.own = this.log.meet(`${host}~${life()}`) as Author
+    this.dropped = new DroppedCells(hashKey)
+    this.log.onDrop = ({ author, name: { kind, text }, part }) => {
+      if (author === this.own && this.kind(kind).fleeting !== true) this.dropped.add(kind, text, part)
+    }
+    this.timelines = options.timelines?.(this) ?? null
     this.limits = limits
     this.soon = soon
     this.#kinds = new Map(kinds.map((kind) => [kind.kind, kind]))
@@ -194,7 +207,8 @@ export class Replica {
     const ended = found !== undefined && this.dropPast(found)
     const name = this.nameFor(kind, text, found)
     const old = (name === found && mine) || name.find(own, part)
-    if (old !== undefined && this.unconfirmed?.note(old) === true) this.writer?.keep(old)
+    if (this.timelines?.isStartDue === true) this.timelines.beginStart()
+    if (old !== undefined && this.unconfirmed?.author === own) this.unconfirmed.note(old)
     const change = this.put(kind, own, nextSeq, name, part, latest(old?.expire ?? null, expire), body, 0, old)
     this.note(own, change.seq)
     this.lifetimes.extend(name, change.expire, change)
@@ -213,31 +227,34 @@ export class Replica {
 
   /**
    * Returns the highest seq of an author that this host may list in the version vectors it sends.
-   * That is `Infinity`, except for this host itself while its life is unconfirmed.
+   * That is `Infinity`, except for the author of the unconfirmed writes.
    */
   reportableUpto(author: Author): Seq {
-    return this.unconfirmed !== null && author === this.own ? this.unconfirmed.from : Infinity
+    return author === this.unconfirmed?.author ? this.unconfirmed.from : Infinity
   }
 
-  /**
-   * Confirms the current life: a peer's vector has shown no change of this host that the journal
-   * lacks. An export confirms it too, and passes `next`, so that later writes are unconfirmed
-   * again.
-   */
-  confirm(next: UnconfirmedWrites | null = null): void {
-    const { unconfirmed, own } = this
+  /** Confirms the journal: a peer has shown no change that the journal lacks. */
+  confirm(): void {
+    const { unconfirmed } = this
     if (unconfirmed === null) return
-    this.writer?.confirm(unconfirmed)
-    this.unconfirmed = next
+    if (unconfirmed.isOwn) this.writer?.confirm(unconfirmed)
+    this.unconfirmed = null
     // Later changes are reported to peers once the journal has this confirmation.
-    if (own.held.have > unconfirmed.from) this.moved(own)
+    if (unconfirmed.hasWrites) this.moved(unconfirmed.author)
     this.sessions.confirmed()
   }
 
   /** Resumes an earlier life of this host, in place of the one that was created at the start. */
   resume(author: Author): void {
     this.log.forget(this.own)
-    this.own = this.resumed = author
+    this.resumed = author
+    this.writeAs(author, author.held.have)
+  }
+
+  /** Makes an author this host's own. Its seqs up to `usedUpto` were used before now. */
+  writeAs(author: Author, usedUpto: Seq): void {
+    this.own = author
+    this.dropped = new DroppedCells(this.log.hashKey, usedUpto)
   }
 
   /** Begins a new life of this host. */
@@ -285,7 +302,7 @@ export class Replica {
   /** Removes a change from its cell, because its name has expired or other changes supersede it. */
   drop(change: Change): void {
     this.writer?.drop(change)
-    if (change.author === this.own) this.unconfirmed?.drop(change)
+    if (change.author === this.unconfirmed?.author) this.unconfirmed.drop(change)
     const kind = this.kind(change.name.kind)
     if (kind.mentions !== undefined) this.mentions.count(kind.mentions(change.body), -1)
     this.log.drop(change)
@@ -330,7 +347,8 @@ export class Replica {
   dropSuperseded(kind: Kind, change: Change): void {
     if (!isLive(change)) return
     for (const superseded of kind.superseded?.(change) ?? []) {
-      if (change.author !== this.own && superseded.author === this.own) this.unconfirmed?.rescue(superseded)
+      const { author } = superseded
+      if (author !== change.author && author === this.unconfirmed?.author) this.unconfirmed.rescue(superseded)
       this.drop(superseded)
     }
   }

@@ -1,113 +1,194 @@
 /**
- * Records this host's writes after a restart, with the earlier content of their cells.
+ * Records an author's writes after a restart, with the earlier content of their cells.
  *
  * The writes are *unconfirmed* until a peer shows that the journal has lost nothing. If it has,
- * these writes may have reused seqs. author-recovery.ts then undoes them, and redoes them under a
- * new author. A host can restart several times before a peer confirms it.
+ * these writes may have reused seqs, and move to a new author (fork.ts). A host can restart several
+ * times before a peer confirms it. Any of these starts can be the first that moves, so a cell keeps
+ * its content at the end of each.
+ *
+ * The author is this host. In a copy of a journal it is the original, whose writes the copy holds.
  */
 import { compared } from '../kinds/content-hash.js'
 import type { Author } from '../log/author.js'
 import { copyOf, type Change } from '../log/change.js'
 import type { Seq } from '../log/seq-set.js'
+import { fork } from './fork.js'
 import type { Incoming } from './incoming.js'
+import type { Replica } from './replica.js'
+import { sharedBy } from './timeline.js'
 
-/** A change of this host, and the earlier content of its cell. */
-export type Written = { change: Change; was: Change | undefined }
+/** A change, and the earlier contents of its cell, oldest first. */
+export type Written = { change: Change; earlier: readonly Change[] }
+
+/**
+ * At most this many contents from between unconfirmed starts are kept. A host without peers is never
+ * confirmed, and would otherwise keep all its cells once for each start.
+ */
+export const interimMax = 20_000
 
 export class UnconfirmedWrites {
-  /** What this host's cells held before their first unconfirmed write, in order of these writes. */
-  readonly was: Change[] = []
-  /** The entries of `was` by row, for the cells that still exist. */
-  readonly #wasIn = new Map<number, Change>()
   /**
-   * Unconfirmed changes that were dropped because another author's change superseded them. They are
-   * redone too: that author may have meant a lost change with the same seq.
+   * Peers may hold the changes up to this seq, although this host never sent them: they were
+   * exported, or a copy of the journal sent them.
+   */
+  publishedTo: Seq
+  /** Unconfirmed changes that came back from a peer or an import, by seq. */
+  readonly echoes = new Map<Seq, Incoming>()
+  /** The author's highest seq when its last start ended. */
+  readonly #loaded: Seq
+  /** Like `#loaded`, but an export ends a start too. */
+  #endedAt: Seq
+  /** The earlier contents by row, for the cells that still exist. */
+  readonly #earlier = new Map<number, Change[]>()
+  /** How many of the earlier contents are unconfirmed themselves. */
+  #interim = 0
+  /**
+   * Unconfirmed changes that were dropped because another author's change superseded them. They
+   * move too: that author may have meant a lost change with the same seq.
    */
   readonly #rescued: Written[] = []
   /** Unconfirmed changes of earlier starts that this start overwrote or dropped, by seq. */
   readonly #replaced = new Map<Seq, Change>()
-  /** Unconfirmed changes of earlier starts that came back from a peer or an import, by seq. */
-  readonly echoes = new Map<Seq, Incoming>()
 
   constructor(
-    /**
-     * The highest seq of this host that peers may know. If a peer knows a higher one, the journal
-     * is an old copy.
-     */
+    private readonly replica: Replica,
+    readonly author: Author,
+    /** The highest seq of the author that this host has reported to peers. */
     readonly from: Seq,
     /**
-     * This host's changes above this seq are the unconfirmed ones. Changes between `from` and
-     * `since` belong to a journal batch that a crash interrupted.
+     * The changes above this seq are the unconfirmed ones. Changes between `from` and `since` belong
+     * to a journal batch that a crash interrupted.
      */
-    readonly since: Seq = from,
-    /** The highest seq of this host that the journal had at this start. */
-    readonly loaded: Seq = since
-  ) {}
+    readonly since: Seq = from
+  ) {
+    this.publishedTo = since
+    this.#loaded = this.#endedAt = author.held.have
+  }
 
-  /**
-   * Returns whether a received change of this host is an *echo*: the journal had the same change at
-   * this start. If so, adds it to `echoes`.
-   *
-   * This host never sent the change, but peers may have it from a copy or an export of the journal.
-   * So an echo does not prove that the journal is old.
-   */
-  takeEcho(incoming: Incoming): boolean {
-    const { author, seq, from } = incoming
-    if (seq > this.loaded) return false
-    let stored = this.#replaced.get(seq)
-    author.series.after(seq - 1, (change) => {
-      if (change.seq === seq) stored = change
-      return false
-    })
-    // If the change with this seq was overwritten before this start, nothing is left to compare.
-    // Then guess by the source. An import (`from` is 0) is most likely an older export, so an echo.
-    // A peer most likely has a change that the journal lost.
-    const isEcho = stored === undefined ? from === 0 : isEqual(incoming, stored)
-    if (isEcho) this.echoes.set(seq, incoming)
-    return isEcho
+  /** Whether this host writes as the author. */
+  get isOwn(): boolean {
+    return this.author === this.replica.own
+  }
+
+  /** Whether the author has changes that this host does not report to peers. */
+  get hasWrites(): boolean {
+    return this.author.held.have > this.from
   }
 
   /**
-   * Call before one of this host's cells is overwritten. Returns true at the cell's first
-   * unconfirmed write: the journal must then keep the old content.
+   * Checks a received change of the author above `from`. Returns true for an *echo*: the journal has
+   * the same change, and the sender got it from a copy or an export.
+   *
+   * Any other change shows that the journal is old. The writes that the sender does not share then
+   * move to a new author, and the caller can accept the change.
    */
-  note(change: Change): boolean {
-    this.#keepLoaded(change)
-    if (change.seq > this.since) return false
-    this.remember(copyOf(change))
+  takeEcho(change: Incoming): boolean {
+    const { author, replica } = this
+    const { seq, timeline: theirs = null } = change
+    const shared = sharedBy(author.timeline, theirs, this.since)
+    const upto = Math.min(shared?.upto ?? 0, author.held.have)
+    if (shared?.hasOther === false && seq <= upto) this.publishedTo = Math.max(this.publishedTo, upto)
+    else if (shared?.isCertain === true) return this.forkAt(Math.max(this.since, upto), change)
+    else if (!this.isOwn) {
+      // Without timelines, a copy cannot know what the original will decide.
+      replica.confirm()
+      return false
+    } else if (!this.isEchoByContent(change)) return this.forkAt(Math.max(this.publishedTo, upto), change)
+    this.echoes.set(seq, change)
     return true
   }
 
-  /** Records the earlier content of a cell. */
-  remember(was: Change): void {
-    this.was.push(was)
-    this.#wasIn.set(was.row, was)
+  /** Whether a peer that holds the author up to `top`, and sends no more, confirms the writes. */
+  isConfirmedBy(top: Seq): boolean {
+    return !this.isOwn || top <= this.publishedTo || this.echoes.has(top)
   }
 
-  /** Call before a change of this host is dropped because another author's change supersedes it. */
+  /** Moves the writes that were not published to a new life of this host. */
+  abandon(): void {
+    fork(this.replica, this, this.publishedTo, null)
+  }
+
+  /** Call when the writes so far are exported. */
+  publish(): void {
+    const { author: { held: { have } }, replica } = this
+    if (!this.isOwn || have <= this.publishedTo) return
+    this.publishedTo = this.#endedAt = have
+    replica.timelines?.endStart()
+    replica.writer?.keepTimeline(this.author)
+  }
+
+  /** Call before one of the author's cells is overwritten. */
+  note(change: Change): void {
+    if (change.seq > this.#endedAt) return
+    const was = copyOf(change)
+    this.#keepLoaded(was)
+    if (this.remember(was)) this.replica.writer?.keepEarlier(was, this)
+  }
+
+  /** Records an earlier content of a cell, in order of seq. Returns false beyond `interimMax`. */
+  remember(was: Change): boolean {
+    const isInterim = was.seq > this.since
+    if (isInterim && this.#interim >= interimMax) return false
+    if (isInterim) this.#interim += 1
+    const earlier = this.#earlier.get(was.row)
+    if (earlier === undefined) this.#earlier.set(was.row, [was])
+    else earlier.push(was)
+    return true
+  }
+
+  /** Call before a change of the author is dropped because another author's change supersedes it. */
   rescue(change: Change): void {
-    if (change.seq > this.since) this.#rescued.push(this.#written(copyOf(change)))
+    if (change.seq > this.since) this.#rescued.push({ change: copyOf(change), earlier: this.earlierOf(change) })
   }
 
-  /** Call before a change of this host is removed from its cell. */
+  /** Call before a change of the author is removed from its cell. */
   drop(change: Change): void {
-    this.#keepLoaded(change)
-    this.#wasIn.delete(change.row)
+    if (change.seq <= this.#loaded) this.#keepLoaded(copyOf(change))
+    for (const was of this.earlierOf(change)) {
+      if (was.seq > this.since) this.#interim -= 1
+      if (this.isOwn) this.replica.writer?.dropEarlier(was, this)
+    }
+    this.#earlier.delete(change.row)
   }
 
-  /** Returns the author's writes above `since`, in order of seq. */
-  written({ series }: Author): Written[] {
-    const written = [...this.#rescued]
-    series.after(this.since, (change) => written.push(this.#written(change)) > 0)
+  /** The earlier contents of a change's cell, oldest first. */
+  earlierOf({ row }: Change): readonly Change[] {
+    return this.#earlier.get(row) ?? []
+  }
+
+  *everyEarlier(): Generator<Change, void, undefined> {
+    for (const earlier of this.#earlier.values()) yield* earlier
+  }
+
+  /** Returns the author's writes above a seq, in order of seq. */
+  writtenAfter(cut: Seq): Written[] {
+    const written = this.#rescued.filter(({ change }) => change.seq > cut)
+    this.author.series.after(cut, (change) => written.push({ change, earlier: this.earlierOf(change) }) > 0)
     return written.sort((a, b) => a.change.seq - b.change.seq)
   }
 
-  #keepLoaded(change: Change): void {
-    if (change.seq > this.from && change.seq <= this.loaded) this.#replaced.set(change.seq, copyOf(change))
+  private forkAt(cut: Seq, cause: Incoming): false {
+    fork(this.replica, this, cut, cause)
+    return false
   }
 
-  #written(change: Change): Written {
-    return { change, was: this.#wasIn.get(change.row) }
+  /**
+   * Guesses whether a change is an echo, if timelines do not say it. The guess is wrong if a restored
+   * host has repeated a lost change exactly.
+   */
+  private isEchoByContent(incoming: Incoming): boolean {
+    const { seq, from } = incoming
+    if (seq <= this.publishedTo && seq > this.since) return true
+    if (seq > this.#loaded) return false
+    const stored = this.author.liveAt(seq) ?? this.#replaced.get(seq)
+    // If the change with this seq was overwritten before this start, nothing is left to compare.
+    // Then guess by the source. An import (`from` is 0) is most likely an older export, so an echo.
+    // A peer most likely has a change that the journal lost.
+    return stored === undefined ? from === 0 : isEqual(incoming, stored)
+  }
+
+  #keepLoaded(copy: Change): void {
+    if (copy.seq > this.from && copy.seq <= this.#loaded) this.#replaced.set(copy.seq, copy)
   }
 }
 

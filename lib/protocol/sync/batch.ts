@@ -10,6 +10,7 @@ import type { Change } from '../log/change.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Changes } from '../wire/message.js'
+import type { TimelineExchange } from './timeline-exchange.js'
 
 /** Returns an author's reference in this session: its number, with its id the first time. */
 export type Introduce = (author: Author) => number | [number, string]
@@ -19,6 +20,9 @@ type Group = { author: Author; kind: Kind; changes: Change[]; top: Seq; rises: b
 
 /** The overhead of one change in bytes: the difference of seqs, quotes and commas. */
 const changeOverheadBytes = 12
+
+/** The size of one start of a timeline in bytes. */
+const startBytes = 32
 
 /** The overhead of one message in bytes. */
 const messageOverheadBytes = 60
@@ -63,7 +67,7 @@ export class Batch {
     if (known !== undefined) return known
     const group = { author, kind: this.host.kind(kind), changes: [], top: 0, rises: true }
     this.#groups.push(group)
-    this.#bytes += messageOverheadBytes + author.id.length + kind.length
+    this.#bytes += messageOverheadBytes + author.id.length + kind.length + startBytes * (author.timeline?.starts.length ?? 0)
     return group
   }
 
@@ -78,12 +82,14 @@ export class Batch {
   }
 
   /** Makes the frame. A change that was added twice is sent once. */
-  close(to: number, introduce: Introduce): void {
+  close(to: number, introduce: Introduce, timelines: TimelineExchange | null = null): void {
     this.to = to
     this.size = 0
     for (const group of this.#groups) {
       for (const changes of group.rises ? [group.changes] : sorted(group.changes)) {
-        this.frame.push(columns(group, changes, introduce))
+        const message = columns(group, changes, introduce)
+        timelines?.tell(group.author, message)
+        this.frame.push(message)
         this.size += changes.length
       }
     }

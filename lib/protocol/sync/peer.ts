@@ -110,7 +110,7 @@ export class Peer {
     }
     // If the peer lists changes of this host that this host never sent, they may be forged. Such an
     // entry does not even prove that the peer holds the real changes.
-    if (author === this.ours.own) {
+    if (author === this.ours.own || author === this.ours.unconfirmed?.author) {
       const top = stated.dots.at(-1)?.[1] ?? stated.have
       if (top > Math.min(author.held.have, this.ours.reportableUpto(author))) {
         this.ahead = { stated, top }

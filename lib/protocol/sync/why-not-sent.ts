@@ -86,12 +86,12 @@ export function whyBlocked(session: Session): 'sendOff' | 'receiveOff' | 'handsh
 
 /** Returns why a session leaves out a change; null if it sends it. Runs for every change. */
 export function whySkipped(session: Session, change: Change): 'origin' | 'disk' | 'ahead' | 'held' | 'forbidden' | null {
-  const { number, peer, permit, replica: { own, unconfirmed, writer } } = session
+  const { number, peer, permit, replica: { unconfirmed, writer } } = session
   if (change.from === number) return 'origin'
   // After a crash, this host would not know a change that its journal lacks.
   if (session.isJournaledOnly && writer?.has(change) !== true) return 'disk'
   // The journal may be an old copy. Then the peer knows another change with this seq.
-  if (session.ahead && change.author === own && change.seq > (unconfirmed?.from ?? 0)) return 'ahead'
+  if (session.ahead && change.author === unconfirmed?.author && change.seq > unconfirmed.from) return 'ahead'
   if (peer?.covers(change.author, change.seq) === true) return 'held'
   // The user's function is called last, so only for changes that would be sent.
   return permit?.canRead(change) === false ? 'forbidden' : null

@@ -65,6 +65,8 @@ export type Changes = {
   /** The name's expiry as the author wrote it, paired with a later one if the sender knows any. */
   e?: (number | null | [said: number | null, known: number])[]
   c: Json[]
+  /** The author's timeline: its latest starts. It ends with null if later ones may be missing. */
+  i?: (readonly [token: string, first: number] | null)[]
 }
 
 export type Ping = {

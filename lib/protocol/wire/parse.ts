@@ -76,6 +76,8 @@ export type Parsed =
     parts: string[] | null
     expires: Expires | null
     bodies: unknown[]
+    /** Not validated yet: hosts without timelines ignore it. */
+    timeline: unknown
   }
   | { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null }
   | { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][] }
@@ -188,7 +190,7 @@ function parseRefused(r: unknown): Map<string, number> {
   return new Map(refused as [string, number][])
 }
 
-function parseChange({ s, k, q, n, p, e, c }: Fields): Parsed {
+function parseChange({ s, k, q, n, p, e, c, i }: Fields): Parsed {
   const [number, id] = isPair(s) ? s : [s, null]
   must(isCount(number) && (number === s || typeof id === 'string'), 'c.s')
   must(isToken(k), 'c.k')
@@ -197,7 +199,18 @@ function parseChange({ s, k, q, n, p, e, c }: Fields): Parsed {
   must(p === undefined || areStrings(p, q.length), 'c.p')
   must(Array.isArray(c) && c.length === q.length, 'c')
   const expires = e === undefined ? null : parseExpires(e, q.length)
-  return { type: 'change', number, id: id as string | null, kind: k, seqs: q, names: n, parts: p ?? null, expires, bodies: c }
+  return {
+    type: 'change',
+    number,
+    id: id as string | null,
+    kind: k,
+    seqs: q,
+    names: n,
+    parts: p ?? null,
+    expires,
+    bodies: c,
+    timeline: i
+  }
 }
 
 function parseExpires(e: unknown, length: number): Expires {

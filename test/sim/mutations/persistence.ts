@@ -1,6 +1,7 @@
 /**
  * Defines planted bugs of the journal.
  */
+import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { Network } from '../../../lib/sim/index.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
@@ -27,6 +28,8 @@ export function fullDisk(): { values: number[]; coherent: boolean } {
 export function countAfterUnkeptConfirmation(): number {
   const network = new Network({ links: { latencyMs: 5, redialMs: 20 } })
   const [a, b] = [network.add('a', { journal: { writeMs: 1 } }), network.add('b')]
+  // The peer keeps no timelines, like an older version. They would cover for the lost confirmation.
+  Object.assign(replicaOf(b.store), { timelines: null })
   const count = (name: string, n: number): void => {
     a.store.counter(name).increment(n)
     network.run(100)

@@ -1,0 +1,102 @@
+/**
+ * Carries timelines and unconfirmed writes through an export (protocol/replica/timeline.ts).
+ *
+ * They are further fields of the lines, which older versions ignore:
+ * - `starts`: the author's timeline, on its first line and when it has changed.
+ * - `since`, beside `starts`: the author's changes above this seq are unconfirmed.
+ * - `was`: the earlier contents of an unconfirmed cell, each as `[seq, expire, body]`.
+ *
+ * The importing host may hold other changes under the unconfirmed seqs. It then makes the move that
+ * the exporting host will make when it meets a peer (protocol/replica/fork.ts).
+ */
+import { isCount, isWhole } from '../../base/limits.js'
+import type { Kind } from '../../protocol/kinds/kind.js'
+import { readAuthor, type Author } from '../../protocol/log/author.js'
+import type { Change } from '../../protocol/log/change.js'
+import type { Seq } from '../../protocol/log/seq-set.js'
+import { split, type Content } from '../../protocol/replica/fork.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import { branchOf, cutAt, jsonOf, readTimeline, sharedBy, type Timeline } from '../../protocol/replica/timeline.js'
+import { isExpire, type Fields } from '../../protocol/wire/checks.js'
+
+export class ExportedTimelines {
+  readonly #written = new WeakMap<Author, Timeline>()
+
+  constructor(private readonly replica: Replica) {}
+
+  /** Returns the further fields of a change's line; null if it has none. */
+  fieldsOf(change: Change): Fields | null {
+    const { author, author: { timeline }, name, part } = change
+    if (timeline === null) return null
+    const { replica } = this
+    const unconfirmed = replica.unconfirmed?.author === author ? replica.unconfirmed : null
+    const earlier = unconfirmed?.earlierOf(change) ?? []
+    const isDue = this.#written.get(author) !== timeline
+    if (!isDue && earlier.length === 0) return null
+    this.#written.set(author, timeline)
+    const kind = replica.kind(name.kind)
+    // An import refuses a line that is longer than two frames. Only clears of sets are that large.
+    const fits = earlier.reduce((bytes, { body }) => bytes + kind.bytes(body), 0) <= replica.limits.frameBytesMax
+    const was = earlier.length > 0 && fits
+      ? earlier.map(({ seq, expire, body }) => [seq, expire, kind.encode(body, part)])
+      : undefined
+    return isDue ? { starts: jsonOf(timeline), since: unconfirmed?.since, was } : { was }
+  }
+}
+
+/** An author that takes changes of an export. Changes above `cut` go on to the next branch. */
+type Branch = { id: string; timeline: Timeline | null; cut: Seq }
+
+/** A change to import. Its body is in the wire format. */
+export type Placed = Content & { id: string; timeline: Timeline | null }
+
+export class ImportedTimelines {
+  readonly #branches = new Map<string, Branch[]>()
+
+  constructor(private readonly replica: Replica) {}
+
+  /** Reads the fields `starts` and `since` of a line. */
+  read({ author: id, starts, since }: Fields): void {
+    if (starts === undefined || typeof id !== 'string' || readAuthor(id) === null) return
+    if (this.#branches.size >= this.replica.limits.authorsMax && !this.#branches.has(id)) return
+    this.#branches.set(id, this.branchesOf(id, readTimeline(starts), isCount(since) ? since : Infinity))
+  }
+
+  /** Returns the changes that a line stands for. The last one has the line's own content. */
+  place(id: string, kind: Kind, part: string, content: Content, was: unknown): Placed[] {
+    const branches = this.#branches.get(id) ?? []
+    const [{ timeline = null, cut = Infinity } = {}] = branches
+    const body = content.seq > cut ? kind.decode(content.body, part) : undefined
+    if (body === undefined) return [{ ...content, id, timeline }]
+    let contents = [...earlierIn(was, kind, part), { ...content, body }]
+    return branches.flatMap((branch) => {
+      const { stays, moved } = split(kind, contents, branch.id, branch.cut)
+      contents = moved
+      return stays === undefined
+        ? []
+        : { ...stays, body: kind.encode(stays.body, part), id: branch.id, timeline: branch.timeline }
+    })
+  }
+
+  /** Follows an exported timeline through its forks from the timelines that this host knows. */
+  private branchesOf(id: string, timeline: Timeline | null, since: Seq): Branch[] {
+    const { log, unconfirmed } = this.replica
+    const known = log.author(id)
+    // If this host has unconfirmed writes of the author, those move instead.
+    const shared = known === undefined || known === unconfirmed?.author ? null : sharedBy(timeline, known.timeline, since)
+    const cut = Math.max(since, shared?.upto ?? Infinity)
+    const isForked = shared?.hasOther === true || (shared?.isCertain === true && (known?.held.top ?? 0) > cut)
+    const branch = isForked && cut < Infinity ? branchOf(timeline, cut) : null
+    if (known === undefined || branch === null || branch.life === known.life) return [{ id, timeline, cut: Infinity }]
+    return [{ id, timeline: cutAt(timeline, cut), cut }, ...this.branchesOf(`${known.host}~${branch.life}`, branch.timeline, 0)]
+  }
+}
+
+/** Decodes the field `was`, and leaves out what is not valid. */
+function earlierIn(was: unknown, kind: Kind, part: string): Content[] {
+  return (Array.isArray(was) ? was as unknown[] : []).flatMap((item) => {
+    const [seq, expire, json] = Array.isArray(item) ? item as unknown[] : []
+    const body = json === undefined ? undefined : kind.decode(json, part)
+    return isWhole(seq) && isExpire(expire) && body !== undefined ? { seq, expire, body } : []
+  })
+}

@@ -1,0 +1,161 @@
+/**
+ * Moves unconfirmed writes to a new author, because peers hold other changes under their seqs.
+ *
+ * The old author keeps its changes up to the *cut*, and gets the later ones back from peers. The new
+ * author's life, seqs and bodies follow from the timeline and the cut. So the journal, its copies
+ * and its exports all make the same move, and each write counts once.
+ *
+ * Peers may hold the new author already, from such a copy. So the moved writes are unconfirmed
+ * again, and can fork again at a later start.
+ */
+import type { Kind } from '../kinds/kind.js'
+import type { Author } from '../log/author.js'
+import { copyOf, isLive, type Change } from '../log/change.js'
+import { latest, type Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import { changeLife, resetHeld } from './author-recovery.js'
+import type { Incoming } from './incoming.js'
+import type { Replica } from './replica.js'
+import { branchOf } from './timeline.js'
+import { UnconfirmedWrites, type Written } from './unconfirmed-writes.js'
+
+/** What a cell held at one time. */
+export type Content = Pick<Change, 'seq' | 'expire' | 'body'>
+
+/** A cell that moves. `until` is the expiry of its name. */
+type Move = { change: Change; kind: Kind; text: string; part: string; until: Expire } & ReturnType<typeof split>
+
+/**
+ * Splits the contents of a cell, oldest first. `stays` is what the old author keeps, and `moved` are
+ * the contents of the new author's cell.
+ */
+export function split(
+  kind: Kind,
+  contents: readonly Content[],
+  author: string,
+  cut: Seq
+): { stays: Content | undefined; moved: Content[] } {
+  const stays = contents.filter(({ seq }) => seq <= cut).at(-1)
+  const moved = contents.filter(({ seq }) => seq > cut).map(({ seq, expire, body }) => {
+    return { seq: seq - cut, expire, body: kind.reissue?.(body, stays?.body, seq - cut, { author, upto: cut }) ?? body }
+  })
+  return { stays, moved }
+}
+
+/** Moves the writes above `cut`. `cause` is the change that revealed the fork, if a change did. */
+export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq, cause: Incoming | null): void {
+  const { log, sessions } = replica
+  const { author: before, isOwn, from } = unconfirmed
+  const count = before.held.have - cut
+  const found = cause !== null && count > 0 ? branchOf(before.timeline, cut) : null
+  const branch = found?.life === before.life ? null : found
+  // Only this host's own writes may move to a random life. The original would move a copy's again.
+  if (branch === null && !isOwn) return replica.confirm()
+  const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, written, cut))
+  const after = log.meet(`${before.host}~${branch?.life ?? replica.nextLife()}`) as Author
+  replica.unconfirmed = null
+  const known = takeOut(replica, after)
+  const moveAll = (): void => {
+    // Undo all changes before redoing any, because an old one could supersede a new one.
+    for (const move of moves) undo(replica, move)
+    before.held.seen = from
+    resetHeld(replica, before, from)
+    if (cause !== null) before.timeline = cause.timeline ?? null
+    after.timeline = branch?.timeline ?? (count > 0 ? { starts: [[after.life, 1]], isPartial: false } : null)
+    redo(replica, moves, after, count, branch !== null)
+    holdBack(replica, after)
+  }
+  if (isOwn) changeLife(replica, after, cut, moveAll)
+  else moveAll()
+  replica.writer?.renew()
+  // An echo above the cut matched the journal only by chance. It is a change of the old author.
+  for (const change of [...unconfirmed.echoes.values(), ...known]) replica.learn(change)
+  const session = sessions.of(cause?.from ?? 0)
+  if (session?.serving === true && !session.ahead) replica.confirm()
+  if (isOwn) replica.listener.life({ author: after.id, before: before.id })
+}
+
+/** Call this before `undo`, which changes the cell and may remove its name. */
+function moveOf(replica: Replica, { change, earlier }: Written, cut: Seq): Move {
+  const { author, name: { kind: kindName, text }, part, expire } = change
+  const kind = replica.kind(kindName)
+  const until = latest(expire, replica.log.names.find(kindName, text)?.expiry?.expire ?? null)
+  return { change, kind, text, part, until, ...split(kind, [...earlier, change], author.id, cut) }
+}
+
+/** Removes the changes of the new author that came from peers, to be checked after the move. */
+function takeOut(replica: Replica, author: Author): Incoming[] {
+  const held: Change[] = []
+  author.series.after(0, (change) => held.push(change) > 0)
+  return held.map((change) => {
+    const { seq, name: { kind: kindName, text, expiry }, part, expire, body, from } = change
+    const kind = replica.kind(kindName)
+    const known = expiry?.expire ?? null
+    replica.drop(change)
+    const { timeline } = author
+    return {
+      author,
+      seq,
+      kind,
+      text,
+      part,
+      expire,
+      known,
+      body: kind.encode(body, part),
+      from,
+      timeline,
+      repairs: null,
+      permit: null
+    }
+  })
+}
+
+/** Restores the content that a cell had at the cut, or drops the cell. */
+function undo(replica: Replica, { change, kind, part, stays }: Move): void {
+  if (!isLive(change)) return
+  if (stays === undefined) return replica.drop(change)
+  replica.put(kind, change.author, stays.seq, change.name, part, stays.expire, stays.body, 0, change)
+}
+
+/** Stores the moved contents as the first `count` seqs of the new author. */
+function redo(replica: Replica, moves: readonly Move[], author: Author, count: Seq, isUnconfirmed: boolean): void {
+  const { eventBuffer, lifetimes, log, own } = replica
+  // A copy leaves events to the original, which numbers them anew. So it does not hold their seqs.
+  const [firstLeft] = moves.find(({ kind }) => kind.fleeting === true && author !== own)?.moved ?? []
+  author.held.seen = count
+  resetHeld(replica, author, count)
+  const unconfirmed = replica.unconfirmed = isUnconfirmed ? new UnconfirmedWrites(replica, author, 0) : null
+  const stored: [Kind, Change][] = []
+  const store = ({ kind, text, until, moved }: Move, part: string): void => {
+    const name = replica.nameFor(kind, text, log.names.find(kind.kind, text))
+    let change: Change | undefined = name.find(author, part)
+    for (const { seq, expire, body } of moved) {
+      if (change !== undefined) unconfirmed?.remember(copyOf(change))
+      change = replica.put(kind, author, seq, name, part, expire, body, 0, change)
+    }
+    if (change === undefined) return
+    lifetimes.extend(name, until, change)
+    if (kind.fleeting === true) eventBuffer?.take(change)
+    stored.push([kind, change])
+  }
+  for (const move of moves) {
+    if (move.kind.fleeting !== true) store(move, move.part)
+    else if (author === own) eventBuffer?.rewrite(move.change, (number) => store(move, number))
+  }
+  if (firstLeft !== undefined) resetHeld(replica, author, firstLeft.seq - 1)
+  for (const [kind, change] of stored) replica.dropSuperseded(kind, change)
+  // Listeners are called last, because they may write.
+  for (const [, change] of stored) replica.listener.change(change)
+}
+
+/** Serves the old author to all peers, and holds the new one back from peers that know it. */
+function holdBack({ sessions, unconfirmed }: Replica, author: Author): void {
+  sessions.confirmed()
+  if (unconfirmed === null) return
+  for (const { peer } of sessions) {
+    const held = peer?.held(author)
+    if (peer === null || held === undefined) continue
+    peer.forget(author)
+    peer.state({ key: author.id, have: held.have, dots: held.ranges() })
+  }
+}
