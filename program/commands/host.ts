@@ -36,6 +36,7 @@ export function hostCommand(program: Command): void {
     .addOption(textFlag('--tls-ca <path>', "the certificate of the network's own authority in PEM"))
     .addOption(textFlag('--journal <folder>', 'the folder that keeps the store on disk; created if missing'))
     .addOption(durableFlag())
+    .addOption(flag('--restored', 'the journal is from a backup or a snapshot: keep its values, and write as a new author'))
     .addOption(textFlag(
       '--http <address>',
       'where to serve HTTP and the page, like 127.0.0.1:8080; a port alone means the loopback'

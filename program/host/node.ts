@@ -16,11 +16,12 @@ import { addedKinds } from '../http/routes/added-kinds.js'
 
 export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certificates: Certificates): GossipNode {
   const { host, listen = [], connect = [], expect = [], net, pingMs, expireDefault, limit, journal: folder, durable } = flags
-  const { expectAll = false, mesh = true, advertise } = flags
+  const { expectAll = false, mesh = true, advertise, restored = false } = flags
   const tokens = new HiddenTokens()
   const schemes = Object.entries({ ws: ws(), wss: ws(), ...certificates.transports })
   const transports = Object.fromEntries(schemes.map(([scheme, one]) => [scheme, tokens.over(one)]))
   if (folder === undefined && durable !== undefined) throw new Failure('--durable means nothing without --journal.', exits.usage)
+  if (folder === undefined && restored) throw new Failure('--restored means nothing without --journal.', exits.usage)
   const limits = limitsOf(limit)
   const journal = folder === undefined ? undefined : journalIn(folder, { durable, limits })
   try {
@@ -38,6 +39,7 @@ export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certif
       expireDefault,
       limits,
       journal,
+      restored,
       transports,
       kinds: addedKinds
     })

@@ -36,6 +36,7 @@ export type HostFlags = EndpointFlags & {
   tlsCa?: string
   journal?: string
   durable?: Durable
+  restored?: boolean
   expireDefault?: number
   pingMs?: number
   limit?: string[]
