@@ -26,3 +26,9 @@ export type Through<In, Out> = (read: Source<In>) => Source<Out>
 
 /** Both directions of a stream: its output (`source`) and its input (`sink`). */
 export type Duplex<Out, In> = { source: Source<Out>; sink: Sink<In> }
+
+/**
+ * The callback of an abort whose answer does not matter, or that a module makes without one. It
+ * must not be a source's default parameter: `pull` takes a function of `length` 1 for a through.
+ */
+export const ignore = (): void => {}

@@ -3,7 +3,7 @@
  */
 import { secondRead, secondSource } from '../base/errors.js'
 import { encoder } from '../base/json.js'
-import type { Abort, Sink, Source, SourceCallback } from '../base/pull.js'
+import { ignore, type Abort, type Sink, type Source, type SourceCallback } from '../base/pull.js'
 import { broken, type Connection } from './connection.js'
 
 type Bytes = Uint8Array | string
@@ -24,7 +24,7 @@ class Direction {
 
   readonly sink: Sink<Bytes> = (read) => {
     const refused = this.upstream === null ? this.ended : secondSource()
-    if (refused) return read(refused, () => {})
+    if (refused) return read(refused, ignore)
     this.upstream = read
     if (this.pendingRead !== null) this.pull(read)
   }
@@ -32,7 +32,7 @@ class Direction {
   readonly source: Source<Uint8Array> = (abort, cb) => {
     if (abort) {
       this.stop(abort)
-      return cb(abort)
+      return (cb ?? ignore)(abort)
     }
     if (this.ended !== null) return cb(this.ended)
     if (this.pendingRead !== null) return cb(secondRead())
@@ -43,7 +43,7 @@ class Direction {
   stop(reason: Exclude<Abort, null | false>): void {
     if (this.ended !== null) return
     this.ended = reason
-    this.upstream?.(reason, () => {})
+    this.upstream?.(reason, ignore)
     this.answer(reason)
   }
 

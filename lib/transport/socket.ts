@@ -12,9 +12,9 @@
  */
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { GossipError, secondRead, secondSource } from '../base/errors.js'
+import { GossipError, secondRead, secondSource, wrongOption } from '../base/errors.js'
 import { limits } from '../base/limits.js'
-import type { Abort, Sink, Source, SourceCallback } from '../base/pull.js'
+import { ignore, type Abort, type Sink, type Source, type SourceCallback } from '../base/pull.js'
 import { broken, type Connection } from './connection.js'
 
 /** A duplex stream of bytes. Only a socket has the peer's address. */
@@ -22,6 +22,9 @@ export type Stream = Duplex & Partial<Pick<Socket, 'connecting' | 'remoteAddress
 
 /** Wraps a socket or another duplex stream. The caller must not use that stream afterwards. */
 export function duplexOf(socket: Stream): Connection {
+  if (typeof (socket as Partial<Stream> | undefined)?.write !== 'function' || typeof socket.on !== 'function') {
+    throw wrongOption('the stream', "a duplex of Node (for others, see 'pull-gossip/stream')", socket)
+  }
   let cause: Error | undefined
   let linger: NodeJS.Timeout | undefined
   const done = () => {
@@ -83,7 +86,7 @@ class SocketReader {
       this.hasFailed ||= abort !== true
       this.end(abort)
       this.done()
-      return cb(this.ended)
+      return (cb ?? ignore)(this.ended)
     }
     if (this.pendingRead) return cb(secondRead())
     this.pendingRead = cb
@@ -123,12 +126,17 @@ class Writer {
   private hasSource = false
   private isReading = false
   private isPumping = false
+  /** Whether a write awaits `drain`. The streams of streamx lack `writableNeedDrain`. */
+  private isFull = false
   private upstream: Source<Uint8Array | string> | null = null
   private stopped: GossipError | null = null
 
   constructor(private readonly socket: Stream, private readonly done: () => void) {
     socket.on('connect', this.pump)
-    socket.on('drain', this.pump)
+    socket.on('drain', () => {
+      this.isFull = false
+      this.pump()
+    })
     socket.on('finish', () => {
       this.isOver = true
       this.done()
@@ -137,7 +145,7 @@ class Writer {
 
   readonly sink: Sink<Uint8Array | string> = (read) => {
     const refused = this.hasSource ? secondSource() : this.stopped
-    if (refused) return read(refused, () => {})
+    if (refused) return read(refused, ignore)
     this.hasSource = true
     this.upstream = read
     this.pump()
@@ -149,7 +157,7 @@ class Writer {
     this.upstream = null
     this.isOver = true
     this.stopped = error
-    read?.(error, () => {})
+    read?.(error, ignore)
   }
 
   private readonly pump = (): void => {
@@ -157,7 +165,7 @@ class Writer {
     if (this.isPumping) return
     this.isPumping = true
     socket.cork()
-    while (this.upstream && !this.isReading && socket.writable && !socket.connecting && !socket.writableNeedDrain) {
+    while (this.upstream && !this.isReading && socket.writable && !socket.connecting && !this.isFull) {
       this.pull(this.upstream)
     }
     socket.uncork()
@@ -186,7 +194,7 @@ class Writer {
 
   private write(end: Abort, data: Uint8Array | string | undefined): void {
     try {
-      if (!end) this.socket.write(data)
+      if (!end) this.isFull = !this.socket.write(data)
       else if (end === true) this.socket.end()
       else this.socket.destroy(end)
     } catch (cause) {

@@ -5,6 +5,7 @@
  * pull-streams that carry the peer's address. `duplexOf` wraps any other duplex stream of Node,
  * such as a TLS socket.
  */
+import type { Cluster } from 'node:cluster'
 import net, { type AddressInfo } from 'node:net'
 import { GossipError, isGossipError } from '../base/errors.js'
 import { opened, overIp, type Lookup } from './ip.js'
@@ -27,7 +28,10 @@ export interface Server {
   listen(port: number, cb?: ServerCallback): Server
   /** Listens on `port` of one address. */
   listen(port: number, host?: string, cb?: ServerCallback): Server
-  /** Returns the bound address, or null if the server does not listen. */
+  /**
+   * Returns the bound address, or null if the server does not listen. It is known right after
+   * `listen`, unless the host is a name or the process is a worker of a cluster.
+   */
   address(): AddressInfo | null
   /** Stops listening, and leaves connections open. Calls `cb` when the last one has closed. */
   close(cb?: ServerCallback): Server
@@ -70,7 +74,7 @@ export function createServer(onStream: (stream: Connection) => void): Server {
     listen(port: number, first?: string | ServerCallback, second?: ServerCallback) {
       const [host, cb] = hostAndCallback(first, second)
       try {
-        listener.listen({ port, ...host })
+        if (!bindAtOnce(listener, port, host.host)) listener.listen({ port, ...host })
         onListening = cb
         isOpening = true
       } catch (error) {
@@ -90,6 +94,26 @@ export function createServer(onStream: (stream: Connection) => void): Server {
     }
   }
   return server
+}
+
+/** `_listen2` is not documented, but Node keeps it for the packages that call it. */
+type Bindable = net.Server & { _listen2?(address: string, port: number, family: number): void }
+
+/**
+ * Binds an IP address before it returns, as pull-net does. Returns false if it cannot.
+ *
+ * `listen` of Node resolves even an IP address first, so `address()` would be null until then.
+ */
+function bindAtOnce(listener: Bindable, port: number, host = ''): boolean {
+  const family = net.isIP(host)
+  const isPort = Number.isInteger(port) && port >= 0 && port <= 65_535
+  // Other runtimes imitate `_listen2` at best.
+  const isNode = !('Deno' in globalThis || 'Bun' in globalThis)
+  if (family === 0 || !isPort || !isNode || listener.listening || listener._listen2 === undefined) return false
+  // A worker must share its port through the primary.
+  if ((process.getBuiltinModule('node:cluster') as unknown as Cluster).isWorker) return false
+  listener._listen2(host, port, family)
+  return true
 }
 
 /**

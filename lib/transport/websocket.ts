@@ -136,7 +136,7 @@ class MessageReader {
       const wasOver = this.#ended !== null
       this.#queue.length = 0
       this.end(abort)
-      cb(abort)
+      cb?.(abort)
       return wasOver ? undefined : this.onAbort(abort)
     }
     if (this.#pendingRead !== null) return cb(secondRead())

@@ -11,7 +11,7 @@ import { Emitter } from '../../base/emitter.js'
 import type { Events } from '../../base/emitter.js'
 import { misuse, secondRead, secondSource, shown } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
-import type { Abort, Duplex, Source, SourceCallback } from '../../base/pull.js'
+import { ignore, type Abort, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump } from '../../base/pump.js'
 import type { Bus } from './bus.js'
 
@@ -86,7 +86,7 @@ export class BusStream extends Emitter<BusEvents> implements Duplex<Emitted, unk
       this.isReading = false
       this.buffer.length = 0
       this.answer(abort)
-      return cb(abort)
+      return (cb ?? ignore)(abort)
     }
     if (this.waiting !== null) return cb(secondRead())
     this.isReading = true
@@ -106,7 +106,7 @@ export class BusStream extends Emitter<BusEvents> implements Duplex<Emitted, unk
    * one has ended.
    */
   readonly sink = (read: Source<unknown>): void => {
-    if (this.hasEnded) return read(true, () => {})
+    if (this.hasEnded) return read(true, ignore)
     if (this.read !== null) throw secondSource()
     this.read = read
     pump(read, () => this.hasEnded, (item, next) => this.take(read, item, next), (end) => {
@@ -130,7 +130,7 @@ export class BusStream extends Emitter<BusEvents> implements Duplex<Emitted, unk
     if (this.hasEnded) return
     this.hasEnded = true
     this.answer(true)
-    this.read?.(true, () => {})
+    this.read?.(true, ignore)
     this.emit('end')
   }
 

@@ -1,10 +1,12 @@
 /**
  * Answers the questions of the program and the adapters about a host. Nothing here changes it.
  */
+import { limits, type Limits } from '../../base/limits.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
 import type { Name, Names } from '../../protocol/log/names.js'
 import type { Core } from './core.js'
+import type { SessionStream } from './session-stream.js'
 
 /** Null without a journal. `failure` is set while it cannot be written. */
 export function journalOf(core: Core): { failure: Error | null } | null {
@@ -53,4 +55,9 @@ export function whyNewAuthor(core: Core): string | null {
 export function hasEndedByClock(core: Core, author: string): boolean {
   const { clock, clockSetback, log } = core.replica
   return clockSetback.isEarly(clock(), log.author(author)?.lostAt)
+}
+
+/** The limits of the host that made a stream; the defaults if the stream is wrapped. */
+export function limitsOfStream(stream: object): Limits {
+  return (stream as Partial<SessionStream>).session?.replica.limits ?? limits
 }

@@ -7,10 +7,10 @@
  * When the sink ends, the source ends too. After a bye, the peer has `closeMs` to end its stream.
  * Then the stream is "cut": both directions are aborted.
  */
-import { GossipError, isGossipError, secondRead, secondSource } from '../../base/errors.js'
+import { GossipError, isGossipError, secondRead, secondSource, wrongOption } from '../../base/errors.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { isObject } from '../../base/json.js'
-import type { Abort, Duplex, Source, SourceCallback } from '../../base/pull.js'
+import { ignore, type Abort, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
 import { sizeOf } from '../../protocol/wire/size.js'
 import type { Frame } from '../../protocol/wire/message.js'
 import { pump, type End } from '../../base/pump.js'
@@ -69,13 +69,14 @@ export class SessionStream implements Duplex<Frame, unknown> {
   }
 
   readonly source: Source<Frame> = (abort, cb) => {
-    if (abort) return this.#abort(abort, cb)
+    if (abort) return this.#abort(abort, cb ?? ignore)
     if (this.#openRead !== null) return cb(secondRead())
     this.#openRead = cb
     this.#serve()
   }
 
   readonly sink = (read: Source<unknown>): void => {
+    if (typeof read !== 'function') throw wrongOption('the source', "a pull-stream (for others, see 'pull-gossip/stream')", read)
     if (this.#read !== null) throw secondSource()
     this.#read = read
     if (this.#ended !== null) return this.#abortRead()
@@ -194,7 +195,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
   #abortRead(reason: End = true): void {
     if (this.#isReadEnded || this.#read === null) return
     this.#isReadEnded = true
-    this.#read(reason, () => {})
+    this.#read(reason, ignore)
   }
 
   /** Gives the ended session time to send its bye, then cuts the stream. */

@@ -10,7 +10,7 @@ import type { Json } from '../../base/json.js'
 import { eventKind } from '../../protocol/kinds/event.js'
 import type { Change } from '../../protocol/log/change.js'
 import { shownExpire } from '../../protocol/log/expire-time.js'
-import type { Abort, Source, SourceCallback } from '../../base/pull.js'
+import { ignore, type Abort, type Source, type SourceCallback } from '../../base/pull.js'
 import type { BasicStore } from './basic-store.js'
 import { anyName } from './listeners.js'
 
@@ -65,7 +65,7 @@ export class ChangeSource {
   readonly source: Source<ChangeView> = (abort, cb) => {
     if (abort) {
       this.end(abort)
-      return cb(abort)
+      return (cb ?? ignore)(abort)
     }
     if (this.waiting !== null) return cb(secondRead())
     this.waiting = cb

@@ -24,7 +24,8 @@ function asBuffers(stringify: Through<unknown, Uint8Array>, { from }: Buffers): 
   return (read) => {
     const source = stringify(read)
     return (abort, cb) => source(abort, (end, bytes) => {
-      cb(end, bytes === undefined ? undefined : from(bytes.buffer, bytes.byteOffset, bytes.length))
+      // Some modules abort without a callback.
+      cb?.(end, bytes === undefined ? undefined : from(bytes.buffer, bytes.byteOffset, bytes.length))
     })
   }
 }

@@ -6,7 +6,7 @@
  * replaces recursion, so upstream may answer synchronously.
  */
 import { isGossipError, secondRead } from '../../base/errors.js'
-import type { Abort, Source, SourceCallback } from '../../base/pull.js'
+import { ignore, type Abort, type Source, type SourceCallback } from '../../base/pull.js'
 
 /** Returned by `take` when no output is ready. It differs from every real value. */
 export const none = Symbol('none')
@@ -34,7 +34,7 @@ class StepRunner<In, Out> {
   constructor(private readonly read: Source<In>, private readonly step: Step<In, Out>) {}
 
   readonly source: Source<Out> = (abort, cb) => {
-    if (abort) return this.#abort(abort, cb)
+    if (abort) return this.#abort(abort, cb ?? ignore)
     if (this.#pendingRead) return cb(secondRead())
     if (this.#ended) return cb(this.#ended)
     this.#pendingRead = cb
@@ -98,7 +98,7 @@ class StepRunner<In, Out> {
     if (!isGossipError(error)) throw error
     this.#ended = error
     // Does not wait for the abort: an upstream that never answers must not hide the error.
-    if (!this.#upstreamEnd) this.read(error, () => {})
+    if (!this.#upstreamEnd) this.read(error, ignore)
     this.#answer(error)
   }
 

@@ -1,0 +1,104 @@
+/**
+ * Turns any stream into a duplex pull-stream of bytes.
+ */
+import { GossipError, isGossipError, shown } from '../../base/errors.js'
+import { encoder, isObject } from '../../base/json.js'
+import type { Duplex, Source } from '../../base/pull.js'
+import { checkOptions, whole } from '../../host/core/options.js'
+import { none, through, type Step } from '../../protocol/wire/through.js'
+import { broken, type Connection } from '../../transport/connection.js'
+import { Pacer } from './pacer.js'
+import { recognize, type AnyStream } from './recognize.js'
+
+export type ConnectionOptions = {
+  /**
+   * The most bytes that one write hands to the carrier. Larger chunks are split. Default: 16,384
+   * for a data channel, 65,536 for a WebSocket, and no limit for others.
+   */
+  messageBytesMax?: number | undefined
+}
+
+export interface PacingConnection extends Connection {
+  /**
+   * Returns `stream` with a source that is read only while this connection waits for data. That
+   * gives backpressure to a stream inside a multiplexer that has none, such as muxrpc.
+   */
+  pace<Out, In>(stream: Duplex<Out, In>): Duplex<Out, In>
+}
+
+/**
+ * Wraps a stream as a duplex pull-stream of bytes. In Node its source yields Buffers. A broken
+ * carrier ends it with `ERR_RESET`. The caller must not use the carrier afterwards.
+ *
+ * @throws GossipError `ERR_OPTION`. The carrier is untouched then.
+ */
+export function connectionOf(carrier: AnyStream, options: ConnectionOptions = {}): PacingConnection {
+  return prepare(carrier, options)()
+}
+
+/** Checks the arguments of `connectionOf`, and returns the function that takes the carrier over. */
+export function prepare(carrier: AnyStream, options: ConnectionOptions): () => PacingConnection {
+  checkOptions(options, { messageBytesMax: whole }, 'connectionOf')
+  const { open, messageBytesMax = Infinity } = recognize(carrier)
+  return () => {
+    const inner = open()
+    const pacer = new Pacer()
+    const source = through(withCodes(inner.source), new Chunks(Infinity, 'ERR_FRAME'))
+    // The prototype has the peer's address, which a socket learns only when it has connected.
+    return Object.assign(Object.create(inner) as Connection, {
+      source,
+      sink: (read: Source<Uint8Array | string>) => {
+        inner.sink(through(pacer.watch(read), new Chunks(options.messageBytesMax ?? messageBytesMax, 'ERR_OPTION')))
+      },
+      pace: <Out, In>(stream: Duplex<Out, In>) => ({ source: pacer.hold(stream.source), sink: stream.sink })
+    })
+  }
+}
+
+/** Turns the errors of other libraries into `ERR_RESET`. */
+function withCodes(read: Source<unknown>): Source<unknown> {
+  return (abort, cb) => read(abort, (end, data) => cb(!end || end === true || isGossipError(end) ? end : broken(end), data))
+}
+
+/** Converts chunks to bytes, and splits them. Drops empty ones, which some carriers take for the end. */
+class Chunks implements Step<unknown, Uint8Array> {
+  #rest: Uint8Array | null = null
+
+  constructor(private readonly bytesMax: number, private readonly code: 'ERR_FRAME' | 'ERR_OPTION') {}
+
+  put(chunk: unknown): void {
+    const view = viewOf(chunk)
+    if (view === null) {
+      throw new GossipError(this.code, `a connection got ${shown(chunk)}, which is neither bytes nor text; it was closed.`)
+    }
+    this.#rest = view.byteLength === 0 ? null : bytesOf(view)
+  }
+
+  take(): Uint8Array | typeof none {
+    const rest = this.#rest
+    if (rest === null) return none
+    this.#rest = rest.length > this.bytesMax ? rest.subarray(this.bytesMax) : null
+    return this.#rest === null ? rest : rest.subarray(0, this.bytesMax)
+  }
+
+  close(): typeof none {
+    return none
+  }
+}
+
+function viewOf(chunk: unknown): ArrayBufferView | null {
+  if (typeof chunk === 'string') return encoder.encode(chunk)
+  if (ArrayBuffer.isView(chunk)) return chunk
+  // `instanceof` fails for a buffer of another realm.
+  if (({}).toString.call(chunk) === '[object ArrayBuffer]') return new Uint8Array(chunk as ArrayBuffer)
+  // The `Uint8ArrayList` of libp2p.
+  const joined: unknown = isObject(chunk) && typeof chunk['subarray'] === 'function' ? chunk['subarray']() : null
+  return ArrayBuffer.isView(joined) ? joined : null
+}
+
+/** Undefined in browsers. Many modules for Node accept nothing but Buffers. */
+const buffers = (globalThis as { Buffer?: { from(memory: ArrayBufferLike, offset: number, length: number): Uint8Array } }).Buffer
+
+function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Array {
+  return buffers?.from(buffer, byteOffset, byteLength) ?? new Uint8Array(buffer, byteOffset, byteLength)
+}

@@ -1,0 +1,223 @@
+/**
+ * Tests `replicate` and `connectionOf` with the streams that Node has, and with muxrpc.
+ * test/system/streams has those of other packages and of browsers.
+ */
+import { once } from 'node:events'
+import { createRequire } from 'node:module'
+import type { AddressInfo } from 'node:net'
+import { Duplex as NodeDuplex, PassThrough } from 'node:stream'
+import { setImmediate as turn } from 'node:timers/promises'
+import pull from 'pull-stream'
+import test, { type Test } from 'tape'
+import { WebSocket, WebSocketServer } from 'ws'
+import { createBus, createStore, type Duplex, type Source } from '../../../index.js'
+import { connectionOf, replicate, type AnyStream } from '../../../lib/adapters/stream/index.js'
+import { doubleline } from '../../../lib/protocol/wire/index.js'
+import { joined } from '../../../lib/transport/pipe.js'
+import { duplexOf } from '../../../lib/transport/tcp.js'
+import { carries, sideOf } from '../../support/carried.js'
+import { ask, closed, connected, deferred, pair, readAll, soon } from '../../support/loopback.js'
+import { codeOf, refuses } from '../../support/thrown.js'
+
+type Ends = [AnyStream, AnyStream]
+
+function webStreams(): [ReadableWritablePair, ReadableWritablePair] {
+  const [there, back] = [new TransformStream(), new TransformStream()]
+  return [{ readable: back.readable, writable: there.writable }, { readable: there.readable, writable: back.writable }]
+}
+type ReadableWritablePair = { readable: ReadableStream; writable: WritableStream }
+
+function iterable({ readable, writable }: ReadableWritablePair): AnyStream {
+  return { source: readable, sink: (source: AsyncIterable<unknown>) => ReadableStream.from(source).pipeTo(writable) }
+}
+
+const kinds: Record<string, (t: Test) => Ends | Promise<Ends>> = {
+  'pull-streams': joined,
+  'Web Streams': webStreams,
+  'async iterables': () => webStreams().map(iterable) as Ends,
+  'message ports'() {
+    const { port1, port2 } = new MessageChannel()
+    return [port1, port2]
+  },
+  sockets: (t) => pair(t).then(({ peer, socket }) => [peer, socket]),
+  async WebSockets(t) {
+    const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
+    t.teardown(() => server.close())
+    await once(server, 'listening')
+    const dialling = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`)
+    return [dialling, (await once(server, 'connection'))[0] as WebSocket]
+  }
+}
+
+for (const [kind, make] of Object.entries(kinds)) {
+  test(`replicates, and ends cleanly, over ${kind}`, async (t) => {
+    const ends = await make(t)
+    await carries(t, (...sides) => sides.forEach(({ store, onEnd }, i) => replicate(store, ends[i] as AnyStream, { onEnd })))
+  })
+
+  test(`ends both sessions when one is stopped, over ${kind}`, async (t) => {
+    const [ends, alpha, beta] = [await make(t), sideOf(t, 'alpha'), sideOf(t, 'beta')]
+    const stop = replicate(alpha.store, ends[0], { onEnd: alpha.onEnd })
+    replicate(beta.store, ends[1], { onEnd: beta.onEnd })
+    alpha.store.counter('calls').increment()
+    await alpha.store.settled({ peers: 1 })
+    stop()
+    t.deepEqual(await soon(Promise.all([alpha.end, beta.end])), [null, null])
+  })
+}
+
+const stalled: Record<string, () => AnyStream> = {
+  'Web Streams': () => webStreams()[0],
+  'async iterables': () => iterable(webStreams()[0]),
+  'a duplex of Node': () => new NodeDuplex({ read() {}, write() {} })
+}
+
+for (const [kind, make] of Object.entries(stalled)) {
+  test(`stops reading when ${kind} take no more, and aborts upstream when destroyed`, async (t) => {
+    const connection = connectionOf(make())
+    const aborted = deferred<unknown>()
+    let reads = 0
+    connection.sink((abort, cb) => (abort ? aborted.resolve(abort) : cb(++reads > 100 || null, new Uint8Array(100_000))))
+    for (let i = 0; i < 20; i += 1) await turn()
+    t.ok(reads >= 1 && reads <= 3, `${reads} reads`)
+    connection.destroy()
+    t.equal(codeOf(await soon(aborted.promise)), 'ERR_RESET')
+  })
+}
+
+test('reads a carrier only on demand, and delivers its data before its error', async (t) => {
+  const list = { subarray: () => Uint8Array.of(99) }
+  const chunks: unknown[] = [
+    'ä',
+    new Uint8Array(0),
+    Uint8Array.of(98).buffer,
+    list,
+    new DataView(Uint8Array.of(0, 100).buffer, 1)
+  ]
+  const cause = new Error('lost')
+  const readable = new ReadableStream(
+    { pull: (to) => (chunks.length > 0 ? to.enqueue(chunks.shift()) : to.error(cause)) },
+    { highWaterMark: 0 }
+  )
+  const { source } = connectionOf({ readable, writable: new WritableStream() })
+  t.equal((await ask(source)).text, 'ä')
+  await turn()
+  t.equal(chunks.length, 4)
+  const { end, text } = await readAll(source)
+  t.deepEqual([text, codeOf(end), (end as Error).cause], ['bcd', 'ERR_RESET', cause])
+})
+
+test('splits frames at messageBytesMax', async (t) => {
+  const { port1, port2 } = new MessageChannel()
+  const sizes = new Set<number>()
+  await carries(t, (alpha, beta) => {
+    replicate(alpha.store, port1, { onEnd: alpha.onEnd, messageBytesMax: 1_000 })
+    replicate(beta.store, port2, { onEnd: beta.onEnd })
+    port2.on('message', (bytes: Uint8Array | null) => sizes.add(bytes?.buffer.byteLength ?? 0))
+  })
+  t.equal(Math.max(...sizes), 1_000)
+})
+
+test('applies the frame limit of the store, and refuses what is not bytes', async (t) => {
+  for (const [message, code] of [['x'.repeat(200_000), 'ERR_SIZE'], [{ hello: 1 }, 'ERR_FRAME']] as const) {
+    const { port1, port2 } = new MessageChannel()
+    const { onEnd, end } = sideOf(t, 'unused')
+    const store = createStore({ host: 'alpha', limits: { frameBytesMax: 150_000 } })
+    replicate(store, port1, { onEnd })
+    port2.postMessage(message)
+    t.equal(await soon(end), code)
+    port2.close()
+    await store.close()
+  }
+})
+
+test('closes the carrier and tells onEnd when the store takes no stream', async (t) => {
+  const { store, onEnd, end } = sideOf(t, 'alpha')
+  const { socket } = await pair(t)
+  await store.close()
+  replicate(store, socket, { onEnd })
+  t.deepEqual([await soon(end), socket.destroyed], ['ERR_CLOSED', true])
+})
+
+test('ends with ERR_RESET when the carrier has closed before', async (t) => {
+  const { store, onEnd, end } = sideOf(t, 'alpha')
+  const stream = new PassThrough().destroy()
+  await turn()
+  replicate(store, stream, { onEnd })
+  t.equal(await soon(end), 'ERR_RESET')
+})
+
+test('throws ERR_OPTION for what it cannot use, and leaves the carrier alone', (t) => {
+  const { store } = sideOf(t, 'alpha')
+  const [free, locked] = webStreams()
+  locked.readable.getReader()
+  const lossy = { send() {}, close() {}, addEventListener() {}, readyState: 'open', ordered: true, maxRetransmits: 0 }
+  const carriers = [undefined, 'tcp://a', {}, Promise.resolve(free), free.readable, new MessageChannel(), locked, lossy]
+  for (const [i, carrier] of carriers.entries())
+    refuses(t, () => replicate(store, carrier as never), 'ERR_OPTION', `carrier ${i}`)
+  for (const options of [null, { messageBytesMax: 0 }, { onEnd: 1 }, { idd: 'a' }]) {
+    refuses(t, () => replicate(store, free, options as never), 'ERR_OPTION', JSON.stringify(options))
+  }
+  refuses(t, () => replicate(free as never, store as never), 'ERR_OPTION', 'swapped arguments')
+  refuses(t, () => duplexOf(free as never), 'ERR_OPTION', 'duplexOf of pull-gossip/tcp')
+  refuses(t, () => store.createStream().sink(free.readable as never), 'ERR_OPTION', 'the sink of a store')
+  t.deepEqual([free.readable.locked, free.writable.locked], [false, false])
+  t.end()
+})
+
+test('takes an abort without a callback at every source', async (t) => {
+  const { store } = sideOf(t, 'alpha')
+  const bus = createBus({ host: 'alpha' })
+  const { ours, socket } = await connected(t)
+  const connection = connectionOf(webStreams()[0])
+  const sources: Source<unknown>[] = [
+    store.createStream().source,
+    store.changes(),
+    bus.createStream().source,
+    doubleline.stringify()(store.createStream().source),
+    doubleline.parse()(joined()[0].source),
+    joined()[0].source,
+    ours.source,
+    connection.source,
+    connection.pace(store.createStream()).source
+  ]
+  for (const source of sources) {
+    t.equal(source.length, 2, 'pull tells a source from a through by its length')
+    t.doesNotThrow(() => (source as (abort: true) => void)(true))
+  }
+  ours.destroy()
+  await Promise.all([closed(socket), bus.end()])
+})
+
+type Rpc = { stream: Duplex<Uint8Array, Uint8Array>; gossip(cb: () => void): Duplex<unknown, unknown> }
+const muxrpc = createRequire(import.meta.url)('muxrpc') as (remote: object, local: object, api: object) => Rpc
+
+test('sends a busy name through muxrpc only as fast as the connection takes it', async (t) => {
+  const [alpha, beta] = [sideOf(t, 'alpha').store, sideOf(t, 'beta').store]
+  let gate = Promise.resolve()
+  const [there, back] = [
+    new TransformStream({ transform: (bytes, to) => gate.then(() => to.enqueue(bytes)) }),
+    new TransformStream()
+  ]
+  const dialling = connectionOf({ readable: back.readable, writable: there.writable })
+  const serving = connectionOf({ readable: there.readable, writable: back.writable })
+  const rpc = muxrpc({ gossip: 'duplex' }, {}, {})
+  pull(dialling, rpc.stream, dialling)
+  pull(serving, muxrpc({}, { gossip: 'duplex' }, { gossip: () => serving.pace(beta.createStream()) }).stream, serving)
+  const stream = dialling.pace(alpha.createStream())
+  pull(stream, rpc.gossip(() => {}), stream)
+  alpha.counter('calls').increment()
+  await alpha.settled({ peers: 1 })
+  const opened = deferred<void>()
+  let changes = 0
+  gate = opened.promise
+  beta.counter('calls').on('change', () => changes++)
+  for (let i = 0; i < 50; i += 1) {
+    alpha.counter('calls').increment()
+    await turn()
+  }
+  opened.resolve()
+  await alpha.settled({ peers: 1 })
+  t.equal(beta.counter('calls').value, 51)
+  t.ok(changes < 10, `${changes} changes were sent`)
+})
