@@ -1,0 +1,2 @@
+import { connect } from 'pull-gossip/tcp'
+export = connect

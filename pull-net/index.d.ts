@@ -1,0 +1,1 @@
+export { connect, createServer } from 'pull-gossip/tcp'

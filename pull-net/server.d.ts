@@ -1,0 +1,2 @@
+import { createServer } from 'pull-gossip/tcp'
+export = createServer
