@@ -6,11 +6,9 @@
 'use strict'
 const Hyperswarm = require('hyperswarm')
 const createTestnet = require('hyperdht/testnet')
-const pull = require('pull-stream')
-const toPull = require('stream-to-pull-stream')
-// As installed: require('pull-gossip') and require('pull-gossip/codec').
+// As installed: require('pull-gossip') and require('pull-gossip/stream').
 const { createStore } = require('../../index.ts')
-const { doubleline } = require('../../lib/protocol/wire/index.ts')
+const { replicate } = require('../../lib/adapters/stream/index.ts')
 
 const topic = Buffer.alloc(32, 'calls')
 
@@ -18,13 +16,8 @@ const topic = Buffer.alloc(32, 'calls')
 function join(host, options) {
   const store = createStore({ host })
   const swarm = new Hyperswarm(options)
-  swarm.on('connection', (socket) => {
-    // One that breaks is dialled again by the swarm.
-    socket.on('error', () => {})
-    const connection = toPull.duplex(socket)
-    const stream = store.createStream()
-    pull(stream, doubleline.stringify(), connection, doubleline.parse(), stream)
-  })
+  // The swarm dials again when a connection breaks.
+  swarm.on('connection', (socket) => replicate(store, socket))
   return { store, swarm }
 }
 

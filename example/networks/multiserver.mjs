@@ -5,10 +5,9 @@
  */
 import { randomBytes } from 'node:crypto'
 import { createRequire } from 'node:module'
-import pull from 'pull-stream'
-// As installed: 'pull-gossip' and 'pull-gossip/codec'.
+// As installed: 'pull-gossip' and 'pull-gossip/stream'.
 import { createStore } from '../../index.ts'
-import { doubleline } from '../../lib/protocol/wire/index.ts'
+import { replicate } from '../../lib/adapters/stream/index.ts'
 
 const require = createRequire(import.meta.url)
 const MultiServer = require('multiserver')
@@ -25,18 +24,12 @@ function serverOf(seed) {
   ]])
 }
 
-/** A store speaks through a connection of bytes, whose other end is the host of this name. */
-function speak(store, connection) {
-  const stream = store.createStream()
-  pull(stream, doubleline.stringify(), connection, doubleline.parse(), stream)
-}
-
 const [alpha, beta] = ['alpha', 'beta'].map((host) => createStore({ host }))
 const [server, client] = [randomBytes(32), randomBytes(32)].map(serverOf)
-const stop = server.server((connection) => speak(alpha, connection), null, () => {
+const stop = server.server((connection) => replicate(alpha, connection), null, () => {
   client.client(server.stringify('device'), (error, connection) => {
     if (error) throw error
-    speak(beta, connection)
+    replicate(beta, connection)
   })
 })
 

@@ -5,6 +5,7 @@
  */
 'use strict'
 const { randomBytes } = require('node:crypto')
+const { once } = require('node:events')
 const SecretStack = require('secret-stack')
 const pull = require('pull-stream')
 // As installed: require('pull-gossip').
@@ -17,14 +18,18 @@ const gossip = {
   permissions: { anonymous: { allow: ['replicate'] } },
   init(peer) {
     const store = createStore({ host: peer.id })
+    // The handshake has proved the peer's name. Peers come and go, so none is expected to return.
+    // muxrpc has no backpressure, so a busy name is sent once a second.
+    const streamTo = (host) => store.createStream({ host, expected: false, delayMs: 1_000 })
     peer.on('rpc:connect', (rpc, isClient) => {
-      const stream = store.createStream({ host: rpc.id })
-      if (isClient) pull(stream, rpc.gossip.replicate(() => {}), stream)
+      if (!isClient) return
+      const stream = streamTo(rpc.id)
+      pull(stream, rpc.gossip.replicate(() => {}), stream)
     })
     return {
       store: () => store,
       replicate() {
-        return store.createStream({ host: this.id })
+        return streamTo(this.id)
       }
     }
   }
@@ -32,25 +37,37 @@ const gossip = {
 
 const Stack = SecretStack({ global: { caps: { shs: Buffer.alloc(32, 'calls').toString('base64') } } }).use(gossip)
 
-function start() {
+async function start() {
   const incoming = { net: [{ scope: 'device', transform: 'shs', port: 0, host: '127.0.0.1' }] }
-  return Stack({ global: { seed: randomBytes(32), connections: { incoming, outgoing: { net: [{ transform: 'shs' }] } } } })
+  const peer = Stack({ global: { seed: randomBytes(32), connections: { incoming, outgoing: { net: [{ transform: 'shs' }] } } } })
+  await once(peer, 'multiserver:listening')
+  return { peer, store: peer.gossip.store() }
+}
+
+async function stop({ peer, store }) {
+  await store.close()
+  peer.close(true, () => {})
+}
+
+function dial(from, to) {
+  from.peer.connect(to.peer.getAddress('device'), (error) => {
+    if (error) throw error
+  })
 }
 
 async function main() {
-  const [alpha, beta] = [start(), start()]
-  await new Promise((resolve) => {
-    setTimeout(resolve, 200)
-  })
-  beta.connect(alpha.getAddress('device'), (error) => {
-    if (error) throw error
-  })
-  alpha.gossip.store().counter('calls').increment(2)
-  beta.gossip.store().counter('calls').increment(3)
-  await Promise.all([alpha, beta].map(({ gossip }) => gossip.store().settled({ peers: 1 })))
-  console.log(`alpha ${alpha.gossip.store().counter('calls').value}, beta ${beta.gossip.store().counter('calls').value}`)
-  await Promise.all([alpha, beta].map(({ gossip }) => gossip.store().close()))
-  for (const peer of [alpha, beta]) peer.close(true, () => {})
+  const [alpha, beta, visitor] = await Promise.all([start(), start(), start()])
+  dial(visitor, alpha)
+  visitor.store.counter('calls').increment(1)
+  await visitor.store.settled()
+  await stop(visitor)
+
+  dial(beta, alpha)
+  alpha.store.counter('calls').increment(1)
+  beta.store.counter('calls').increment(3)
+  await Promise.all([alpha, beta].map(({ store }) => store.settled()))
+  console.log(`alpha ${alpha.store.counter('calls').value}, beta ${beta.store.counter('calls').value}`)
+  await Promise.all([alpha, beta].map(stop))
 }
 
 void main()
