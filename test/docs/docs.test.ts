@@ -30,6 +30,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
   'docs/recipes.md': ['python'], // python.test.ts
   'docs/sharing.md': ['js'], // sharing.test.ts
+  'docs/streams.md': ['js'], // test/system/streams/manual.test.ts
   'docs/whole-store.md': ['js'], // test/system/page/browser-node.test.ts
   'docs/without-redis.md': ['js', 'jsx'] // test/system/adapters/without-redis.test.ts, test/system/runtimes
 }

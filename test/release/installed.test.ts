@@ -3,7 +3,7 @@
  * README's first program. From a tarball, it must also run the main job.
  */
 import test from 'tape'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -27,7 +27,7 @@ function firstProgram(port: number): { code: string; printed: string[] } {
 
 /** The same program as CommonJS, which has no `await` outside of functions. */
 function required(code: string): string {
-  const body = code.replace(/^import (\{.*?\}) from ('.*?')$/gm, 'const $1 = require($2)')
+  const body = code.replace(/^import (\{.*?\}|\w+) from ('.*?')$/gm, 'const $1 = require($2)')
   return `(async () => {\n${body}})()\n`
 }
 
@@ -41,6 +41,8 @@ console.log('loaded:', process.moduleLoadList.filter((part) => /^NativeModule (h
 async function works(t: test.Test, project: string): Promise<void> {
   const { code, printed } = firstProgram(await freePort())
   t.ok(printed.length > 0, 'the README begins with a program that prints')
+  // The README installs it beside the package.
+  symlinkSync(join(root, 'node_modules/pull-stream'), join(project, 'node_modules/pull-stream'), 'junction')
   writeFileSync(join(project, 'first.mjs'), code)
   writeFileSync(join(project, 'first.cjs'), required(code))
   for (const file of ['first.mjs', 'first.cjs']) t.deepEqual(sh(`node ${file}`, project).trimEnd().split('\n'), printed, file)

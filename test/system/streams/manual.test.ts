@@ -1,0 +1,119 @@
+/**
+ * Runs the JavaScript of docs/streams.md as a user would: in a project with the packed package,
+ * and in two pages of Chromium. Also installs the stand-in for pull-net, by the page's command.
+ */
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { chromium } from 'playwright-core'
+import test from 'tape'
+import { pageOf as manualPage, root } from '../../docs/pages.js'
+import { args, bundle, executablePath, host, inPage, pageOf, served, skip } from '../../support/chromium.js'
+import { deadlineMs } from '../../support/deadline.js'
+import { lack } from '../../support/lack.js'
+
+// By its address: what is compiled elsewhere does not have it beside itself.
+const { install, pack, sh } = await import(
+  new URL('../../support/package.mjs', import.meta.url).href
+) as typeof import('../../support/package.mjs')
+
+const { blocks } = manualPage('docs/streams.md')
+const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-streams-'))
+const project = join(folder, 'project')
+test.onFinish(() => rmSync(folder, { recursive: true, force: true }))
+install(process.env['TARBALL'] ?? pack(folder), project)
+
+/** Lets the project import a package of this repository. Returns false if it is not installed. */
+function lend(name: string): boolean {
+  if (name.startsWith('node:') || name.startsWith('pull-gossip') || name === 'pull-net') return true
+  const found = ['.', 'example/networks', 'test/system/streams'].map((at) => join(root, at, 'node_modules', name)).find(
+    existsSync
+  )
+  const link = join(folder, 'node_modules', name)
+  mkdirSync(dirname(link), { recursive: true })
+  if (found !== undefined && !existsSync(link)) symlinkSync(found, link, 'junction')
+  return found !== undefined
+}
+
+function run(file: string, code: string): string[] {
+  writeFileSync(join(project, file), code)
+  return sh(`${JSON.stringify(process.execPath)} ${file}`, project).trimEnd().split('\n')
+}
+
+const echo = `
+const pull = require('pull-stream')
+const toPull = require('stream-to-pull-stream')
+const [createServer, connect] = [require('pull-net/server'), require('pull-net/client')]
+console.log(createServer === require('pull-net').createServer)
+for (const wrap of [(stream) => stream, toPull.duplex]) {
+  const server = createServer((stream) => {
+    const { source, sink } = wrap(stream)
+    pull(source, sink)
+  }).listen(0, '127.0.0.1')
+  const chunks = Array.from({ length: 50 }, () => Buffer.alloc(100_000))
+  pull(pull.values(chunks), wrap(connect(server.address().port, '127.0.0.1')), pull.collect((error, back) => {
+    console.log(error, Buffer.concat(back).length)
+    server.close()
+  }))
+}
+`
+
+test('installs the stand-in for pull-net by the documented command, which then survives npm ci and a new install', (t) => {
+  const command = blocks.find(({ language }) => language === 'sh')?.text.trim() ?? ''
+  t.ok(['pull-stream', 'stream-to-pull-stream'].every(lend))
+  for (const step of [command, 'npm ci', 'npm install']) {
+    if (step === 'npm install') {
+      for (const name of ['node_modules', 'package-lock.json']) rmSync(join(project, name), { recursive: true })
+    }
+    sh(`${step} --offline --no-audit --no-fund`, project)
+    t.deepEqual(run('echo.cjs', echo), ['true', 'null 5000000', 'null 5000000'], step)
+  }
+  t.deepEqual(readdirSync(join(project, 'node_modules')).filter((name) => !name.startsWith('.')), ['pull-gossip', 'pull-net'])
+  t.end()
+})
+
+const programs = blocks.filter(({ language }) => language === 'js')
+const inPages = programs.find(({ text }) => text.includes('RTCPeerConnection'))
+
+for (const { text, heading } of programs.filter((block) => block !== inPages)) {
+  const missing = [...text.matchAll(/ from '(.*)'$/gm)].map(([, name = '']) => name).find((name) => !lend(name))
+  const isTooOld = heading === 'libp2p' && !('withResolvers' in Promise)
+  const lacking = missing === undefined ? null : `${missing} is not installed: npm ci in example/networks and test/system/streams`
+  test(`the code under "${heading}" prints what it says, and ends by itself`, {
+    skip: lack(isTooOld ? 'libp2p 3 needs Node 22' : lacking)
+  }, (t) => {
+    t.deepEqual(run('block.mjs', text), [...text.matchAll(/\/\/ prints: (.*)$/gm)].map(([, line]) => line))
+    t.end()
+  })
+}
+
+test('two pages replicate over a data channel, within its message size and its buffer, and end cleanly', { skip }, async (t) => {
+  const probes = `
+    Object.assign(window, { store, channel, largest: 0, buffered: 0 })
+    store.on('disconnect', (_, error) => { window.ended = String(error) })
+    channel.send = (bytes) => {
+      RTCDataChannel.prototype.send.call(channel, bytes)
+      window.largest = Math.max(largest, bytes.length)
+      window.buffered = Math.max(buffered, channel.bufferedAmount)
+    }`
+  const { code, complaints } = await bundle({ contents: (inPages?.text ?? '') + probes, resolveDir: project })
+  t.deepEqual(complaints, [])
+  const port = await served(t, { '/': { type: 'text/html', text: `<!doctype html><script type="module">${code}</script>` } })
+  // The pages meet on loopback, without multicast DNS.
+  const local = ['--allow-loopback-in-peer-connection', '--disable-features=WebRtcHideLocalIpsWithMdns']
+  const browser = await chromium.launch({ executablePath, args: [...args, ...local] })
+  t.teardown(() => browser.close())
+  const context = await browser.newContext()
+  const [first, second] = [await pageOf(t, context), await pageOf(t, context)]
+  const both = async (holds: string): Promise<void> => {
+    for (const page of [first, second]) await page.waitForFunction(holds, null, { timeout: deadlineMs, polling: 50 })
+    t.pass(holds)
+  }
+  for (const page of [first, second]) await page.goto(`http://${host}:${port}/`)
+  await both(`document.title === '2 tabs'`)
+  await inPage(first, `for (let i = 0; i < 300; i += 1) store.register('r' + i).write('日本語'.repeat(1000))`)
+  await both(`store.register('r299').value === '日本語'.repeat(1000)`)
+  t.deepEqual(await inPage(first, '[largest, buffered < 300_000]'), [16_384, true])
+  await inPage(first, 'store.close()')
+  await both(`window.ended === 'null' && channel.readyState === 'closed'`)
+})
