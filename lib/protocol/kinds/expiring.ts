@@ -17,7 +17,7 @@ import { isCount, type Limits } from '../../base/limits.js'
 import { isSame, type Change } from '../log/change.js'
 import { momentOf } from '../log/expire-time.js'
 import { StampClock, stampsPerMs, type Stamp } from './hybrid-clock.js'
-import { bytesOf } from '../../base/utf8.js'
+import { byBytes, bytesOf } from '../../base/utf8.js'
 import type { Kind } from './kind.js'
 
 /** The content of one cell. */
@@ -106,11 +106,13 @@ export abstract class ExpiringKind<Value> implements Kind {
       floor = Math.max(floor, entryOf(cell).floor)
     }
     const time = Math.max(now, stamp / stampsPerMs)
-    const counting = cells.filter((cell) => {
-      const entry = entryOf(cell)
-      return entry.value !== null && entry.stamp > floor && entry.endsAt > time
-    })
-    return { stamp, floor, counting }
+    const valued = cells.filter((cell) => entryOf(cell).value !== null && entryOf(cell).stamp > floor)
+    return { stamp, floor, counting: this.winners(valued).filter((cell) => entryOf(cell).endsAt > time) }
+  }
+
+  /** Chooses among concurrent entries. Their ends must play no part, or a loser would show later. */
+  protected winners(cells: Change[]): Change[] {
+    return cells
   }
 
   /** Returns undefined if the JSON is not a valid value. */
@@ -148,6 +150,11 @@ export class ExpiringRegisterKind extends ExpiringKind<string> {
 
   decodeValue(json: unknown): string | undefined {
     return textOf(json, ...this.valueLimits)
+  }
+
+  /** Concurrent entries have one stamp, so their authors' ids decide. */
+  protected override winners(cells: Change[]): Change[] {
+    return cells.sort((a, b) => byBytes(b.author.id, a.author.id)).slice(0, 1)
   }
 
   protected encodeValue(text: string): Json {

@@ -202,3 +202,22 @@ test('refuses invalid arguments and bodies', async (t) => {
     Array(3).fill('ERR_CLOSED')
   )
 })
+
+test('never shows the loser of two simultaneous writes, also when the winner ends first', (t) => {
+  for (const ttls of [[minute, 1_000], [1_000, minute]]) {
+    const clock = new Clock()
+    const stores = pair(clock)
+    link(...stores)
+    clock.run(100)
+    const registers = stores.map((store) => store.use(expiringRegister, 'x'))
+    registers.forEach((register, i) => register.write(i, { ttlMs: ttls[i] }))
+    const seen: unknown[] = []
+    registers[0]?.subscribe(() => seen.push(registers[0]?.value))
+    clock.run(100)
+    t.deepEqual(registers.map(({ value }) => value), [1, 1])
+    clock.run(2_000)
+    const later = ttls[1] === minute ? 1 : undefined
+    t.deepEqual([...registers.map(({ value }) => value), seen.at(-1)], [later, later, later])
+  }
+  t.end()
+})

@@ -12,7 +12,6 @@ import { isWhole } from '../../../base/limits.js'
 import type { Change } from '../../../protocol/log/change.js'
 import { latest, type Expire } from '../../../protocol/log/expire-time.js'
 import { stampsPerMs } from '../../../protocol/kinds/hybrid-clock.js'
-import { byBytes } from '../../../base/utf8.js'
 import type { StoreKind } from '../added-kinds.js'
 import type { BasicStore } from '../basic-store.js'
 import { Handle, type Until } from './handle.js'
@@ -208,11 +207,6 @@ export class ExpiringRegister extends Expiring<ExpiringRegisterKind, string, Jso
     const ttlMs = this.beginTimedWrite(options)
     this.replace(this.entries(), text, ttlMs)
     return this.read()
-  }
-
-  /** Several entries count only if they have one stamp. Their authors' ids then decide. */
-  protected override shown(): Change[] {
-    return super.shown().sort((a, b) => byBytes(b.author.id, a.author.id)).slice(0, 1)
   }
 }
 
