@@ -83,6 +83,16 @@ test('shares writes between tabs, and stays coherent when a tab closes', async (
   t.pass('no host waits for the closed tab')
 })
 
+test('carries a value above the default frame limit both ways when both ends raise the limits', async (t) => {
+  const worker = new Worker(t, { kinds: [register], parts: { bounds }, limits: { bodyBytesMax: 1_500_000 } })
+  const tab = worker.tab('tab')
+  for (const [from, to] of [[tab.store, worker.store], [worker.store, tab.store]] as const) {
+    from.use(register, from.host).write('x'.repeat(1_100_000))
+    await until('the value had arrived', () => to.use(register, from.host).value !== undefined)
+    t.equal((to.use(register, from.host).value as string).length, 1_100_000)
+  }
+})
+
 test('asks for a new port when the worker is late or dead, or when the link timed out', async (t) => {
   const worker = new Worker(t)
   worker.isDeaf = true
