@@ -147,8 +147,8 @@ export class SimLink {
     const pipes: [Pipe, Pipe] = [pipeOf(first, left.source, second), pipeOf(second, right.source, first)]
     this.pipes = pipes
     this.silence(...this.silent)
-    right.sink(doubleline.parse()(this.incomingSource(pipes, pipes[0], second)))
-    left.sink(doubleline.parse()(this.incomingSource(pipes, pipes[1], first)))
+    right.sink(parserOf(second)(this.incomingSource(pipes, pipes[0], second)))
+    left.sink(parserOf(first)(this.incomingSource(pipes, pipes[1], first)))
   }
 
   /**
@@ -203,4 +203,9 @@ export function checkLinks(links: LinkOptions): void {
   checkNumber('bytesPerMs', bytesPerMs, 1e-3, 1e12)
   checkNumber('windowBytes', windowBytes, 1, 1e12)
   checkNumber('redialMs', redialMs, 0, 1e9)
+}
+
+/** Returns a decoder that obeys the host's limits. */
+export function parserOf({ core: { limits: { frameBytesMax, frameDepthMax } } }: SimHost): ReturnType<typeof doubleline.parse> {
+  return doubleline.parse({ frameBytesMax, frameDepthMax })
 }

@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import fc from 'fast-check'
 import test, { type Test } from 'tape'
+import { Network } from '../../lib/sim/network.js'
 import { character, holds } from '../support/property.js'
 import { flood, frame, reconnect } from './cost.js'
 import { plant, replace } from './plant.js'
@@ -180,5 +181,15 @@ testOnce('on a ring of eight with chords a write is sent at most 2E − (N − 1
     t.ok(perWrite <= most, `${perWrite} of at most ${most}, ${together ? 'all at once' : 'one by one'}`)
     t.ok(perWrite >= 7, 'and reaches the seven others')
   }
+  t.end()
+})
+
+test('carries a frame above the default limit when the simulated hosts raise it', (t) => {
+  const network = new Network({ hosts: { limits: { bodyBytesMax: 1_500_000 } }, links: { bytesPerMs: 100_000 } })
+  const [a, b] = [network.add('a'), network.add('b')]
+  network.link('a', 'b')
+  a.store.register('large').write('x'.repeat(1_100_000))
+  network.run(1_000)
+  t.equal((b.store.register('large').value as string | undefined)?.length, 1_100_000)
   t.end()
 })

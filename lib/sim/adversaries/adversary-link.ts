@@ -11,7 +11,7 @@ import type { Chance } from '../chance.js'
 import { MessageReader, messagesIn } from '../checks/frames.js'
 import type { VirtualClock } from '../clock.js'
 import type { SimHost } from '../host.js'
-import { pausable } from '../link.js'
+import { parserOf, pausable } from '../link.js'
 import { Pipe } from '../pipe.js'
 import type { PipeOptions } from '../pipe.js'
 import { framesMax } from './traffic-record.js'
@@ -88,7 +88,7 @@ export class AdversaryLink {
       if (end) this.forget(pipes)
       host.act(() => cb(end, bytes))
     })
-    stream.sink(doubleline.parse()(incoming))
+    stream.sink(parserOf(host)(incoming))
     if (this.behaviour.open === undefined) this.context.hello(this)
     else this.behaviour.open(this)
     this.read(pipes)
