@@ -18,6 +18,7 @@ import { eventfulNetwork } from './eventful.js'
 import { leavingHost } from './leaving.js'
 import { mortalHistory } from './mortal.js'
 import { plant, type Patch } from './plant.js'
+import { resumingHost } from './resuming.js'
 import { runSchedule } from './schedule.js'
 import type { ScheduleOptions } from './schedule.js'
 import { theftHistory } from './theft.js'
@@ -44,7 +45,9 @@ export const histories = {
   network: (seed: number): string[] => checkedNetwork(seed),
   event: eventfulNetwork,
   /** Hosts that close right after a write. */
-  leaving: leavingHost
+  leaving: leavingHost,
+  /** Hosts whose link stalls, or that are paused. */
+  resuming: (seed: number): string[] => resumingHost(seed)
 }
 
 export type Mutation = {

@@ -34,6 +34,7 @@ import { JournalBarrier } from '../../lib/protocol/sync/journal-barrier.js'
 import { Peer } from '../../lib/protocol/sync/peer.js'
 import { Sessions } from '../../lib/protocol/sync/sessions.js'
 import { Receiver } from '../../lib/protocol/sync/receiver.js'
+import { Recovery } from '../../lib/protocol/sync/recovery.js'
 import { Refusals } from '../../lib/protocol/sync/refusals.js'
 import { Routes } from '../../lib/protocol/sync/routes.js'
 import { Sender } from '../../lib/protocol/sync/sender.js'
@@ -127,6 +128,9 @@ export const places = {
   'how an author is named in a frame': method(AckSender, (it) => it.introduce),
   'what the first vector says of an author': method(Author, (it) => it.show),
   'what a ping echoes': method(Heartbeat, (it) => it.ping),
+  'what ends a silence': method(Heartbeat, (it) => it.hear),
+  'whether a claim is newer than a silence': method(Recovery, (it) => it['isAsked']),
+  'which claim ends the doubt after a silence': method(Recovery, (it) => it.claimed),
   'whether the peer is silent': method(Heartbeat, (it) => it.checkTimeouts),
   'whether a session may close': method(GracefulClose, (it) => it['isDone']),
 

@@ -3,6 +3,7 @@
  *
  * Simulated sessions send millions of frames. To write and parse each one took a fifth of the time of a history.
  */
+import { withoutRequest } from '../../lib/protocol/wire/ascii.js'
 
 /** What a frame is once it was sent, and how many UTF-16 units its JSON has. */
 export type Sent = { frame: unknown; length: number }
@@ -10,10 +11,10 @@ export type Sent = { frame: unknown; length: number }
 /** What JSON writes in other ways than it stands there. */
 const escaped = /["\\\u0000-\u001f\ud800-\udfff]/
 
-/** Sends a frame: as `JSON.parse(JSON.stringify(frame))` would. */
+/** Sends a frame: as this package's codec would. */
 export function sent(frame: object): Sent {
   const meter = { length: 0 }
-  return { frame: copied(frame, meter), length: meter.length }
+  return { frame: copied(withoutRequest(frame), meter), length: meter.length }
 }
 
 function copied(value: unknown, meter: { length: number }): unknown {

@@ -10,6 +10,7 @@
  *
  * The simulator of users, `Network` in lib/sim, has the same clock and chance. It runs whole stores, whose links carry bytes.
  */
+import { withoutRequest } from '../../lib/protocol/wire/ascii.js'
 import { Session, type SessionOptions } from '../../lib/protocol/sync/session.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { VirtualClock } from '../../lib/sim/clock.js'
@@ -90,7 +91,7 @@ export class Probe {
       this.clock.settle()
       const frame = this.session.pull(this.clock.now())
       if (frame === null || frame === 'ended') return heard
-      heard.push(...(JSON.parse(JSON.stringify([frame])) as (Message | Message[])[]).flat())
+      heard.push(...(JSON.parse(JSON.stringify([withoutRequest(frame)])) as (Message | Message[])[]).flat())
     }
   }
 }

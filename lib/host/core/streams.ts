@@ -4,6 +4,7 @@
 import { GossipError } from '../../base/errors.js'
 import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
+import { withoutRequest } from '../../protocol/wire/ascii.js'
 import { SessionStream, type Trace } from './session-stream.js'
 import type { Core } from './core.js'
 import type { Debug } from './options.js'
@@ -38,7 +39,7 @@ export class Streams {
     const session = new Session(replica, options, time.now())
     this.core.membership?.attach(session)
     const trace: Trace | null = debug && ((way, frame) => this.core.call(() => {
-      if (debug.enabled !== false) debug('%s %s %s %j', replica.own.host, way, session.name, frame)
+      if (debug.enabled !== false) debug('%s %s %s %j', replica.own.host, way, session.name, withoutRequest(frame))
     }))
     const stream = new SessionStream(session, time, () => {
       addTraffic(this.#past, session, stream)

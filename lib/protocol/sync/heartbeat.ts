@@ -9,8 +9,10 @@
  * | read a waiting frame | 2.3 × `pingMs` | it is *stalled* |
  *
  * Events are not kept for a silent or stalled peer. Any received frame ends the silence, and any
- * read ends the stall. A node keeps dialling until the peer has answered a ping (`isLost`). After
- * an outage TCP retries each direction separately, so one may recover many seconds later.
+ * read ends the stall. The peer stays in doubt until this host has caught up (recovery.ts).
+ *
+ * A node keeps dialling until the peer has answered a ping (`isLost`). After an outage TCP retries
+ * each direction separately, so one may recover many seconds later.
  *
  * A ping carries its sender's timestamp. It also repeats (*echoes*) the last timestamp received,
  * and says how long ago that one arrived. So both ends learn the round-trip time. A ping that is
@@ -57,9 +59,12 @@ export class Heartbeat {
     this.#pingAt = now + limits.pingMs
   }
 
-  /** Notes a frame from the peer, and returns whether it ends a silence. */
+  /**
+   * Notes a frame from the peer, and returns whether it ends a silence. A process that was paused
+   * has not noticed that silence, because it reads its sockets before it checks timeouts.
+   */
   hear(now: number): boolean {
-    const wasSilent = this.silent
+    const wasSilent = this.silent || now >= this.heardAt + this.#silenceMs
     this.heardAt = now
     this.silent = false
     return wasSilent

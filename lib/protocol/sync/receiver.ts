@@ -128,14 +128,16 @@ export class Receiver {
     if (refused !== null) session.takeRefusals(refused)
     backlog.heldBack.acknowledge()
     for (const one of distances) this.#distance(one, peer)
-    if (claim !== null || partial) peer.markClaimed()
+    const isClaim = claim !== null || partial
+    if (isClaim) peer.markClaimed()
+    const hasRecovered = isClaim && session.recovery.claimed(isAnswer, sent)
     // The peer's first vector is complete, so the catch-up can start.
     if (!more && !session.serving) {
       backlog.startFrom(peer.vector)
       session.serve(peer)
     }
     session.replica.listener.acknowledge(session)
-    if (!session.synced || refused !== null || refusals.moved) session.review()
+    if (!session.synced || hasRecovered || refused !== null || refusals.moved) session.review()
   }
 
   /** Handles the peer's number about an author's route (routes.ts). */

@@ -9,6 +9,7 @@
  * as they come. A *claim* tells the other side that it now holds all that the sender holds.
  */
 import { GossipError, sessionError } from '../../base/errors.js'
+import { asAscii, askForAscii, isPacked, unpack } from '../wire/ascii.js'
 import type { Bye, Frame, Hello } from '../wire/message.js'
 import { parse, type Parsed } from '../wire/parse.js'
 import type { GapRequests } from '../events/gap-requests.js'
@@ -20,6 +21,7 @@ import type { Greeting, Handshake } from './handshake.js'
 import { Heartbeat } from './heartbeat.js'
 import type { Peer } from './peer.js'
 import { Receiver } from './receiver.js'
+import { Recovery } from './recovery.js'
 import { Refusals } from './refusals.js'
 import { Repeats } from './repeats.js'
 import { Sender } from './sender.js'
@@ -75,6 +77,7 @@ export class Session {
    */
   readonly isJournaledOnly = this.replica.writer?.failure != null
   readonly heartbeat: Heartbeat
+  readonly recovery: Recovery
   readonly refusals = new Refusals(this.replica)
   /** Counts changes that the peer sent again. */
   readonly repeats = new Repeats(this.replica)
@@ -109,9 +112,12 @@ export class Session {
   /** The bye that is still to be sent; null if none is. */
   #bye: Bye | null = null
   #hasFailed = false
+  /** Whether the peer has asked for ASCII (wire/ascii.ts). */
+  #sendsAscii = false
 
   constructor(readonly replica: Replica, readonly options: SessionOptions, now: number) {
     this.heartbeat = new Heartbeat(replica.limits, this.extension, now)
+    this.recovery = new Recovery(this.heartbeat)
   }
 
   /**
@@ -188,11 +194,11 @@ export class Session {
     const { counts, heartbeat, replica, replica: { sessions } } = this
     counts.addFrameIn()
     this.heardAt = replica.clock()
-    if (heartbeat.hear(now)) this.review()
+    if (heartbeat.hear(now)) this.#resume()
     let count = -counts.changesIn
     sessions.beginFrame(this)
     try {
-      const messages = parse(frame, replica.limits, replica.parseOther)
+      const messages = parse(this.#unpacked(frame), replica.limits, replica.parseOther)
       count += messages.length
       for (const message of messages) {
         const isHandled = this.state === 'open' || (this.#isDraining && handledWhileDraining.has(message.type))
@@ -223,7 +229,7 @@ export class Session {
       this.isReadOpen = frame === null
       if (frame !== null) this.counts.addFrameOut()
       if (sender.backlog.servedTo !== servedTo) replica.events?.dropSent()
-      return frame
+      return frame !== null && this.#sendsAscii && !('v' in frame) ? asAscii(frame) : frame
     } catch (error) {
       // A user-defined number type failed to encode a value that it had decoded.
       this.end(error as Error)
@@ -373,6 +379,18 @@ export class Session {
     this.replica.listener.review()
   }
 
+  /** Handles the end of a silence. */
+  #resume(): void {
+    if (this.peer !== null && this.receives) this.recovery.begin()
+    this.review()
+  }
+
+  #unpacked(frame: unknown): unknown {
+    if (!isPacked(frame)) return frame
+    this.#sendsAscii ||= 'v' in frame
+    return unpack(frame, this.replica.limits.frameDepthMax)
+  }
+
   /** Builds the hello, which is the first frame. */
   #hello(): Frame | null {
     const { replica, replica: { own, log, net }, options: { send, receive }, handshake, sender: { barrier } } = this
@@ -391,6 +409,7 @@ export class Session {
     if (features.length > 0) frame.f = features
     // The proof covers the hello as the peer parses it.
     if (handshake !== null) handshake.setOurs(parse(frame, replica.limits)[0] as Greeting)
+    askForAscii(frame)
     this.compare()
     return barrier === null ? frame : barrier.put(frame)
   }

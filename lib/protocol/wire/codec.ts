@@ -11,6 +11,7 @@ import { GossipError } from '../../base/errors.js'
 import { encoder, isObject } from '../../base/json.js'
 import { withLimits } from '../../base/limits.js'
 import type { Through } from '../../base/pull.js'
+import { jsonOf } from './ascii.js'
 import { isDeeper } from './depth.js'
 import { Sized } from './size.js'
 import { none, through, type Step } from './through.js'
@@ -77,7 +78,7 @@ function encode(frame: unknown): Uint8Array {
 function textOf(frame: unknown): string {
   let cause: unknown
   try {
-    const text = JSON.stringify(frame) as string | undefined
+    const text = jsonOf(frame)
     if (text !== undefined) return text
   } catch (e) {
     cause = e

@@ -4,6 +4,8 @@
 import test from 'tape'
 import { link, type StreamOptions } from '../../../index.js'
 import type { Time } from '../../../lib/base/time.js'
+import { resumingHost } from '../../sim/resuming.js'
+import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { heldByPeerAtSync } from '../../sim/stories.js'
 import { codeOf, FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
@@ -19,6 +21,13 @@ function fateOf(promise: Promise<string[]>): Fate {
     fate.error = codeOf(error)
   })
   return fate
+}
+
+/** Echoes the last ping that the peer has heard, and claims. */
+function answer(clock: Clock, peer: FakePeer): void {
+  clock.settle()
+  const pings = peer.heard.flat().flatMap((message) => ('t' in message ? [message.t[0]] : []))
+  peer.say({ t: [2, pings.at(-1), 0] }).say({ a: {}, y: true })
 }
 
 test('doubts an expected host until it is in sync, with the reason and its start time', (t) => {
@@ -56,7 +65,11 @@ test('doubts an expected host until it is in sync, with the reason and its start
   t.equal(store.peers()[0]?.silent, true)
   clock.run(1_000)
   hand.say({})
-  t.deepEqual(store.doubts(), [], 'any frame counts as life')
+  t.equal(store.peers()[0]?.silent, false, 'any frame counts as life')
+  hand.say({ a: {}, y: true })
+  t.deepEqual(store.doubts(), [{ host: 'hand', why: 'unclaimed', since: since(4_800) }], 'but an old claim ends no doubt')
+  answer(clock, hand)
+  t.deepEqual(store.doubts(), [], 'a claim after the echo does')
   hand.stop()
   t.deepEqual(store.doubts(), [{ host: 'hand', why: 'disconnected', since: since(4_800) }])
   t.deepEqual(told, ['coherent', 'incoherent', 'coherent', 'incoherent'])
@@ -141,7 +154,9 @@ test('reads pending frames before it checks timeouts when the process was paused
   t.ok(store.coherent)
   for (const haltMs of [12_000, 59_000, 61_000, 3_600_000]) {
     time.halt(haltMs, () => hand.say({}))
-    t.deepEqual(told, [], `after ${haltMs} ms nobody is`)
+    t.deepEqual(told.splice(0), ['incoherent'], `after ${haltMs} ms the session goes on`)
+    t.deepEqual(store.doubts().map(({ why }) => why), ['unclaimed'], 'but the host has to catch up')
+    answer(clock, hand)
     t.ok(store.coherent)
   }
   time.halt(61_000, () => {})
@@ -407,5 +422,11 @@ test('expects a host again when it comes back after it left', (t) => {
     return store.coherent
   })
   t.deepEqual(seen, [true, false, true])
+  t.end()
+})
+
+test('holds all that was written during a stall or a pause when it is coherent again', (t) => {
+  const seeds = seedsOf(200)
+  t.deepEqual(faultsIn(seeds, (seed) => resumingHost(seed)), [], toldOf(seeds))
   t.end()
 })

@@ -7,6 +7,7 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import test, { type Test } from 'tape'
+import { withoutRequest } from '../../../lib/protocol/wire/ascii.js'
 import pull from 'pull-stream'
 import type { Abort } from '../../../lib/base/pull.js'
 import { limits } from '../../../lib/base/limits.js'
@@ -182,7 +183,7 @@ function compare(t: Test, { sent }: { sent: readonly Sent[] }, file: string): vo
 }
 
 function sentOver({ sent }: Link): { sent: Sent[] } {
-  return { sent: sent.map(({ from, frame }) => ({ from, text: JSON.stringify(frame) })) }
+  return { sent: sent.map(({ from, frame }) => ({ from, text: JSON.stringify(withoutRequest(frame)) })) }
 }
 
 /** Frames take two milliseconds, one way after the other, until nothing is left to say. */
@@ -256,7 +257,7 @@ test('matches the transcript of a change that is refused, requested and resent',
 function noted({ host, clock, sent }: { host: string; clock: Clock; sent: Sent[] }, read: Source<Frame>): Source<unknown> {
   return (abort, cb) => read(abort, (end, frame) => {
     if (end) return cb(end)
-    const text = JSON.stringify(frame)
+    const text = JSON.stringify(withoutRequest(frame))
     sent.push({ from: host, text })
     clock.after(2, () => cb(null, JSON.parse(text)))
   })

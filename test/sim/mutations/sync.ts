@@ -291,5 +291,27 @@ export const syncMutations: readonly Mutation[] = [
         this.heardAt = heardAt
         return isNew
       })]
+  },
+  {
+    name: 'a claim from the time of a silence ends the doubt',
+    history: 'resuming',
+    patches: [replace('whether a claim is newer than a silence', () => () => true)]
+  },
+  {
+    name: 'a host does not notice its own pause',
+    history: 'resuming',
+    patches: [replace('what ends a silence', (real) =>
+      function(now) {
+        const { silent } = this
+        return real.call(this, now) && silent
+      })]
+  },
+  {
+    name: 'only a full claim ends the doubt after a silence',
+    history: 'resuming',
+    patches: [replace('which claim ends the doubt after a silence', (real) =>
+      function(isFull, changesIn) {
+        return isFull && real.call(this, isFull, changesIn)
+      })]
   }
 ]
