@@ -42,8 +42,9 @@ export class MemberLink implements SessionMembers {
    * is sent only once.
    */
   get canTake(): boolean {
-    const { peer, refusals, audit } = this.session
-    return peer?.claimed === true && !isDoubtful(refusals.standing()) && audit.open === 0 && audit.doubt !== 'differs'
+    const { peer, recovery, refusals, audit } = this.session
+    if (peer?.claimed !== true || recovery.isOpen) return false
+    return !isDoubtful(refusals.standing()) && audit.open === 0 && audit.doubt !== 'differs'
   }
 
   /** Whether all changes were sent, so that a count may follow. */

@@ -119,8 +119,11 @@ export class Membership implements MemberDoubts {
       if ((findings.get(host)?.why ?? null) === null) findings.set(host, finding)
     }
     for (const [host, sinceAt] of this.list.missing) add(host, { why: 'missing', count: 0, since: this.dateOf(sinceAt) })
+    // After a pause, the counts are still fresh, but all links may have changes to bring.
+    const hasLinkInSync = [...this.#links].some(({ isInSync }) => isInSync)
     for (const link of this.#links) {
-      const why = this.#doubtOfList(link)
+      const isBehind = !hasLinkInSync && link.exchange !== null && link.session.recovery.isOpen
+      const why = isBehind ? 'unclaimed' : this.#doubtOfList(link)
       if (why !== null) add(link.session.name, { why, count: 0 })
     }
   }

@@ -428,5 +428,6 @@ test('expects a host again when it comes back after it left', (t) => {
 test('holds all that was written during a stall or a pause when it is coherent again', (t) => {
   const seeds = seedsOf(200)
   t.deepEqual(faultsIn(seeds, (seed) => resumingHost(seed)), [], toldOf(seeds))
+  t.deepEqual(faultsIn(seeds, (seed) => resumingHost(seed, true)), [], "also with expect: 'all'")
   t.end()
 })
