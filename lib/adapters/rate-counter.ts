@@ -2,6 +2,7 @@
  * Counts the hits of a rate limit's keys, each in an expiring counter that only servers may read.
  */
 import { check, checkOptions, hasCalls, text } from '../host/core/options.js'
+import { misuse, shown } from '../base/errors.js'
 import { serverPrefix } from '../protocol/log/server-names.js'
 import { sha256 } from '../base/sha256.js'
 import { isText } from '../base/utf8.js'
@@ -27,6 +28,16 @@ export function checkedPrefix(store: BasicStore, options: { prefix?: string | un
   checkOptions(options, { prefix: text }, callee)
   counterOf(store, '') // Throws if the store lacks the kind.
   return options.prefix ?? ''
+}
+
+/**
+ * Returns a limiter's window in whole milliseconds. Like the limiters' own stores, it accepts a
+ * fraction, 0, `Infinity`, and a number as text, as it comes from an environment variable.
+ */
+export function windowMsOf(given: unknown, option: string): number {
+  const ms = typeof given === 'string' && given.trim() !== '' ? Number(given) : given
+  if (typeof ms === 'number' && ms >= 0) return Math.min(Math.max(1, Math.ceil(ms)), Number.MAX_SAFE_INTEGER)
+  throw misuse(`the limiter's ${option} must be a number of milliseconds, not ${shown(given)}`)
 }
 
 /** Returns undefined outside a window. */

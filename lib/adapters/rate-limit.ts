@@ -6,7 +6,7 @@
 import { misuse } from '../base/errors.js'
 import type { BasicStore } from '../host/store/basic-store.js'
 import type { ExpiringCounter as Counter } from '../host/store/handles/expiring.js'
-import { checkedPrefix, counterOf, hit, hitsOf, refund, type Hits } from './rate-counter.js'
+import { checkedPrefix, counterOf, hit, hitsOf, refund, windowMsOf, type Hits } from './rate-counter.js'
 
 /** The options of `rateLimitStore` and `fastifyRateLimitStore`. */
 export type RateLimitOptions = {
@@ -34,24 +34,34 @@ export type FastifyRateLimitStore = new(options: object) => FastifyStore
 
 /**
  * Returns a store for one limiter of express-rate-limit or hono-rate-limiter. Any string is a key.
- * If `store` is full or closed, a hit throws `ERR_FULL` or `ERR_CLOSED` to the limiter.
+ * A hit throws `ERR_FULL`, `ERR_DISK` or `ERR_CLOSED` to the limiter. A refund never throws: the
+ * store emits `error`, or without a listener, the console gets a warning.
  *
  * @throws GossipError `ERR_OPTION`, also if `store` was created without `kinds: [expiringCounter]`.
  */
 export function rateLimitStore(store: BasicStore, options: RateLimitOptions = {}): RateLimitStore {
   const prefix = checkedPrefix(store, options, 'rateLimitStore')
-  let windowMs = 60_000
-  const counter = (key: string): Counter => counterOf(store, `${windowMs}/${prefix}${key}`)
+  // Checked at each use, because express-rate-limit only logs an error of `init`.
+  let given: unknown = 60_000
+  const windowMs = (): number => windowMsOf(given, 'windowMs')
+  const counter = (key: string): Counter => counterOf(store, `${windowMs()}/${prefix}${key}`)
   return {
     prefix,
     init(limiter) {
-      windowMs = limiter.windowMs
+      given = limiter.windowMs ?? given
       // By this, express-rate-limit tells two limiters from one that counts a request twice.
-      this.prefix = `${windowMs}/${prefix}`
+      this.prefix = `${windowMs()}/${prefix}`
     },
     get: (key) => hitsOf(counter(key)),
-    increment: (key) => hit(counter(key), windowMs),
-    decrement: (key) => void refund(counter(key), windowMs),
+    increment: (key) => hit(counter(key), windowMs()),
+    decrement(key) {
+      try {
+        refund(counter(key), windowMs())
+      } catch (error) {
+        // Limiters refund in a listener of the response, where an error would end the process.
+        if (!store.core.emitError(error)) console.warn(`pull-gossip: a rate limit could not refund a hit. ${String(error)}`)
+      }
+    },
     resetKey: (key) => void counter(key).clear()
   }
 }
@@ -68,6 +78,8 @@ export function fastifyRateLimitStore(store: BasicStore, options: RateLimitOptio
     readonly decr = this.#call(refund)
     readonly child = (route: object): FastifyStore => new Store(route)
     readonly #scope: string
+    /** Null if each call brings its window. Before version 10, that argument is the limit instead. */
+    readonly #windowMs: number | null
 
     constructor(given: object) {
       const { timeWindow, routeInfo, ...route } = given as Route
@@ -75,14 +87,15 @@ export function fastifyRateLimitStore(store: BasicStore, options: RateLimitOptio
       if (refused !== undefined) throw misuse(`fastifyRateLimitStore cannot extend a window: remove the option ${refused}`)
       // The global limit has no `routeInfo`, and `fastify.rateLimit(options)` has an empty one.
       const place = routeInfo === undefined ? ' ' : `${routeInfo.method ?? '*'} ${routeInfo.url ?? '*'}`
-      this.#scope = `${typeof timeWindow === 'number' ? timeWindow : ''}/${prefix}${place} `
+      this.#windowMs = typeof timeWindow === 'function' || !('timeWindow' in given) ? null : windowMsOf(timeWindow, 'timeWindow')
+      this.#scope = `${this.#windowMs ?? ''}/${prefix}${place} `
     }
 
     #call(act: (counter: Counter, windowMs: number) => Hits | undefined): Call {
       return (key, callback, windowMs) => {
         let hits: Hits | undefined
         try {
-          hits = act(counterOf(store, `${this.#scope}${key}`), windowMs)
+          hits = act(counterOf(store, `${this.#scope}${key}`), this.#windowMs ?? windowMsOf(windowMs, 'timeWindow'))
         } catch (error) {
           return callback(error as Error)
         }

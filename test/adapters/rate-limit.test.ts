@@ -159,6 +159,42 @@ test('counts a limiter of fastify.rateLimit(options) apart from the global one',
   t.end()
 })
 
+test('keeps the window of Fastify when version 8 or 9 passes the limit in its place', (t) => {
+  const Store = fastifyRateLimitStore(storeAt(new Clock(), 'a', { kinds }))
+  const global = new Store({ timeWindow: windowMs })
+  const ttls: unknown[] = []
+  for (const one of [global, global.child({ timeWindow: 1_000 })]) one.incr('ann', (_, result) => ttls.push(result?.ttl), 5)
+  t.deepEqual(ttls, [windowMs, 1_000])
+  t.throws(() => new Store({ timeWindow: undefined }), /ERR_OPTION.*timeWindow/, 'a text that Fastify could not parse')
+  t.end()
+})
+
+test("accepts each window that the limiters' own stores accept", (t) => {
+  const windows = [[1_000 / 3, 334], ['60000', 60_000], [0, 1], [Infinity, 316_224_000_000]] as [number, number][]
+  for (const [given, ms] of windows) {
+    const store = storeAt(new Clock(), 'a', { kinds })
+    const ttls: unknown[] = [limiterOf(store, given).increment('ann').resetTime.getTime() - store.now()]
+    new (fastifyRateLimitStore(store))({ timeWindow: () => given }).incr('ann', (_, result) => ttls.push(result?.ttl), given)
+    t.deepEqual(ttls, [ms, ms], String(given))
+  }
+  t.end()
+})
+
+test('reports a refund that fails, and does not throw', (t) => {
+  const store = storeAt(new Clock(), 'a', { kinds })
+  const limiter = limiterOf(store)
+  hits(limiter, 2)
+  void store.close()
+  const warnings = t.capture(console as never, 'warn')
+  limiter.decrement('ann')
+  const errors: string[] = []
+  store.on('error', (error) => errors.push(codeOf(error)))
+  limiter.decrement('ann')
+  t.deepEqual([warnings().map(({ args }) => String(args).includes('ERR_CLOSED')), errors], [[true], ['ERR_CLOSED']])
+  t.equal(limiter.get('ann')?.totalHits, 2)
+  t.end()
+})
+
 test('keeps its keys from a peer that is not a server', (t) => {
   const network = new Network({ hosts: { kinds } })
   const { store } = network.add('server', { authorize: () => ({ server: false }) })
@@ -195,7 +231,7 @@ test('refuses what is not a store or lacks the kind, an unknown option and a win
     t.throws(() => create(storeAt(new Clock(), 'b')), /ERR_OPTION: .*expiring-counter.*kinds/)
     t.throws(() => create(store, { prefix: 1 } as never), /ERR_OPTION: prefix must be a string/)
   }
-  for (const ms of [0, -1, NaN, Infinity, '1m' as never]) {
+  for (const ms of [-1, NaN, '1m' as never, '' as never]) {
     t.equal(thrown(() => hits(limiterOf(store, ms), 1)), 'ERR_OPTION', String(ms))
   }
   t.end()

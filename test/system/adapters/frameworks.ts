@@ -3,10 +3,10 @@
  * installed apart: `npm ci --prefix test/system/adapters`.
  */
 import { execFile } from 'node:child_process'
-import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'tape'
 import { deadlineMs } from '../../support/deadline.js'
@@ -29,6 +29,23 @@ export function write(name: string, text: string): string {
   project ??= createProject()
   writeFileSync(join(project, name), text)
   return join(project, name)
+}
+
+/**
+ * Copies a program of this folder to a place in the project where some packages have other versions.
+ * `versions` maps a package's name to its alias in package.json. Returns the program's path.
+ */
+export function copyWith(name: string, versions: Record<string, string>): string {
+  project ??= createProject()
+  const folder = mkdtempSync(join(project, 'versions-'))
+  cpSync(join(project, 'node_modules/pull-gossip'), join(folder, 'node_modules/pull-gossip'), { recursive: true })
+  for (const [name, alias] of Object.entries(versions)) {
+    const place = join(folder, 'node_modules', name)
+    mkdirSync(dirname(place), { recursive: true })
+    symlinkSync(join(frameworks, alias), place, 'junction')
+  }
+  cpSync(join(root, 'test/system/adapters', name), join(folder, name))
+  return join(folder, name)
 }
 
 /** Runs Node. Returns its output, and its error if it failed or did not end by itself. */

@@ -4,17 +4,30 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { node, root, skip, write } from './frameworks.js'
+import { copyWith, node, root, skip, write } from './frameworks.js'
 
 /** Copies a program of this folder into the project. */
 const copied = (name: string): string => write(name, readFileSync(join(root, 'test/system/adapters', name), 'utf8'))
 
-test('two apps share a limit under Express, Hono and Fastify', { skip }, async (t) => {
-  t.deepEqual((await node(copied('limiters.mjs'))).split('\n'), [
-    ...['express', 'hono', 'fastify'].map((name) => `${name} 200 404 200 200 429 429 retry within the hour`),
-    ''
-  ])
-})
+const versions = {
+  'the newest limiters': {},
+  'the oldest limiters': {
+    'express-rate-limit': 'old-express-rate-limit',
+    'hono-rate-limiter': 'old-hono-rate-limiter',
+    fastify: 'old-fastify',
+    '@fastify/rate-limit': 'old-fastify-rate-limit'
+  },
+  'the last limiter for Fastify 4': { fastify: 'old-fastify', '@fastify/rate-limit': 'old-fastify-rate-limit-9' }
+}
+
+for (const [title, aliases] of Object.entries(versions)) {
+  test(`two apps share a limit under Express, Hono and Fastify, with ${title}`, { skip }, async (t) => {
+    t.deepEqual((await node(copyWith('limiters.mjs', aliases))).split('\n'), [
+      ...['express', 'hono', 'fastify'].map((name) => `${name} 200 404 200 200 429 429 retry within the hour`),
+      ''
+    ])
+  })
+}
 
 test('passes the tests of @fastify/rate-limit, except where it refuses an option by name', { skip }, async (t) => {
   const report = await node('--test-reporter=tap', copied('fastify-suite.cjs'))
