@@ -1,75 +1,156 @@
 /**
- * Tracks which Socket.IO servers run on which hosts. `fetchSockets` and acknowledgements wait for
- * each server of their namespace.
+ * Tracks the other Socket.IO servers and their namespaces. `fetchSockets` and acknowledgements wait
+ * for each server of their namespace.
  *
- * The heartbeats of Socket.IO alone are not enough. A new namespace would at first know no other
- * server, and a killed process would be waited for until `heartbeatTimeout`.
+ * A server is dropped after `heartbeatTimeout` of silence. If the link to its host ends, it is
+ * dropped sooner, unless it answers by another path.
  */
 import { isConnected } from '../host/core/inspect.js'
 import type { Core } from '../host/core/core.js'
+import { alarmOf, type Alarm } from '../base/time.js'
+import { Delay } from './socket-io-delay.js'
+import { Type, type Beat, type Message } from './socket-io-messages.js'
 
-/** One namespace of one server. `uid` is the id of its adapter. */
-export type Server = { uid: string; nsp: string }
-
-export type RosterCallbacks = {
-  /** The link to a host with servers has ended. That host now expects a heartbeat from this one. */
-  onLinkEnd(): void
-  /** A server was not heard by any other path after the link to its host ended. */
-  onGone(server: Server): void
+/** Another server. Each namespace of a legacy server counts as a server of its own. */
+type Remote = {
+  readonly id: string
+  readonly host: string
+  /** Null for a legacy server, whose messages have no time. */
+  readonly delay: Delay | null
+  names: Set<string>
+  /** The version of `names`; `noVersion` before the first list. */
+  version: number
+  heardAt: number
+  /** When the open question was asked; `-Infinity` without one. */
+  askedAt: number
+  /** When the link to its host ended; `Infinity` if it has not, or the server has answered since. */
+  cutAt: number
 }
 
-/** How long a heartbeat may take by another path. */
+export type RosterCallbacks = {
+  /** Asks a server for an answer, with its namespaces unless they are of this version. */
+  ask(server: string, version: number): void
+  /** The link to a legacy server has ended. That server now expects heartbeats by another path. */
+  onLegacyCut(): void
+  /** A server was dropped, or may have closed a namespace. */
+  onLoss(): void
+}
+
+export const noVersion = -1
+
+/** How long an answer may take by another path. */
 const detourMs = 1_000
 
 export class Roster {
-  /** The servers by `uid`, the least recently heard first. */
-  readonly #entries = new Map<string, { server: Server; host: string; heardAt: number }>()
+  readonly #remotes = new Map<string, Remote>()
+  readonly #alarm: Alarm
 
   constructor(private readonly core: Core, private readonly timeoutMs: number, private readonly callbacks: RosterCallbacks) {
-    core.on('disconnect', ({ host }) => this.#suspect(host))
+    this.#alarm = alarmOf(core.time, () => this.#dropSilent(), true)
   }
 
-  /** Records that a server was heard now. */
-  add({ uid, nsp }: Server, host: string): void {
-    this.remove(uid)
-    this.#entries.set(uid, { server: { uid, nsp }, host, heardAt: this.core.time.now() })
-    this.#removeSilent()
+  get hasLegacy(): boolean {
+    for (const { delay } of this.#remotes.values()) if (delay === null) return true
+    return false
   }
 
-  remove(uid: string): void {
-    this.#entries.delete(uid)
+  /** Returns the ids of the other servers of a namespace. */
+  of(nsp: string): string[] {
+    return [...this.#remotes.values()].filter(({ names }) => names.has(nsp)).map(({ id }) => id)
   }
 
-  /** Returns the other servers of a namespace. */
-  of(nsp: string): Server[] {
-    this.#removeSilent()
-    return [...this.#entries.values()].map(({ server }) => server).filter((server) => server.nsp === nsp)
+  has(server: string, nsp: string): boolean {
+    return this.#remotes.get(server)?.names.has(nsp) === true
   }
 
-  #removeSilent(): void {
-    const oldestAt = this.core.time.now() - this.timeoutMs
-    for (const [uid, { heardAt }] of this.#entries) {
-      if (heardAt >= oldestAt) return
-      this.remove(uid)
+  /** Whether the link to a server has ended, and it has not answered since. */
+  isCut(server: string): boolean {
+    return this.#remotes.get(server)?.cutAt !== Infinity
+  }
+
+  /** Records a message of a legacy server. */
+  hearLegacy({ uid, nsp, type }: Message, host: string): void {
+    if (type === Type.legacyClose) {
+      this.#remotes.delete(uid)
+      return this.callbacks.onLoss()
     }
+    const remote = this.#hear(uid, host, () => null)
+    remote.names.add(nsp)
+    remote.cutAt = Infinity
   }
 
-  #suspect(host: string): void {
-    const suspects = [...this.#entries.values()].filter((entry) => entry.host === host)
+  /** Records a message of a server. `isAnswer` is true for a beat that answers this server. */
+  hear(server: string, host: string, at: number, beat: Beat | null, isAnswer: boolean): Delay {
+    const remote: Remote = this.#hear(server, host, () => new Delay(this.core, () => this.#ask(remote)))
+    const delay = remote.delay as Delay
+    if (isAnswer) {
+      remote.askedAt = -Infinity
+      remote.cutAt = Infinity
+    }
+    // An old beat of an unknown server does not show that the server still runs.
+    if (beat !== null && (isAnswer || remote.version !== noVersion || delay.isOnTime(at))) this.#update(remote, beat)
+    if (isAnswer) delay.measure(at)
+    if (remote.version === noVersion || (beat !== null && (beat.version > remote.version || !delay.isOnTime(at)))) {
+      this.#ask(remote)
+    }
+    return delay
+  }
+
+  /** Call when a link to a host has ended. */
+  suspect(host: string): void {
+    const suspects = [...this.#remotes.values()].filter((remote) => remote.host === host)
     // A host may have two links for a moment, when both ends have dialled.
-    if (suspects.length === 0 || this.#isLinked(host)) return
-    const endedAt = this.core.time.now()
-    this.callbacks.onLinkEnd()
-    this.core.time.after(detourMs, () => {
-      for (const { server } of suspects) {
-        if ((this.#entries.get(server.uid)?.heardAt ?? endedAt) > endedAt || this.#isLinked(host)) continue
-        this.remove(server.uid)
-        this.callbacks.onGone(server)
-      }
-    }, true)
+    if (suspects.length === 0 || isConnected(this.core, host)) return
+    for (const remote of suspects) {
+      remote.cutAt = Math.min(remote.cutAt, this.core.time.now())
+      this.#alarm(remote.cutAt + detourMs)
+      if (remote.delay !== null) this.callbacks.ask(remote.id, remote.version)
+    }
+    if (suspects.some(({ delay }) => delay === null)) this.callbacks.onLegacyCut()
   }
 
-  #isLinked(host: string): boolean {
-    return isConnected(this.core, host)
+  close(): void {
+    this.#alarm(Infinity)
+    this.#remotes.clear()
+    this.callbacks.onLoss()
+  }
+
+  #hear(id: string, host: string, delayOf: () => Delay | null): Remote {
+    const heardAt = this.core.time.now()
+    const remote = this.#remotes.get(id) ??
+      { id, host, delay: delayOf(), names: new Set(), version: noVersion, heardAt, askedAt: -Infinity, cutAt: Infinity }
+    remote.heardAt = heardAt
+    this.#remotes.set(id, remote)
+    this.#alarm(heardAt + this.timeoutMs)
+    return remote
+  }
+
+  #update(remote: Remote, { version, names, changes }: Beat): void {
+    if (version <= remote.version) return
+    if (names !== undefined) remote.names = new Set(names)
+    else if (changes !== undefined && version === remote.version + 1) {
+      for (const [name, isOpen] of changes) remote.names[isOpen ? 'add' : 'delete'](name)
+    } else return
+    remote.version = version
+    this.callbacks.onLoss()
+  }
+
+  /** Asks a server, unless the answer to the last question may still come. */
+  #ask(remote: Remote): void {
+    const now = this.core.time.now()
+    if (now < remote.askedAt + detourMs) return
+    remote.askedAt = now
+    this.callbacks.ask(remote.id, remote.version)
+  }
+
+  #dropSilent(): void {
+    const now = this.core.time.now()
+    for (const remote of this.#remotes.values()) {
+      if (remote.cutAt !== Infinity && isConnected(this.core, remote.host)) remote.cutAt = Infinity
+      const endAt = Math.min(remote.heardAt + this.timeoutMs, remote.cutAt + detourMs)
+      if (endAt > now) this.#alarm(endAt)
+      else if (this.#remotes.delete(remote.id)) remote.delay?.release()
+    }
+    this.callbacks.onLoss()
   }
 }

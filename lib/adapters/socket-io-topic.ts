@@ -1,15 +1,25 @@
 /**
- * Carries the messages of Socket.IO as events, which reach every host once and in order, by any
- * path. A message is JSON with binary data. A long message is split into several events.
+ * Carries the messages of one Socket.IO server as events, which reach every host once, by any path.
+ * A long message is split into several events.
+ *
+ * There are two topics, each in order and with its own room for hosts that are cut off. One has the
+ * users' messages. The other has *signals*: heartbeats, requests, answers and volatile messages.
  */
 import type { Core } from '../host/core/core.js'
 import { TopicChannel } from '../host/bus/topic-channel.js'
 import { GossipError } from '../base/errors.js'
 import { argsOf } from '../protocol/kinds/event.js'
+import type { Gap } from '../protocol/events/topic-readers.js'
 import type { Author } from '../protocol/log/author.js'
+import { serverPrefix } from '../protocol/log/server-names.js'
 import { bytesOf } from '../base/utf8.js'
+import { decode, encode } from './socket-io-codec.js'
+import type { Message } from './socket-io-messages.js'
 
-/** An event. `sender` tells the servers of one node apart. */
+/** What the adapter needs of a node. */
+export type Host = { core: Core; warn(error: unknown): void }
+
+/** An event. `sender` is the id of a server. */
 type Chunk = [sender: string, index: number, count: number, text: string]
 
 /** How long a message waits for a host that is cut off. It must exceed the skew of clocks. */
@@ -21,84 +31,90 @@ const bufferShare = 8
 /** The bytes of an event apart from its text, at most. */
 const overheadBytes = 80
 
-export class MessageTopic<Message> {
-  readonly #channel: TopicChannel
-  readonly #id = crypto.randomUUID().slice(0, 8)
-  /** The chunks so far of each author's current message. */
-  readonly #chunks = new WeakMap<Author, string[]>()
+/** How many signals are kept. They need only outlast the replacement of a link. */
+const signalsMax = 250
 
+export class Topics {
+  readonly #messages: TopicChannel
+  readonly #signals: TopicChannel
+
+  /** `id` names this server. `onMessage` gets the messages of all others. */
   constructor(
-    private readonly node: { core: Core; warn(error: unknown): void },
-    name: string,
-    private readonly onMessage: (message: Message, host: string) => void
+    private readonly node: Host,
+    key: string,
+    private readonly id: string,
+    private readonly onMessage: (message: Message, sender: string, host: string) => void
   ) {
-    const { core } = node
-    this.#channel = new TopicChannel(
-      core,
-      name,
-      { max: core.limits.bufferMax, lifeMs, replay: false, echo: true },
-      {
-        hear: ({ author, body }) => core.call(() => this.#receive(author, argsOf(body) as Chunk)),
-        gap: ({ host, from, to }) => {
-          const missed = `${to - from + 1} events of Socket.IO at "${host}" were dropped before they arrived`
-          node.warn(new GossipError('ERR_LOST', `${missed}; the clients of this host miss these messages.`))
-        },
-        drop: () => {}
-      }
-    )
+    const name = `${serverPrefix}socket.io/${key}`
+    const { bufferMax } = node.core.limits
+    this.#messages = this.#open(name, bufferMax, ({ host, from, to }) => {
+      const missed = `${to - from + 1} events of Socket.IO at "${host}" were dropped before they arrived`
+      node.warn(new GossipError('ERR_LOST', `${missed}; the clients of this host miss these messages.`))
+    })
+    this.#signals = this.#open(`${name}#signals`, Math.min(bufferMax, signalsMax), () => {})
   }
 
   close(): void {
-    this.#channel.close()
+    this.#messages.close()
+    this.#signals.close()
   }
 
   /** Sends a message to all other servers. Reports a failure, because Socket.IO would hide it. */
-  publish(message: Message): void {
-    const { bodyBytesMax, bufferBytesMax } = this.node.core.limits
+  publish(message: Message, isSignal: boolean): void {
     try {
-      const text = JSON.stringify(message, encode)
-      if (bytesOf(text) > bufferBytesMax / bufferShare) {
-        const problem = `a message of Socket.IO has ${bytesOf(text)} bytes, over bufferBytesMax / ${bufferShare}`
-        throw new GossipError('ERR_SIZE', `${problem}; no other server gets it. Send less, or raise the limit at every host.`)
-      }
-      // A character of JSON takes at most three bytes inside a string.
-      const length = Math.max(1, Math.floor((bodyBytesMax - overheadBytes) / 3))
-      const count = Math.ceil(text.length / length)
-      for (let index = 0; index < count; index += 1) {
-        const chunk: Chunk = [this.#id, index, count, text.slice(index * length, (index + 1) * length)]
-        this.#channel.emit(chunk, chunk, 'a message of Socket.IO')
-      }
+      const chunks = this.#chunksOf(encode(message))
+      // A topic makes room only among its own events. If `bufferBytesMax` is low, old messages may
+      // fill all of it, and a signal must replace one of them.
+      if ((isSignal && fits(this.#signals, chunks)) || fits(this.#messages, chunks)) return
+      const problem = 'this host has no room for a message of Socket.IO, so no other server gets it'
+      const advice = 'If a peer reads too slowly, send less or raise bufferBytesMax. If the store is full, raise its limits.'
+      throw new GossipError('ERR_FULL', `${problem}. ${advice}`)
     } catch (error) {
       this.node.warn(error)
     }
   }
 
-  /** Ignores a message of which a chunk is missing. */
-  #receive(author: Author, [sender, index, count, text]: Chunk): void {
-    if (sender === this.#id) return
-    const chunks = index === 0 ? [] : this.#chunks.get(author)
-    this.#chunks.delete(author)
-    if (chunks?.length !== index) return
-    if (chunks.push(text) < count) this.#chunks.set(author, chunks)
-    else this.onMessage(parse(chunks.join('')) as Message, author.host)
+  #chunksOf(text: string): Chunk[] {
+    const { bodyBytesMax, bufferBytesMax } = this.node.core.limits
+    if (bytesOf(text) > bufferBytesMax / bufferShare) {
+      const problem = `a message of Socket.IO has ${bytesOf(text)} bytes, over bufferBytesMax / ${bufferShare}`
+      throw new GossipError('ERR_SIZE', `${problem}; no other server gets it. Send less, or raise the limit at every host.`)
+    }
+    // A character of JSON takes at most three bytes inside a string.
+    const length = Math.max(1, Math.floor((bodyBytesMax - overheadBytes) / 3))
+    const count = Math.ceil(text.length / length)
+    return Array.from({ length: count }, (_, index) => [this.id, index, count, text.slice(index * length, (index + 1) * length)])
+  }
+
+  #open(name: string, max: number, gap: (gap: Gap) => void): TopicChannel {
+    const { core } = this.node
+    /** The chunks so far of each author's current message. */
+    const begun = new WeakMap<Author, string[]>()
+    // Ignores a message of which a chunk is missing.
+    const receive = (author: Author, [sender, index, count, text]: Chunk): void => {
+      if (sender === this.id) return
+      const texts = index === 0 ? [] : begun.get(author)
+      begun.delete(author)
+      if (texts?.length !== index) return
+      if (texts.push(text) < count) begun.set(author, texts)
+      else this.onMessage(decode(texts.join('')), sender, author.host)
+    }
+    return new TopicChannel(
+      core,
+      name,
+      { max, lifeMs, replay: false, echo: true },
+      { hear: ({ author, body }) => core.call(() => receive(author, argsOf(body) as Chunk)), gap, drop: () => {} }
+    )
   }
 }
 
-/** Writes binary data as `~b` and base64. A string that begins with `~` gets `~s` before it. */
-function encode(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  // For a Buffer, `value` is already the result of `toJSON`.
-  const given = this[key]
-  if (ArrayBuffer.isView(given)) return `~b${Buffer.from(given.buffer, given.byteOffset, given.byteLength).toString('base64')}`
-  if (given instanceof ArrayBuffer) return `~b${Buffer.from(given).toString('base64')}`
-  return typeof value === 'string' && value.startsWith('~') ? `~s${value}` : value
-}
-
-function parse(text: string): unknown {
-  // A reviver makes parsing several times slower, and most messages need none.
-  return JSON.parse(text, text.includes('"~') ? decode : undefined)
-}
-
-function decode(_key: string, value: unknown): unknown {
-  if (typeof value !== 'string' || !value.startsWith('~')) return value
-  return value.startsWith('~b') ? Buffer.from(value.slice(2), 'base64') : value.slice(2)
+/** Emits the chunks. Returns false if there was no room for all of them. */
+function fits(channel: TopicChannel, chunks: readonly Chunk[]): boolean {
+  try {
+    for (const chunk of chunks) channel.emit(chunk, chunk, 'a message of Socket.IO')
+    return true
+  } catch (error) {
+    if (error instanceof GossipError && error.code === 'ERR_FULL') return false
+    throw error
+  }
 }

@@ -1,119 +1,18 @@
 /**
  * Tests the adapter for Socket.IO with real servers and clients. The nodes are linked in memory.
  */
-import { once, type EventEmitter } from 'node:events'
-import { createServer } from 'node:http'
-import { createRequire } from 'node:module'
-import type { AddressInfo } from 'node:net'
-import { join } from 'node:path'
+import { once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import test, { type Test } from 'tape'
+import test from 'tape'
 import { link } from '../../../index.js'
-import { memory, type GossipNode, type NodeOptions } from '../../../lib/node/index.js'
-import { createAdapter, type AdapterOptions } from '../../../lib/adapters/socket-io.js'
+import { memory } from '../../../lib/node/index.js'
+import { createAdapter } from '../../../lib/adapters/socket-io.js'
 import { frozen, memberOf, nodeOf, until } from '../../support/nodes.js'
 import { codeOf } from '../../support/stores.js'
-import { root, skip } from './frameworks.js'
-
-// The types of Socket.IO are not installed everywhere. These are the parts that the tests use.
-type Remote = { id: string; data: unknown; rooms: Set<string>; emit(event: string, ...args: unknown[]): void }
-type Audience = {
-  emit(event: string, ...args: unknown[]): void
-  emitWithAck(event: string, ...args: unknown[]): Promise<unknown[]>
-  to(room: string): Audience
-  except(room: string): Audience
-  timeout(ms: number): Audience
-  fetchSockets(): Promise<Remote[]>
-  socketsJoin(room: string): void
-  socketsLeave(room: string): void
-  disconnectSockets(): void
-  local: Audience
-}
-type Namespace = Audience & Pick<EventEmitter, 'on'> & {
-  sockets: Map<string, Remote & { join(room: string): void }>
-  adapter: { serverCount(): Promise<number> }
-  serverSideEmit(event: string, ...args: unknown[]): void
-  serverSideEmitWithAck(event: string, ...args: unknown[]): Promise<unknown[]>
-}
-type Server = { of(name: string | RegExp): Namespace; close(): Promise<void> }
-type Client = EventEmitter & { id: string; connected: boolean; close(): void }
-
-const load = createRequire(join(root, 'test/system/adapters/package.json'))
-
-function serverOf(...args: unknown[]): Server {
-  return new (load('socket.io') as { Server: new(...args: unknown[]) => Server }).Server(...args)
-}
-
-/** A process of an app. `io` is its main namespace, and `heard` has its client's `news`. */
-type App = { node: GossipNode; server: Server; io: Namespace; url: string; client: Client; heard: unknown[]; errors: unknown[] }
-
-/** With these options, no test passes because of a regular heartbeat or its timeout. */
-const rareHeartbeats = { heartbeatInterval: 600_000, heartbeatTimeout: 1_200_000 }
-
-/** Socket.IO keeps a timer for this long, even after all acknowledgements have come. */
-const ackMs = 10_000
-
-async function clientOf(t: Test, url: string): Promise<Client> {
-  const { io } = load('socket.io-client') as { io: (url: string, options: object) => Client }
-  const client = io(url, { transports: ['websocket'], forceNew: true, reconnection: false })
-  t.teardown(() => client.close())
-  await once(client, 'connect')
-  return client
-}
-
-async function appOf(t: Test, node: GossipNode, options: AdapterOptions = {}): Promise<App> {
-  const http = createServer().listen(0, '127.0.0.1')
-  const server = serverOf(http, { adapter: createAdapter(node, options) })
-  const [heard, errors]: [unknown[], unknown[]] = [[], []]
-  node.on('error', (error) => errors.push(error))
-  await once(http, 'listening')
-  const url = `http://127.0.0.1:${(http.address() as AddressInfo).port}`
-  const client = await clientOf(t, url)
-  t.teardown(() => server.close())
-  client.on('news', (news) => heard.push(news))
-  return { node, server, io: server.of('/'), url, client, heard, errors }
-}
-
-async function counted(namespace: Namespace, servers: number): Promise<void> {
-  let count = 0
-  await until(`${servers} servers are known`, () => {
-    void namespace.adapter.serverCount().then((now) => {
-      count = now
-    })
-    return count === servers
-  })
-}
-
-/** Links the stores of two apps. Resolves with a function that cuts the link. */
-async function linked(a: App, b: App): Promise<() => void> {
-  const cut = link(a.node.store, b.node.store)
-  await Promise.all([a.node.ready(), b.node.ready()])
-  return cut
-}
-
-/** Starts apps in a line: each node has links with its two neighbours only. */
-async function lineOf(t: Test, length: number, options: Partial<NodeOptions> = {}): Promise<[App, App, App, ...App[]]> {
-  const apps: App[] = []
-  let toPrevious = memory()
-  for (let i = 0; i < length; i += 1) {
-    const toNext = memory()
-    const transports = { [`m${i}`]: toPrevious, [`m${i + 1}`]: toNext }
-    const node = nodeOf(t, `n${i}`, { transports, listen: `m${i + 1}://n`, connect: i === 0 ? [] : `m${i}://n`, ...options })
-    apps.push(await appOf(t, node, rareHeartbeats))
-    await node.ready()
-    toPrevious = toNext
-  }
-  for (const { io } of apps) await counted(io, length)
-  return apps as [App, App, App]
-}
-
-/** Broadcasts a last message, waits for it, and returns what each client heard before it. */
-async function heardBy(apps: readonly App[], from: App): Promise<unknown[][]> {
-  from.io.emit('news', 'the end')
-  await until('all heard the end', () => apps.every(({ heard }) => heard.at(-1) === 'the end'))
-  return apps.map(({ heard }) => heard.splice(0).slice(0, -1))
-}
+import { skip } from './frameworks.js'
+import { ackMs, appOf, appWith, clientOf, counted, cutOf, heardBy, linked, lineOf } from './socket-io-apps.js'
+import { load, rareHeartbeats, serverOf, type Namespace } from './socket-io-apps.js'
 
 test('broadcasts to all, to rooms, and locally', { skip }, async (t) => {
   const apps = await lineOf(t, 3)
@@ -191,6 +90,20 @@ test('gives remote clients the same values as local ones', { skip }, async (t) =
   t.deepEqual(await a.io.to(b.client.id).timeout(ackMs).emitWithAck('file'), [Buffer.from(bytes)])
 })
 
+test('gives remote clients the same values as local ones when the parser is MessagePack', { skip }, async (t) => {
+  const both = { parser: load('socket.io-msgpack-parser') as unknown }
+  const node = nodeOf(t, 'node')
+  const [a, b] = [await appWith(t, node, createAdapter(node), both), await appWith(t, node, createAdapter(node), both)]
+  const values = [new Date(5), NaN, undefined, '~d', { z: null, 1: [null, -Infinity, undefined], at: new Date(0), n: Infinity }]
+  for (const value of values) a.io.emit('news', value)
+  const [, remote] = await heardBy([a, b], a)
+  t.ok(isDeepStrictEqual(remote, values))
+  b.client.on('when', (ack: (at: Date) => void) => ack(new Date(5)))
+  t.deepEqual(await a.io.to(b.client.id).timeout(ackMs).emitWithAck('when'), [new Date(5)])
+  b.io.on('echo', (value: unknown, ack: (type: string) => void) => ack(typeof value))
+  t.deepEqual(await a.io.serverSideEmitWithAck('echo', new Date(5)), ['string'], 'servers get JSON, as with Redis')
+})
+
 test('delivers a burst in order when it has more events than bufferMax', { skip }, async (t) => {
   const apps = await lineOf(t, 3, { limits: { bufferMax: 10 } })
   const numbers = Array.from({ length: 500 }, (_, i) => i)
@@ -235,6 +148,51 @@ test('joins the servers of one node when they have the same key', { skip }, asyn
   t.equal((await a.io.fetchSockets()).length, 2)
 })
 
+test('serves two servers when they share one result of createAdapter', { skip }, async (t) => {
+  const [far, node] = [await appOf(t, nodeOf(t, 'far')), nodeOf(t, 'near')]
+  const adapter = createAdapter(node)
+  const apps = [far, await appWith(t, node, adapter), await appWith(t, node, adapter)] as const
+  await linked(far, apps[1])
+  for (const app of apps) {
+    await counted(app.io, 3)
+    app.io.emit('news', 1)
+    t.deepEqual(await heardBy(apps, app), [[1], [1], [1]])
+    t.equal((await app.io.fetchSockets()).length, 3)
+  }
+})
+
+test('sends heartbeats of the same size when it has 500 namespaces', { skip }, async (t) => {
+  const frames: string[] = []
+  const debug = (...args: unknown[]): void => void frames.push(JSON.stringify(args))
+  const heartbeats = { heartbeatInterval: 20, heartbeatTimeout: 600_000 }
+  const [a, b] = [await appOf(t, nodeOf(t, 'a', { debug }), heartbeats), await appOf(t, nodeOf(t, 'b'), heartbeats)]
+  for (let i = 0; i < 500; i += 1) for (const { server } of [a, b]) server.of(`/doc-${i}`)
+  await linked(a, b)
+  for (const { server } of [a, b]) await counted(server.of('/doc-499'), 2)
+  await Promise.all([a.io.fetchSockets(), b.io.fetchSockets()])
+  frames.length = 0
+  await until('ten heartbeats have passed', () => frames.filter((frame) => frame.includes('version')).length >= 10)
+  t.deepEqual(frames.filter((frame) => frame.includes('/doc-')), [])
+  b.server.of('/doc-7').adapter.close()
+  await counted(a.server.of('/doc-7'), 1)
+})
+
+test('acknowledges a local broadcast without the other servers', { skip }, async (t) => {
+  const [a] = await lineOf(t, 2)
+  a.client.on('who', (ack: (name: string) => void) => ack('a'))
+  t.deepEqual(await a.io.local.timeout(ackMs).emitWithAck('who'), ['a'])
+})
+
+test('says what to do, and still answers, when messages have filled bufferBytesMax', { skip }, async (t) => {
+  const apps = await lineOf(t, 2, { limits: { bufferBytesMax: 100_000 } })
+  const [a, b] = apps
+  for (let i = 0; i < 300; i += 1) a.io.emit('news', i)
+  t.match(String(a.errors[0]), /ERR_FULL.*raise bufferBytesMax/)
+  t.doesNotMatch(String(a.errors[0]), /drained/)
+  await until('the peer has what was sent', () => b.heard.length === 300 - a.errors.length)
+  t.equal((await a.io.fetchSockets()).length, 2)
+})
+
 test('knows the other server at once when two nodes link after their servers started', { skip }, async (t) => {
   const [a, b] = [await appOf(t, nodeOf(t, 'a'), rareHeartbeats), await appOf(t, nodeOf(t, 'b'), rareHeartbeats)]
   await linked(a, b)
@@ -276,19 +234,8 @@ test('keeps a server that answers late when one of two links to it ends', { skip
   t.equal(await a.io.adapter.serverCount(), 2)
 })
 
-/** Starts two apps, and cuts the link between them. `heal` resolves when they are linked again. */
-async function cutOf(t: Test, limits: NodeOptions['limits']): Promise<{ a: App; b: App; heal: () => Promise<void> }> {
-  const a = await appOf(t, nodeOf(t, 'a', { limits }), rareHeartbeats)
-  const b = await appOf(t, nodeOf(t, 'b', { limits }), rareHeartbeats)
-  const cut = await linked(a, b)
-  await Promise.all([counted(a.io, 2), counted(b.io, 2)])
-  cut()
-  await until('the link has ended', () => a.node.store.peers().every(({ connected }) => !connected))
-  return { a, b, heal: async () => void await linked(a, b) }
-}
-
 test('answers without a server that is cut off, and delivers its messages afterwards', { skip }, async (t) => {
-  const { a, b, heal } = await cutOf(t, {})
+  const { a, b, heal } = await cutOf(t)
   a.io.emit('news', 1)
   a.io.emit('news', 2)
   t.equal((await a.io.timeout(30_000).fetchSockets()).length, 1)
@@ -314,7 +261,7 @@ test('stops waiting for a server after heartbeatTimeout when its link falls sile
 })
 
 test('emits an error, and delivers no part of a message, when a cut lasts beyond bufferMax', { skip }, async (t) => {
-  const { a, b, heal } = await cutOf(t, { bufferMax: 5 })
+  const { a, b, heal } = await cutOf(t, { limits: { bufferMax: 5 } })
   a.io.emit('news', 'x'.repeat(100_000))
   a.io.emit('news', 'kept')
   await until('the local client has both', () => a.heard.length === 2)

@@ -1,0 +1,168 @@
+/**
+ * Joins one Socket.IO server to the others. Passes messages to and from the adapters of its
+ * namespaces, and sends one heartbeat for all of them.
+ *
+ * Legacy servers read no signals, and expect a heartbeat from each namespace. While the roster has
+ * one of them, this server sends those heartbeats too, and all but its beats in the users' topic.
+ */
+import { isVolatile, Type } from './socket-io-messages.js'
+import type { Answer, Beat, Body, Command, LegacyType, Message } from './socket-io-messages.js'
+import { Requests } from './socket-io-requests.js'
+import { noVersion, Roster } from './socket-io-roster.js'
+import { Topics, type Host } from './socket-io-topic.js'
+
+export type ClusterOptions = { key: string; heartbeatInterval: number; heartbeatTimeout: number }
+
+/** The adapter of a namespace. */
+export interface Receiver {
+  /** `sentAt` is set if the command was delayed. `answer` replies to its sender. */
+  receive(command: Command, sentAt: number | null, answer: (answer: Answer) => void): void
+}
+
+/** What the next beat has to say. */
+type Due = { isHello: boolean; hasNames: boolean; changes: Map<string, boolean>; asks: Map<string, number>; answers: Set<string> }
+
+/** A volatile message is dropped after this delay. */
+const volatileMs = 1_000
+
+export class Cluster {
+  readonly id = crypto.randomUUID().slice(0, 8)
+  readonly roster: Roster
+  readonly requests: Requests
+  readonly #topics: Topics
+  readonly #adapters = new Map<string, Receiver>()
+  #version = 0
+  #due: Due | null = null
+  #cancelBeat = (): void => {}
+  #isClosed = false
+
+  constructor(private readonly node: Host & { closing: unknown }, private readonly options: ClusterOptions) {
+    const { core } = node
+    this.roster = new Roster(core, options.heartbeatTimeout, {
+      ask: (server, version) => this.#nextBeat().asks.set(server, version),
+      onLegacyCut: () => this.#tellLegacy(Type.legacyHeartbeat),
+      onLoss: () => this.requests.review()
+    })
+    this.requests = new Requests(core, this.roster)
+    this.#topics = new Topics(node, options.key, this.id, (message, sender, host) => this.#receive(message, sender, host))
+    if (node.closing !== null) {
+      this.#isClosed = true
+      this.#topics.close()
+      return
+    }
+    core.on('disconnect', ({ host }) => this.roster.suspect(host))
+    // A node skips the events that its first peer already holds, and that peer may do the same.
+    core.once('sync', () => this.#sayHello())
+    core.attach({ close: () => this.#close() })
+    this.#sayHello()
+    this.#beatRegularly()
+  }
+
+  add(nsp: string, adapter: Receiver): void {
+    this.#adapters.set(nsp, adapter)
+    this.#nextBeat().changes.set(nsp, true)
+    this.#tellLegacy(Type.legacyHello, [nsp])
+  }
+
+  remove(nsp: string, adapter: Receiver): void {
+    if (this.#adapters.get(nsp) !== adapter) return
+    this.#adapters.delete(nsp)
+    this.#nextBeat().changes.set(nsp, false)
+    this.#tellLegacy(Type.legacyClose, [nsp])
+  }
+
+  /** Sends a user's command to the other servers of a namespace. */
+  send(nsp: string, command: Command): void {
+    this.#publish(nsp, command, (command.type === Type.fetch || isVolatile(command)) && !this.roster.hasLegacy)
+  }
+
+  #publish(nsp: string, body: Body, isSignal: boolean, to?: string): void {
+    this.#topics.publish({ uid: this.id + nsp, nsp, to, at: this.node.core.clock(), ...body }, isSignal)
+  }
+
+  #receive(message: Message, sender: string, host: string): void {
+    if (this.#isClosed) return
+    const { at } = message
+    if (at === undefined) return this.#receiveLegacy(message, host)
+    const beat = message.type === Type.beat ? message.data : null
+    if (beat !== null) this.#answer(beat, sender)
+    const delay = this.roster.hear(sender, host, at, beat, beat?.answers?.includes(this.id) === true)
+    if (message.to !== undefined) this.requests.take(message as Answer, sender)
+    else if (beat === null && 'data' in message) delay.pass(at, (sentAt) => this.#deliver(message, sentAt))
+  }
+
+  #receiveLegacy(message: Message, host: string): void {
+    const isFirst = !this.roster.hasLegacy
+    this.roster.hearLegacy(message, host)
+    if (isFirst) this.#tellLegacy(Type.legacyHello)
+    else if (message.type === Type.legacyHello && this.#adapters.has(message.nsp)) {
+      this.#tellLegacy(Type.legacyHeartbeat, [message.nsp])
+    }
+    if (message.to !== undefined) this.requests.take(message as Answer, message.uid)
+    else if ('data' in message) this.#deliver(message, null)
+  }
+
+  #deliver(message: Message, sentAt: number | null): void {
+    const { nsp, uid, at } = message
+    if (sentAt !== null && isVolatile(message) && this.node.core.time.now() - sentAt > volatileMs) return
+    this.#adapters.get(nsp)?.receive(message as Command, sentAt, (answer) => {
+      if (!this.#isClosed) this.#publish(nsp, answer, at !== undefined, uid)
+    })
+  }
+
+  /** Answers the question that a beat may have for this server. */
+  #answer({ isHello, asks }: Beat, sender: string): void {
+    const known = isHello ? noVersion : asks?.find(([server]) => server === this.id)?.[1]
+    if (known === undefined) return
+    const due = this.#nextBeat()
+    due.answers.add(sender)
+    due.hasNames ||= known !== this.#version
+  }
+
+  #sayHello(): void {
+    Object.assign(this.#nextBeat(), { isHello: true, hasNames: true })
+  }
+
+  #beatRegularly(): void {
+    this.#cancelBeat = this.node.core.time.after(this.options.heartbeatInterval, () => {
+      this.#beatRegularly()
+      if (this.#adapters.size > 0) this.#nextBeat()
+      this.#tellLegacy(Type.legacyHeartbeat)
+    }, true)
+  }
+
+  /** Schedules a beat, and returns its content so far. */
+  #nextBeat(): Due {
+    if (this.#due === null) queueMicrotask(() => this.#beat())
+    return this.#due ??= { isHello: false, hasNames: false, changes: new Map(), asks: new Map(), answers: new Set() }
+  }
+
+  #beat(): void {
+    const due = this.#due
+    this.#due = null
+    if (due === null || this.#isClosed) return
+    if (due.changes.size > 0) this.#version += 1
+    const data: Beat = { version: this.#version }
+    if (due.hasNames) data.names = [...this.#adapters.keys()]
+    else if (due.changes.size > 0) data.changes = [...due.changes]
+    if (due.isHello) data.isHello = true
+    if (due.asks.size > 0) data.asks = [...due.asks]
+    if (due.answers.size > 0) data.answers = [...due.answers]
+    this.#publish('', { type: Type.beat, data }, true)
+    // Every server has the main namespace, so one question finds all legacy servers.
+    if (due.isHello && this.#adapters.has('/')) this.#publish('/', { type: Type.legacyHello }, false)
+  }
+
+  #tellLegacy(type: LegacyType, names: Iterable<string> = this.#adapters.keys()): void {
+    if (this.roster.hasLegacy) { for (const nsp of names) this.#publish(nsp, { type }, false) }
+  }
+
+  #close(): void {
+    for (const [nsp, adapter] of this.#adapters) this.remove(nsp, adapter)
+    this.#beat()
+    this.#isClosed = true
+    this.#cancelBeat()
+    this.#topics.close()
+    this.roster.close()
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Finds out how long the messages of one server were delayed, although the clocks may differ.
+ *
+ * A message has the time of its sender. If that agrees with this host's time, the message is on
+ * time. Otherwise it was delayed, or a clock is wrong. It then waits, with all that follow it,
+ * until the sender has answered a question. The answer is fresh, and so shows the clocks' offset.
+ */
+import type { Core } from '../host/core/core.js'
+
+/** `sentAt` is by `core.time`. It is null for a message that is on time. */
+export type Deliver = (sentAt: number | null) => void
+
+/** A shorter delay counts as the usual time in transit. */
+const usualMs = 250
+
+/** How long messages wait for the answer. After that, the last known offset applies. */
+const answerMs = 2_000
+
+export class Delay {
+  /** This host's clock minus the sender's, plus the time in transit. */
+  #offsetMs = 0
+  #waiting: { at: number; deliver: Deliver }[] = []
+  #cancelWait = (): void => {}
+
+  constructor(private readonly core: Core, private readonly ask: () => void) {}
+
+  isOnTime(at: number): boolean {
+    return Math.abs(this.#ageOf(at)) <= usualMs
+  }
+
+  /** Delivers a message that was sent at `at`, now or after the answer. Keeps the order. */
+  pass(at: number, deliver: Deliver): void {
+    if (this.#waiting.length === 0 && this.isOnTime(at)) return deliver(null)
+    if (this.#waiting.push({ at, deliver }) > 1) return
+    this.#cancelWait = this.core.time.after(answerMs, () => this.release(), true)
+    this.ask()
+  }
+
+  /** Takes the time of an answer. */
+  measure(at: number): void {
+    this.#offsetMs = this.core.clock() - at
+    this.release()
+  }
+
+  /** Delivers the waiting messages. */
+  release(): void {
+    this.#cancelWait()
+    const now = this.core.time.now()
+    const due = this.#waiting.splice(0).map(({ at, deliver }) => ({ ageMs: this.#ageOf(at), deliver }))
+    for (const { ageMs, deliver } of due) this.core.call(() => deliver(ageMs > usualMs ? now - ageMs : null))
+  }
+
+  #ageOf(at: number): number {
+    return this.core.clock() - at - this.#offsetMs
+  }
+}
