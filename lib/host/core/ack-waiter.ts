@@ -17,7 +17,7 @@ export type SettledOptions = {
    * How many peers must acknowledge. Default: `'all'`. With `disk: true`, the default is no peer.
    *
    * `'connected'` means the peers that are connected at the call, for as long as they stay
-   * connected. Without any, the call resolves immediately.
+   * connected and are not silent. Without any, the call resolves immediately.
    */
   peers?: number | 'all' | 'connected' | undefined
   /** Milliseconds until the call rejects with `ERR_TIMEOUT`. Default: no timeout. */
@@ -81,7 +81,7 @@ export class AckWaiter {
     return hosts
   }
 
-  /** Checks the waits again, after a peer's version vector or the expected hosts have changed. */
+  /** Checks the waits again, after a peer's version vector, its silence or the expected hosts changed. */
   review(): void {
     this.#waiters.review()
   }
@@ -90,9 +90,11 @@ export class AckWaiter {
     if (this.#waiters.size > 0) this.#waiters.rejectAll(closedError(this.replica.own.host, 'what it wrote stays written here'))
   }
 
-  /** The connected hosts to which this host sends all its changes. */
+  /** The connected hosts to which this host sends all its changes, except silent ones. */
   #connected(): string[] {
-    const served = [...this.replica.sessions].filter(({ sends, withholds }) => sends && !withholds)
+    const served = [...this.replica.sessions].filter(({ sends, withholds, heartbeat }) =>
+      sends && !withholds && !heartbeat.silent
+    )
     return served.flatMap(({ peer }) => peer?.host ?? [])
   }
 
