@@ -399,7 +399,10 @@ export class Core extends Emitter<PeerEvents> {
         for (const reader of this.readers) reader.acknowledge?.(session)
         this.gracefulClose?.review()
       },
-      review: () => this.review(),
+      review: () => {
+        this.review()
+        this.ackWaiter?.review()
+      },
       fault: (error) => this.reportError(error)
     }
   }

@@ -4,7 +4,7 @@
 import { once } from 'node:events'
 import fastifyRateLimit from '@fastify/rate-limit'
 import express from 'express'
-import { rateLimit } from 'express-rate-limit'
+import rateLimit from 'express-rate-limit'
 import fastify from 'fastify'
 import { Hono } from 'hono'
 import { rateLimiter } from 'hono-rate-limiter'
