@@ -91,6 +91,10 @@ test('two pages replicate over a data channel, within its message size and its b
   const probes = `
     Object.assign(window, { store, channel, largest: 0, buffered: 0 })
     store.on('disconnect', (_, error) => { window.ended = String(error) })
+    peer.setRemoteDescription = ({ type, sdp }) => RTCPeerConnection.prototype.setRemoteDescription.call(peer, {
+      type,
+      sdp: sdp.split('\\r\\n').filter((line) => !line.startsWith('a=candidate') || line.includes(' ${host} ')).join('\\r\\n')
+    })
     channel.send = (bytes) => {
       RTCDataChannel.prototype.send.call(channel, bytes)
       window.largest = Math.max(largest, bytes.length)
@@ -99,11 +103,11 @@ test('two pages replicate over a data channel, within its message size and its b
   const { code, complaints } = await bundle({ contents: (inPages?.text ?? '') + probes, resolveDir: project })
   t.deepEqual(complaints, [])
   const port = await served(t, { '/': { type: 'text/html', text: `<!doctype html><script type="module">${code}</script>` } })
-  // The pages meet on loopback, without multicast DNS.
+  // The pages meet on loopback. Chromium offers that address only to a page that may record.
   const local = ['--allow-loopback-in-peer-connection', '--disable-features=WebRtcHideLocalIpsWithMdns']
   const browser = await chromium.launch({ executablePath, args: [...args, ...local] })
   t.teardown(() => browser.close())
-  const context = await browser.newContext()
+  const context = await browser.newContext({ permissions: ['microphone', 'camera'] })
   const [first, second] = [await pageOf(t, context), await pageOf(t, context)]
   const both = async (holds: string): Promise<void> => {
     for (const page of [first, second]) await page.waitForFunction(holds, null, { timeout: deadlineMs, polling: 50 })
