@@ -16,8 +16,6 @@ import { entriesOf, isBlank } from './links/address-lists.js'
 import { Transports } from './links/transports.js'
 import type { Platform } from './platform.js'
 
-export type { Platform }
-
 /** The options of `createNode`: those of `createStore`, and where to listen and to dial. */
 export type NodeOptions = Omit<CoreOptions, 'journal'> & NameOptions & {
   /** A folder for the journal, which is opened immediately; or a journal. Default: memory only. */

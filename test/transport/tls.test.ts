@@ -31,7 +31,7 @@ test('asks for the root certificate when ca has only an intermediate authority',
   const middle = authority.of('middle', { extension: 'basicConstraints=critical,CA:TRUE' })
   const [alpha, beta] = [authority.of('alpha', { signer: 'middle' }), authority.of('beta', { signer: 'middle' })]
   t.match(await verdict(t, alpha, beta), /intermediate authority: add the root certificate to ca/)
-  t.equal(await verdict(t, { ...alpha, ca: [middle.cert, middle.ca as Buffer] }, beta), 'beta')
+  t.equal(await verdict(t, { ...alpha, ca: [middle.cert, middle.ca] }, beta), 'beta')
   t.match(await verdict(t, alpha, {}), /is missing/, 'a client without a certificate')
 })
 

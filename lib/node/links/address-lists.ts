@@ -10,7 +10,7 @@ const separated = /^\s*(?:(?:tcp|tls|wss?):\/\/)?[^/?@]*,(?![^/]*@)|^\s*wss?:[^?
 
 /** Returns the entries of an option, without blank ones. */
 export function entriesOf<Entry>(given: string | readonly Entry[]): (string | Entry)[] {
-  const all = [given].flat() as (string | Entry)[]
+  const all: readonly (string | Entry)[] = typeof given === 'string' ? [given] : given
   return all.flatMap((one): (string | Entry)[] => (typeof one === 'string' && separated.test(one) ? one.split(',') : [one]))
     .filter((one) => !isBlank(one))
 }

@@ -187,7 +187,7 @@ export class Dialler {
       return this.#retryOrRemove(target, now)
     }
     if (target.host === null) this.targets.identify(target, host)
-    if (mayLeadToMore) this.targets.addSeeker(uri, now + (this.#isCrowded(target) ? this.#crowdedSeekMs : isSeeker ? 0 : seekMs))
+    if (mayLeadToMore) this.targets.addSeeker(uri, now + this.#seekMsAfter(target, isSeeker))
   }
 
   /** Handles the end of a link. Only a dialled link that ends before its hello matters here. */
@@ -268,8 +268,10 @@ export class Dialler {
     return this.dial.members !== null && target.resolvedCount > uncrowdedMax
   }
 
-  /** A member list comes only after a sync, which may take long. So each host found adds a wait. */
-  get #crowdedSeekMs(): number {
+  /** Returns the wait before the next search, after a target has found a host. */
+  #seekMsAfter(target: Target, wasSeeker: boolean): number {
+    if (!this.#isCrowded(target)) return wasSeeker ? 0 : seekMs
+    // A member list comes only after a sync, which may take long. So each host found adds a wait.
     return Math.min(seekMs * this.targets.keptCount, this.dial.limits.backoffMsMax)
   }
 
