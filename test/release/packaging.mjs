@@ -52,15 +52,24 @@ function checkFiles(files) {
   }
 }
 
-/** Users install one folder and run nothing: no dependency comes along, no script runs. What a user may install beside it is named in `peerDependenciesMeta` alone: Yarn and pnpm then let the package load it, and npm asks no registry for it. `prepare` builds what is installed from git, and runs nowhere else for users. */
+/**
+ * Users install one folder and run nothing: no dependency comes along, no script runs. `prepare` builds what is installed from git.
+ *
+ * What a user may install beside it is an optional peer, which Yarn and pnpm then let the package load. npm refuses to install beside
+ * a version outside a peer's range, also if the project uses no adapter. So each range names the tested versions, and ends with one
+ * that accepts all others. React and ws have no range, because any range would refuse their prereleases.
+ */
 function checkManifest(manifest) {
-  for (const field of ['dependencies', 'peerDependencies', 'optionalDependencies', 'bundleDependencies', 'bundledDependencies']) {
+  for (const field of ['dependencies', 'optionalDependencies', 'bundleDependencies', 'bundledDependencies']) {
     assert.deepEqual(Object.keys(manifest[field] ?? {}), [], `package.json has ${field}`)
+  }
+  for (const [name, range] of Object.entries(manifest.peerDependencies)) {
+    assert.match(range, / \|\| (\*|>0\.0\.0)$/, `the range of ${name} can make npm install fail`)
   }
   const optional = { optional: true }
   assert.deepEqual(
     manifest.peerDependenciesMeta,
-    { react: optional, 'socket.io-adapter': optional, ws: optional },
+    Object.fromEntries(['react', 'ws', ...Object.keys(manifest.peerDependencies)].map((name) => [name, optional])),
     'package.json names other optional packages'
   )
   for (const script of ['preinstall', 'install', 'postinstall', 'prepublish', 'preprepare', 'postprepare']) {

@@ -4,7 +4,7 @@
 import { once } from 'node:events'
 import fastifyRateLimit from '@fastify/rate-limit'
 import express from 'express'
-import rateLimit from 'express-rate-limit'
+import * as expressLimiter from 'express-rate-limit'
 import fastify from 'fastify'
 import { Hono } from 'hono'
 import { rateLimiter } from 'hono-rate-limiter'
@@ -13,6 +13,9 @@ import { expiringCounter } from 'pull-gossip/kinds'
 import { fastifyRateLimitStore, rateLimitStore } from 'pull-gossip/rate-limit'
 
 const windowMs = 3_600_000
+
+// Version 6.0 has only a default export, and calls the limit `max`.
+const rateLimit = ({ limit, ...options }) => (expressLimiter.rateLimit ?? expressLimiter.default)({ ...options, max: limit })
 
 /** Each returns a function that asks for a path, and resolves with the response. */
 const apps = {
@@ -39,7 +42,8 @@ const apps = {
     app.get('/', () => '')
     return async (path) => {
       const { statusCode, headers } = await app.inject(path)
-      return { status: statusCode, headers: new Headers(headers) }
+      // In version 7, retry-after does not come from the store.
+      return { status: statusCode, headers: new Headers({ 'retry-after': headers['x-ratelimit-reset'] }) }
     }
   }
 }
