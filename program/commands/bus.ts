@@ -130,6 +130,7 @@ async function* linesOf(input: AsyncIterable<Buffer>, terminal: Terminal): Async
   const textOf = (line: Line): string => {
     const { text, isForeign } = decode(line.text)
     if (isForeign && !line.isCut) notes.once('encoding', 'some lines are not in UTF-8; they are read as Windows-1252.', text)
+    if (text.includes('\r')) notes.once('returns', 'some lines have carriage returns, which do not end a line here.', text)
     return text.replace(/^\ufeff/, '')
   }
   for await (const piece of lineTextOf(input)) for (const line of lines.take(piece)) yield textOf(line)

@@ -7,7 +7,7 @@ import { cut, plain } from '../common/text.js'
 import { PartJoiner } from './containers.js'
 import { decode, wholeCharacters } from './decode.js'
 import { columnAt, fieldOf, isColumnNumber, isTruncated } from './field.js'
-import { isHeaderOf, mayBeHeader } from './header.js'
+import { isHeaderOf, isTitleOf, mayBeHeader } from './header.js'
 import { Lines, type Line } from './lines.js'
 import { CounterNames } from './counter-names.js'
 import { Notes } from './notes.js'
@@ -243,12 +243,18 @@ class TableParser implements EntryParser {
     return true
   }
 
-  /** Returns whether the first row is a header, if `--by` is a number. Notes the guess. */
+  /** Returns whether a row is a header or title, if `--by` is a number. Notes the guess. */
   private guessHeader(cells: string[], text: string, below: readonly Line[]): boolean {
+    const texts = below.map((line) => decode(line.text).text)
+    // A title may use another delimiter than the table below it.
+    if (isTitleOf(cells, texts.map((one) => this.rowsFor(one).take(one) ?? []))) {
+      if (this.resume === null) this.plan.notes.once('title', 'the header and the rows above it are not counted.', text)
+      return true
+    }
     this.at = Number(this.by) - 1
     if (!mayBeHeader(cells)) return false
     const rows = this.rowsFor(text)
-    const isHeader = isHeaderOf(cells, below.map((line) => rows.take(decode(line.text).text)).filter((row) => row !== null))
+    const isHeader = isHeaderOf(cells, texts.map((one) => rows.take(one)).filter((row) => row !== null))
     if (isHeader) this.header = cells
     const guess = isHeader
       ? 'is taken for a header, and is not counted.'

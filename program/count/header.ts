@@ -24,3 +24,12 @@ export function isHeaderOf(row: Row, rows: readonly Row[]): boolean {
   return columns.some(({ cells }) => cells.length > 0 && cells.every((cell) => figure.test(cell))) &&
     !columns.some(({ name, cells }) => cells.includes(name))
 }
+
+/** Whether a row is a title or a remark: the first full row below it is a header. */
+export function isTitleOf(row: Row, rows: readonly Row[]): boolean {
+  const sizeOf = (cells: Row): number => cells.filter((cell) => cell.trim() !== '').length
+  const most = Math.max(...rows.map(sizeOf))
+  const at = rows.findIndex((other) => sizeOf(other) === most)
+  const header = rows[at]
+  return header !== undefined && sizeOf(row) <= most / 2 && mayBeHeader(header) && isHeaderOf(header, rows.slice(at + 1))
+}

@@ -457,6 +457,7 @@ test('skips a header above figures when the column is a number, and says what it
   const headed = await counted('who,code\njo,200\nwho,code\nal,200\n', '1', 'csv')
   t.deepEqual(headed.counts, { jo: 1, al: 1 })
   t.match(headed.warnings.join(), /who,code.*not counted/)
+  t.deepEqual((await counted('Calls in 2030\n\nwho;code\njo;200\n', '2', 'csv')).counts, { 200: 1 }, 'below a title')
   const words = await counted('jo,ok\nal,late\n', '2', 'csv')
   t.deepEqual(words.counts, { ok: 1, late: 1 })
   t.match(words.warnings.join(), /jo,ok.* is counted/)
