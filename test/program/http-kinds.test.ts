@@ -40,7 +40,7 @@ test('budgets, windows and distinct counts are read and written', async (t) => {
   t.deepEqual(rows, [
     { kind: 'budget', name: 'ann', value: '6', granted: 10 },
     { kind: 'distinct', name: 'callers', value: '2' },
-    { kind: 'window', name: 'calls', value: '3' }
+    { kind: 'window', name: 'calls', value: '3', spans: [{ spanMs: 60_000, value: 3 }, { spanMs: 3_600_000, value: 5 }] }
   ])
   const { rows: found } = await read<{ rows: unknown[] }>(port, '/names?kind=window')
   t.equal(found.length, 1)
