@@ -11,8 +11,8 @@ export function isPath({ flags }: Option): boolean {
 /** Call it after parsing, before the action of the command. */
 export function expandPaths(command: Command): void {
   for (const name of command.options.filter(isPath).map((option) => option.attributeName())) {
-    const [value, source]: [unknown, string | undefined] = [command.getOptionValue(name), command.getOptionValueSource(name)]
-    if (typeof value === 'string') command.setOptionValueWithSource(name, withHome(value), source)
+    const value: unknown = command.getOptionValue(name)
+    if (typeof value === 'string') command.setOptionValueWithSource(name, withHome(value), command.getOptionValueSource(name))
   }
   for (const [i, argument] of command.registeredArguments.entries()) {
     const value: unknown = command.processedArgs[i]

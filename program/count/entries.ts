@@ -180,8 +180,7 @@ class TableParser implements EntryParser {
 
   /** `below` are the next lines, as far as they have arrived. */
   private row(line: Line, below: readonly Line[]): LogEntry | null {
-    const { format, notes } = this.plan
-    const text = textOf(line, notes)
+    const text = textOf(line, this.plan.notes)
     const declared = this.bytes === 0 ? /^sep=([,;\t|])$/.exec(text)?.[1] : undefined
     if (declared !== undefined) {
       this.delimiter ??= declared as Delimiter
@@ -202,6 +201,12 @@ class TableParser implements EntryParser {
     // Spreadsheets write empty rows at the end of a table.
     if (cells.every((cell) => cell.trim() === '')) return { bytes, name: null }
     if ((this.at === null && this.findHeader(cells, text, below)) || this.isHeader(cells)) return { bytes, name: null }
+    return { bytes, name: this.counterOf(cells, text) }
+  }
+
+  /** Returns the counter of a row, and warns if its cells may be split wrongly. */
+  private counterOf(cells: readonly string[], text: string): string {
+    const { format, notes } = this.plan
     if (format === 'tsv' && cells.some((cell) => cell.startsWith('"'))) {
       notes.once('quotes', 'some cells have an unclosed quote. A TSV row is one line; use --format csv for quoted cells.', text)
     }
@@ -211,7 +216,7 @@ class TableParser implements EntryParser {
     }
     const value = cells[this.at ?? 0]?.trim() ?? null
     notes.countLine(value === null)
-    return { bytes, name: this.names.of(value) }
+    return this.names.of(value)
   }
 
   /** Splits at the delimiter that yields the column's name, or else at the most frequent one. */
