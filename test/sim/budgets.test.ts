@@ -4,7 +4,8 @@
  * planted bug.
  */
 import test from 'tape'
-import { budgetMutations } from './mutations/budget.js'
+import { closingBudgets } from './closing-budgets.js'
+import { budgetMutations, closingMutations } from './mutations/budget.js'
 import { budgets, type BudgetOptions } from './budgets.js'
 import { find } from './mutations.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
@@ -33,6 +34,20 @@ test('a host still receives spending rights when it sometimes runs without its j
 for (const mutation of budgetMutations) {
   testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
     const found = find(mutation, 200, (seed) => budgets(seed, mutation.budget))
+    t.notEqual(found, null, found === null ? 'no history up to 200 finds it' : `found by seed ${found}`)
+    t.end()
+  })
+}
+
+test('the host that stays gets all rights when the others close together', (t) => {
+  const seeds = seedsOf(600)
+  t.deepEqual(faultsIn(seeds, closingBudgets), [], toldOf(seeds))
+  t.end()
+})
+
+for (const mutation of closingMutations) {
+  testOnce(`finds the planted bug: ${mutation.name}`, (t) => {
+    const found = find(mutation, 200, closingBudgets)
     t.notEqual(found, null, found === null ? 'no history up to 200 finds it' : `found by seed ${found}`)
     t.end()
   })

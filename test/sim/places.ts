@@ -57,6 +57,7 @@ import { Neighbours } from '../../lib/node/mesh/neighbours.js'
 import { DialPolicy } from '../../lib/node/mesh/addresses.js'
 import { Shelf } from '../../lib/sim/journal.js'
 import { BasicStore } from '../../lib/host/store/basic-store.js'
+import { Handover } from '../../lib/host/store/handles/budget-handover.js'
 import { BudgetKeeper } from '../../lib/host/store/handles/budget-keeper.js'
 import { Export } from '../../lib/host/store/export.js'
 
@@ -185,6 +186,9 @@ export const places = {
   'which expiring entries count': method(ExpiringKind, (it) => it.entries),
   'how a window is encoded': method(WindowKind, (it) => it.encode),
   'how many rights each author has': method(BudgetKind, (it) => it.shares),
+  'which peers may get the rights of a closed host': method(BudgetKeeper, (it) => it['mayReceive']),
+  'whether a peer has answered a notice of closing': method(Handover, (it) => it['hasAnswered']),
+  'whether a closing peer needs this host': method(Handover, (it) => it['isNeededBy']),
   'which authors request rights': method(BudgetKeeper, (it) => it['askersOf']),
   'how rights are transferred': method(BudgetKeeper, (it) => it['hand']),
   'whether a local spend failed recently': method(BudgetKeeper, (it) => it['wasRefused']),

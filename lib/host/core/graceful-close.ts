@@ -14,11 +14,7 @@ import type { Time } from '../../base/time.js'
 const byeShare = 1 / 4
 
 export class GracefulClose {
-  /**
-   * If true, no session closes until all can close. Meanwhile this host still relays changes
-   * between its peers. Budgets set this when the host leaves, or has no journal.
-   */
-  together?: boolean
+  #isHandedOver: (() => boolean) | null = null
   /** The sessions that are still open; null before `begin`, and after the last has closed. */
   private waiting: Session[] | null = null
   /**
@@ -40,6 +36,14 @@ export class GracefulClose {
   ) {}
 
   /**
+   * Keeps all sessions open until `isHandedOver` returns true and all can close. Meanwhile this
+   * host still relays changes between its peers. Budgets call this before `begin`.
+   */
+  waitFor(isHandedOver: () => boolean): void {
+    this.#isHandedOver = isHandedOver
+  }
+
+  /**
    * Closes the sessions whose peers lack nothing, and the others once they have answered. Each of
    * `hosts` that does not acknowledge all local writes is passed to `onDone`. `absent` has the last
    * known state of disconnected hosts.
@@ -48,7 +52,10 @@ export class GracefulClose {
     const { replica, time } = this
     for (const host of hosts) this.peers.set(host, absent.get(host))
     this.waiting = [...replica.sessions]
-    this.#cancel = time.after(replica.limits.closeMs * (1 - byeShare), () => this.#closeSessions(() => true))
+    this.#cancel = time.after(replica.limits.closeMs * (1 - byeShare), () => {
+      this.#isHandedOver = null
+      this.#closeSessions(() => true)
+    })
     for (const session of this.waiting) session.sender.finish()
     this.#closeSessions()
   }
@@ -64,7 +71,8 @@ export class GracefulClose {
   /** Closes the sessions that may close, and calls `onDone` after the last one. */
   #closeSessions(canClose = (session: Session): boolean => this.isDone(session)): void {
     const { waiting, peers } = this
-    if (waiting === null || (this.together && !waiting.every(canClose))) return
+    if (waiting === null) return
+    if (this.#isHandedOver !== null && !(this.#isHandedOver() && waiting.every(canClose))) return
     this.waiting = waiting.filter((session) => {
       if (!canClose(session)) return true
       const { peer } = session

@@ -296,13 +296,14 @@ export class Receiver {
     }
   }
 
-  #ask({ stated, names }: Of<'ask'>, peer: Peer): void {
+  #ask({ stated, names, closing }: Of<'ask'>, peer: Peer): void {
     const { session } = this
     const { replica } = session
     if (names.length > replica.limits.asksMax) {
       const problem = `${peer.host} asked for ${names.length} names at once, over asksMax ${replica.limits.asksMax}`
       throw sessionError('ERR_SIZE', problem)
     }
+    if (closing !== null) session.takeClosing(closing)
     if (!session.sends || session.isJournaledOnly) return
     for (const one of stated) {
       const asked = peer.asked(one)

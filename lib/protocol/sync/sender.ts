@@ -12,7 +12,7 @@
  * *catch-up* and the *full pass* are explained in backlog.ts.
  */
 import { isLive } from '../log/change.js'
-import type { Ask, Frame } from '../wire/message.js'
+import type { Ask, Closing, Frame } from '../wire/message.js'
 import { AckSender } from './ack-sender.js'
 import { Backlog } from './backlog.js'
 import { Batch } from './batch.js'
@@ -62,6 +62,8 @@ export class Sender {
   delayMs = this.session.options.delayMs
   /** The timestamp of the ping that followed the first claim; `Infinity` before that ping. */
   #catchUpPing = Infinity
+  /** The notice that each question carries; null unless a host with budgets is closing. */
+  #closing: Closing | null = null
 
   constructor(private readonly session: Session) {
     const { writer, log } = session.replica
@@ -172,6 +174,12 @@ export class Sender {
     this.session.wake()
   }
 
+  /** Like `confirm`, but also tells the peer that this host is closing. */
+  announce(closing: Closing): void {
+    this.#closing = closing
+    this.confirm()
+  }
+
   /** Whether everything was sent, so that a claim can be made. */
   get drained(): boolean {
     return this.isServed && this.backlog.heldBack.isEmpty
@@ -226,7 +234,7 @@ export class Sender {
     const { ackSender, session } = this
     const ping = session.heartbeat.ping(now, true)
     ackSender.question.send(ping.t[0])
-    return [question, ping]
+    return [this.#closing === null ? question : { ...question, closing: this.#closing }, ping]
   }
 
   /** Returns the next frame of changes; null if none may be sent now. */

@@ -10,7 +10,7 @@
  */
 import { GossipError, sessionError } from '../../base/errors.js'
 import { asAscii, askForAscii, isPacked, unpack } from '../wire/ascii.js'
-import type { Bye, Frame, Hello } from '../wire/message.js'
+import type { Bye, Closing, Frame, Hello } from '../wire/message.js'
 import { parse, type Parsed } from '../wire/parse.js'
 import type { GapRequests } from '../events/gap-requests.js'
 import type { Replica } from '../replica/replica.js'
@@ -97,6 +97,8 @@ export class Session {
   ourHello: { digest: string; end: number; moves: number } | null = null
   /** Whether the peer announced that it will not come back. */
   left = false
+  /** The peer's last notice that it is closing; null if it has sent none. */
+  peerClosing: Closing | null = null
   /** The code of the bye that ended the session, whichever end sent it. */
   byeCode: string | null = null
   /** Whether the peer filters what this host may read. */
@@ -318,6 +320,11 @@ export class Session {
     this.replica.listener.connect(this)
     this.compare()
     this.extension?.greet(peer)
+  }
+
+  takeClosing(closing: Closing): void {
+    this.peerClosing = closing
+    this.replica.listener.acknowledge(this)
   }
 
   /** Takes the peer's word on whether it filters what this host may read. */

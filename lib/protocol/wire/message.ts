@@ -107,8 +107,19 @@ export type Audit = {
   h?: string
 }
 
+/**
+ * The notice of a closing host: how many links away a host that stays is. Without `isFound`, no
+ * such host is within that many links.
+ */
+export type Closing = [hops: number, isFound: boolean]
+
 /** Asks the receiver to resend these authors from this vector on, or these names in full. */
-export type Ask = { w: Record<AuthorKey, number>; d?: Record<AuthorKey, [number, number][]>; n?: [kind: string, name: string][] }
+export type Ask = {
+  w: Record<AuthorKey, number>
+  d?: Record<AuthorKey, [number, number][]>
+  n?: [kind: string, name: string][]
+  closing?: Closing
+}
 
 /** A direct message of a node. */
 export type Packet = {

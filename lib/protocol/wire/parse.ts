@@ -25,7 +25,7 @@ import {
   must,
   type Fields
 } from './checks.js'
-import type { Reply } from './message.js'
+import type { Closing, Reply } from './message.js'
 import type { ParsedAudit } from './parse-audit.js'
 import type { ParsedMembers } from './parse-optional.js'
 
@@ -80,7 +80,7 @@ export type Parsed =
     timeline: unknown
   }
   | { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null }
-  | { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][] }
+  | { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][]; closing: Closing | null }
   | { type: 'packet'; packet: Json; reply: Reply | null; channel?: string }
   | { type: 'bye'; code: string; leave: boolean }
   | { type: 'link'; choice: number; keeps: boolean; uris: string[] }
@@ -235,9 +235,10 @@ function parseSum(g: unknown): Checksum | null {
   return isCount(from) && isToken(text) ? { from, text, bodies: isHex(bodies, laneDigits) ? bodies : null } : null
 }
 
-function parseAsk({ w, d, n = [] }: Fields): Parsed {
+function parseAsk({ w, d, n = [], closing }: Fields): Parsed {
   must(isList(n, (name): name is [string, string] => areStrings(name, 2)), 'w.n')
-  return { type: 'ask', stated: parseStated(w, d), names: n }
+  const isClosing = isPair(closing) && isCount(closing[0]) && typeof closing[1] === 'boolean'
+  return { type: 'ask', stated: parseStated(w, d), names: n, closing: isClosing ? closing as Closing : null }
 }
 
 function parseBye({ b, leave }: Fields): Parsed {

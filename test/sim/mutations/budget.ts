@@ -121,3 +121,19 @@ export const budgetMutations: (Mutation & { budget: BudgetOptions })[] = [
     patches: [replace('which authors request rights', () => () => [])]
   }
 ]
+
+/** The histories of closing-budgets.ts find these. */
+export const closingMutations: Mutation[] = [
+  {
+    name: 'a closing host does not wait for the answers to its notice',
+    patches: [replace('whether a peer has answered a notice of closing', () => () => true)]
+  },
+  {
+    name: 'rights go to any peer that has said that it is closing',
+    patches: [replace('which peers may get the rights of a closed host', () => () => true)]
+  },
+  {
+    name: 'a closing host does not wait for the closing peers behind it',
+    patches: [replace('whether a closing peer needs this host', () => () => false)]
+  }
+]

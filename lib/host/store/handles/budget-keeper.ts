@@ -12,7 +12,7 @@
  * it also takes over the previous life's rights.
  *
  * Closing: a host withdraws its requests. If it will not continue as the same author, it also
- * transfers all its rights to a peer.
+ * transfers all its rights to a peer. It passes on rights that arrive meanwhile (budget-handover.ts).
  */
 import type { Core } from '../../core/core.js'
 import type { PeerEvents } from '../../core/events.js'
@@ -22,6 +22,8 @@ import { GossipError } from '../../../base/errors.js'
 import { givenTo, EscrowCell, takenFrom, type BudgetKind, type Share } from '../../../protocol/kinds/budget.js'
 import type { Change } from '../../../protocol/log/change.js'
 import type { Name } from '../../../protocol/log/names.js'
+import type { Session } from '../../../protocol/sync/session.js'
+import { Handover } from './budget-handover.js'
 
 /**
  * Hosts answer a request in turns, the richest in turn 0. A turn lasts `turnMs`. Normally no host
@@ -38,7 +40,7 @@ const requestMs = 10_000
 
 /**
  * A closing host gives no more rights to a peer that has returned or passed on rights this often.
- * Such a peer is closing too. A peer that stays may return rights once or twice, to answer an
+ * Such a peer is closing too, but its version does not say so. A peer that stays may return rights once or twice, to answer an
  * earlier request.
  */
 const returnsMax = 3
@@ -71,7 +73,12 @@ export class BudgetKeeper implements CoreSubscriber {
   private readonly asked = new Map<number, number>()
   /** When a local `spend` last failed, by name id. A successful `spend` removes the entry. */
   private readonly refused = new Map<number, number>()
-  #isClosed = false
+  /** Null until this host closes. */
+  #handover: Handover | null = null
+  /** The rights that a closed host keeps for its next start, by name id. */
+  private readonly kept = new Map<number, number>()
+  /** The budgets whose rights this closed host has found no receiver for yet. */
+  private readonly unplaced = new Set<Name>()
   /** Whether this host is closed and cannot use its rights again: they go to a peer. */
   #isLeaving = false
   /**
@@ -98,7 +105,7 @@ export class BudgetKeeper implements CoreSubscriber {
       const requests = this.requests.get(text) ?? new Map<string, number>()
       this.requests.set(text, requests.set(author.id, this.core.time.now() + requestMs))
     }
-    if (this.#isClosed && this.isHandover(change)) {
+    if (this.#handover !== null && this.isHandover(change)) {
       const key = `${author.id} ${text}`
       this.returns.set(key, (this.returns.get(key) ?? 0) + 1)
     }
@@ -135,11 +142,16 @@ export class BudgetKeeper implements CoreSubscriber {
     const { replica } = this.core
     const error = new GossipError('ERR_CLOSED', 'this host was closed while it waited for rights to spend; nothing was spent.')
     for (const waiters of this.waiters.values()) waiters.rejectAll(error)
-    this.#isClosed = true
+    const handover = this.#handover = new Handover(replica.sessions, this.kind.kind)
     this.#isLeaving = replica.writer === null || leave
-    const { gracefulClose } = this.core
-    if (gracefulClose !== null) gracefulClose.together = this.#isLeaving
-    this.withdraw([...replica.log.names])
+    const names = [...replica.log.names].filter(({ kind }) => kind === this.kind.kind)
+    if (!this.#isLeaving) { for (const name of names) this.kept.set(name.id, this.kind.rights(name, replica.own.id)) }
+    this.withdraw(names)
+    this.core.gracefulClose?.waitFor(() => {
+      handover.review()
+      this.review()
+      return handover.isDone
+    })
   }
 
   /**
@@ -174,8 +186,10 @@ export class BudgetKeeper implements CoreSubscriber {
     const texts = [...this.changed]
     this.changed.clear()
     // Rights may still arrive after this host has withdrawn its requests.
-    if (this.#isClosed)
-      return this.withdraw(texts.flatMap((text) => this.core.replica.log.names.find(this.kind.kind, text) ?? []))
+    if (this.#handover !== null) {
+      const names = texts.flatMap((text) => this.core.replica.log.names.find(this.kind.kind, text) ?? [])
+      return this.withdraw([...this.unplaced, ...names])
+    }
     for (const text of texts) {
       this.waiters.get(text)?.review()
       this.give(text, 0)
@@ -325,13 +339,17 @@ export class BudgetKeeper implements CoreSubscriber {
    */
   private withdraw(names: readonly Name[]): void {
     const { replica } = this.core
+    const receivers = [...replica.sessions].filter((session) => this.mayReceive(session))
+    this.unplaced.clear()
     for (const name of names) {
-      if (name.kind !== this.kind.kind || name.isEmpty || replica.lifetimes.phase(name) !== 'live') continue
+      if (name.isEmpty || replica.lifetimes.phase(name) !== 'live') continue
       const escrow = name.find(replica.own, '')?.body as EscrowCell | undefined
       if (escrow !== undefined && escrow.needed > 0) this.put(name, '', new EscrowCell(escrow.granted, escrow.spent, 0))
       const shares = this.kind.shares(name)
-      const rights = shares.get(replica.own.id)?.rights ?? 0
-      const receiver = this.#isLeaving && rights > 0 ? this.receiverOf(name, shares) : null
+      const rights = (shares.get(replica.own.id)?.rights ?? 0) - Math.max(0, this.kept.get(name.id) ?? 0)
+      if (rights <= 0) continue
+      const receiver = this.receiverOf(name, shares, receivers)
+      if (receiver === null) this.unplaced.add(name)
       if (receiver === null || !this.hand(name, receiver, rights)) continue
       // The close waits for acknowledgements, which peers delay unless they are asked.
       for (const { sender } of replica.sessions) sender.confirm()
@@ -339,20 +357,31 @@ export class BudgetKeeper implements CoreSubscriber {
   }
 
   /**
+   * Whether a peer may get rights of this closed host.
+   *
+   * A leaving host does not wait for the peer's answer, because a page that closes has no time. If
+   * the peer is closing too, it passes the rights on.
+   */
+  private mayReceive(session: Session): boolean {
+    return (this.#isLeaving && session.peerClosing === null) || this.#handover?.leadsOut(session) === true
+  }
+
+  /**
    * Chooses the peer that gets this closing host's rights; null if no peer qualifies.
    *
    * It prefers the richest peer, and avoids peers that seem to be closing too. Such a peer has
-   * returned rights, or has none left.
+   * said so, has returned rights, or has none left.
    */
-  private receiverOf({ kind, text }: Name, shares: ReadonlyMap<string, Share>): string | null {
-    const { own, sessions } = this.core.replica
+  private receiverOf({ kind, text }: Name, shares: ReadonlyMap<string, Share>, sessions: readonly Session[]): string | null {
+    const { own } = this.core.replica
     let [receiver, most]: [string | null, number] = [null, -returnsMax]
-    for (const { peer, synced, permit } of sessions) {
+    for (const { peer, synced, permit, peerClosing } of sessions) {
       // A peer without write or relay permission could neither spend these rights nor pass them on.
       const isAllowed = permit === null || (permit.canWrite(own, kind, text) && permit.allows('write', kind, text))
       if (peer === null || !synced || !isAllowed) continue
       const id = `${peer.host}~${peer.life}`
-      const rank = -(this.returns.get(`${id} ${text}`) ?? 0) || (shares.get(id)?.rights ?? 1)
+      const returns = peerClosing === null ? this.returns.get(`${id} ${text}`) ?? 0 : returnsMax - 1
+      const rank = -returns || (shares.get(id)?.rights ?? 1)
       // The peer must know budgets. Its hello lists kinds only if it audits, so having a share
       // counts as proof too.
       if (rank > most && (shares.has(id) || peer.greeting.features.has(kind))) [receiver, most] = [id, rank]
