@@ -34,6 +34,8 @@ export class WriteOutbox {
   version = 0
   /** All writes, each with the value of `added` when it was made; 0 for those of closed pages. */
   readonly #all = new Map<Pending, number>()
+  /** No write has a lower order. Thus thousands of `settled` calls share one search. */
+  #lowestOrder = 0
   readonly #unsent = new Set<Pending>()
   readonly #visits = new Map<string, Visit>()
   /** The last number that was given out in the current visit. */
@@ -64,6 +66,7 @@ export class WriteOutbox {
   /** Adds the writes of a closed page, or this page's own that `keep` gives back. */
   adopt(writes: readonly Pending[]): void {
     this.version += 1
+    this.#lowestOrder = 0
     for (const one of writes) {
       const { sent } = one
       if (sent && this.#visits.get(sent.visit)?.writes.some((other) => other.sent.number === sent.number)) continue
@@ -75,7 +78,13 @@ export class WriteOutbox {
 
   /** Whether one of the first `added` writes awaits its answer. */
   awaits(added: number): boolean {
-    for (const [{ write }, order] of this.#all) if (write && order <= added) return true
+    if (added < this.#lowestOrder) return false
+    let lowest = this.added + 1
+    for (const [{ write }, order] of this.#all) {
+      if (write && order <= added) return true
+      if (write) lowest = Math.min(lowest, order)
+    }
+    this.#lowestOrder = lowest
     return false
   }
 
@@ -92,11 +101,9 @@ export class WriteOutbox {
     for (const [name, visit] of this.#visits) if (name !== current) visit.sentTo = 0
   }
 
-  /** Returns the visits of other servers that have a write which was sent before `at`. */
+  /** Returns the visit of each write that was sent to another server before `at`. */
   overdue(server: string, at: number): string[] {
-    return [...this.#visits.keys()].filter((name) =>
-      this.#visits.get(name)?.writes.some(({ sent }) => sent.server !== server && sent.at < at)
-    )
+    return this.all.flatMap(({ sent }) => (sent && sent.server !== server && sent.at < at ? sent.visit : []))
   }
 
   /** Gives unsent writes their numbers in the current visit. */

@@ -140,7 +140,7 @@ export class Value<T> extends Shown {
   /** @internal Whether a write changes this value. */
   covers({ kind, name }: Write): boolean {
     const { topic } = this
-    return topic?.[0] === kind && (topic[2] > 0 ? name.startsWith(topic[1]) : name === topic[1])
+    return topic?.[0] === kind && (this.isList ? name.startsWith(topic[1]) : name === topic[1])
   }
 
   /** @internal Calls the listeners if the value has changed. */
