@@ -43,11 +43,11 @@ export function isConnected(core: Core, host: string): boolean {
 
 /** Why the journal made this host start as a new author; null if it did not. Call it before any link. */
 export function whyNewAuthor(core: Core): string | null {
-  const { writer, unconfirmed, own, log } = core.replica
-  // A host that keeps its author holds `unconfirmed` in reserve until a peer confirms the journal.
-  if (writer === null || unconfirmed !== null) return null
+  const { writer, resumed, own, log } = core.replica
+  if (writer === null || resumed !== null) return null
   const { doubt, damaged } = writer.journal
   if (!damaged && [...log.everyAuthor()].every((author) => author === own)) return null
+  if (core.isRestored) return 'the journal was restored'
   return doubt ?? 'the journal lacks changes of this host, or the clock was set back'
 }
 

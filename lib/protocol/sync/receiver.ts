@@ -7,7 +7,7 @@
  */
 import { GossipError, sessionError, untold } from '../../base/errors.js'
 import type { Kind } from '../kinds/kind.js'
-import type { Author } from '../log/author.js'
+import type { Author, Timeline } from '../log/author.js'
 import { latest } from '../log/expire-time.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
@@ -161,7 +161,7 @@ export class Receiver {
     replica.events?.claimed(session)
     // The peer listed changes that this host never sent, but the journal has them too. So the peer
     // got them from a copy of the journal, and nothing was lost.
-    if (peer.ahead !== null && replica.unconfirmed?.echoes.has(peer.ahead.top) === true) replica.confirm()
+    if (peer.ahead !== null && replica.unconfirmed?.isConfirmedBy(peer.ahead.top) === true) replica.confirm()
   }
 
   #believeAll(peer: Peer, refused: ReadonlySet<string>): void {
@@ -211,10 +211,11 @@ export class Receiver {
     const { session } = this
     const { replica } = session
     const kind = replica.kind(message.kind)
+    const timeline = session.timelines?.hear(author, message.timeline) ?? null
     let seq = 0
     for (let i = 0; i < message.seqs.length && session.state === 'open'; i += 1) {
       seq += message.seqs[i] as number
-      const outcome = this.change(message, i, author, seq, kind)
+      const outcome = this.change(message, i, author, seq, kind, timeline)
       // The peer sent the change, so it holds this seq. The exception is a change that may be
       // forged (`impostor`, `lacked`): the peer may then lack the real change with that seq.
       if (outcome !== 'impostor' && outcome !== 'lacked') peer.show(author, seq)
@@ -234,7 +235,7 @@ export class Receiver {
    * Handles the change in row `i` of a message. A refusal is recorded, because the peer may later
    * claim that this host holds the change.
    */
-  private change(message: Of<'change'>, i: number, author: Author, seq: Seq, kind: Kind): Outcome {
+  private change(message: Of<'change'>, i: number, author: Author, seq: Seq, kind: Kind, timeline: Timeline | null): Outcome {
     const { kind: kindName, names, parts, expires, bodies } = message
     const { session } = this
     const { replica, refusals, number, audit, permit } = session
@@ -252,6 +253,7 @@ export class Receiver {
       known,
       body: bodies[i],
       from: number,
+      timeline,
       repairs: audit.repairs,
       permit
     })

@@ -289,15 +289,16 @@ export class Sender {
     }
     if (batch.size === 0) return null
     const { size } = ackSender.introduced
-    batch.close(backlog.cursor, (author) => ackSender.introduce(author))
+    batch.close(backlog.cursor, (author) => ackSender.introduce(author), this.session.timelines)
     if (sessions.size > 1 && live && !backlog.hasSkipped && ackSender.introduced.size === size) sessions.share(batch)
     return batch
   }
 
   /** Whether the peer lacks all changes of a frame, and none was superseded or dropped since. */
   private canReuse(batch: Batch): boolean {
-    const { ackSender, backlog } = this
+    const { ackSender, backlog, session: { timelines } } = this
     return batch.everyAuthor((author) => ackSender.introduced.has(author) && !backlog.heldBack.authors.has(author)) &&
+      batch.everyAuthor((author) => timelines?.isTold(author) !== false) &&
       batch.every((change) => isLive(change) && change.arrival <= batch.to && backlog.lacks(change))
   }
 }

@@ -25,6 +25,7 @@ import { Recovery } from './recovery.js'
 import { Refusals } from './refusals.js'
 import { Repeats } from './repeats.js'
 import { Sender } from './sender.js'
+import type { TimelineExchange } from './timeline-exchange.js'
 
 export type { Extension } from './extensions.js'
 export type { GossipListener } from './listener.js'
@@ -89,6 +90,8 @@ export class Session {
   readonly audit: SessionAudit = this.replica.checksums?.open(this) ?? noAudit
   /** Null if this host keeps no member list. */
   members: SessionMembers | null = null
+  /** Null if this host keeps no timelines of authors. */
+  readonly timelines: TimelineExchange | null = this.replica.timelines?.open() ?? null
   readonly sender: Sender = new Sender(this)
   readonly #receiver = new Receiver(this)
   /** A `closing` session has still to send its bye. A `closed` session sends nothing. */
@@ -365,7 +368,9 @@ export class Session {
   serve(peer: Peer): void {
     this.phase = 'serving'
     this.replica.eventBuffer?.meet(peer)
-    if (peer.ahead === null) this.replica.confirm()
+    // A peer that sends no changes cannot show more than its vector has.
+    const { ahead } = peer
+    if (ahead === null || (!this.receives && this.replica.unconfirmed?.isConfirmedBy(ahead.top) === true)) this.replica.confirm()
   }
 
   /**
@@ -403,7 +408,7 @@ export class Session {
     const { replica, replica: { own, log, net }, options: { send, receive }, handshake, sender: { barrier } } = this
     // If this host may not reveal all that it holds, the vectors must not seem equal. So it sends a
     // digest that no other host has.
-    const isPartial = this.isJournaledOnly || own.held.have > replica.reportableUpto(own)
+    const isPartial = this.isJournaledOnly || replica.unconfirmed?.hasWrites === true
     const digest = (isPartial ? null : replica.digest) ?? `- ${own.life}`
     this.ourHello = { digest, end: log.end, moves: log.moves }
     const features = [...(send ? [] : ['mute']), ...(receive ? [] : ['deaf']), ...(this.extension === null ? [] : ['node'])]
