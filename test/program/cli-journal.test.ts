@@ -145,6 +145,18 @@ test('a host prints the reason and advice on budgets once when it becomes a new 
   )
 })
 
+test('a host keeps its values and becomes a new author when it starts with --restored', async (t) => {
+  const data = folderOf(t)
+  const before = createStore({ host: 'back', journal: await openJournal(data) })
+  before.counter('calls').increment(5)
+  await before.close()
+  const host = await hosted(t, 'back', '--journal', data, '--restored')
+  t.match(host.out, /begins as the new author back~\w+: the journal was restored/)
+  t.equal(await says(t, ['counter', 'incr', 'calls', '2', '--host', 'back']), '7')
+  const { code, err } = await run(['host', '--restored'])
+  t.deepEqual([code, /--restored means nothing without --journal/.test(err)], [2, true])
+})
+
 test('every write that a host answered survives a kill', async (t) => {
   const flags = ['--journal', join(folderOf(t), 'data'), '--http', '0', '--http-write']
   let total = 0

@@ -24,6 +24,11 @@ import { Conflicts } from '../../lib/protocol/replica/conflict.js'
 import { Lifetimes } from '../../lib/protocol/replica/lifetime.js'
 import { Quota } from '../../lib/protocol/replica/quota.js'
 import { Replica } from '../../lib/protocol/replica/replica.js'
+import { DroppedCells } from '../../lib/protocol/replica/dropped-cells.js'
+import { Timelines } from '../../lib/protocol/replica/timelines.js'
+import { UnconfirmedWrites } from '../../lib/protocol/replica/unconfirmed-writes.js'
+import { TimelineExchange } from '../../lib/protocol/sync/timeline-exchange.js'
+import { ExportedTimelines, ImportedTimelines } from '../../lib/host/store/export-timelines.js'
 import { Permit } from '../../lib/protocol/sync/access.js'
 import { AckSender } from '../../lib/protocol/sync/ack-sender.js'
 import { Backlog } from '../../lib/protocol/sync/backlog.js'
@@ -160,7 +165,20 @@ export const places = {
   'how a change enters the version vector': method(Replica, (it) => it.note),
   'what a sweep drops': method(Replica, (it) => it.sweep),
   'how a life is resumed': method(Replica, (it) => it.resume),
-  'how a new life begins': method(Replica, (it) => it.beginNewLife),
+  'how unconfirmed writes move to a new author': method(UnconfirmedWrites, (it) => it['forkAt']),
+  'whether a returning change is an echo': method(UnconfirmedWrites, (it) => it.takeEcho),
+  'which earlier contents of a cell are kept': method(UnconfirmedWrites, (it) => it.remember),
+  'how exported writes are recorded': method(UnconfirmedWrites, (it) => it.publish),
+  'how a start enters the timeline': method(Timelines, (it) => it.beginStart),
+  'how a received timeline is kept': method(Timelines, (it) => it.take),
+  'whether a change belongs to a start of this host': method(Timelines, (it) => it.isOfOwnStart),
+  'whether a peer knows a timeline': method(TimelineExchange, (it) => it.isTold),
+  'how a timeline enters the journal': method(JournalWriter, (it) => it.keepTimeline),
+  'how earlier content enters the journal': method(JournalWriter, (it) => it.keepEarlier),
+  'what an export says of timelines': method(ExportedTimelines, (it) => it.fieldsOf),
+  'which authors take an imported change': method(ImportedTimelines, (it) => it['branchesOf']),
+  'whether an own cell may have been dropped': method(DroppedCells, (it) => it.mayHave),
+  'which change is live at a seq': method(Author, (it) => it.liveAt),
   'which phase a name is in': method(Lifetimes, (it) => it.phase),
   'when a name is dropped': method(Lifetimes, (it) => it.overAt),
   'whether a change arrives after its name is over': method(Lifetimes, (it) => it.isPast),

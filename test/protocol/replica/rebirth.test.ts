@@ -141,7 +141,7 @@ test('finds the planted bugs of recovery', (t) => {
     replace('whether the peer knows own changes that this host lost', () => () => false)
   ])
   found(t, 'a counter is reissued with its whole total', [replace('what a new life reissues of a counter', () => (kept) => kept)])
-  found(t, 'no new life begins', [replace('how a new life begins', () => () => {})])
+  found(t, 'no new life begins', [replace('how unconfirmed writes move to a new author', () => () => false)])
   found(t, 'a truncated batch counts as written', [replace('which entries a journal batch has', (real) =>
     function*(...args) {
       for (const [key, value] of real.apply(this, args)) {
@@ -149,12 +149,12 @@ test('finds the planted bugs of recovery', (t) => {
         yield ranges[0]?.[0] === have + 1 ? [key, JSON.stringify([ranges[0][1], []])] : [key, value]
       }
     })], true)
-  found(t, 'the changes of a truncated batch are reissued', [replace('how a new life begins', (real) =>
-    function() {
-      const { unconfirmed } = this
-      if (unconfirmed !== null) Object.assign(unconfirmed, { since: unconfirmed.from } satisfies Partial<typeof unconfirmed>)
-      real.call(this)
-    })], true)
+  found(t, 'the changes of a truncated batch are reissued', [
+    replace('how unconfirmed writes move to a new author', (real) =>
+      function(_, cause) {
+        return real.call(this, this.from, cause)
+      })
+  ], true)
   t.end()
 })
 

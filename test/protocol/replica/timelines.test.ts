@@ -1,0 +1,146 @@
+/**
+ * Tests the bounds and the input of timelines, and the option `restored`. Random histories of
+ * backups are in test/sim/restored.test.ts.
+ */
+import test from 'tape'
+import { createStore, link, type Store, type StoreOptions } from '../../../index.js'
+import { startsMax } from '../../../lib/protocol/replica/timeline.js'
+import { interimMax } from '../../../lib/protocol/replica/unconfirmed-writes.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { VirtualClock } from '../../../lib/sim/clock.js'
+import { Shelf } from '../../../lib/sim/journal.js'
+import { hello, made } from '../../sim/world.js'
+import { FakePeer, storeAt } from '../../support/stores.js'
+import { thrown } from '../../support/thrown.js'
+
+/** A host with a journal, and its peer without one. */
+class Pair {
+  readonly clock = new VirtualClock()
+  readonly shelf = new Shelf(new Chance(1), { writeMs: 0.01 })
+  readonly peer = storeAt(this.clock, 'peer')
+  readonly chance = new Chance(2)
+
+  start(options: Partial<StoreOptions> = {}): Store {
+    const { clock, shelf, chance } = this
+    shelf.crash()
+    return storeAt(clock, 'host', { journal: shelf.open(clock), random: () => chance.next(), ...options })
+  }
+
+  /** Starts the host, counts, and stops it. Returns its count. */
+  run(amount: number, meets: boolean, options: Partial<StoreOptions> = {}): number {
+    const host = this.start(options)
+    if (amount > 0) host.counter('n').increment(amount)
+    if (meets) link(host, this.peer)
+    this.clock.run(300)
+    void host.close()
+    this.clock.run(300)
+    return host.counter('n').value
+  }
+
+  /** Exports a store, while the virtual time passes. */
+  async export(store: Store): Promise<string> {
+    let text = ''
+    let isDone = false
+    const write = (piece: string, done: () => void): void => {
+      text += piece
+      done()
+    }
+    void store.exportTo({ write, end: (done) => done() }).then(() => (isDone = true))
+    while (!isDone) {
+      this.clock.run(1)
+      await new Promise(setImmediate)
+    }
+    return text
+  }
+}
+
+test('counts unsent writes of a backup once while the peer remembers their start, and always with restored', (t) => {
+  const countAfter = (starts: number, restored: boolean): number => {
+    const pair = new Pair()
+    pair.run(1, true)
+    pair.run(1_000, false)
+    const backup = pair.shelf.copy()
+    for (let i = 0; i < starts; i += 1) pair.run(1, true)
+    pair.shelf.putBack(backup, true)
+    return pair.run(0, true, { restored }) - starts
+  }
+  t.equal(countAfter(startsMax - 1, false), 1_001)
+  t.equal(countAfter(startsMax, false), 2_001, 'the limit that docs/journal.md names')
+  t.equal(countAfter(startsMax, true), 1_001)
+  t.end()
+})
+
+test('keeps the journal of a host without peers bounded, however often it starts', (t) => {
+  const pair = new Pair()
+  const [often, moreOften] = [1, 2].map(() => {
+    for (let i = 0; i < startsMax + 5; i += 1) pair.run(1, false)
+    return pair.shelf.copy().size
+  })
+  t.equal(moreOften, often)
+  const cells = interimMax + 1
+  for (let start = 0; start < 2; start += 1) {
+    const host = pair.start()
+    for (let i = 0; i < cells; i += 1) host.counter(`n${i}`).increment()
+    pair.clock.run(100)
+  }
+  t.equal([...pair.shelf.copy().keys()].filter((key) => key.startsWith('u')).length, interimMax)
+  t.equal(pair.run(0, true), 2 * (startsMax + 5))
+  t.deepEqual([...pair.shelf.copy().keys()].filter((key) => /^[uw]/.test(key)), [], 'a confirmation removes them')
+  t.end()
+})
+
+test('continues the new author after a start with restored, even if that start wrote nothing', (t) => {
+  const pair = new Pair()
+  pair.run(5, true)
+  const [first, told, next] = [false, true, false].map((restored) => {
+    const host = pair.start({ restored })
+    pair.clock.run(10)
+    return replicaOf(host).own.id
+  })
+  t.deepEqual([told === first, next === told, pair.run(1, true)], [false, true, 6])
+  t.equal(thrown(() => createStore({ host: 'host', restored: true })), 'ERR_OPTION', 'it needs a journal')
+  t.end()
+})
+
+test('sends new writes over a one-way stream to a peer that imported the export', async (t) => {
+  const pair = new Pair()
+  pair.run(1, false)
+  const host = pair.start()
+  host.counter('n').increment(10)
+  const text = await pair.export(host)
+  t.deepEqual([text.trim().split('\n').length, (await pair.peer.importFrom(text)).kept], [2, 1], 'one line for one cell')
+  host.counter('n').increment(100)
+  const [near, far] = [host.createStream({ receive: false }), pair.peer.createStream()]
+  near.sink(far.source)
+  far.sink(near.source)
+  pair.clock.run(300)
+  t.deepEqual([pair.peer.counter('n').value, pair.peer.names().length, pair.peer.statistics().cells], [111, 1, 1])
+})
+
+test('takes the changes of a frame or an export whose timeline is not valid', async (t) => {
+  const wrong: unknown[] = [
+    0,
+    'a',
+    {},
+    [],
+    [null],
+    [['a']],
+    [['A', 1]],
+    [['a', 0]],
+    [['a', 2], ['b', 2]],
+    [[['a', 1]]],
+    [null, ['a', 1]]
+  ]
+  const { clock, peer } = new Pair()
+  const hand = new FakePeer(peer.createStream()).say(hello('hand'))
+  wrong.forEach((i, at) => hand.say({ ...made([1, 'hand~1'], [at + 1], ['sent'], [at + 1]), i }))
+  clock.run(100)
+  const lines = wrong.map((value, at) => {
+    return { author: 'file~1', seq: at + 1, kind: 'counter', name: 'read', body: at + 1, starts: value, since: value, was: value }
+  })
+  const { refused } = await peer.importFrom(
+    [{ pullGossip: 'changes', version: 1 }, ...lines].map((line) => `${JSON.stringify(line)}\n`)
+  )
+  t.deepEqual([peer.counter('sent').value, peer.counter('read').value, refused], [wrong.length, wrong.length, {}])
+})

@@ -1,0 +1,96 @@
+/**
+ * Defines planted bugs of timelines, and of the move of unconfirmed writes to a new author.
+ */
+import type { Mutation } from '../mutations.js'
+import { replace } from '../plant.js'
+import type { RestoredOptions } from '../restored.js'
+
+export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
+  {
+    name: 'a later start gets no token',
+    patches: [replace('how a start enters the timeline', (real) =>
+      function() {
+        if (this['replica'].own.timeline === null) real.call(this)
+      })]
+  },
+  {
+    name: 'returning changes are judged by their content alone',
+    patches: [replace('whether a returning change is an echo', (real) =>
+      function(change) {
+        return real.call(this, { ...change, timeline: null })
+      })]
+  },
+  {
+    name: 'a copy of the journal moves nothing',
+    patches: [replace('how unconfirmed writes move to a new author', (real) =>
+      function(...args) {
+        if (this.isOwn) return real.apply(this, args)
+        this['replica'].confirm()
+        return false
+      })]
+  },
+  {
+    name: 'starts that the peer shares move too',
+    patches: [replace('how unconfirmed writes move to a new author', (real) =>
+      function(_, cause) {
+        return real.call(this, this.since, cause)
+      })]
+  },
+  {
+    name: 'the new author gets a random life',
+    patches: [replace('how unconfirmed writes move to a new author', (real) =>
+      function(...args) {
+        if (this.isOwn) this.author.timeline = null
+        return real.apply(this, args)
+      })]
+  },
+  {
+    name: 'a cell keeps no content from between unconfirmed starts',
+    patches: [replace('which earlier contents of a cell are kept', (real) =>
+      function(was) {
+        return was.seq <= this.since && real.call(this, was)
+      })]
+  },
+  {
+    name: 'a restart forgets the earlier content of cells',
+    patches: [replace('how earlier content enters the journal', () => () => {})]
+  },
+  {
+    name: 'a restart forgets the timelines of other authors',
+    patches: [replace('how a timeline enters the journal', (real) =>
+      function(author) {
+        if (author === this['replica'].own) real.call(this, author)
+      })]
+  },
+  {
+    name: 'a timeline is sent only once in a session',
+    patches: [replace('whether a peer knows a timeline', (real) =>
+      function(author) {
+        return real.call(this, author) || this['told'].has(author)
+      })]
+  },
+  {
+    name: 'a timeline counts as complete after changes came without it',
+    restored: { older: true },
+    patches: [replace('how a received timeline is kept', (real) =>
+      function(change) {
+        if (change.timeline != null) real.call(this, change)
+      })]
+  },
+  {
+    name: 'exported writes that return without a timeline count as lost ones',
+    restored: { older: true },
+    patches: [replace('how exported writes are recorded', () => () => {})]
+  },
+  {
+    name: 'an export leaves out the earlier content of cells',
+    patches: [replace('what an export says of timelines', (real) =>
+      function(change) {
+        return { ...real.call(this, change), was: undefined }
+      })]
+  },
+  {
+    name: 'an import moves nothing',
+    patches: [replace('which authors take an imported change', () => (id, timeline) => [{ id, timeline, cut: Infinity }])]
+  }
+]
