@@ -10,6 +10,34 @@ import { forEachRelease } from '../support/released.js'
 /** A ring of six, with two more links across it. */
 const pairs = [[0, 1], [1, 2], [2, 3], [3, 4], [4, 5], [5, 0], [0, 2], [2, 5]] as const
 
+forEachRelease('a silence of hosts', (project, version) => {
+  test(`is coherent again after a host of ${version} was silent`, async (t) => {
+    const old = await project.load<typeof today>('.')
+    const clock = new Clock()
+    const options = { time: clock, now: clock.date }
+    const [near, far] = [
+      today.createStore({ host: 'near', expect: ['far'], ...options }),
+      old.createStore({ host: 'far', ...options })
+    ]
+    const [here, there] = [near.createStream(), far.createStream()]
+    let held: (() => void)[] | null = null
+    there.sink(here.source)
+    here.sink((abort, cb) =>
+      there.source(abort, (end, frame) => held === null ? cb(end, frame) : held.push(() => cb(end, frame)))
+    )
+    clock.run(1_000)
+    const waiting: (() => void)[] = held = []
+    clock.run(15_000)
+    far.counter('calls').increment()
+    const told: number[] = []
+    near.on('coherent', () => told.push(near.counter('calls').value))
+    held = null
+    for (const pass of waiting) pass()
+    clock.run(1_000)
+    t.deepEqual([told, near.coherent], [[1], true])
+  })
+})
+
 forEachRelease('routes beside hosts', (project, version) => {
   test(`delivers all changes and events at once when hosts of ${version} are part of a ring`, async (t) => {
     const old = await project.load<typeof today>('.')

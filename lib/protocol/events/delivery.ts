@@ -134,15 +134,20 @@ export class Delivery {
 
   /**
    * Reports the events before the author's next one as lost, and delivers that one. Called when the
-   * topic is full and no peer has the missing events.
+   * topic is full and all peers have claimed since.
+   *
+   * Such a claim may be older than the missing events, which are then still in transit. So this asks
+   * the peers first, and returns false until they have answered.
    */
-  release(author: Author): void {
+  release(author: Author): boolean {
     const progress = this.progressOf(author)
     const next = this.next(author, progress)
-    if (next === null) return
+    if (next === null) return true
+    if (this.isAsking(progress, next, null)) return false
     progress.number ??= this.numberBefore(progress, next)
     this.lose(author, progress, Number(next.part) - 1)
     this.deliver(author, null)
+    return true
   }
 
   /**

@@ -372,8 +372,7 @@ export class EventBuffer {
       }
       const delivery = this.deliveries.get(topic)
       if (delivery?.awaits(oldest) !== true) this.dropOldest(topic, oldest)
-      else if (this.#isClaimed(oldest)) delivery.release(oldest.author)
-      else return
+      else if (!this.#isClaimed(oldest) || !delivery.release(oldest.author)) return
     }
   }
 

@@ -74,5 +74,13 @@ export const eventMutations: readonly Mutation[] = [
     name: 'a dropped event is stored again',
     story: () => keptAgain() > 0,
     patches: [replace('whether an event was dropped already', () => () => false)]
+  },
+  {
+    name: 'a full topic gives up missing events before the peers have answered',
+    history: 'joining',
+    patches: [replace('whether peers are asked for missing events', (real) =>
+      function(progress, next, by) {
+        return by !== null && real.call(this, progress, next, by)
+      })]
   }
 ]
