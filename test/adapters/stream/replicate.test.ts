@@ -13,10 +13,13 @@ import { WebSocket, WebSocketServer } from 'ws'
 import { createBus, createStore, type Duplex, type Source } from '../../../index.js'
 import { connectionOf, replicate, type AnyStream } from '../../../lib/adapters/stream/index.js'
 import { doubleline } from '../../../lib/protocol/wire/index.js'
+import { duplexFaults } from '../../../lib/sim/index.js'
+import type { Connection } from '../../../lib/transport/connection.js'
 import { joined } from '../../../lib/transport/pipe.js'
 import { duplexOf } from '../../../lib/transport/tcp.js'
 import { carries, sideOf } from '../../support/carried.js'
 import { ask, closed, connected, deferred, pair, readAll, soon } from '../../support/loopback.js'
+import { slow } from '../../support/slow.js'
 import { codeOf, refuses } from '../../support/thrown.js'
 
 type Ends = [AnyStream, AnyStream]
@@ -31,7 +34,9 @@ function iterable({ readable, writable }: ReadableWritablePair): AnyStream {
   return { source: readable, sink: (source: AsyncIterable<unknown>) => ReadableStream.from(source).pipeTo(writable) }
 }
 
-const kinds: Record<string, (t: Test) => Ends | Promise<Ends>> = {
+type Make = (t: Test) => Ends | Promise<Ends>
+
+const kinds: Record<string, Make> = {
   'pull-streams': joined,
   'Web Streams': webStreams,
   'async iterables': () => webStreams().map(iterable) as Ends,
@@ -65,6 +70,27 @@ for (const [kind, make] of Object.entries(kinds)) {
     t.deepEqual(await soon(Promise.all([alpha.end, beta.end])), [null, null])
   })
 }
+
+for (const kind of ['Web Streams', 'async iterables', 'message ports']) {
+  test(`follows the pull-stream protocol over ${kind}`, slow, async (t) => {
+    const make = async () => {
+      const [duplex, peer] = (await (kinds[kind] as Make)(t)).map((end) => connectionOf(end)) as [Connection, Connection]
+      pull(peer.source, pull.drain(() => {}, () => {}))
+      const close = () => [duplex, peer].forEach((end) => end.destroy())
+      return { duplex, settle: () => turn(), close }
+    }
+    t.deepEqual(await duplexFaults(make, { halfOpen: true, items: 10_000, item: () => Uint8Array.of(1) as never }), [])
+  })
+}
+
+test('releases a carrier whose peer has ended its output, and reads nothing', slow, async (t) => {
+  const { store, onEnd, end } = sideOf(t, 'alpha')
+  const carrier = new NodeDuplex({ read() {}, write() {}, writableHighWaterMark: 1 })
+  replicate(store, carrier, { onEnd })
+  carrier.push(null)
+  t.equal(await soon(end), null)
+  await soon(closed(carrier))
+})
 
 const stalled: Record<string, () => AnyStream> = {
   'Web Streams': () => webStreams()[0],

@@ -2,11 +2,16 @@
  * Runs the stream through the codecs and over the networks of other packages, on loopback.
  */
 import { existsSync } from 'node:fs'
-import test from 'tape'
+import { setTimeout as delay } from 'node:timers/promises'
+import test, { type Test } from 'tape'
+import type { Abort } from '../../../lib/base/pull.js'
+import { pump } from '../../../lib/base/pump.js'
+import type { Connection } from '../../../lib/transport/connection.js'
 import { connectionOf, replicate } from '../../../lib/adapters/stream/index.js'
 import { carries } from '../../support/carried.js'
 import { lack } from '../../support/lack.js'
-import { pair } from '../../support/loopback.js'
+import { deferred, pair, readAll, soon } from '../../support/loopback.js'
+import { codeOf } from '../../support/thrown.js'
 import type * as Stacks from './stacks.mjs'
 
 const folder = new URL('../../../test/system/streams/', import.meta.url)
@@ -15,6 +20,12 @@ const skip = lack(
   isInstalled ? null : 'the packages of test/system/streams are not installed: npm ci --prefix test/system/streams'
 )
 const stacks = () => import(new URL('stacks.mjs', folder).href) as Promise<typeof Stacks>
+
+async function endsOf(t: Test, network: Exclude<keyof typeof Stacks, 'pipeThrough'>): Promise<[Connection, Connection]> {
+  const ends = [deferred<Connection>(), deferred<Connection>()] as const
+  t.teardown(await (await stacks())[network]((side, carrier) => ends[side].resolve(connectionOf(carrier))))
+  return soon(Promise.all([ends[0].promise, ends[1].promise]))
+}
 
 for (const codec of ['cbor-x', '@msgpack/msgpack', 'bipf', 'pull-ndjson']) {
   test(`replicates text that is not ASCII through ${codec}`, { skip }, async (t) => {
@@ -35,11 +46,45 @@ for (const network of ['secretHandshake', 'streamx', 'itPipe', 'libp2p2', 'libp2
     : network === 'libp2p3' && !('withResolvers' in Promise)
     ? 'libp2p 3 needs Node 22'
     : null
-  test(`replicates, and ends cleanly, over ${network}`, { skip: skip || lack(lacking) }, async (t) => {
+  const options = { skip: skip || lack(lacking) }
+  test(`replicates, and ends cleanly, over ${network}`, options, async (t) => {
     const { [network]: join } = await stacks()
     await carries(t, async (...sides) => {
       const close = await join((i, carrier) => replicate(sides[i].store, carrier, { onEnd: sides[i].onEnd }))
       t.teardown(close)
     })
+  })
+
+  // The others have no buffer that fills.
+  if (network === 'itPipe' || network === 'streamx') continue
+  test(`loses nothing while the reader pauses, and holds the writer back if it can, over ${network}`, options, async (t) => {
+    const ends = await endsOf(t, network)
+    const [chunks, chunk] = [800, Buffer.alloc(50_000, 'x')]
+    let [written, read] = [0, 0]
+    const all = deferred<Abort>()
+    const paused = deferred<() => void>()
+    ends[0].sink((abort, cb) => (abort || written === chunks ? cb(abort ?? true) : cb(null, (written++, chunk))))
+    // By then the windows of flow control have grown.
+    pump(ends[1].source, () => false, (bytes, next) => {
+      const before = read
+      read += (bytes as Uint8Array).length
+      if (before < 5e6 && read >= 5e6) paused.resolve(next)
+      else next()
+    }, all.resolve)
+    const resume = await soon(paused.promise)
+    for (let seen = -1; seen !== written; await delay(300)) seen = written
+    // udx-native, under hyperswarm, receives without a bound.
+    t.equal(written < chunks, network !== 'hyperswarm', `${written} of ${chunks} chunks were taken`)
+    resume()
+    t.deepEqual([await soon(all.promise), read], [true, chunks * chunk.length])
+    for (const end of ends) end.destroy()
+  })
+
+  if (network === 'secretHandshake') continue
+  test(`ends with ERR_RESET when the other end is destroyed, over ${network}`, options, async (t) => {
+    const ends = await endsOf(t, network)
+    ends[0].destroy(new Error('gone'))
+    t.equal(codeOf((await readAll(ends[1].source)).end), 'ERR_RESET')
+    ends[1].destroy()
   })
 }
