@@ -38,7 +38,7 @@ export interface Events {
 
 export function bridge(drive: (events: Events) => Driver): Connection {
   const { source, sink, fail } = new Bridge(drive)
-  return { source: source as Source<Uint8Array>, sink: sink as Connection['sink'], destroy: fail }
+  return { source: source as Source<Uint8Array>, sink, destroy: fail }
 }
 
 class Bridge implements Events {

@@ -2,13 +2,13 @@
  * Turns any stream into a duplex pull-stream of bytes.
  */
 import { GossipError, isGossipError, shown } from '../../base/errors.js'
-import { encoder, isObject } from '../../base/json.js'
+import { encoder } from '../../base/json.js'
 import type { Duplex, Source } from '../../base/pull.js'
 import { checkOptions, whole } from '../../host/core/options.js'
 import { none, through, type Step } from '../../protocol/wire/through.js'
 import { broken, type Connection } from '../../transport/connection.js'
 import { Pacer } from './pacer.js'
-import { recognize, type AnyStream } from './recognize.js'
+import { has, recognize, type AnyStream } from './recognize.js'
 
 export type ConnectionOptions = {
   /**
@@ -44,14 +44,23 @@ export function prepare(carrier: AnyStream, options: ConnectionOptions): () => P
     const inner = open()
     const pacer = new Pacer()
     const source = through(withCodes(inner.source), new Chunks(Infinity, 'ERR_FRAME'))
-    // The prototype has the peer's address, which a socket learns only when it has connected.
-    return Object.assign(Object.create(inner) as Connection, {
-      source,
-      sink: (read: Source<Uint8Array | string>) => {
-        inner.sink(through(pacer.watch(read), new Chunks(options.messageBytesMax ?? messageBytesMax, 'ERR_OPTION')))
+    const bytesMax = options.messageBytesMax ?? messageBytesMax
+    return {
+      ...inner,
+      // A socket learns its peer's address only when it has connected.
+      get remoteAddress() {
+        return inner.remoteAddress
       },
-      pace: <Out, In>(stream: Duplex<Out, In>) => ({ source: pacer.hold(stream.source), sink: stream.sink })
-    })
+      get remotePort() {
+        return inner.remotePort
+      },
+      get remoteFamily() {
+        return inner.remoteFamily
+      },
+      source,
+      sink: (read) => inner.sink(through(pacer.watch(read), new Chunks(bytesMax, 'ERR_OPTION'))),
+      pace: (stream) => ({ source: pacer.hold(stream.source), sink: stream.sink })
+    }
   }
 }
 
@@ -92,7 +101,7 @@ function viewOf(chunk: unknown): ArrayBufferView | null {
   // `instanceof` fails for a buffer of another realm.
   if (({}).toString.call(chunk) === '[object ArrayBuffer]') return new Uint8Array(chunk as ArrayBuffer)
   // The `Uint8ArrayList` of libp2p.
-  const joined: unknown = isObject(chunk) && typeof chunk['subarray'] === 'function' ? chunk['subarray']() : null
+  const joined: unknown = has(chunk, 'subarray') ? (chunk as { subarray(): unknown }).subarray() : null
   return ArrayBuffer.isView(joined) ? joined : null
 }
 

@@ -61,7 +61,8 @@ export function recognize(carrier: unknown): Recognized {
   return { open: driven(dataChannel), messageBytesMax: channelBytesMax }
 }
 
-function has(value: unknown, ...methods: (string | symbol)[]): value is Record<string | symbol, unknown> {
+/** Whether a value is an object with all these methods. */
+export function has(value: unknown, ...methods: (string | symbol)[]): value is Record<string | symbol, unknown> {
   return isObject(value) && methods.every((name) => typeof (value as Record<string | symbol, unknown>)[name] === 'function')
 }
 
@@ -104,10 +105,5 @@ function ofPullStream(carrier: Carrier): Connection {
     if (carrier.destroy !== undefined) carrier.destroy(error)
     else if (!ended) source(error ?? true, ignore)
   }
-  // The prototype has what the carrier knows of its peer.
-  return Object.create(carrier, {
-    source: { value: source, writable: true },
-    sink: { value: sink, writable: true },
-    destroy: { value: destroy }
-  }) as Connection
+  return { ...carrier, source, sink, destroy }
 }

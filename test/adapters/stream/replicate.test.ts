@@ -12,9 +12,9 @@ import test, { type Test } from 'tape'
 import { WebSocket, WebSocketServer } from 'ws'
 import { createBus, createStore, type Duplex, type Source } from '../../../index.js'
 import { connectionOf, replicate, type AnyStream } from '../../../lib/adapters/stream/index.js'
+import { createNode, type Transport } from '../../../lib/node/index.js'
 import { doubleline } from '../../../lib/protocol/wire/index.js'
 import { duplexFaults } from '../../../lib/sim/index.js'
-import type { Connection } from '../../../lib/transport/connection.js'
 import { joined } from '../../../lib/transport/pipe.js'
 import { duplexOf } from '../../../lib/transport/tcp.js'
 import { carries, sideOf } from '../../support/carried.js'
@@ -74,12 +74,13 @@ for (const [kind, make] of Object.entries(kinds)) {
 for (const kind of ['Web Streams', 'async iterables', 'message ports']) {
   test(`follows the pull-stream protocol over ${kind}`, slow, async (t) => {
     const make = async () => {
-      const [duplex, peer] = (await (kinds[kind] as Make)(t)).map((end) => connectionOf(end)) as [Connection, Connection]
+      const ends = await (kinds[kind] as Make)(t)
+      const [duplex, peer] = [connectionOf(ends[0]), connectionOf(ends[1])]
       pull(peer.source, pull.drain(() => {}, () => {}))
       const close = () => [duplex, peer].forEach((end) => end.destroy())
       return { duplex, settle: () => turn(), close }
     }
-    t.deepEqual(await duplexFaults(make, { halfOpen: true, items: 10_000, item: () => Uint8Array.of(1) as never }), [])
+    t.deepEqual(await duplexFaults(make, { halfOpen: true, items: 10_000, item: () => Uint8Array.of(1) }), [])
   })
 }
 
@@ -213,6 +214,23 @@ test('takes an abort without a callback at every source', async (t) => {
   }
   ours.destroy()
   await Promise.all([closed(socket), bus.end()])
+})
+
+test('serves as the transport of a node', async (t) => {
+  const ends = webStreams()
+  const web: Transport = {
+    listen(uri, accept) {
+      void turn().then(() => accept({ ...connectionOf(ends[0]), host: 'beta' }, null))
+      return Promise.resolve({ uri, close: () => Promise.resolve() })
+    },
+    connect: () => Promise.resolve(connectionOf(ends[1]))
+  }
+  const alpha = createNode({ host: 'alpha', listen: 'web://alpha', transports: { web } })
+  const beta = createNode({ host: 'beta', connect: 'web://alpha', transports: { web } })
+  t.teardown(async () => void await Promise.all([alpha.close(), beta.close()]))
+  beta.store.counter('calls').increment(3)
+  await beta.store.settled()
+  t.equal(alpha.store.counter('calls').value, 3)
 })
 
 type Rpc = { stream: Duplex<Uint8Array, Uint8Array>; gossip(cb: () => void): Duplex<unknown, unknown> }
