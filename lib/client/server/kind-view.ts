@@ -4,6 +4,7 @@
  * The first list of a kind sorts all its names. From then on, each round keeps that index current.
  */
 import type { Kind } from '../../protocol/wire/client-messages.js'
+import { isListed } from '../../protocol/replica/listing.js'
 import type { Store } from '../../host/store/store.js'
 import { SortedStrings } from './sorted-strings.js'
 import { registersOf, stampOf } from './writes.js'
@@ -79,10 +80,12 @@ export class KindView {
   }
 
   #read(text: string): State {
-    const { store, store: { replica: { log, lifetimes } }, kind } = this
-    const name = log.names.find(kind, text)
-    if (!lifetimes.isLive(name)) return { stamp: 0, text: null }
-    if (kind === 'register') return { stamp: stampOf(name), text: registersOf(store).latest(name) }
+    const { store, store: { replica }, kind } = this
+    const name = replica.log.names.find(kind, text)
+    // A deleted register keeps its stamp, by which a client orders its own writes.
+    if (kind === 'register' && replica.lifetimes.isLive(name))
+      return { stamp: stampOf(name), text: registersOf(store).latest(name) }
+    if (!isListed(replica, name)) return { stamp: 0, text: null }
     const value = kind === 'counter' ? store.counter(text).value : store.opened.get(kind)?.handle(text).value
     return { stamp: 0, text: value === undefined ? null : JSON.stringify(value) }
   }

@@ -9,6 +9,7 @@ import { kinds, type Do, type Kind } from '../../protocol/wire/client-messages.j
 import { InboundLimits, type InboundLimit } from '../../protocol/dial/inbound-limits.js'
 import { Link } from '../../protocol/dial/link.js'
 import { isGossipError, sessionError, untold, type GossipError } from '../../base/errors.js'
+import { watchNames } from '../../host/core/watch-names.js'
 import type { Store } from '../../host/store/store.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
@@ -161,12 +162,10 @@ export class ClientServer implements GuestContext {
   #watchStore(): void {
     if (this.#isWatching) return
     this.#isWatching = true
-    const note = (name: { kind: string; text: string }): void => {
-      if (this.#views.get(name.kind)?.note(name) === true) this.#rounds.request()
-    }
+    watchNames(this.store.core, (kind, text) => {
+      if (this.#views.get(kind)?.note({ text }) === true) this.#rounds.request()
+    })
     this.store.core.attach({
-      change: ({ name }) => note(name),
-      expire: note,
       reauthorize: () => this.#reauthorize(),
       notify: (event: string, ..._: unknown[]) => {
         // In a new life, the table of visits has another id.

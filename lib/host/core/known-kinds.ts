@@ -40,7 +40,8 @@ export class Kinds {
   ) {
     for (const one of added) check('each of kinds', addedKind, one)
     const byName = new Map([...own, ...added].map((one) => [one.kind, one]))
-    this.all = [...counters, ...[...byName.values()].map((one) => one.create(bounds))]
+    const kinds: Kind[] = [...counters, ...[...byName.values()].map((one) => one.create(bounds))]
+    this.all = [...kinds, ...kinds.flatMap(({ markers }) => markers ?? [])]
   }
 
   /**

@@ -3,6 +3,7 @@
  */
 import { GossipError } from '../../base/errors.js'
 import { nameHash } from '../../protocol/audit/name-hash.js'
+import { isDeletable, markerKindOf } from '../../protocol/log/marker-names.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { areEnough } from './coherence.js'
 import type { Core } from './core.js'
@@ -61,11 +62,12 @@ export class Proofs {
     check('peers', peerCount, peers)
     const { home, home: { replica, time } } = this
     const until = timeoutMs === undefined ? Infinity : time.now() + timeoutMs
+    const kinds = isDeletable(kind) ? [kind, markerKindOf(kind)] : [kind]
     const asked = new Set<Session>()
     /** For each host, the name's hash at the time when it matched. */
     const equal = new Map<string, string>()
     for (;;) {
-      const held = nameHash(replica, text, [kind])
+      const held = nameHash(replica, text, kinds)
       const hosts = new Set([...equal].filter(([, hash]) => hash === held).map(([host]) => host))
       if (areEnough(hosts, peers, home.everyone())) return [...hosts]
       home.checkOpen('too few peers confirmed what was read')
@@ -78,10 +80,10 @@ export class Proofs {
         for (const [host, session] of this.#auditors()) {
           if (asked.has(session) || hosts.has(host)) continue
           asked.add(session)
-          session.audit.ask(text, [kind], (isEqual) => {
+          session.audit.ask(text, kinds, (isEqual) => {
             asked.delete(session)
             if (isEqual !== true) return
-            equal.set(host, nameHash(replica, text, [kind]))
+            equal.set(host, nameHash(replica, text, kinds))
             cancel()
             resolve()
           })

@@ -18,6 +18,7 @@ import type { Replica } from '../../protocol/replica/replica.js'
 import type { Json } from '../../base/json.js'
 import { CounterKind } from '../../protocol/kinds/counter.js'
 import { eventKind } from '../../protocol/kinds/event.js'
+import { isMarkerKind, unmarked } from '../../protocol/log/marker-names.js'
 import type { Numbers } from '../../protocol/kinds/numbers.js'
 import { isText } from '../../base/utf8.js'
 import type { Source } from '../../base/pull.js'
@@ -125,7 +126,7 @@ export class BasicStore extends Attached<StoreEvents> {
     this.core.forget(host)
   }
 
-  /** Lists the unexpired names that start with `prefix`, sorted by name and then by kind. */
+  /** Lists the names that start with `prefix`, by name and then by kind; none that expired or is deleted. */
   names(prefix = ''): { kind: string; name: string }[] {
     check('the prefix of names', text, prefix)
     return namesOf(this, prefix)
@@ -202,7 +203,7 @@ export class BasicStore extends Attached<StoreEvents> {
         if (name.kind === eventKind) return
         this.opened.get(name.kind)?.take?.(change)
         const key = this.markChanged(name)
-        const isLocal = key !== null && change.from === 0 && change.author === this.replica.own
+        const isLocal = key !== null && change.from === 0 && change.author === this.replica.own && !isMarkerKind(name.kind)
         if (this.hasListeners('change')) {
           this.emit('change', viewOf(this.replica, change), this.replica.sessions.of(change.from)?.peer?.host ?? null)
         }
@@ -225,7 +226,7 @@ export class BasicStore extends Attached<StoreEvents> {
   private markChanged(name: { kind: string; text: string }): string | null {
     const { valueListeners } = this
     if (valueListeners.isIdle) return null
-    const key = keyOf(name.kind, this.titleOf(name.kind, name.text))
+    const key = keyOf(unmarked(name.kind), this.titleOf(name.kind, name.text))
     valueListeners.markChanged(key)
     return key
   }

@@ -5,6 +5,7 @@
  * - `starts`: the author's timeline, on its first line and when it has changed.
  * - `since`, beside `starts`: the author's changes above this seq are unconfirmed.
  * - `was`: the earlier contents of an unconfirmed cell, each as `[seq, expire, body]`.
+ * - `marked`, on an unconfirmed quote: the contents of its author's cell in the counter, like `was`.
  *
  * The importing host may hold other changes under the unconfirmed seqs. It then makes the move that
  * the exporting host will make when it meets a peer (protocol/replica/fork.ts).
@@ -13,8 +14,9 @@ import { isCount, isWhole } from '../../base/limits.js'
 import type { Kind } from '../../protocol/kinds/kind.js'
 import { readAuthor, type Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
+import { unmarked } from '../../protocol/log/marker-names.js'
 import type { Seq } from '../../protocol/log/seq-set.js'
-import { split, type Content } from '../../protocol/replica/fork.js'
+import { markedContents, split, type Content } from '../../protocol/replica/fork.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { branchOf, cutAt, jsonOf, readTimeline, sharedBy, type Timeline } from '../../protocol/replica/timeline.js'
 import { isExpire, type Fields } from '../../protocol/wire/checks.js'
@@ -32,7 +34,8 @@ export class ExportedTimelines {
     const unconfirmed = replica.unconfirmed?.author === author ? replica.unconfirmed : null
     const earlier = unconfirmed?.earlierOf(change) ?? []
     const isDue = this.#written.get(author) !== timeline
-    if (!isDue && earlier.length === 0) return null
+    const counts = unconfirmed === null || change.seq <= unconfirmed.since ? [] : markedContents(unconfirmed, change)
+    if (!isDue && earlier.length + counts.length === 0) return null
     this.#written.set(author, timeline)
     const kind = replica.kind(name.kind)
     // An import refuses a line that is longer than two frames. Only clears of sets are that large.
@@ -40,7 +43,9 @@ export class ExportedTimelines {
     const was = earlier.length > 0 && fits
       ? earlier.map(({ seq, expire, body }) => [seq, expire, kind.encode(body, part)])
       : undefined
-    return isDue ? { starts: jsonOf(timeline), since: unconfirmed?.since, was } : { was }
+    const counter = replica.kind(unmarked(name.kind))
+    const marked = counts.length > 0 ? counts.map(({ seq, expire, body }) => [seq, expire, counter.encode(body, '')]) : undefined
+    return isDue ? { starts: jsonOf(timeline), since: unconfirmed?.since, was, marked } : { was, marked }
   }
 }
 
@@ -63,14 +68,18 @@ export class ImportedTimelines {
   }
 
   /** Returns the changes that a line stands for. The last one has the line's own content. */
-  place(id: string, kind: Kind, part: string, content: Content, was: unknown): Placed[] {
+  place(id: string, kind: Kind, part: string, content: Content, { was, marked }: Fields): Placed[] {
     const branches = this.#branches.get(id) ?? []
     const [{ timeline = null, cut = Infinity } = {}] = branches
     const body = content.seq > cut ? kind.decode(content.body, part) : undefined
     if (body === undefined) return [{ ...content, id, timeline }]
     let contents = [...earlierIn(was, kind, part), { ...content, body }]
+    const counter = this.replica.kind(unmarked(kind.kind))
+    let counts = earlierIn(marked, counter, '')
     return branches.flatMap((branch) => {
-      const { stays, moved } = split(kind, contents, branch.id, branch.cut)
+      const counted = split(counter, counts, branch.id, branch.cut, '')
+      const { stays, moved } = split(kind, contents, branch.id, branch.cut, part, counted.stays?.body)
+      counts = counted.moved
       contents = moved
       return stays === undefined
         ? []
@@ -92,7 +101,7 @@ export class ImportedTimelines {
   }
 }
 
-/** Decodes the field `was`, and leaves out what is not valid. */
+/** Decodes the field `was` or `marked`, and leaves out what is not valid. */
 function earlierIn(was: unknown, kind: Kind, part: string): Content[] {
   return (Array.isArray(was) ? was as unknown[] : []).flatMap((item) => {
     const [seq, expire, json] = Array.isArray(item) ? item as unknown[] : []

@@ -181,12 +181,12 @@ export class Import {
 
   /** Validates the fields of a line, and stores its change. */
   #learn(fields: Record<string, unknown>): Outcome | 'line' {
-    const { author: id, seq, kind, name: text, part = '', expire = null, known = expire, body, was } = fields
+    const { author: id, seq, kind, name: text, part = '', expire = null, known = expire, body, was, marked } = fields
     if (typeof id !== 'string' || readAuthor(id) === null || !isWhole(seq) || !isToken(kind) || kind === eventKind) return 'line'
     if (typeof text !== 'string' || typeof part !== 'string' || body === undefined) return 'line'
     if (!isExpire(expire) || !isExpire(known)) return 'line'
     const type = this.replica.kind(kind)
-    const outcomes = this.#timelines.place(id, type, part, { seq, expire, body }, was)
+    const outcomes = this.#timelines.place(id, type, part, { seq, expire, body }, { was, marked })
       .map((placed) => this.#store(placed, type, text, part, known))
     return outcomes.find(isRefusal) ?? outcomes.at(-1) as Outcome
   }

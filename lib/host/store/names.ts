@@ -1,11 +1,11 @@
 /**
- * Lists a store's names in sorted order, for `store.names()` and `store.entries()`. Events and
- * expired names are left out.
+ * Lists a store's names in sorted order, for `store.names()` and `store.entries()`. Events,
+ * and names that have expired or are deleted, are left out.
  *
  * `entries` also reads the values. It pauses between batches (`turnOf`), so that a million names do
  * not block the event loop.
  */
-import { eventKind } from '../../protocol/kinds/event.js'
+import { isListed } from '../../protocol/replica/listing.js'
 import type { Time } from '../../base/time.js'
 import type { BasicStore } from './basic-store.js'
 
@@ -72,10 +72,10 @@ export function turnOf(time: Time): Promise<void> {
  * work.
  */
 function* scan(store: BasicStore, prefix: string): Generator<Named | null, void, undefined> {
-  const { log, lifetimes } = store.replica
-  for (const name of log.names) {
+  const { replica } = store
+  for (const name of replica.log.names) {
     const title = store.titleOf(name.kind, name.text)
-    const isWanted = name.kind !== eventKind && title.startsWith(prefix) && lifetimes.isLive(name)
+    const isWanted = title.startsWith(prefix) && isListed(replica, name)
     // `title` may be a slice of a long string (log/name-texts.ts), so copy it. V8 compares slices
     // slowly, and a slice would keep the long string in memory.
     yield isWanted ? { kind: name.kind, name: title.charAt(0) + title.slice(1) } : null

@@ -5,11 +5,12 @@
  * Most calls are in `BasicStore`. This class adds those that are too large for every page to load.
  */
 import { createCore } from '../core/create.js'
-import { call, checkOptions } from '../core/options.js'
+import { call, check, checkOptions } from '../core/options.js'
 import { closedError } from '../../base/errors.js'
 import { isCount } from '../../base/limits.js'
-import type { Json } from '../../base/json.js'
+import { isObject, type Json } from '../../base/json.js'
 import { BasicStore } from './basic-store.js'
+import { deleteAll, deleteName, type DeleteAllOptions } from './deletion.js'
 import { set } from './handles/set.js'
 import type { Elements } from './handles/set.js'
 import { explain } from './explanation.js'
@@ -62,6 +63,32 @@ export class Store extends BasicStore {
    */
   set(name: string, options?: WriteOptions): Elements {
     return this.use(set, name, options)
+  }
+
+  /**
+   * Deletes what this host has seen of a counter, register or set, and returns whether the name was
+   * listed. Concurrent counts and adds survive, and so does a register's later write. The name can
+   * be written again at once, and keeps its expiry.
+   *
+   * @throws GossipError `ERR_OPTION` for another kind, or a name that is not valid; `ERR_FULL`,
+   * `ERR_CLOSED`, `ERR_DISK`. Nothing is changed then.
+   */
+  delete(what: { kind: string; name: string }): boolean {
+    check('the argument of delete', ['an object like { kind, name }', isObject], what)
+    this.checkName(what.name)
+    return deleteName(this, what.kind, what.name)
+  }
+
+  /**
+   * Deletes the counters, registers and sets whose names start with `prefix`, and resolves with
+   * their number. It works in batches, and spares names that are created in the meantime. Names
+   * that begin with `_server/` are deleted only if the prefix begins so.
+   *
+   * Rejects like `delete`, and with `ERR_OPTION` for an empty prefix. The names that were deleted
+   * until then stay deleted.
+   */
+  deleteAll(options: DeleteAllOptions): Promise<number> {
+    return deleteAll(this, options)
   }
 
   /**

@@ -60,6 +60,8 @@ export class Audit {
   #found: number | null = null
   /** Whether the peer was asked to resend all expiring names. */
   private asked = false
+  /** The features in the peer's hello. */
+  #features: ReadonlySet<string> = new Set()
 
   constructor(private readonly session: Session, private readonly checksums: Checksums) {
     this.verdict = new ChecksumComparison(session)
@@ -69,8 +71,9 @@ export class Audit {
   /** Handles the features in the peer's hello. Hosts audit only if changes flow both ways. */
   greet(features: ReadonlySet<string>): void {
     const { sends, receives } = this.session
-    const common = [...this.checksums.byFeature].filter(([feature]) => features.has(feature))
-    if (sends && receives && common.length > 0) this.tree = new HashTree(common.map(([, checksums]) => checksums))
+    const shared = this.checksums.sharedWith(features)
+    this.#features = features
+    if (sends && receives && shared.length > 0) this.tree = new HashTree(shared)
   }
 
   /**
@@ -78,7 +81,7 @@ export class Audit {
    * would always differ, and would reveal hidden changes.
    */
   get active(): boolean {
-    return this.tree !== null && !this.session.withholds
+    return this.tree !== null && !this.session.withholds && this.checksums.canMatch(this.#features)
   }
 
   /** Why the checksums suggest that the peer holds other content; null if they do not. */

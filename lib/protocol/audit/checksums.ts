@@ -14,6 +14,7 @@ import type { Kind } from '../kinds/kind.js'
 import { silentPings } from '../../base/limits.js'
 import type { Change } from '../log/change.js'
 import type { LogChecksums } from '../log/log.js'
+import { unmarked } from '../log/marker-names.js'
 import type { Name } from '../log/names.js'
 import type { Expiry } from '../log/name-expiry.js'
 import type { Replica } from '../replica/replica.js'
@@ -22,9 +23,12 @@ import { CellChecksums } from './cell-checksums.js'
 
 /**
  * The feature by which a hello announces that its host audits. It is one letter, because a
- * reconnect without new changes must fit in 100 bytes.
+ * reconnect without new changes should take few bytes.
  */
 const auditFeature = 'g'
+
+/** The feature that covers the markers of `commonKinds`. It implies `auditFeature`. */
+const markerFeature = 'd'
 
 /** The kinds that `auditFeature` covers. Every other kind uses its own name as a feature. */
 const commonKinds: ReadonlySet<string> = new Set(['counter', 'counter:bigint', 'register', 'set'])
@@ -91,14 +95,36 @@ export class Checksums implements LogChecksums {
     replica.log.checksums = this
     const hashValue = (change: Change): number => hashSaid(replica.kind(change.name.kind), change)
     const newChecksums = (): CellChecksums => new CellChecksums(replica.limits.skewMsMax, hashValue)
-    this.byFeature.set(auditFeature, newChecksums())
+    for (const feature of [auditFeature, markerFeature]) this.byFeature.set(feature, newChecksums())
     for (const { kind, fleeting } of kinds) {
-      const feature = commonKinds.has(kind) ? auditFeature : kind
-      if (fleeting === true || (!this.byFeature.has(feature) && this.byFeature.size > ownKindsMax)) continue
+      const feature = commonKinds.has(kind) ? auditFeature : commonKinds.has(unmarked(kind)) ? markerFeature : kind
+      if (fleeting === true || (!this.byFeature.has(feature) && this.byFeature.size >= ownKindsMax + 2)) continue
       const checksums = this.byFeature.get(feature) ?? newChecksums()
       this.byFeature.set(feature, checksums)
       this.byKind.set(kind, checksums)
     }
+  }
+
+  /** The features for this host's hello. */
+  get features(): string[] {
+    return [...this.byFeature.keys()].filter((feature) => feature !== auditFeature || !this.dropsRegisterCells)
+  }
+
+  /** The checksums that a peer with these features keeps too. */
+  sharedWith(features: ReadonlySet<string>): CellChecksums[] {
+    const isShared = (feature: string): boolean =>
+      features.has(feature === auditFeature && features.has(markerFeature) ? markerFeature : feature)
+    return [...this.byFeature].filter(([feature]) => isShared(feature)).map(([, checksums]) => checksums)
+  }
+
+  /** Whether the checksums of a peer with these features can equal this host's. */
+  canMatch(features: ReadonlySet<string>): boolean {
+    return features.has(markerFeature) || !this.dropsRegisterCells
+  }
+
+  /** Hosts that do not know markers keep the cells that a deleted register loses here. */
+  private get dropsRegisterCells(): boolean {
+    return this.replica.log.names.groups.has('-register')
   }
 
   /** Returns the checksums that cover a kind; undefined if the kind is not audited. */

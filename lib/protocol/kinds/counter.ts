@@ -6,8 +6,11 @@
  * body is stored and sent as a plain number, which halves the time to write and read it.
  */
 import type { Json } from '../../base/json.js'
+import type { Change } from '../log/change.js'
+import type { Name } from '../log/names.js'
 import type { Kind } from './kind.js'
 import type { Numbers } from './numbers.js'
+import { QuoteKind } from './quote.js'
 
 /** The totals of one author. */
 export class Tally<N> {
@@ -20,10 +23,12 @@ export class Tally<N> {
 export class CounterKind<N> implements Kind {
   readonly kind: string
   readonly empty: unknown
+  readonly markers: QuoteKind<N>
 
   constructor(readonly numbers: Numbers<N>) {
     this.kind = numbers.name === '' ? 'counter' : `counter:${numbers.name}`
     this.empty = numbers.zero
+    this.markers = new QuoteKind(this)
   }
 
   decode(body: unknown, part: string): unknown {
@@ -79,6 +84,37 @@ export class CounterKind<N> implements Kind {
       numbers.subtract(this.plusOf(kept), this.plusOf(before)),
       numbers.subtract(this.minusOf(kept), this.minusOf(before))
     )
+  }
+
+  /** The higher `plus` and the higher `minus` of two bodies. */
+  higher(kept: unknown, other: unknown = this.empty): unknown {
+    const max = (a: N, b: N): N => (this.numbers.compare(a, b) < 0 ? b : a)
+    return this.keep(max(this.plusOf(kept), this.plusOf(other)), max(this.minusOf(kept), this.minusOf(other)))
+  }
+
+  /** How far each total of a body exceeds that of a quote. */
+  above(kept: unknown, quote: unknown): unknown {
+    return quote === undefined ? kept : this.reissue(this.higher(kept, quote), quote)
+  }
+
+  isZero(kept: unknown): boolean {
+    return !(kept instanceof Tally) && this.numbers.compare(kept as N, this.numbers.zero) === 0
+  }
+
+  /** The value of a counter with markers: the sum of the counts that are not deleted. */
+  sumUndeleted(name: Name): N {
+    const quotes = this.markers.highest(name)
+    return this.sum(name.cells().map(({ author, body }) => this.differenceOf(this.above(body, quotes?.get(author.id)))))
+  }
+
+  /** The cells that have counts above their quotes. */
+  undeleted(name: Name, quotes = this.markers.highest(name)): Change[] {
+    return name.cells().filter(({ author, body }) => !this.isZero(this.above(body, quotes?.get(author.id))))
+  }
+
+  isHidden(name: Name): boolean {
+    const quotes = this.markers.highest(name)
+    return quotes !== null && this.undeleted(name, quotes).length === 0
   }
 
   /** One author's contribution to the value: `plus - minus`. */

@@ -18,6 +18,17 @@ import type { Json } from '../../base/json.js'
 import type { Change } from '../log/change.js'
 import { momentOf } from '../log/expire-time.js'
 import type { Expire } from '../log/expire-time.js'
+import type { Name } from '../log/names.js'
+
+/** Describes the cell whose write is redone under a new author. See `Kind.reissue`. */
+export type Redo = {
+  /** The id of the old author, which keeps its changes up to the seq `upto`. */
+  author: string
+  upto: number
+  part?: string
+  /** Only for a marker: the body that the old author keeps in its cell of the deleted name. */
+  marked?: unknown
+}
 
 export interface Kind {
   /** The kind's name on the wire. */
@@ -32,6 +43,8 @@ export interface Kind {
    * may still arrive. Default 2; 0 if the kind never extends an expiry.
    */
   readonly graces?: number
+  /** The kind of the markers that a deletion leaves, if names of this kind can be deleted. */
+  readonly markers?: Kind
   /** A stored body without a value. An author writes it when it only extends a name's expiry. */
   readonly empty: unknown
   /**
@@ -73,15 +86,17 @@ export interface Kind {
    *
    * `kept` is the body that was written, and `was` is the body that the undo restores. The result
    * must contain only their difference: a counter that went from 5 to 7 returns 2. `seq` is the seq
-   * of the new change. The old author `before.author` keeps its changes up to the seq
-   * `before.upto`. Default: `kept`.
+   * of the new change. Default: `kept`.
    */
-  reissue?(kept: unknown, was: unknown, seq: number, before: { author: string; upto: number }): unknown
+  reissue?(kept: unknown, was: unknown, seq: number, before: Redo): unknown
   /**
    * The changes to drop after `change` is stored, because other changes contain all their
-   * information. The result may include `change` itself.
+   * information. The result may include `change` itself. If a kind lacks this method, the kind of
+   * its markers is asked instead, for the names that have markers.
    */
   superseded?(change: Change): Change[]
+  /** Whether a name with markers has no value, and so is not listed. */
+  isHidden?(name: Name): boolean
 }
 
 /** Whether a change of a `fleeting` kind, such as an event, lacks the expiry time that it needs. */

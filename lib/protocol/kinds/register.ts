@@ -4,6 +4,9 @@
  *
  * The body is `[stamp, value]`, or `[stamp]` if the value was cleared. The value is stored as JSON
  * text, so that callers cannot modify it.
+ *
+ * A deletion leaves a marker with the body `[stamp]`. Cells up to that stamp are dropped once they
+ * have lost against another cell. So a marker frees values, and never changes the register's value.
  */
 import { textOf } from '../../base/json.js'
 import type { Json } from '../../base/json.js'
@@ -11,6 +14,8 @@ import { isCount, type Limits } from '../../base/limits.js'
 import type { Author } from '../log/author.js'
 import { byBytes, bytesOf } from '../../base/utf8.js'
 import type { Change } from '../log/change.js'
+import { latest } from '../log/expire-time.js'
+import { markerKindOf } from '../log/marker-names.js'
 import type { Name } from '../log/names.js'
 import { StampClock, stampMax } from './hybrid-clock.js'
 import type { Stamp } from './hybrid-clock.js'
@@ -28,6 +33,17 @@ export class Written {
 export class RegisterKind implements Kind {
   readonly kind = 'register'
   readonly empty = new Written(0, null)
+  readonly markers: Kind = {
+    kind: markerKindOf(this.kind),
+    empty: this.empty,
+    decode: (body, part) => (Array.isArray(body) && body.length === 1 ? this.decode(body, part) : undefined),
+    encode: (kept) => this.encode(kept),
+    bytes: (kept) => this.bytes(kept),
+    weight: (kept) => this.weight(kept),
+    aheadMs: (kept, now) => this.aheadMs(kept, now),
+    removes: () => true,
+    superseded: spentCells
+  }
 
   constructor(
     readonly stamps: StampClock,
@@ -63,6 +79,14 @@ export class RegisterKind implements Kind {
     this.stamps.witness((kept as Written).stamp)
   }
 
+  removes(kept: unknown): boolean {
+    return (kept as Written).text === null
+  }
+
+  isHidden(name: Name): boolean {
+    return this.latest(name) === null
+  }
+
   /** The JSON text of a value; undefined if the value is not JSON or is too large. */
   textOf(value: unknown): string | undefined {
     return textOf(value, this.limits.bodyBytesMax, this.limits.depthMax)
@@ -76,11 +100,11 @@ export class RegisterKind implements Kind {
   }
 
   /**
-   * A stamp for the next write of `own`, later than the stamps of all other authors of the name.
-   * The old stamp of `own` is ignored, because the write replaces it.
+   * A stamp for the next write of `own`, later than the stamps of all other authors of the name,
+   * and of its markers. The old stamp of `own` is ignored, because the write replaces it.
    */
   issue(name: Name | undefined, own: Author, now: number): Stamp {
-    let above = 0
+    let above = highestStamp(name?.markers?.cells() ?? [])
     for (const { author, body } of name?.cells() ?? []) if (author !== own) above = Math.max(above, (body as Written).stamp)
     return Math.min(this.stamps.issue(now, above), stampMax)
   }
@@ -90,6 +114,33 @@ export class RegisterKind implements Kind {
 export const registers = {
   kind: 'register',
   create: (bounds: Limits): RegisterKind => new RegisterKind(new StampClock(bounds), bounds)
+}
+
+/** The highest stamp among cells of a register or of its markers; 0 if there are none. */
+export function highestStamp(cells: readonly Change[]): Stamp {
+  return cells.reduce((highest, { body }) => Math.max(highest, (body as Written).stamp), 0)
+}
+
+/**
+ * The cells to drop after a change of a deleted register or of its markers. These are all markers
+ * but the highest, and the cells up to its stamp that have lost.
+ */
+function spentCells({ name }: Change): Change[] {
+  const [markers, register] = name.kind === registers.kind ? [name.twin, name] : [name, name.twin]
+  const [marks, cells] = [markers?.cells() ?? [], register?.cells() ?? []]
+  const upto = highestStamp(marks)
+  return [...losersOf(marks), ...losersOf(cells).filter(({ body }) => (body as Written).stamp <= upto)]
+}
+
+/** The cells that lose against a cell which does not expire sooner. */
+function losersOf(cells: Change[]): Change[] {
+  const [winner, ...others] = cells.sort((a, b) => (isLater(a, b) ? -1 : 1))
+  let until = winner?.expire ?? null
+  return others.filter(({ expire }) => {
+    const before = until
+    until = latest(until, expire)
+    return until === before
+  })
 }
 
 /** Compares by stamp. The author's id breaks ties, so that all hosts choose the same write. */

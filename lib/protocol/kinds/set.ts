@@ -19,6 +19,7 @@ import { isCount, isWhole, spareFor, type Limits } from '../../base/limits.js'
 import { readAuthor } from '../log/author.js'
 import { isSame, type Change } from '../log/change.js'
 import { latest } from '../log/expire-time.js'
+import { markerKindOf } from '../log/marker-names.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Name } from '../log/names.js'
 import { byBytes, bytesOf } from '../../base/utf8.js'
@@ -53,6 +54,16 @@ export function partOf(element: string): string {
 export class SetKind implements Kind {
   readonly kind = 'set'
   readonly empty = 0
+  /** A deletion is a clear and a marker with the body 0, which hides the set while it is empty. */
+  readonly markers: Kind = {
+    kind: markerKindOf(this.kind),
+    empty: 0,
+    decode: (body, part) => (body === 0 && part === '' ? 0 : undefined),
+    encode: () => 0,
+    bytes: () => 1,
+    weight: () => 0,
+    removes: () => true
+  }
 
   constructor(private readonly limits: { removedBytesMax: number; elementsMax: number }) {}
 
@@ -151,6 +162,11 @@ export class SetKind implements Kind {
     const isSuperseded = same.some((cell) => removesAll(cell, change)) ||
       name.cells(clearPart).some((clear) => covers(clear, change))
     return isSuperseded ? [...superseded, change] : superseded
+  }
+
+  isHidden(name: Name): boolean {
+    for (const part of name.parts()) if (this.standing(name, part).length > 0) return false
+    return true
   }
 
   has(name: Name, element: string): boolean {

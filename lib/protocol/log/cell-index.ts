@@ -36,6 +36,10 @@ export class CellIndex {
     else this.#parts.delete(part)
   }
 
+  parts(): Iterable<string> {
+    return this.#parts.keys()
+  }
+
   /**
    * Yields `read(body)` for each cell.
    *

@@ -17,6 +17,7 @@ import type { HashKey } from '../../base/siphash.js'
 import { Block, blockBits, blockRows, newColumn, placeOf, Rows } from './rows.js'
 import { NameHashTable } from './name-hash-table.js'
 import { Expiry } from './name-expiry.js'
+import { twinKindOf } from './marker-names.js'
 import { isServerName } from './server-names.js'
 import { Texts } from './name-texts.js'
 
@@ -26,8 +27,8 @@ const chainMax = 8
 /** The value in `firsts` for a name that was removed. */
 const removed = -2
 
-/** All names of one kind. */
-export type Group = { readonly kind: string; readonly hash: number; size: number }
+/** All names of one kind. See `Name.twin` for `twinKind`. */
+export type Group = { readonly kind: string; readonly twinKind: string | null; readonly hash: number; size: number }
 
 export class NameBlock extends Block {
   readonly texts = new Texts()
@@ -47,6 +48,8 @@ export class NameBlock extends Block {
   /** Each column is null until a name of this block has an expiry, or an index. */
   expiries: (Expiry | null)[] | null = null
   indexes: (CellIndex | null)[] | null = null
+  /** The row of each name's twin; null until a name of this block has one. */
+  twins: number[] | null = null
 }
 
 /** A pointer to one name of one kind. */
@@ -85,6 +88,22 @@ export class Name {
   /** Returns the name's `Expiry`, and creates it if needed. */
   end(): Expiry {
     return this.expiry ??= new Expiry(this.names.cells, this.row)
+  }
+
+  /**
+   * The markers of this name; for markers, their deleted name. Undefined if that has no cells.
+   *
+   * The two names are linked, so that names which nobody deleted need no second lookup.
+   */
+  get twin(): Name | undefined {
+    const row = this.block.twins?.[this.i] ?? noRow
+    const twin = row === noRow ? undefined : this.names.at(row, this.text)
+    return twin?.isEmpty === false ? twin : undefined
+  }
+
+  /** The markers that deletions of this name have left (marker-names.ts). */
+  get markers(): Name | undefined {
+    return this.block.twins === null || this.kind[0] === '-' ? undefined : this.twin
   }
 
   /** Whether the name has no cells. */
@@ -126,6 +145,11 @@ export class Name {
       row = cell.next
     }
     return found
+  }
+
+  /** The parts that have cells. A part may be repeated. */
+  parts(): Iterable<string> {
+    return this.index?.parts() ?? this.cells().map(({ part }) => part)
   }
 
   /** `read(body)` for each cell. */
@@ -244,7 +268,8 @@ export class Names extends Rows<NameBlock, Name> {
   add(kind: string, text: string): Name {
     // Usually `find` was just called for this name, and has computed the hash.
     if (this.#group?.kind !== kind || text !== this.#text) {
-      if (!this.groups.has(kind)) this.groups.set(kind, { kind, hash: hashOf(kind, this.key), size: 0 })
+      if (!this.groups.has(kind))
+        this.groups.set(kind, { kind, twinKind: twinKindOf(kind), hash: hashOf(kind, this.key), size: 0 })
       this.find(kind, text)
     }
     const group = this.#group as Group
@@ -268,6 +293,7 @@ export class Names extends Rows<NameBlock, Name> {
     block.firsts[i] = noRow
     group.size += 1
     this.hashTable.add(this.#hash, row)
+    if (this.groups.size > 1) this.#findTwin(group, row)
     this.#row = row
     return this.#cached = new Name(this, block, i, kind, text)
   }
@@ -276,9 +302,25 @@ export class Names extends Rows<NameBlock, Name> {
   remove({ kind, text, row }: Name): void {
     if (this.find(kind, text)?.row !== row) return
     this.hashTable.remove(this.#hash, row)
-    ;(this.blocks[row >> blockBits] as NameBlock).firsts[placeOf(row)] = removed
+    const block = this.blocks[row >> blockBits] as NameBlock
+    const twinRow = block.twins?.[placeOf(row)] ?? noRow
+    if (twinRow !== noRow) { for (const one of [row, twinRow]) this.#setTwin(one, noRow) }
+    block.firsts[placeOf(row)] = removed
     this.#row = noRow
     this.removedRows.push(row)
+  }
+
+  /** Links the name that was just added to its twin, if that exists. */
+  #findTwin({ twinKind, hash }: Group, row: number): void {
+    const other = twinKind === null ? undefined : this.groups.get(twinKind)
+    const twinRow = other === undefined ? noRow : this.hashTable.find(this.#hash ^ hash ^ other.hash, this.#text, other)
+    if (twinRow === noRow) return
+    this.#setTwin(row, twinRow)
+    this.#setTwin(twinRow, row)
+  }
+
+  #setTwin(row: number, twinRow: number): void {
+    ;((this.blocks[row >> blockBits] as NameBlock).twins ??= newColumn())[placeOf(row)] = twinRow
   }
 
   protected clear(block: NameBlock, i: number): void {

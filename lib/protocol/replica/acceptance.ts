@@ -194,7 +194,7 @@ function store(
   // Update the version vector and the name's expiry, and drop superseded changes.
   replica.note(author, seq)
   lifetimes.extend(name, latest(expire, known), change, isNew)
-  if (kind.superseded !== undefined) replica.dropSuperseded(kind, change)
+  if (kind.superseded !== undefined || name.markers !== undefined) replica.dropSuperseded(kind, change)
   if (isLive(change)) {
     if (wasClaimed || repairs !== null || author === replica.own) sessions.stored(change, repairs !== null, wasClaimed, replaces)
     listener.change(change)

@@ -27,17 +27,24 @@ type Move = { change: Change; kind: Kind; text: string; part: string; until: Exp
 
 /**
  * Splits the contents of a cell, oldest first. `stays` is what the old author keeps, and `moved` are
- * the contents of the new author's cell.
+ * the contents of the new author's cell. For a marker, `marked` is the body that the old author keeps
+ * in its cell of the deleted name.
  */
 export function split(
   kind: Kind,
   contents: readonly Content[],
   author: string,
-  cut: Seq
+  cut: Seq,
+  part: string,
+  marked?: unknown
 ): { stays: Content | undefined; moved: Content[] } {
   const stays = contents.filter(({ seq }) => seq <= cut).at(-1)
   const moved = contents.filter(({ seq }) => seq > cut).map(({ seq, expire, body }) => {
-    return { seq: seq - cut, expire, body: kind.reissue?.(body, stays?.body, seq - cut, { author, upto: cut }) ?? body }
+    return {
+      seq: seq - cut,
+      expire,
+      body: kind.reissue?.(body, stays?.body, seq - cut, { author, upto: cut, part, marked }) ?? body
+    }
   })
   return { stays, moved }
 }
@@ -51,7 +58,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   const branch = found?.life === before.life ? null : found
   // Only this host's own writes may move to a random life. The original would move a copy's again.
   if (branch === null && !isOwn) return replica.confirm()
-  const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, written, cut))
+  const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut))
   const after = log.meet(`${before.host}~${branch?.life ?? replica.nextLife()}`) as Author
   replica.unconfirmed = null
   const known = takeOut(replica, after)
@@ -76,11 +83,19 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
 }
 
 /** Call this before `undo`, which changes the cell and may remove its name. */
-function moveOf(replica: Replica, { change, earlier }: Written, cut: Seq): Move {
+function moveOf(replica: Replica, unconfirmed: UnconfirmedWrites, { change, earlier }: Written, cut: Seq): Move {
   const { author, name: { kind: kindName, text }, part, expire } = change
   const kind = replica.kind(kindName)
   const until = latest(expire, replica.log.names.find(kindName, text)?.expiry?.expire ?? null)
-  return { change, kind, text, part, until, ...split(kind, [...earlier, change], author.id, cut) }
+  const marked = markedContents(unconfirmed, change).filter(({ seq }) => seq <= cut).at(-1)?.body
+  return { change, kind, text, part, until, ...split(kind, [...earlier, change], author.id, cut, part, marked) }
+}
+
+/** For a quote: the contents of its author's cell in the deleted counter, oldest first. */
+export function markedContents(unconfirmed: UnconfirmedWrites, change: Change): Content[] {
+  const { author, name } = change
+  const cell = isLive(change) && name.kind.startsWith('-counter') ? name.twin?.find(author, '') : undefined
+  return cell === undefined ? [] : [...unconfirmed.earlierOf(cell), cell]
 }
 
 /** Removes the changes of the new author that came from peers, to be checked after the move. */

@@ -10,7 +10,9 @@
  * The journal, events and audits are imported only as types, so web pages load them only if needed.
  */
 import { GossipError } from '../../base/errors.js'
+import { CounterKind } from '../kinds/counter.js'
 import type { Kind } from '../kinds/kind.js'
+import { cancelPart, needsCancel } from '../kinds/quote.js'
 import { UnknownKind } from '../kinds/json-body.js'
 import type { Limits } from '../../base/limits.js'
 import type { Author } from '../log/author.js'
@@ -30,6 +32,7 @@ import { Sessions } from '../sync/sessions.js'
 import { accept, type Outcome } from './acceptance.js'
 import { beginNewLife, recoverDroppedNames } from './author-recovery.js'
 import { ClockSetback } from './clock-setback.js'
+import type { Planned } from './deletion.js'
 import { DroppedCells } from './dropped-cells.js'
 import type { Incoming } from './incoming.js'
 import { endsAt, Lifetimes } from './lifetime.js'
@@ -202,22 +205,49 @@ export class Replica {
    * the caller has already looked it up.
    */
   write(kind: Kind, text: string, part: string, expire: Expire, body: unknown, mine?: Change): Name {
-    const { own, nextSeq } = this
     const found = mine?.name ?? this.log.names.find(kind.kind, text)
     const ended = found !== undefined && this.dropPast(found)
     const name = this.nameFor(kind, text, found)
-    const old = (name === found && mine) || name.find(own, part)
+    const old = (name === found && mine) || name.find(this.own, part)
+    const cancel = old === undefined ? this.#cancelQuotes(kind, name) : null
+    const change = this.#writeCell(kind, name, part, expire, body, old)
+    // Listeners are called last. One may write to the same cell, which would make `body` outdated.
+    if (ended) this.listener.expire(found)
+    if (cancel !== null) this.listener.change(cancel)
+    this.listener.change(change)
+    if (kind.fleeting === true) this.eventBuffer?.take(change)
+    return name
+  }
+
+  /** Writes the changes of a deletion. Listeners are called once all of them are stored. */
+  writeAll(text: string, planned: readonly Planned[]): void {
+    const changes = planned.flatMap(({ kind, part, expire, body }) => {
+      const name = this.nameFor(kind, text, this.log.names.find(kind.kind, text))
+      const old = name.find(this.own, part)
+      const cancel = old === undefined ? this.#cancelQuotes(kind, name) : null
+      return [cancel, this.#writeCell(kind, name, part, expire, body, old)]
+    })
+    for (const change of changes) if (change !== null && isLive(change)) this.listener.change(change)
+  }
+
+  #writeCell(kind: Kind, name: Name, part: string, expire: Expire, body: unknown, old: Change | undefined): Change {
+    const { own, nextSeq } = this
     if (this.timelines?.isStartDue === true) this.timelines.beginStart()
     if (old !== undefined && this.unconfirmed?.author === own) this.unconfirmed.note(old)
     const change = this.put(kind, own, nextSeq, name, part, latest(old?.expire ?? null, expire), body, 0, old)
     this.note(own, change.seq)
     this.lifetimes.extend(name, change.expire, change)
-    if (kind.superseded !== undefined) this.dropSuperseded(kind, change)
-    // Listeners are called last. One may write to the same cell, which would make `body` outdated.
-    if (ended) this.listener.expire(found)
-    this.listener.change(change)
-    if (kind.fleeting === true) this.eventBuffer?.take(change)
-    return name
+    if (kind.superseded !== undefined || name.markers !== undefined) this.dropSuperseded(kind, change)
+    return change
+  }
+
+  /**
+   * Call before this host makes a cell anew. Its quotes of a counter are then from a use of the name
+   * that has expired (kinds/quote.ts). Returns the cancel, if one was needed.
+   */
+  #cancelQuotes(kind: Kind, { markers }: Name): Change | null {
+    if (markers === undefined || !(kind instanceof CounterKind) || !needsCancel(markers, this.own)) return null
+    return this.#writeCell(kind.markers, markers, cancelPart, null, kind.markers.empty, markers.find(this.own, cancelPart))
   }
 
   /** Stores a change from a peer or an import, if it is accepted. */
@@ -346,7 +376,8 @@ export class Replica {
   /** Drops the changes that are superseded once `change` is stored, perhaps `change` itself. */
   dropSuperseded(kind: Kind, change: Change): void {
     if (!isLive(change)) return
-    for (const superseded of kind.superseded?.(change) ?? []) {
+    const judge = kind.superseded === undefined && change.name.markers !== undefined ? kind.markers : kind
+    for (const superseded of judge?.superseded?.(change) ?? []) {
       const { author } = superseded
       if (author !== change.author && author === this.unconfirmed?.author) this.unconfirmed.rescue(superseded)
       this.drop(superseded)

@@ -8,11 +8,14 @@
  * A change that its sender may not write is refused. The session requests it again once the sender
  * has the right.
  *
+ * The rights are asked about the deleted kind for a marker, so they need not know of deletions.
+ *
  * Names that begin with `_server/` are for servers only, whatever `read` and `write` allow.
  */
 import type { Json } from '../../base/json.js'
 import type { Change } from '../log/change.js'
 import type { Author } from '../log/author.js'
+import { unmarked } from '../log/marker-names.js'
 import { isServerName } from '../log/server-names.js'
 import type { Handshake } from './handshake.js'
 import type { Peer } from './peer.js'
@@ -112,12 +115,13 @@ export class Permit {
 
   /** Whether the peer may read a change. */
   canRead({ name: { kind, text } }: Change): boolean {
-    return this.allows('read', kind, text)
+    return this.allows('read', unmarked(kind), text)
   }
 
   /** Whether the peer may write a change of that author to that name. */
   canWrite(author: Author, kind: string, text: string): boolean {
-    return (author.host === this.host || this.#relays(author.host)) && this.allows('write', kind, text, { author: author.host })
+    return (author.host === this.host || this.#relays(author.host)) &&
+      this.allows('write', unmarked(kind), text, { author: author.host })
   }
 
   /** Whether the peer may read or write a name. The author of a write defaults to the peer. */

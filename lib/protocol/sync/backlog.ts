@@ -11,6 +11,7 @@
  *
  * The cursor passes the changes that the peer gets from another host. They wait in `heldBack`.
  */
+import { cancelPart } from '../kinds/quote.js'
 import type { Author } from '../log/author.js'
 import { isSame } from '../log/change.js'
 import type { Change } from '../log/change.js'
@@ -176,8 +177,14 @@ export class Backlog {
    * Every change carries its name's latest expiry, but that is not enough. The receiver does not
    * forward a change that its other peers already hold. If this session ended now, those peers
    * would never learn the expiry. The receiver does forward the added change.
+   *
+   * A counter's cell also takes its author's cancel along. Without that, the author's old quotes
+   * would hold again (kinds/quote.ts).
    */
   private put(change: Change, batch: Batch): void {
+    const { markers } = change.name
+    const cancel = markers?.kind.startsWith('-counter') === true ? markers.find(change.author, cancelPart) : undefined
+    if (cancel !== undefined && this.lacks(cancel)) batch.add(cancel)
     batch.add(change)
     const { expiry } = change.name
     const saying = expiry === null || expiry.expire === change.expire ? null : expiry.saying

@@ -5,6 +5,7 @@ import { GossipError, shown } from '../../../base/errors.js'
 import type { CounterKind } from '../../../protocol/kinds/counter.js'
 import { integer } from '../../../protocol/kinds/numbers.js'
 import type { Name } from '../../../protocol/log/names.js'
+import { isListed } from '../../../protocol/replica/listing.js'
 import { Handle } from './handle.js'
 import type { WriteOptions } from './handle.js'
 import type { Reading } from './listenable.js'
@@ -28,9 +29,9 @@ export class Counter<N = number> extends Handle<CounterKind<N>, N> {
     return this.stable(totalOf(this.kind, this.found()))
   }
 
-  /** Whether this host knows a write to the counter. False again after the expiry. */
+  /** Whether this host knows a write to the counter. False again after the expiry or a deletion. */
   get exists(): boolean {
-    return this.found() !== undefined
+    return isListed(this.store.replica, this.found())
   }
 
   /**
@@ -107,6 +108,7 @@ export class Counter<N = number> extends Handle<CounterKind<N>, N> {
 /** The sum of a name over all hosts. */
 function totalOf<N>(kind: CounterKind<N>, name: Name | undefined): N {
   if (name === undefined) return kind.numbers.zero
+  if (name.markers !== undefined) return kind.sumUndeleted(name)
   // Fast path: most counters have only one author.
   const sole = kind.numbers === integer ? name.sole : null
   if (sole !== null) return kind.differenceOf(sole.body)

@@ -1,0 +1,106 @@
+/**
+ * Implements `store.delete` and `store.deleteAll`: checks the arguments and the room, and writes
+ * the changes that protocol/replica/deletion.ts plans.
+ */
+import { GossipError, isGossipError, misuse, shown } from '../../base/errors.js'
+import { SetKind } from '../../protocol/kinds/set.js'
+import { isDeletable } from '../../protocol/log/marker-names.js'
+import type { Name } from '../../protocol/log/names.js'
+import { isServerName } from '../../protocol/log/server-names.js'
+import { planDeletion, type Planned } from '../../protocol/replica/deletion.js'
+import { isListed } from '../../protocol/replica/listing.js'
+import { growth } from '../../protocol/replica/quota.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import { check, checkOptions, text, type Rule } from '../core/options.js'
+import type { BasicStore } from './basic-store.js'
+import { turnOf } from './names.js'
+
+/** The names that `store.deleteAll` deletes. */
+export type DeleteAllOptions = {
+  /** The start of the names. It must not be empty. */
+  prefix: string
+  /** Default: counters, registers and sets. */
+  kind?: string | undefined
+}
+
+/** The steps in one turn, which then takes a few milliseconds. Looking at a name is one step. */
+const stepsMax = 10_000
+
+/** The steps for each cell of a deleted name. */
+const stepsPerCell = 40
+
+const somePrefix: Rule = ['a string that is not empty', (value) => typeof value === 'string' && value !== '']
+
+/** Deletes one name, and returns whether it was listed. The caller has checked the name's text. */
+export function deleteName(store: BasicStore, kind: string, text: string): boolean {
+  const { replica } = store
+  checkKind(replica, kind)
+  store.checkOpen()
+  const name = replica.log.names.find(kind, text)
+  const phase = replica.lifetimes.phase(name)
+  // A name that has just expired can be revived, and must not get its value back then.
+  if (name === undefined || name.isEmpty || (phase !== 'live' && phase !== 'absent')) return false
+  const wasListed = isListed(replica, name)
+  const changes = planDeletion(replica, name)
+  checkRoom(replica, name, changes)
+  replica.writeAll(text, changes)
+  return wasListed
+}
+
+/** Deletes the listed names with a prefix, some in each turn, and returns their number. */
+export async function deleteAll(store: BasicStore, options: DeleteAllOptions): Promise<number> {
+  checkOptions(options, { prefix: null, kind: text }, 'deleteAll')
+  const { replica, replica: { log: { names } } } = store
+  const { prefix, kind } = options
+  check('the prefix of deleteAll', somePrefix, prefix ?? null)
+  if (kind !== undefined) checkKind(replica, kind)
+  store.checkOpen()
+  const { made } = names
+  const isMeant = (name: Name): boolean =>
+    name.id <= made && name.text.startsWith(prefix) && isServerName(name.text) === isServerName(prefix) &&
+    (kind === undefined ? canDelete(replica, name.kind) : name.kind === kind)
+  let [count, steps] = [0, 0]
+  try {
+    for (const name of names) {
+      steps += 1
+      if (isMeant(name) && isListed(replica, name)) {
+        steps += stepsPerCell * name.size
+        if (deleteName(store, name.kind, name.text)) count += 1
+      }
+      if (steps < stepsMax) continue
+      steps = 0
+      await turnOf(store.core.time)
+    }
+  } catch (error) {
+    if (!isGossipError(error)) throw error
+    throw new GossipError(error.code, `deleteAll has deleted ${count} names, and stopped: ${error.message}`, { cause: error })
+  }
+  return count
+}
+
+function canDelete(replica: Replica, kind: string): boolean {
+  return isDeletable(kind) && replica.knowsKind(kind)
+}
+
+function checkKind(replica: Replica, kind: unknown): void {
+  if (typeof kind === 'string' && canDelete(replica, kind)) return
+  const kinds = "'counter', 'register', 'set', and 'counter:NAME' for each number type of this store"
+  throw misuse(`names of the kind ${shown(kind)} cannot be deleted, only those of ${kinds}`)
+}
+
+/** Throws `ERR_FULL` unless all changes fit. */
+function checkRoom(replica: Replica, name: Name, changes: readonly Planned[]): void {
+  const { quota, own, limits } = replica
+  const full = (what: string): GossipError => new GossipError('ERR_FULL', `${what}; ${name.kind} "${name.text}" was not deleted.`)
+  const ahead = { cells: 0, bytes: 0 }
+  for (const { kind, part, body } of changes) {
+    if (kind instanceof SetKind && !kind.fits(body)) {
+      throw full(`the deletion would list more authors than fit into removedBytesMax ${limits.removedBytesMax}`)
+    }
+    const old = (kind.kind === name.kind ? name : name.markers)?.find(own, part)
+    const passed = quota.exceeded(kind, own, name.text, part, body, old, ahead)
+    if (passed !== null) throw full(`a deletion leaves markers, and this store would hold more than ${passed} ${limits[passed]}`)
+    if (old === undefined) ahead.cells += 1
+    ahead.bytes += growth(kind, name.text, part, old?.body, body)
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * Implements the markers of counters. A *quote* says which totals of one author are deleted.
+ *
+ * Its part is that author's id, and its body is `[plus, minus]`. Each total counts only above its
+ * highest quote. So two deletions of the same counts subtract them once, and later counts survive.
+ *
+ * A quote *holds* only while its writer has a cell in the counter, so it ends when the counter
+ * expires. Before the writer makes that cell anew, it *cancels* its earlier quotes by a marker at
+ * the empty part.
+ */
+import { isObject, type Json } from '../../base/json.js'
+import { readAuthor, type Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import { markerKindOf } from '../log/marker-names.js'
+import type { Name } from '../log/names.js'
+import type { CounterKind } from './counter.js'
+import type { Kind, Redo } from './kind.js'
+
+export const cancelPart = ''
+
+/** In `Quote.more`, the key for the marker's own author. */
+const writerKey = ''
+
+/** The most entries in `Quote.more`. Each new life that takes over a quote adds one. */
+const moreMax = 64
+
+/** Totals by the id of their author. */
+export type Totals = ReadonlyMap<string, unknown>
+
+/**
+ * The stored body of a quote. `more` quotes further authors, and is a third item on the wire.
+ *
+ * Only `reissue` adds to it. A new life takes over some counts of the old one, and so must split
+ * their quote. It cannot write a second quote, because each moved change keeps its place.
+ */
+export type Quote = { readonly totals: unknown; readonly more: Totals }
+
+const none: Totals = /* @__PURE__ */ new Map()
+
+export class QuoteKind<N> implements Kind {
+  readonly kind: string
+  readonly empty: Quote
+
+  constructor(private readonly counter: CounterKind<N>) {
+    this.kind = markerKindOf(counter.kind)
+    this.empty = { totals: counter.empty, more: none }
+  }
+
+  decode(body: unknown, part: string): Quote | undefined {
+    if (!Array.isArray(body) || body.length > 3 || !isKey(part)) return undefined
+    const [plus, minus, others = {}] = body as unknown[]
+    const totals = this.counter.decode([plus, minus], '')
+    if (totals === undefined || !isObject(others) || Array.isArray(others)) return undefined
+    const more = Object.entries(others).map(([id, pair]) => [id, this.counter.decode(pair, '')] as const)
+    if (more.length > moreMax || more.some(([id, kept]) => kept === undefined || !isKey(id))) return undefined
+    return { totals, more: more.length === 0 ? none : new Map(more) }
+  }
+
+  encode(kept: unknown): Json {
+    const { totals, more } = kept as Quote
+    const pair = this.counter.encode(totals) as Json[]
+    return more.size === 0 ? pair : [...pair, Object.fromEntries([...more].map(([id, one]) => [id, this.counter.encode(one)]))]
+  }
+
+  bytes(kept: unknown): number {
+    const { totals, more } = kept as Quote
+    let bytes = this.counter.bytes(totals)
+    for (const [id, one] of more) bytes += 16 + 3 * id.length + this.counter.bytes(one)
+    return bytes
+  }
+
+  weight(kept: unknown): number {
+    const { totals, more } = kept as Quote
+    let bytes = 64 + this.counter.weight(totals)
+    for (const [id, one] of more) bytes += 250 + 2 * id.length + this.counter.weight(one)
+    return bytes
+  }
+
+  /** A cancel is accepted by a full store, because its counter would be wrong without it. */
+  removes(kept: unknown): boolean {
+    return this.counter.isZero((kept as Quote).totals)
+  }
+
+  /** Splits a quote of the old author's own cell, as that cell is split. */
+  reissue(kept: unknown, _was: unknown, _seq: number, { author, part, marked }: Redo): Quote {
+    const { totals, more } = kept as Quote
+    const own = part === author ? totals : more.get(writerKey)
+    if (own === undefined) return kept as Quote
+    const moved = this.counter.above(own, marked)
+    const stays = this.counter.above(own, moved)
+    const split = new Map(more).set(writerKey, moved)
+    return part === author ? { totals: stays, more: split } : { totals, more: split.set(author, stays) }
+  }
+
+  /** The highest quote of each author in a counter; null if no quote holds. */
+  highest(counter: Name): Totals | null {
+    const { markers } = counter
+    if (markers === undefined) return null
+    const highest = new Map<string, unknown>()
+    const raise = (id: string, totals: unknown): unknown => highest.set(id, this.counter.higher(totals, highest.get(id)))
+    for (const marker of markers.cells()) {
+      const { author, part, body } = marker
+      if (counter.find(author, '') === undefined || isCancelled(markers, marker)) continue
+      raise(part, (body as Quote).totals)
+      for (const [id, totals] of (body as Quote).more) raise(id === writerKey ? author.id : id, totals)
+    }
+    return highest.size === 0 ? null : highest
+  }
+}
+
+/** Whether a marker is a cancel, or a quote that its writer has cancelled. */
+export function isCancelled(markers: Name, { author, seq }: Change): boolean {
+  return seq <= (markers.find(author, cancelPart)?.seq ?? 0)
+}
+
+/** Whether an author must write a cancel before it makes its cell of the counter anew. */
+export function needsCancel(markers: Name, author: Author): boolean {
+  return markers.cells().some((marker) => marker.author === author && !isCancelled(markers, marker))
+}
+
+function isKey(id: string): boolean {
+  return id === '' || readAuthor(id) !== null
+}

@@ -1,0 +1,64 @@
+/**
+ * Plans the changes that delete what this host has seen of a counter, register or set.
+ *
+ * A deletion first rewrites this host's own cell with the name's expiry, and then writes markers
+ * (log/marker-names.ts). The cell of a register or set is a clear, which older versions understand.
+ * The cell of a counter keeps its totals, and makes this host's quotes hold (kinds/quote.ts).
+ */
+import { CounterKind } from '../kinds/counter.js'
+import type { Kind } from '../kinds/kind.js'
+import { isCancelled, type Quote } from '../kinds/quote.js'
+import { highestStamp, RegisterKind, Written } from '../kinds/register.js'
+import { clearPart, type SetKind } from '../kinds/set.js'
+import type { Expire } from '../log/expire-time.js'
+import type { Name } from '../log/names.js'
+import type { Replica } from './replica.js'
+
+/** A change of the deleted name, or of its markers. */
+export type Planned = { kind: Kind; part: string; expire: Expire; body: unknown }
+
+/** Returns the changes in the order of writing; none if they would remove nothing. */
+export function planDeletion(replica: Replica, name: Name): Planned[] {
+  const kind = replica.kind(name.kind)
+  const isHidden = name.markers !== undefined && kind.isHidden?.(name) === true
+  if (kind instanceof CounterKind) return isHidden ? [] : ofCounter(replica, kind, name)
+  // A hidden register or set may still hold concurrent changes that lost.
+  if (isHidden && name.size === 1) return []
+  return kind instanceof RegisterKind ? ofRegister(replica, kind, name) : ofSet(replica, kind as SetKind, name)
+}
+
+function ofCounter<N>({ own }: Replica, kind: CounterKind<N>, name: Name): Planned[] {
+  const { markers } = name
+  const mine = name.find(own, '')
+  /** A quote replaces this host's earlier quote of that author, so it must include it. */
+  const quoteOf = (id: string, totals: unknown): Planned => {
+    const earlier = markers?.find(own, id)
+    const holds = mine !== undefined && markers !== undefined && earlier !== undefined && !isCancelled(markers, earlier)
+    const before = holds ? earlier.body as Quote : kind.markers.empty
+    return marker(kind.markers, id, { ...before, totals: kind.higher(totals, before.totals) } satisfies Quote)
+  }
+  const quotes = kind.undeleted(name).map(({ author, body }) => quoteOf(author.id, body))
+  return [ownCell(kind, name, '', mine?.body ?? kind.empty), ...quotes.length > 0 ? quotes : [quoteOf(own.id, kind.empty)]]
+}
+
+function ofRegister({ own, clock }: Replica, kind: RegisterKind, name: Name): Planned[] {
+  const stamp = highestStamp([...name.cells().filter(({ author }) => author !== own), ...name.markers?.cells() ?? []])
+  return [
+    ownCell(kind, name, '', new Written(kind.issue(name, own, clock()), null)),
+    marker(kind.markers, '', new Written(stamp, null))
+  ]
+}
+
+function ofSet({ log }: Replica, kind: SetKind, name: Name): Planned[] {
+  const clear = ownCell(kind, name, clearPart, kind.clear(name, (author) => log.author(author)?.held.have ?? 0))
+  return name.markers === undefined ? [clear, marker(kind.markers, '', kind.markers.empty)] : [clear]
+}
+
+/** The cell repeats the name's expiry, because the cells that set it may be dropped. */
+function ownCell(kind: Kind, { expiry }: Name, part: string, body: unknown): Planned {
+  return { kind, part, expire: expiry?.expire ?? null, body }
+}
+
+function marker(kind: Kind, part: string, body: unknown): Planned {
+  return { kind, part, expire: null, body }
+}

@@ -1,0 +1,273 @@
+/**
+ * Tests `store.delete` and `store.deleteAll`. Random histories are in test/sim/deletions.ts.
+ */
+import test from 'tape'
+import { bigint, link, type Store } from '../../../index.js'
+import { createSmallStore } from '../../../lib/host/store/create-small.js'
+import { budget } from '../../../lib/host/store/handles/index.js'
+import { Clock } from '../../support/clock.js'
+import { FakePeer, storeAt, storesAt } from '../../support/stores.js'
+import { codeOf, thrown } from '../../support/thrown.js'
+
+const minute = 60_000
+const votes = { kind: 'counter', name: 'votes' }
+const motd = { kind: 'register', name: 'motd' }
+const tags = { kind: 'set', name: 'tags' }
+
+function meet(clock: Clock, a: Store, b: Store, ms = 2_000): void {
+  const cut = link(a, b)
+  clock.run(ms)
+  cut()
+  clock.run(10)
+}
+
+function fill(store: Store): void {
+  store.counter('votes').increment(10)
+  store.register('motd').write('a secret')
+  store.set('tags').add('a secret')
+}
+
+function valuesOf(store: Store): unknown[] {
+  return [store.counter('votes').value, store.register('motd').value, store.set('tags').value]
+}
+
+/** Runs the clock until a promise has settled. Returns its value, or its error's code. */
+async function finish(clock: Clock, promise: Promise<number>): Promise<unknown> {
+  let result: unknown
+  promise.then((count) => (result = count), (error: unknown) => (result = codeOf(error)))
+  for (;;) {
+    await new Promise(setImmediate)
+    if (result !== undefined) return result
+    clock.run(0)
+  }
+}
+
+test('removes the name and its value at every host when one host deletes it', (t) => {
+  const clock = new Clock()
+  const [a, b] = storesAt(clock, 'a', 'b')
+  fill(a)
+  meet(clock, a, b)
+  t.deepEqual([votes, motd, tags].map((one) => b.delete(one)), [true, true, true])
+  const { cells } = b.statistics()
+  t.deepEqual([votes, motd, tags, { ...votes, name: 'never' }].map((one) => b.delete(one)), [false, false, false, false])
+  t.equal(b.statistics().cells, cells, 'a second deletion writes nothing')
+  meet(clock, a, b)
+  for (const store of [a, b]) {
+    t.deepEqual([store.names(), store.counter('votes').exists, valuesOf(store)], [[], false, [0, undefined, []]])
+    t.notOk(JSON.stringify([store.explain('motd'), store.explain('tags')]).includes('a secret'))
+  }
+  fill(a)
+  meet(clock, a, b)
+  t.deepEqual([b.names(), valuesOf(b)], [[motd, tags, votes], [10, 'a secret', ['a secret']]], 'the names are usable')
+  t.end()
+})
+
+test('subtracts once, and keeps concurrent writes, when two hosts delete 400 days apart', (t) => {
+  const clock = new Clock()
+  const [a, b, c] = storesAt(clock, 'a', 'b', 'c')
+  fill(a)
+  a.counter('votes').decrement(3)
+  for (const other of [b, c]) meet(clock, a, other)
+  for (const other of [b, c]) for (const one of [votes, motd, tags]) other.delete(one)
+  clock.run(1)
+  a.counter('votes').increment()
+  a.register('motd').write('later')
+  a.set('tags').add('later')
+  clock.run(400 * 1_440 * minute)
+  for (const other of [b, c, b]) meet(clock, a, other)
+  for (const store of [a, b, c]) t.deepEqual(valuesOf(store), [1, 'later', ['later']])
+  t.end()
+})
+
+test('hides a name when it was cleared, is zero, or counts in bigint', (t) => {
+  const store = storeAt(new Clock(), 'a')
+  fill(store)
+  store.counter('votes').reset()
+  store.register('motd').clear()
+  store.set('tags').clear()
+  store.counter('empty').extend('never')
+  store.counter('big', bigint).increment(2n ** 70n)
+  t.deepEqual(store.names().map((one) => store.delete(one)), [true, true, true, true, true])
+  t.deepEqual(store.names(), [])
+  t.equal(store.counter('big', bigint).increment().value, 1n)
+  t.end()
+})
+
+test('keeps the expiry, and forgets the deletion, when a deleted counter expires', (t) => {
+  const clock = new Clock()
+  const [a, b] = storesAt(clock, 'a', 'b')
+  const expire = Math.floor(clock.date()) + minute
+  a.counter('votes').increment(10, { expire })
+  meet(clock, a, b)
+  b.delete(votes)
+  meet(clock, a, b)
+  t.equal(a.counter('votes').expire, expire)
+  clock.run(60 * minute)
+  a.counter('votes').increment(4)
+  b.counter('votes').increment(1)
+  meet(clock, a, b)
+  t.deepEqual([a.counter('votes').value, b.counter('votes').value], [5, 5])
+  t.end()
+})
+
+test('brings nothing back when a name is deleted just after its expiry, and then revived', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a')
+  store.counter('votes').increment(10, { expire: clock.date() + 1_000 })
+  clock.run(2_000)
+  t.equal(store.delete(votes), false)
+  t.equal(store.counter('votes').increment(1, { expire: 'never' }).value, 1)
+  t.end()
+})
+
+test('shows listeners only the finished deletion, and keeps what they write', (t) => {
+  const clock = new Clock()
+  const [a, b, c] = storesAt(clock, 'a', 'b', 'c')
+  for (const store of [a, b, c]) store.counter('votes').increment(5)
+  link(a, b)
+  link(a, c)
+  clock.run(1_000)
+  const [subscribed, remote]: [number[], number[]] = [[], []]
+  a.counter('votes').subscribe(() => subscribed.push(a.counter('votes').value))
+  b.counter('votes').on('change', (value) => remote.push(value))
+  a.delete(votes)
+  t.deepEqual(subscribed, [0])
+  clock.run(1_000)
+  t.equal(remote.at(-1), 0)
+  a.counter('votes').increment(5)
+  a.once('change', () => a.counter('votes').increment(2))
+  a.delete(votes)
+  clock.run(1_000)
+  t.deepEqual([a, b, c].map((store) => store.counter('votes').value), [2, 2, 2])
+  t.end()
+})
+
+test('asks the rights about the deleted kind when a marker arrives', (t) => {
+  const clock = new Clock()
+  const asked = new Set<string>()
+  const a = storeAt(clock, 'a', { authorize: () => ({ write: ({ kind }) => asked.add(kind) && kind === 'register' }) })
+  const page = storeAt(clock, 'page')
+  fill(a)
+  meet(clock, a, page)
+  for (const one of [votes, motd]) page.delete(one)
+  meet(clock, a, page)
+  t.deepEqual([a.names(), a.counter('votes').value, [...asked].sort()], [[tags, votes], 10, ['counter', 'register']])
+  t.end()
+})
+
+test('reads a deletion when the store is the small one of pages', (t) => {
+  const clock = new Clock()
+  const [a, page] = [storeAt(clock, 'a'), createSmallStore({ host: 'page', time: clock, now: clock.date })]
+  link(a, page)
+  page.counter('votes').increment(10)
+  clock.run(1_000)
+  a.delete(votes)
+  clock.run(1_000)
+  t.deepEqual([page.names(), page.counter('votes').increment().value], [[], 1])
+  t.end()
+})
+
+test('refuses a marker when its body or part is not valid', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a')
+  const bad: [string, string, unknown][] = [
+    ['-counter', 'no author', [1, 0]],
+    ['-counter', 'a~1', [-1, 0]],
+    ['-counter', 'a~1', 1],
+    ['-counter', 'a~1', [1, 0, null]],
+    ['-counter', 'a~1', [1, 0, { 'no author': [1, 0] }]],
+    ['-counter', 'a~1', [1, 0, { '': 'one' }]],
+    ['-counter', 'a~1', [1, 0, Object.fromEntries(Array.from({ length: 65 }, (_, i) => [`a~${i}`, [1, 0]]))]],
+    ['-register', '', [1, 'value']],
+    ['-register', 'part', [1]],
+    ['-set', '', 1]
+  ]
+  const peer = new FakePeer(store.createStream()).hello()
+  peer.say(bad.map(([k, part, body], i) => ({ s: i === 0 ? [0, 'hand~1'] : 0, k, q: [i + 1], n: ['x'], p: [part], c: [body] })))
+  clock.run(100)
+  t.deepEqual([store.statistics().cells, store.peers()[0]?.refused], [0, { body: bad.length }])
+  t.end()
+})
+
+test('throws, and changes nothing, when the call is wrong or the store is closed', async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { kinds: [budget] })
+  fill(store)
+  store.use(budget, 'votes').grant(1)
+  const kinds = ['budget', '-counter', 'counter:other', undefined].map((kind) => ({ ...votes, kind }))
+  for (const wrong of [...kinds, { ...votes, name: '' }, 'votes', null, undefined]) {
+    t.equal(thrown(() => store.delete(wrong as never)), 'ERR_OPTION', JSON.stringify(wrong))
+  }
+  for (const wrong of [{ prefix: '' }, {}, { prefix: 'v', kind: 'budget' }, { prefix: 'v', kinds: [] }, 'v', undefined]) {
+    t.equal(await store.deleteAll(wrong as never).catch(codeOf), 'ERR_OPTION', JSON.stringify(wrong))
+  }
+  void store.close()
+  t.deepEqual([thrown(() => store.delete(votes)), await store.deleteAll({ prefix: 'v' }).catch(codeOf)], ['ERR_CLOSED', 'ERR_CLOSED'])
+  t.equal(store.names().length, 4)
+  t.end()
+})
+
+test('deletes registers and sets, but no counter, when the stores are full', (t) => {
+  const clock = new Clock()
+  const [a, b] = ['a', 'b'].map((host) => storeAt(clock, host, { limits: { cellsMax: 64 } })) as [Store, Store]
+  fill(a)
+  for (let i = 3; i < 64; i += 1) a.counter(`filler/${i}`).increment()
+  link(a, b)
+  clock.run(1_000)
+  t.deepEqual([thrown(() => b.delete(votes)), b.statistics().cells, b.counter('votes').value], ['ERR_FULL', 64, 10])
+  t.deepEqual([b.delete(motd), b.delete(tags)], [true, true])
+  clock.run(1_000)
+  t.deepEqual([valuesOf(a), a.names('motd'), a.names('tags'), a.peers()[0]?.refused], [[10, undefined, []], [], [], {}])
+  t.end()
+})
+
+test('deletes a counter whole or not at all when its quotes just fit', (t) => {
+  for (const [cellsMax, code, value] of [[5, null, 0], [4, 'ERR_FULL', 2]] as const) {
+    const clock = new Clock()
+    const store = storeAt(clock, 'deleter', { limits: { cellsMax } })
+    for (const author of storesAt(clock, 'a', 'b')) {
+      author.counter('votes').increment()
+      meet(clock, author, store)
+    }
+    t.deepEqual([thrown(() => store.delete(votes)), store.counter('votes').value], [code, value])
+  }
+  t.end()
+})
+
+test('deletes the names of a prefix and kind when deleteAll is called', async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { kinds: [budget] })
+  for (const name of ['_a', '_server/a', 'a/1', 'a/2', 'ab']) store.counter(name).increment()
+  store.register('a/1').write(1)
+  store.set('a/1').add('1')
+  store.use(budget, 'a/1').grant(1)
+  const counts = [{ prefix: 'a/', kind: 'set' }, { prefix: 'a/' }, { prefix: 'a/' }, { prefix: '_' }]
+  t.deepEqual(await Promise.all(counts.map((options) => store.deleteAll(options))), [1, 3, 0, 1])
+  t.deepEqual(store.names().map(({ kind, name }) => `${kind} ${name}`), ['counter _server/a', 'budget a/1', 'counter ab'])
+  t.equal(await store.deleteAll({ prefix: '_server/' }), 1)
+  t.end()
+})
+
+test('works in several turns, and spares new names, when deleteAll has much to do', async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a')
+  for (let i = 0; i < 1_000; i += 1) store.counter(`a/${i}`).increment()
+  const deleting = store.deleteAll({ prefix: 'a/' })
+  t.ok(store.names().length > 500, 'the first turn deletes only some')
+  store.counter('a/new').increment()
+  t.equal(await finish(clock, deleting), 1_000)
+  t.deepEqual(store.names(), [{ kind: 'counter', name: 'a/new' }])
+  t.end()
+})
+
+test('rejects, and says how far it came, when the store fills up or closes during deleteAll', async (t) => {
+  const clock = new Clock()
+  const [full, closing] = [storeAt(clock, 'a', { limits: { cellsMax: 1_010 } }), storeAt(clock, 'b')]
+  for (const store of [full, closing]) for (let i = 0; i < 1_000; i += 1) store.counter(`a/${i}`).increment()
+  const error = await full.deleteAll({ prefix: 'a/' }).catch((error: unknown) => error)
+  t.deepEqual([codeOf(error), / 10 names/.test(String(error)), full.names().length], ['ERR_FULL', true, 990])
+  const deleting = closing.deleteAll({ prefix: 'a/' })
+  void closing.close()
+  t.equal(await finish(clock, deleting), 'ERR_CLOSED')
+  t.end()
+})
