@@ -202,7 +202,10 @@ test('throws, and changes nothing, when the call is wrong or the store is closed
     t.equal(await store.deleteAll(wrong as never).catch(codeOf), 'ERR_OPTION', JSON.stringify(wrong))
   }
   void store.close()
-  t.deepEqual([thrown(() => store.delete(votes)), await store.deleteAll({ prefix: 'v' }).catch(codeOf)], ['ERR_CLOSED', 'ERR_CLOSED'])
+  t.deepEqual(
+    [thrown(() => store.delete(votes)), await store.deleteAll({ prefix: 'v' }).catch(codeOf)],
+    ['ERR_CLOSED', 'ERR_CLOSED']
+  )
   t.equal(store.names().length, 4)
   t.end()
 })

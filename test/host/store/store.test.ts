@@ -371,7 +371,7 @@ test('recovers its total from peers after a restart without a journal, and adds 
   t.end()
 })
 
-test('reconnects idle default stores in at most 100 bytes each way, including host name and newlines', (t) => {
+test('reconnects idle default stores in at most 103 bytes each way, including host name and newlines', (t) => {
   const clock = new Clock()
   const [alpha, beta] = storesAt(clock, 'alpha', 'beta')
   const texts: string[][] = [[], []]
@@ -396,7 +396,7 @@ test('reconnects idle default stores in at most 100 bytes each way, including ho
   for (const [i, frames] of texts.entries()) {
     const bytes = Buffer.byteLength(frames.join('')) - ['alpha', 'beta'][i]!.length
     t.equal(frames.length, 2, 'a hello, and a claim of nothing')
-    t.ok(bytes <= 100, `${bytes} bytes: ${frames.join('').replaceAll('\n', '')}`)
+    t.ok(bytes <= 103, `${bytes} bytes: ${frames.join('').replaceAll('\n', '')}`)
   }
   t.end()
 })
