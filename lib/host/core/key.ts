@@ -2,7 +2,7 @@
  * Validates the option `key`, and creates handshakes from it.
  */
 import { misuse } from '../../base/errors.js'
-import { Handshake, type Lock } from '../../protocol/sync/handshake.js'
+import { Handshake } from '../../protocol/sync/handshake.js'
 import { encoder, isBytes } from '../../base/json.js'
 import { keyBytesMin, keysMax, nonceDigits } from '../../base/limits.js'
 import { hexOf } from './random-ids.js'
@@ -17,23 +17,26 @@ export function handshakesOf(key: unknown, random?: () => number): () => Handsha
   if (keys.length === 0 || keys.length > keysMax || keys.some((one) => one === null || one.length < keyBytesMin)) {
     throw misuse(`key must be a string or a Uint8Array of at least ${keyBytesMin} bytes, or an array of one or two of them`)
   }
-  const lock = { ...withFileKey(keys as Uint8Array[]), nonce: () => hexOf(nonceDigits, random) }
+  const lock = { keys: withFileKey(keys as Uint8Array[]), nonce: () => hexOf(nonceDigits, random) }
   return () => new Handshake(lock)
 }
 
 /**
  * Adds the key that `--key-file` reads from the same content, if a handshake has room for it. The
- * exact bytes stay a key, because hosts up to version 0.3.0 know only those.
+ * exact bytes stay a key, because hosts up to version 0.3.0 know only those. Warns otherwise.
  *
  * Several lines never become several keys: one of them may be easy to guess.
  */
-function withFileKey(keys: Uint8Array[]): Pick<Lock, 'keys' | 'advice'> {
+function withFileKey(keys: Uint8Array[]): Uint8Array[] {
   const files = keys.map(fileLinesOf).filter((lines) => lines !== null)
-  if (files.length === 0) return { keys }
+  if (files.length === 0) return keys
   const [line, second] = files.flat().map((text) => encoder.encode(text))
   const fits = keys.length < keysMax && second === undefined && line !== undefined && line.length >= keyBytesMin
-  if (fits) return { keys: [...keys, line] }
-  return { keys, advice: 'a key of this host has line ends or white space, which --key-file drops: pass each line trimmed' }
+  if (fits) return [...keys, line]
+  const warning = 'a key has line ends or white space, so hosts that read it by --key-file cannot join: pass each line trimmed'
+  const { process } = globalThis as { process?: { emitWarning?: (text: string, type: string) => void } }
+  process?.emitWarning?.(warning, 'PullGossipWarning')
+  return keys
 }
 
 /** The keys in the content of a key file. Null if the bytes are no text, or are one bare key. */

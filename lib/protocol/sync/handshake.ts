@@ -28,8 +28,6 @@ export type Greeting = {
 export type Lock = {
   /** One key, or two during a key rotation. A peer needs only one of them. */
   keys: readonly Uint8Array[]
-  /** Why a peer that has the same key file may fail, for the error message. */
-  advice?: string | undefined
   /** Returns 128 random bits in hexadecimal digits, new at each call. */
   nonce(): string
 }
@@ -53,10 +51,6 @@ export class Handshake {
 
   setTheirs(hello: Greeting): void {
     this.theirs = hello
-  }
-
-  get advice(): string | undefined {
-    return this.lock.advice
   }
 
   /** Returns the message with one proof for each key; null until both hellos are known. */

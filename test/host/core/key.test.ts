@@ -5,6 +5,7 @@
  * would do.
  */
 import { createHmac } from 'node:crypto'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
@@ -495,4 +496,10 @@ test('joins a host with the bare key when the key is the content of a key file',
   t.notOk(doJoin(`${other}\n${key}\n`, other), 'one of several lines is no key')
   t.notOk(doJoin(`${key}\n`, `${other}\n`))
   t.end()
+})
+
+test('warns of line ends when two keys have them', async (t) => {
+  const warned = once(process, 'warning') as Promise<[Error]>
+  t.notOk(doJoin([`${key}\n`, `${other}\n`], key))
+  t.match((await warned)[0].message, /line ends/)
 })
