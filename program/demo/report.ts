@@ -33,6 +33,7 @@ export class Screen {
 
   /** Shows the progress: in one line on a terminal, otherwise as one line per second. */
   progress(hosts: readonly { progress: Progress }[]): void {
+    if (hosts.length === 0) return
     const text = progressOf(hosts.map(({ progress }) => progress))
     if (this.out.isTTY) {
       this.out.write(`${eraseLine}${text.slice(0, this.out.columns - 1)}`)
@@ -55,7 +56,7 @@ export class Screen {
 
 /** Describes the final state and traffic of all hosts, and the results that the first one holds. */
 export function summaryOf(reports: readonly Report[]): string[] {
-  const head = ['host', 'words', 'distinct', 'files', 'coherent', 'links', 'reconnected', 'received', 'duplicates']
+  const head = ['host', 'words', 'distinct', 'files', 'coherent', 'links', 'relinked', 'received', 'repeats']
   return ['', ...table([head, ...reports.map(rowOf)]).split('\n'), '', ...reports.slice(0, 1).flatMap(resultsOf)]
 }
 

@@ -29,6 +29,8 @@ const handoverMs = 500
 /** No word contains a slash, so this name cannot collide with a word. */
 const totalName = 'words/counted'
 
+const cutReason = 'the link is cut'
+
 export type WorkerOptions = {
   name: string
   hosts: readonly string[]
@@ -59,6 +61,10 @@ export class Worker {
       throw error
     })
     this.watchLinks()
+    // The mesh rightly warns that it cannot dial a link which the demo has cut on purpose.
+    process.removeAllListeners('warning').on('warning', ({ message }) => {
+      if (!message.includes(cutReason)) this.send({ type: 'note', text: message })
+    })
     this.progressTimer = setInterval(() => this.sendProgress(), progressMs)
     process.on('message', (command: HostCommand) => void this.execute(command))
     // A host must not outlive the demo.
@@ -242,7 +248,7 @@ class CuttableTcp implements Transport {
   }
 
   async connect(uri: string, signal: AbortSignal): Promise<Connection> {
-    if (this.down.has(uri)) throw new Error('the link is cut')
+    if (this.down.has(uri)) throw new Error(cutReason)
     const connection = await this.tcp.connect(uri, signal)
     // A node keeps one link to each host, so only the latest connection can be open.
     this.dialled.set(uri, connection)
