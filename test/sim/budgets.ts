@@ -169,6 +169,8 @@ export class Budgets {
     const rights = network.hosts.reduce((sum, { store }) => sum + rightsOf(store), 0)
     const all = strays ? Math.min(rights, left) : rights
     if (all <= 0) return
+    // A restored host gave its share twice, and its life ended in debt. Only `restored` prevents that.
+    if (this.options.hidden === true && rights > left) return
     // One host, or all of them at the same moment.
     const spenders = network.chance.odds(0.5) ? network.hosts : [network.chance.pick(network.hosts)]
     const spent = network.until(() => spenders.some((host) => budgetOf(host).spend(all)), 20_000, 300)
