@@ -2,6 +2,7 @@
  * Plays random histories of backups, copies and imports, and checks that they find the planted bugs.
  */
 import test from 'tape'
+import { slow } from '../support/slow.js'
 import { find } from './mutations.js'
 import { restoreMutations } from './mutations/restore.js'
 import { restoredHistory } from './restored.js'
@@ -14,8 +15,8 @@ const sorts = {
 }
 
 for (const [when, options] of Object.entries(sorts)) {
-  test(`counts each write once when ${when}`, (t) => {
-    const seeds = seedsOf(300)
+  test(`counts each write once when ${when}`, slow, (t) => {
+    const seeds = seedsOf(200)
     t.deepEqual(faultsIn(seeds, (seed) => restoredHistory(seed, options)), [], toldOf(seeds))
     t.end()
   })

@@ -11,6 +11,7 @@ import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { VirtualClock } from '../../../lib/sim/clock.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { hello, made } from '../../sim/world.js'
+import { slow } from '../../support/slow.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
 
@@ -71,7 +72,7 @@ test('counts unsent writes of a backup once while the peer remembers their start
   t.end()
 })
 
-test('keeps the journal of a host without peers bounded, however often it starts', (t) => {
+test('keeps the journal of a host without peers bounded, however often it starts', slow, (t) => {
   const pair = new Pair()
   const [often, moreOften] = [1, 2].map(() => {
     for (let i = 0; i < startsMax + 5; i += 1) pair.run(1, false)

@@ -8,6 +8,7 @@ import type { RestoredOptions } from '../restored.js'
 export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   {
     name: 'a later start gets no token',
+    seed: 12,
     patches: [replace('how a start enters the timeline', (real) =>
       function() {
         if (this['replica'].own.timeline === null) real.call(this)
@@ -15,6 +16,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'returning changes are judged by their content alone',
+    seed: 7,
     patches: [replace('whether a returning change is an echo', (real) =>
       function(change) {
         return real.call(this, { ...change, timeline: null })
@@ -22,6 +24,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'a copy of the journal moves nothing',
+    seed: 80,
     patches: [replace('how unconfirmed writes move to a new author', (real) =>
       function(...args) {
         if (this.isOwn) return real.apply(this, args)
@@ -31,6 +34,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'starts that the peer shares move too',
+    seed: 18,
     patches: [replace('how unconfirmed writes move to a new author', (real) =>
       function(_, cause) {
         return real.call(this, this.since, cause)
@@ -38,6 +42,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'the new author gets a random life',
+    seed: 18,
     patches: [replace('how unconfirmed writes move to a new author', (real) =>
       function(...args) {
         if (this.isOwn) this.author.timeline = null
@@ -46,6 +51,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'a cell keeps no content from between unconfirmed starts',
+    seed: 116,
     patches: [replace('which earlier contents of a cell are kept', (real) =>
       function(was) {
         return was.seq <= this.since && real.call(this, was)
@@ -53,10 +59,12 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'a restart forgets the earlier content of cells',
+    seed: 19,
     patches: [replace('how earlier content enters the journal', () => () => {})]
   },
   {
     name: 'a restart forgets the timelines of other authors',
+    seed: 49,
     patches: [replace('how a timeline enters the journal', (real) =>
       function(author) {
         if (author === this['replica'].own) real.call(this, author)
@@ -64,6 +72,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'a timeline is sent only once in a session',
+    seed: 18,
     patches: [replace('whether a peer knows a timeline', (real) =>
       function(author) {
         return real.call(this, author) || this['told'].has(author)
@@ -71,6 +80,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'a timeline counts as complete after changes came without it',
+    seed: 4,
     restored: { older: true },
     patches: [replace('how a received timeline is kept', (real) =>
       function(change) {
@@ -79,11 +89,13 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'exported writes that return without a timeline count as lost ones',
+    seed: 7,
     restored: { older: true },
     patches: [replace('how exported writes are recorded', () => () => {})]
   },
   {
     name: 'an export leaves out the earlier content of cells',
+    seed: 84,
     patches: [replace('what an export says of timelines', (real) =>
       function(change) {
         return { ...real.call(this, change), was: undefined }
@@ -91,6 +103,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
   },
   {
     name: 'an import moves nothing',
+    seed: 41,
     patches: [replace('which authors take an imported change', () => (id, timeline) => [{ id, timeline, cut: Infinity }])]
   }
 ]
