@@ -128,16 +128,20 @@ export class Receiver {
     if (refused !== null) session.takeRefusals(refused)
     backlog.heldBack.acknowledge()
     for (const one of distances) this.#distance(one, peer)
-    const isClaim = claim !== null || partial
-    if (isClaim) peer.markClaimed()
-    const hasRecovered = isClaim && session.recovery.claimed(isAnswer, sent)
+    if (claim !== null || partial) this.#claimed(peer, isAnswer)
     // The peer's first vector is complete, so the catch-up can start.
     if (!more && !session.serving) {
       backlog.startFrom(peer.vector)
       session.serve(peer)
     }
     session.replica.listener.acknowledge(session)
-    if (!session.synced || hasRecovered || refused !== null || refusals.moved) session.review()
+    if (!session.synced || refused !== null || refusals.moved) session.review()
+  }
+
+  #claimed(peer: Peer, isFull: boolean): void {
+    const { session } = this
+    peer.markClaimed()
+    if (session.recovery.claimed(isFull, session.counts.changesIn)) session.review()
   }
 
   /** Handles the peer's number about an author's route (routes.ts). */

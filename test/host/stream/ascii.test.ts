@@ -28,7 +28,7 @@ function connect(ends: [Store, Codec][], chunkBytes: number): string[] {
   }
   const [near, far] = ends.map(([store, codec]) => ({ codec, stream: store.createStream() })) as [End, End]
   for (const [from, to] of [[near, far], [far, near]] as const) {
-    const bytes = (from.codec.stringify() as Through)(from.stream.source as pull.Source<unknown>) as pull.Source<string>
+    const bytes = (from.codec.stringify() as Through)(from.stream.source) as pull.Source<string>
     to.stream.sink((to.codec.parse() as Through)(pull(bytes, pull.map(chunksOf), pull.flatten())))
   }
   return texts
