@@ -59,6 +59,7 @@ export function rateLimitStore(store: BasicStore, options: RateLimitOptions = {}
         refund(counter(key), windowMs())
       } catch (error) {
         // Limiters refund in a listener of the response, where an error would end the process.
+        // oxlint-disable-next-line no-console -- Hono also runs where there is no process.emitWarning.
         if (!store.core.emitError(error)) console.warn(`pull-gossip: a rate limit could not refund a hit. ${String(error)}`)
       }
     },

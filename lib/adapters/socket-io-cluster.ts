@@ -52,7 +52,7 @@ export class Cluster {
     }
     core.on('disconnect', ({ host }) => this.roster.suspect(host))
     // A node skips the events that its first peer already holds, and that peer may do the same.
-    core.once('sync', () => this.#sayHello())
+    if (!core.peers().some(({ synced }) => synced)) core.once('sync', () => this.#sayHello())
     core.attach({ close: () => this.#close() })
     this.#sayHello()
     this.#beatRegularly()

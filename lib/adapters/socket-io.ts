@@ -2,15 +2,13 @@
  * Public API of `pull-gossip/socket.io`: an adapter that joins the Socket.IO servers of all nodes
  * in a network. Only this entry loads the package `socket.io-adapter`, which Socket.IO installs.
  */
-// A named import would fail with a SyntaxError where an old version is installed.
-import * as installed from 'socket.io-adapter'
 import type { Adapter } from 'socket.io-adapter'
 import type { EventMap } from '../host/bus/bus.js'
 import { check, checkOptions, coreRules, hasCalls, whole } from '../host/core/options.js'
 import { misuse } from '../base/errors.js'
 import type { GossipNode } from '../node/node.js'
 import { Cluster } from './socket-io-cluster.js'
-import { adapterClass } from './socket-io-namespace.js'
+import { isSupported, NamespaceAdapter, type Namespace } from './socket-io-namespace.js'
 
 /** The options of `createAdapter`. */
 export type AdapterOptions = {
@@ -34,15 +32,18 @@ export function createAdapter<E extends EventMap<E>>(node: GossipNode<E>, option
   checkOptions(options, { key: coreRules.net, heartbeatInterval: whole, heartbeatTimeout: whole }, 'createAdapter')
   const { key = 'socket.io', heartbeatInterval = 5_000, heartbeatTimeout = 10_000 } = options
   if (heartbeatTimeout <= heartbeatInterval) throw misuse('heartbeatTimeout must be longer than heartbeatInterval')
-  const { Adapter: Base } = installed as Partial<typeof installed>
-  if (Base === undefined || !hasCalls(Base.prototype, ['broadcastWithAck'])) {
-    throw misuse('createAdapter needs Socket.IO 4.5 or later, with socket.io-adapter 2.4 or later: upgrade socket.io')
-  }
+  if (!isSupported) throw misuse('createAdapter needs Socket.IO 4.5 or later, with socket.io-adapter 2.4: upgrade socket.io')
 
   const clusters = new WeakMap<object, Cluster>()
-  return adapterClass(Base, node.core.time, (server) => {
+  const clusterOf = ({ server }: Namespace): Cluster => {
+    if (server.opts?.connectionStateRecovery) throw misuse('this adapter keeps no sessions: remove connectionStateRecovery')
     const cluster = clusters.get(server) ?? new Cluster(node, { key, heartbeatInterval, heartbeatTimeout })
     clusters.set(server, cluster)
     return cluster
-  })
+  }
+  return class GossipAdapter extends NamespaceAdapter {
+    constructor(nsp: Namespace) {
+      super(nsp, clusterOf(nsp), node.core.time)
+    }
+  }
 }
