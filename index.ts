@@ -47,7 +47,7 @@ export type { Reading } from './lib/host/store/handles/listenable.js'
 export type { Check, Register, RegisterOptions } from './lib/host/store/handles/register.js'
 export type { CoreOptions, Debug, StreamOptions } from './lib/host/core/options.js'
 export type { SharedStoreOptions, StoreOptions } from './lib/host/store/options.js'
-export type { ChangeView } from './lib/host/store/changes.js'
+export type { ChangeView } from './lib/host/core/change-view.js'
 export type { PeerView, Statistics } from './lib/host/core/peer-view.js'
 export type { Time } from './lib/base/time.js'
 export type {

@@ -1,7 +1,7 @@
 /**
  * Counts the hits of a rate limit's keys, each in an expiring counter that only servers may read.
  */
-import { check, checkOptions, hasCalls, text } from '../host/core/options.js'
+import { check, checkOptions, hasCalls, text } from '../base/option-rules.js'
 import { misuse, shown } from '../base/errors.js'
 import { serverPrefix } from '../protocol/log/server-names.js'
 import { sha256 } from '../base/sha256.js'

@@ -4,7 +4,8 @@
  */
 import type { Adapter } from 'socket.io-adapter'
 import type { EventMap } from '../host/bus/bus.js'
-import { check, checkOptions, coreRules, hasCalls, whole } from '../host/core/options.js'
+import { check, checkOptions, hasCalls, whole } from '../base/option-rules.js'
+import { coreRules } from '../host/core/options.js'
 import { misuse } from '../base/errors.js'
 import type { GossipNode } from '../node/node.js'
 import { Cluster } from './socket-io-cluster.js'

@@ -7,7 +7,7 @@ export type Due = {
   /** The deadline, in milliseconds since 1970. */
   at: number
   /** The index in the heap; -1 if the entry is not in a heap. */
-  place: number
+  heapIndex: number
 }
 
 export class Deadlines<D extends Due> {
@@ -24,8 +24,8 @@ export class Deadlines<D extends Due> {
   /** Sets the deadline of an entry, and adds the entry if it is not in the heap. */
   set(due: D, at: number): void {
     due.at = at
-    if (due.place < 0) {
-      due.place = this.#heap.length
+    if (due.heapIndex < 0) {
+      due.heapIndex = this.#heap.length
       this.#heap.push(due)
     }
     this.#sift(due)
@@ -33,17 +33,17 @@ export class Deadlines<D extends Due> {
 
   /** Removes an entry; does nothing if the entry is not in the heap. */
   remove(due: D): void {
-    if (due.place < 0) return
+    if (due.heapIndex < 0) return
     const last = this.#heap.pop() as D
     if (last !== due) {
-      this.#put(last, due.place)
+      this.#put(last, due.heapIndex)
       this.#sift(last)
     }
-    due.place = -1
+    due.heapIndex = -1
   }
 
   #sift(due: D): void {
-    let i = due.place
+    let i = due.heapIndex
     for (let parent = (i - 1) >> 1; i > 0 && this.isBefore(due, this.#heap[parent] as D); parent = (i - 1) >> 1) {
       this.#put(this.#heap[parent] as D, i)
       i = parent
@@ -58,8 +58,8 @@ export class Deadlines<D extends Due> {
     this.#put(due, i)
   }
 
-  #put(due: D, place: number): void {
-    this.#heap[place] = due
-    due.place = place
+  #put(due: D, heapIndex: number): void {
+    this.#heap[heapIndex] = due
+    due.heapIndex = heapIndex
   }
 }

@@ -6,7 +6,7 @@ import { GossipError, isGossipError, shown, wrongOption } from '../base/errors.j
 import type { Durable, Journal } from '../protocol/persistence/journal.js'
 import { withLimits } from '../base/limits.js'
 import type { GivenLimits } from '../base/limits.js'
-import { checkKeys } from '../host/core/options.js'
+import { checkKeys } from '../base/option-rules.js'
 import { realTime } from '../base/time.js'
 import { FileJournal } from './file/file.js'
 import { Folder, makeFolder } from './file/folder.js'

@@ -8,7 +8,8 @@
  */
 import { Bus, type AnyEvents, type EventMap } from '../host/bus/bus.js'
 import type { Core } from '../host/core/core.js'
-import { check, checkOptions, flag, hostName, leaves, span, text } from '../host/core/options.js'
+import { check, checkOptions, flag, span, text } from '../base/option-rules.js'
+import { hostName, leaves } from '../host/core/options.js'
 import { Waiters } from '../base/wait.js'
 import { closedError, GossipError, misuse } from '../base/errors.js'
 import { skewedRegisters } from '../host/store/handles/skewed-registers.js'

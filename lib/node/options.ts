@@ -3,7 +3,8 @@
  */
 import type { Core } from '../host/core/core.js'
 import { createCore } from '../host/core/create.js'
-import { checkOptions, flag, type CoreOptions, type Rule, type Rules } from '../host/core/options.js'
+import { checkOptions, flag, type Rule, type Rules } from '../base/option-rules.js'
+import type { CoreOptions } from '../host/core/options.js'
 import { GossipError, misuse } from '../base/errors.js'
 import type { Journal } from '../protocol/persistence/journal.js'
 import { isObject } from '../base/json.js'

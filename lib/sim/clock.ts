@@ -43,11 +43,11 @@ export class VirtualClock implements Time {
   after(ms: number, run: () => void): () => void {
     if (!(ms >= 0)) throw new Error(`the delay of a timer must be at least 0 ms, not ${ms}`)
     this.made += 1
-    const timer: Timer = { at: 0, place: -1, order: this.made, run }
+    const timer: Timer = { at: 0, heapIndex: -1, order: this.made, run }
     this.timers.set(timer, this.moment + ms)
     this.waiting += 1
     return () => {
-      if (timer.place >= 0) this.waiting -= 1
+      if (timer.heapIndex >= 0) this.waiting -= 1
       this.timers.remove(timer)
     }
   }

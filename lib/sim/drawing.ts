@@ -4,7 +4,7 @@
  * Hosts are on a circle, or on rings around the writer if there are many. Lines are links. Colours
  * show the hop count or the arrival time. The same run produces the same picture.
  */
-import type { ChangeView } from '../host/store/changes.js'
+import type { ChangeView } from '../host/core/change-view.js'
 import type { Network } from './network.js'
 import type { Report } from './report.js'
 

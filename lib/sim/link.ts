@@ -3,7 +3,8 @@
  */
 import { GossipError } from '../base/errors.js'
 import type { Source } from '../base/pull.js'
-import { checkKeys, type StreamOptions } from '../host/core/options.js'
+import { checkKeys } from '../base/option-rules.js'
+import type { StreamOptions } from '../host/core/options.js'
 import { doubleline } from '../protocol/wire/codec.js'
 import type { Frame } from '../protocol/wire/message.js'
 import type { Chance } from './chance.js'

@@ -9,7 +9,7 @@
 import { GossipError, shown } from '../base/errors.js'
 import { limits as usual, withLimits } from '../base/limits.js'
 import type { GivenLimits, Limits } from '../base/limits.js'
-import { checkKeys } from '../host/core/options.js'
+import { checkKeys } from '../base/option-rules.js'
 import { checkNumber } from './check-number.js'
 import type { SimHost } from './host.js'
 import type { LinkOptions, Notice, SimLink } from './link.js'

@@ -4,7 +4,7 @@
 import { isatty } from 'node:tty'
 import type { Command } from 'commander'
 import type { Doubt } from '../../lib/host/core/coherence.js'
-import type { ChangeView } from '../../lib/host/store/changes.js'
+import type { ChangeView } from '../../lib/host/core/change-view.js'
 import { flag } from '../common/flags.js'
 import { figure, plain, shownValue } from '../common/text.js'
 import { asks, begin, type AskFlags } from './shared.js'

@@ -12,7 +12,7 @@ type Thing = Due & { name: number }
 type Step = { what: 'set' | 'remove'; name: number; at: number } | { what: 'takeFirst' }
 
 function thing(name: number): Thing {
-  return { name, at: Infinity, place: -1 }
+  return { name, at: Infinity, heapIndex: -1 }
 }
 
 /**
@@ -57,9 +57,9 @@ class Pair {
   get agree(): boolean {
     const { heap, list, things } = this
     if (heap.first?.at !== list[0]?.at || (heap.first !== undefined && !list.includes(heap.first))) return false
-    const places = new Set(list.map(({ place }) => place))
-    return places.size === list.length && [...places].every((place) => place >= 0 && place < list.length) &&
-      things.every((one) => list.includes(one) || one.place === -1)
+    const places = new Set(list.map(({ heapIndex }) => heapIndex))
+    return places.size === list.length && [...places].every((heapIndex) => heapIndex >= 0 && heapIndex < list.length) &&
+      things.every((one) => list.includes(one) || one.heapIndex === -1)
   }
 
   /** Removes all remaining entries, in the order of the heap. */
@@ -104,7 +104,7 @@ test('matches a sorted array after random steps, and yields each remaining entry
         const drained = pair.drain()
         return JSON.stringify(drained.map(({ at }) => at)) === JSON.stringify(expected) &&
           new Set(drained).size === drained.length &&
-          drained.every(({ place }) => place === -1) && pair.heap.first === undefined
+          drained.every(({ heapIndex }) => heapIndex === -1) && pair.heap.first === undefined
       }),
       1_000
     )
@@ -136,7 +136,7 @@ test('ignores the removal of an absent entry, and accepts a removed entry again'
   heap.remove(other)
   heap.remove(one)
   heap.remove(one)
-  t.deepEqual([heap.first, one.place], [undefined, -1])
+  t.deepEqual([heap.first, one.heapIndex], [undefined, -1])
   heap.set(one, 7)
   heap.set(other, 7)
   t.ok(heap.first === one || heap.first === other, 'of two that are due at one moment either comes first')
@@ -151,7 +151,7 @@ test('orders entries with equal deadlines by a custom order when it has one', (t
       const heap = new Deadlines<Thing>((a, b) => a.at < b.at || (a.at === b.at && a.name < b.name))
       const things = Array.from({ length: 20 }, (_, i) => thing(i))
       for (const [name, at] of sets) heap.set(things[name] as Thing, at)
-      const left = things.filter(({ place }) => place >= 0).sort((a, b) => a.at - b.at || a.name - b.name)
+      const left = things.filter(({ heapIndex }) => heapIndex >= 0).sort((a, b) => a.at - b.at || a.name - b.name)
       for (const one of left) {
         if (heap.first !== one) return false
         heap.remove(one)

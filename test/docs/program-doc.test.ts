@@ -73,7 +73,9 @@ test('docs/http.md names every parameter and status, and only existing routes', 
       `${method} ${path}`
     )
   }
-  const sources = readdirSync(new URL('program/http/routes', root)).map((name) => text(`program/http/routes/${name}`)).join('\n')
+  const sources = readdirSync(new URL('program/http', root), { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.ts')
+  ).map((name) => text(`program/http/${name}`)).join('\n')
   const parameters = [...sources.matchAll(/new Query\([^[]*\[(.*?)\]/g)].flatMap(([, names = '']) => names.match(/\w+/g) ?? [])
   for (const name of new Set(parameters)) t.ok(new RegExp(`[\`?&]${name}[\`=]`).test(page), `the parameter ${name}`)
   const statuses = (given: string): string[] => [...new Set(given.match(/\b(?:4\d\d|50\d)\b/g))].sort()

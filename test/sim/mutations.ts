@@ -1,7 +1,7 @@
 /**
  * Lists the planted bugs (mutations) of the simulator, and searches for a history that finds one.
  *
- * A mutation is a plausible but wrong rule at a named place (places.ts). If no history finds it, a check or a sort of
+ * A mutation is a plausible but wrong rule at a named spot (spots.ts). If no history finds it, a check or a sort of
  * history is missing. The folder `mutations` has a list for each part of the library.
  */
 import { auditMutations } from './mutations/antientropy.js'

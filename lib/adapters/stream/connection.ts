@@ -4,7 +4,7 @@
 import { GossipError, isGossipError, shown } from '../../base/errors.js'
 import { encoder } from '../../base/json.js'
 import type { Duplex, Source } from '../../base/pull.js'
-import { checkOptions, whole } from '../../host/core/options.js'
+import { checkOptions, whole } from '../../base/option-rules.js'
 import { none, through, type Step } from '../../protocol/wire/through.js'
 import { broken, type Connection } from '../../transport/connection.js'
 import { Pacer } from './pacer.js'

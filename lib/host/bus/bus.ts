@@ -7,7 +7,8 @@
  */
 import type { Core } from '../core/core.js'
 import type { SettledOptions } from '../core/ack-waiter.js'
-import { call, check, leaves, text } from '../core/options.js'
+import { call, check, text } from '../../base/option-rules.js'
+import { leaves } from '../core/options.js'
 import type { CloseOptions, StreamOptions } from '../core/options.js'
 import type { CoreSubscriber, PeerListeners } from '../core/subscriber.js'
 import { TopicChannel } from './topic-channel.js'

@@ -2,7 +2,8 @@
  * Defines the options of a flood.
  */
 import type { Core } from '../core/core.js'
-import { call, coreRules, flag, whole, without } from '../core/options.js'
+import { call, flag, whole, without } from '../../base/option-rules.js'
+import { coreRules } from '../core/options.js'
 import type { CoreOptions } from '../core/options.js'
 import type { Factory, OwnOrShared } from '../core/shared-core.js'
 import type { Gap } from '../../protocol/events/topic-readers.js'

@@ -33,24 +33,24 @@ export class KeptMessages {
   add(event: Change, message: Json, id: string | null): void {
     const key = this.nextKey()
     this.messages[key] = frozen(message)
-    this.keys.set(placeOf(event), { key, id })
+    this.keys.set(changeIdOf(event), { key, id })
     if (id !== null) this.ids.add(id)
   }
 
   /** Records that the message of `event` now belongs to the event `now`. */
   move(event: Change, now: Change): void {
-    const known = this.keys.get(placeOf(event))
+    const known = this.keys.get(changeIdOf(event))
     if (known === undefined) return
-    this.keys.delete(placeOf(event))
-    this.keys.set(placeOf(now), known)
+    this.keys.delete(changeIdOf(event))
+    this.keys.set(changeIdOf(now), known)
   }
 
   /** Removes the message of an event; returns whether it was kept. */
   remove(event: Change): boolean {
-    const place = placeOf(event)
-    const known = this.keys.get(place)
+    const changeId = changeIdOf(event)
+    const known = this.keys.get(changeId)
     if (known === undefined) return false
-    this.keys.delete(place)
+    this.keys.delete(changeId)
     delete this.messages[known.key]
     if (known.id !== null) this.ids.delete(known.id)
     return true
@@ -68,7 +68,7 @@ export class KeptMessages {
   }
 }
 
-function placeOf({ author, seq }: Change): string {
+function changeIdOf({ author, seq }: Change): string {
   return `${author.number} ${seq}`
 }
 

@@ -2,7 +2,8 @@
  * Defines and validates the options of a bus. Names and defaults follow the package verbose.
  */
 import type { Core } from '../core/core.js'
-import { coreRules, flag, hostOf, whole, without } from '../core/options.js'
+import { flag, whole, without } from '../../base/option-rules.js'
+import { coreRules, hostOf } from '../core/options.js'
 import type { CoreOptions } from '../core/options.js'
 import type { Factory } from '../core/shared-core.js'
 import { limits as defaults } from '../../base/limits.js'

@@ -8,7 +8,8 @@ import type { Replica } from '../../protocol/replica/replica.js'
 import type { Seq } from '../../protocol/log/seq-set.js'
 import type { Time } from '../../base/time.js'
 import { areEnough } from './coherence.js'
-import { peerCount, type Rule } from './options.js'
+import type { Rule } from '../../base/option-rules.js'
+import { peerCount } from './options.js'
 import { Waiters } from '../../base/wait.js'
 
 /** The options of `settled`. */

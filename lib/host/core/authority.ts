@@ -5,7 +5,7 @@ import { sessionError, untold } from '../../base/errors.js'
 import type { KeyCheck } from '../../protocol/sync/access.js'
 import { Permit } from '../../protocol/sync/access.js'
 import type { Rights } from '../../protocol/sync/access.js'
-import { check, checkOptions, flag, type Rule, type Rules } from './options.js'
+import { check, checkOptions, flag, type Rule, type Rules } from '../../base/option-rules.js'
 
 /** A peer that asks for access. */
 export type Stranger = {

@@ -2,7 +2,8 @@
  * Creates cores that have all optional features (see `parts.ts`), for the main entry and for nodes.
  */
 import { Core } from './core.js'
-import { checkOptions, coreRules } from './options.js'
+import { checkOptions } from '../../base/option-rules.js'
+import { coreRules } from './options.js'
 import type { CoreOptions } from './options.js'
 import { access, audits, bounds, events, journals, members, nodes, values } from './parts.js'
 

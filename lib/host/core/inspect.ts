@@ -5,6 +5,7 @@ import { limits, type Limits } from '../../base/limits.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
 import type { Name, Names } from '../../protocol/log/names.js'
+import { viewOf, type ChangeView } from './change-view.js'
 import type { Core } from './core.js'
 import type { SessionStream } from './session-stream.js'
 
@@ -30,6 +31,10 @@ export function authorsOf(core: Core): { own: Author; all: Iterable<Author>; mov
 /** The position of the newest change. */
 export function endOf(core: Core): number {
   return core.replica.log.end
+}
+
+export function viewOfChange(core: Core, change: Change): ChangeView {
+  return viewOf(core.replica, change)
 }
 
 /** Visits the changes that arrived after a position, until `each` returns false. */

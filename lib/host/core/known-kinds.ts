@@ -11,7 +11,7 @@ import type { Kind } from '../../protocol/kinds/kind.js'
 import { integer } from '../../protocol/kinds/numbers.js'
 import type { Numbers } from '../../protocol/kinds/numbers.js'
 import type { Limits } from '../../base/limits.js'
-import { check, hasCalls, type Rule } from './options.js'
+import { check, hasCalls, type Rule } from '../../base/option-rules.js'
 
 /** A kind that must be passed in the option `kinds`, such as `budget` of `pull-gossip/kinds`. */
 export interface AddedKind {

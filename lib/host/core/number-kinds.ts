@@ -10,7 +10,7 @@ import type { Numbers } from '../../protocol/kinds/numbers.js'
 import { limits } from '../../base/limits.js'
 import type { Limits } from '../../base/limits.js'
 import { plainCounters, type Counters } from './known-kinds.js'
-import { call, check, type Rule } from './options.js'
+import { call, check, type Rule } from '../../base/option-rules.js'
 
 /** Creates a host's counter kinds: `integer`, `bigint`, and one for each entry of `numbers`. */
 export function countersOf(bounds: Limits, numbers: readonly Numbers<unknown>[]): Counters {

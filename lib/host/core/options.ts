@@ -1,7 +1,7 @@
 /**
- * Defines the options of cores and streams, and the functions that validate all options.
+ * Defines and validates the options of cores and streams.
  */
-import { misuse, shown, wrongOption } from '../../base/errors.js'
+import { misuse } from '../../base/errors.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
 import { isObject } from '../../base/json.js'
@@ -9,6 +9,7 @@ import type { Numbers } from '../../protocol/kinds/numbers.js'
 import { isWhole, tokenBytesMax } from '../../base/limits.js'
 import type { GivenLimits } from '../../base/limits.js'
 import { isHost } from '../../protocol/log/author.js'
+import { type Rule, type Rules, call, flag, span, hasCalls, check, checkOptions, checkValues } from '../../base/option-rules.js'
 import type { Time } from '../../base/time.js'
 import { isToken } from '../../protocol/wire/checks.js'
 import type { Authorize } from './authority.js'
@@ -117,22 +118,6 @@ export type CloseOptions = {
   leave?: boolean | undefined
 }
 
-/** A validation rule: its description for error messages, and its test. */
-export type Rule = readonly [must: string, fits: (value: unknown) => boolean]
-
-/**
- * The table of a call's options: one rule for each field of the options type, or null if the value
- * is validated where it is used. The compiler rejects a table that lacks a field.
- */
-export type Rules<Options> = Readonly<Record<keyof Options, Rule | null>>
-
-type AnyRules = Readonly<Record<string, Rule | null>>
-
-export const call: Rule = ['a function', (value) => typeof value === 'function']
-export const text: Rule = ['a string', (value) => typeof value === 'string']
-export const flag: Rule = ['true or false', (value) => typeof value === 'boolean']
-export const span: Rule = ['a number of milliseconds', (value) => Number.isFinite(value) && (value as number) >= 0]
-export const whole: Rule = ['a whole number above zero', isWhole]
 /** The number of peers to wait for. */
 export const peerCount: Rule = ["'all' or a whole number above zero", (value) => value === 'all' || isWhole(value)]
 const list: Rule = ['an array', Array.isArray]
@@ -161,11 +146,6 @@ export const coreRules = {
   time: ['an object with the functions now, soon and after', (value) => hasCalls(value, ['now', 'soon', 'after'])]
 } as const satisfies Rules<CoreOptions>
 
-/** Returns a table of options without some names. */
-export function without<Table extends AnyRules, Name extends keyof Table>(rules: Table, ...names: Name[]): Omit<Table, Name> {
-  return Object.fromEntries(Object.entries(rules).filter(([name]) => !names.includes(name as Name))) as Omit<Table, Name>
-}
-
 const streamRules = {
   id: ['a string', (value) => typeof value === 'string' || typeof value === 'number'],
   host: hostName,
@@ -175,42 +155,6 @@ const streamRules = {
   delayMs: span,
   onEnd: call
 } as const satisfies Rules<StreamOptions>
-
-/** Whether a value has methods with these names. */
-export function hasCalls(value: unknown, calls: readonly string[]): boolean {
-  return isObject(value) && calls.every((name) => typeof value[name] === 'function')
-}
-
-/** Validates one value. `name` is used in the error message. */
-export function check(name: string, [must, fits]: Rule, value: unknown): void {
-  if (!fits(value)) throw wrongOption(name, must, value)
-}
-
-/** Refuses unknown option names. A misspelt option would otherwise be ignored silently. */
-export function checkKeys(given: unknown, known: readonly string[], callee: string): void {
-  if (!isObject(given)) throw misuse(`${callee} takes an object of options, not ${shown(given)}`)
-  for (const key of Object.keys(given)) {
-    if (!known.includes(key)) throw misuse(`${callee} has no option ${shown(key)}; it has ${known.join(', ')}`)
-  }
-}
-
-/**
- * Validates the options of a call: each name must be in the table, and each value must fit its rule
- * or be undefined.
- *
- * @throws GossipError `ERR_OPTION`
- */
-export function checkOptions<Options extends object>(given: Options, rules: Rules<Options>, callee: string): void {
-  checkKeys(given, Object.keys(rules), callee)
-  checkValues(given, rules)
-}
-
-function checkValues(given: object, rules: AnyRules): void {
-  for (const [name, rule] of Object.entries(rules)) {
-    const value = (given as Record<string, unknown>)[name]
-    if (value !== undefined && rule !== null) check(name, rule, value)
-  }
-}
 
 /** Validates the values of a core's options, but not their names. */
 export function checkCore(options: CoreOptions): void {

@@ -7,7 +7,8 @@ import { isDeletable, markerKindOf } from '../../protocol/log/marker-names.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { areEnough } from './coherence.js'
 import type { Core } from './core.js'
-import { check, checkOptions, peerCount, span } from './options.js'
+import { check, checkOptions, span } from '../../base/option-rules.js'
+import { peerCount } from './options.js'
 
 /** The result of comparing one name with one peer. */
 export type Proof = {

@@ -2,7 +2,7 @@
  * Chooses the core of a store, bus or flood: a shared one (the option `gossip`), or its own.
  */
 import type { Core } from './core.js'
-import { checkOptions, hasCalls, type Rule, type Rules } from './options.js'
+import { checkOptions, hasCalls, type Rule, type Rules } from '../../base/option-rules.js'
 
 /**
  * The options of a factory such as `createStore`: `Own` if it creates its core, `Shared` if it gets

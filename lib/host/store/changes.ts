@@ -5,47 +5,12 @@
  * newest change, and uses no extra memory.
  */
 import { secondRead } from '../../base/errors.js'
-import type { Replica } from '../../protocol/replica/replica.js'
-import type { Json } from '../../base/json.js'
 import { eventKind } from '../../protocol/kinds/event.js'
 import type { Change } from '../../protocol/log/change.js'
-import { shownExpire } from '../../protocol/log/expire-time.js'
 import { ignore, type Abort, type Source, type SourceCallback } from '../../base/pull.js'
+import { viewOf, type ChangeView } from '../core/change-view.js'
 import type { BasicStore } from './basic-store.js'
 import { anyName } from './listeners.js'
-
-/** The public view of a change. */
-export type ChangeView = {
-  /** The author, as `host~life`. */
-  author: string
-  /** The author's host. */
-  host: string
-  /** The change's number among the author's changes. */
-  seq: number
-  kind: string
-  name: string
-  /** The part of the name that has changed; empty for counters. */
-  part: string
-  /** The expiry that the change sets, in milliseconds since 1970; null if it sets none. */
-  expire: number | 'never' | null
-  /** The body as on the wire. For a counter, the author's `[plus, minus]`. */
-  body: Json
-}
-
-/** Creates the public view of a change. */
-export function viewOf(replica: Replica, { author, seq, name, part, expire, body }: Change): ChangeView {
-  const given = replica.kind(name.kind).encode(body, part)
-  return {
-    author: author.id,
-    host: author.host,
-    seq,
-    kind: name.kind,
-    name: name.text,
-    part,
-    expire: shownExpire(expire),
-    body: given
-  }
-}
 
 /**
  * Reads the log from a position, and waits for more while `isLive()`. Skips events, which belong to

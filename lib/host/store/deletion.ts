@@ -11,7 +11,7 @@ import { planDeletion, type Planned } from '../../protocol/replica/deletion.js'
 import { isListed } from '../../protocol/replica/listing.js'
 import { growth } from '../../protocol/replica/quota.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import { check, checkOptions, text, type Rule } from '../core/options.js'
+import { check, checkOptions, text, type Rule } from '../../base/option-rules.js'
 import type { BasicStore } from './basic-store.js'
 import { turnOf } from './names.js'
 

@@ -10,7 +10,7 @@ import { notSentReasons, whyNotSent, type NotSentReason } from '../../protocol/s
 import type { Json } from '../../base/json.js'
 import { shownExpire } from '../../protocol/log/expire-time.js'
 import type { Change } from '../../protocol/log/change.js'
-import { viewOf } from './changes.js'
+import { viewOf } from '../core/change-view.js'
 
 /** A snapshot of one name of one kind. */
 export type Explanation = {

@@ -4,7 +4,7 @@
  * It writes each cell's newest change, in order of arrival. So an export can be resumed or updated
  * from a position. A cell that has changed since then is written again, and the newer change wins.
  */
-import { hasCalls } from '../core/options.js'
+import { hasCalls } from '../../base/option-rules.js'
 import { promiseOf } from '../core/journal-closer.js'
 import { GossipError, wrongOption } from '../../base/errors.js'
 import type { Replica } from '../../protocol/replica/replica.js'

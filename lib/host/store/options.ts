@@ -2,7 +2,8 @@
  * Defines the options of a store.
  */
 import type { Core } from '../core/core.js'
-import { coreRules, type CoreOptions, type Rules } from '../core/options.js'
+import type { Rules } from '../../base/option-rules.js'
+import { coreRules, type CoreOptions } from '../core/options.js'
 import type { Factory, OwnOrShared } from '../core/shared-core.js'
 
 /** The options for a store's names. */

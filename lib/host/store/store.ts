@@ -5,7 +5,7 @@
  * Most calls are in `BasicStore`. This class adds those that are too large for every page to load.
  */
 import { createCore } from '../core/create.js'
-import { call, check, checkOptions } from '../core/options.js'
+import { call, check, checkOptions } from '../../base/option-rules.js'
 import { closedError } from '../../base/errors.js'
 import { isCount } from '../../base/limits.js'
 import { isObject, type Json } from '../../base/json.js'

@@ -2,7 +2,7 @@
  * Public API of `pull-gossip/level`: journals in abstract-level databases, such as classic-level on
  * Node and browser-level in browsers.
  */
-import { checkKeys } from '../../host/core/options.js'
+import { checkKeys } from '../../base/option-rules.js'
 import { GossipError, shown } from '../../base/errors.js'
 import type { Durable, Journal } from '../../protocol/persistence/journal.js'
 import { withLimits } from '../../base/limits.js'

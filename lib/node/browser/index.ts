@@ -3,8 +3,10 @@
  * exports that it uses.
  */
 import type { Parts } from '../../host/core/parts.js'
-import { checkOptions, coreRules } from '../../host/core/options.js'
-import type { CoreOptions, Rules } from '../../host/core/options.js'
+import { checkOptions } from '../../base/option-rules.js'
+import { coreRules } from '../../host/core/options.js'
+import type { Rules } from '../../base/option-rules.js'
+import type { CoreOptions } from '../../host/core/options.js'
 import { misuse } from '../../base/errors.js'
 import { realTime } from '../../base/time.js'
 import { watchWakes } from '../../base/wake.js'

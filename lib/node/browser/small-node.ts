@@ -7,7 +7,8 @@
  */
 import type { Core } from '../../host/core/core.js'
 import type { PeerEvents } from '../../host/core/events.js'
-import { checkOptions, span, type CloseOptions } from '../../host/core/options.js'
+import { checkOptions, span } from '../../base/option-rules.js'
+import type { CloseOptions } from '../../host/core/options.js'
 import type { PeerView } from '../../host/core/peer-view.js'
 import { Waiters } from '../../base/wait.js'
 import { Emitter } from '../../base/emitter.js'

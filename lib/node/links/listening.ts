@@ -1,7 +1,7 @@
 /**
  * Opens and closes the listeners of a node, and passes their connections to its links.
  */
-import { hasCalls } from '../../host/core/options.js'
+import { hasCalls } from '../../base/option-rules.js'
 import { misuse, type GossipError } from '../../base/errors.js'
 import { uriBytesMax, urisMax } from '../../base/limits.js'
 import { exceeds } from '../../base/utf8.js'

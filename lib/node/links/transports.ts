@@ -1,7 +1,7 @@
 /**
  * Finds the transport for an address, and validates addresses and connections.
  */
-import { hasCalls } from '../../host/core/options.js'
+import { hasCalls } from '../../base/option-rules.js'
 import { misuse, shown } from '../../base/errors.js'
 import type { Connection } from '../../transport/connection.js'
 import { race } from '../../transport/race.js'

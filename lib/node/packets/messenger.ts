@@ -1,7 +1,8 @@
 /**
  * Implements the part of `GossipNode` that talks to single hosts: packets, questions and answers.
  */
-import { call, check, coreRules } from '../../host/core/options.js'
+import { call, check } from '../../base/option-rules.js'
+import { coreRules } from '../../host/core/options.js'
 import type { PendingPacket } from './outbox.js'
 import { Emitter } from '../../base/emitter.js'
 import { wrongOption } from '../../base/errors.js'

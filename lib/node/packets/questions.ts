@@ -3,7 +3,7 @@
  *
  * A question is sent at most once. Without an answer, the asker cannot know whether it arrived.
  */
-import { check, checkOptions, span, text } from '../../host/core/options.js'
+import { check, checkOptions, span, text } from '../../base/option-rules.js'
 import type { Core } from '../../host/core/core.js'
 import type { PendingPacket } from './outbox.js'
 import { GossipError } from '../../base/errors.js'

@@ -48,16 +48,16 @@ export class Readers {
    * The settings of each reader. A reader receives only events that entered the log after the
    * position `after`. With `echo` it also receives this host's events.
    */
-  private readonly places = new Map<TopicReader, { echo: boolean; after: number }>()
+  private readonly cursors = new Map<TopicReader, { echo: boolean; after: number }>()
 
   constructor(private readonly topic: Topic) {}
 
   get size(): number {
-    return this.places.size
+    return this.cursors.size
   }
 
   [Symbol.iterator](): IterableIterator<TopicReader> {
-    return this.places.keys()
+    return this.cursors.keys()
   }
 
   /**
@@ -68,16 +68,16 @@ export class Readers {
    * also receives those that are still held. Events that still await delivery go to all readers.
    */
   add(reader: TopicReader, { replay, echo }: DeliveryOptions, isResuming: boolean, awaits: (event: Change) => boolean): void {
-    const { places, topic, topic: { replica: { own, log: { end }, soon } } } = this
-    const place = { echo, after: places.size === 0 || isResuming ? 0 : end }
-    places.set(reader, place)
+    const { cursors, topic, topic: { replica: { own, log: { end }, soon } } } = this
+    const cursor = { echo, after: cursors.size === 0 || isResuming ? 0 : end }
+    cursors.set(reader, cursor)
     if (isResuming) {
       topic.after(topic.from, (event) => {
         const { author, part } = event
         if (author === own ? echo : Number(part) <= (topic.progress.get(author.id)?.number ?? 0)) reader.recall?.(event)
       })
     }
-    if (!replay || place.after === 0) return
+    if (!replay || cursor.after === 0) return
     soon(() => {
       const events: Change[] = []
       topic.after(0, (event) => {
@@ -85,25 +85,25 @@ export class Readers {
       })
       events.sort((a, b) => Number(a.part) - Number(b.part))
       this.#replay(reader, events)
-      place.after = 0
+      cursor.after = 0
     })
   }
 
   remove(reader: TopicReader): void {
-    this.places.delete(reader)
+    this.cursors.delete(reader)
   }
 
   /** Delivers the next event to the readers. */
   hear(event: Change): void {
     const isOwn = event.author === this.topic.replica.own
-    for (const [reader, { echo, after }] of this.places) if (event.arrival > after && (echo || !isOwn)) reader.hear(event)
+    for (const [reader, { echo, after }] of this.cursors) if (event.arrival > after && (echo || !isOwn)) reader.hear(event)
   }
 
   /** Delivers sorted events to one reader, and reports the gaps between them. */
   #replay(reader: TopicReader, events: readonly Change[]): void {
     const lastNumbers = new Map<Author, number>()
     for (const event of events) {
-      if (!this.places.has(reader)) return
+      if (!this.cursors.has(reader)) return
       const { author } = event
       const [from, number] = [(lastNumbers.get(author) ?? 0) + 1, Number(event.part)]
       if (number > from) reader.gap({ host: author.host, author: author.id, from, to: number - 1 })

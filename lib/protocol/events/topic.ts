@@ -193,7 +193,7 @@ export class Topic {
     this.droppedTo.set(author.id, Math.max(seq, this.droppedTo.get(author.id) ?? 0))
     author.spent = Math.max(author.spent, seq)
     author.spentUntil = Math.max(author.spentUntil, until)
-    if (author.place < 0) this.replica.lifetimes.schedule(author, author.spentUntil)
+    if (author.heapIndex < 0) this.replica.lifetimes.schedule(author, author.spentUntil)
     this.note('s', author.id)
   }
 

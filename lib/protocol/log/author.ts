@@ -54,7 +54,7 @@ export class Author implements Due {
   older: Author | null = null
   /** When to check whether the author can be forgotten, and its index in the `Deadlines` heap. */
   at = Infinity
-  place = -1
+  heapIndex = -1
   /** The hash of `id`, for checksums; null until it is first needed. */
   lanes: Sum | null = null
   /** The starts in which the author wrote; null if they are unknown, or its host has no journal. */

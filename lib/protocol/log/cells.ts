@@ -10,7 +10,7 @@ import { dropped, noRow, type Change, type Origin } from './change.js'
 import type { Expire } from './expire-time.js'
 import type { Seq } from './seq-set.js'
 import type { Name, Names } from './names.js'
-import { Block, blockBits, blockRows, newColumn, placeOf, Rows } from './rows.js'
+import { Block, blockBits, blockRows, newColumn, offsetOf, Rows } from './rows.js'
 
 /**
  * The columns of 1,024 cells. To save memory, a column exists only once it is needed.
@@ -130,14 +130,14 @@ export class Cells extends Rows<CellBlock, Cell> {
   /** The cell in a row. Consecutive calls for the same row return the same object. */
   at(row: number): Cell {
     if (this.#cached?.row === row) return this.#cached
-    return this.#cached = new Cell(this, this.blocks[row >> blockBits] as CellBlock, placeOf(row))
+    return this.#cached = new Cell(this, this.blocks[row >> blockBits] as CellBlock, offsetOf(row))
   }
 
   /** Adds a cell to a name. In the name's linked list, it comes before the cell in row `next`. */
   add(author: Author, name: Name, part: string, next: number): Cell {
     const row = this.take()
     const block = this.blocks[row >> blockBits] as CellBlock
-    const i = placeOf(row)
+    const i = offsetOf(row)
     if (block.used === 1) {
       block.bodies.length = blockRows
       block.author = author
@@ -150,7 +150,7 @@ export class Cells extends Rows<CellBlock, Cell> {
   }
 
   bodyIn(row: number): unknown {
-    return (this.blocks[row >> blockBits] as CellBlock).bodies[placeOf(row)]
+    return (this.blocks[row >> blockBits] as CellBlock).bodies[offsetOf(row)]
   }
 
   /**
@@ -159,7 +159,7 @@ export class Cells extends Rows<CellBlock, Cell> {
    */
   rankIn(row: number, author: Author | null): number {
     const block = this.blocks[row >> blockBits] as CellBlock
-    const i = placeOf(row)
+    const i = offsetOf(row)
     if (block.used <= i || (block.origins?.[i] ?? block.origin) === dropped) return 0
     if (author === null) return block.arrivals?.[i] ?? block.arrival + i
     return (block.authors?.[i] ?? block.author) === author ? block.seqs?.[i] ?? block.seq + i : 0

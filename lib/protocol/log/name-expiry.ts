@@ -28,7 +28,7 @@ export class Expiry implements Due {
    * heap.
    */
   at = Infinity
-  place = -1
+  heapIndex = -1
   /** The name's contribution to the checksums. Only the checksum code reads it. */
   counted: object | null = null
 

@@ -7,7 +7,7 @@
  * probing with backward-shift deletion (Knuth, TAOCP 3, 6.4 R).
  */
 import type { Group, Names } from './names.js'
-import { blockBits, placeOf } from './rows.js'
+import { blockBits, offsetOf } from './rows.js'
 
 const segmentSlots = 1_024
 
@@ -65,7 +65,7 @@ export class NameHashTable {
       if (slots[i] !== hash) continue
       const row = (slots[i + 1] as number) - 1
       const block = this.names.blocks[row >> blockBits]
-      if (block?.texts.has(placeOf(row), text) === true && (block.groups?.[placeOf(row)] ?? block.group) === group) return row
+      if (block?.texts.has(offsetOf(row), text) === true && (block.groups?.[offsetOf(row)] ?? block.group) === group) return row
     }
     return -1
   }

@@ -14,7 +14,7 @@ import { Cells, type Cell } from './cells.js'
 import { noRow } from './change.js'
 import { hashOf } from '../../base/siphash.js'
 import type { HashKey } from '../../base/siphash.js'
-import { Block, blockBits, blockRows, newColumn, placeOf, Rows } from './rows.js'
+import { Block, blockBits, blockRows, newColumn, offsetOf, Rows } from './rows.js'
 import { NameHashTable } from './name-hash-table.js'
 import { Expiry } from './name-expiry.js'
 import { twinKindOf } from './marker-names.js'
@@ -241,7 +241,7 @@ export class Names extends Rows<NameBlock, Name> {
   at(row: number, text?: string): Name {
     if (this.#cached?.row === row) return this.#cached
     const block = this.blocks[row >> blockBits] as NameBlock
-    const i = placeOf(row)
+    const i = offsetOf(row)
     return this.#cached = new Name(this, block, i, groupIn(block, i).kind, text ?? block.texts.at(i))
   }
 
@@ -275,7 +275,7 @@ export class Names extends Rows<NameBlock, Name> {
     const group = this.#group as Group
     const row = this.take()
     const block = this.blocks[row >> blockBits] as NameBlock
-    const i = placeOf(row)
+    const i = offsetOf(row)
     this.made += 1
     this.hasServerName ||= isServerName(text)
     if (block.used === 1) {
@@ -303,9 +303,9 @@ export class Names extends Rows<NameBlock, Name> {
     if (this.find(kind, text)?.row !== row) return
     this.hashTable.remove(this.#hash, row)
     const block = this.blocks[row >> blockBits] as NameBlock
-    const twinRow = block.twins?.[placeOf(row)] ?? noRow
+    const twinRow = block.twins?.[offsetOf(row)] ?? noRow
     if (twinRow !== noRow) { for (const one of [row, twinRow]) this.#setTwin(one, noRow) }
-    block.firsts[placeOf(row)] = removed
+    block.firsts[offsetOf(row)] = removed
     this.#row = noRow
     this.removedRows.push(row)
   }
@@ -320,7 +320,7 @@ export class Names extends Rows<NameBlock, Name> {
   }
 
   #setTwin(row: number, twinRow: number): void {
-    ;((this.blocks[row >> blockBits] as NameBlock).twins ??= newColumn())[placeOf(row)] = twinRow
+    ;((this.blocks[row >> blockBits] as NameBlock).twins ??= newColumn())[offsetOf(row)] = twinRow
   }
 
   protected clear(block: NameBlock, i: number): void {

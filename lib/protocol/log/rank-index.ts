@@ -107,7 +107,7 @@ export class RankIndex<Change> {
   after(rank: number, each: (change: Change) => boolean): boolean {
     this.complete()
     let b = this.#blockOf(rank)
-    let i = this.blocks[b]?.placeOf(rank) ?? 0
+    let i = this.blocks[b]?.indexOf(rank) ?? 0
     for (; b < this.blocks.length; b += 1, i = 0) {
       const block = this.blocks[b] as Block
       for (; i < block.length; i += 1) {
@@ -178,7 +178,7 @@ class Block {
   }
 
   /** The number of entries whose rank is at most `rank`. */
-  placeOf(rank: number): number {
+  indexOf(rank: number): number {
     return countUpTo(rank, this.length, (i) => this.rankAt(i))
   }
 
@@ -195,7 +195,7 @@ class Block {
   }
 
   insert(row: number, rank: number): void {
-    const i = this.placeOf(rank)
+    const i = this.indexOf(rank)
     ;(this.#rows ??= consecutive(this.#row, this.length)).splice(i, 0, row)
     ;(this.#ranks ??= consecutive(this.#rank, this.length)).splice(i, 0, rank)
     this.length += 1

@@ -50,9 +50,9 @@ export abstract class Rows<B extends Block, P extends Pointer> {
     const { blocks, openBlocks } = this
     for (const row of this.removedRows.splice(0)) {
       const block = blocks[row >> blockBits] as B
-      this.clear(block, placeOf(row))
+      this.clear(block, offsetOf(row))
       if (block.used === blockRows && block.free.length === 0) openBlocks.push(block)
-      block.free.push(placeOf(row))
+      block.free.push(offsetOf(row))
       if (block.free.length === blockRows) {
         openBlocks[openBlocks.indexOf(block)] = blocks[row >> blockBits] = new this.newBlock(block.first)
       }
@@ -81,7 +81,7 @@ export abstract class Rows<B extends Block, P extends Pointer> {
 }
 
 /** The index of a row within its block. */
-export function placeOf(row: number): number {
+export function offsetOf(row: number): number {
   return row & (blockRows - 1)
 }
 

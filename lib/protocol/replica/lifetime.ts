@@ -44,7 +44,7 @@ export class Lifetimes {
   /**
    * The time to request changes again that were refused because their timestamp was in the future.
    */
-  readonly #asking: Due = { at: Infinity, place: -1 }
+  readonly #asking: Due = { at: Infinity, heapIndex: -1 }
 
   constructor(
     private readonly log: Log,
@@ -133,7 +133,7 @@ export class Lifetimes {
     const live = this.phase(name) === 'live'
     if (live || isNew) expiry.ended = !live
     // If the name has an earlier deadline, the sweep at that time sets the new one.
-    if (expiry.place < 0 || expiry.at > momentOf(end)) this.schedule(expiry, momentOf(end))
+    if (expiry.heapIndex < 0 || expiry.at > momentOf(end)) this.schedule(expiry, momentOf(end))
   }
 
   /** Clears the expiry of a name that is removed or created again. */
@@ -152,7 +152,7 @@ export class Lifetimes {
 
   /** Schedules a request for refused changes that can be accepted at that time. */
   askAgainAt(at: number): void {
-    if (this.#asking.place < 0 || at < this.#asking.at) this.schedule(this.#asking, at)
+    if (this.#asking.heapIndex < 0 || at < this.#asking.at) this.schedule(this.#asking, at)
   }
 
   /** When the next sweep is due; `Infinity` for never. */

@@ -11,7 +11,7 @@
  */
 import { latest, momentOf } from '../../protocol/log/expire-time.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
-import type { ChangeView } from '../../host/store/changes.js'
+import type { ChangeView } from '../../host/core/change-view.js'
 import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { SimLink } from '../link.js'

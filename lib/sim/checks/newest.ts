@@ -4,7 +4,7 @@
  * Forgetting any range is safe, because those changes are sent again after a reconnect. But the
  * host is still forwarding the newest range, so forgetting that one costs most.
  */
-import type { ChangeView } from '../../host/store/changes.js'
+import type { ChangeView } from '../../host/core/change-view.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { shortened, replicaOf } from './check.js'

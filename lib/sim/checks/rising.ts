@@ -8,7 +8,7 @@
  * They can also return in full, if a disconnected host had extended the name.
  */
 import type { Json } from '../../base/json.js'
-import type { ChangeView } from '../../host/store/changes.js'
+import type { ChangeView } from '../../host/core/change-view.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { shortened, replicaOf, keyOf, none } from './check.js'

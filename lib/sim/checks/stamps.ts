@@ -4,7 +4,7 @@
  * Such a register would win over all later writes until that time.
  */
 import { stampsPerMs } from '../../protocol/kinds/hybrid-clock.js'
-import type { ChangeView } from '../../host/store/changes.js'
+import type { ChangeView } from '../../host/core/change-view.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
 import { shortened, replicaOf, keyOf } from './check.js'

@@ -5,12 +5,11 @@
  * superseded changes. `names` and `kind` filter, and `old` starts with the stored changes. A reader
  * resumes by its last event id.
  */
-import { changesAfter, endOf } from '../../../lib/host/core/inspect.js'
+import { changesAfter, endOf, viewOfChange } from '../../../lib/host/core/inspect.js'
 import type { ServerResponse } from 'node:http'
 import { eventKind } from '../../../lib/protocol/kinds/event.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
 import { isServerName } from '../../../lib/protocol/log/server-names.js'
-import { viewOf } from '../../../lib/host/store/changes.js'
 import { patternMax, sliceChanges } from '../../common/limits.js'
 import { kinds } from '../../common/kinds.js'
 import { shownName } from './added-kinds.js'
@@ -126,7 +125,7 @@ class ChangeReader {
     if (given === eventKind || (kind !== null && kind !== given) || (pattern !== null && !matches(pattern, name))) return
     if (!isServer && isServerName(name)) return
     const { core, store } = this.watch.node
-    const view = { ...viewOf(core.replica, change), name }
+    const view = { ...viewOfChange(core, change), name }
     this.stream.tell('change', { ...view, value: rowOf(store, view.kind, view.name, () => [Number(change.part)]).value })
   }
 }

@@ -21,7 +21,7 @@ import type {
   StreamOptions,
   WriteOptions
 } from '../../../index.js'
-import { checkOptions, flag } from '../../../lib/host/core/options.js'
+import { checkOptions, flag } from '../../../lib/base/option-rules.js'
 import {
   createStore as createPageStore,
   createTab,

@@ -2,7 +2,7 @@
  * Implements the handle of a budget: an amount that hosts never overspend, even while they are
  * disconnected.
  */
-import { checkOptions, span } from '../../core/options.js'
+import { checkOptions, span } from '../../../base/option-rules.js'
 import { GossipError, shown } from '../../../base/errors.js'
 import { BudgetKind, EscrowCell, takenFrom } from '../../../protocol/kinds/budget.js'
 import { isWhole } from '../../../base/limits.js'

@@ -2,7 +2,7 @@
  * Implements the handles of expiring counters and registers. They are like `INCR` with `PEXPIRE`,
  * and `SET … PX` of Redis: after the end, the next write starts a new value.
  */
-import { checkOptions, type Rule } from '../../core/options.js'
+import { checkOptions, type Rule } from '../../../base/option-rules.js'
 import { GossipError, shown } from '../../../base/errors.js'
 import { flawIn, type Json } from '../../../base/json.js'
 import { entryOf, ExpiringCounterKind, ExpiringRegisterKind } from '../../../protocol/kinds/expiring.js'

@@ -5,7 +5,7 @@
  *
  * A handle holds no data. Creating one writes nothing, and a name may have any number of handles.
  */
-import { checkOptions } from '../../core/options.js'
+import { checkOptions } from '../../../base/option-rules.js'
 import type { ConfirmOptions } from '../../core/proofs.js'
 import { GossipError, shown } from '../../../base/errors.js'
 import type { Kind } from '../../../protocol/kinds/kind.js'

@@ -2,8 +2,8 @@
  * Defines the base class of all handles, such as the result of `store.counter(name)`. It reads a
  * name's value, and subscribes to its changes.
  */
-import { call, check, checkOptions, hasCalls } from '../../core/options.js'
-import type { Rule } from '../../core/options.js'
+import { call, check, checkOptions, hasCalls } from '../../../base/option-rules.js'
+import type { Rule } from '../../../base/option-rules.js'
 import { misuse, type GossipError } from '../../../base/errors.js'
 import type { Kind } from '../../../protocol/kinds/kind.js'
 import { Shown } from '../../../base/inspectable.js'

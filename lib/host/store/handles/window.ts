@@ -2,7 +2,7 @@
  * Implements the handle of a sliding window, which counts occurrences in the last minute or another
  * span.
  */
-import { checkOptions } from '../../core/options.js'
+import { checkOptions } from '../../../base/option-rules.js'
 import { GossipError, shown } from '../../../base/errors.js'
 import { isSpan, steps, titleOf, untilOf, WindowKind, windowName } from '../../../protocol/kinds/window.js'
 import type { Counts } from '../../../protocol/kinds/window.js'

@@ -1,5 +1,5 @@
 /**
- * Names the places of the real code where tests plant bugs. Only this file says which method or getter a place is.
+ * Names the spots of the real code where tests plant bugs. Only this file says which method or getter a spot is.
  *
  * Each entry reads its member in code, so the type check fails when the member is renamed or moved. Brackets reach
  * `private` members with their types. An editor's rename skips those, so update their entries by hand.
@@ -67,7 +67,7 @@ import { BudgetKeeper } from '../../lib/host/store/handles/budget-keeper.js'
 import { Export } from '../../lib/host/store/export.js'
 
 /** A method or getter of a class. `Code` is its type as a function. */
-export type Place<Code> = {
+export type Spot<Code> = {
   owner: { name: string; prototype: object }
   member: string
   /** The field of the member's property descriptor that holds the code. */
@@ -86,19 +86,19 @@ function memberOf<This>(read: (it: This) => unknown): string {
 function method<This, Args extends unknown[], Result>(
   owner: Class<This>,
   read: (it: This) => (...args: Args) => Result
-): Place<(this: This, ...args: Args) => Result> {
+): Spot<(this: This, ...args: Args) => Result> {
   return { owner, member: memberOf(read), field: 'value' }
 }
 
-/** Only getters of plain values are places. A getter that becomes a method therefore fails the type check. */
+/** Only getters of plain values are spots. A getter that becomes a method therefore fails the type check. */
 function getter<This, Value extends boolean | number | Set<string>>(
   owner: Class<This>,
   read: (it: This) => Value
-): Place<(this: This) => Value> {
+): Spot<(this: This) => Value> {
   return { owner, member: memberOf(read), field: 'get' }
 }
 
-export const places = {
+export const spots = {
   // Sessions: what is sent to a peer, and what is claimed
   'how the digests of two hellos are compared': method(Session, (it) => it.compare),
   'whether changes flow from the peer': getter(Session, (it) => it.receives),
