@@ -253,9 +253,7 @@ test('sends a busy name through muxrpc only as fast as the connection takes it',
   alpha.counter('calls').increment()
   await alpha.settled({ peers: 1 })
   const opened = deferred<void>()
-  let changes = 0
   gate = opened.promise
-  beta.counter('calls').on('change', () => changes++)
   for (let i = 0; i < 50; i += 1) {
     alpha.counter('calls').increment()
     await turn()
@@ -263,5 +261,6 @@ test('sends a busy name through muxrpc only as fast as the connection takes it',
   opened.resolve()
   await alpha.settled({ peers: 1 })
   t.equal(beta.counter('calls').value, 51)
+  const changes = alpha.statistics().sentChanges
   t.ok(changes < 10, `${changes} changes were sent`)
 })
