@@ -121,7 +121,7 @@ class History {
       this.world.clock.now() > (this.openedAt.get(tab) ?? 0) + 200
     if (how === 'crash') tab.page.crash()
     else await tab.page.hide(how, ...Array.from({ length: chance.whole(0, 2) }, () => () => this.increment(tab)))
-    if (!isKept && how !== 'frozen') this.lose(tab)
+    if (!isKept && (how !== 'frozen' || tab.storage !== undefined)) this.lose(tab)
   }
 
   comeBack(index: number): void {

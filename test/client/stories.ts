@@ -340,6 +340,26 @@ export const stories = {
     return [outcomeOf(scene), [11, 11, 0, []]]
   },
 
+  'counts a write that waited behind one whose number keep could not store': async () => {
+    const scene = await sceneOf({}, (world) => ({ storage: world.storage() }))
+    const { world, page } = scene
+    const storage = page.options.storage as ReturnType<World['storage']>
+    page.isOffline = true
+    page.dispatch('offline')
+    page.client.counter('x').increment()
+    await world.run(100)
+    ;[storage.fails, page.isOffline] = ['always', false]
+    page.client.reconnect()
+    await world.run(200)
+    page.client.counter('x').increment(10)
+    await page.hide('frozen')
+    await world.run(100)
+    storage.fails = 'never'
+    page.show()
+    await world.run(3_000)
+    return [outcomeOf(scene), [11, 11, 0, []]]
+  },
+
   'lets the newer draft win when tabs wrote before they had heard a server': async () => {
     const winners = new Set<unknown>()
     for (const order of ['older newer', 'newer older', 'older', 'newer', '']) {

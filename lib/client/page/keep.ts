@@ -94,7 +94,7 @@ export class Keep {
     const records = this.#records
     const writes = this.outbox.clear()
     const left = records.close(writes).catch((cause: unknown) => {
-      this.outbox.adopt(writes.filter((one) => !records.mayHoldUnsent(one)))
+      this.outbox.adopt(without(writes, writes.filter((one) => records.mayHoldUnsent(one))))
       this.#report(cause)
       this.events.change()
     })
@@ -106,4 +106,18 @@ export class Keep {
     this.#hasFailed = true
     this.events.error(new GossipError('ERR_DISK', 'keep cannot use IndexedDB; closing the page may lose writes.', { cause }))
   }
+}
+
+/**
+ * Removes the writes that had to wait. The writes behind them in a visit were never sent either.
+ * They lose their numbers, because a server takes no write after a gap.
+ */
+function without(writes: readonly Pending[], waiting: readonly Pending[]): Pending[] {
+  const removed = new Set(waiting)
+  const gaps = waiting.flatMap(({ sent }) => sent ?? [])
+  return writes.filter((one) => !removed.has(one)).flatMap((one) => {
+    const { sent, ...unsent } = one
+    if (!sent || !gaps.some(({ visit, number }) => visit === sent.visit && number < sent.number)) return [one]
+    return one.write === null ? [] : [unsent]
+  })
 }
