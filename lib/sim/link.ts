@@ -207,6 +207,7 @@ export function checkLinks(links: LinkOptions): void {
 }
 
 /** Returns a decoder that obeys the host's limits. */
-export function parserOf({ core: { limits: { frameBytesMax, frameDepthMax } } }: SimHost): ReturnType<typeof doubleline.parse> {
+export function parserOf(host: SimHost): ReturnType<typeof doubleline.parse> {
+  const { frameBytesMax, frameDepthMax } = host.core.limits
   return doubleline.parse({ frameBytesMax, frameDepthMax })
 }

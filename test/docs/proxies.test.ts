@@ -109,7 +109,7 @@ for (const proxy of proxies) {
       'pages of the site are let in, and no others'
     )
 
-    const far = nodeOf(t, 'far', { connect: uri, transports: { wss: ws({ ca: ca as Buffer }) }, limits: { backoffMsMin: 1 } })
+    const far = nodeOf(t, 'far', { connect: uri, transports: { wss: ws({ ca }) }, limits: { backoffMsMin: 1 } })
     await far.ready()
     const both = async (value: number): Promise<void> => {
       for (const { store } of [far, host.node]) store.counter('calls').increment()

@@ -29,7 +29,7 @@ export const carriers: Record<string, Carrier> = {
     // As for a web site, the certificate names the address.
     of: () => {
       const { cert, key, ca } = authority.of('127.0.0.1', { address: '127.0.0.1' })
-      return ws({ cert, key, ca: ca as Buffer })
+      return ws({ cert, key, ca })
     }
   },
   tls: { skip, listen: () => 'tls://127.0.0.1:0', of: (host) => tls(authority.of(host)) }

@@ -137,7 +137,7 @@ class Site {
 
   async start(port = 0): Promise<number> {
     const { cert, key } = this.authority.of(host, { address: host })
-    this.server = createServer({ cert: cert as Buffer, key: key as Buffer }, ({ url = '', method }, response) => {
+    this.server = createServer({ cert, key }, ({ url = '', method }, response) => {
       // As a cache in front of the site would answer.
       if (method === 'GET' || method === 'HEAD') response.setHeader('date', new Date(Date.now() - 172_800_000).toUTCString())
       const script = this.user.scripts[url]
