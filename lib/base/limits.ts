@@ -265,6 +265,8 @@ export interface Limits {
   journalBytesMin: number
   /** Retry interval after a journal could not be written. */
   diskRetryMs: number
+  /** Time within which deleted, cleared and expired values leave the journal file. */
+  scrubMs: number
 }
 
 /** The defaults. */
@@ -335,7 +337,8 @@ export const limits: Readonly<Limits> = Object.freeze({
   syncMs: 100,
   journalRatio: 2,
   journalBytesMin: 1 << 20,
-  diskRetryMs: 1_000
+  diskRetryMs: 1_000,
+  scrubMs: 3_600_000
 })
 
 /**

@@ -10,6 +10,7 @@ import { closedError } from '../../base/errors.js'
 import { isCount } from '../../base/limits.js'
 import { isObject, type Json } from '../../base/json.js'
 import { BasicStore } from './basic-store.js'
+import { compact } from './compact.js'
 import { deleteAll, deleteName, type DeleteAllOptions } from './deletion.js'
 import { set } from './handles/set.js'
 import type { Elements } from './handles/set.js'
@@ -89,6 +90,16 @@ export class Store extends BasicStore {
    */
   deleteAll(options: DeleteAllOptions): Promise<number> {
     return deleteAll(this, options)
+  }
+
+  /**
+   * Rewrites the journal now, without the values that were deleted or cleared, or whose expiry and
+   * grace have passed. Otherwise that happens within `scrubMs`. Writes continue meanwhile.
+   *
+   * Rejects with `ERR_DISK` or `ERR_CLOSED`.
+   */
+  compact(): Promise<void> {
+    return compact(this)
   }
 
   /**

@@ -5,6 +5,7 @@
  * Compaction copies the live entries from there to a new file, a chunk at a time. Meanwhile batches
  * go to both files. The new file replaces the old one only when it is complete and on the disk.
  */
+import { GossipError } from '../../base/errors.js'
 import type { Done, Durable, Entry, Journal, Source } from '../../protocol/persistence/journal.js'
 import type { Limits } from '../../base/limits.js'
 import { Appender } from './appender.js'
@@ -119,6 +120,22 @@ export class FileJournal implements Journal {
 
   rewrite(done: Done): void {
     this.enqueue(() => this.rewriteFile(this.source), done)
+  }
+
+  /** Compacts the file. A compaction that is under way may have copied old entries, so it ends. */
+  scrub(done: Done): void {
+    const end: Done = (cause) => {
+      const message = `the journal could not be compacted: ${cause?.message}; its file still holds the removed entries.`
+      done(cause && new GossipError('ERR_DISK', message, { cause }))
+    }
+    this.enqueue(async () => {
+      // A broken file must first be repaired by a write.
+      if (this.broken !== null) throw new Error('its file is being repaired')
+      if (this.source === null || this.file === null) return end(null)
+      this.compact(this.source, end)
+    }, (error) => {
+      if (error !== null) end(error)
+    })
   }
 
   close(done: Done = () => {}): void {
@@ -256,19 +273,24 @@ export class FileJournal implements Journal {
    * Writes the live entries to a new file while batches continue. If that fails, the old file
    * stays, and the next try comes when it has grown.
    */
-  private compact(source: Source): void {
+  private compact(source: Source, done: Done = () => {}): void {
     this.bytesMin = growth * (this.file as Appender).bytes
     let next: Replacement
     try {
       next = this.begin()
     } catch (error) {
-      return this.onCompactionError?.(error as Error)
+      this.onCompactionError?.(error as Error)
+      return done(error as Error)
     }
-    const adopt = (): void => this.queue.add(() => this.replace(next), (error) => this.reportFault(error))
+    const adopt = (): void => this.queue.add(() => this.replace(next), (error) => {
+      this.reportFault(error)
+      done(this.file === next.file ? error : new Error('the new file was not adopted'))
+    })
     this.filling = next.fill(this.head(next), source, true).then(adopt, (error: Error) => {
       // An abandoned replacement reports no error: a newer file has replaced it.
       if (this.next === next) this.onCompactionError?.(error)
       this.abandon(next)
+      done(error)
     })
   }
 

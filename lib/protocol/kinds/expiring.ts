@@ -152,6 +152,11 @@ export class ExpiringRegisterKind extends ExpiringKind<string> {
     return textOf(json, ...this.valueLimits)
   }
 
+  erases(before: unknown, after: unknown): boolean {
+    const [old, entry] = [before as ExpiringEntry<string>, after as ExpiringEntry<string>]
+    return old.value !== null && (entry.value === null || old.endsAt * stampsPerMs <= entry.stamp)
+  }
+
   /** Concurrent entries have one stamp, so their authors' ids decide. */
   protected override winners(cells: Change[]): Change[] {
     return cells.sort((a, b) => byBytes(b.author.id, a.author.id)).slice(0, 1)

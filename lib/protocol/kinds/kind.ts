@@ -76,6 +76,8 @@ export interface Kind {
   exceedsLimit?(size: number, part: string, kept: unknown): boolean
   /** Whether a body only removes data, so that other cells can be dropped. */
   removes?(kept: unknown): boolean
+  /** Whether a cell's new body ends a value of the user, which must then leave the journal. */
+  erases?(before: unknown, after: unknown): boolean
   /**
    * The ids of the authors that a body refers to. They are not forgotten while the body is held.
    */

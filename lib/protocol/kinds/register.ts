@@ -83,6 +83,10 @@ export class RegisterKind implements Kind {
     return (kept as Written).text === null
   }
 
+  erases(before: unknown, after: unknown): boolean {
+    return !this.removes(before) && this.removes(after)
+  }
+
   isHidden(name: Name): boolean {
     return this.latest(name) === null
   }

@@ -64,6 +64,11 @@ export interface Journal {
    */
   rewrite(done: Done): void
   /**
+   * Removes what is left in the storage of replaced and removed entries, while writes continue. A
+   * journal that overwrites its entries needs no such method.
+   */
+  scrub?(done: Done): void
+  /**
    * Flushes everything to the disk and closes the journal. Fails with `ERR_DISK`; the next start
    * then treats this shutdown as a crash.
    */

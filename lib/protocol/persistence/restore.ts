@@ -111,6 +111,7 @@ function load(replica: Replica, journal: Journal, visits: Map<string, string>): 
   const cells = new CellLoader(replica)
   journal.load((key, value) => {
     const isEvent = key.startsWith(eventPrefix)
+    if (value === null && key[0] === 'c') replica.noteErasure()
     if (key[0] === 'c' && !isEvent) return cells.load(key, value)
     const map = isEvent ? events : entries
     if (value === null) map.delete(key)

@@ -25,6 +25,7 @@ import type { Replica } from '../replica/replica.js'
 import { cellKey, contentOf, earlierKey, endOf, entriesOf, heldEntry, heldKey } from './entries.js'
 import { lifeKey, lifeOf, nameKey, timelineKey, timelineOf } from './entries.js'
 import type { Entry, Journal, Source } from './journal.js'
+import { Scrubber } from './scrubber.js'
 import { Transactions, type ValueGetter } from './transactions.js'
 
 const removal: ValueGetter = () => null
@@ -81,6 +82,7 @@ export class JournalWriter implements Source {
   private cancel: (() => void) | null = null
   #waiters: Waiter[] = []
   private readonly transactions = new Transactions()
+  readonly scrubber: Scrubber
   readonly #life: ValueGetter = () => lifeOf(this.replica)
 
   constructor(
@@ -104,6 +106,7 @@ export class JournalWriter implements Source {
     replica.lifetimes.onTurn = (name) => this.turn(name)
     journal.source = this
     journal.onFault = (error) => this.fail(error)
+    this.scrubber = new Scrubber(replica, this, options.after)
   }
 
   /** Whether a state is completely in the journal. Without `turns`, only the log is compared. */
@@ -202,6 +205,7 @@ export class JournalWriter implements Source {
 
   /** Starts a batch if there is something to write. Updates during a batch go into the next one. */
   wake(): void {
+    this.scrubber.review()
     if (!this.#isWriting && this.failure === null && !this.#isClosed && !this.keeps(this.state)) this.write()
   }
 
@@ -235,6 +239,7 @@ export class JournalWriter implements Source {
    */
   close(done: (error: Error | null) => void): void {
     this.failure = null
+    this.scrubber.close()
     this.flush((failure) => {
       this.#isClosed = true
       this.cancel?.()

@@ -121,6 +121,8 @@ export class Replica {
    * changes that were repaired here (`mended`).
    */
   readonly audits = { rounds: 0, audits: 0, differences: 0, mended: 0 }
+  /** Rises when a value is deleted, cleared or dropped, which a journal may still hold. */
+  erasures = 0
   readonly #kinds: ReadonlyMap<string, Kind>
   readonly #vectorDigest: { readonly text: string } | null
   /** Whether `endTurn` is scheduled. */
@@ -209,7 +211,7 @@ export class Replica {
     const ended = found !== undefined && this.dropPast(found)
     const name = this.nameFor(kind, text, found)
     const old = (name === found && mine) || name.find(this.own, part)
-    const cancel = old === undefined ? this.#cancelQuotes(kind, name) : null
+    const cancel = old === undefined ? this.cancelQuotes(kind, name) : null
     const change = this.#writeCell(kind, name, part, expire, body, old)
     // Listeners are called last. One may write to the same cell, which would make `body` outdated.
     if (ended) this.listener.expire(found)
@@ -224,7 +226,7 @@ export class Replica {
     const changes = planned.flatMap(({ kind, part, expire, body }) => {
       const name = this.nameFor(kind, text, this.log.names.find(kind.kind, text))
       const old = name.find(this.own, part)
-      const cancel = old === undefined ? this.#cancelQuotes(kind, name) : null
+      const cancel = old === undefined ? this.cancelQuotes(kind, name) : null
       return [cancel, this.#writeCell(kind, name, part, expire, body, old)]
     })
     for (const change of changes) if (change !== null && isLive(change)) this.listener.change(change)
@@ -245,7 +247,7 @@ export class Replica {
    * Call before this host makes a cell anew. Its quotes of a counter are then from a use of the name
    * that has expired (kinds/quote.ts). Returns the cancel, if one was needed.
    */
-  #cancelQuotes(kind: Kind, { markers }: Name): Change | null {
+  private cancelQuotes(kind: Kind, { markers }: Name): Change | null {
     if (markers === undefined || !(kind instanceof CounterKind) || !needsCancel(markers, this.own)) return null
     return this.#writeCell(kind.markers, markers, cancelPart, null, kind.markers.empty, markers.find(this.own, cancelPart))
   }
@@ -325,6 +327,9 @@ export class Replica {
       this.mentions.count(kind.mentions(body), 1)
       if (before !== undefined) this.mentions.count(kind.mentions(before), -1)
     }
+    // A journal lacks the clear of a deleted register that was written again at once.
+    if (before !== undefined && kind.erases !== undefined && (kind.erases(before, body) || name.markers !== undefined))
+      this.noteErasure()
     kind.witness?.(body)
     return change
   }
@@ -336,6 +341,7 @@ export class Replica {
     const kind = this.kind(change.name.kind)
     if (kind.mentions !== undefined) this.mentions.count(kind.mentions(change.body), -1)
     this.log.drop(change)
+    this.noteErasure()
     this.quota.count(kind, change.author, change.name.text, change.part, change.body, undefined)
     this.quota.block(change.name)
     if (kind.fleeting === true) {
@@ -344,6 +350,10 @@ export class Replica {
     }
     if (change.author.series.size === 0 && change.author !== this.own) this.lifetimes.forgetLater(change.author)
     this.askAgain()
+  }
+
+  noteErasure(): void {
+    this.erasures += 1
   }
 
   /**

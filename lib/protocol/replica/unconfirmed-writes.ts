@@ -144,11 +144,39 @@ export class UnconfirmedWrites {
   /** Call before a change of the author is removed from its cell. */
   drop(change: Change): void {
     if (change.seq <= this.#loaded) this.#keepLoaded(copyOf(change))
-    for (const was of this.earlierOf(change)) {
+    this.#forgetEarlier(change.row)
+  }
+
+  /** Whether an earlier content is a value that was cleared or deleted since. */
+  get hasErased(): boolean {
+    return [...this.#earlier.keys()].some((row) => this.#isErased(row))
+  }
+
+  /**
+   * Forgets the earlier values of registers that were cleared or deleted. A host without peers would
+   * keep them for good.
+   *
+   * After a fork, the old author then lacks that cell. No value changes, because the cell has lost
+   * against the moved one.
+   */
+  forgetErased(): void {
+    for (const row of this.#earlier.keys()) if (this.#isErased(row)) this.#forgetEarlier(row)
+  }
+
+  #isErased(row: number): boolean {
+    const cell = this.replica.log.names.cells.at(row)
+    const kind = this.replica.kind(cell.name.kind)
+    if (kind.erases === undefined) return false
+    const earlier = this.earlierOf(cell)
+    return cell.name.markers !== undefined || earlier.some(({ body }, i) => kind.erases?.(body, (earlier[i + 1] ?? cell).body))
+  }
+
+  #forgetEarlier(row: number): void {
+    for (const was of this.#earlier.get(row) ?? []) {
       if (was.seq > this.since) this.#interim -= 1
       if (this.isOwn) this.replica.writer?.dropEarlier(was, this)
     }
-    this.#earlier.delete(change.row)
+    this.#earlier.delete(row)
   }
 
   /** The earlier contents of a change's cell, oldest first. */
