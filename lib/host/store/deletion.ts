@@ -47,7 +47,7 @@ export function deleteName(store: BasicStore, kind: string, text: string): boole
   return wasListed
 }
 
-/** Deletes the listed names with a prefix, some in each turn, and returns their number. */
+/** Deletes the names with a prefix, some in each turn, and returns how many were listed. */
 export async function deleteAll(store: BasicStore, options: DeleteAllOptions): Promise<number> {
   checkOptions(options, { prefix: null, kind: text }, 'deleteAll')
   const { replica, replica: { log: { names } } } = store
@@ -63,7 +63,8 @@ export async function deleteAll(store: BasicStore, options: DeleteAllOptions): P
   try {
     for (const name of names) {
       steps += 1
-      if (isMeant(name) && isListed(replica, name)) {
+      // A hidden name is deleted too, because it may hold concurrent writes that lost.
+      if (isMeant(name) && replica.lifetimes.isLive(name)) {
         steps += stepsPerCell * name.size
         if (deleteName(store, name.kind, name.text)) count += 1
       }

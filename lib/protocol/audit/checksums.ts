@@ -105,21 +105,21 @@ export class Checksums implements LogChecksums {
     }
   }
 
-  /** The features for this host's hello. */
+  /** The features for this host's next hello. */
   get features(): string[] {
     return [...this.byFeature.keys()].filter((feature) => feature !== auditFeature || !this.dropsRegisterCells)
   }
 
-  /** The checksums that a peer with these features keeps too. */
-  sharedWith(features: ReadonlySet<string>): CellChecksums[] {
+  /** The checksums that two hosts compare, given the features in their hellos. */
+  sharedBy(ours: readonly string[], theirs: ReadonlySet<string>): CellChecksums[] {
     const isShared = (feature: string): boolean =>
-      features.has(feature === auditFeature && features.has(markerFeature) ? markerFeature : feature)
+      (ours.includes(feature) && theirs.has(feature)) || (feature === auditFeature && theirs.has(markerFeature))
     return [...this.byFeature].filter(([feature]) => isShared(feature)).map(([, checksums]) => checksums)
   }
 
-  /** Whether the checksums of a peer with these features can equal this host's. */
-  canMatch(features: ReadonlySet<string>): boolean {
-    return features.has(markerFeature) || !this.dropsRegisterCells
+  /** Whether hellos have agreed on checksums that can no longer be equal. */
+  isOutdated(ours: readonly string[], theirs: ReadonlySet<string>): boolean {
+    return !theirs.has(markerFeature) && theirs.has(auditFeature) && ours.includes(auditFeature) && this.dropsRegisterCells
   }
 
   /** Hosts that do not know markers keep the cells that a deleted register loses here. */

@@ -42,7 +42,9 @@ function ofCounter<N>({ own }: Replica, kind: CounterKind<N>, name: Name): Plann
 }
 
 function ofRegister({ own, clock }: Replica, kind: RegisterKind, name: Name): Planned[] {
-  const stamp = highestStamp([...name.cells().filter(({ author }) => author !== own), ...name.markers?.cells() ?? []])
+  // After the clock was set back, this host's own stamp may be one that peers refuse.
+  const cells = name.cells().filter(({ author, body }) => author !== own || kind.aheadMs(body, clock()) === 0)
+  const stamp = highestStamp([...cells, ...name.markers?.cells() ?? []])
   return [
     ownCell(kind, name, '', new Written(kind.issue(name, own, clock()), null)),
     marker(kind.markers, '', new Written(stamp, null))

@@ -46,6 +46,7 @@ export type SessionAudit = Pick<Audit, keyof Audit>
 /** The audit of a session whose host has audits turned off. */
 export const noAudit: SessionAudit = {
   active: false,
+  features: [],
   kinds: [],
   repairs: null,
   open: 0,

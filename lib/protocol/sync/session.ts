@@ -413,7 +413,7 @@ export class Session {
     this.ourHello = { digest, end: log.end, moves: log.moves }
     const features = [...(send ? [] : ['mute']), ...(receive ? [] : ['deaf']), ...(this.extension === null ? [] : ['node'])]
     if (this.extension !== null) features.push('channels')
-    if (send && receive) features.push(...replica.checksums?.features ?? [])
+    if (send && receive) features.push(...this.audit.features)
     if (this.members !== null) features.push('members')
     const frame: Hello = { v: 1, h: own.host, i: own.life, x: digest }
     if (net !== null) frame.net = net
