@@ -21,10 +21,17 @@ export type RestoredOptions = {
   older?: boolean
   /** Whether a restored host first meets a peer that knows nothing, and is told that it was restored. */
   told?: boolean
+  /** Whether the host and its peers also delete names. */
+  deletes?: boolean
 }
 
 /** A write of the host: an amount of 1 at `name`, an element that is added or deleted, or an event. */
-type Write = { type: 'count' | 'grant' | 'spend' | 'add' | 'delete' | 'event'; name: string }
+type Write = {
+  type: 'count' | 'grant' | 'spend' | 'add' | 'delete' | 'event' | 'erase'
+  name: string
+  /** For `erase`, the deletion of a whole name: the counts or adds that its host had seen. */
+  erased?: readonly Write[]
+}
 
 const limits = { pingMs: 500, timeoutMs: 4_000, haveMs: 20, askMs: 200 }
 
@@ -39,7 +46,9 @@ class Restored {
   private cutPeers: () => void
   /** The writes in the host's journal, in its backup, and at its peers. */
   private written: Write[] = []
-  private backup: { entries: ReadonlyMap<string, string>; written: Write[] } | null = null
+  private backup: { entries: ReadonlyMap<string, string>; written: Write[]; learned: Write[] } | null = null
+  /** The writes that the host has received from peers. */
+  private learned: Write[] = []
   private readonly given = new Set<Write>()
   private readonly heard: string[] = []
   /** Events that a peer need not hear: exports have none, and a copy does not move them. */
@@ -82,6 +91,7 @@ class Restored {
       const step = this.chance.pick(steps)
       this.steps.push(step)
       this[step]()
+      if (this.options.deletes === true && this.chance.odds(0.4)) this.erase()
     }
     this.meet()
     return this.judge()
@@ -104,6 +114,22 @@ class Restored {
     this.steps.push(`${type} ${name}`)
     this.written.push({ type, name })
     this.clock.run(this.cutHost === null ? 20 : 300)
+    if (this.cutHost !== null) this.give()
+  }
+
+  /** The host or a peer deletes a counter or the set. */
+  private erase(): void {
+    const { chance } = this
+    if (chance.odds(0.5)) this.write()
+    const name = chance.pick(['n0', 'n0', 'n1', 'set'])
+    const deleter = chance.odds(0.8) ? this.host : this.peer()
+    const seen = deleter === this.host ? [...this.written, ...this.learned] : [...this.given]
+    const erased = seen.filter((one) => (name === 'set' ? one.type === 'add' : one.type === 'count' && one.name === name))
+    deleter.store.delete({ kind: name === 'set' ? 'set' : 'counter', name })
+    this.steps.push(`${deleter.name} erases ${name}`)
+    if (deleter === this.host) this.written.push({ type: 'erase', name, erased })
+    else this.given.add({ type: 'erase', name, erased })
+    this.clock.run(300)
     if (this.cutHost !== null) this.give()
   }
 
@@ -138,7 +164,7 @@ class Restored {
   /** The host keeps running, as under a snapshot of its disk. */
   private backUp(): void {
     this.clock.run(20)
-    this.backup = { entries: shelfOf(this.host).copy(), written: [...this.written] }
+    this.backup = { entries: shelfOf(this.host).copy(), written: [...this.written], learned: this.learned }
   }
 
   private putBack(): void {
@@ -147,6 +173,7 @@ class Restored {
     this.leave()
     this.host.crash()
     this.written = [...backup.written]
+    this.learned = backup.learned
     this.host = this.hostOf('host', backup.entries, options.told === true ? 'told' : 'hidden')
     if (options.told !== true) return
     // A peer that knows nothing confirms any journal.
@@ -197,11 +224,14 @@ class Restored {
       if (write.type === 'event' && isWithoutEvents && !this.given.has(write)) this.optional.add(write)
       this.given.add(write)
     }
+    if (this.cutHost !== null) this.learned = [...this.given]
   }
 
   private judge(): string[] {
     const faults: string[] = []
-    const due = (type: Write['type']): string[] => [...this.given].filter((one) => one.type === type).map(({ name }) => name)
+    const erased = new Set([...this.given].flatMap((one) => one.erased ?? []))
+    const due = (type: Write['type']): string[] =>
+      [...this.given].filter((one) => one.type === type && !erased.has(one)).map(({ name }) => name)
     const elements = due('add').filter((name) => !due('delete').includes(name)).sort().join()
     const cells = (store: Store): string => JSON.stringify([...cellsOf(store)].filter(([, { kind }]) => kind !== 'event').sort())
     for (const { name: host, store, errors } of [this.host, this.near, this.far]) {

@@ -48,6 +48,7 @@ import { BudgetKind } from '../../lib/protocol/kinds/budget.js'
 import { CounterKind } from '../../lib/protocol/kinds/counter.js'
 import { DistinctKind } from '../../lib/protocol/kinds/distinct.js'
 import { ExpiringKind } from '../../lib/protocol/kinds/expiring.js'
+import { QuoteKind } from '../../lib/protocol/kinds/quote.js'
 import { RegisterKind } from '../../lib/protocol/kinds/register.js'
 import { SetKind } from '../../lib/protocol/kinds/set.js'
 import { WindowKind } from '../../lib/protocol/kinds/window.js'
@@ -91,7 +92,7 @@ function method<This, Args extends unknown[], Result>(
 }
 
 /** Only getters of plain values are spots. A getter that becomes a method therefore fails the type check. */
-function getter<This, Value extends boolean | number | Set<string>>(
+function getter<This, Value extends boolean | number | Set<string> | string[]>(
   owner: Class<This>,
   read: (it: This) => Value
 ): Spot<(this: This) => Value> {
@@ -190,6 +191,20 @@ export const spots = {
   'how a blocked name counts against the quota': method(Quota, (it) => it.block),
   'which of two bodies under one seq wins': method(Conflicts, (it) => it.wins),
   'how a forged own change is answered': method(Conflicts, (it) => it.answerForged),
+
+  // Deletion
+  'how a change is written': method(Replica, (it) => it.write),
+  'what a deletion writes': method(Replica, (it) => it.writeAll),
+  'which superseded changes are dropped': method(Replica, (it) => it.dropSuperseded),
+  'where an imported change is placed': method(ImportedTimelines, (it) => it.place),
+  'how quotes are cancelled': method(Replica, (it) => it['cancelQuotes']),
+  'which quotes hold': method(QuoteKind<number>, (it) => it.highest),
+  'how a quote is split': method(QuoteKind<number>, (it) => it.reissue),
+  'how far totals exceed a quote': method(CounterKind<number>, (it) => it.above),
+  'what a deleted counter is worth': method(CounterKind<number>, (it) => it.sumUndeleted),
+  'whether a counter is hidden': method(CounterKind<number>, (it) => it.isHidden),
+  'which audits a hello offers': getter(Checksums, (it) => it.features),
+  'whether agreed checksums are outdated': method(Checksums, (it) => it.isOutdated),
 
   // Kinds
   'how the totals of a counter are stored': method(CounterKind<number>, (it) => it.keep),

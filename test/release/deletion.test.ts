@@ -1,0 +1,67 @@
+/**
+ * Deletes names beside hosts of the released versions, which forward markers without knowing them.
+ */
+import test from 'tape'
+import type * as Main from '../../index.js'
+import type * as Nodes from '../../lib/node/index.js'
+import { budget } from '../../lib/host/store/handles/index.js'
+import { link } from '../../index.js'
+import { Fleet, uriOf } from '../node/mesh/fleet.js'
+import { deletionHistory } from '../sim/deletions.js'
+import { find } from '../sim/mutations.js'
+import { deletionMutations } from '../sim/mutations/deletion.js'
+import { faultsIn, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
+import { Clock } from '../support/clock.js'
+import { forEachRelease, versions } from '../support/released.js'
+import { storeAt } from '../support/stores.js'
+
+forEachRelease('deletion beside hosts', (project, version) => {
+  test(`deletes exactly, and all hosts go on replicating, when some run ${version}`, async (t) => {
+    const { createStore: createOld } = await project.load<typeof Main>('.')
+    const seeds = seedsOf(40, 2)
+    t.deepEqual(faultsIn(seeds, (seed) => deletionHistory(seed, { createOld, expires: seed % 2 === 0 })), [], toldOf(seeds))
+  })
+
+  testOnce(`reconnects once, and is coherent, when a register is deleted beside a node of ${version}`, async (t) => {
+    const { createNode } = await project.load<typeof Nodes>('./node')
+    const fleet = new Fleet(1, {})
+    fleet.start('h1', { connect: uriOf(2) })
+    fleet.start('h2', { connect: uriOf(1), create: createNode })
+    const [today, old] = [fleet.node('h1'), fleet.node('h2')]
+    old.store.register('motd').write('hello')
+    await fleet.run(20_000)
+    let ends = 0
+    today.store.on('disconnect', () => (ends += 1))
+    t.ok(today.store.delete({ kind: 'register', name: 'motd' }))
+    await fleet.run(30_000)
+    const before = ends
+    await fleet.run(90_000)
+    t.deepEqual([before > 0, ends - before], [true, 0])
+    t.deepEqual([old.store.register('motd').value, today.store.doubts(), old.store.doubts()], [undefined, [], []])
+  })
+
+  if (version !== versions.at(-1)) return
+
+  testOnce(`goes on auditing other kinds with ${version} when a register is deleted`, async (t) => {
+    const old = await project.load<typeof Main>('.')
+    const oldKinds = await project.load<{ budget: typeof budget }>('./kinds')
+    const clock = new Clock()
+    const today = storeAt(clock, 'a', { kinds: [budget], expect: ['b'] })
+    const other = old.createStore({ host: 'b', time: clock, now: clock.date, kinds: [oldKinds.budget], expect: ['a'] })
+    today.register('motd').write('hello')
+    today.delete({ kind: 'register', name: 'motd' })
+    link(today, other)
+    clock.run(120_000)
+    t.deepEqual([today.doubts(), other.doubts(), other.statistics().rounds > 0], [[], [], true])
+  })
+
+  for (const mutation of deletionMutations.filter(({ needs }) => needs?.includes('old hosts'))) {
+    testOnce(`finds the planted bug: ${mutation.name}`, async (t) => {
+      const { createStore: createOld } = await project.load<typeof Main>('.')
+      const play = (seed: number): string[] =>
+        deletionHistory(seed, { createOld, expires: mutation.needs?.includes('expiry') === true })
+      const found = find(mutation, 200, play)
+      t.ok(typeof found === 'number' && play(found).length === 0, `seed ${found} fails only with the bug`)
+    })
+  }
+})

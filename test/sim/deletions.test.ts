@@ -1,0 +1,39 @@
+/**
+ * Plays random histories with deletions, and checks that they find the planted bugs. Those with hosts
+ * of released versions are in test/release/deletion.test.ts.
+ */
+import test from 'tape'
+import { slow } from '../support/slow.js'
+import { deletionHistory } from './deletions.js'
+import { find } from './mutations.js'
+import { deletionMutations } from './mutations/deletion.js'
+import { restoredHistory } from './restored.js'
+import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
+
+const histories = {
+  'partitions last for a year': (seed: number) => deletionHistory(seed),
+  'names expire and are used again': (seed: number) => deletionHistory(seed, { expires: true }),
+  'journals are put back, copied and exported': (seed: number) => restoredHistory(seed, { deletes: true }),
+  'a host is told of its restore': (seed: number) => restoredHistory(seed, { deletes: true, told: true })
+}
+
+for (const [when, history] of Object.entries(histories)) {
+  test(`deletes exactly what a host has seen when ${when}`, slow, (t) => {
+    const seeds = seedsOf(100)
+    t.deepEqual(faultsIn(seeds, history), [], toldOf(seeds))
+    t.end()
+  })
+}
+
+for (const { needs = [], ...mutation } of deletionMutations) {
+  if (needs.includes('old hosts')) continue
+  testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
+    const play = (seed: number): string[] =>
+      needs.includes('exports')
+        ? restoredHistory(seed, { deletes: true })
+        : deletionHistory(seed, { expires: needs.includes('expiry') })
+    const found = find(mutation, 600, play)
+    t.ok(typeof found === 'number' && play(found).length === 0, `seed ${found} fails only with the bug`)
+    t.end()
+  })
+}

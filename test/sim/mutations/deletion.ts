@@ -1,0 +1,149 @@
+/**
+ * Plants bugs in the deletion of counters, registers and sets.
+ */
+import type { Quote } from '../../../lib/protocol/kinds/quote.js'
+import { highestStamp, type Written } from '../../../lib/protocol/kinds/register.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
+import type { Planned } from '../../../lib/protocol/replica/deletion.js'
+import type { Replica } from '../../../lib/protocol/replica/replica.js'
+import type { Mutation } from '../mutations.js'
+import { replace, type Patch } from '../plant.js'
+
+/** `needs` says which histories can show the bug: deletions.ts with these options, or restored.ts. */
+export type DeletionMutation = Mutation & { needs?: readonly ('expiry' | 'old hosts' | 'exports')[] }
+
+const isMarker = ({ kind }: Planned): boolean => kind.kind.startsWith('-')
+
+function writes(mutate: (planned: readonly Planned[], replica: Replica, text: string) => Planned[]): Patch {
+  return replace('what a deletion writes', (real) =>
+    function(text, planned) {
+      real.call(this, text, mutate(planned, this, text))
+    })
+}
+
+/** Also drops the cells of a register up to its marker's stamp for which `isSpent` holds. */
+function dropsToo(isSpent: (cell: Change, cells: Change[]) => boolean): Patch {
+  return replace('which superseded changes are dropped', (real) =>
+    function(kind, change) {
+      real.call(this, kind, change)
+      const register = this.log.names.find('register', change.name.text)
+      if (register?.markers === undefined) return
+      const upto = highestStamp(register.markers.cells())
+      for (const cell of register.cells()) if (stampOf(cell) <= upto && isSpent(cell, register.cells())) this.drop(cell)
+    })
+}
+
+const stampOf = ({ body }: Change): number => (body as Written).stamp
+
+export const deletionMutations: readonly DeletionMutation[] = [
+  {
+    name: 'deleted counts are not subtracted',
+    patches: [replace('what a deleted counter is worth', () =>
+      function(name) {
+        return this.sum(name.bodies((body) => this.differenceOf(body)))
+      })]
+  },
+  {
+    name: 'the last quote counts, not the highest',
+    patches: [replace('which quotes hold', (real) =>
+      function(counter) {
+        const quotes = real.call(this, counter)
+        const last = counter.markers?.cells().map(({ part, body }) => [part, (body as Quote).totals] as const)
+        return quotes && new Map([...quotes, ...last ?? []])
+      })]
+  },
+  {
+    name: 'a quote above its cell makes the count negative',
+    patches: [replace('how far totals exceed a quote', () =>
+      function(kept, quote) {
+        return this.reissue(kept, quote)
+      })]
+  },
+  {
+    name: 'a quote holds although its writer has no cell',
+    needs: ['expiry'],
+    patches: [replace('which quotes hold', (real) =>
+      function(counter) {
+        return real.call(this, Object.create(counter, { find: { value: () => true } }) as typeof counter)
+      })]
+  },
+  { name: 'old quotes are not cancelled', needs: ['expiry'], patches: [replace('how quotes are cancelled', () => () => null)] },
+  {
+    name: 'each write cancels the quotes',
+    patches: [replace('how a change is written', (real) =>
+      function(kind, text, ...rest) {
+        const name = this.log.names.find(kind.kind, text)
+        if (name !== undefined) this['cancelQuotes'](kind, name)
+        return real.call(this, kind, text, ...rest)
+      })]
+  },
+  {
+    name: 'a cell is sent without its cancel',
+    needs: ['expiry'],
+    patches: [replace('what is sent together with a change', (real) =>
+      function(change, batch) {
+        if (change.name.kind === 'counter') batch.add(change)
+        else real.call(this, change, batch)
+      })]
+  },
+  {
+    name: 'the own cell of a counter is not written again',
+    patches: [
+      writes((planned, { log, own }, text) =>
+        planned.filter(({ kind }) => kind.kind !== 'counter' || log.names.find('counter', text)?.find(own, '') === undefined)
+      )
+    ]
+  },
+  {
+    name: 'markers expire with their name',
+    needs: ['expiry'],
+    patches: [writes((planned) => planned.map((one) => ({ ...one, expire: planned[0]?.expire ?? null })))]
+  },
+  {
+    name: "a deletion's clear lacks the expiry",
+    needs: ['expiry'],
+    patches: [writes((planned) => planned.map((one) => (isMarker(one) ? one : { ...one, expire: null })))]
+  },
+  {
+    name: 'a new life does not split a quote',
+    needs: ['exports'],
+    patches: [replace('how a quote is split', () => (kept) => kept as Quote)]
+  },
+  {
+    name: 'an export does not say where a quote is split',
+    seed: 24,
+    needs: ['exports'],
+    patches: [replace('where an imported change is placed', (real) =>
+      function(id, kind, part, content, { was }) {
+        return real.call(this, id, kind, part, content, { was })
+      })]
+  },
+  {
+    name: 'values of a register are dropped only when a marker arrives',
+    patches: [replace('which superseded changes are dropped', (real) =>
+      function(kind, change) {
+        if (kind.kind !== 'register') real.call(this, kind, change)
+      })]
+  },
+  { name: 'a marker drops the winning value', needs: ['expiry'], patches: [dropsToo(() => true)] },
+  {
+    name: 'a marker drops the cell with the latest expiry',
+    seed: 109,
+    needs: ['expiry'],
+    patches: [dropsToo((cell, cells) => cells.some((other) => stampOf(other) > stampOf(cell)))]
+  },
+  { name: 'a deleted counter is listed', patches: [replace('whether a counter is hidden', () => () => false)] },
+  {
+    name: 'a host with a deleted register goes on auditing old peers',
+    needs: ['old hosts'],
+    patches: [replace('whether agreed checksums are outdated', () => () => false)]
+  },
+  {
+    name: 'a host with a deleted register offers audits to old peers',
+    needs: ['old hosts'],
+    patches: [replace('which audits a hello offers', () =>
+      function() {
+        return [...this.byFeature.keys()]
+      })]
+  }
+]
