@@ -186,7 +186,11 @@ class History {
       this.hasSkippedDay = true
     }
     await world.run(chance.pick([0, 2, 5, 10, 20, 50, 300, 2_000]))
-    for (const one of this.tabs) if (one.page.state === 'running' && one.page.client.status.value.pending === 0) one.open = []
+    for (const one of this.tabs) {
+      // Just after a return from the cache, the writes that the page has left may not be on the disk.
+      const isSteady = one.page.state === 'running' && world.clock.now() > (this.openedAt.get(one) ?? -Infinity) + 200
+      if (isSteady && one.page.client.status.value.pending === 0) one.open = []
+    }
   }
 
   /** Ends all trouble, and waits until all pages are answered. */
