@@ -11,6 +11,8 @@ import { factCommands } from './commands/status.js'
 import { membersCommand } from './commands/members.js'
 import { registerCommand } from './commands/register.js'
 import { decodeCommand } from './commands/decode.js'
+import { deleteCommand } from './commands/delete.js'
+import { expiringCommands } from './commands/expiring.js'
 import { setCommand } from './commands/set.js'
 import { shellCommands } from './commands/shell.js'
 import { simCommand } from './commands/sim.js'
@@ -55,6 +57,8 @@ and from a third
   registerCommand(program)
   setCommand(program)
   addedCommands(program)
+  expiringCommands(program)
+  deleteCommand(program)
   factCommands(program)
   membersCommand(program)
   watchCommand(program)
@@ -101,6 +105,8 @@ const otherWords: ReadonlyMap<string, readonly string[]> = new Map([
   ['run', ['host']],
   ['serve', ['host']],
   ['list', ['names']],
+  ['del', ['delete']],
+  ['remove', ['delete']],
   ['status', ['health', 'stats']],
   ['info', ['stats']]
 ])

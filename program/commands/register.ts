@@ -1,7 +1,7 @@
 /**
  * Defines the commands `register set`, `register get` and `register clear`.
  */
-import type { Command } from 'commander'
+import type { Command, Option } from 'commander'
 import { Failure } from '../common/failure.js'
 import { endingFlag, flag } from '../common/flags.js'
 import { jsonArgument } from '../common/parse-number.js'
@@ -11,12 +11,14 @@ import { ask, asks, begin, reads, printDoubts, type AskFlags, type Coherent } fr
 type RegisterFlags = AskFlags & { expire?: number | 'never'; text?: boolean }
 type Answer = Coherent & { name: string; value: unknown; written: boolean }
 
+export const textValueFlag = (): Option => flag('--text', 'the value is text, not JSON')
+
 export function registerCommand(program: Command): void {
   const register = program.command('register').summary('hold one JSON value')
     .description('Registers: one JSON value; the later write wins.')
   asks(register.command('set <name> <value>')).description('Writes a JSON value.')
     .addOption(endingFlag())
-    .addOption(flag('--text', 'the value is text, not JSON'))
+    .addOption(textValueFlag())
     .addHelpText(
       'after',
       `\nExamples:\n  $ pull-gossip register set level '{"debug":true}'\n` +
@@ -35,21 +37,24 @@ export function registerCommand(program: Command): void {
         'Exit code 1 if the register is empty.'
     )
     .addHelpText('after', '\nExamples:\n  $ pull-gossip register get level\n  $ pull-gossip register get level --json')
-    .action(get)
+    .action((name: string, flags: AskFlags) => (
+      printRegister(`/registers/${encodeURIComponent(name)}`, flags, `nothing was written to register "${name}".`)
+    ))
 }
 
 async function write(name: string, what: object, flags: RegisterFlags): Promise<void> {
   await ask<Answer>(flags, `/registers/${encodeURIComponent(name)}`, { ...what, expire: flags.expire ?? null }, () => '')
 }
 
-async function get(name: string, flags: RegisterFlags): Promise<void> {
+/** Prints the value of the register at a path. Fails with the message `missing` if it has none. */
+export async function printRegister(path: string, flags: AskFlags, missing: string): Promise<void> {
   const { client, terminal } = await begin(flags)
-  const answer = await client.get(`/registers/${encodeURIComponent(name)}`) as Answer
+  const answer = await client.get(path) as Answer
   const { value, written } = answer
   const text = !written ? '' : typeof value === 'string' ? terminal.data(value) : shownJson(value)
   // Text with line ends is the content of a file: nothing is added to it.
   if (!terminal.json && text.includes('\n')) process.stdout.write(text)
   else terminal.answer(answer, () => text)
   printDoubts(terminal, flags, answer)
-  if (!written && process.exitCode === undefined) throw new Failure(`nothing was written to register "${name}".`)
+  if (!written && process.exitCode === undefined) throw new Failure(missing)
 }

@@ -67,6 +67,7 @@ export function happened(event: string, data: Happened): string {
   if (event === 'host') return `watching at ${plain(host)}, which is ${state}`
   if (event === 'coherent' || event === 'incoherent') return state
   if (event === 'refused') return `refused ${by === 'us' ? 'here, from' : 'by'} ${plain(host)}: ${code} (${figure(count)})`
+  if (event === 'delete') return `${kind} ${plain(name)} was deleted  (${plain(host)})`
   if (event === 'expire') return `${kind} ${plain(name)} has ended`
   return `${event} ${host === '' ? shownValue(data) : plain(host)}`
 }

@@ -32,7 +32,7 @@ const answerMs = 30_000
 
 /** A request. It has no timeout if it has a signal. */
 type Asked = {
-  method: 'GET' | 'POST'
+  method: 'GET' | 'POST' | 'DELETE'
   path: string
   body?: string
   /** Whether the write has `once`, so that it is safe to resend. */
@@ -106,12 +106,12 @@ export class Client {
    * A write with `once` is resent after a restart of a host with a journal. It is never resent over
    * HTTP, where another host without the note may answer.
    */
-  async post(path: string, body: object, waitMs = 0): Promise<unknown> {
+  async post(path: string, body: object, waitMs = 0, method: 'POST' | 'DELETE' = 'POST'): Promise<unknown> {
     const isNoted = 'once' in body && body.once !== undefined
     let unanswered: unknown
     for (;;) {
       try {
-        const response = await this.send({ method: 'POST', path, body: JSON.stringify(body), isNoted, waitMs })
+        const response = await this.send({ method, path, body: JSON.stringify(body), isNoted, waitMs })
         return await this.json(response, [], (error) => this.unanswered(error, isNoted))
       } catch (error) {
         if (!isAway(error)) throw error

@@ -3,14 +3,16 @@
  */
 
 /** The first path segment of each kind's route. */
-const paths = {
+export const paths = {
   counter: 'counters',
   'counter:bigint': 'counters',
   register: 'registers',
   set: 'sets',
   budget: 'budgets',
   window: 'windows',
-  distinct: 'distinct'
+  distinct: 'distinct',
+  'expiring-counter': 'expiring-counters',
+  'expiring-register': 'expiring-registers'
 } as const
 
 export type KindName = keyof typeof paths
@@ -18,5 +20,7 @@ export type KindName = keyof typeof paths
 export type KindPath = (typeof paths)[KindName]
 
 export const kinds = Object.keys(paths) as readonly KindName[]
+
+export const deletableKinds: readonly KindName[] = ['counter', 'counter:bigint', 'register', 'set']
 
 export const kindPaths: readonly string[] = [...new Set(Object.values(paths))]

@@ -19,7 +19,8 @@ const otherWords: Readonly<Record<string, RegExp>> = {
   'tls-ca': /^(ca|(tls-)?ca-(file|cert))$/,
   'tls-key': /^(private-key|tls-key-file)$/,
   'expire-default': /^(expire|ttl)$/,
-  expire: /^ttl$/
+  expire: /^ttl$/,
+  'expire-in': /^(expire|ttl)$/
 }
 
 /** Returns the flag that has another word for the same thing. `word` is like `data-dir`. */

@@ -98,7 +98,8 @@ export class Host {
   private keeping(route: Route): Route {
     return async (request) => {
       const answer = await route(request)
-      if (answer === null || request.method !== 'POST' || isProbe(request.path) || ('json' in answer && answer.refuses)) {
+      const isWrite = request.method === 'POST' || request.method === 'DELETE'
+      if (answer === null || !isWrite || isProbe(request.path) || ('json' in answer && answer.refuses)) {
         return answer
       }
       try {

@@ -38,11 +38,18 @@ export type Answer =
 /** Answers a request. Returns null if the path belongs to another route. */
 export type Route = (request: Request) => Answer | null | Promise<Answer | null>
 
-/** Creates a read-only route for one path, such as `/health`. */
-export function atPath(name: string, answer: (request: Request) => Answer | Promise<Answer>): Route {
+/**
+ * Creates a read-only route for one path, such as `/health`. `others` are the methods that an
+ * earlier route serves at that path.
+ */
+export function atPath(
+  name: string,
+  answer: (request: Request) => Answer | Promise<Answer>,
+  others: readonly string[] = []
+): Route {
   return (request) => {
     if (request.path.length !== 1 || request.path[0] !== name) return null
-    checkReading(request.method)
+    checkReading(request.method, others)
     return answer(request)
   }
 }
@@ -92,21 +99,28 @@ export function isForeseen(error: unknown): boolean {
 }
 
 /** Allows GET and HEAD. Also allows POST for some monitors, and OPTIONS for HAProxy. */
-export function checkReading(method: string): void {
-  if (!['GET', 'HEAD', 'POST', 'OPTIONS'].includes(method)) throw wrongMethod(method, ['GET', 'HEAD'])
+export function checkReading(method: string, others: readonly string[] = []): void {
+  if (!['GET', 'HEAD', 'POST', 'OPTIONS'].includes(method)) throw wrongMethod(method, ['GET', 'HEAD', ...others])
 }
 
-/** Returns whether a request writes. Refuses unknown methods, and POST without write access. */
-export function writing(request: Request): boolean {
+/**
+ * Returns whether a request writes. Refuses unknown methods, and POST without write access.
+ * `others` are the methods that the route has handled before.
+ */
+export function writing(request: Request, others: readonly string[] = []): boolean {
   if (request.method === 'GET' || request.method === 'HEAD') return false
-  if (request.method !== 'POST') throw wrongMethod(request.method, ['GET', 'HEAD', 'POST'])
+  if (request.method !== 'POST') throw wrongMethod(request.method, ['GET', 'HEAD', 'POST', ...others])
   checkWriter(request)
   return true
 }
 
 /** Requires POST and write access. `why` is appended to the message about a wrong method. */
-export function checkWriter({ method, writer }: Request, why = ''): void {
-  if (method !== 'POST') throw wrongMethod(method, ['POST'], why)
+export function checkWriter(request: Request, why = ''): void {
+  if (request.method !== 'POST') throw wrongMethod(request.method, ['POST'], why)
+  checkWriteAccess(request)
+}
+
+export function checkWriteAccess({ writer }: Request): void {
   if (!writer) {
     throw new Refusal(403, 'writes are off here; start the host with --http-write, or write through its socket.', 'read-only')
   }

@@ -3,7 +3,7 @@
  */
 import { Refusal } from './refusal.js'
 
-/** The fields that say how to write. The query may carry them. */
+/** The fields that say how to write. The query may carry them, and `ttlMs` where a route has it. */
 const options = ['once', 'onceMs', 'expire', 'max', 'waitMs', 'peers', 'settleMs']
 
 /** The fields that say what to write. Only the body carries them. */
@@ -19,7 +19,8 @@ export function addQueryFields(given: Map<string, unknown>, query: URLSearchPara
     const said = given.get(field) ?? undefined
     if (said === text || JSON.stringify(said) === text) continue
     if (said !== undefined) throw new Refusal(400, `${field} has two different values; nothing was changed.`)
-    if (!options.includes(field)) throw new Refusal(400, `${field} goes into the body, not the query; nothing was changed.`)
+    if (!options.includes(field) && field !== 'ttlMs')
+      throw new Refusal(400, `${field} goes into the body, not the query; nothing was changed.`)
     given.set(field, field !== 'once' && /^\d{1,15}$/.test(text) ? Number(text) : text)
   }
 }

@@ -155,7 +155,8 @@ test('answers 405 with the allowed methods, and accepts HEAD and health checks o
   const { port } = await served(t, 'α', '--http-write')
   const taken: [string[], string][] = [
     [['/', '/page.js'], 'GET, HEAD'],
-    [['/counters/x', '/registers/x', '/sets/x'], 'GET, HEAD, POST'],
+    [['/counters/x', '/registers/x', '/sets/x'], 'GET, HEAD, POST, DELETE'],
+    [['/budgets/x', '/expiring-counters/x', '/expiring-registers/x'], 'GET, HEAD, POST'],
     [['/bus'], 'GET'],
     [['/batch', '/bus/x'], 'POST']
   ]
@@ -177,8 +178,9 @@ test('answers 405 with the allowed methods, and accepts HEAD and health checks o
     if (path !== '/events' && path !== '/view')
       t.equal((await ask(port, path, { method: 'POST' })).status, 200, `POST ${path}, as a monitor may ask`)
     for (const method of ['PUT', 'PATCH', 'DELETE']) {
+      if (path === '/names' && method === 'DELETE') continue
       const { status, headers } = await ask(port, path, { method })
-      t.deepEqual([status, headers.allow], [405, 'GET, HEAD'], `${method} ${path}`)
+      t.deepEqual([status, headers.allow], [405, path === '/names' ? 'GET, HEAD, DELETE' : 'GET, HEAD'], `${method} ${path}`)
     }
   }
   for (const path of ['/alive', '/ready', '/health'])

@@ -152,7 +152,7 @@ test('refuses writes without --http-write, and changes nothing for invalid reque
       .status,
     400
   )
-  for (const method of ['PUT', 'DELETE', 'PATCH', 'OPTIONS'])
+  for (const method of ['PUT', 'PATCH', 'OPTIONS'])
     t.equal((await ask(port, '/counters/x', { method })).status, 405, method)
   for (const path of ['/counters/%', '/counters/%ff', '/names?limit=-1', '/names?limit=501', '/names?offset=x'])
     t.equal((await ask(port, path)).status, 400, path)

@@ -8,12 +8,10 @@ import { isCount, isWhole } from '../../../lib/base/limits.js'
 import { fields, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
 import { budgets } from './budgets.js'
 import { Query } from '../query.js'
-import { ending, named, reading } from './values.js'
+import { expiryOf, reading } from './reading.js'
+import { ending, named } from './values.js'
 
-/**
- * The optional kinds that the program adds to its store. The expiring kinds have no routes. As
- * unknown kinds, the keys of an app's rate limit would soon fill `unknownBytesMax`.
- */
+/** The optional kinds that the program adds to its store. */
 export const addedKinds = [budget, distinct, slidingWindow, expiringCounter, expiringRegister]
 
 /** The span of a window for which a request names none. */
@@ -56,5 +54,5 @@ async function distincts(store: Store, name: string, request: Request): Promise<
     }
     for (const text of texts) held.add(text, ending(given))
   }
-  return { json: reading(store, name, held.value) }
+  return { json: { ...reading(store, name, held.value), ...expiryOf(held) } }
 }

@@ -7,7 +7,9 @@ import { assetRoute } from './assets.js'
 import { Refusal, type Route } from '../answer.js'
 import { batchRoute } from './batch.js'
 import { busRoutes } from './bus.js'
+import { deleteNamesRoute } from './deletion.js'
 import { eventRoute } from './events.js'
+import { expiringRoutes } from './expiring.js'
 import { factRoutes } from './status.js'
 import { membersRoute } from './members.js'
 import { metricsRoute } from './metrics.js'
@@ -27,9 +29,11 @@ export function routesOf(watch: Watch): Route[] {
   }
   return [
     probeRoute(watch.node),
+    deleteNamesRoute(watch.node.store),
     ...factRoutes(watch),
     ...valueRoutes(watch.node.store),
     ...addedRoutes(watch.node.store),
+    ...expiringRoutes(watch.node.store),
     batchRoute(watch.node.store),
     membersRoute(watch.node),
     ...busRoutes(watch, enter),

@@ -12,7 +12,8 @@ import { realTime } from '../../../lib/base/time.js'
 import { fields, Refusal, unlessAborted, writing, type Answer, type Request } from '../answer.js'
 import { Note, noteFields, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
-import { ending, reading } from './values.js'
+import { expiryOf, reading } from './reading.js'
+import { ending } from './values.js'
 
 /** How often a request that waits for rights asks other hosts again. */
 const askAgainMs = 1_000
@@ -28,7 +29,7 @@ type Action = keyof typeof actions
 export async function budgets(store: Store, name: string, request: Request): Promise<Answer> {
   const held = store.use(budget, name)
   const answer = (more: object = {}): Answer => ({
-    json: { ...reading(store, name, held.value), granted: held.granted, ...more }
+    json: { ...reading(store, name, held.value), granted: held.granted, ...expiryOf(held), ...more }
   })
   new Query(request.query, ['name'])
   if (!writing(request)) return answer()

@@ -9,6 +9,7 @@ import { changesAfter, endOf, viewOfChange } from '../../../lib/host/core/inspec
 import type { ServerResponse } from 'node:http'
 import { eventKind } from '../../../lib/protocol/kinds/event.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
+import { isMarkerKind, unmarked } from '../../../lib/protocol/log/marker-names.js'
 import { isServerName } from '../../../lib/protocol/log/server-names.js'
 import { patternMax, sliceChanges } from '../../common/limits.js'
 import { kinds } from '../../common/kinds.js'
@@ -50,6 +51,8 @@ class ChangeReader {
   /** The number of the next news item. */
   private at: number
   private isReadScheduled = false
+  /** The markers of the last `delete` event. A counter has one for each author. */
+  private deleted: { id: number; host: string } | null = null
 
   constructor(
     private readonly watch: Watch,
@@ -120,12 +123,22 @@ class ChangeReader {
 
   private sendChange(change: Change): void {
     const { pattern, kind, isServer } = this.wanted
-    const given = change.name.kind
+    const given = unmarked(change.name.kind)
     const name = shownName(given, change.name.text)
     if (given === eventKind || (kind !== null && kind !== given) || (pattern !== null && !matches(pattern, name))) return
     if (!isServer && isServerName(name)) return
     const { core, store } = this.watch.node
+    if (isMarkerKind(change.name.kind)) return this.sendDeletion(change, given)
+    this.deleted = null
     const view = { ...viewOfChange(core, change), name }
     this.stream.tell('change', { ...view, value: rowOf(store, view.kind, view.name, () => [Number(change.part)]).value })
+  }
+
+  /** Sends the event `delete` for a marker, with the value that concurrent or later writes leave. */
+  private sendDeletion({ name: { id, text: name }, author: { host }, part }: Change, kind: string): void {
+    // A counter's marker at the empty part cancels earlier markers, and deletes nothing.
+    if ((kind.startsWith('counter') && part === '') || (this.deleted?.id === id && this.deleted.host === host)) return
+    this.deleted = { id, host }
+    this.stream.tell('delete', { kind, name, host, value: rowOf(this.watch.node.store, kind, name).value })
   }
 }

@@ -3,7 +3,7 @@
  */
 import type { GossipNode } from '../../../lib/node/node.js'
 import { fields, Refusal, writing, type Route } from '../answer.js'
-import { reading } from './values.js'
+import { reading } from './reading.js'
 
 export function membersRoute(node: GossipNode): Route {
   return async (request) => {

@@ -61,11 +61,15 @@ export class Note {
     )
   }
 
+  get name(): string {
+    return this.register.name
+  }
+
   write(): void {
     this.register.write(this.written, { expire: Date.now() + this.keptMs })
   }
 
-  /** Writes the note, then makes a charge. Clears the note if nothing was spent. */
+  /** Writes the note, then makes a charge or a deletion. Clears the note unless that was made. */
   writeBefore(charge: () => boolean): boolean {
     this.write()
     let isMade = false

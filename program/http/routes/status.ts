@@ -5,7 +5,8 @@ import { journalOf } from '../../../lib/host/core/inspect.js'
 import type { Doubt } from '../../../lib/host/core/coherence.js'
 import { isGossipError } from '../../../lib/base/errors.js'
 import { bigint } from '../../../lib/protocol/kinds/bigint.js'
-import { budget, distinct, slidingWindow } from '../../../lib/host/store/handles/index.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/host/store/handles/index.js'
+import type { Until } from '../../../lib/host/store/handles/handle.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { reasonOf } from '../../common/link-failure.js'
 import { rowsMax, shownMax } from '../../common/limits.js'
@@ -14,7 +15,7 @@ import { refusalsOf } from '../../common/refusal-advice.js'
 import { version } from '../../common/version.js'
 import { atPath, checkReading, nameIn, type Answer, type Request, type Route } from '../answer.js'
 import { defaultSpanMs } from './added-kinds.js'
-import { doubted, reading } from './values.js'
+import { doubted, expiryOf, reading } from './reading.js'
 import { peersOf } from '../state/traffic.js'
 import { isClosed, journalFault } from './probes.js'
 import { Query } from '../query.js'
@@ -30,6 +31,8 @@ export type Row = {
   value: string
   elements?: number
   granted?: number
+  /** When the name or its value ends, in milliseconds since 1970. */
+  expire?: number
   spans?: { spanMs: number; value: number }[]
 }
 
@@ -48,7 +51,7 @@ export function factRoutes(watch: Watch): Route[] {
       json: { host: node.host, version, journal: journalOf(node.core) !== null, ...store.statistics() }
     })),
     atPath('peers', () => ({ json: { ...reading(store, node.host, peersOf(node)), listening: node.info() } })),
-    atPath('names', async (request) => ({ json: await names(watch, request) })),
+    atPath('names', async (request) => ({ json: await names(watch, request) }), ['DELETE']),
     (request) => {
       const name = nameIn(request, 'explain')
       if (name === null) return null
@@ -113,24 +116,33 @@ async function names(watch: Watch, request: Request): Promise<object> {
 
 /** How lists show a value of each kind. */
 const summaries: Record<KindName, (store: Store, name: string, spansOf: () => number[]) => Omit<Row, 'kind' | 'name'>> = {
-  counter: (store, name) => ({ value: String(store.counter(name).value) }),
-  'counter:bigint': (store, name) => ({ value: cut(String(store.counter(name, bigint).value)) }),
-  register: (store, name) => ({ value: cut(JSON.stringify(store.register(name).value) ?? '') }),
+  counter: (store, name) => summaryOf(store.counter(name), String),
+  'counter:bigint': (store, name) => summaryOf(store.counter(name, bigint), String),
+  register: (store, name) => summaryOf(store.register(name), JSON.stringify),
   set(store, name) {
     const set = store.set(name)
     // Sorted, because each host holds the elements in its own order of arrival.
-    return { value: set.size > 100 ? '' : cut([...set.values()].sort().join(', ')), elements: set.size }
+    return { value: set.size > 100 ? '' : cut([...set.values()].sort().join(', ')), elements: set.size, ...expiryOf(set) }
   },
   budget(store, name) {
-    const { left, granted } = store.use(budget, name)
-    return { value: String(left), granted }
+    const held = store.use(budget, name)
+    return { value: String(held.left), granted: held.granted, ...expiryOf(held) }
   },
   window(store, name, spansOf) {
     const spans = spansOf().map((spanMs) => ({ spanMs, value: store.use(slidingWindow, name, { spanMs }).value }))
     const shown = spans.find(({ spanMs }) => spanMs === defaultSpanMs) ?? spans[0]
     return { value: String(shown?.value ?? 0), ...(spans.some(({ spanMs }) => spanMs !== defaultSpanMs) ? { spans } : {}) }
   },
-  distinct: (store, name) => ({ value: String(store.use(distinct, name).value) })
+  distinct: (store, name) => summaryOf(store.use(distinct, name), String),
+  'expiring-counter': (store, name) => summaryOf(store.use(expiringCounter, name), String),
+  'expiring-register': (store, name) => summaryOf(store.use(expiringRegister, name), JSON.stringify)
+}
+
+function summaryOf(
+  held: { value: unknown; expire: Until | null },
+  format: (value: unknown) => string | undefined
+): Pick<Row, 'value' | 'expire'> {
+  return { value: cut(format(held.value) ?? ''), ...expiryOf(held) }
 }
 
 /**

@@ -1,22 +1,21 @@
 /**
- * Serves `/counters/NAME`, `/registers/NAME` and `/sets/NAME`. GET reads, and POST writes.
+ * Serves `/counters/NAME`, `/registers/NAME` and `/sets/NAME`. GET reads, POST writes, and DELETE
+ * deletes.
  *
  * Every answer says whether the host is coherent, and lists the hosts in doubt.
  */
 import type { Json } from '../../../lib/base/json.js'
 import { bigint } from '../../../lib/protocol/kinds/bigint.js'
-import type { Doubt } from '../../../lib/host/core/coherence.js'
 import type { Until } from '../../../lib/host/store/handles/handle.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import type { KindPath } from '../../common/kinds.js'
 import { fields, nameIn, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
+import { deleteOne } from './deletion.js'
 import { Note, noteFields, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
 import { unwrittenIn } from '../query-fields.js'
-
-/** The answer about one name. */
-export type Answered<Value> = { name: string; value: Value; coherent: boolean; doubts?: Doubt[] }
+import { expiryOf, reading } from './reading.js'
 
 export function valueRoutes(store: Store): Route[] {
   return [
@@ -37,23 +36,15 @@ export function named(path: KindPath, answer: (name: string, request: Request) =
   }
 }
 
-/** Returns a value with the state of coherence. */
-export function reading<Value>(store: Store, name: string, value: Value): Answered<Value> {
-  return { name, value, ...doubted(store) }
-}
-
-/** Returns whether the store is coherent, and otherwise the hosts in doubt. */
-export function doubted(store: Store): Pick<Answered<never>, 'coherent' | 'doubts'> {
-  const { coherent } = store
-  return { coherent, ...(coherent ? {} : { doubts: store.doubts() }) }
-}
-
 async function counter(store: Store, name: string, request: Request): Promise<Answer> {
   const numbers = new Query(request.query, ['name', 'numbers']).one('numbers', ['integer', 'bigint'])
   const big = numbers === 'bigint' ? store.counter(name, bigint) : null
   const small = store.counter(name)
+  if (request.method === 'DELETE') {
+    return deleteOne(store, { kind: big === null ? 'counter' : 'counter:bigint', name }, request, ['name', 'numbers'])
+  }
   let repeated: Repeated = {}
-  if (writing(request)) {
+  if (writing(request, ['DELETE'])) {
     const given = await fields(request, ['increment', 'decrement', 'expire', ...noteFields])
     if (given.has('increment') === given.has('decrement')) throw new Refusal(400, 'give either increment or decrement.')
     const up = given.has('increment')
@@ -65,12 +56,15 @@ async function counter(store: Store, name: string, request: Request): Promise<An
       else up ? small.increment(by as number, options) : small.decrement(by as number, options)
     })
   }
-  return { json: { ...reading(store, name, big === null ? small.value : String(big.value)), ...repeated } }
+  return {
+    json: { ...reading(store, name, big === null ? small.value : String(big.value)), ...expiryOf(big ?? small), ...repeated }
+  }
 }
 
 async function register(store: Store, name: string, request: Request): Promise<Answer> {
   const register = store.register(name)
-  if (writing(request)) {
+  if (request.method === 'DELETE') return deleteOne(store, { kind: 'register', name }, request, ['name'])
+  if (writing(request, ['DELETE'])) {
     const given = await fields(request, ['value', 'clear', 'expire'])
     if (given.has('value') === given.has('clear')) throw new Refusal(400, 'give either value or clear.')
     if (given.has('clear') && given.get('clear') !== true) {
@@ -80,13 +74,14 @@ async function register(store: Store, name: string, request: Request): Promise<A
     else register.clear(ending(given))
   }
   const { value } = register
-  return { json: { ...reading(store, name, value ?? null), written: value !== undefined } }
+  return { json: { ...reading(store, name, value ?? null), written: value !== undefined, ...expiryOf(register) } }
 }
 
 async function set(store: Store, name: string, request: Request): Promise<Answer> {
   const set = store.set(name)
+  if (request.method === 'DELETE') return deleteOne(store, { kind: 'set', name }, request, ['name'])
   const query = new Query(request.query, ['name', 'has'])
-  if (writing(request)) {
+  if (writing(request, ['DELETE'])) {
     const given = await fields(request, ['add', 'delete', 'clear', 'expire'])
     const [removed, added] = [listOf(given.get('delete')), listOf(given.get('add'))]
     const options = ending(given)
@@ -102,10 +97,10 @@ async function set(store: Store, name: string, request: Request): Promise<Answer
       for (const element of added) if (set.add(element, options)) count += 1
       return count
     })
-    return { json: { ...reading(store, name, set.size), changed } }
+    return { json: { ...reading(store, name, set.size), changed, ...expiryOf(set) } }
   }
   const element = query.text('has')
-  return { json: element === null ? reading(store, name, set.values()) : reading(store, name, set.has(element)) }
+  return { json: { ...reading(store, name, element === null ? set.values() : set.has(element)), ...expiryOf(set) } }
 }
 
 /**

@@ -1,0 +1,98 @@
+/**
+ * Serves `DELETE` on a counter, register or set, and on `/names`.
+ *
+ * Other requests ignore unrelated parameters. A deletion refuses them: `DELETE /sets/online?has=bob`
+ * was meant to delete less than the set.
+ */
+import { isGossipError } from '../../../lib/base/errors.js'
+import { together } from '../../../lib/host/store/dry-run.js'
+import type { Store } from '../../../lib/host/store/store.js'
+import { deletableKinds } from '../../common/kinds.js'
+import { checkName, checkWriteAccess, fields, Refusal, type Answer, type Request, type Route } from '../answer.js'
+import { Query } from '../query.js'
+import { doubted } from './reading.js'
+import { Note, noteFields } from './once.js'
+
+/** Deletes one name of one kind. `parameters` are those that select it. */
+export async function deleteOne(
+  store: Store,
+  what: { kind: string; name: string },
+  request: Request,
+  parameters: readonly string[]
+): Promise<Answer> {
+  const { kind, name } = what
+  const note = Note.of(store, await fieldsOfDeletion(request, parameters), { delete: name, kind })
+  if (kind === 'register' && note?.name === name) throw deletesNote()
+  if (note?.isWritten === true) return { json: { name, deleted: false, ...doubted(store), repeated: true } }
+  let deleted = false
+  const remove = (): true => {
+    deleted = store.delete(what)
+    return true
+  }
+  // The note comes first: a second deletion would remove what was written since the first.
+  if (note === null) remove()
+  else note.writeBefore(remove)
+  return { json: { name, deleted, ...doubted(store) } }
+}
+
+/** Serves `DELETE /names`: one `name` in all kinds, or all names with a `prefix`. */
+export function deleteNamesRoute(store: Store): Route {
+  return (request) => {
+    const { method, path } = request
+    return method === 'DELETE' && path.length === 1 && path[0] === 'names' ? deleteNames(store, request) : null
+  }
+}
+
+async function deleteNames(store: Store, request: Request): Promise<Answer> {
+  const parameters = ['name', 'prefix', 'kind']
+  const given = await fieldsOfDeletion(request, parameters)
+  const query = new Query(request.query, parameters)
+  const [name, prefix, kind] = [query.text('name'), query.text('prefix'), query.one('kind', deletableKinds)]
+  const text = name ?? prefix
+  if (text === null || (name !== null && prefix !== null))
+    throw new Refusal(400, 'give either name or prefix; nothing was deleted.')
+  if (prefix === '') throw new Refusal(400, 'the prefix is empty, and would match every name; nothing was deleted.')
+  // An unset variable of a script must not widen the deletion to all kinds.
+  if (query.text('kind') === '') throw new Refusal(400, 'kind is empty: give it a value, or leave it out; nothing was deleted.')
+  checkName(request, text)
+  const kinds = kind === null ? deletableKinds : [kind]
+  const note = Note.of(store, given, { [name === null ? 'deleteAll' : 'delete']: text, kind })
+  if (note !== null && kinds.includes('register') && (name === null ? note.name.startsWith(text) : note.name === text)) {
+    throw deletesNote()
+  }
+  if (note?.isWritten === true) return { json: { deleted: 0, ...doubted(store), repeated: true } }
+  // The dry run refuses a note without room before anything is deleted.
+  together(store, () => (store.trial === undefined ? undefined : note?.write()))
+  const deleted = name === null
+    ? await store.deleteAll({ prefix: text, kind: kind ?? undefined })
+    : kinds.filter((one) => store.delete({ kind: one, name })).length
+  try {
+    // The note comes last, so that a retry completes a deletion that was interrupted.
+    note?.write()
+  } catch (error) {
+    if (!isGossipError(error)) throw error
+    const message = `${deleted} names were deleted, but once could not be recorded (${error.code}): do not repeat it.`
+    return { status: error.code === 'ERR_FULL' ? 507 : 503, json: { code: error.code, message, written: true } }
+  }
+  return { json: { deleted, ...doubted(store) } }
+}
+
+/** Checks the write access and the parameters, and returns `once` and `onceMs`. The body is optional. */
+async function fieldsOfDeletion(request: Request, parameters: readonly string[]): Promise<Map<string, unknown>> {
+  checkWriteAccess(request)
+  const known = [...parameters, ...noteFields]
+  for (const key of request.query.keys()) {
+    if (!known.includes(key)) {
+      throw new Refusal(400, `DELETE has no parameter ${JSON.stringify(key)}, only ${known.join(', ')}; nothing was deleted.`)
+    }
+    if (request.query.getAll(key).length > 1) throw new Refusal(400, `${key} is given twice; nothing was deleted.`)
+  }
+  if (request.path.length > 1 && request.query.has('name')) throw new Refusal(400, 'name is given twice; nothing was deleted.')
+  const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.raw.headers
+  const hasBody = length !== '0' || encoding !== undefined
+  return fields(hasBody ? request : { ...request, body: () => Promise.resolve({}) }, noteFields)
+}
+
+function deletesNote(): Refusal {
+  return new Refusal(400, 'once names a register that this request deletes: choose another name; nothing was deleted.')
+}
