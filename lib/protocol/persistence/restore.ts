@@ -51,7 +51,7 @@ type VectorEntry = [have: Seq, ranges: [Seq, Seq][], cells?: number]
  * @throws GossipError `ERR_JOURNAL` if the journal belongs to another host, or contains data that
  * this store cannot hold.
  */
-export function restore(replica: Replica, journal: Journal, visits: Map<string, string>, isRestored = false): string[] | null {
+export function restore(replica: Replica, journal: Journal, visits: Map<string, string>, isRestored: boolean): string[] | null {
   const entries = load(replica, journal, visits)
   const { log, own, clockSetback } = replica
   const owner = lifeIn(entries, own.host)
@@ -73,8 +73,7 @@ export function restore(replica: Replica, journal: Journal, visits: Map<string, 
   const staleTimelines = restoreTimelines(replica, entriesOfTypes('b', entries), last, timeline)
   if (isLost) return null
   if (resumed !== null) resume(replica, resumed)
-  if (last !== undefined && !(journal.damaged && resumed === null))
-    replica.unconfirmed = unconfirmedOf(replica, last, owner, entries)
+  if (resumed !== null || !journal.damaged) replica.unconfirmed = unconfirmedOf(replica, last, owner, entries)
   const staleEarlier = restoreEarlier(replica, entriesOfTypes('wu', entries), replica.unconfirmed)
   // The journal does not record whose changes were dropped, so some may be this host's.
   clockSetback.note(replica.own, overAt)
@@ -268,7 +267,8 @@ function resume(replica: Replica, before: Author): void {
  * first: a peer may still show that the journal lacks some of its changes (author-recovery.ts). An
  * ended life matters only if it has such writes, and a timeline that says where they may move.
  */
-function unconfirmedOf(replica: Replica, author: Author, owner: Life, entries: Entries): UnconfirmedWrites | null {
+function unconfirmedOf(replica: Replica, author: Author | undefined, owner: Life, entries: Entries): UnconfirmedWrites | null {
+  if (author === undefined) return null
   const [, , since = null, from = since, , , publishedTo = null] = owner
   const { have } = author.held
   if (author !== replica.own && (have <= (since ?? have) || author.timeline === null)) return null

@@ -93,11 +93,7 @@ export function accept(replica: Replica, change: Incoming): Outcome {
   const misplaced = checkPlace(change, limits)
   if (misplaced !== null) return misplaced
 
-  // After a restart, a change of this host may show that the journal is old. A new life begins then.
-  const { unconfirmed } = replica
-  if (author === unconfirmed?.author && seq > unconfirmed.from && replica.isWritable && unconfirmed.takeEcho(change)) {
-    return 'duplicate'
-  }
+  if (isEcho(replica, change)) return 'duplicate'
   const isHeld = author.held.covers(seq)
   const found = log.names.find(kind.kind, text)
   if (isForged(replica, change, found)) return repairs?.answerForged(change) === true ? accept(replica, change) : 'impostor'
@@ -119,6 +115,14 @@ export function accept(replica: Replica, change: Incoming): Outcome {
   if (refusal !== null) return refusal
 
   return store(replica, change, body, found, old, isHeld, replaces)
+}
+
+/**
+ * Whether a change is one of the journal's unconfirmed writes, which a copy or an export passed on.
+ * Any other change under those seqs shows that the journal is old, and a new life begins here.
+ */
+function isEcho({ unconfirmed, isWritable }: Replica, change: Incoming): boolean {
+  return change.author === unconfirmed?.author && change.seq > unconfirmed.from && isWritable && unconfirmed.takeEcho(change)
 }
 
 /** Refuses an empty name, a name or part that is too long or not UTF-8, and a forbidden write. */

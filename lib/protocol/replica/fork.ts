@@ -16,8 +16,8 @@ import type { Seq } from '../log/seq-set.js'
 import { changeLife, resetHeld } from './author-recovery.js'
 import type { Incoming } from './incoming.js'
 import type { Replica } from './replica.js'
-import { branchOf } from './timeline.js'
-import { UnconfirmedWrites, type Written } from './unconfirmed-writes.js'
+import { branchOf, cutAt } from './timeline.js'
+import type { UnconfirmedWrites, Written } from './unconfirmed-writes.js'
 
 /** What a cell held at one time. */
 export type Content = Pick<Change, 'seq' | 'expire' | 'body'>
@@ -67,9 +67,9 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
     for (const move of moves) undo(replica, move)
     before.held.seen = from
     resetHeld(replica, before, from)
-    if (cause !== null) before.timeline = cause.timeline ?? null
+    before.timeline = cause === null ? cutAt(before.timeline, cut) : cause.timeline ?? null
     after.timeline = branch?.timeline ?? (count > 0 ? { starts: [[after.life, 1]], isPartial: false } : null)
-    redo(replica, moves, after, count, branch !== null)
+    redo(replica, moves, after, count, branch === null ? null : unconfirmed)
     holdBack(replica, after)
   }
   if (isOwn) changeLife(replica, after, cut, moveAll)
@@ -132,14 +132,17 @@ function undo(replica: Replica, { change, kind, part, stays }: Move): void {
   replica.put(kind, change.author, stays.seq, change.name, part, stays.expire, stays.body, 0, change)
 }
 
-/** Stores the moved contents as the first `count` seqs of the new author. */
-function redo(replica: Replica, moves: readonly Move[], author: Author, count: Seq, isUnconfirmed: boolean): void {
+/**
+ * Stores the moved contents as the first `count` seqs of the new author. With `earlier`, they
+ * stay unconfirmed.
+ */
+function redo(replica: Replica, moves: readonly Move[], author: Author, count: Seq, earlier: UnconfirmedWrites | null): void {
   const { eventBuffer, lifetimes, log, own } = replica
   // A copy leaves events to the original, which numbers them anew. So it does not hold their seqs.
   const [firstLeft] = moves.find(({ kind }) => kind.fleeting === true && author !== own)?.moved ?? []
   author.held.seen = count
   resetHeld(replica, author, count)
-  const unconfirmed = replica.unconfirmed = isUnconfirmed ? new UnconfirmedWrites(replica, author, 0) : null
+  const unconfirmed = replica.unconfirmed = earlier?.continuedBy(author) ?? null
   const stored: [Kind, Change][] = []
   const store = ({ kind, text, until, moved }: Move, part: string): void => {
     const name = replica.nameFor(kind, text, log.names.find(kind.kind, text))

@@ -108,6 +108,11 @@ export class UnconfirmedWrites {
     fork(this.replica, this, this.publishedTo, null)
   }
 
+  /** Returns an empty record for the author that takes over these writes. */
+  continuedBy(author: Author): UnconfirmedWrites {
+    return new UnconfirmedWrites(this.replica, author, 0)
+  }
+
   /** Call when the writes so far are exported. */
   publish(): void {
     const { author: { held: { have } }, replica } = this

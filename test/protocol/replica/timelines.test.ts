@@ -42,16 +42,12 @@ class Pair {
   /** Exports a store, while the virtual time passes. */
   async export(store: Store): Promise<string> {
     let text = ''
-    let isDone = false
     const write = (piece: string, done: () => void): void => {
       text += piece
       done()
     }
-    void store.exportTo({ write, end: (done) => done() }).then(() => (isDone = true))
-    while (!isDone) {
-      this.clock.run(1)
-      await new Promise(setImmediate)
-    }
+    const exported = store.exportTo({ write, end: (done) => done() })
+    while (await Promise.race([exported, new Promise(setImmediate)]) === undefined) this.clock.run(1)
     return text
   }
 }
