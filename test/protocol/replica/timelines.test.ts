@@ -2,6 +2,7 @@
  * Tests the bounds and the input of timelines, and the option `restored`. Random histories of
  * backups are in test/sim/restored.test.ts.
  */
+import { setImmediate } from 'node:timers/promises'
 import test from 'tape'
 import { createStore, link, type Store, type StoreOptions } from '../../../index.js'
 import { startsMax } from '../../../lib/protocol/replica/timeline.js'
@@ -47,7 +48,7 @@ class Pair {
       done()
     }
     const exported = store.exportTo({ write, end: (done) => done() })
-    while (await Promise.race([exported, new Promise(setImmediate)]) === undefined) this.clock.run(1)
+    while (await Promise.race([exported, setImmediate()]) === undefined) this.clock.run(1)
     return text
   }
 }
