@@ -6,6 +6,8 @@ import type * as Main from '../../index.js'
 import type * as Nodes from '../../lib/node/index.js'
 import { budget } from '../../lib/host/store/handles/index.js'
 import { link } from '../../index.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { Shelf } from '../../lib/sim/journal.js'
 import { Fleet, uriOf } from '../node/mesh/fleet.js'
 import { deletionHistory } from '../sim/deletions.js'
 import { find } from '../sim/mutations.js'
@@ -38,6 +40,24 @@ forEachRelease('deletion beside hosts', (project, version) => {
     await fleet.run(90_000)
     t.deepEqual([before > 0, ends - before], [true, 0])
     t.deepEqual([old.store.register('motd').value, today.store.doubts(), old.store.doubts()], [undefined, [], []])
+  })
+
+  testOnce(`shows the deletions that a host of ${version} has stored when it is upgraded`, async (t) => {
+    const old = await project.load<typeof Main>('.')
+    const [clock, shelf] = [new Clock(), new Shelf(new Chance(1))]
+    const before = old.createStore({ host: 'a', time: clock, now: clock.date, journal: shelf.open(clock) })
+    const deleter = storeAt(clock, 'b')
+    link(deleter, before)
+    before.counter('votes').increment(10)
+    before.register('motd').write('a secret')
+    clock.run(1_000)
+    t.equal(await deleter.deleteAll({ prefix: 'votes' }) + await deleter.deleteAll({ prefix: 'motd' }), 2)
+    clock.run(1_000)
+    shelf.crash()
+    const after = storeAt(clock, 'a', { journal: shelf.open(clock) })
+    clock.run(2_000)
+    t.deepEqual([after.names(), after.counter('votes').increment().value], [[], 1])
+    t.notOk(JSON.stringify([...shelf.copy()]).includes('a secret'))
   })
 
   if (version !== versions.at(-1)) return
