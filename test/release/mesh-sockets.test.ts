@@ -121,14 +121,13 @@ forEachRelease('a mesh with hosts', (project, version) => {
       await node.ready()
       node.store.counter('calls').increment()
     }
-    await until('all are linked', () => nodes.every((node) => node.peers().length === 3 && node.store.coherent))
+    // A link carries the member list only once it is in sync.
+    const isLinked = (node: GossipNode): boolean => node.peers().filter(({ synced }) => synced).length === 3
+    await until('all are linked', () => nodes.every((node) => isLinked(node) && node.store.coherent))
     await until('all agree', () => nodes.every((node) => node.store.counter('calls').value === 4))
     t.deepEqual(nodes.map(there), Array(4).fill('h0,h1,h2,h3'))
-    // One at a time: the newest links may carry no list yet, so a neighbour must pass the news on.
-    for (const rest of ['h0,h1,h2', 'h0,h1']) {
-      await nodes.pop()?.close()
-      await until(`only ${rest} are there`, () => nodes.every((node) => there(node) === rest && node.store.coherent))
-    }
+    await Promise.all(nodes.splice(2).map((node) => node.close()))
+    await until('both are closed', () => nodes.every((node) => there(node) === 'h0,h1' && node.store.coherent))
     t.deepEqual(nodes.map((node) => node.members().filter(({ state }) => state === 'closed').length), [2, 2])
   })
 })

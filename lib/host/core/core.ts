@@ -164,6 +164,7 @@ export class Core extends Emitter<PeerEvents> {
     const { disk = false, peers = disk ? undefined : 'all', timeoutMs } = options
     this.checkOpen('nothing can be settled')
     this.ackWaiter ??= new AckWaiter(this.replica, this.time, () => this.everyone())
+    if (peers !== undefined) this.membership?.needPeers(peers)
     const acknowledged = peers === undefined ? [] : this.ackWaiter.wait(peers, timeoutMs)
     const [hosts] = await Promise.all([acknowledged, disk ? this.journalCloser.kept() : null])
     return hosts

@@ -62,6 +62,7 @@ export class Proofs {
     const { peers, timeoutMs } = options
     check('peers', peerCount, peers)
     const { home, home: { replica, time } } = this
+    home.membership?.needPeers(peers)
     const until = timeoutMs === undefined ? Infinity : time.now() + timeoutMs
     const kinds = isDeletable(kind) ? [kind, markerKindOf(kind)] : [kind]
     const asked = new Set<Session>()

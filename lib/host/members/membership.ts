@@ -22,6 +22,8 @@ export interface MemberNode {
   isKeptByService(host: string): boolean
   /** The peer of a session sees this host at this IP address. */
   onSeen(address: string, session: Session): void
+  /** The user waits for all peers, or for more than have a link. */
+  onAllNeeded(): void
   /** A member did not fit into `membersMax`. */
   onFull(): void
   /** A member left or was removed, and has no link. */
@@ -48,7 +50,7 @@ export class Membership implements MemberDoubts {
   constructor(
     private readonly core: Core,
     private readonly coherence: Coherence,
-    private readonly expectsAll: boolean,
+    readonly expectsAll: boolean,
     private readonly reviewDoubts: () => void
   ) {
     this.list = new MemberList(core.host, core.limits, core.clock(), core.time.now())
@@ -97,6 +99,11 @@ export class Membership implements MemberDoubts {
       this.#isUpdateDue = false
       this.#update()
     })
+  }
+
+  /** Call this before waiting for the answers of `peers` peers. */
+  needPeers(peers: number | 'all' | 'connected'): void {
+    if (typeof peers !== 'number' || peers > this.#links.size) this.node?.onAllNeeded()
   }
 
   /** Makes the last count. Each session sends it before its bye. */

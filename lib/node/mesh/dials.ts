@@ -46,6 +46,11 @@ export class MeshDials {
     this.#arm()
   }
 
+  /** Returns those of a member's addresses that this host may dial. */
+  dialable(uris: readonly string[]): string[] {
+    return this.#policy.dialable(uris)
+  }
+
   /** Follows the inputs of the node's `Dial`. */
   observe(input: DialInput<Connection>): void {
     const now = this.core.time.now()

@@ -52,6 +52,11 @@ export interface NodeMesh {
   members(): Member[]
   /** See `GossipNode.remove`. */
   remove(host: string): boolean
+  /**
+   * Keeps a member that a DNS name of many hosts may lead to. Returns whether it is kept, or will be
+   * after the actions in progress.
+   */
+  keepMember(host: string): boolean
   /** Follows the inputs of the node's `Dial`, after `Dial` has handled each. */
   observe(input: DialInput<Connection>): void
 }

@@ -26,6 +26,8 @@ export class Mesh implements MemberNode, NodeMesh {
   readonly #own = new OwnAddresses((address) => this.#urisAt(address))
   /** Where a peer sees this node, and since when, if that has shown no address to tell. */
   #seenElsewhere: { address: string; at: number } | null = null
+  /** Whether the user has waited for all peers, and so needs a link with each member. */
+  #needsAll = false
   readonly #reported = new Set<MeshProblem>()
   #cancelReview: (() => void) | null = null
 
@@ -51,6 +53,21 @@ export class Mesh implements MemberNode, NodeMesh {
     list.remove(host, core.time.now())
     membership.updateSoon()
     return true
+  }
+
+  keepMember(host: string): boolean {
+    const { links, membership: { list } } = this.context
+    const status = list.statusOf(host)
+    if (links.dial.keeps(host)) return true
+    if (status === undefined || status.state === 'left' || !links.dial.canKeepMember) return false
+    links.handle({ type: 'memberNeeded', host, uris: this.#dials?.dialable(status.uris) ?? [] })
+    return true
+  }
+
+  onAllNeeded(): void {
+    if (this.#needsAll || !this.context.links.dial.canKeepMember) return
+    this.#needsAll = true
+    for (const { host, state } of this.context.membership.list.statuses()) if (state === 'there') this.keepMember(host)
   }
 
   observe(input: DialInput<Connection>): void {
@@ -106,8 +123,12 @@ export class Mesh implements MemberNode, NodeMesh {
   }
 
   onChanges(changes: readonly MemberChange[]): void {
-    const { links } = this.context
+    const { links, membership: { expectsAll } } = this.context
     this.#dials?.update(changes)
+    for (const { host, state, wasListed } of changes) {
+      // Without `expect: 'all'`, only a kept host can be a doubt.
+      if (state === 'there' ? this.#needsAll : state === 'missing' && wasListed && !expectsAll) this.keepMember(host)
+    }
     for (const change of changes) if (change.state !== 'left' || change.wasListed) links.node.emit('member', this.#viewOf(change))
   }
 

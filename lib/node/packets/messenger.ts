@@ -130,9 +130,11 @@ export abstract class Messenger extends Emitter<NodeEvents> {
   }
 
   private offer(host: string, pending: PendingPacket): SendResult {
-    const { dial, open } = this.links
+    if (this.closing !== null) return 'away'
+    const { dial, open, mesh } = this.links
+    const isKept = dial.keeps(host) || mesh?.keepMember(host) === true
     const link = dial.link(host)
-    if (this.closing !== null || (link === null && !dial.keeps(host))) return 'away'
+    if (link === null && !isKept) return 'away'
     const session = link === null ? undefined : open.get(link)?.session
     if (link !== null && link.peer?.isNode !== true) return 'refused'
     if (session !== undefined && !canCarry(session, pending.frame)) return 'refused'

@@ -33,6 +33,8 @@ export type DialInput<Connection = unknown> =
   | { type: 'dialSkipped'; attempt: DialAttempt }
   /** The mesh has dialled a member. The result is `open`. Another host's hello closes the link. */
   | { type: 'memberDialled'; host: string; uri: string; connection: Connection }
+  /** Keep a member as if a crowded name had led to it (`dialler.ts`). It tells `uris`. */
+  | { type: 'memberNeeded'; host: string; uris: readonly string[] }
   /** The member list says that a host without a link has left. It listened at `uris`. */
   | { type: 'memberLeft'; host: string; uris: readonly string[] }
   /** The peer's hello arrived. */

@@ -104,6 +104,11 @@ export class Dial<Connection = unknown> {
     return this.dialler.keepsByService(host)
   }
 
+  /** Whether the input `memberNeeded` can keep a further host. */
+  get canKeepMember(): boolean {
+    return this.dialler.crowdedNames.length > 0 && !this.isFull
+  }
+
   /** Whether one of these addresses is already kept. */
   keepsAddress(uris: readonly string[]): boolean {
     return this.dialler.targets.at(uris) !== undefined
@@ -185,6 +190,8 @@ export class Dial<Connection = unknown> {
         return this.dialler.skipped(input.attempt, now)
       case 'memberDialled':
         return this.#memberDialled(input)
+      case 'memberNeeded':
+        return this.#memberNeeded(input.host, input.uris, now)
       case 'memberLeft':
         return this.#memberLeft(input.host, input.uris)
       case 'hello':
@@ -254,6 +261,13 @@ export class Dial<Connection = unknown> {
   #memberDialled({ host, uri, connection }: Extract<DialInput<Connection>, { type: 'memberDialled' }>): void {
     const link = this.createLink(uri, null, null, host)
     this.request({ type: 'open', link, connection })
+  }
+
+  #memberNeeded(host: string, uris: readonly string[], now: number): void {
+    const { targets, crowdedNames } = this.dialler
+    if (targets.of(host) !== undefined || !this.canKeepMember) return
+    targets.add(host, crowdedNames, now).setAdvertised(uris)
+    this.pairs.get(host)?.resend()
   }
 
   /** The host may be kept by name, or by an address at which it has never answered this node. */

@@ -9,7 +9,8 @@
  * find more hosts. `resolved-addresses.ts` remembers which host answered where.
  *
  * In a mesh, a name with many addresses is "crowded". It only serves to find hosts that are no
- * members yet. The mesh chooses the links among members; otherwise all pairs would be linked.
+ * members yet. The mesh chooses the links among members; otherwise all pairs would be linked. A
+ * member gets a target only when the user needs that very host (`memberNeeded`).
  */
 import { GossipError } from '../../base/errors.js'
 import type { Dial } from './dial.js'
@@ -42,6 +43,8 @@ export class Dialler {
   readonly #handshakes = new Map<Link, Target>()
   readonly #attempts = new Set<DialAttempt>()
   readonly #resolved: ResolvedAddresses
+  /** The user's addresses that were crowded at their last dial. */
+  readonly #crowded = new Set<string>()
 
   constructor(private readonly dial: Dial) {
     this.targets = new Targets(dial)
@@ -59,6 +62,11 @@ export class Dialler {
       const hasInboundLink = host !== null && this.dial.link(host)?.uri === null
       return !isSeeker && !hasLeft && addresses.length > 0 && !hasInboundLink
     }).length
+  }
+
+  /** The crowded names that the user still wants. */
+  get crowdedNames(): string[] {
+    return [...this.#crowded].filter((name) => [...this.targets.all].some(({ uris }) => uris.has(name)))
   }
 
   /** When the next dial is due or times out. */
@@ -103,6 +111,7 @@ export class Dialler {
   /** See `Dial.resolvedToTry`. */
   resolvedToTry({ target, uri }: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
     target.noteResolved(resolvedUris.length)
+    if (target.uris.has(uri)) this.#crowded[this.#isCrowded(target) ? 'add' : 'delete'](uri)
     this.#resolved.noteName(uri, resolvedUris, this.#isCrowded(target))
     const free = this.#withoutMembers(target, resolvedUris).filter((resolved) => {
       const owner = this.#resolved.owner(resolved)
@@ -124,16 +133,19 @@ export class Dialler {
   }
 
   /**
-   * Handles a hello, if a seeker at a crowded name has only found a member. Returns whether that is
-   * so; the link is then to be closed. It happens if members tell other addresses than DNS does.
+   * Handles a hello, if a crowded name has led to a member that was not sought. Returns whether that
+   * is so; the link is then to be closed. It happens if members tell other addresses than DNS does.
    */
   declines(link: Link, { host, life }: PeerIdentity, now: number): boolean {
     const target = this.#handshakes.get(link)
-    if (target?.isSeeker !== true || !this.#isCrowded(target)) return false
+    if (target === undefined || !this.#isCrowded(target)) return false
+    if (!target.isSeeker && (target.host ?? host) === host) return false
     if (this.dial.members?.there().some((member) => member.host === host) !== true) return false
     this.#endHandshake(link)
     if (link.resolved !== null) this.#resolved.record(link.resolved, host, life)
-    this.backOff(target, null, now)
+    // The search for one host goes on at once if the next dial skips this address.
+    if (!target.isSeeker && this.#resolved.owner(link.resolved ?? '') === host) target.schedule(now)
+    else this.backOff(target, null, now)
     return true
   }
 
