@@ -211,6 +211,7 @@ export const spots = {
   'what a new life reissues of a counter': method(CounterKind<number>, (it) => it.reissue),
   'which write of a register wins': method(RegisterKind, (it) => it.latest),
   'what an add to a set writes': method(SetKind, (it) => it.add),
+  'what a new life reissues of a set': method(SetKind, (it) => it.reissue),
   'what a clear of a set covers': method(SetKind, (it) => it.clear),
   'what a sweep of a set covers': method(SetKind, (it) => it.sweep),
   'which cells of a set are superseded': method(SetKind, (it) => it.superseded),

@@ -76,9 +76,10 @@ export class ImportedTimelines {
     let contents = [...earlierIn(was, kind, part), { ...content, body }]
     const counter = this.replica.kind(unmarked(kind.kind))
     let counts = earlierIn(marked, counter, '')
-    return branches.flatMap((branch) => {
-      const counted = split(counter, counts, branch.id, branch.cut, '')
-      const { stays, moved } = split(kind, contents, branch.id, branch.cut, part, counted.stays?.body)
+    return branches.flatMap((branch, i) => {
+      const redo = { author: branch.id, upto: branch.cut, successor: (branches[i + 1] ?? branch).id, part }
+      const counted = split(counter, counts, redo)
+      const { stays, moved } = split(kind, contents, { ...redo, marked: counted.stays?.body })
       counts = counted.moved
       contents = moved
       return stays === undefined

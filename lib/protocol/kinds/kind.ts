@@ -25,7 +25,9 @@ export type Redo = {
   /** The id of the old author, which keeps its changes up to the seq `upto`. */
   author: string
   upto: number
-  part?: string
+  /** The id of the new author. Its seqs are those of the old author, less `upto`. */
+  successor: string
+  part: string
   /** Only for a marker: the body that the old author keeps in its cell of the deleted name. */
   marked?: unknown
 }

@@ -24,7 +24,7 @@ import type { Seq } from '../log/seq-set.js'
 import type { Name } from '../log/names.js'
 import { byBytes, bytesOf } from '../../base/utf8.js'
 import { hashOf, hashOfNumber, hashOfPair } from './content-hash.js'
-import type { Kind } from './kind.js'
+import type { Kind, Redo } from './kind.js'
 
 /** An inclusive upper seq for each author id. */
 export type Upto = ReadonlyMap<string, Seq>
@@ -114,9 +114,12 @@ export class SetKind implements Kind {
   /**
    * A redone add gets the new seq. Undoing the write restores `was`, which may have an add of the
    * old author. If the write had replaced that add, the new body removes it explicitly.
+   *
+   * A clear goes on removing the adds that move too. A peer may hold them from a copy or an export.
    */
-  reissue(kept: unknown, was: unknown, seq: Seq, { author, upto }: { author: string; upto: Seq }): unknown {
+  reissue(kept: unknown, was: unknown, seq: Seq, { author, upto, successor }: Redo): unknown {
     const removed = new Map(removedOf(kept))
+    raise(removed, successor, (removed.get(author) ?? 0) - upto)
     removed.set(author, Math.min(upto, Math.max(removed.get(author) ?? 0, addedOf(kept) === addedOf(was) ? 0 : addedOf(was))))
     if (removed.get(author) === 0) removed.delete(author)
     const seen = new Map([...seenOf(kept)].map(([id, seqs]): [string, readonly Seq[]] => {

@@ -8,7 +8,7 @@
  * Peers may hold the new author already, from such a copy. So the moved writes are unconfirmed
  * again, and can fork again at a later start.
  */
-import type { Kind } from '../kinds/kind.js'
+import type { Kind, Redo } from '../kinds/kind.js'
 import type { Author } from '../log/author.js'
 import { copyOf, isLive, type Change } from '../log/change.js'
 import { latest, type Expire } from '../log/expire-time.js'
@@ -27,24 +27,13 @@ type Move = { change: Change; kind: Kind; text: string; part: string; until: Exp
 
 /**
  * Splits the contents of a cell, oldest first. `stays` is what the old author keeps, and `moved` are
- * the contents of the new author's cell. For a marker, `marked` is the body that the old author keeps
- * in its cell of the deleted name.
+ * the contents of the new author's cell.
  */
-export function split(
-  kind: Kind,
-  contents: readonly Content[],
-  author: string,
-  cut: Seq,
-  part: string,
-  marked?: unknown
-): { stays: Content | undefined; moved: Content[] } {
+export function split(kind: Kind, contents: readonly Content[], redo: Redo): { stays: Content | undefined; moved: Content[] } {
+  const { upto: cut } = redo
   const stays = contents.filter(({ seq }) => seq <= cut).at(-1)
   const moved = contents.filter(({ seq }) => seq > cut).map(({ seq, expire, body }) => {
-    return {
-      seq: seq - cut,
-      expire,
-      body: kind.reissue?.(body, stays?.body, seq - cut, { author, upto: cut, part, marked }) ?? body
-    }
+    return { seq: seq - cut, expire, body: kind.reissue?.(body, stays?.body, seq - cut, redo) ?? body }
   })
   return { stays, moved }
 }
@@ -58,8 +47,8 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   const branch = found?.life === before.life ? null : found
   // Only this host's own writes may move to a random life. The original would move a copy's again.
   if (branch === null && !isOwn) return replica.confirm()
-  const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut))
   const after = log.meet(`${before.host}~${branch?.life ?? replica.nextLife()}`) as Author
+  const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut, after))
   replica.unconfirmed = null
   const known = takeOut(replica, after)
   const moveAll = (): void => {
@@ -83,12 +72,13 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
 }
 
 /** Call this before `undo`, which changes the cell and may remove its name. */
-function moveOf(replica: Replica, unconfirmed: UnconfirmedWrites, { change, earlier }: Written, cut: Seq): Move {
+function moveOf(replica: Replica, unconfirmed: UnconfirmedWrites, { change, earlier }: Written, cut: Seq, after: Author): Move {
   const { author, name: { kind: kindName, text }, part, expire } = change
   const kind = replica.kind(kindName)
   const until = latest(expire, replica.log.names.find(kindName, text)?.expiry?.expire ?? null)
   const marked = markedContents(unconfirmed, change).filter(({ seq }) => seq <= cut).at(-1)?.body
-  return { change, kind, text, part, until, ...split(kind, [...earlier, change], author.id, cut, part, marked) }
+  const redo = { author: author.id, upto: cut, successor: after.id, part, marked }
+  return { change, kind, text, part, until, ...split(kind, [...earlier, change], redo) }
 }
 
 /** For a quote: the contents of its author's cell in the deleted counter, oldest first. */

@@ -189,6 +189,21 @@ test('refuses a marker when its body or part is not valid', (t) => {
   t.end()
 })
 
+test("sends a cancel in the frame of its counter's cell when it arrived after that cell", (t) => {
+  const clock = new Clock()
+  const relay = storeAt(clock, 'relay', { limits: { batchMessages: 1 } })
+  const far = new FakePeer(relay.createStream()).hello('far').say({ a: {} })
+  clock.run(100)
+  new FakePeer(relay.createStream()).hello().say([
+    { s: [0, 'hand~1'], k: 'counter', q: [2], n: ['votes'], c: [1] },
+    { s: 0, k: '-counter', q: [1], n: ['votes'], c: [[0, 0]] }
+  ])
+  clock.run(1_000)
+  const frames = far.heard.map((frame) => [frame].flat().flatMap((message) => ('k' in message ? [message.k] : [])))
+  t.deepEqual(frames.find((kinds) => kinds.includes('counter')), ['-counter', 'counter'])
+  t.end()
+})
+
 test('throws, and changes nothing, when the call is wrong or the store is closed', async (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'a', { kinds: [budget] })

@@ -78,15 +78,6 @@ export const deletionMutations: readonly DeletionMutation[] = [
       })]
   },
   {
-    name: 'a cell is sent without its cancel',
-    needs: ['expiry'],
-    patches: [replace('what is sent together with a change', (real) =>
-      function(change, batch) {
-        if (change.name.kind === 'counter') batch.add(change)
-        else real.call(this, change, batch)
-      })]
-  },
-  {
     name: 'the own cell of a counter is not written again',
     patches: [
       writes((planned, { log, own }, text) =>
@@ -108,6 +99,15 @@ export const deletionMutations: readonly DeletionMutation[] = [
     name: 'a new life does not split a quote',
     needs: ['exports'],
     patches: [replace('how a quote is split', () => (kept) => kept as Quote)]
+  },
+  {
+    name: "a new life's clear of a set spares the adds that moved with it",
+    seed: 41,
+    needs: ['exports'],
+    patches: [replace('what a new life reissues of a set', (real) =>
+      function(kept, was, seq, redo) {
+        return real.call(this, kept, was, seq, { ...redo, successor: redo.author })
+      })]
   },
   {
     name: 'an export does not say where a quote is split',
