@@ -1,5 +1,5 @@
 /**
- * Builds the program: its starter, main.js with all commands, the page, and the licences.
+ * Builds the program: its starter, main.js with all commands, the page, the OpenAPI description, and the licences.
  * Libraries are bundled, so the package has no run-time dependencies.
  *
  *     node scripts/program.mjs [folder]        default: dist/cli
@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto'
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { runInNewContext } from 'node:vm'
 import { buildSync } from 'esbuild'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -52,6 +53,7 @@ export function buildProgram(folder = join(root, 'dist/cli')) {
   })
   buildSync({ ...common, entryPoints: [`${page}/page.css`], outfile: join(folder, 'page/page.css'), minify: true })
   for (const name of ['index.html', 'icon.svg']) copyFileSync(join(root, page, name), join(folder, 'page', name))
+  writeFileSync(join(folder, 'openapi.json'), `${JSON.stringify(openApi(), null, 1)}\n`)
   writeFileSync(join(folder, 'LICENSES.txt'), licences([program, script]))
   return file
 }
@@ -60,6 +62,19 @@ export function buildProgram(folder = join(root, 'dist/cli')) {
 function scriptOf(code) {
   const hash = createHash('sha256').update(code).digest('hex')
   return `// ${hash}\n(function (require, __filename) { 'use strict'; const mainUrl = require('node:url').pathToFileURL(__filename).href\n${code}})\n`
+}
+
+/** The description that a host serves at /openapi.json. */
+function openApi() {
+  const { outputFiles } = buildSync({
+    ...common,
+    entryPoints: ['program/http/api/openapi.ts'],
+    format: 'iife',
+    globalName: 'api',
+    write: false
+  })
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  return runInNewContext(`${outputFiles[0].text}; api`).openApiOf(version)
 }
 
 /** The licences of the packages that are in the bundles. */

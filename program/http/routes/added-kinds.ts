@@ -6,6 +6,7 @@ import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } fr
 import { titleOf } from '../../../lib/protocol/kinds/window.js'
 import { isCount, isWhole } from '../../../lib/base/limits.js'
 import { fields, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
+import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { budgets } from './budgets.js'
 import { Query } from '../query.js'
 import { expiryOf, reading } from './reading.js'
@@ -31,10 +32,10 @@ export function shownName(kind: string, text: string): string {
 }
 
 async function windows(store: Store, name: string, request: Request): Promise<Answer> {
-  const spanMs = new Query(request.query, ['name', 'spanMs']).whole('spanMs', defaultSpanMs, Number.MAX_SAFE_INTEGER)
+  const spanMs = new Query(request.query, parametersOf('/windows/{name}')).whole('spanMs', defaultSpanMs, Number.MAX_SAFE_INTEGER)
   const held = store.use(slidingWindow, name, { spanMs })
   if (!writing(request)) return { json: reading(store, name, held.value) }
-  const given = await fields(request, ['add', 'max'])
+  const given = await fields(request, bodyFieldsOf('/windows/{name}'))
   const [amount, max] = [given.get('add') as number | undefined, given.get('max')]
   if (max !== undefined && !isCount(max)) throw new Refusal(400, 'max is a whole number from 0 on; nothing was changed.')
   // An invalid amount is passed on, so that the window throws its own error.
@@ -45,9 +46,9 @@ async function windows(store: Store, name: string, request: Request): Promise<An
 
 async function distincts(store: Store, name: string, request: Request): Promise<Answer> {
   const held = store.use(distinct, name)
-  new Query(request.query, ['name'])
+  new Query(request.query, parametersOf('/distinct/{name}'))
   if (writing(request)) {
-    const given = await fields(request, ['add', 'expire'])
+    const given = await fields(request, bodyFieldsOf('/distinct/{name}'))
     const texts = given.get('add')
     if (!Array.isArray(texts) || !texts.every((one) => typeof one === 'string')) {
       throw new Refusal(400, 'add takes an array of strings; nothing was changed.')

@@ -2,9 +2,11 @@
  * Assembles the routes of a host. HTTP and the Unix socket use the same routes.
  */
 import { watchersMax } from '../../common/limits.js'
+import { version } from '../../common/version.js'
 import { addedRoutes } from './added-kinds.js'
 import { assetRoute } from './assets.js'
-import { Refusal, type Route } from '../answer.js'
+import { atPath, Refusal, type Route } from '../answer.js'
+import { openApiOf } from '../api/openapi.js'
 import { batchRoute } from './batch.js'
 import { busRoutes } from './bus.js'
 import { deleteNamesRoute } from './deletion.js'
@@ -40,6 +42,7 @@ export function routesOf(watch: Watch): Route[] {
     eventRoute(watch, enter),
     viewRoute(watch, enter),
     metricsRoute(watch),
+    atPath('openapi.json', () => ({ json: openApiOf(version) })),
     assetRoute()
   ]
 }

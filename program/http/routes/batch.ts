@@ -9,6 +9,7 @@ import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import { batchNamesMax } from '../../common/limits.js'
 import { checkName, checkWriter, fields, Refusal, type Request, type Route } from '../answer.js'
+import { bodyFieldsOf } from '../api/table.js'
 
 /** How far an input was read. */
 export type Position = { name: string; before: Json; after: Json }
@@ -19,7 +20,7 @@ export function batchRoute(store: Store): Route {
 
 async function answer(store: Store, request: Request): Promise<{ json: unknown }> {
   checkWriter(request)
-  const given = await fields(request, ['counts', 'position'])
+  const given = await fields(request, bodyFieldsOf('/batch'))
   const counts = countsOf(given.get('counts'))
   const position = positionOf(given.get('position'))
   for (const name of [...counts.keys(), position?.name]) checkName(request, name)

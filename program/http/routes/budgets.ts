@@ -10,6 +10,7 @@ import { budget, type Budget } from '../../../lib/host/store/handles/index.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { realTime } from '../../../lib/base/time.js'
 import { fields, Refusal, unlessAborted, writing, type Answer, type Request } from '../answer.js'
+import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { Note, noteFields, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
 import { expiryOf, reading } from './reading.js'
@@ -31,9 +32,9 @@ export async function budgets(store: Store, name: string, request: Request): Pro
   const answer = (more: object = {}): Answer => ({
     json: { ...reading(store, name, held.value), granted: held.granted, ...expiryOf(held), ...more }
   })
-  new Query(request.query, ['name'])
+  new Query(request.query, parametersOf('/budgets/{name}'))
   if (!writing(request)) return answer()
-  const given = await fields(request, [...Object.keys(actions), 'waitMs', 'expire', 'peers', ...noteFields])
+  const given = await fields(request, bodyFieldsOf('/budgets/{name}'))
   const action = actionOf(given)
   if (action === 'reclaim') return answer({ reclaimed: held.reclaim() })
   const [amount, peers] = [given.get(action) as number, given.get('peers') as number | undefined]

@@ -12,10 +12,11 @@ import type { Doubt } from '../../../lib/host/core/coherence.js'
 import type { Json } from '../../../lib/base/json.js'
 import { argsMax, drainMs, patternMax, settleMsMax } from '../../common/limits.js'
 import { checkWriter, fields, nameIn, Refusal, wrongMethod, type Answer, type Request, type Route } from '../answer.js'
+import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { EventStream, lastIdOf } from '../event-stream.js'
 import type { Heard } from '../state/bus-buffer.js'
 import { matches } from '../../../lib/base/glob.js'
-import { Note, noteFields, writeOnce, type Repeated } from './once.js'
+import { Note, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
 import type { Watch } from '../state/host-state.js'
 
@@ -32,7 +33,7 @@ export function busRoutes(watch: Watch, enter: () => () => void): Route[] {
 
 function listen({ heard }: Watch, { method, query: given, raw }: Request, enter: () => () => void): Answer {
   if (method !== 'GET') throw wrongMethod(method, ['GET'], '; events are posted to /bus/EVENT')
-  const query = new Query(given, ['names', 'old', 'lastEventId'])
+  const query = new Query(given, parametersOf('/bus'))
   const pattern = query.text('names')
   if (pattern !== null && pattern.length > patternMax) throw new Refusal(400, `a pattern has at most ${patternMax} characters.`)
   const last = lastIdOf(raw, query)
@@ -122,7 +123,7 @@ export type EmitAnswer = Repeated & {
 async function emit({ heard, node }: Watch, name: string, request: Request): Promise<Answer> {
   checkWriter(request, '; events are heard at /bus')
   if (name === '') throw new Refusal(400, 'an event needs a name.')
-  const given = await fields(request, ['args', 'settleMs', ...noteFields])
+  const given = await fields(request, bodyFieldsOf('/bus/{name}'))
   const args = given.get('args') ?? []
   if (!Array.isArray(args) || args.length > argsMax) throw new Refusal(400, `args are an array of at most ${argsMax}.`)
   const settleMs = settleOf(given.get('settleMs'))

@@ -9,11 +9,12 @@ import { together } from '../../../lib/host/store/dry-run.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { deletableKinds } from '../../common/kinds.js'
 import { checkName, checkWriteAccess, fields, Refusal, type Answer, type Request, type Route } from '../answer.js'
+import { parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
 import { doubted } from './reading.js'
 import { Note, noteFields } from './once.js'
 
-/** Deletes one name of one kind. `parameters` are those that select it. */
+/** Deletes one name of one kind. `parameters` are those that the query may have. */
 export async function deleteOne(
   store: Store,
   what: { kind: string; name: string },
@@ -44,7 +45,7 @@ export function deleteNamesRoute(store: Store): Route {
 }
 
 async function deleteNames(store: Store, request: Request): Promise<Answer> {
-  const parameters = ['name', 'prefix', 'kind']
+  const parameters = parametersOf('/names', 'delete')
   const given = await fieldsOfDeletion(request, parameters)
   const query = new Query(request.query, parameters)
   const [name, prefix, kind] = [query.text('name'), query.text('prefix'), query.one('kind', deletableKinds)]
@@ -80,10 +81,12 @@ async function deleteNames(store: Store, request: Request): Promise<Answer> {
 /** Checks the write access and the parameters, and returns `once` and `onceMs`. The body is optional. */
 async function fieldsOfDeletion(request: Request, parameters: readonly string[]): Promise<Map<string, unknown>> {
   checkWriteAccess(request)
-  const known = [...parameters, ...noteFields]
   for (const key of request.query.keys()) {
-    if (!known.includes(key)) {
-      throw new Refusal(400, `DELETE has no parameter ${JSON.stringify(key)}, only ${known.join(', ')}; nothing was deleted.`)
+    if (!parameters.includes(key)) {
+      throw new Refusal(
+        400,
+        `DELETE has no parameter ${JSON.stringify(key)}, only ${parameters.join(', ')}; nothing was deleted.`
+      )
     }
     if (request.query.getAll(key).length > 1) throw new Refusal(400, `${key} is given twice; nothing was deleted.`)
   }

@@ -6,8 +6,9 @@ import { isWhole } from '../../../lib/base/limits.js'
 import { expiringCounter, expiringRegister } from '../../../lib/host/store/handles/index.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { fields, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
+import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
-import { Note, noteFields, writeOnce, type Repeated } from './once.js'
+import { Note, writeOnce, type Repeated } from './once.js'
 import { expiryOf, reading } from './reading.js'
 import { named } from './values.js'
 
@@ -20,10 +21,10 @@ export function expiringRoutes(store: Store): Route[] {
 
 async function counter(store: Store, name: string, request: Request): Promise<Answer> {
   const held = store.use(expiringCounter, name)
-  new Query(request.query, ['name'])
+  new Query(request.query, parametersOf('/expiring-counters/{name}'))
   let repeated: Repeated = {}
   if (writing(request)) {
-    const given = await fields(request, ['increment', 'decrement', 'clear', 'ttlMs', ...noteFields])
+    const given = await fields(request, bodyFieldsOf('/expiring-counters/{name}'))
     const action = actionOf(given, ['increment', 'decrement', 'clear'])
     const by = given.get(action) as number
     const note = Note.of(store, given, { [expiringCounter.kind]: name, [action]: by })
@@ -34,9 +35,9 @@ async function counter(store: Store, name: string, request: Request): Promise<An
 
 async function register(store: Store, name: string, request: Request): Promise<Answer> {
   const held = store.use(expiringRegister, name)
-  new Query(request.query, ['name'])
+  new Query(request.query, parametersOf('/expiring-registers/{name}'))
   if (writing(request)) {
-    const given = await fields(request, ['value', 'clear', 'ttlMs'])
+    const given = await fields(request, bodyFieldsOf('/expiring-registers/{name}'))
     if (actionOf(given, ['value', 'clear']) === 'clear') held.clear()
     else held.write(given.get('value') as Json, ttlOf(given))
   }

@@ -3,12 +3,13 @@
  */
 import type { GossipNode } from '../../../lib/node/node.js'
 import { fields, Refusal, writing, type Route } from '../answer.js'
+import { bodyFieldsOf } from '../api/table.js'
 import { reading } from './reading.js'
 
 export function membersRoute(node: GossipNode): Route {
   return async (request) => {
     if (request.path.length !== 1 || request.path[0] !== 'members') return null
-    if (writing(request)) remove(node, (await fields(request, ['remove'])).get('remove'))
+    if (writing(request)) remove(node, (await fields(request, bodyFieldsOf('/members'))).get('remove'))
     return { json: reading(node.store, node.host, node.members()) }
   }
 }

@@ -1,0 +1,141 @@
+/**
+ * Defines the JSON schemas that several routes share, and builds schemas of objects and arrays.
+ */
+import type { Json } from '../../../lib/base/json.js'
+import type { DoubtReason } from '../../../lib/host/core/coherence.js'
+import type { PeerView, Statistics } from '../../../lib/host/core/peer-view.js'
+
+export type Schema = { [keyword: string]: Json }
+
+export type Fields = Record<string, Schema>
+
+const typed = (type: string | string[]) => (description?: string): Schema => (
+  description === undefined ? { type } : { type, description }
+)
+
+export const text = typed('string')
+export const whole = typed('integer')
+export const truth = typed('boolean')
+export const textOrNull = typed(['string', 'null'])
+
+export const anyJson = (description: string): Schema => ({ description })
+export const oneOf = (words: readonly string[], description: string): Schema => ({ ...text(description), enum: [...words] })
+export const arrayOf = (items: Schema): Schema => ({ type: 'array', items })
+
+/** Later versions may add fields, so the schema allows others. */
+export function objectOf(required: Fields, optional: Fields = {}): Schema {
+  return { type: 'object', properties: { ...required, ...optional }, required: Object.keys(required) }
+}
+
+export const ref = (name: 'Doubt' | 'Error' | 'Row' | 'Peer' | 'Member' | 'Explanation'): Schema => ({
+  $ref: `#/components/schemas/${name}`
+})
+
+export const instant = (what: string): Schema => ({ type: 'number', description: `${what}, in milliseconds since 1970.` })
+
+export const until: Schema = {
+  anyOf: [{ type: 'number' }, { const: 'never' }, { type: 'null' }],
+  description: 'When the name expires, in milliseconds since 1970, or "never".'
+}
+
+/** An answer that says whether the host is coherent. */
+export function answerOf(required: Fields, optional: Fields = {}): Schema {
+  return objectOf(
+    { ...required, coherent: truth('Whether the host has heard from every expected host.') },
+    { doubts: arrayOf(ref('Doubt')), ...optional }
+  )
+}
+
+export const statistics: Record<keyof Statistics, Schema> = {
+  recv: whole('Frames received.'),
+  recvChanges: whole('Changes received.'),
+  sent: whole('Frames sent.'),
+  sentChanges: whole('Changes sent.'),
+  recvBytes: whole(),
+  sentBytes: whole(),
+  duplicates: whole('Received changes that this host already held.'),
+  refused: whole('Received changes that this host refused.'),
+  unknown: whole('Messages of unknown types.'),
+  misled: whole('False claims that this host holds a change.'),
+  rounds: whole('Comparisons of checksums.'),
+  audits: whole('Comparisons that found a difference.'),
+  differences: whole('About how many names or cells differed.'),
+  mended: whole('Changes that repaired differences.'),
+  cells: whole('Stored changes.'),
+  bytes: whole('Bytes that count against bytesMax.'),
+  authors: whole(),
+  peers: whole('Open streams.')
+}
+
+const byCode: Schema = { type: 'object', additionalProperties: whole() }
+
+const peer: Record<keyof PeerView, Schema> = {
+  host: text(),
+  id: textOrNull('The label of its stream.'),
+  connected: truth(),
+  silent: truth(),
+  synced: truth(),
+  lag: whole('Changes that the peer has not acknowledged.'),
+  rttMs: { type: ['number', 'null'] },
+  changesIn: whole(),
+  changesOut: whole(),
+  bytesIn: whole(),
+  bytesOut: whole(),
+  differs: { type: 'number' },
+  duplicates: whole(),
+  paced: whole(),
+  refused: byCode,
+  refusedByPeer: byCode
+}
+
+const reasons: DoubtReason[] = ['disconnected', 'silent', 'unclaimed', 'refused', 'differs', 'unproven', 'missing', 'unlisted']
+
+const change = { author: text('HOST~LIFE'), seq: whole(), part: text() }
+
+export const components: Record<Parameters<typeof ref>[0], Schema> = {
+  Error: objectOf(
+    { code: text('See docs/http.md and docs/errors.md.'), message: text() },
+    {
+      written: { type: ['boolean', 'null'], description: 'True: the write happened, but is not safe yet. Null: it may be lost.' }
+    }
+  ),
+  Doubt: objectOf(
+    {
+      host: text('A host whose writes may be missing.'),
+      why: text(`For example ${reasons.join(', ')}.`),
+      since: instant('When the reason began')
+    },
+    { count: { type: 'number' }, cause: text() }
+  ),
+  Row: objectOf(
+    { kind: text(), name: text(), value: text('The value as text, cut at 120 characters.') },
+    {
+      elements: whole('The size of a set.'),
+      granted: whole('The grants of a budget.'),
+      spans: arrayOf(objectOf({ spanMs: whole(), value: whole() })),
+      expire: instant('When the name or its value ends')
+    }
+  ),
+  Peer: objectOf({ ...peer, uri: textOrNull(), kept: truth(), keptThere: { type: ['boolean', 'null'] }, packets: whole() }),
+  Member: objectOf({
+    host: text(),
+    state: oneOf(['there', 'missing', 'closed'], 'See docs/mesh.md.'),
+    since: instant('When the state began'),
+    uris: arrayOf(text())
+  }),
+  Explanation: objectOf({
+    kind: text(),
+    name: text(),
+    phase: oneOf(['live', 'absent', 'dying', 'resting', 'new'], 'See docs/explain.md.'),
+    expire: until,
+    cells: arrayOf(objectOf({
+      ...change,
+      expire: until,
+      body: anyJson('The change as on the wire.'),
+      heldBy: arrayOf(text()),
+      lackedBy: arrayOf(text()),
+      pending: arrayOf(objectOf({ host: text(), why: text() }))
+    })),
+    refused: arrayOf(objectOf({ ...change, code: text(), peer: textOrNull() }))
+  })
+}
