@@ -217,6 +217,11 @@ export interface Limits {
    * write from an older connection is reported as unsure.
    */
   visitsMax: number
+  /**
+   * Different queries by value that are in use at a time. Each slows down the writes under its
+   * prefix a little. Clients and HTTP together have as many again.
+   */
+  rankingsMax: number
   /** Hosts and addresses to which a node keeps links. */
   outboundMax: number
   /** Concurrent dials of a node; further dials are queued. */
@@ -323,6 +328,7 @@ export const limits: Readonly<Limits> = Object.freeze({
   clientAmountMax: 1_000_000,
   clientBytesMax: 256 << 20,
   visitsMax: 100_000,
+  rankingsMax: 64,
   outboundMax: 200,
   dialsMax: 16,
   dialMs: 10_000,

@@ -23,11 +23,12 @@ import { isMarkerKind, unmarked } from '../../protocol/log/marker-names.js'
 import type { Numbers } from '../../protocol/kinds/numbers.js'
 import { isText } from '../../base/utf8.js'
 import type { Source } from '../../base/pull.js'
+import type { Work } from '../../base/slices.js'
 import { openKinds, type StoreKind } from './added-kinds.js'
 import { Counter } from './handles/counter.js'
 import type { WriteOptions } from './handles/handle.js'
 import { keyOf, ValueListeners } from './listeners.js'
-import { entriesOf, namesOf, type Entry } from './names.js'
+import { entriesOf, namesOf, scanListed, type Entry, type Named } from './names.js'
 import { storeFactory, type AnyStoreOptions, type StoreOptions } from './options.js'
 import { viewOf, type ChangeView } from '../core/change-view.js'
 import { ChangeSource } from './changes.js'
@@ -143,7 +144,7 @@ export class BasicStore extends Attached<StoreEvents> {
    */
   entries(prefix = ''): AsyncGenerator<Entry, void, undefined> {
     check('the prefix of entries', text, prefix)
-    return entriesOf(this, prefix, (name) => this.plainOf(name))
+    return entriesOf(this, prefix)
   }
 
   /**
@@ -191,8 +192,21 @@ export class BasicStore extends Attached<StoreEvents> {
     this.core.rekey(key)
   }
 
-  /** The plain value of a name. */
-  private plainOf({ kind, name }: { kind: string; name: string }): unknown {
+  /**
+   * Finds the listed names with a prefix, as sorted lists.
+   *
+   * @internal
+   */
+  collect(prefix: string): Work<Named[][]> {
+    return scanListed(this, prefix)
+  }
+
+  /**
+   * The plain value of a name.
+   *
+   * @internal
+   */
+  plainOf({ kind, name }: Named): unknown {
     const known = this.replica.kind(kind)
     if (known instanceof CounterKind) return new Counter(name, known, this).value
     return this.opened.get(kind)?.handle(name).value

@@ -4,7 +4,7 @@
 import { closedError } from '../../base/errors.js'
 import { promiseOf } from '../core/journal-closer.js'
 import type { BasicStore } from './basic-store.js'
-import { turnOf } from './names.js'
+import { turnOf } from '../../base/slices.js'
 
 /** The steps in one turn. Looking at a name is one step, and dropping a cell ten. */
 const stepsMax = 10_000

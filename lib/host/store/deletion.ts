@@ -3,8 +3,10 @@
  * the changes that protocol/replica/deletion.ts plans.
  */
 import { GossipError, isGossipError, misuse, shown } from '../../base/errors.js'
+import { inSlices, type Work } from '../../base/slices.js'
 import { SetKind } from '../../protocol/kinds/set.js'
 import { isDeletable } from '../../protocol/log/marker-names.js'
+import { scanNames, scanSteps } from '../../protocol/log/name-scan.js'
 import type { Name } from '../../protocol/log/names.js'
 import { isServerName } from '../../protocol/log/server-names.js'
 import { planDeletion, type Planned } from '../../protocol/replica/deletion.js'
@@ -13,7 +15,6 @@ import { growth } from '../../protocol/replica/quota.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { check, checkOptions, text, type Rule } from '../../base/option-rules.js'
 import type { BasicStore } from './basic-store.js'
-import { turnOf } from './names.js'
 
 /** The names that `store.deleteAll` deletes. */
 export type DeleteAllOptions = {
@@ -23,11 +24,8 @@ export type DeleteAllOptions = {
   kind?: string | undefined
 }
 
-/** The steps in one turn, which then takes a few milliseconds. Looking at a name is one step. */
-const stepsMax = 10_000
-
-/** The steps for each cell of a deleted name. */
-const stepsPerCell = 40
+/** The steps (base/slices.ts) for each cell of a deleted name. */
+const stepsPerCell = 20
 
 const somePrefix: Rule = ['a string that is not empty', (value) => typeof value === 'string' && value !== '']
 
@@ -57,21 +55,26 @@ export async function deleteAll(store: BasicStore, options: DeleteAllOptions): P
   store.checkOpen()
   const { made } = names
   const isMeant = (name: Name): boolean =>
-    name.id <= made && name.text.startsWith(prefix) && isServerName(name.text) === isServerName(prefix) &&
+    name.id <= made && isServerName(name.text) === isServerName(prefix) &&
     (kind === undefined ? canDelete(replica, name.kind) : name.kind === kind)
-  let [count, steps] = [0, 0]
-  try {
-    for (const name of names) {
-      steps += 1
-      // A hidden name is deleted too, because it may hold concurrent writes that lost.
-      if (isMeant(name) && replica.lifetimes.isLive(name)) {
-        steps += stepsPerCell * name.size
-        if (deleteName(store, name.kind, name.text)) count += 1
+  let count = 0
+  // The index of queries lacks hidden names. They are deleted too, because they may hold concurrent
+  // writes that lost.
+  function* work(): Work {
+    for (const batch of scanNames(names, prefix)) {
+      for (const { kind, text } of batch.filter(isMeant)) {
+        // The name may have been dropped during a pause.
+        const name = names.find(kind, text)
+        if (!replica.lifetimes.isLive(name) || !isMeant(name)) continue
+        const steps = stepsPerCell * name.size
+        if (deleteName(store, kind, text)) count += 1
+        yield steps
       }
-      if (steps < stepsMax) continue
-      steps = 0
-      await turnOf(store.core.time)
+      yield scanSteps + (batch.length >> 2)
     }
+  }
+  try {
+    await inSlices(store.core.time, work())
   } catch (error) {
     if (!isGossipError(error)) throw error
     throw new GossipError(error.code, `deleteAll has deleted ${count} names, and stopped: ${error.message}`, { cause: error })

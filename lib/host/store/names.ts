@@ -1,85 +1,60 @@
 /**
- * Lists a store's names in sorted order, for `store.names()` and `store.entries()`. Events,
- * and names that have expired or are deleted, are left out.
+ * Implements `store.names()` and `store.entries()`. Events, and names that have expired or are
+ * deleted, are left out.
  *
- * `entries` also reads the values. It pauses between batches (`turnOf`), so that a million names do
- * not block the event loop.
+ * Both scan all names, unless the store's index (query/name-index.ts) has the prefix. The small
+ * store of a page has no index.
  */
+import { byName } from '../../base/query.js'
+import { atOnce, inSlices, turnOf, type Work } from '../../base/slices.js'
+import { copyOf, scanNames, scanSteps } from '../../protocol/log/name-scan.js'
 import { isListed } from '../../protocol/replica/listing.js'
-import type { Time } from '../../base/time.js'
 import type { BasicStore } from './basic-store.js'
 
 /** A name with its kind and value. The value is undefined if this host does not know the kind. */
 export type Entry = { kind: string; name: string; value: unknown }
 
-/**
- * How many names `entriesOf` scans between two pauses, and how many it yields. It yields fewer,
- * because yielding is slower: about 6 µs a name.
- */
-const sliceMax = 1_000
+export type Named = { kind: string; name: string }
+
+/** How many entries are yielded between two pauses. Each takes about 6 µs. */
 const yieldsMax = 250
 
-type Named = { kind: string; name: string }
-
-/** Lists the unexpired names that start with a prefix. */
+/** Lists the names that start with a prefix, in order. */
 export function namesOf(store: BasicStore, prefix: string): Named[] {
-  const names: Named[] = []
-  for (const name of scan(store, prefix)) if (name !== null) names.push(name)
-  return names.sort(compare).filter((name, i) => isOther(name, names[i - 1]))
+  const names = atOnce(store.collect(prefix)).flat()
+  return names.sort(byName).filter((name, i) => isOther(name, names[i - 1]))
 }
 
 /**
- * Like `namesOf`, with values. Yields all names that exist during the whole iteration, and possibly
- * others. Names are collected and sorted in slices, which are merged while they are read.
+ * Like `namesOf`, with values, and with pauses for other work. Yields all names that exist during
+ * the whole iteration, and possibly others.
  */
-export async function* entriesOf(
-  store: BasicStore,
-  prefix: string,
-  valueOf: (name: Named) => unknown
-): AsyncGenerator<Entry, void, undefined> {
+export async function* entriesOf(store: BasicStore, prefix: string): AsyncGenerator<Entry, void, undefined> {
   const { time } = store.core
-  const slices: Named[][] = []
-  let slice: Named[] = []
-  let count = 0
-  for (const name of scan(store, prefix)) {
-    if (name !== null) slice.push(name)
-    count += 1
-    if (count % sliceMax > 0) continue
-    slices.push(slice.sort(compare))
-    slice = []
-    await turnOf(time)
-  }
-  slices.push(slice.sort(compare))
   let previous: Named | undefined
-  for (const name of merged(slices)) {
-    if (isOther(name, previous)) yield { ...name, value: valueOf(name) }
+  let count = 0
+  for (const name of merged(await inSlices(time, store.collect(prefix)))) {
+    if (isOther(name, previous)) yield { kind: name.kind, name: name.name, value: store.plainOf(name) }
     previous = name
     count += 1
     if (count % yieldsMax === 0) await turnOf(time)
   }
 }
 
-/**
- * Resolves after other work has had a turn. In a browser, `soon` does not yield to other tasks, but
- * a timer does.
- */
-export function turnOf(time: Time): Promise<void> {
-  return new Promise((resolve) => 'setImmediate' in globalThis ? time.soon(resolve) : time.after(0, resolve))
-}
-
-/**
- * Scans all names. Yields null for each name that does not match, so that the caller can count the
- * work.
- */
-function* scan(store: BasicStore, prefix: string): Generator<Named | null, void, undefined> {
+/** Scans for the listed names with a prefix. Returns them in several lists, each of them sorted. */
+export function* scanListed(store: BasicStore, prefix: string): Work<Named[][]> {
   const { replica } = store
-  for (const name of replica.log.names) {
-    const title = store.titleOf(name.kind, name.text)
-    const isWanted = title.startsWith(prefix) && isListed(replica, name)
-    // `title` may be a slice of a long string (log/name-texts.ts), so copy it. V8 compares slices
-    // slowly, and a slice would keep the long string in memory.
-    yield isWanted ? { kind: name.kind, name: title.charAt(0) + title.slice(1) } : null
+  const lists: Named[][] = []
+  for (const batch of scanNames(replica.log.names, prefix)) {
+    const list: Named[] = []
+    for (const name of batch) {
+      const title = store.titleOf(name.kind, name.text)
+      if (title.length >= prefix.length && isListed(replica, name)) list.push({ kind: name.kind, name: copyOf(title) })
+    }
+    if (list.length > 0) lists.push(list.sort(byName))
+    yield scanSteps + 2 * batch.length
   }
+  return lists
 }
 
 /**
@@ -87,7 +62,7 @@ function* scan(store: BasicStore, prefix: string): Generator<Named | null, void,
  * name in the log for each period.
  */
 function isOther(name: Named, before: Named | undefined): boolean {
-  return before === undefined || compare(before, name) !== 0
+  return before === undefined || byName(before, name) !== 0
 }
 
 /** Merges sorted lists. */
@@ -97,17 +72,8 @@ function* merged(lists: readonly Named[][]): Generator<Named, void, undefined> {
   const [one, other] = [merged(lists.slice(0, half)), merged(lists.slice(half))]
   let next = other.next()
   for (const name of one) {
-    for (; next.done !== true && compare(next.value, name) < 0; next = other.next()) yield next.value
+    for (; next.done !== true && byName(next.value, name) < 0; next = other.next()) yield next.value
     yield name
   }
   for (; next.done !== true; next = other.next()) yield next.value
-}
-
-/** Compares by name in UTF-16 code units, and then by kind. */
-function compare(a: Named, b: Named): number {
-  return order(a.name, b.name) || order(a.kind, b.kind)
-}
-
-function order(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }

@@ -9,6 +9,8 @@ import { call, check, checkOptions } from '../../base/option-rules.js'
 import { closedError } from '../../base/errors.js'
 import { isCount } from '../../base/limits.js'
 import { isObject, type Json } from '../../base/json.js'
+import type { Query } from '../../base/query.js'
+import { turnOf, type Work } from '../../base/slices.js'
 import { BasicStore } from './basic-store.js'
 import { compact } from './compact.js'
 import { deleteAll, deleteName, type DeleteAllOptions } from './deletion.js'
@@ -21,7 +23,9 @@ import type { Exported, ExportOptions, TextSink } from './export.js'
 import { Import } from './import.js'
 import type { Imported, ImportOptions, TextSource } from './import.js'
 import type { WriteOptions } from './handles/handle.js'
-import { turnOf } from './names.js'
+import type { Named } from './names.js'
+import { collectListed } from './query/catalog.js'
+import { query, type LiveQuery } from './query/live-query.js'
 import type { AnyStoreOptions } from './options.js'
 import { register } from './handles/register.js'
 import type { Register, RegisterOptions } from './handles/register.js'
@@ -64,6 +68,23 @@ export class Store extends BasicStore {
    */
   set(name: string, options?: WriteOptions): Elements {
     return this.use(set, name, options)
+  }
+
+  /**
+   * Returns a handle on a page of names with their values: by prefix and kind, sorted by name or
+   * value. Names without a value are left out. Wait for `ready()`, or subscribe to it.
+   *
+   * @throws GossipError `ERR_OPTION` if the query or its cursor is not valid.
+   */
+  query(options: Query & { kind: 'counter' }): LiveQuery<number>
+  query<Value = unknown>(options?: Query): LiveQuery<Value>
+  query(options?: Query): LiveQuery {
+    return query(this, options)
+  }
+
+  /** @internal */
+  override collect(prefix: string): Work<Named[][]> {
+    return collectListed(this, prefix)
   }
 
   /**

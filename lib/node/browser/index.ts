@@ -26,6 +26,7 @@ import { portConnection, type Port } from './tab.js'
 
 export { access, audits, bounds, journals, values } from '../../host/core/parts.js'
 export type { Parts } from '../../host/core/parts.js'
+export { query } from '../../host/store/query/live-query.js'
 export { openJournal } from '../../journal/level/indexed-db.js'
 export type { PageJournal } from '../../journal/level/indexed-db.js'
 export type { Journal }

@@ -32,6 +32,14 @@ export interface LogChecksums {
   extend(expiry: Expiry): void
 }
 
+/** Follows the names of a log, for queries. */
+export interface LogWatcher {
+  /** A name's cells or its expiry have changed, or it has expired. Called in the middle of a write. */
+  touch(name: Name): void
+  /** Called before the rows of removed names are reused. */
+  flush(): void
+}
+
 /** At most this many overwrites wait to be indexed. */
 const replacementsMax = 4_096
 
@@ -62,6 +70,9 @@ export class Log {
 
   /** Null if this host does not audit, that is, compare its contents with peers. */
   checksums: LogChecksums | null = null
+
+  /** Null unless the names are indexed or ranked. */
+  watcher: LogWatcher | null = null
 
   /** Called before a change is dropped. */
   onDrop: ((change: Change) => void) | null = null
@@ -136,6 +147,7 @@ export class Log {
       this.arrivals.add(cell.row, this.end)
       author.series.add(cell.row, seq)
     }
+    this.watcher?.touch(name)
     return cell
   }
 
@@ -177,6 +189,7 @@ export class Log {
     this.drops += 1
     this.arrivals.drop()
     author.series.drop()
+    this.watcher?.touch(name)
   }
 
   /** Every cell. Overwriting a cell does not change its position in this order. */
@@ -197,6 +210,7 @@ export class Log {
 
   /** Frees the rows of dropped cells and removed names. */
   release(): void {
+    this.watcher?.flush()
     for (const rows of [this.names.cells, this.names]) if (rows.removedRows.length > 0) rows.release()
   }
 

@@ -36,6 +36,31 @@ export class Texts {
     return (this.#starts[i + 1] as number) - start === text.length && this.#packed.indexOf(text, start) === start
   }
 
+  /** Whether the text at index `i` begins with `prefix`. Allocates no string. */
+  startsWith(i: number, prefix: string): boolean {
+    const string = this.strings?.[i]
+    const text = string ?? this.#packed
+    const start = string === undefined ? this.#starts[i] as number : 0
+    const end = string?.length ?? this.#starts[i + 1] as number
+    if (end - start < prefix.length) return false
+    // Names differ most at the end of a prefix.
+    for (let at = prefix.length - 1; at >= 0; at -= 1) if (text.charCodeAt(start + at) !== prefix.charCodeAt(at)) return false
+    return true
+  }
+
+  /** Negative if the text at index `i` sorts before `other`, 0 if equal. Allocates no string. */
+  compare(i: number, other: string): number {
+    const string = this.strings?.[i]
+    const text = string ?? this.#packed
+    const start = string === undefined ? this.#starts[i] as number : 0
+    const length = string?.length ?? (this.#starts[i + 1] as number) - start
+    for (let at = 0; at < length && at < other.length; at += 1) {
+      const difference = text.charCodeAt(start + at) - other.charCodeAt(at)
+      if (difference !== 0) return difference
+    }
+    return length - other.length
+  }
+
   remove(i: number): void {
     ;(this.strings ??= newColumn())[i] = ''
     this.#removed += 1

@@ -129,6 +129,7 @@ export class Lifetimes {
     if (expiry.expire === null) expiry.since = this.clock()
     expiry.expire = end
     this.log.checksums?.extend(expiry)
+    this.log.watcher?.touch(name)
     this.onTurn?.(name)
     const live = this.phase(name) === 'live'
     if (live || isNew) expiry.ended = !live

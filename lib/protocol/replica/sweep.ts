@@ -41,6 +41,7 @@ function sweepName(replica: Replica, expiry: Expiry, cellsMax: number): number {
     // A listener may revive the name at once, so the next step checks it again.
     expiry.ended = true
     lifetimes.onTurn?.(name)
+    replica.log.watcher?.touch(name)
     replica.listener.expire(name)
     return 1
   }

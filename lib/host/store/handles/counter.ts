@@ -106,7 +106,7 @@ export class Counter<N = number> extends Handle<CounterKind<N>, N> {
 }
 
 /** The sum of a name over all hosts. */
-function totalOf<N>(kind: CounterKind<N>, name: Name | undefined): N {
+export function totalOf<N>(kind: CounterKind<N>, name: Name | undefined): N {
   if (name === undefined) return kind.numbers.zero
   if (name.markers !== undefined) return kind.sumUndeleted(name)
   // Fast path: most counters have only one author.

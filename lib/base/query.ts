@@ -1,0 +1,109 @@
+/**
+ * Defines queries, their pages and their cursors. Stores, clients and the program share them.
+ */
+import { misuse, shown, wrongOption } from './errors.js'
+import { isObject } from './json.js'
+
+/** Which names a query lists, and in which order. */
+export type Query = {
+  /** Only names that begin with it. Default: all names. */
+  prefix?: string | undefined
+  /** Only names of this kind. Default: all kinds. */
+  kind?: string | undefined
+  /** Default `'name'`. `'value'` needs the kind `'counter'`; equal values are sorted by name. */
+  order?: 'name' | 'value' | undefined
+  /** Whether the highest come first. Default false. */
+  descending?: boolean | undefined
+  /** The most rows in a page: 1 to 1,000. Default 100. */
+  limit?: number | undefined
+  /** The `next` of an earlier page. Default, or null: the first page. */
+  after?: string | null | undefined
+}
+
+/** One name in a page. */
+export type QueryRow<Value = unknown> = { kind: string; name: string; value: Value }
+
+/** The result of a query. */
+export type Page<Value = unknown> = {
+  rows: QueryRow<Value>[]
+  /** The `after` for the following page; null if no row follows. */
+  next: string | null
+}
+
+/** A place in an order. `value` counts only in the order by value. */
+export type Position = QueryRow<number>
+
+/** A valid query, with its defaults. */
+export type Selection = {
+  prefix: string
+  kind: string | null
+  isByValue: boolean
+  descending: boolean
+  limit: number
+  after: Position | null
+}
+
+/** Rows of a page. */
+export const limitMax = 1_000
+
+/**
+ * Validates a query.
+ *
+ * @throws GossipError `ERR_OPTION`
+ */
+export function selectionOf(query: Query): Selection {
+  if (!isObject(query) || Array.isArray(query)) throw wrongOption('a query', 'an object', query)
+  const { prefix = '', kind, order = 'name', descending = false, limit = 100, after = null, ...rest } = query as Query
+  const [unknown] = Object.keys(rest)
+  if (unknown !== undefined) {
+    throw misuse(`a query has no option ${shown(unknown)}; it has prefix, kind, order, descending, limit, after`)
+  }
+  if (typeof prefix !== 'string') throw wrongOption('prefix', 'a string', prefix)
+  if (kind !== undefined && typeof kind !== 'string') throw wrongOption('kind', 'a string', kind)
+  if (order !== 'name' && order !== 'value') throw wrongOption('order', '"name" or "value"', order)
+  const isByValue = order === 'value'
+  if (isByValue && kind !== 'counter') throw wrongOption('kind', '"counter" for the order "value"', kind)
+  if (typeof descending !== 'boolean') throw wrongOption('descending', 'true or false', descending)
+  if (!Number.isInteger(limit) || limit < 1 || limit > limitMax) {
+    throw wrongOption('limit', `an integer from 1 to ${limitMax}`, limit)
+  }
+  const position = after === null ? null : positionOf(after, isByValue)
+  if (position === undefined) throw wrongOption('a cursor', `the "next" of a page in the order "${order}"`, after)
+  return { prefix, kind: kind ?? null, isByValue, descending, limit, after: position }
+}
+
+/** Makes a page of sorted rows. Pass one row more than the limit, if there is one. */
+export function pageOf<Value>(rows: readonly QueryRow<Value>[], { limit, isByValue }: Selection): Page<Value> {
+  const last = rows.length > limit ? rows[limit - 1] : undefined
+  return { rows: rows.slice(0, limit), next: last === undefined ? null : cursorOf(last, isByValue) }
+}
+
+/** Encodes the place of a row. The text needs no escaping in a URL or a shell. */
+export function cursorOf({ kind, name, value }: QueryRow, isByValue: boolean): string {
+  const escape = (text: string): string => text.replace(/[^a-z\d]/gi, (char) => `_${char.charCodeAt(0).toString(16)}_`)
+  return [name, kind, isByValue ? String(value) : '', 'c'].map(escape).join('.')
+}
+
+/** Decodes a cursor. Returns undefined unless `cursorOf` has made it for that order. */
+export function positionOf(cursor: unknown, isByValue: boolean): Position | undefined {
+  if (typeof cursor !== 'string') return undefined
+  const unescape = (text: string): string => text.replace(/_(\w+?)_/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)))
+  const [name = '', kind = '', value] = cursor.split('.', 3).map(unescape)
+  const position = { kind, name, value: Number(value) }
+  return Number.isFinite(position.value) && cursorOf(position, isByValue) === cursor ? position : undefined
+}
+
+/** Compares by name in UTF-16 code units, and then by kind. */
+export function byName(a: Omit<QueryRow, 'value'>, b: Omit<QueryRow, 'value'>): number {
+  return byText(a.name, b.name) || byText(a.kind, b.kind)
+}
+
+export function byText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0
+}
+
+/** Compares two rows in the order of a query. */
+export function compareIn({ isByValue, descending }: Selection, a: Position, b: Position): number {
+  const sign = descending ? -1 : 1
+  return isByValue ? sign * (a.value - b.value) || byText(a.name, b.name) : sign * byName(a, b)
+}

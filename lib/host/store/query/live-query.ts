@@ -1,0 +1,142 @@
+/**
+ * Implements the handle that `store.query` returns.
+ */
+import { misuse, shown } from '../../../base/errors.js'
+import { Shown } from '../../../base/inspectable.js'
+import { call, check } from '../../../base/option-rules.js'
+import { pageOf, selectionOf, type Page, type Query, type QueryRow, type Selection } from '../../../base/query.js'
+import { eventKind } from '../../../protocol/kinds/event.js'
+import { isMarkerKind } from '../../../protocol/log/marker-names.js'
+import type { BasicStore } from '../basic-store.js'
+import type { Reading } from '../handles/listenable.js'
+import { keyOf } from '../listeners.js'
+import { catalogOf } from './catalog.js'
+import { IndexSource, rankedSource, type RowSource } from './sources.js'
+
+/**
+ * Returns a handle on a page of names with their values. It is `store.query`, also for the small
+ * store of a page.
+ *
+ * @throws GossipError `ERR_OPTION` if the query or its cursor is not valid.
+ */
+export function query(store: BasicStore, options: Query & { kind: 'counter' }): LiveQuery<number>
+export function query<Value = unknown>(store: BasicStore, options?: Query): LiveQuery<Value>
+export function query(store: BasicStore, options: Query = {}): LiveQuery {
+  const selection = selectionOf(options)
+  const { kind } = selection
+  if (kind !== null && (!store.replica.knowsKind(kind) || kind === eventKind || isMarkerKind(kind))) {
+    throw misuse(`this store has no values of the kind ${shown(kind)}: use 'counter', or a kind that it was given`)
+  }
+  const catalog = catalogOf(store)
+  const source = selection.isByValue ? rankedSource(catalog.rankings, selection) : new IndexSource(store, catalog, selection)
+  return new LiveQuery(store, selection, source)
+}
+
+/** A handle on the page of a query. Creating it reads nothing. */
+export class LiveQuery<Value = unknown> extends Shown {
+  /** The empty page. `useValue` of `pull-gossip/react` renders it on a server. */
+  readonly initial: Page<Value> = { rows: [], next: null }
+  private page = this.initial
+  /** The rows from which `page` was made; null during a scan. */
+  private rows: readonly QueryRow[] | null = null
+
+  /** @internal */
+  constructor(private readonly store: BasicStore, private readonly selection: Selection, private readonly source: RowSource) {
+    super()
+  }
+
+  /**
+   * The current page. While a large store is scanned, it is the last page, at first an empty one.
+   * The page and each row are the same objects until they change, so do not modify them.
+   */
+  get value(): Page<Value> {
+    const rows = this.source.read()
+    if (rows !== null && rows !== this.rows) this.page = reuse(this.page, pageOf(rows, this.selection) as Page<Value>)
+    this.rows = rows
+    return this.page
+  }
+
+  /** Returns the page, and whether it is current and this host is in sync with all expected hosts. */
+  read(): Reading<Page<Value>> {
+    const { value } = this
+    return { coherent: this.rows !== null && this.store.coherent, value }
+  }
+
+  /** The value that `JSON.stringify` shows: the result of `read`. */
+  toJSON(): Reading<Page<Value>> {
+    return this.read()
+  }
+
+  /**
+   * Resolves with the page once it is current at this host. It does not wait for peers.
+   *
+   * Rejects with `ERR_FULL` if `rankingsMax` other queries by value are in use.
+   */
+  async ready(): Promise<Page<Value>> {
+    let wake = (): void => {}
+    const stop = this.source.watch(() => wake())
+    try {
+      for (;;) {
+        const { value } = this
+        if (this.rows !== null) return value
+        await new Promise<void>((resolve) => {
+          wake = resolve
+        })
+      }
+    } finally {
+      stop()
+    }
+  }
+
+  /**
+   * Calls `listener` after each turn in which the page has changed, or a scan has ended. Returns a
+   * function that ends the subscription; closing the store ends it too. Works without `this`.
+   *
+   * @throws GossipError `ERR_FULL` like `ready`; `ERR_OPTION` if `listener` is not a function.
+   */
+  readonly subscribe = (listener: () => void): () => void => {
+    check('a listener', call, listener ?? null)
+    const { store } = this
+    let [isDue, isEnded] = [false, false]
+    const review = (): void => {
+      isDue = false
+      if (isEnded || store.isClosed) return end()
+      const [page, wasScanning] = [this.value, told.isScanning]
+      const isNews = page !== told.page || (wasScanning && this.rows !== null)
+      told = { page, isScanning: this.rows === null }
+      if (isNews) listener()
+    }
+    const stop = this.source.watch(() => {
+      if (!isDue) store.core.time.soon(() => store.call(review))
+      isDue = true
+    })
+    const end = (): void => {
+      isEnded = true
+      stop()
+    }
+    let told = { page: this.value, isScanning: this.rows === null }
+    return end
+  }
+}
+
+/** Returns `page` with the equal rows of `old`, or `old` itself if nothing has changed. */
+function reuse<Value>(old: Page<Value>, page: Page<Value>): Page<Value> {
+  let byKey: Map<string, QueryRow<Value>> | undefined
+  const rows = page.rows.map((row, i) => {
+    let before = old.rows[i]
+    if (before?.name !== row.name || before.kind !== row.kind) {
+      byKey ??= new Map(old.rows.map((one) => [keyOf(one.kind, one.name), one]))
+      before = byKey.get(keyOf(row.kind, row.name))
+    }
+    return before !== undefined && isEqual(before.value, row.value) ? before : row
+  })
+  const isSame = old.next === page.next && old.rows.length === rows.length && rows.every((row, i) => row === old.rows[i])
+  return isSame ? old : { rows, next: page.next }
+}
+
+/** A number type of the user's may hold a bigint, which has no JSON. */
+function isEqual(a: unknown, b: unknown): boolean {
+  const textOf = (value: unknown): string =>
+    JSON.stringify(value, (_, one: unknown) => (typeof one === 'bigint' ? `${one}` : one))
+  return a === b || (typeof a === 'object' && textOf(a) === textOf(b))
+}

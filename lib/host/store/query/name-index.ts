@@ -1,0 +1,235 @@
+/**
+ * Keeps the listed names of a host in order, for `names`, `entries`, queries, clients and the
+ * program. It holds only names under the prefixes that were read (scopes.ts).
+ *
+ * A sliding window has one name in the log for each period. The index holds one of them.
+ */
+import { byName, byText } from '../../../base/query.js'
+import type { Slicer, Work } from '../../../base/slices.js'
+import type { RegisterKind } from '../../../protocol/kinds/register.js'
+import { copyOf, scanNames, scanSteps } from '../../../protocol/log/name-scan.js'
+import { groupIn, type Name, type NameBlock, type Names } from '../../../protocol/log/names.js'
+import { blockBits, blockRows, offsetOf } from '../../../protocol/log/rows.js'
+import { endsAt } from '../../../protocol/replica/lifetime.js'
+import { isListed } from '../../../protocol/replica/listing.js'
+import type { BasicStore } from '../basic-store.js'
+import { keyOf } from '../listeners.js'
+import type { Named } from '../names.js'
+import type { NameFeed, NameReader } from './name-feed.js'
+import { Scopes } from './scopes.js'
+import { SortedRows, type RowKeys } from './sorted-rows.js'
+
+/** The states of a row. A cleared register, or a name of an unknown kind, is `valueless`. */
+const [absent, valueless, valued] = [0, 1, 2]
+
+/** The cost of adding a name, in the steps of base/slices.ts. */
+const addSteps = 4
+
+/** The names with a prefix, in one direction. */
+export type Range = {
+  prefix: string
+  descending?: boolean
+  /** Only names that come later in that direction. */
+  after?: Named | null
+}
+
+/** Called for a touched name. `added` is 1 if it has got a value, and -1 if it has lost it. */
+export type IndexListener = (name: Name, added: number) => void
+
+export class NameIndex implements NameReader, RowKeys {
+  /** The number of names of each kind. */
+  readonly sizes = new Map<string, number>()
+  /** Rises whenever a name is added or removed. */
+  version = 0
+  /** They must not write, and must not call a user's code. */
+  readonly listeners = new Set<IndexListener>()
+  /** Each is called once, and removed, when the next scan has ended. */
+  readonly waiting = new Set<() => void>()
+  readonly #names: Names
+  readonly #sorted = new SortedRows(this)
+  readonly #scopes = new Scopes()
+  /** The state of each row, by block. */
+  readonly #states: (Uint8Array | undefined)[] = []
+  /** The rows of each window. The first is the one in `#sorted`. */
+  readonly #periods = new Map<string, number[]>()
+  /** The kinds whose names in the log differ from the user's names. */
+  readonly #titled: readonly string[]
+  /** The latest expiry of a name that was left out because of it. */
+  #expiredAt = -Infinity
+  #isFed = false
+
+  constructor(private readonly store: BasicStore, private readonly feed: NameFeed, private readonly slicer: Slicer) {
+    this.#names = store.replica.log.names
+    this.#titled = [...store.opened].filter(([, { titleOf }]) => titleOf !== undefined).map(([kind]) => kind)
+  }
+
+  /** Whether the clock was set back so far that names which were left out are listed again. */
+  get isAhead(): boolean {
+    return this.store.now() < this.#expiredAt
+  }
+
+  /** Whether the index has all names with a prefix. */
+  has(prefix: string): boolean {
+    return this.#scopes.isReady(prefix)
+  }
+
+  /** Begins to index a prefix, if needed, and returns `has(prefix)`. */
+  cover(prefix: string): boolean {
+    if (this.has(prefix)) return true
+    if (!this.#isFed) this.feed.add(this)
+    this.#isFed = true
+    for (const scope of this.#scopes.begin(prefix)) void this.slicer.run(this.#scan(scope))
+    return this.has(prefix)
+  }
+
+  /** Resolves once the index has all names with a prefix. */
+  async covered(prefix: string): Promise<void> {
+    while (!this.cover(prefix)) await new Promise<void>((resolve) => this.waiting.add(resolve))
+  }
+
+  /**
+   * Yields the rows of a range in order, a few hundred at a time. The caller may pause between two
+   * runs. A name that has just expired may still be among them.
+   */
+  *runs({ prefix, descending = false, after = null }: Range): Generator<number[], void, undefined> {
+    let [from, to] = [{ name: prefix, kind: '' }, endOf(prefix)]
+    if (after !== null && descending && (to === null || byName(after, to) < 0)) to = after
+    if (after !== null && !descending && byName(after, from) >= 0) from = { name: after.name, kind: `${after.kind}\0` }
+    this.feed.flush()
+    for (const run of this.#sorted.runs(from, to, descending)) {
+      yield run
+      this.feed.flush()
+    }
+  }
+
+  /** Whether a row has a value, and that kind. A null kind stands for all. */
+  hasValue(row: number, kind: string | null): boolean {
+    return this.#stateOf(row) === valued && (kind === null || this.kindOf(row) === kind)
+  }
+
+  /** Whether the name in a row of the index is listed at this moment. */
+  isListed(row: number): boolean {
+    return this.periodsOf(row).some((name) => isListed(this.store.replica, name))
+  }
+
+  /** The names in the log for a row of the index: one, except for a window. */
+  periodsOf(row: number): Name[] {
+    const kind = this.kindOf(row)
+    const rows = this.#titled.includes(kind) ? this.#periods.get(keyOf(kind, this.keyOf(row).name)) : undefined
+    return (rows ?? [row]).map((one) => this.#names.at(one))
+  }
+
+  kindOf(row: number): string {
+    return groupIn(this.#blockOf(row), offsetOf(row)).kind
+  }
+
+  /** The kind and the user's name of a row. */
+  keyOf(row: number): Named {
+    const kind = this.kindOf(row)
+    return { kind, name: copyOf(this.store.titleOf(kind, this.#blockOf(row).texts.at(offsetOf(row)))) }
+  }
+
+  compare(row: number, key: Named): number {
+    const kind = this.kindOf(row)
+    if (this.#titled.includes(kind)) return byName(this.keyOf(row), key)
+    return this.#blockOf(row).texts.compare(offsetOf(row), key.name) || byText(kind, key.kind)
+  }
+
+  take(name: Name): void {
+    const before = this.#stateOf(name.row)
+    if (before === absent && !this.#scopes.has(name.text)) return
+    const state = this.#update(name, before)
+    if (state === absent && before === absent) return
+    for (const listener of this.listeners) listener(name, Number(state === valued) - Number(before === valued))
+  }
+
+  *#scan(scope: string): Work {
+    // A closed store must not keep its process alive for an index that nobody awaits.
+    const isWanted = (): boolean => !this.store.isClosed || this.waiting.size > 0
+    let isWhole = true
+    this.feed.flush()
+    for (const batch of scanNames(this.#names, scope)) {
+      const lacking = batch.filter(({ row }) => this.#stateOf(row) === absent)
+      for (const name of lacking) this.#update(name, absent)
+      yield scanSteps + addSteps * lacking.length + (batch.length >> 3)
+      isWhole = isWanted()
+      if (!isWhole) break
+      this.feed.flush()
+    }
+    this.#scopes.end(scope, isWhole)
+    const waiting = [...this.waiting]
+    this.waiting.clear()
+    for (const wake of waiting) wake()
+  }
+
+  /** Adds or removes a name as needed, and returns its new state. */
+  #update(name: Name, before: number): number {
+    const state = this.#judge(name)
+    if (state === before) return state
+    const { row } = name
+    ;(this.#states[row >> blockBits] ??= new Uint8Array(blockRows))[offsetOf(row)] = state
+    if (before === absent) this.#add(row)
+    if (state === absent) this.#remove(row)
+    return state
+  }
+
+  #judge(name: Name): number {
+    const { replica } = this.store
+    const { kind } = name
+    if (isListed(replica, name)) {
+      const isCleared = kind === 'register' && replica.knowsKind(kind) &&
+        (replica.kind(kind) as RegisterKind).latest(name) === null
+      return isCleared || !replica.knowsKind(kind) ? valueless : valued
+    }
+    const end = endsAt(name)
+    if (end > this.#expiredAt && end <= this.store.now()) this.#expiredAt = end
+    return absent
+  }
+
+  #add(row: number): void {
+    const key = this.keyOf(row)
+    if (this.#titled.includes(key.kind)) {
+      const id = keyOf(key.kind, key.name)
+      if (this.#periods.get(id)?.push(row) !== undefined) return
+      this.#periods.set(id, [row])
+    }
+    this.#sorted.add(row, key)
+    this.#count(key.kind, 1)
+  }
+
+  #remove(row: number): void {
+    const key = this.keyOf(row)
+    const id = keyOf(key.kind, key.name)
+    const others = this.#periods.get(id)?.filter((one) => one !== row) ?? []
+    this.#sorted.delete(key)
+    if (others[0] === undefined) {
+      this.#periods.delete(id)
+      this.#count(key.kind, -1)
+    } else {
+      this.#periods.set(id, others)
+      this.#sorted.add(others[0], key)
+    }
+  }
+
+  #count(kind: string, added: number): void {
+    const size = (this.sizes.get(kind) ?? 0) + added
+    if (size === 0) this.sizes.delete(kind)
+    else this.sizes.set(kind, size)
+    this.version += 1
+  }
+
+  #stateOf(row: number): number {
+    return this.#states[row >> blockBits]?.[offsetOf(row)] ?? absent
+  }
+
+  #blockOf(row: number): NameBlock {
+    return this.#names.blocks[row >> blockBits] as NameBlock
+  }
+}
+
+/** The first key after all names with a prefix; null if there is none. */
+function endOf(prefix: string): Named | null {
+  let last = prefix.length - 1
+  while (prefix[last] === '\uffff') last -= 1
+  return last < 0 ? null : { name: prefix.slice(0, last) + String.fromCharCode(prefix.charCodeAt(last) + 1), kind: '' }
+}

@@ -1,0 +1,140 @@
+/**
+ * Keeps the counters that come first in an order by value, and follows their changes.
+ *
+ * A ranking holds `spareRows` more rows than its query needs. Every other counter sorts at or after
+ * its *floor*. So a change costs one comparison, unless the counter is among the best. When too few
+ * rows remain, the ranking scans all names again.
+ */
+import { countBefore } from '../../../base/binary-search.js'
+import { compareIn, type Position, type Selection } from '../../../base/query.js'
+import type { Slicer, Work } from '../../../base/slices.js'
+import type { CounterKind } from '../../../protocol/kinds/counter.js'
+import { copyOf, scanNames, scanSteps } from '../../../protocol/log/name-scan.js'
+import type { Name } from '../../../protocol/log/names.js'
+import { isListed } from '../../../protocol/replica/listing.js'
+import type { Replica } from '../../../protocol/replica/replica.js'
+import { totalOf } from '../handles/counter.js'
+import type { NameFeed, NameReader } from './name-feed.js'
+
+export const spareRows = 500
+
+/** A counter in a ranking. `row` is its row in the name table. */
+export type Ranked = Readonly<Position & { row: number }>
+
+/** Decides by its name whether a counter is ranked. It is asked only about the best counters. */
+export type NameFilter = (name: string) => boolean
+
+export class Ranking implements NameReader {
+  /** Called when `rows` may have changed. They must not write, and must not call a user's code. */
+  readonly listeners = new Set<() => void>()
+  #sorted: Ranked[] = []
+  readonly #byRow = new Map<number, Ranked>()
+  /** Null while the ranking holds all its counters. */
+  #floor: Ranked | null = null
+  #state: 'new' | 'scanning' | 'current' | 'ended' = 'new'
+  /** The calls of `filter` since the scan last paused. */
+  #asked = 0
+  readonly #kind: CounterKind<number>
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly feed: NameFeed,
+    private readonly slicer: Slicer,
+    private readonly selection: Selection,
+    private readonly filter?: NameFilter
+  ) {
+    this.#kind = replica.kind('counter') as CounterKind<number>
+    feed.add(this)
+  }
+
+  /**
+   * The best rows in order: more than the limit, or all that exist. Null during a scan, which this
+   * getter begins if needed. The array changes with the store.
+   */
+  get rows(): readonly Ranked[] | null {
+    this.feed.flush()
+    const isShort = this.#state === 'current' && !this.isWhole && this.#sorted.length <= this.selection.limit
+    if (this.#state === 'new' || isShort) {
+      this.#state = 'scanning'
+      this.#sorted = []
+      this.#byRow.clear()
+      this.#floor = null
+      void this.slicer.run(this.#scan())
+    }
+    return this.#state === 'current' ? this.#sorted : null
+  }
+
+  /** Whether no counter follows `rows`. */
+  get isWhole(): boolean {
+    return this.#floor === null
+  }
+
+  end(): void {
+    this.#state = 'ended'
+    this.feed.remove(this)
+  }
+
+  take(name: Name): void {
+    if (name.kind !== 'counter' || !name.text.startsWith(this.selection.prefix)) return
+    if (this.#offer(name) && this.#state === 'current') this.#notify()
+  }
+
+  *#scan(): Work {
+    for (const batch of scanNames(this.replica.log.names, this.selection.prefix)) {
+      if (this.#state === 'ended') return
+      for (const name of batch) if (name.kind === 'counter') this.#offer(name)
+      const steps = scanSteps + (batch.length >> 1) + this.#asked
+      this.#asked = 0
+      yield steps
+      this.feed.flush()
+    }
+    if (this.#state === 'ended') return
+    this.#state = 'current'
+    this.#notify()
+  }
+
+  /** Gives a counter its place, or removes it. Returns whether the rows have changed. */
+  #offer(name: Name): boolean {
+    const value = totalOf(this.#kind, name)
+    const held = this.#byRow.get(name.row)
+    const isRanked = this.#isInside(value, name.text) && isListed(this.replica, name)
+    if (held === undefined ? !isRanked || !this.#fits(name.text) : isRanked && held.value === value) return false
+    if (held !== undefined) this.#sorted.splice(this.#placeOf(held), 1)
+    if (isRanked) this.#insert({ kind: 'counter', name: held?.name ?? copyOf(name.text), value, row: name.row })
+    else this.#byRow.delete(name.row)
+    return true
+  }
+
+  /** Whether a counter sorts after the cursor, and before the floor. */
+  #isInside(value: number, name: string): boolean {
+    const { selection, selection: { after, descending } } = this
+    const floor = this.#floor
+    // Most counters fail this first comparison.
+    if (floor !== null && (descending ? value < floor.value : value > floor.value)) return false
+    const position = { kind: 'counter', name, value }
+    return (floor === null || compareIn(selection, position, floor) < 0) &&
+      (after === null || compareIn(selection, position, after) > 0)
+  }
+
+  #fits(name: string): boolean {
+    this.#asked += 1
+    return this.filter?.(name) !== false
+  }
+
+  #insert(ranked: Ranked): void {
+    const sorted = this.#sorted
+    sorted.splice(this.#placeOf(ranked), 0, ranked)
+    this.#byRow.set(ranked.row, ranked)
+    if (sorted.length <= this.selection.limit + spareRows) return
+    this.#floor = sorted.pop() as Ranked
+    this.#byRow.delete(this.#floor.row)
+  }
+
+  #placeOf(ranked: Ranked): number {
+    return countBefore(this.#sorted, (other) => compareIn(this.selection, other, ranked) < 0)
+  }
+
+  #notify(): void {
+    for (const listener of this.listeners) listener()
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Keeps rows of the name table sorted by name and kind, in chunks, so that adding one moves few
+ * others.
+ *
+ * Only row numbers are stored. A million strings or objects would slow down the garbage collector.
+ */
+import { countBefore } from '../../../base/binary-search.js'
+import { byName } from '../../../base/query.js'
+import type { Named } from '../names.js'
+
+/** A chunk is split in two above this size. */
+const chunkMax = 256
+
+/** `from` sorts after the rows of all earlier chunks, and not after any row of this one. */
+type Chunk = { from: Named; rows: number[] }
+
+export interface RowKeys {
+  keyOf(row: number): Named
+  /** Like `byName(keyOf(row), key)`. */
+  compare(row: number, key: Named): number
+}
+
+export class SortedRows {
+  /** Only the first chunk may be empty. */
+  readonly #chunks: Chunk[] = [{ from: { name: '', kind: '' }, rows: [] }]
+
+  constructor(private readonly keys: RowKeys) {}
+
+  /** No row with that key may be present. */
+  add(row: number, key: Named): void {
+    const { at, rows, index } = this.#find(key)
+    rows.splice(index, 0, row)
+    if (rows.length <= chunkMax) return
+    const [lower, upper] = [rows.slice(0, chunkMax / 2), rows.slice(chunkMax / 2)]
+    const { from } = this.#chunks[at] as Chunk
+    this.#chunks.splice(at, 1, { from, rows: lower }, { from: this.keys.keyOf(upper[0] as number), rows: upper })
+  }
+
+  /** A row with that key must be present. */
+  delete(key: Named): void {
+    const { at, rows, index } = this.#find(key)
+    rows.splice(index, 1)
+    if (rows.length === 0 && at > 0) this.#chunks.splice(at, 1)
+  }
+
+  /**
+   * Yields the rows from `from` up to, but without, `to`, some at a time. With a null `to`, it goes
+   * to the end. The caller may pause between two runs, while rows are added and deleted.
+   */
+  *runs(from: Named, to: Named | null, descending: boolean): Generator<number[], void, undefined> {
+    const chunks = this.#chunks
+    while (to === null || byName(from, to) < 0) {
+      const end = to
+      const at = descending ? countBefore(chunks, (one) => end === null || byName(one.from, end) < 0) - 1 : this.#chunkOf(from)
+      const { from: lowest, rows } = chunks[at] as Chunk
+      const following = chunks[at + 1]?.from
+      const isEndInside = end !== null && (following === undefined || byName(end, following) < 0)
+      const run = rows.slice(
+        byName(lowest, from) < 0 ? this.#indexIn(rows, from) : 0,
+        isEndInside ? this.#indexIn(rows, end) : rows.length
+      )
+      yield descending ? run.reverse() : run
+      if (descending) to = lowest
+      else if (following === undefined) return
+      else from = following
+    }
+  }
+
+  /** Finds the place of the first row that does not sort before a key. */
+  #find(key: Named): { at: number; rows: number[]; index: number } {
+    const at = this.#chunkOf(key)
+    const { rows } = this.#chunks[at] as Chunk
+    return { at, rows, index: this.#indexIn(rows, key) }
+  }
+
+  #chunkOf(key: Named): number {
+    return countBefore(this.#chunks, ({ from }) => byName(from, key) <= 0) - 1
+  }
+
+  #indexIn(rows: readonly number[], key: Named): number {
+    return countBefore(rows, (row) => this.keys.compare(row, key) < 0)
+  }
+}
