@@ -12,8 +12,8 @@
  * against a version vector. If the hosts hold the same change with different values, `Conflicts`
  * picks the value that stays.
  *
- * A *place* is the hash that locates a cell in the tree (hash-tree.ts). To *count* a change means
- * to add its hash to the checksums (checksums.ts).
+ * A *position* is the hash that locates a cell in the tree (hash-tree.ts). To *count* a change
+ * means to add its hash to the checksums (checksums.ts).
  */
 import { depthOf } from '../../base/base64-digits.js'
 import { momentOf } from '../log/expire-time.js'
@@ -33,7 +33,7 @@ import { ChecksumComparison } from './checksum-comparison.js'
 const messagesMax = 256
 
 export class Audit {
-  /** Number of places that are known to differ at the peer. */
+  /** Number of positions that are known to differ at the peer. */
   open = 0
   /** Resolves conflicts in the repairs that the peer sends; null while no repair is expected. */
   repairs: Conflicts | null = null
@@ -55,7 +55,8 @@ export class Audit {
   #isPingDue = false
   #resentAt = -Infinity
   /**
-   * Number of differing places found by the audit that this host started; null if none is running.
+   * Number of differing positions found by the audit that this host started; null if none is
+   * running.
    */
   #found: number | null = null
   /** Whether the peer was asked to resend all expiring names. */
@@ -160,8 +161,8 @@ export class Audit {
       this.#isPingDue = found > 0
     }
     if (wanted.length > 0) this.#expectRepairs()
-    for (const [address, places] of wanted) {
-      resendItems(session, cut(places, 5 - depthOf(address)).flatMap((rest) => this.kept?.listed.get(address + rest) ?? []))
+    for (const [address, positions] of wanted) {
+      resendItems(session, cut(positions, 5 - depthOf(address)).flatMap((rest) => this.kept?.listed.get(address + rest) ?? []))
     }
     if (serve !== null) this.sendAgain(serve, now)
     if (asked !== null && this.messages.length < messagesMax) {
@@ -242,7 +243,7 @@ export class Audit {
     this.repairs ??= new Conflicts(this.session.replica)
   }
 
-  /** Records that `count` places differ at the peer. */
+  /** Records that `count` positions differ at the peer. */
   private differ(count: number): void {
     const { open, session, session: { replica: { audits, listener } } } = this
     if (this.#found !== null) this.#found += count

@@ -2,10 +2,10 @@
  * Sums the hashes of the cells of some kinds. The sums are equal at hosts with equal content, and
  * otherwise show where the hosts differ.
  *
- * A cell's hash covers its author, its seq and its *place* (a hash of its name and part). The first
- * 12 bits of the place, two base-64 digits, select a *bucket*. The cells of an expiring name go to
- * a *span* instead: the time interval that contains the expiry. So a comparison can leave out the
- * names that expire soon.
+ * A cell's hash covers its author, its seq and its *position* (a hash of its name and part). The
+ * first 12 bits of the position, two base-64 digits, select a *bucket*. The cells of an expiring
+ * name go to a *span* instead: the time interval that contains the expiry. So a comparison can
+ * leave out the names that expire soon.
  *
  * Each checksum is a sum of hashes in two 32-bit integers (*lanes*). The order does not matter, and
  * a hash can be subtracted again (incremental hashing by addition; Bellare, Micciancio, 1997). This
@@ -27,8 +27,8 @@ import type { Expiry } from '../log/name-expiry.js'
 /** Replaces the author's hash when the expiry of a name is hashed. */
 const expiryLanes = { low: 0x656e6473, high: 0x74696d65 }
 
-/** The contribution of a cell or an expiry to the checksums, and its place. */
-type Counted = Part & { place: number }
+/** The contribution of a cell or an expiry to the checksums, and its position. */
+type Counted = Part & { position: number }
 
 /**
  * The sum over the cells and the expiry of one name. It lets the name move to another span in one
@@ -42,7 +42,7 @@ type ExpiringSum = Counted & {
 }
 
 export class CellChecksums {
-  /** Sums over names that never expire, by the first and then the second digit of the place. */
+  /** Sums over names that never expire, by the first and then the second digit of the position. */
   readonly buckets: Part[][] = []
   /** Sums over expiring names, by the index of the span in which they expire. */
   readonly spans = new Map<number, Part>()
@@ -59,9 +59,11 @@ export class CellChecksums {
   #latest = 0
   /** How often `recount` has restarted the summing of values. */
   #pass = 0
-  /** Cache for the place of the last name, because cells of one name usually follow each other. */
+  /**
+   * Cache for the position of the last name, because cells of one name usually follow each other.
+   */
   #lastId = 0
-  #lastPlace = 0
+  #lastPosition = 0
 
   constructor(
     readonly spanMs: number,
@@ -79,14 +81,15 @@ export class CellChecksums {
   }
 
   /**
-   * Returns the place of a part's cells. Other parts have the same place only by hash collision.
+   * Returns the position of a part's cells. Other parts have the same position only by hash
+   * collision.
    */
-  placeOf(name: Name, part: string): number {
+  positionOf(name: Name, part: string): number {
     if (name.id !== this.#lastId) {
       this.#lastId = name.id
-      this.#lastPlace = hashFrom(seedOf(name.kind), name.text)
+      this.#lastPosition = hashFrom(seedOf(name.kind), name.text)
     }
-    return part === '' ? this.#lastPlace : hashFrom(this.#lastPlace, part)
+    return part === '' ? this.#lastPosition : hashFrom(this.#lastPosition, part)
   }
 
   /** Adds a cell to the checksums, without its value. */
@@ -101,8 +104,8 @@ export class CellChecksums {
 
   /** Adds the value of a cell that `put` has added. The subtree does not count as changed. */
   embody(change: Change): void {
-    const { place, bodies } = this.cell(change, true)
-    this.count(change.name, { place, low: 0, high: 0, bodies, cells: 0, touched: 0 }, 1)
+    const { position, bodies } = this.cell(change, true)
+    this.count(change.name, { position, low: 0, high: 0, bodies, cells: 0, touched: 0 }, 1)
   }
 
   /** Removes all values from the checksums, so that they can be counted again. */
@@ -168,19 +171,26 @@ export class CellChecksums {
   /** Returns a cell's contribution to the checksums, with or without its value. */
   cell(change: Change, hasValue: boolean): Counted {
     const { name, part, author, seq } = change
-    const place = this.placeOf(name, part)
+    const position = this.positionOf(name, part)
     const lanes = author.lanes ??= lanesOf(author.id)
-    const low = lowOf(place, lanes, seq)
-    const high = highOf(place, lanes, seq)
-    return { place, low, high, bodies: hasValue ? scrambled(low ^ this.hashValue(change)) : 0, cells: 1, touched: this.#latest }
+    const low = lowOf(position, lanes, seq)
+    const high = highOf(position, lanes, seq)
+    return {
+      position,
+      low,
+      high,
+      bodies: hasValue ? scrambled(low ^ this.hashValue(change)) : 0,
+      cells: 1,
+      touched: this.#latest
+    }
   }
 
   /** Returns the contribution of a name's expiry to the checksums. */
   end(name: Name, expire: number): Counted {
-    const place = this.placeOf(name, '')
-    const low = lowOf(place, expiryLanes, expire)
-    const high = highOf(place, expiryLanes, expire)
-    return { place, low, high, bodies: 0, cells: 0, touched: this.#latest }
+    const position = this.positionOf(name, '')
+    const low = lowOf(position, expiryLanes, expire)
+    const high = highOf(position, expiryLanes, expire)
+    return { position, low, high, bodies: 0, cells: 0, touched: this.#latest }
   }
 
   /** Returns the index of the span that counts a name; `Infinity` if the name does not expire. */
@@ -194,7 +204,7 @@ export class CellChecksums {
 
   private partOf(expiry: Expiry): ExpiringSum {
     // Object.assign is used because V8 takes microseconds to spread an object and add fields.
-    const part = (expiry.counted ??= Object.assign(emptyPart(), { place: 0, expire: null, pass: 0 })) as ExpiringSum
+    const part = (expiry.counted ??= Object.assign(emptyPart(), { position: 0, expire: null, pass: 0 })) as ExpiringSum
     // Discard a sum of values from an earlier pass.
     if (part.pass !== this.#pass) part.bodies = 0
     part.pass = this.#pass
@@ -206,8 +216,8 @@ export class CellChecksums {
     addPart(this.all, counted, sign)
     const index = this.spanOf(name)
     if (index === Infinity) {
-      const buckets = this.buckets[counted.place >>> 26] ??= []
-      return addPart(buckets[(counted.place >>> 20) & 63] ??= emptyPart(), counted, sign)
+      const buckets = this.buckets[counted.position >>> 26] ??= []
+      return addPart(buckets[(counted.position >>> 20) & 63] ??= emptyPart(), counted, sign)
     }
     addPart(this.partOf(name.expiry as Expiry), counted, sign)
     let span = this.spans.get(index)

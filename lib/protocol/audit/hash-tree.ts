@@ -1,16 +1,16 @@
 /**
  * Presents the checksums of the kinds that both hosts audit as one hash tree.
  *
- * A cell's *place* is 30 bits of the hash of its name and part, written as five base-64 digits. An
- * *address* is a prefix of a place, and identifies a subtree (`Part` holds its sums). For example,
- * the place `Qx3aB` is under the addresses `Q`, `Qx`, `Qx3` and `Qx3a`.
+ * A cell's *position* is 30 bits of the hash of its name and part, written as five base-64 digits.
+ * An *address* is a prefix of a position, and identifies a subtree (`Part` holds its sums). For
+ * example, the position `Qx3aB` is under the addresses `Q`, `Qx`, `Qx3` and `Qx3a`.
  *
  * Expiring names are kept separately, grouped by the time interval (*span*) in which they expire.
  * Messages carry shortened checksums, which depend on a number that changes with each audit
  * (`salt`).
  *
  * The checksums of spans and of one- and two-digit addresses are precomputed. Deeper subtrees need
- * a scan of all names. So hosts that agree need no index from places to names.
+ * a scan of all names. So hosts that agree need no index from positions to names.
  */
 import { depthOf, digitsOf, numberIn } from '../../base/base64-digits.js'
 import { addPart, emptyPart, hashFrom, seedOf, shortened } from '../log/hash-lanes.js'
@@ -58,7 +58,9 @@ export class HashTree {
     return this.#withValues(sum)
   }
 
-  /** Shortens a checksum for a message: five digits for a subtree, three for a place in a list. */
+  /**
+   * Shortens a checksum for a message: five digits for a subtree, three for a position in a list.
+   */
   short(sum: Sum, count = 5): string {
     return digitsOf(shortened(sum, this.salt) >>> (32 - 6 * count), count)
   }
@@ -84,17 +86,18 @@ export class HashTree {
 
   /**
    * Scans all names for cells at these addresses, and yields after about every `stepMax` cells.
-   * Returns the subtrees by address, with their checksums and at most `placesMax` places in total.
+   * Returns the subtrees by address, with their checksums and at most `positionsMax` positions in
+   * total.
    */
   *scan(
     log: Log,
     addresses: ReadonlySet<string>,
-    placesMax: number,
+    positionsMax: number,
     stepMax: number
   ): Generator<void, ReadonlyMap<string, Subtree>, undefined> {
-    const room = { places: placesMax }
+    const room = { positions: positionsMax }
     const subtrees = new Map([...addresses].map((address) => [address, new Subtree(address, room)]))
-    // For expiring names, an address is a span index, a dot, and a prefix of a place.
+    // For expiring names, an address is a span index, a dot, and a prefix of a position.
     const spans = new Set([...addresses].map((address) => address.slice(0, address.indexOf('.') + 1)))
     const depths = new Set([...addresses].map(depthOf))
     let left = stepMax
@@ -106,10 +109,11 @@ export class HashTree {
       if (checksums !== undefined && spans.has(span) && !name.isEmpty) {
         left -= name.size
         const add = (part: string, sumOf: () => Part): void => {
-          // All cells of an expiring name share one place.
+          // All cells of an expiring name share one position.
           const item = { name, part: span === '' ? part : null }
-          const place = placeDigits(checksums.placeOf(name, item.part ?? ''))
-          for (const depth of depths) subtrees.get(span + place.slice(0, depth))?.add(place, this.#withValues(sumOf()), item)
+          const position = positionDigits(checksums.positionOf(name, item.part ?? ''))
+          for (const depth of depths)
+            subtrees.get(span + position.slice(0, depth))?.add(position, this.#withValues(sumOf()), item)
         }
         for (const change of name.cells()) add(change.part, () => checksums.cell(change, this.bodies))
         const expire = name.expiry?.expire ?? null
@@ -132,20 +136,20 @@ export class HashTree {
 /** One part of a name; the whole name if `part` is null. */
 export type Item = { readonly name: Name; readonly part: string | null }
 
-/** The checksum of one place, and the items at that place (usually one). */
-export type Place = Sum & { readonly items: Item[] }
+/** The checksum of one position, and the items at that position (usually one). */
+export type Position = Sum & { readonly items: Item[] }
 
 /** The result of a scan for one address. */
 export class Subtree {
-  /** The places, by their five digits; null if there are too many. */
-  places: Map<string, Place> | null = new Map()
+  /** The positions, by their five digits; null if there are too many. */
+  positions: Map<string, Position> | null = new Map()
   /**
    * The checksums of the 64 children, then of their 64 children each. A checksum is two numbers.
    */
   readonly #sums = new Int32Array(2 * 64 * 65)
 
-  /** @param room how many more places the whole scan may collect */
-  constructor(readonly address: string, private readonly room: { places: number }) {}
+  /** @param room how many more positions the whole scan may collect */
+  constructor(readonly address: string, private readonly room: { positions: number }) {}
 
   /** Returns the checksum at this address extended by one or two digits. */
   sumOf(more: string): Sum {
@@ -154,47 +158,49 @@ export class Subtree {
   }
 
   /** Returns the child with this digit. */
-  within(digit: string): Pick<Subtree, 'address' | 'places' | 'sumOf'> {
-    const { address, places } = this
-    const inside = places === null ? null : new Map([...places].filter(([place]) => place[depthOf(address)] === digit))
-    return { address: address + digit, places: inside, sumOf: (next) => this.sumOf(digit + next) }
+  within(digit: string): Pick<Subtree, 'address' | 'positions' | 'sumOf'> {
+    const { address, positions } = this
+    const inside = positions === null
+      ? null
+      : new Map([...positions].filter(([position]) => position[depthOf(address)] === digit))
+    return { address: address + digit, positions: inside, sumOf: (next) => this.sumOf(digit + next) }
   }
 
-  /** Adds a cell or an expiry at a place in this subtree. */
-  add(place: string, { low, high }: Sum, item: Item): void {
-    const both = numberIn(place.padEnd(6, 'A'), depthOf(this.address), 2)
+  /** Adds a cell or an expiry at a position in this subtree. */
+  add(position: string, { low, high }: Sum, item: Item): void {
+    const both = numberIn(position.padEnd(6, 'A'), depthOf(this.address), 2)
     for (const at of [2 * (both >>> 6), 2 * (64 + both)]) {
       this.#sums[at] = (this.#sums[at] as number) + low
       this.#sums[at + 1] = (this.#sums[at + 1] as number) + high
     }
-    const { places, room } = this
-    const known = places?.get(place)
+    const { positions, room } = this
+    const known = positions?.get(position)
     if (known !== undefined) {
       known.low = (known.low + low) | 0
       known.high = (known.high + high) | 0
       if (!known.items.some(({ name, part }) => name.id === item.name.id && part === item.part)) known.items.push(item)
-    } else if (places !== null && room.places > 0) {
-      room.places -= 1
-      places.set(place, { low, high, items: [item] })
+    } else if (positions !== null && room.positions > 0) {
+      room.positions -= 1
+      positions.set(position, { low, high, items: [item] })
     } else {
-      room.places += places?.size ?? 0
-      this.places = null
+      room.positions += positions?.size ?? 0
+      this.positions = null
     }
   }
 }
 
-/** Formats a place: the first 30 bits of a hash, as five digits. */
-function placeDigits(hash: number): string {
+/** Formats a position: the first 30 bits of a hash, as five digits. */
+function positionDigits(hash: number): string {
   return digitsOf(hash >>> 2, 5)
 }
 
 /**
- * Returns both possible places of a cell. In an expiring name the place depends on the name alone,
- * otherwise also on the part.
+ * Returns both possible positions of a cell. In an expiring name the position depends on the name
+ * alone, otherwise also on the part.
  */
-export function placesOf(kind: string, text: string, part: string): string[] {
+export function positionsOf(kind: string, text: string, part: string): string[] {
   const hash = hashFrom(seedOf(kind), text)
-  return [hash, hashFrom(hash, part)].map(placeDigits)
+  return [hash, hashFrom(hash, part)].map(positionDigits)
 }
 
 /** Formats a 32-bit lane as eight hexadecimal digits. */

@@ -1,12 +1,12 @@
 /**
  * Builds the reply to one question of an audit. The two hosts take turns, and each reply is the
- * next question, about smaller subtrees. hash-tree.ts explains *place*, *address* and *span*.
+ * next question, about smaller subtrees. hash-tree.ts explains *position*, *address* and *span*.
  *
- * A question contains checksums of subtrees of the peer's hash tree, and lists of places.
+ * A question contains checksums of subtrees of the peer's hash tree, and lists of positions.
  * `#compareTree` compares them with the local checksums. A scan then reads the subtrees that
  * differ, and `#compareFound` compares the result. The reply describes a large subtree by the
- * checksums of its children, and a small one by a list of places. It can also request single
- * places.
+ * checksums of its children, and a small one by a list of positions. It can also request single
+ * positions.
  *
  * Only quiet subtrees are compared. A subtree is quiet if neither host changed it in the last two
  * rounds. A round is the time between two pings.
@@ -17,9 +17,9 @@ import type { Audit as Message } from '../wire/message.js'
 import type { ParsedAudit } from '../wire/parse.js'
 import type { Session } from '../sync/session.js'
 import type { Checksums } from './checksums.js'
-import { digits, placesOf, unquiet, type HashTree, type Item, type Place, type Subtree } from './hash-tree.js'
+import { digits, positionsOf, unquiet, type HashTree, type Item, type Position, type Subtree } from './hash-tree.js'
 
-/** Maximum number of places in a list. A larger subtree is described by checksums. */
+/** Maximum number of positions in a list. A larger subtree is described by checksums. */
 const listMax = 64
 
 /** Everything is resent if at least this many subtrees are compared and half of them differ. */
@@ -44,11 +44,11 @@ type Addressed = readonly [address: string, theirs: string]
 
 /** State that carries over from one reply to the next while the hosts differ. */
 export type Kept = {
-  /** The items behind the lists in the last reply, by place. The peer may request them. */
+  /** The items behind the lists in the last reply, by position. The peer may request them. */
   readonly listed: Map<string, readonly Item[]>
   /**
-   * Places where this host refused a change. Each has the checksum that it had here when this host
-   * last requested it.
+   * Positions where this host refused a change. Each has the checksum that it had here when this
+   * host last requested it.
    */
   refused: Map<string, string>
   /** Number of replies that found that almost everything differs. */
@@ -57,7 +57,7 @@ export type Kept = {
 
 export class Reply {
   readonly kept: Kept
-  /** Number of places that differ, not counting those with a refused change. */
+  /** Number of positions that differ, not counting those with a refused change. */
   #found = 0
   readonly #entries: Record<'n' | 'p' | 'q', [address: string, text: string][]> = { n: [], p: [], q: [] }
   /** Items that are missing or different at the peer. They are sent after the message. */
@@ -91,8 +91,8 @@ export class Reply {
       yield
     }
     checksums.scannedAt = -Infinity
-    const places = refusals.all().flatMap(({ kind, text, part }) => placesOf(kind, text, part))
-    this.kept.refused = new Map(places.map((place) => [place, this.kept.refused.get(place) ?? 'never']))
+    const positions = refusals.all().flatMap(({ kind, text, part }) => positionsOf(kind, text, part))
+    this.kept.refused = new Map(positions.map((position) => [position, this.kept.refused.get(position) ?? 'never']))
     this.#compareFound(step.value)
     return this
   }
@@ -131,14 +131,14 @@ export class Reply {
     for (const [address, subtree] of subtrees) {
       if (tree.quiet(address) === unquiet) continue
       const [checksums, list] = [nodes.get(address), lists.get(address)]
-      // The children of a four-digit address are single places.
+      // The children of a four-digit address are single positions.
       if (checksums !== undefined && depthOf(address) < 4) {
         for (const [part, theirs] of partsOf([address, checksums], question.salt)) {
           const digit = part.slice(-1)
           if (theirs !== unquiet && theirs !== tree.short(subtree.sumOf(digit))) this.#describe(subtree.within(digit))
         }
-      } else if (checksums === undefined && list !== undefined && subtree.places !== null) {
-        this.#compareList(address, subtree.places, list)
+      } else if (checksums === undefined && list !== undefined && subtree.positions !== null) {
+        this.#compareList(address, subtree.positions, list)
       } else this.#describe(subtree)
     }
   }
@@ -185,24 +185,24 @@ export class Reply {
   }
 
   /**
-   * Compares local places with the peer's list. A place with a refused change is requested once,
-   * and again only after its local content has changed.
+   * Compares local positions with the peer's list. A position with a refused change is requested
+   * once, and again only after its local content has changed.
    */
-  #compareList(address: string, places: ReadonlyMap<string, Place>, list: string): void {
+  #compareList(address: string, positions: ReadonlyMap<string, Position>, list: string): void {
     const depth = depthOf(address)
     const theirs = new Map(cut(list, 8 - depth).map((entry) => [entry.slice(0, -3), entry.slice(-3)]))
-    const needsRepair = (place: string, held: string): boolean => {
-      const before = this.kept.refused.get(place)
+    const needsRepair = (position: string, held: string): boolean => {
+      const before = this.kept.refused.get(position)
       if (before === undefined) this.#found += 1
-      else this.kept.refused.set(place, held)
+      else this.kept.refused.set(position, held)
       return before !== held
     }
     let wanted = ''
-    for (const [place, found] of places) {
-      const rest = place.slice(depth)
+    for (const [position, found] of positions) {
+      const rest = position.slice(depth)
       const checksum = theirs.get(rest)
       theirs.delete(rest)
-      if (checksum === this.tree.short(found, 3) || !needsRepair(place, `${found.low} ${found.high}`)) continue
+      if (checksum === this.tree.short(found, 3) || !needsRepair(position, `${found.low} ${found.high}`)) continue
       this.items.push(...found.items)
       if (checksum !== undefined) wanted += rest
     }
@@ -211,22 +211,22 @@ export class Reply {
   }
 
   /**
-   * Adds a subtree to the reply: its places if they are few, otherwise its children's checksums.
+   * Adds a subtree to the reply: its positions if they are few, otherwise its children's checksums.
    */
   #describe(found: ReturnType<Subtree['within']>): void {
-    const { address, places } = found
+    const { address, positions } = found
     const left = 5 - depthOf(address)
-    if (places !== null && (places.size <= listMax || left === 1)) {
-      const list = [...places].map(([place, sum]) => place.slice(-left) + this.tree.short(sum, 3)).join('')
+    if (positions !== null && (positions.size <= listMax || left === 1)) {
+      const list = [...positions].map(([position, sum]) => position.slice(-left) + this.tree.short(sum, 3)).join('')
       if (!this.#add('p', address, list)) return
-      for (const [place, { items }] of places) this.kept.listed.set(address + place.slice(-left), items)
+      for (const [position, { items }] of positions) this.kept.listed.set(address + position.slice(-left), items)
     } else if (left > 1) this.#add('n', address, digits.map((digit) => this.tree.short(found.sumOf(digit))).join(''))
   }
 
   /**
    * Adds an entry to the message. Returns false if the entry does not fit.
    *
-   * A message never has both lists of places and checksums for addresses of two or more digits.
+   * A message never has both lists of positions and checksums for addresses of two or more digits.
    * Version 0.1.0 answers such a message with more entries than any host accepts.
    */
   #add(field: 'n' | 'p' | 'q', address: string, text: string): boolean {

@@ -33,16 +33,16 @@ export function addPart(sum: Part, { low, high, bodies, cells, touched }: Part, 
 }
 
 /** The seed of all these hashes. It is the same at every host, because hosts compare their checksums. */
-const placeSeed = 0x70756c6c
+const positionSeed = 0x70756c6c
 
 /** The seed for the names of a kind. */
 export function seedOf(kind: string): number {
-  return hashFrom(placeSeed, kind)
+  return hashFrom(positionSeed, kind)
 }
 
 /** The hash of an author's id. */
 export function lanesOf(id: string): Sum {
-  const low = hashFrom(placeSeed, id)
+  const low = hashFrom(positionSeed, id)
   return { low, high: hashFrom(~low, id) }
 }
 
@@ -69,14 +69,14 @@ export function shortened({ low, high }: Sum, salt: number): number {
 
 /**
  * The low lane of a cell's hash; `highOf` is the other lane. The arguments are the hash of the
- * cell's name and part (`place`), the hash of its author, and its seq.
+ * cell's name and part (`position`), the hash of its author, and its seq.
  */
-export function lowOf(place: number, { low }: Sum, seq: Seq): number {
-  return scrambled(place ^ low ^ Math.imul(seq, 0x9e3779b1) ^ aboveOf(seq))
+export function lowOf(position: number, { low }: Sum, seq: Seq): number {
+  return scrambled(position ^ low ^ Math.imul(seq, 0x9e3779b1) ^ aboveOf(seq))
 }
 
-export function highOf(place: number, { high }: Sum, seq: Seq): number {
-  return scrambled(Math.imul(place, 0x27d4eb2f) + (high ^ Math.imul(seq, 0x165667b1)) + aboveOf(seq))
+export function highOf(position: number, { high }: Sum, seq: Seq): number {
+  return scrambled(Math.imul(position, 0x27d4eb2f) + (high ^ Math.imul(seq, 0x165667b1)) + aboveOf(seq))
 }
 
 /** The finalizer of MurmurHash3: each input bit changes about half of the output bits. */

@@ -14,7 +14,7 @@ export interface GossipListener extends ReplicaListener {
   disconnect(session: Session, error: Error | null): void
   /** This host or the peer refused changes. */
   refused(session: Session, code: string, count: number, by: 'us' | 'peer'): void
-  /** An audit found places where the peer's content differs. */
+  /** An audit found positions where the peer's content differs. */
   differ(session: Session, count: number): void
   /** A peer sent a change that names this host as its author, but this host never wrote it. */
   impostor(session: Session, author: string, seq: Seq): void

@@ -93,11 +93,13 @@ export type Audit = {
   n?: [Address, string][]
   /** Five-digit checksums of the spans with indexes `from` to `to`. Each span is `spanMs` long. */
   e?: [spanMs: number, from: number, to: number, sums: [index: number, sum: string][]]
-  /** All entries at an address: the remaining digits of each place, and three of its checksum. */
+  /**
+   * All entries at an address: the remaining digits of each position, and three of its checksum.
+   */
   p?: [Address, string][]
-  /** Places from the receiver's list that the sender lacks or holds with other content. */
+  /** Positions from the receiver's list that the sender lacks or holds with other content. */
   q?: [Address, string][]
-  /** Number of places that differ. */
+  /** Number of positions that differ. */
   d?: number
   /** Asks the receiver to resend everything, or all names that expire. */
   x?: 'all' | 'ends'

@@ -31,7 +31,7 @@ export function parseAudit({ g, o, n, e, p, q, d, x, r, h }: Fields, { auditEntr
   must(d === undefined || isCount(d), 'g.d')
   must(h === undefined || isToken(h), 'g.h')
   const [from, salt] = g as [number, number]
-  const [nodes, lists, wanted] = [parseNodes(n), parsePlaces(p, 3), parsePlaces(q, 0)]
+  const [nodes, lists, wanted] = [parseNodes(n), parsePositions(p, 3), parsePositions(q, 0)]
   const spans = e === undefined ? null : parseSpans(e)
   const entries = nodes.length + lists.length + wanted.length + (spans?.sums.size ?? 0)
   if (entries > auditEntriesMax) {
@@ -63,9 +63,12 @@ function parseNodes(n: unknown): Addressed {
 /** One or more checksums: five digits or five dots each. */
 const sumsPattern = /^(?:[A-Za-z0-9_-]{5}|\.{5})+$/
 
-/** Parses lists of places. Each has the digits that its address lacks of five, plus `more`. */
-function parsePlaces(list: unknown, more: number): Addressed {
-  return parseAddressed(list, (address, places) => areDigits(places) && places.length % (5 - depthOf(address) + more) === 0)
+/** Parses lists of positions. Each has the digits that its address lacks of five, plus `more`. */
+function parsePositions(list: unknown, more: number): Addressed {
+  return parseAddressed(
+    list,
+    (address, positions) => areDigits(positions) && positions.length % (5 - depthOf(address) + more) === 0
+  )
 }
 
 function parseAddressed(list: unknown = [], isValid: (address: string, text: string) => boolean): Addressed {

@@ -5,7 +5,7 @@
  */
 import { latest, momentOf } from '../../protocol/log/expire-time.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
-import { placesOf } from '../../protocol/audit/hash-tree.js'
+import { positionsOf } from '../../protocol/audit/hash-tree.js'
 import type { Ask, Audit } from '../../protocol/wire/message.js'
 import type { WireChange } from './frames.js'
 
@@ -35,11 +35,11 @@ export class EchoRequests {
   noteAuditReceived(audit: Audit, spanMs: number, brought: ReadonlyMap<string, unknown>): void {
     const { p = [], q = [], x } = audit
     for (const [address] of p) this.add((change) => isBelow(address, change, spanMs))
-    for (const [address, places] of q) {
+    for (const [address, positions] of q) {
       const digits = 5 - digitsIn(address).length
-      const placeAt = (i: number): string => digitsIn(address) + places.slice(i * digits, (i + 1) * digits)
-      const wanted = new Set(Array.from({ length: places.length / digits }, (_, i) => placeAt(i)))
-      this.add((change) => placesOf(change.kind, change.name, change.part).some((place) => wanted.has(place)))
+      const positionAt = (i: number): string => digitsIn(address) + positions.slice(i * digits, (i + 1) * digits)
+      const wanted = new Set(Array.from({ length: positions.length / digits }, (_, i) => positionAt(i)))
+      this.add((change) => positionsOf(change.kind, change.name, change.part).some((position) => wanted.has(position)))
     }
     if (x === 'all') this.allowAll(brought)
     if (x === 'ends') this.add(({ expire }) => momentOf(latestExpiryOf(expire)) !== Infinity)
@@ -82,7 +82,7 @@ function isBelow(address: string, change: WireChange, spanMs: number): boolean {
   const end = momentOf(latestExpiryOf(change.expire))
   const span = address.includes('.') ? Number(address.slice(0, address.indexOf('.'))) : null
   if (span !== (end === Infinity ? null : Math.floor(end / spanMs))) return false
-  return placesOf(change.kind, change.name, change.part).some((place) => place.startsWith(digitsIn(address)))
+  return positionsOf(change.kind, change.name, change.part).some((position) => position.startsWith(digitsIn(address)))
 }
 
 /** Returns the digits of an address, without the time span. */

@@ -441,12 +441,12 @@ edge('auditEntriesMax', 'a message of an audit has so many entries; one more end
   t.deepEqual([ends, hand.heard.at(-1)], [['ERR_SIZE'], { b: 'size' }], 'one above')
 })
 
-edge('auditPlacesMax', 'an audit tells so many places apart; where there is one more it goes by the sums of parts', (t) => {
+edge('auditPlacesMax', 'an audit tells so many positions apart; where there is one more it goes by the sums of parts', (t) => {
   const { log, checksums } = replicaOf(storeWith(4))
   if (checksums === null) return t.fail('a store audits')
   const placesAt = (placesMax: number): number | undefined => {
     const { value } = new HashTree([...checksums.byFeature.values()]).scan(log, new Set(['']), placesMax, Infinity).next()
-    return value?.get('')?.places?.size
+    return value?.get('')?.positions?.size
   }
   t.equal(placesAt(4), 4, 'at the limit')
   t.equal(placesAt(3), undefined, 'one above')

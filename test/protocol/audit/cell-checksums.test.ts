@@ -238,7 +238,7 @@ test('does not recount unchanged cells, and hashes values only on demand', (t) =
   t.end()
 })
 
-test('cells that differ in anything but their values have different hashes, and cells of one part share a place', (t) => {
+test('cells that differ in anything but their values have different hashes, and cells of one part share a position', (t) => {
   const subject = new Subject()
   for (const kind of kinds)
     for (const text of ['n', 'm'])
@@ -248,7 +248,7 @@ test('cells that differ in anything but their values have different hashes, and 
             subject.put(kind, text, part, id, seq, 1)
           }
   const seen = new Set<string>()
-  const places = new Set<number>()
+  const positions = new Set<number>()
   for (const kind of kinds)
     for (const text of ['n', 'm'])
       for (const part of ['', 'p'])
@@ -259,10 +259,10 @@ test('cells that differ in anything but their values have different hashes, and 
             const [change] = [...one.log.cells()]
             if (change === undefined) return t.fail('it was not put')
             seen.add(JSON.stringify(one.digest.cell(change, false)))
-            places.add(one.digest.placeOf(change.name, part))
+            positions.add(one.digest.positionOf(change.name, part))
           }
   t.equal(seen.size, 48)
-  t.equal(places.size, 8, 'one for each kind, name and part')
+  t.equal(positions.size, 8, 'one for each kind, name and part')
   t.end()
 })
 
@@ -288,7 +288,7 @@ test('cells with similar names and seqs have different sums, spread evenly over 
   t.ok(bits.every((count) => Math.abs(count - 100_000) < 1_500), 'every bit is set in half of them')
   const counts = new Int32Array(1 << 12)
   for (let i = 0; i < 200_000; i += 1) {
-    const at = digest.placeOf(log.names.add('counter', `name-${i}`), '') >>> 20
+    const at = digest.positionOf(log.names.add('counter', `name-${i}`), '') >>> 20
     counts[at] = (counts[at] as number) + 1
   }
   t.ok(
@@ -319,8 +319,8 @@ for (const embodied of [false, true]) {
       const { low, high } = tree.part(address)
       const subtree = subtrees.get(address)
       const sum = { low: 0, high: 0 }
-      for (const place of subtree?.places?.values() ?? [])
-        Object.assign(sum, { low: (sum.low + place.low) | 0, high: (sum.high + place.high) | 0 })
+      for (const position of subtree?.positions?.values() ?? [])
+        Object.assign(sum, { low: (sum.low + position.low) | 0, high: (sum.high + position.high) | 0 })
       if (sum.low !== low || sum.high !== high) t.fail(`at ${address}`)
       for (let i = 0; i < 64; i += 1) {
         const part = tree.part(address + digitsOf(i, 1))
@@ -329,7 +329,7 @@ for (const embodied of [false, true]) {
       }
     }
     t.equal(
-      [...subtrees.values()].reduce((count, { places }) => count + (places?.size ?? 0), 0),
+      [...subtrees.values()].reduce((count, { positions }) => count + (positions?.size ?? 0), 0),
       401,
       'every counter, every element, and the end of a set'
     )
