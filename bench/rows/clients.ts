@@ -88,7 +88,7 @@ export async function watchers(bench: Bench): Promise<Outcome> {
     title: 'clients that watch a counter which changes 100 times a second',
     figures: [...figures.values()],
     notes,
-    verdicts: [...last(share, 20), ...last(fresh, 2), ...last(wait, 1)]
+    verdicts: [...last(share, 60), ...last(fresh, 1), ...last(wait, 1)]
   }
 }
 

@@ -213,6 +213,11 @@ export interface Limits {
   /** Bytes of the messages that wait for slow clients. Beyond it, the slowest are disconnected. */
   clientBytesMax: number
   /**
+   * Percent of the time that a node may spend sending changed values to clients. It serves them all,
+   * and then rests, for `pingMs` at most. A lower share gives each client fewer values a second.
+   */
+  clientPercentMax: number
+  /**
    * A node remembers this many ended connections of clients, in about 200 bytes each. A repeated
    * write from an older connection is reported as unsure.
    */
@@ -327,6 +332,7 @@ export const limits: Readonly<Limits> = Object.freeze({
   clientsMax: 10_000,
   clientAmountMax: 1_000_000,
   clientBytesMax: 256 << 20,
+  clientPercentMax: 50,
   visitsMax: 100_000,
   rankingsMax: 64,
   outboundMax: 200,

@@ -6,7 +6,7 @@ import { Client, type ClientOptions } from './page/client.js'
 
 export type { Client, ClientEvents, ClientOptions, ListOptions, Status, WaitOptions } from './page/client.js'
 export type { Write } from './page/pending.js'
-export type { Counter, Reading, Register, Value } from './page/values.js'
+export type { Counter, Elements, Reading, Register, Value, WriteOptions } from './page/values.js'
 
 /**
  * Creates a client, which has no store: its server reads and writes for it.

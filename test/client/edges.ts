@@ -3,7 +3,7 @@
  */
 import type { Test } from 'tape'
 import { told } from '../support/nodes.js'
-import { World } from './world.js'
+import { World, type Server } from './world.js'
 
 export const clientEdges: [limit: string, sentence: string, run: (t: Test) => Promise<void>][] = [
   ['clientsMax', 'so many clients are served, and one more gets in when another leaves', async (t) => {
@@ -43,6 +43,22 @@ export const clientEdges: [limit: string, sentence: string, run: (t: Test) => Pr
       page.watch(page.client.list('r'))
       await world.run(200)
       t.equal(node.listening.clients?.size, clients)
+    }
+  }],
+  ['clientPercentMax', 'changed values take so much of the time, and the server rests for the remainder', async (t) => {
+    for (const clientPercentMax of [50, 20]) {
+      const world = new World()
+      const read = (): boolean => (server.busyMs += 100) > 0
+      const server: Server = world.server('a', { limits: { clientPercentMax }, authorize: () => ({ read }) })
+      await world.run(10)
+      const page = world.page()
+      page.watch(page.client.counter('x'))
+      for (let i = 0; i < 400; i += 1) {
+        server.node.store.counter('x').increment()
+        await world.run(10)
+      }
+      const percent = 100 * server.busyMs / (server.busyMs + 4_000)
+      t.ok(Math.abs(percent - clientPercentMax) < 4, `${percent.toFixed(1)} % of ${clientPercentMax}`)
     }
   }],
   ['visitsMax', 'so many ended visits are remembered; a write of the one before them is unsure', async (t) => {

@@ -45,6 +45,20 @@ test('ends a new visit promptly while thousands of clients watch a counter that 
   t.ok(longestMs() <= 20, `the longest turn took ${longestMs()} ms`)
 })
 
+test('sends one change to thousands of clients without a rest between its rounds', async (t) => {
+  const world = new World()
+  const [authorize] = slowReads(() => server, 0.02, true)
+  const server: Server = world.server('a', { authorize, limits: { pendingMax: 3_000 } }, false)
+  await world.run(10)
+  world.latencyMs = 0
+  const watchers = Array.from({ length: 3_000 }, () => new FakeClient(server))
+  for (const watcher of watchers) watcher.send({ want: ['counter', 'x', 0] })
+  await world.run(1_000)
+  server.node.store.counter('x').increment()
+  await world.run(10)
+  t.equal(watchers.filter(({ text }) => text.includes('["x",0,1]')).length, 3_000)
+})
+
 test('searches in several turns when clients list many names that they may not read', async (t) => {
   const world = new World()
   const [authorize, longestMs] = slowReads(() => server, 0.000_1, false)

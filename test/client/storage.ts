@@ -15,6 +15,8 @@ export class Storage {
   fails: 'never' | 'put' | 'always' = 'never'
   /** Whether the user has blocked site data. Every request for a lock then rejects. */
   isForbidden = false
+  /** While this is a list, the database does not open. It collects the answers. */
+  heldOpens: (() => void)[] | null = null
   readonly #locks = new Map<string, User>()
   readonly #queue: (() => void)[] = []
 
@@ -31,7 +33,9 @@ export class Storage {
     }
     const open = (): DbRequest<Db> => {
       const request = requestOf(db)
-      this.#enqueue(() => user.call(() => request.onsuccess?.()))
+      const answer = (): void => user.call(() => request.onsuccess?.())
+      if (this.heldOpens === null) this.#enqueue(answer)
+      else this.heldOpens.push(answer)
       return request
     }
     const request = (name: string, _: unknown, hold: (lock: unknown) => unknown): Promise<unknown> =>

@@ -3,7 +3,7 @@
  */
 import { Emitter, type Events } from '../../base/emitter.js'
 import { GossipError, misuse, wrongOption } from '../../base/errors.js'
-import type { Json } from '../../base/json.js'
+import { isObject, type Json } from '../../base/json.js'
 import type { Time } from '../../base/time.js'
 import type { Backoff, ServerLink } from './server-link.js'
 import type { Write } from './pending.js'
@@ -12,7 +12,7 @@ import { checkKeys, checkName } from './checks.js'
 import { lastMax, topicBytesMax, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
 import { Replicator } from './replicator.js'
 import type { ClientSocketClass, Scope } from './scope.js'
-import { copyOf, Counter, Register, Value } from './values.js'
+import { copyOf, Counter, Elements, Register, Value } from './values.js'
 
 /** The options of `createClient`. */
 export type ClientOptions = {
@@ -160,9 +160,9 @@ export class Client extends Emitter<ClientEvents> {
     return this.handle(Register, 'register', name, undefined) as Register<T>
   }
 
-  /** Returns the elements of a set, to read only. Throws like `counter`. */
-  set(name: string): Value<string[]> {
-    return this.handle(Value, 'set', name, []) as Value<string[]>
+  /** Returns the handle on a set of strings. Throws like `counter`. */
+  set(name: string): Elements {
+    return this.handle(Elements, 'set', name, []) as Elements
   }
 
   /** Returns a budget, to read only. `available` is the server's share. Throws like `counter`. */
@@ -184,6 +184,31 @@ export class Client extends Emitter<ClientEvents> {
     if (kind !== 'register' && kind !== 'counter') throw wrongOption('kind', '"register" or "counter"', kind)
     if (!Number.isInteger(last) || last < 1 || last > lastMax) throw wrongOption('last', `an integer from 1 to ${lastMax}`, last)
     return this.handle(Value, kind, prefix, [], last)
+  }
+
+  /**
+   * Deletes a counter, register or set. Handles and lists show that at once. Needs the right `delete`;
+   * if the server refuses, the client takes the deletion back and emits `refused`.
+   *
+   * A counter or set loses what the server has when the deletion arrives. A register keeps a later write.
+   *
+   * @throws GossipError `ERR_OPTION`, `ERR_FULL`, `ERR_CLOSED`.
+   */
+  delete(what: { kind: 'counter' | 'register' | 'set'; name: string }): void {
+    if (!isObject(what)) throw wrongOption('the argument of delete', 'an object like { kind, name }', what)
+    const { kind, name } = what
+    if (!['counter', 'register', 'set'].includes(kind)) throw wrongOption('kind', '"counter", "register" or "set"', kind)
+    const above = this[kind](name).stampOf(name)
+    const deletion = { name, action: 'delete' } as const
+    this.replicator.write(kind === 'counter' ? { kind, amount: 0, ...deletion } : { kind, value: undefined, ...deletion }, above)
+  }
+
+  /**
+   * Returns the server's time in milliseconds since 1970, for `expire`. Before the first connection it
+   * is the page's own, which may be wrong.
+   */
+  now(): number {
+    return this.replicator.clock.now
   }
 
   /**

@@ -6,6 +6,7 @@
  * it as a new write. Any other write is sent at once, because a page may end before it is stored.
  */
 import { GossipError } from '../../base/errors.js'
+import type { Time } from '../../base/time.js'
 import type { WriteOutbox } from './outbox.js'
 import type { Pending } from './pending.js'
 import { Records } from './records.js'
@@ -33,6 +34,7 @@ export class Keep {
 
   constructor(
     private readonly scope: Scope,
+    private readonly time: Time,
     private readonly name: string,
     private readonly outbox: WriteOutbox,
     private readonly events: KeepEvents
@@ -44,7 +46,7 @@ export class Keep {
 
   /** Starts a new record. Call it first, and again after `leave`. */
   open(): void {
-    this.#records = new Records(this.scope, `pull-gossip client ${this.name}`)
+    this.#records = new Records(this.scope, this.time, `pull-gossip client ${this.name}`)
     void this.adopt()
   }
 

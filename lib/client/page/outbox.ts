@@ -4,9 +4,20 @@
  * A write gets its visit and its number when it is first sent, and keeps both. Only the server of
  * that visit can tell whether it has the write. Register writes are an exception: their stamp makes
  * a repeat harmless, so they move to the current visit.
+ *
+ * A server keeps the order of writes only within a visit. Where the order matters, a write waits for
+ * the answers to the writes of earlier visits to its name.
  */
-import { windowMax, type Did, type Do, type Hello, type WireWrite } from '../../protocol/wire/client-messages.js'
-import { byAge, PendingIndex, type Pending, type Write } from './pending.js'
+import {
+  editFeature,
+  windowMax,
+  type Did,
+  type Do,
+  type Expiry,
+  type Hello,
+  type WireWrite
+} from '../../protocol/wire/client-messages.js'
+import { byAge, isEdit, PendingIndex, type Pending, type Write } from './pending.js'
 import type { ServerClock } from './server-clock.js'
 
 type Sent = Pending & Required<Pick<Pending, 'sent'>>
@@ -36,7 +47,8 @@ export class WriteOutbox {
   readonly #all = new Map<Pending, number>()
   /** No write has a lower order. Thus thousands of `settled` calls share one search. */
   #lowestOrder = 0
-  readonly #unsent = new Set<Pending>()
+  /** The writes without a number, the oldest first. */
+  #unsent = new Set<Pending>()
   readonly #visits = new Map<string, Visit>()
   /** The last number that was given out in the current visit. */
   #count = 0
@@ -51,16 +63,17 @@ export class WriteOutbox {
 
   /**
    * Adds a write. A register write gets a stamp above `above`. It replaces an unsent write to the
-   * same register, and inherits its order.
+   * same register, unless that asks for a later expiry, and inherits its order.
    */
   add(write: Write, above: number): void {
     let order = this.added += 1
-    if (write.kind === 'counter') return this.#insert({ write, stamp: 0 }, order)
+    const madeAt = this.clock.madeAt()
+    if (write.kind !== 'register') return this.#insert({ write, stamp: 0, madeAt }, order)
     for (const one of this.index.writesTo(write.name)) {
       above = Math.max(above, one.stamp)
-      if (!one.sent) order = Math.min(order, this.#delete(one))
+      if (!one.sent && endOf(one.write) <= endOf(write)) order = Math.min(order, this.#delete(one))
     }
-    this.#insert({ write, stamp: this.clock.stamp(above), madeAt: this.clock.madeAt() }, order)
+    this.#insert({ write, stamp: this.clock.stamp(above), madeAt }, order)
   }
 
   /** Adds the writes of a closed page, or this page's own that `keep` gives back. */
@@ -73,6 +86,7 @@ export class WriteOutbox {
       this.#insert(one, 0, sent && !this.#cleared.has(sent.visit))
       if (sent) this.#enlist(one as Sent).sort((a, b) => a.sent.number - b.sent.number)
     }
+    this.#unsent = new Set([...this.#unsent].sort(byAge))
     this.#stampOld()
   }
 
@@ -101,16 +115,35 @@ export class WriteOutbox {
     for (const [name, visit] of this.#visits) if (name !== current) visit.sentTo = 0
   }
 
-  /** Returns the visit of each write that was sent to another server before `at`. */
-  overdue(server: string, at: number): string[] {
-    return this.all.flatMap(({ sent }) => (sent && sent.server !== server && sent.at < at ? sent.visit : []))
+  /** Returns the visit of each write that was sent before `at`, and that this server cannot answer. */
+  overdue(hello: Hello, at: number): string[] {
+    return this.all.flatMap(({ write, sent }) => (
+      sent && sent.at < at && (sent.server !== hello.server || isTooNew(write, hello)) ? sent.visit : []
+    ))
+  }
+
+  /** Removes the unsent writes that this server does not understand, and returns them. */
+  takeTooNew(hello: Hello): Pending[] {
+    const refused = canEdit(hello) ? [] : [...this.#unsent].filter(({ write }) => isEdit(write))
+    for (const one of refused) this.#delete(one)
+    return refused
   }
 
   /** Gives unsent writes their numbers in the current visit. */
-  assign({ visit, server }: Hello): void {
-    for (const [name, { writes }] of this.#visits) if (name !== visit) this.#moveRegisters(name, writes)
+  assign(hello: Hello): void {
+    const { visit, server } = hello
+    const earlier = new EarlierWrites()
+    for (const [name, { writes }] of this.#visits) {
+      if (name === visit) continue
+      this.#moveRegisters(name, writes)
+      for (const { write } of writes) earlier.add(write)
+    }
     for (const one of this.#unsent) {
       if ((this.#visits.get(visit)?.writes.length ?? 0) >= windowMax) return
+      if (earlier.mustPrecede(one.write) || isTooNew(one.write, hello)) {
+        earlier.add(one.write)
+        continue
+      }
       this.#unsent.delete(one)
       one.sent = { visit, server, number: this.#count += 1, at: this.clock.now }
       this.#enlist(one as Sent)
@@ -213,8 +246,43 @@ export class WriteOutbox {
   }
 }
 
+/** The names of writes that the current visit does not have, and whether their order matters. */
+class EarlierWrites {
+  readonly #hasAction = new Map<string, boolean>()
+
+  add(write: Write | null): void {
+    if (write === null || write.kind === 'register') return
+    const key = write.kind + write.name
+    this.#hasAction.set(key, this.#hasAction.get(key) === true || write.action !== undefined)
+  }
+
+  /** Whether a write must wait for one of these. Only increments may overtake each other. */
+  mustPrecede(write: Write | null): boolean {
+    const hasAction = write === null ? undefined : this.#hasAction.get(write.kind + write.name)
+    return hasAction !== undefined && (hasAction || write?.action !== undefined)
+  }
+}
+
+function canEdit({ f }: Hello): boolean {
+  return f?.includes(editFeature) === true
+}
+
+/** Whether a server does not understand a write. */
+export function isTooNew(write: Write | null, hello: Hello): boolean {
+  return isEdit(write) && !canEdit(hello)
+}
+
+/** Returns the expiry of a write as a number; 0 if it has none. */
+function endOf(write: Write | null): number {
+  return write?.expire === 'never' ? Infinity : write?.expire ?? 0
+}
+
 function wireOf({ write, stamp }: Pending): WireWrite {
   if (write === null) return 0
-  if (write.kind === 'counter') return [write.kind, write.name, write.amount]
-  return write.value === undefined ? [write.kind, write.name, stamp] : [write.kind, write.name, stamp, write.value]
+  const { kind, name } = write
+  const expire: [] | [Expiry] = write.expire === undefined ? [] : [write.expire]
+  if (write.action === 'delete') return ['delete', name, stamp, kind]
+  if (kind === 'counter') return [kind, name, write.amount, ...expire]
+  if (kind === 'set') return [kind, name, write.element as string, write.action === 'add', ...expire]
+  return write.value === undefined ? [kind, name, stamp] : [kind, name, stamp, write.value, ...expire]
 }

@@ -4,10 +4,20 @@
  * Each page has one record, and holds the Web Lock of that record. A record with a free lock was
  * left by a closed page. The page that gets this lock adopts the writes.
  */
-import type { Pending, Write } from './pending.js'
+import type { Time } from '../../base/time.js'
+import { isEdit, type Pending, type Write } from './pending.js'
 import { uniqueName, type Db, type DbStore, type Scope } from './scope.js'
 
 const storeName = 'writes'
+
+/** How long the database may take to open. No write is sent meanwhile. */
+const openMs = 5_000
+
+/**
+ * A write in a record. A page of 0.3.0 may adopt the record, and would garble a newer sort of write.
+ * So that is stored as `edit`, and the old page sees a write that every server refuses.
+ */
+type Stored = Pending & { edit?: Write | null }
 
 export class Records {
   isClosed = false
@@ -27,10 +37,12 @@ export class Records {
    */
   #states: Set<Write | null>[] = []
   readonly #scope: Scope
+  readonly #time: Time
   readonly #name: string
 
   /** If the browser lacks or forbids IndexedDB or Web Locks, all calls reject. */
-  constructor(scope: Scope, name: string) {
+  constructor(scope: Scope, time: Time, name: string) {
+    this.#time = time
     this.#scope = scope
     this.#name = name
     const key = uniqueName(scope)
@@ -52,7 +64,7 @@ export class Records {
       const { result = '[]' } = await this.#transact((store) => store.get(key))
       if (this.isClosed) return
       this.#keys.push(key)
-      const writes = JSON.parse(result as string) as Pending[]
+      const writes = (JSON.parse(result as string) as Stored[]).map(({ edit, ...one }) => ({ ...one, write: edit ?? one.write }))
       this.#states.push(unsentOf(writes))
       onAdopt(writes)
     }
@@ -60,7 +72,7 @@ export class Records {
 
   /** Replaces this page's records by these writes, in one transaction. */
   async save(writes: readonly Pending[]): Promise<void> {
-    const [text, keys] = [writes.length > 0 && JSON.stringify(writes), [...this.#keys]]
+    const [text, keys] = [writes.length > 0 && JSON.stringify(writes.map(storedOf)), [...this.#keys]]
     if (!text && !this.#wasOpen) return
     const state = unsentOf(writes)
     this.#states.push(state)
@@ -120,8 +132,11 @@ export class Records {
   #open(): Promise<Db> {
     return new Promise((resolve, reject) => {
       const request = (this.#scope.indexedDB as NonNullable<Scope['indexedDB']>).open(this.#name)
+      // A browser may never answer. Calls then fail, until it does.
+      const cancel = this.#time.after(openMs, () => reject(new Error(`IndexedDB did not open within ${openMs} ms`)))
       request.onupgradeneeded = () => request.result.createObjectStore(storeName)
       request.onerror = () => {
+        cancel()
         this.#db = null
         reject(request.error)
       }
@@ -132,11 +147,17 @@ export class Records {
           db.close()
           this.#db = null
         }
+        cancel()
         this.#wasOpen = true
+        this.#db = Promise.resolve(db)
         resolve(db)
       }
     })
   }
+}
+
+function storedOf(one: Pending): Stored {
+  return isEdit(one.write) ? { ...one, write: { kind: 'counter', name: '', amount: 0 }, edit: one.write } : one
 }
 
 function unsentOf(writes: readonly Pending[]): Set<Write | null> {

@@ -10,7 +10,7 @@ import type { Connect } from './address.js'
 import { fullError } from './checks.js'
 import { Keep } from './keep.js'
 import { followLifeCycle } from './life-cycle.js'
-import { WriteOutbox } from './outbox.js'
+import { isTooNew, WriteOutbox } from './outbox.js'
 import { writesOf, type Pending, type PendingIndex, type Write } from './pending.js'
 import { Presence } from './presence.js'
 import { uniqueName, type ClientSocketClass, type Scope } from './scope.js'
@@ -56,11 +56,11 @@ export class Replicator implements ValueContext {
   lastWrite: Write | null = null
   /** Whether the server has answered all that the client asked when it connected. */
   isCoherent = false
+  readonly clock: ServerClock
   readonly outbox: WriteOutbox
   readonly link: ServerLink | null
   readonly #subscriptions = new Subscriptions()
   readonly #presence = new Presence()
-  readonly #clock: ServerClock
   readonly #keep: Keep | null
   /** The end of the names of presence on this connection. */
   #suffix = ''
@@ -77,9 +77,9 @@ export class Replicator implements ValueContext {
     this.#scope = scope
     this.#time = time
     this.#events = events
-    this.#clock = new ServerClock(scope)
-    this.outbox = new WriteOutbox(this.#clock)
-    this.#keep = keep === undefined ? null : new Keep(scope, keep, this.outbox, {
+    this.clock = new ServerClock(scope)
+    this.outbox = new WriteOutbox(this.clock)
+    this.#keep = keep === undefined ? null : new Keep(scope, time, keep, this.outbox, {
       change: () => {
         this.#bump(null)
         this.#flush()
@@ -227,24 +227,36 @@ export class Replicator implements ValueContext {
     if (!this.#isActive) return
     const isLast = this.#state === 'leaving'
     this.#send(isLast)
-    void this.#keep?.save(isLast)
+    this.#refuseTooNew()
+    if (this.#isActive) void this.#keep?.save(isLast)
     if (this.link?.hello) this.#review()
   }
 
   /** Numbers the new writes, and sends all that the server lacks. `isLast`: nothing can wait. */
   #send(isLast: boolean): void {
     const [keep, { link, outbox }] = [this.#keep, this]
-    if (!link?.hello) return
-    outbox.assign(link.hello)
-    // The first values should include the writes of closed pages.
-    if (keep?.isAdopting && !isLast) return
-    const writes = outbox.take((one) => keep?.mustWait(one) === true, isLast).map((one) => ({ do: one }))
+    const hello = link?.hello
+    // The writes of closed pages are older, and the first values should include them.
+    if (!hello || (keep?.isAdopting && !isLast)) return
+    outbox.assign(hello)
+    const mustWait = (one: Pending): boolean => keep?.mustWait(one) === true || isTooNew(one.write, hello)
+    const writes = outbox.take(mustWait, isLast).map((one) => ({ do: one }))
     // Writes go before subscriptions, so that no value includes a write that seems unanswered.
     link.send([...writes, ...this.#subscriptions.takeRequests(), ...this.#presence.takeRequests(this.#suffix)])
   }
 
+  /** Takes back the writes that a server of 0.3.0 does not understand. */
+  #refuseTooNew(): void {
+    const writes = this.link?.hello ? writesOf(this.outbox.takeTooNew(this.link.hello)) : []
+    if (writes.length === 0) return
+    this.#bump(null)
+    this.#flushSoon()
+    for (const write of writes) this.#events.refused(write, 'ERR_VERSION')
+    this.#subscriptions.notify(() => true)
+  }
+
   #onHello(hello: Hello, dialMs: number): void {
-    this.#clock.set(hello.now, dialMs)
+    this.clock.set(hello.now, dialMs)
     this.#suffix = uniqueName(this.#scope)
     this.outbox.begin()
     this.#bump(null)
@@ -257,7 +269,7 @@ export class Replicator implements ValueContext {
     this.#cancelRetry = this.#time.after(ms, () => {
       this.#retryAfter(Math.min(2 * ms, retryMsMax), hello)
       // An old write is first retried a few times, because the page may have been offline for a day.
-      const overdue = ms < retryMsMax ? [] : this.outbox.overdue(hello.server, this.#clock.now - unsureMs)
+      const overdue = ms < retryMsMax ? [] : this.outbox.overdue(hello, this.clock.now - unsureMs)
       this.outbox.retry(hello.visit)
       void this.#keep?.adopt()
       this.#onAnswer({ did: overdue.map((visit) => [visit, null]) })

@@ -207,7 +207,12 @@ export class ServerLink {
   }
 
   #expect(ms: number): void {
-    this.#setTimer(ms, () => this.fail('ERR_TIMEOUT', `sent nothing for ${ms} ms`))
+    this.#setTimer(ms, () => {
+      this.fail(
+        'ERR_TIMEOUT',
+        `${this.#current?.socket ? 'sent nothing' : 'was not dialled: connect gave no address'} for ${ms} ms`
+      )
+    })
   }
 
   #setTimer(ms: number, run: () => void): void {

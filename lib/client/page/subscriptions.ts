@@ -48,7 +48,7 @@ export class Subscriptions {
     }
     for (const value of watched) {
       const key = JSON.stringify(value.topic)
-      if (!asked.has(key)) requests.push({ want: value.topic as Topic })
+      if (!asked.has(key)) requests.push({ want: value.topic as Topic, ...value.topic?.[0] === 'set' && { changes: true } })
       asked.set(key, value)
     }
     return requests

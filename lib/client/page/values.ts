@@ -3,16 +3,26 @@
  * unanswered writes on top.
  */
 import { misuse, shown, wrongOption } from '../../base/errors.js'
-import { textOf, type Json } from '../../base/json.js'
+import { isObject, textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
+import { checkKeys, checkName } from './checks.js'
 import type { PendingIndex, Write } from './pending.js'
-import type { Row, Topic } from '../../protocol/wire/client-messages.js'
+import { elementBytesMax, type Expiry, type Row, type Topic } from '../../protocol/wire/client-messages.js'
 
 /** The result of a read. */
 export type Reading<T> = {
   /** Whether the server keeps this value current: it is subscribed, answered and connected. */
   coherent: boolean
   value: T
+}
+
+/** The options of a write. */
+export type WriteOptions = {
+  /**
+   * Extends the name's expiry to this time of the server (see `client.now`), in milliseconds since
+   * 1970, or to `'never'`. Needs the right `expire`. By default, a write keeps the expiry.
+   */
+  expire?: Expiry | undefined
 }
 
 /** What a handle needs of its client. */
@@ -38,7 +48,7 @@ export class Value<T> extends Shown {
   /** @internal Whether the server has answered the subscription on the current connection. */
   isCurrent = false
   /** The server's last rows, by name. */
-  private readonly rows = new Map<string, Row>()
+  protected readonly rows = new Map<string, Row>()
   /** Those rows with the unanswered writes applied, sorted by name. */
   private merged: Row[] = []
   private readonly listeners = new Set<() => void>()
@@ -190,18 +200,19 @@ export class Counter extends Value<number> {
    *
    * @throws GossipError `ERR_OPTION` if `n` is not a safe integer; `ERR_FULL`, `ERR_CLOSED`.
    */
-  increment(n = 1): Reading<number> {
-    return this.add(n, 1)
+  increment(n = 1, options?: WriteOptions): Reading<number> {
+    return this.add(n, 1, options)
   }
 
   /** Subtracts `n` (default 1). Throws like `increment`. */
-  decrement(n = 1): Reading<number> {
-    return this.add(n, -1)
+  decrement(n = 1, options?: WriteOptions): Reading<number> {
+    return this.add(n, -1, options)
   }
 
-  private add(n: number, sign: number): Reading<number> {
+  private add(n: number, sign: number, options: WriteOptions | undefined): Reading<number> {
     if (!Number.isSafeInteger(n)) throw misuse(`counter "${this.name}" cannot count ${shown(n)}: use a safe integer`)
-    if (n !== 0) this.context.write({ kind: 'counter', name: this.name, amount: sign * n }, 0)
+    const expiry = expiryIn(options)
+    if (n !== 0 || expiry) this.context.write({ kind: 'counter', name: this.name, amount: sign * n, ...expiry }, 0)
     return this.read()
   }
 }
@@ -214,8 +225,8 @@ export class Register<T = Json> extends Value<T | undefined> {
    *
    * @throws GossipError `ERR_OPTION` if the value is not JSON; `ERR_FULL`, `ERR_CLOSED`.
    */
-  write(value: T): Reading<T | undefined> {
-    return this.put(copyOf(value))
+  write(value: T, options?: WriteOptions): Reading<T | undefined> {
+    return this.put(copyOf(value), options)
   }
 
   /** Removes the value, and so the entry in lists. Throws like `write`. */
@@ -223,10 +234,67 @@ export class Register<T = Json> extends Value<T | undefined> {
     return this.put(undefined)
   }
 
-  private put(value: Json | undefined): Reading<T | undefined> {
-    this.context.write({ kind: 'register', name: this.name, value }, this.stampOf(this.name))
+  private put(value: Json | undefined, options?: WriteOptions): Reading<T | undefined> {
+    this.context.write({ kind: 'register', name: this.name, value, ...expiryIn(options) }, this.stampOf(this.name))
     return this.read()
   }
+}
+
+/** A client's handle on a set of strings. Its writes need the right `sets`. */
+export class Elements extends Value<string[]> {
+  /** The number of elements in `value`. */
+  get size(): number {
+    return this.value.length
+  }
+
+  /** Whether `value` has an element. */
+  has(element: string): boolean {
+    return this.value.includes(element)
+  }
+
+  /**
+   * Adds an element. The value shows it at once. If the server refuses it, the client takes it back
+   * and emits `refused`.
+   *
+   * @throws GossipError `ERR_OPTION` if `element` is not a string; `ERR_FULL`, `ERR_CLOSED`.
+   */
+  add(element: string, options?: WriteOptions): void {
+    this.put('add', element, options)
+  }
+
+  /** Removes an element, as far as the server has it when the write arrives. Throws like `add`. */
+  delete(element: string, options?: WriteOptions): void {
+    this.put('remove', element, options)
+  }
+
+  /** @internal Also takes rows that change the set. */
+  override receive(rows: readonly Row[], isWhole: boolean): void {
+    if (rows[0]?.[3] === undefined) return super.receive(rows, isWhole)
+    const elements = new Set(this.rows.get(this.name)?.[2] as string[] | undefined)
+    for (const [, , added, removed = []] of rows) {
+      for (const element of removed) elements.delete(element)
+      for (const element of added as string[]) elements.add(element)
+    }
+    super.receive([[this.name, 0, [...elements]]], isWhole)
+  }
+
+  private put(action: 'add' | 'remove', element: string, options: WriteOptions | undefined): void {
+    checkName('an element', element, 0, elementBytesMax)
+    this.context.write({ kind: 'set', name: this.name, action, element, ...expiryIn(options) }, 0)
+  }
+}
+
+/**
+ * Checks the options of a write, and returns its expiry, if it has one. Anything but an object is
+ * ignored, such as the index that `forEach` passes.
+ */
+function expiryIn(options: WriteOptions | undefined): { expire: Expiry } | undefined {
+  if (!isObject(options)) return undefined
+  checkKeys(options, ['expire'], 'a write')
+  const { expire } = options as WriteOptions
+  if (expire === undefined) return undefined
+  if (expire === 'never' || (typeof expire === 'number' && expire >= 1 && expire < 2 ** 53)) return { expire }
+  throw wrongOption('expire', 'milliseconds since 1970, or "never"', expire)
 }
 
 /** Returns a copy of a JSON value. Throws `ERR_OPTION` for any other value. */

@@ -2,6 +2,7 @@
  * Holds the server's state of one connected client, handles its requests, and builds its messages.
  */
 import {
+  editFeature,
   lastMax,
   listsMax,
   topicsMax,
@@ -19,13 +20,15 @@ import type { Connection } from '../../transport/connection.js'
 import type { KindView } from './kind-view.js'
 import { Presence } from './presence.js'
 import { parseRequest } from './requests.js'
+import { SetSubscription, type SetWatchers } from './set-watchers.js'
 import { ClientSocket } from './socket.js'
-import { Subscription, type RowReader } from './subscription.js'
+import { Subscription, type Feed, type RowReader } from './subscription.js'
 import type { Writes } from './writes.js'
 
 /** What a guest needs of its server. */
 export interface GuestContext {
   readonly store: Store
+  readonly sets: SetWatchers
   view(kind: Kind): KindView
   /** Makes writes, or passes them to their server. The answer goes to `guest.answer`. */
   write(guest: Guest, writes: Do): void
@@ -61,9 +64,9 @@ export class Guest implements RowReader {
   #hasHello = false
   /** Whether a message was sent since the last `beat`. */
   #wasSent = false
-  readonly #subscriptions = new Map<string, Subscription>()
+  readonly #subscriptions = new Map<string, Feed>()
   #lists = 0
-  readonly #due = new Set<Subscription>()
+  readonly #due = new Set<Feed>()
   readonly #did = new Map<string, Did>()
   #no: [name: string, code: string][] = []
 
@@ -92,7 +95,7 @@ export class Guest implements RowReader {
     return this.writes.permit?.allows('read', kind, name) !== false
   }
 
-  markDue(subscription: Subscription): void {
+  markDue(subscription: Feed): void {
     this.#due.add(subscription)
     this.server.schedule(this, false)
   }
@@ -125,7 +128,8 @@ export class Guest implements RowReader {
       this.#hasHello = true
       // A client sends nothing before the hello. If it has, the next round answers that.
       if (this.hasSpoken) this.server.schedule(this, true)
-      return [`${JSON.stringify({ ...this.hello, now: Math.floor(replica.clock()), pingMs: replica.limits.pingMs })}\n\n`]
+      const hello: Hello = { ...this.hello, now: Math.floor(replica.clock()), pingMs: replica.limits.pingMs, f: [editFeature] }
+      return [`${JSON.stringify(hello)}\n\n`]
     }
     const pieces = this.#values()
     const [did, no] = [[...this.#did.values()], this.#no]
@@ -193,9 +197,9 @@ export class Guest implements RowReader {
     }
   }
 
-  #take({ do: writes, want, drop, here }: Request): void {
+  #take({ do: writes, want, changes, drop, here }: Request): void {
     if (drop !== undefined) this.#drop(JSON.stringify(drop))
-    if (want !== undefined) this.#want(want)
+    if (want !== undefined) this.#want(want, changes === true)
     if (here !== undefined) {
       const code = this.presence.set(here[0], here[1], this.writes)
       if (code !== null) this.#no.push([here[0], code])
@@ -204,14 +208,17 @@ export class Guest implements RowReader {
     if (want !== undefined || this.#no.length > 0) this.server.schedule(this, true)
   }
 
-  #want(topic: Topic): void {
+  #want(topic: Topic, takesChanges: boolean): void {
     const key = JSON.stringify(topic)
     this.#drop(key)
     if (topic[2] > 0) this.#lists += 1
     if (this.#subscriptions.size >= topicsMax || this.#lists > listsMax) {
       throw sessionError('ERR_SIZE', `a client subscribed to more than ${topicsMax} names or ${listsMax} lists`)
     }
-    this.#subscriptions.set(key, new Subscription(key, topic, this.server.view(topic[0]), this))
+    const subscription = topic[0] === 'set' && takesChanges
+      ? new SetSubscription(key, topic[1], this.server.sets, this)
+      : new Subscription(key, topic, this.server.view(topic[0]), this)
+    this.#subscriptions.set(key, subscription)
   }
 
   #drop(key: string): void {

@@ -11,7 +11,7 @@ import { isCount } from '../../base/limits.js'
 import type { Store } from '../../host/store/store.js'
 import { isDid, isDo } from './requests.js'
 import type { Visits } from './visits.js'
-import { Writes } from './writes.js'
+import { onceOnlyNameOf, Writes } from './writes.js'
 
 /** The links to other servers. */
 export interface ServerLinks {
@@ -47,9 +47,11 @@ export class Passing {
   pass(host: string, [visit, server, known, first, writes]: Do, asker: Asker): void {
     const { time, limits } = this.store.core
     const session = this.links.session(host)
-    // A client moves its register writes to the current visit, so only counters are passed.
-    const canPass = (write: WireWrite): boolean =>
-      !Array.isArray(write) || (write[0] === 'counter' && session?.permit?.allows('read', write[0], write[1]) !== false)
+    // A client moves its register writes to the current visit, so those are not passed.
+    const canPass = (write: WireWrite): boolean => {
+      const name = onceOnlyNameOf(write)
+      return name === null ? !Array.isArray(write) : session?.permit?.allows('read', name.kind, name.text) !== false
+    }
     const load = this.#loads.get(host) ?? { count: 0, length: 0 }
     if (session === undefined || !writes.every(canPass) || load.count >= questionsMax) return
     const id = this.#count += 1
@@ -81,7 +83,7 @@ export class Passing {
     const { store, store: { replica } } = this
     const session = this.links.session(host)
     if (session === undefined || !replica.isWritable) return
-    const did = this.visits.take(writes, new Writes(store, session.permit)) as Json
+    const did = this.visits.take(writes, new Writes(store, session.permit, true)) as Json
     const answer = { id, did, author: replica.own.id, seq: replica.own.held.have }
     if (replica.writer === null) return this.links.send(host, answer)
     replica.writer.flush((error) => {

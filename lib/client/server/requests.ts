@@ -1,10 +1,22 @@
 /**
  * Validates the messages of clients. The store checks names and values later, when it writes them.
  */
-import { kinds, lastMax, topicBytesMax, windowMax, type Did, type Do, type Request } from '../../protocol/wire/client-messages.js'
+import {
+  elementBytesMax,
+  kinds,
+  lastMax,
+  topicBytesMax,
+  windowMax,
+  type Did,
+  type Do,
+  type Request,
+  type WireWrite
+} from '../../protocol/wire/client-messages.js'
 import { isCount } from '../../base/limits.js'
 import { isText } from '../../base/utf8.js'
+import { isUntil } from '../../host/store/options.js'
 import { isFields, isToken, must } from '../../protocol/wire/checks.js'
+import { onceOnlyNameOf } from './writes.js'
 
 /** @throws GossipError `ERR_FRAME` */
 export function parseRequest(frame: unknown): Request {
@@ -35,16 +47,23 @@ function isVisit(value: unknown): boolean {
   return typeof value === 'string' && /^\d{1,15}-[0-9a-f]{20}$/.test(value)
 }
 
-function isWrite(value: unknown): boolean {
+function isWrite(value: unknown): value is WireWrite {
   if (!isArray(value)) return value === 0
-  const [kind, name, number] = value
+  const [type, name, first, second, third] = value
   if (!isText(name, topicBytesMax)) return false
-  return kind === 'counter' ? Number.isSafeInteger(number) && value.length === 3 : kind === 'register' && isCount(number)
+  if (type === 'counter') return Number.isSafeInteger(first) && isExpiry(second) && value.length <= 4
+  if (type === 'register') return isCount(first) && isExpiry(third)
+  if (type === 'set') return isText(first, elementBytesMax) && typeof second === 'boolean' && isExpiry(third)
+  return type === 'delete' && isCount(first) && (second === 'counter' || second === 'register' || second === 'set')
+}
+
+function isExpiry(value: unknown): boolean {
+  return value === undefined || value === 'never' || isUntil(value)
 }
 
 /** A server passes on no registers. It replaces a write that it has refused by the code. */
 function isPassedWrite(value: unknown): boolean {
-  return isToken(value) || (isWrite(value) && !(isArray(value) && value[0] === 'register'))
+  return isToken(value) || value === 0 || (isWrite(value) && onceOnlyNameOf(value) !== null)
 }
 
 function isTopic(value: unknown): boolean {

@@ -5,19 +5,22 @@
  * journal has that state. So a value and the confirmation of its writes arrive together, and a
  * crash takes neither back.
  *
- * A *full* round serves the clients that have news. While the server rests after it, smaller rounds
- * serve only the clients that await an answer. Each sort has its own rest.
- *
- * A round blocks the process, so its work is limited. The clients that it leaves out come first in
- * the next one.
+ * A round blocks the process, so its work is limited. A *pass* serves all clients that have news, by
+ * *full* rounds in consecutive turns, and the server rests only after the pass. Between and after
+ * those rounds, smaller ones serve the clients that await an answer. They have their own rest.
  */
 import type { Core } from '../../host/core/core.js'
 import { alarmOf, spanMsMin, type Alarm } from '../../base/time.js'
 import type { Guest } from './guest.js'
-import type { KindView } from './kind-view.js'
 
-/** The rest after a round, in units of its duration. Each sort takes at most 1/8 of the time. */
-const restFactor = 7
+/** Values that clients watch. They tell their subscriptions of changes at the start of a round. */
+export interface RoundView {
+  beginRound(): void
+  endRound(): void
+}
+
+/** The share of the time for the rounds that only answer. */
+const answersPercentMax = 12.5
 
 /**
  * The steps after which a round takes no more clients. A step looks at one name. Sending a message
@@ -38,6 +41,10 @@ export class Rounds {
   #isRunning = false
   #isSoon = false
   #isClosed = false
+  /** The guests that the current pass has yet to serve, and the time of its rounds so far. */
+  #passLeft = 0
+  #passMs = 0
+  #wasFull = false
   /** When the rests end. */
   #fullAt = -Infinity
   #answersAt = -Infinity
@@ -45,7 +52,7 @@ export class Rounds {
   /** `drop` ends the connection of a guest, with that reason. */
   constructor(
     private readonly core: Core,
-    private readonly views: ReadonlyMap<string, KindView>,
+    private readonly views: readonly RoundView[],
     private readonly drop: (guest: Guest, reason: string) => void
   ) {
     this.#alarm = alarmOf(core.time, () => this.#run(), true)
@@ -94,7 +101,8 @@ export class Rounds {
   #arm(): void {
     const { time } = this.core
     if (this.#isRunning || this.#isSoon || this.#isClosed) return
-    if (this.#nextAt - time.now() >= spanMsMin) return this.#alarm(this.#nextAt)
+    // A timer gives other work a turn within a pass, also in virtual time.
+    if (this.#passLeft > 0 || this.#nextAt - time.now() >= spanMsMin) return this.#alarm(this.#nextAt)
     this.#isSoon = true
     time.soon(() => {
       this.#isSoon = false
@@ -107,32 +115,50 @@ export class Rounds {
     if (this.#isRunning || this.#isClosed || this.#nextAt > dueAt) return this.#arm()
     this.#alarm(Infinity)
     this.#isRunning = true
-    this.#round(this.#fullAt <= dueAt, () => {
+    // Within a pass, the two sorts take turns, so that neither can hold up the other.
+    const isAnswersTurn = this.#passLeft > 0 && this.#wasFull && this.#awaited.size > 0 && this.#answersAt <= dueAt
+    this.#wasFull = this.#fullAt <= dueAt && !isAnswersTurn
+    this.#round(this.#wasFull, () => {
       this.#isRunning = false
       this.#arm()
     })
   }
 
   #round(isFull: boolean, done: () => void): void {
-    const { time, limits: { haveMs, pingMs } } = this.core
+    const { time } = this.core
     const startedAt = time.now()
-    for (const view of this.views.values()) view.beginRound()
+    for (const view of this.views) view.beginRound()
     this.#hasChanges = false
     const isForAll = isFull && this.#due.size > this.#awaited.size
+    if (isFull && this.#passLeft <= 0) this.#passLeft = this.#due.size
     const messages = this.#build([...isFull ? this.#due : this.#awaited], this.#isClosed ? Infinity : stepsMax)
-    for (const view of this.views.values()) view.endRound()
+    for (const view of this.views) view.endRound()
     const buildMs = time.now() - startedAt
     this.afterJournal((error) => {
       const sentAt = time.now()
       const guests = this.#send(messages, error)
-      const now = time.now()
-      // The maximum matters if the process was suspended in the middle of the round.
-      const restMs = Math.min(pingMs, restFactor * (buildMs + now - sentAt))
-      if (isFull) this.#fullAt = now + Math.max(haveMs, restMs)
-      if (!isForAll) this.#answersAt = now + restMs
+      const workMs = buildMs + time.now() - sentAt
+      if (isFull) this.#advancePass(messages.size, workMs)
+      if (!isForAll) this.#answersAt = time.now() + this.#restMs(workMs, answersPercentMax)
       for (const guest of guests) guest.socket.resume()
       done()
     })
+  }
+
+  /** Counts a full round, and begins the rest if the pass is complete. */
+  #advancePass(served: number, workMs: number): void {
+    const { time, limits: { haveMs, clientPercentMax } } = this.core
+    this.#passMs += workMs
+    this.#passLeft = Math.min(this.#passLeft - served, this.#due.size)
+    if (this.#passLeft > 0) return
+    this.#fullAt = time.now() + Math.max(haveMs, this.#restMs(this.#passMs, clientPercentMax))
+    this.#passMs = 0
+  }
+
+  /** Returns the rest after which some work has taken only `percent` of the time. */
+  #restMs(workMs: number, percent: number): number {
+    // The maximum matters if the process was suspended in the middle of a round.
+    return Math.min(this.core.limits.pingMs, Math.max(0, workMs * (100 / percent - 1)))
   }
 
   #build(guests: readonly Guest[], stepsLeft: number): Map<Guest, string[]> {

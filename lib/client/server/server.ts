@@ -19,6 +19,7 @@ import { Guest, type GuestContext } from './guest.js'
 import { KindView } from './kind-view.js'
 import { Passing, type ServerLinks } from './passing.js'
 import { Rounds } from './rounds.js'
+import { SetWatchers } from './set-watchers.js'
 import { Visits } from './visits.js'
 import { Writes } from './writes.js'
 
@@ -36,6 +37,7 @@ const clientHost = 'client'
 
 export class ClientServer implements GuestContext {
   readonly passing: Passing
+  readonly sets: SetWatchers
   /** The connected clients, with their addresses. */
   readonly #guests = new Map<Guest, string | null>()
   readonly #views: ReadonlyMap<string, KindView>
@@ -52,7 +54,8 @@ export class ClientServer implements GuestContext {
     const { core, replica } = store
     this.#views = new Map(kinds.map((kind) => [kind, new KindView(store, kind)]))
     this.#visits = new Visits(replica, random)
-    this.#rounds = new Rounds(core, this.#views, (guest, reason) => this.#end(guest, reason))
+    this.sets = new SetWatchers(store)
+    this.#rounds = new Rounds(core, [...this.#views.values(), this.sets], (guest, reason) => this.#end(guest, reason))
     this.#limits = new InboundLimits({ ...core.limits, inboundMax: core.limits.clientsMax })
     this.#beatAlarm = alarmOf(core.time, () => this.#beat())
     this.passing = new Passing(store, this.#visits, node)
@@ -165,7 +168,12 @@ export class ClientServer implements GuestContext {
     watchNames(this.store.core, (kind, text) => {
       if (this.#views.get(kind)?.note({ text }) === true) this.#rounds.request()
     })
+    const noteSet = (name: { kind: string; text: string }, part?: string): void => {
+      if (name.kind === 'set' && this.sets.note(name.text, part)) this.#rounds.request()
+    }
     this.store.core.attach({
+      change: ({ name, part }) => noteSet(name, part),
+      expire: (name) => noteSet(name),
       reauthorize: () => this.#reauthorize(),
       notify: (event: string, ..._: unknown[]) => {
         // In a new life, the table of visits has another id.

@@ -24,6 +24,10 @@ export interface SocketCallbacks {
 /** The frames, writes and kilobytes that are read from a client between two answers. */
 const costMax = 1_000
 
+/**
+ * Keeps the default `frameBytesMax`, whatever the host's is. A client's frames always fit into it.
+ * A higher limit would only serve strangers, and with a lower one a client would resend for ever.
+ */
 const parse = /* @__PURE__ */ doubleline.parse()
 
 /** The last chunk, so that clients that get the same text share its bytes. */

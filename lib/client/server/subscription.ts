@@ -11,8 +11,11 @@ import type { KindView, Subscriber, Update } from './kind-view.js'
 export interface RowReader {
   canRead(kind: string, name: string): boolean
   /** The subscription has something to send. */
-  markDue(subscription: Subscription): void
+  markDue(subscription: Feed): void
 }
+
+/** What a client's connection needs of a subscription. */
+export type Feed = Pick<Subscription, 'key' | 'isList' | 'take' | 'resend' | 'end'>
 
 export class Subscription implements Subscriber {
   /** The changes to send, by round, and their number; null if the client must get all rows. */

@@ -14,7 +14,7 @@ import { hexOf } from '../../host/core/random-ids.js'
 import { isGossipError } from '../../base/errors.js'
 import { visitKey } from '../../protocol/persistence/entries.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import type { Writes } from './writes.js'
+import { onceOnlyNameOf, type NameOf, type Writes } from './writes.js'
 
 /** A table of 0.3.0 has no ceiling. */
 type Head = [life: string, id: string, floor: number, ceiling?: number]
@@ -110,7 +110,7 @@ export class Visits {
     let code = writer.refusalOf(write)
     if (code === null) {
       // The table comes first, because a listener of the write may start a batch of the journal.
-      this.set(visitKey(visit), `[${number}]`, Array.isArray(write) && write[0] === 'counter' ? write[1] : null)
+      this.set(visitKey(visit), `[${number}]`, onceOnlyNameOf(write))
       try {
         writer.apply(write)
         return [number]
@@ -177,9 +177,9 @@ export class Visits {
     this.set(headKey, JSON.stringify(head))
   }
 
-  /** Sets or removes an entry. The journal gets it together with this host's cell of `counter`. */
-  private set(key: string, value: string | null, counter: string | null = null): void {
+  /** Sets or removes an entry. The journal gets it together with this host's cells of `name`. */
+  private set(key: string, value: string | null, name: NameOf | null = null): void {
     this.#put(key, value)
-    this.replica.writer?.commit(key, counter)
+    this.replica.writer?.commit(key, name)
   }
 }

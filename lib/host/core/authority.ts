@@ -22,8 +22,8 @@ export type Stranger = {
 }
 
 /**
- * Returns a peer's rights. `true` is the same as `{}`: all rights, and the default of `server`.
- * `false` grants none, and ends the session.
+ * Returns a peer's rights. `true` is the same as `{}`: each right has its default. `false` grants
+ * none, and ends the session.
  */
 export type Authorize = (peer: Stranger) => Rights | boolean
 
@@ -34,12 +34,15 @@ const rights = {
   write: right,
   relay: [`${right[0]}, or an array of hosts`, (value) => isRight(value) || Array.isArray(value)],
   packets: right,
-  server: flag
+  server: flag,
+  sets: right,
+  expire: right,
+  delete: right
 } as const satisfies Rules<Rights>
 // Refuse a promise (from an async function) and a Map. They have no properties `read`, `write` and
 // `relay`, and a missing right counts as granted. So they would grant everything.
 const answer: Rule = [
-  'true, false or an object of read, write, relay, packets, server (no promise)',
+  'true, false or an object of rights such as read and write (no promise)',
   (value) => typeof value === 'boolean' || ({}).toString.call(value) === '[object Object]'
 ]
 
@@ -63,13 +66,16 @@ export function authorityOf(authorize: Authorize, emitError: (error: unknown) =>
     const given = ask(() => checked(authorize({ host, life, id: stream.id, proven: stream.host !== null })))
     if (given === false) throw sessionError('ERR_RIGHT', `${host} is allowed nothing here (authorize)`, untold)
     if (given === true && !isPublic) return null
-    const { read, write, relay, packets, server }: Rights = given === true ? {} : given
+    const { read, write, relay, packets, server, sets, expire, delete: deletion }: Rights = given === true ? {} : given
     return new Permit(host, {
       read: guarded(read),
       write: guarded(write),
       relay: guarded(relay),
       packets: guarded(packets),
-      server: server ?? !isPublic
+      server: server ?? !isPublic,
+      sets: guarded(sets),
+      expire: guarded(expire),
+      delete: guarded(deletion)
     }, server === undefined ? onServerName : undefined)
   }
 }

@@ -29,8 +29,11 @@ const stepsPerCell = 20
 
 const somePrefix: Rule = ['a string that is not empty', (value) => typeof value === 'string' && value !== '']
 
-/** Deletes one name, and returns whether it was listed. The caller has checked the name's text. */
-export function deleteName(store: BasicStore, kind: string, text: string): boolean {
+/**
+ * Deletes one name, and returns whether it was listed. The caller has checked the name's text. For
+ * `stamp`, see `planDeletion`.
+ */
+export function deleteName(store: BasicStore, kind: string, text: string, stamp?: number): boolean {
   const { replica } = store
   checkKind(replica, kind)
   store.checkOpen()
@@ -39,7 +42,7 @@ export function deleteName(store: BasicStore, kind: string, text: string): boole
   // A name that has just expired can be revived, and must not get its value back then.
   if (name === undefined || name.isEmpty || (phase !== 'live' && phase !== 'absent')) return false
   const wasListed = isListed(replica, name)
-  const changes = planDeletion(replica, name)
+  const changes = planDeletion(replica, name, stamp)
   checkRoom(replica, name, changes)
   replica.writeAll(text, changes)
   return wasListed

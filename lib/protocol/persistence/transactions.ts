@@ -1,11 +1,15 @@
 /**
- * Lets several journal entries survive a crash together: the table of visits, and the counters that
- * clients have written (see `client/server/visits.ts`).
+ * Lets several journal entries survive a crash together: the table of visits, and the counters and
+ * sets that clients have written (see `client/server/visits.ts`).
  *
  * A crash may keep only the first entries of a batch, and a rewrite reads its entries at different
  * times. So each batch and each rewrite has one more entry, the *redo record*. It repeats all such
  * entries that no complete batch has yet. The end of the next complete batch removes it.
  */
+import type { Change } from '../log/change.js'
+import type { Name } from '../log/names.js'
+import type { Replica } from '../replica/replica.js'
+import { cellKey, contentOf } from './entries.js'
 import type { Entry } from './journal.js'
 
 /** Returns an entry's value at the time of writing; null removes the key. */
@@ -15,17 +19,18 @@ export class Transactions {
   /** The number of calls of `add`. */
   added = 0
   /** The entries that no complete batch has yet, with the value of `added` at their last update. */
-  readonly #open = new Map<string, { getValue: ValueGetter; added: number }>()
+  readonly #open = new Map<string, { getEntries: () => Entry[]; added: number }>()
   #records = 0
 
-  add(key: string, getValue: ValueGetter): void {
-    this.#open.set(key, { getValue, added: this.added += 1 })
+  /** `getEntries` is called for each record. It replaces an earlier function with the same `id`. */
+  add(id: string, getEntries: () => Entry[]): void {
+    this.#open.set(id, { getEntries, added: this.added += 1 })
   }
 
   /** Returns a new redo record, or null if none is needed. */
   record(): [key: string, value: string] | null {
     if (this.#open.size === 0) return null
-    const entries = [...this.#open].map(([key, { getValue }]): Entry => [key, getValue()])
+    const entries = [...this.#open.values()].flatMap(({ getEntries }) => getEntries())
     return [`x${this.#records += 1}`, JSON.stringify(entries)]
   }
 
@@ -33,6 +38,22 @@ export class Transactions {
   settle(added: number): void {
     for (const [key, one] of this.#open) if (one.added <= added) this.#open.delete(key)
   }
+}
+
+/**
+ * Returns the entries of this host's cells of a name that arrived after `arrival`.
+ *
+ * One write may change many cells: a removal can compact its set, and add old elements again.
+ */
+export function ownEntriesAfter(replica: Replica, name: Name, arrival: number): Entry[] {
+  const { log, own } = replica
+  let cells: Change[] = []
+  // Search the shorter list.
+  if (name.size <= log.end - arrival) cells = name.cells()
+  else log.arrivals.after(arrival, (change) => cells.push(change) > 0)
+  return cells
+    .filter((cell) => cell.author === own && cell.arrival > arrival && cell.name.id === name.id)
+    .map((cell) => [cellKey(cell), contentOf(replica, cell)])
 }
 
 /** Returns the entries in these redo records, oldest first. */

@@ -26,7 +26,7 @@ import { cellKey, contentOf, earlierKey, endOf, entriesOf, heldEntry, heldKey } 
 import { lifeKey, lifeOf, nameKey, timelineKey, timelineOf } from './entries.js'
 import type { Entry, Journal, Source } from './journal.js'
 import { Scrubber } from './scrubber.js'
-import { Transactions, type ValueGetter } from './transactions.js'
+import { ownEntriesAfter, Transactions, type ValueGetter } from './transactions.js'
 
 const removal: ValueGetter = () => null
 
@@ -183,18 +183,18 @@ export class JournalWriter implements Source {
   }
 
   /**
-   * Schedules an entry of `visits`, and this host's cell of a counter, if one is named. A crash
-   * keeps all that was committed up to some moment, and nothing later.
+   * Schedules an entry of `visits`, and this host's new cells and markers of a name, if one is given.
+   * A crash keeps all that was committed up to some moment, and nothing later.
    */
-  commit(key: string, counter: string | null): void {
-    const { replica, replica: { log, own }, transactions } = this
+  commit(key: string, name: Pick<Name, 'kind' | 'text'> | null): void {
+    const { replica, transactions, written: { end } } = this
     const getValue = (): string | null => this.visits.get(key) ?? null
-    transactions.add(key, getValue)
+    transactions.add(key, () => [[key, getValue()]])
     this.note(key, getValue, this.late)
-    if (counter === null) return
-    transactions.add(cellKey({ author: own, part: '', name: { kind: 'counter', text: counter } }), () => {
-      const cell = log.names.find('counter', counter)?.find(own, '')
-      return cell === undefined ? null : contentOf(replica, cell)
+    if (name === null) return
+    transactions.add(nameKey(name), () => {
+      const found = replica.log.names.find(name.kind, name.text)
+      return [found, found?.markers].flatMap((one) => (one === undefined ? [] : ownEntriesAfter(replica, one, end)))
     })
   }
 

@@ -17,14 +17,17 @@ import type { Replica } from './replica.js'
 /** A change of the deleted name, or of its markers. */
 export type Planned = { kind: Kind; part: string; expire: Expire; body: unknown }
 
-/** Returns the changes in the order of writing; none if they would remove nothing. */
-export function planDeletion(replica: Replica, name: Name): Planned[] {
+/**
+ * Returns the changes in the order of writing; none if they would remove nothing. `stamp` dates the
+ * clear of a register, and must not be below the stamps of its cells. The default is now.
+ */
+export function planDeletion(replica: Replica, name: Name, stamp?: number): Planned[] {
   const kind = replica.kind(name.kind)
   const isHidden = name.markers !== undefined && kind.isHidden?.(name) === true
   if (kind instanceof CounterKind) return isHidden ? [] : ofCounter(replica, kind, name)
   // A hidden register or set may still hold concurrent changes that lost.
   if (isHidden && name.size === 1) return []
-  return kind instanceof RegisterKind ? ofRegister(replica, kind, name) : ofSet(replica, kind as SetKind, name)
+  return kind instanceof RegisterKind ? ofRegister(replica, kind, name, stamp) : ofSet(replica, kind as SetKind, name)
 }
 
 function ofCounter<N>({ own }: Replica, kind: CounterKind<N>, name: Name): Planned[] {
@@ -41,12 +44,12 @@ function ofCounter<N>({ own }: Replica, kind: CounterKind<N>, name: Name): Plann
   return [ownCell(kind, name, '', mine?.body ?? kind.empty), ...quotes.length > 0 ? quotes : [quoteOf(own.id, kind.empty)]]
 }
 
-function ofRegister({ own, clock }: Replica, kind: RegisterKind, name: Name): Planned[] {
+function ofRegister({ own, clock }: Replica, kind: RegisterKind, name: Name, clearStamp: number | undefined): Planned[] {
   // After the clock was set back, this host's own stamp may be one that peers refuse.
   const cells = name.cells().filter(({ author, body }) => author !== own || kind.aheadMs(body, clock()) === 0)
   const stamp = highestStamp([...cells, ...name.markers?.cells() ?? []])
   return [
-    ownCell(kind, name, '', new Written(kind.issue(name, own, clock()), null)),
+    ownCell(kind, name, '', new Written(clearStamp ?? kind.issue(name, own, clock()), null)),
     marker(kind.markers, '', new Written(stamp, null))
   ]
 }

@@ -51,12 +51,18 @@ export const openKeyCheck: KeyCheck = { handshake: null, authorize: () => null }
 /** The kind and name of a change. */
 export type Place = { kind: string; name: string }
 
-/** What a client wants to write. The change of a host or of a page with a store has neither field. */
+/** What a client wants to write. The change of a host or of a page with a store has no such field. */
 export type Content = {
   /** What a client adds to a counter; negative for a decrement. */
   amount?: number | undefined
   /** What a client writes to a register. The field is there, and undefined, if it clears it. */
   value?: Json | undefined
+  /** `'add'` or `'remove'` for an element of a set; `'delete'` if a client deletes the name. */
+  action?: 'add' | 'remove' | 'delete' | undefined
+  /** The element that a client adds to a set, or removes. */
+  element?: string | undefined
+  /** The expiry that a client asks for: milliseconds since 1970, or `'never'`. */
+  expire?: number | 'never' | undefined
 }
 
 /** A write that the right `write` is asked about. */
@@ -68,7 +74,13 @@ export type Write = Place & Content & {
   author: string
 }
 
-/** The rights of a peer. A right that is left out is granted, except for `server`. */
+/** The rights that only clients need, in addition to `write`. */
+export type ClientRight = 'sets' | 'expire' | 'delete'
+
+/**
+ * The rights of a peer. A right that is left out is granted, except for `server`, `sets`, `expire`
+ * and `delete`.
+ */
 export type Rights = {
   /** What the peer may read: everything, nothing, or some names. */
   read?: boolean | ((place: Place) => boolean) | undefined
@@ -88,6 +100,12 @@ export type Rights = {
    * the network has a `key`; true for all others.
    */
   server?: boolean | undefined
+  /** Whether a client may add elements to sets, and remove them. Default: false. */
+  sets?: boolean | ((write: Write) => boolean) | undefined
+  /** Whether a client may give its writes an expiry. Default: false. */
+  expire?: boolean | ((write: Write) => boolean) | undefined
+  /** Whether a client may delete a name, or make a lasting name expire. Default: false. */
+  delete?: boolean | ((write: Write) => boolean) | undefined
 }
 
 /** Checks the rights of one peer. None of these methods may throw. */
@@ -133,6 +151,12 @@ export class Permit {
     const { read = true, write: canWrite = true } = this.rights
     if (access === 'read') return typeof read === 'function' ? read({ kind, name }) : read
     return typeof canWrite === 'function' ? canWrite({ kind, name, author: this.host, ...write }) : canWrite
+  }
+
+  /** Whether a client has a further right for a write. */
+  grants(right: ClientRight, write: Place & Content): boolean {
+    const given = this.rights[right] ?? false
+    return typeof given === 'function' ? given({ ...write, author: this.host }) : given
   }
 
   /** Whether the peer may send a packet or a question on a channel. */

@@ -29,22 +29,41 @@ export const presencesMax = 100
 /** Bytes of a name or a prefix in UTF-8. */
 export const topicBytesMax = 256
 
+/** Bytes of an element of a set in UTF-8. The server applies its own, usually lower, limit. */
+export const elementBytesMax = 4_096
+
+/**
+ * The feature of servers that take writes to sets, deletions and expiries. Version 0.3.0 ends the
+ * connection at most of these, and ignores the expiry of a register.
+ */
+export const editFeature = 'edit'
+
 export const kinds = ['counter', 'register', 'set', 'budget'] as const
 export type Kind = (typeof kinds)[number]
 
 /** A subscription. With `last` above 0, `name` is a prefix, and the topic is a list. */
 export type Topic = [kind: Kind, name: string, last: number]
 
-/** The value of one name. Only registers have a stamp above 0. A row without a value is removed. */
-export type Row = [name: string, stamp: number, value?: Json]
+/**
+ * The value of one name. Only registers have a stamp above 0. A row without a value is removed.
+ *
+ * A row with `removed` changes a set: those elements leave it, and then those in `value` are added.
+ */
+export type Row = [name: string, stamp: number, value?: Json, removed?: string[]]
+
+/** Milliseconds since 1970, or `'never'`. */
+export type Expiry = number | 'never'
 
 /**
  * A write. A register without a value is cleared. `0` only takes its number. A string is the code
- * with which another server has refused the write; only servers send it.
+ * with which another server has refused the write; only servers send it. The stamp of a deletion
+ * is 0, except for a register.
  */
 export type WireWrite =
-  | ['counter', name: string, amount: number]
-  | ['register', name: string, stamp: number, value?: Json]
+  | ['counter', name: string, amount: number, expire?: Expiry]
+  | ['register', name: string, stamp: number, value?: Json, expire?: Expiry]
+  | ['set', name: string, element: string, isAdded: boolean, expire?: Expiry]
+  | ['delete', name: string, stamp: number, kind: Exclude<Kind, 'budget'>]
   | 0
   | string
 
@@ -60,11 +79,17 @@ export type Do = [visit: string, server: string, known: number, first: number, w
  */
 export type Did = [visit: string, last: number | null, code?: string]
 
-/** A message of the client. An empty one is a heartbeat. `here` without a value leaves. */
-export type Request = { do?: Do; want?: Topic; drop?: Topic; here?: [name: string, who?: Json] }
+/**
+ * A message of the client. An empty one is a heartbeat. `here` without a value leaves. `changes`
+ * says that the client understands rows that change the wanted set.
+ */
+export type Request = { do?: Do; want?: Topic; changes?: true; drop?: Topic; here?: [name: string, who?: Json] }
 
-/** The server's first message. `server` is `host~id`, with the id of its table of visits. */
-export type Hello = { visit: string; server: string; now: number; pingMs: number }
+/**
+ * The server's first message. `server` is `host~id`, with the id of its table of visits. `f` lists
+ * its features.
+ */
+export type Hello = { visit: string; server: string; now: number; pingMs: number; f?: string[] }
 
 /** A later message of the server. An empty one is a heartbeat. */
 export type Answer = {
