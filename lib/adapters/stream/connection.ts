@@ -45,17 +45,18 @@ export function prepare(carrier: AnyStream, options: ConnectionOptions): () => P
     const pacer = new Pacer()
     const source = through(withCodes(inner.source), new Chunks(Infinity, 'ERR_FRAME'))
     const bytesMax = options.messageBytesMax ?? messageBytesMax
+    // A carrier learns its peer's address only when it has connected. A closed socket forgets it.
+    const addressed = (): Partial<Connection> => (inner.remoteAddress === undefined ? carrier as Partial<Connection> : inner)
     return {
       ...inner,
-      // A socket learns its peer's address only when it has connected.
       get remoteAddress() {
-        return inner.remoteAddress
+        return addressed().remoteAddress
       },
       get remotePort() {
-        return inner.remotePort
+        return addressed().remotePort
       },
       get remoteFamily() {
-        return inner.remoteFamily
+        return addressed().remoteFamily
       },
       source,
       sink: (read) => inner.sink(through(pacer.watch(read), new Chunks(bytesMax, 'ERR_OPTION'))),

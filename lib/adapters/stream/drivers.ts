@@ -56,16 +56,21 @@ export function iterables(duplex: Iterables, events: Events): Driver {
   let offer: Uint8Array | null = null
   let ended: Abort = null
   async function* output(): AsyncGenerator<Uint8Array> {
-    for (;;) {
-      await offered.until(() => offer !== null || ended !== null)
-      if (ended instanceof Error) throw ended
-      if (offer === null) return
-      yield offer
-      offer = null
-      taken.wake()
+    try {
+      for (;;) {
+        await offered.until(() => offer !== null || ended !== null)
+        if (ended instanceof Error) throw ended
+        if (offer === null) return
+        yield offer
+        offer = null
+        taken.wake()
+      }
+    } finally {
+      // The sink has left its loop. If the sink rejects, its own error is reported first.
+      if (ended === null) void sunk.then(() => events.fail(new Error('the sink stopped reading')))
     }
   }
-  const sunk = (async () => duplex.sink(output()))().catch((error: unknown) => events.fail(error))
+  const sunk: Promise<unknown> = (async () => duplex.sink(output()))().catch((error: unknown) => events.fail(error))
   return {
     request: async () => report(await input.next(), events),
     write(bytes) {

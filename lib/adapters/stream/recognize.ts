@@ -39,9 +39,12 @@ export function recognize(carrier: unknown): Recognized {
     bridge((events) => driver(carrier as never, events))
   const { source, readable, writable } = carrier
   if (has(carrier, 'source', 'sink')) return { open: () => ofPullStream(carrier as unknown as Carrier) }
-  if (has(carrier, 'sink') && has(source, Symbol.asyncIterator)) return { open: driven(iterables) }
+  if (has(carrier, 'sink') && has(source, Symbol.asyncIterator)) {
+    checkUnlocked(source)
+    return { open: driven(iterables) }
+  }
   if (has(readable, 'getReader') && has(writable, 'getWriter')) {
-    if (readable['locked'] === true || writable['locked'] === true) throw misuse('the Web Streams are locked: they are in use')
+    checkUnlocked(readable, writable)
     return { open: driven(webStreams) }
   }
   if (has(carrier, 'read', 'write', 'on', 'destroy', 'cork')) {
@@ -64,6 +67,10 @@ export function recognize(carrier: unknown): Recognized {
 /** Whether a value is an object with all these methods. */
 export function has(value: unknown, ...methods: (string | symbol)[]): value is Record<string | symbol, unknown> {
   return isObject(value) && methods.every((name) => typeof (value as Record<string | symbol, unknown>)[name] === 'function')
+}
+
+function checkUnlocked(...streams: Record<string, unknown>[]): void {
+  if (streams.some(({ locked }) => locked === true)) throw misuse('a Web Stream is locked: release its reader or writer first')
 }
 
 function unknownKind(given: unknown): Error {
@@ -90,7 +97,7 @@ function closed(): Connection {
   return { source: (_abort, cb) => cb(error), sink: (read) => read(error, ignore), destroy: ignore }
 }
 
-/** Adds `destroy` to a pull-stream that lacks it: it aborts the source, unless that has ended. */
+/** Adds `destroy` to a pull-stream that lacks it: it aborts the source, and ends an unused sink. */
 function ofPullStream(carrier: Carrier): Connection {
   let ended: Abort = null
   const source: Source<Uint8Array> = (abort, cb) => {
@@ -100,10 +107,20 @@ function ofPullStream(carrier: Carrier): Connection {
       cb(end, data)
     })
   }
-  const sink: Connection['sink'] = (read) => carrier.sink(read)
+  let isSunk = false
+  let destroyed: Abort = null
+  const sink: Connection['sink'] = (read) => {
+    if (destroyed) return read(destroyed, ignore)
+    isSunk = true
+    carrier.sink(read)
+  }
   const destroy = (error?: Error): void => {
-    if (carrier.destroy !== undefined) carrier.destroy(error)
-    else if (!ended) source(error ?? true, ignore)
+    if (carrier.destroy !== undefined) return carrier.destroy(error)
+    if (destroyed) return
+    destroyed = error ?? true
+    if (!ended) source(destroyed, ignore)
+    // A socket under the pull-stream stays open until its output has ended too.
+    if (!isSunk) carrier.sink((abort, cb) => cb(abort || destroyed))
   }
   return { ...carrier, source, sink, destroy }
 }

@@ -166,6 +166,41 @@ test('closes the carrier and tells onEnd when the store takes no stream', async 
   t.deepEqual([await soon(end), socket.destroyed], ['ERR_CLOSED', true])
 })
 
+test('ends the output of a pull-stream without destroy when the store takes no stream', async (t) => {
+  const { store } = sideOf(t, 'alpha')
+  const { peer, socket } = await pair(t)
+  const { source, sink } = duplexOf(socket)
+  await store.close()
+  replicate(store, { source, sink })
+  t.deepEqual(await soon(readAll(duplexOf(peer).source)), { end: true, bytes: 0, text: '' })
+})
+
+test('aborts upstream when the sink of async iterables stops reading', async (t) => {
+  const cause = new Error('full')
+  for (const isFailing of [false, true]) {
+    const connection = connectionOf({
+      source: new ReadableStream(),
+      async sink(source: AsyncIterable<unknown>) {
+        for await (const _ of source) break
+        if (isFailing) throw cause
+      }
+    })
+    const aborted = deferred<unknown>()
+    connection.sink((abort, cb) => (abort ? aborted.resolve(abort) : cb(null, Uint8Array.of(1))))
+    const error = await soon(aborted.promise) as Error
+    t.deepEqual([codeOf(error), error.cause === cause], ['ERR_RESET', isFailing])
+  }
+})
+
+test("reports the peer's address when a pull-stream learns it later", (t) => {
+  const carrier = { ...joined()[0] }
+  const connection = connectionOf(carrier)
+  const address = { remoteAddress: '127.0.0.1', remotePort: 4000, remoteFamily: 'IPv4' }
+  Object.assign(carrier, address)
+  t.deepEqual([connection.remoteAddress, connection.remotePort, connection.remoteFamily], Object.values(address))
+  t.end()
+})
+
 test('ends with ERR_RESET when the carrier has closed before', async (t) => {
   const { store, onEnd, end } = sideOf(t, 'alpha')
   const stream = new PassThrough().destroy()
@@ -180,7 +215,7 @@ test('throws ERR_OPTION for what it cannot use, and leaves the carrier alone', (
   locked.readable.getReader()
   const lossy = { send() {}, close() {}, addEventListener() {}, readyState: 'open', ordered: true, maxRetransmits: 0 }
   const carriers = [undefined, 'tcp://a', {}, Promise.resolve(free), free.readable, new MessageChannel(), locked, lossy]
-  for (const [i, carrier] of carriers.entries())
+  for (const [i, carrier] of [...carriers, iterable(locked)].entries())
     refuses(t, () => replicate(store, carrier as never), 'ERR_OPTION', `carrier ${i}`)
   for (const options of [null, { messageBytesMax: 0 }, { onEnd: 1 }, { idd: 'a' }]) {
     refuses(t, () => replicate(store, free, options as never), 'ERR_OPTION', JSON.stringify(options))
