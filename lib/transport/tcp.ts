@@ -96,7 +96,10 @@ export function createServer(onStream: (stream: Connection) => void): Server {
   return server
 }
 
-/** `_listen2` is not documented, but Node keeps it for the packages that call it. */
+/** The documented way to bind at once. Node 26 has it, and Node 20 does not. */
+const { BoundSocket } = net as { BoundSocket?: new(options: { host: string; port: number }) => object }
+
+/** For a Node without `BoundSocket`. `_listen2` is not documented, but those versions all have it. */
 type Bindable = net.Server & { _listen2?(address: string, port: number, family: number): void }
 
 /**
@@ -107,13 +110,22 @@ type Bindable = net.Server & { _listen2?(address: string, port: number, family: 
 function bindAtOnce(listener: Bindable, port: number, host = ''): boolean {
   const family = net.isIP(host)
   const isPort = Number.isInteger(port) && port >= 0 && port <= 65_535
-  // Other runtimes imitate `_listen2` at best.
+  // Other runtimes imitate these calls at best.
   const isNode = !('Deno' in globalThis || 'Bun' in globalThis)
-  if (family === 0 || !isPort || !isNode || listener.listening || listener._listen2 === undefined) return false
+  if (family === 0 || !isPort || !isNode || listener.listening) return false
   // A worker must share its port through the primary.
   if ((process.getBuiltinModule('node:cluster') as unknown as Cluster).isWorker) return false
-  listener._listen2(host, port, family)
-  return true
+  if (BoundSocket === undefined) {
+    listener._listen2?.(host, port, family)
+    return listener._listen2 !== undefined
+  }
+  try {
+    listener.listen(new BoundSocket({ host, port }))
+    return true
+  } catch {
+    // The ordinary `listen` fails too, and reports the reason later, as callers expect.
+    return false
+  }
 }
 
 /**

@@ -148,6 +148,18 @@ test('calls back with an error when the port is in use, and can then listen else
   t.error(await close(server))
 })
 
+test('knows its address right after listen, and reports a taken port later', async (t) => {
+  const [server, second] = [createServer(echo).listen(0, host), createServer(echo)]
+  const { address, port = 0 } = server.address() ?? {}
+  t.equal(address, host)
+  const refused = deferred<GossipError | null>()
+  let isReturned = false
+  second.listen(port, host, (error) => refused.resolve(isReturned ? error : null))
+  isReturned = true
+  t.equal(codeOf(await soon(refused.promise)), 'ERR_OPTION')
+  t.error(await close(server))
+})
+
 test('does not listen when closed before listening', async (t) => {
   for (const name of [host, 'localhost']) {
     const server = createServer(echo)
