@@ -5,8 +5,10 @@ import published from 'pull-json-doubleline'
 import pull from 'pull-stream'
 import test from 'tape'
 import { createBus, createGossip, createStore, type Duplex, type Frame, type Store } from '../../../index.js'
+import { memory, type Transport } from '../../../lib/node/index.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { Clock } from '../../support/clock.js'
+import { listening, memberOf, until } from '../../support/nodes.js'
 import { slow } from '../../support/slow.js'
 import { codeOf, FakePeer, storeAt } from '../../support/stores.js'
 
@@ -15,16 +17,18 @@ type Through = pull.Through<unknown, unknown>
 
 const codecs = { published, ours: doubleline }
 
+function split(frame: string | Uint8Array, chunkBytes: number): Buffer[] {
+  const bytes = Buffer.from(frame)
+  const length = Math.ceil(bytes.length / chunkBytes)
+  return Array.from({ length }, (_, i) => bytes.subarray(i * chunkBytes).subarray(0, chunkBytes))
+}
+
 /** Joins two streams, each with its codec, in chunks of `chunkBytes`. Returns the frames as they were sent. */
 function connect(ends: [Store, Codec][], chunkBytes: number): string[] {
   const texts: string[] = []
   const chunksOf = (frame: string | Uint8Array): Buffer[] => {
-    const bytes = Buffer.from(frame)
-    texts.push(bytes.toString())
-    return Array.from(
-      { length: Math.ceil(bytes.length / chunkBytes) },
-      (_, i) => bytes.subarray(i * chunkBytes).subarray(0, chunkBytes)
-    )
+    texts.push(Buffer.from(frame).toString())
+    return split(frame, chunkBytes)
   }
   const [near, far] = ends.map(([store, codec]) => ({ codec, stream: store.createStream() })) as [End, End]
   for (const [from, to] of [[near, far], [far, near]] as const) {
@@ -81,6 +85,36 @@ for (const [name, codec] of Object.entries(codecs)) {
     t.end()
   })
 }
+
+test('carries the packets of nodes in chunks of 1,448 bytes when the peer asks for ASCII', async (t) => {
+  // A node always uses our codec. This stage stands for a peer that parses with the published one.
+  const reparsed = (read: unknown) =>
+    pull(
+      pull(read as pull.Source<Uint8Array>, pull.map((bytes) => split(bytes, 1_448)), pull.flatten()),
+      published.parse() as Through,
+      pull.map((frame) => ('v' in (frame as object) ? { ...frame as object, ascii: true } : frame)),
+      doubleline.stringify() as Through
+    ) as never
+  const network = memory()
+  const foreign: Transport = {
+    ...network,
+    async connect(uri, signal) {
+      const connection = await network.connect(uri, signal)
+      return { ...connection, source: reparsed(connection.source), sink: (read) => connection.sink(reparsed(read)) }
+    }
+  }
+  const [a, b] = [memberOf(t, foreign, 'a'), memberOf(t, network, 'b')]
+  await listening(a, b)
+  a.connect('memory://b')
+  await a.ready()
+  const packets = Array.from({ length: 20 }, (_, i) => ({ [`größe${i}`]: '価格🧊'.repeat(500 + i) }))
+  const heard: unknown[] = []
+  b.on('message', (host, packet) => b.send(host, packet))
+  a.on('message', (_host, packet) => heard.push(packet))
+  for (const packet of packets) a.send('b', packet)
+  await until('all came back', () => heard.length === packets.length)
+  t.ok(JSON.stringify(heard) === JSON.stringify(packets), 'the text is unchanged')
+})
 
 test("packs no frame that is ASCII, and none that this package's codec reads", (t) => {
   const packedOf = (name: string, codec: Codec): number => {
