@@ -2,7 +2,7 @@
  * Runs the JavaScript of docs/streams.md as a user would: in a project with the packed package,
  * and in two pages of Chromium. Also installs the stand-in for pull-net, by the page's command.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { chromium } from 'playwright-core'
@@ -21,7 +21,10 @@ const { blocks } = manualPage('docs/streams.md')
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-streams-'))
 const project = join(folder, 'project')
 test.onFinish(() => rmSync(folder, { recursive: true, force: true }))
-install(process.env['TARBALL'] ?? pack(folder), project)
+// The project needs a tarball of its own: `npm ci` reads it again, by a relative path.
+const tarball = join(folder, 'packed.tgz')
+copyFileSync(process.env['TARBALL'] ?? pack(folder), tarball)
+install(tarball, project)
 
 /** Lets the project import a package of this repository. Returns false if it is not installed. */
 function lend(name: string): boolean {
