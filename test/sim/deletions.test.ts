@@ -8,7 +8,7 @@ import { deletionHistory } from './deletions.js'
 import { find } from './mutations.js'
 import { deletionMutations } from './mutations/deletion.js'
 import { restoredHistory } from './restored.js'
-import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
+import { faultsIn, knownSeeds, seedsOf, testOnce, toldOf } from './seeds.js'
 
 const histories = {
   'partitions last for a year': (seed: number) => deletionHistory(seed),
@@ -24,6 +24,11 @@ for (const [when, history] of Object.entries(histories)) {
     t.end()
   })
 }
+
+test('agrees on all cells when a restored host has sent old changes before its fork', slow, (t) => {
+  t.deepEqual(faultsIn(knownSeeds(235, 406, 473), histories['journals are put back, copied and exported']), [])
+  t.end()
+})
 
 for (const { needs = [], ...mutation } of deletionMutations) {
   if (needs.includes('old hosts')) continue

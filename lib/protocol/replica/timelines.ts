@@ -6,6 +6,7 @@
  * all changes of its author that a host holds, unless it is marked as partial.
  */
 import type { Author } from '../log/author.js'
+import type { Session } from '../sync/session.js'
 import { TimelineExchange } from '../sync/timeline-exchange.js'
 import type { Incoming } from './incoming.js'
 import type { Replica } from './replica.js'
@@ -22,8 +23,8 @@ export class Timelines {
   }
 
   /** Returns the state of a new session. */
-  open(): TimelineExchange {
-    return new TimelineExchange()
+  open(session: Session): TimelineExchange {
+    return new TimelineExchange(session)
   }
 
   /** Ends the current start, so that later writes get a new token. */

@@ -290,7 +290,8 @@ export class Sender {
     if (batch.size === 0) return null
     const { size } = ackSender.introduced
     batch.close(backlog.cursor, (author) => ackSender.introduce(author), this.session.timelines)
-    if (sessions.size > 1 && live && !backlog.hasSkipped && ackSender.introduced.size === size) sessions.share(batch)
+    const isForAll = live && !backlog.hasSkipped && !this.session.ahead && ackSender.introduced.size === size
+    if (sessions.size > 1 && isForAll) sessions.share(batch)
     return batch
   }
 

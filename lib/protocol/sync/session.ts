@@ -91,7 +91,7 @@ export class Session {
   /** Null if this host keeps no member list. */
   members: SessionMembers | null = null
   /** Null if this host keeps no timelines of authors. */
-  readonly timelines: TimelineExchange | null = this.replica.timelines?.open() ?? null
+  readonly timelines: TimelineExchange | null = this.replica.timelines?.open(this) ?? null
   readonly sender: Sender = new Sender(this)
   readonly #receiver = new Receiver(this)
   /** A `closing` session has still to send its bye. A `closed` session sends nothing. */

@@ -5,23 +5,34 @@
  * changed. So a session without changes costs nothing, and older versions ignore the field.
  */
 import type { Author } from '../log/author.js'
-import { jsonOf, readTimeline, type Timeline } from '../replica/timeline.js'
+import { cutAt, jsonOf, readTimeline, type Timeline } from '../replica/timeline.js'
 import type { Changes } from '../wire/message.js'
+import type { Session } from './session.js'
 
 export class TimelineExchange {
   private readonly told = new WeakMap<Author, Timeline>()
   readonly #heard = new WeakMap<Author, Timeline | null>()
+
+  constructor(private readonly session: Session) {}
 
   /** Whether the peer was sent an author's current timeline, or the author has none. */
   isTold(author: Author): boolean {
     return author.timeline === null || this.told.get(author) === author.timeline
   }
 
-  /** Adds the author's timeline to a message, if the peer lacks it. */
+  /**
+   * Adds the author's timeline to a message, if the peer lacks it.
+   *
+   * A peer that gets no unconfirmed writes is not told their starts either. It would take them for
+   * the starts of the other changes that it holds under these seqs.
+   */
   tell(author: Author, message: Changes): void {
     if (author.timeline === null || this.isTold(author)) return
-    this.told.set(author, author.timeline)
-    message.i = jsonOf(author.timeline)
+    const { ahead, replica: { unconfirmed } } = this.session
+    const timeline = ahead && author === unconfirmed?.author ? cutAt(author.timeline, unconfirmed.from) : author.timeline
+    if (timeline === null) return
+    this.told.set(author, timeline)
+    message.i = jsonOf(timeline)
   }
 
   /** Takes the field `i` of a message. Returns the peer's timeline of the author; null if unknown. */
