@@ -51,13 +51,24 @@ export class Conflicts {
     const { kind, seq, text, part } = change
     const { replica, replica: { own, log } } = this
     if (!replica.isWritable || !this.#compares(kind)) return false
-    const mayBeLost = own === replica.resumed && replica.timelines?.isOfOwnStart(change) !== true
-    if (mayBeLost || seq >= seqsMax) replica.beginNewLife()
+    if (this.#mayBeReal(change) || seq >= seqsMax) replica.beginNewLife()
     else {
       own.held.raise(seq)
       replica.write(kind, text, part, null, log.names.find(kind.kind, text)?.find(own, part)?.body ?? kind.empty)
     }
     return replica.own !== own
+  }
+
+  /**
+   * Whether this host may have written a change before its restart. The journal may have lost it.
+   * Or this host dropped its cell, and a peer has brought back an older content.
+   */
+  #mayBeReal(change: Incoming): boolean {
+    const { kind, seq, text, part } = change
+    const { own, resumed, timelines, dropped } = this.replica
+    if (own !== resumed) return false
+    if (timelines?.isOfOwnStart(change) !== true) return true
+    return own.liveAt(seq) === undefined && dropped.mayHave(seq, kind.kind, text, part)
   }
 
   /** Whether audits cover a kind. For other kinds, no audit can have found a difference. */

@@ -46,6 +46,33 @@ test('counts once when a peer sends a change of the author back under a garbled 
   t.end()
 })
 
+test('keeps the newer count when peers bring a dropped cell back, and the author restarts between them', (t) => {
+  const limits = { pingMs: 300, graceMs: 1_000, skewMsMax: 500 }
+  const network = new Network({ links: { latencyMs: 5, redialMs: 20 }, hosts: { limits } })
+  const author = network.add('author', { journal: { writeMs: 1 } })
+  const expire = network.clock.date() + 5_000
+  const links = ([['older', 1], ['newer', 5]] as const).map(([name, amount]) => {
+    const { store } = network.add(name)
+    const link = network.link('author', name)
+    author.store.counter('calls').increment(amount, { expire })
+    network.run(500)
+    link.cut()
+    store.counter('calls').extend(expire + 1_000_000)
+    return link
+  })
+  network.run(20_000)
+  const values = [author.store.counter('calls').value]
+  for (const link of links) {
+    network.restart('author')
+    link.heal()
+    network.run(20_000)
+    values.push(author.store.counter('calls').value)
+  }
+  t.deepEqual(values, [0, 1, 6])
+  t.deepEqual(network.hosts.map(({ store }) => store.counter('calls').value), [6, 6, 6])
+  t.end()
+})
+
 test('finds the planted bugs of the rule for own changes', (t) => {
   const bugs: [string, Patch, Story][] = [
     ['any cell may have been dropped', replace('whether an own cell may have been dropped', () => () => true), {
