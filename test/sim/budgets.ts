@@ -42,6 +42,8 @@ export class Budgets {
   private readonly aside = new Map<SimHost, Shelf | null>()
   /** Hosts that were in step with their neighbours since they started. */
   private readonly ready = new Set<SimHost>()
+  /** Restored authors that met a peer without their lost changes before any other peer had answered. */
+  private readonly undetected = new Set<string>()
   /** Whether two copies of one life wrote different things: that is told, and hosts may then hold either. */
   private isTwofold = false
 
@@ -144,6 +146,18 @@ export class Budgets {
       host.shelf?.putBack(backup, options.hidden === true)
     if (options.strays === true) this.stray(host)
     network.restart(host.name)
+    if (options.hidden === true) this.watchFirstPeers(host)
+  }
+
+  /** Notes the exception of docs/journal.md: a restored host first meets only peers that lack its last changes. */
+  private watchFirstPeers({ store }: SimHost): void {
+    const replica = replicaOf(store)
+    const { id, held: { have } } = replica.own
+    const holdsLost = (peer: SimHost): boolean => (replicaOf(peer.store).log.author(id)?.held.top ?? 0) > have
+    store.on('connect', ({ host }) => {
+      const isFirst = replica.unconfirmed?.author.id === id
+      if (isFirst && !holdsLost(this.network.host(host)) && this.network.hosts.some(holdsLost)) this.undetected.add(id)
+    })
   }
 
   /** A host that runs without its journal gets it back, another one may lose it for a while. */
@@ -167,15 +181,19 @@ export class Budgets {
     }
     // The rest belongs to lives that are over, or pays for what a copy spent twice.
     const rights = network.hosts.reduce((sum, { store }) => sum + rightsOf(store), 0)
-    const all = strays ? Math.min(rights, left) : rights
+    // An undetected restore can give a share twice. If that life has ended since, its debt ended with it.
+    const living = new Set(network.hosts.map(({ store }) => replicaOf(store).own.id))
+    const ended = [...this.undetected].filter((id) => !living.has(id))
+    const debt = ended.reduce((sum, id) => sum + Math.max(0, -rightsOf(first.store, id)), 0)
+    const excess = Math.min(debt, Math.max(0, rights - left))
+    const all = strays ? Math.min(rights, left) : rights - excess
     if (all <= 0) return
-    // A restored host gave its share twice, and its life ended in debt. Only `restored` prevents that.
-    if (this.options.hidden === true && rights > left) return
     // One host, or all of them at the same moment.
     const spenders = network.chance.odds(0.5) ? network.hosts : [network.chance.pick(network.hosts)]
     const spent = network.until(() => spenders.some((host) => budgetOf(host).spend(all)), 20_000, 300)
     if (!spent) faults.push(`${spenders.map((host) => host.name).join(', ')} cannot spend the ${all} that are left`)
-    else if (!strays && network.hosts.some((host) => budgetOf(host).spend())) faults.push(`more than ${all} can be spent`)
+    else if (!strays && network.hosts.some((host) => budgetOf(host).spend(excess + 1)))
+      faults.push(`more than ${all + excess} can be spent`)
   }
 }
 
@@ -184,10 +202,9 @@ function budgetOf({ store }: SimHost): Budget {
 }
 
 /** What a host may spend; below zero if that pays for what a copy spent. */
-function rightsOf(store: Store): number {
-  const { log, own } = replicaOf(store)
-  const found = log.names.find('budget', name)
-  return found === undefined ? 0 : new BudgetKind().rights(found, own.id)
+function rightsOf(store: Store, author = replicaOf(store).own.id): number {
+  const found = replicaOf(store).log.names.find('budget', name)
+  return found === undefined ? 0 : new BudgetKind().rights(found, author)
 }
 
 export function budgets(seed: number, options: BudgetOptions = {}): string[] {
