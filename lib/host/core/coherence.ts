@@ -41,6 +41,8 @@ export type Finding = { why: DoubtReason | null; count: number; since?: number }
 export interface MemberDoubts {
   /** Adds members to the findings about the expected hosts, and clears doubts that the list ends. */
   amend(findings: Map<string, Finding>): void
+  /** The sessions through which all members are heard; null if each expected host needs its own. */
+  readonly relays: readonly Session[] | null
 }
 
 /** The reasons of a session, most serious first. Null means no doubt. */
@@ -55,9 +57,26 @@ export class Coherence {
   readonly named = new Set<string>()
   members: MemberDoubts | null = null
   #doubts = new Map<string, Doubt>()
+  /** The sessions that the last review relied on. Each group needs one that is not silent. */
+  #groups: (readonly Session[])[] = []
+  /** No group falls silent before this time. */
+  #freshUntil = Infinity
 
-  /** Whether no expected host is in doubt. */
+  /** `monotonic` is the clock of the sessions. */
+  constructor(private readonly monotonic: () => number) {}
+
+  /**
+   * Whether no expected host is in doubt.
+   *
+   * This reads the clock, because after a pause the caller may run before any timer or frame has
+   * caused a review.
+   */
   get coherent(): boolean {
+    return this.#doubts.size === 0 && (this.#isFresh() || this.#overdue().length === 0)
+  }
+
+  /** Whether the last review found no doubt. */
+  get wasCoherent(): boolean {
     return this.#doubts.size === 0
   }
 
@@ -83,8 +102,10 @@ export class Coherence {
     return hosts
   }
 
-  list(): Doubt[] {
-    return [...this.#doubts.values()].map((doubt) => ({ ...doubt }))
+  list(now: number): Doubt[] {
+    const silent = this.#overdue().filter((host) => !this.#doubts.has(host))
+    return [...this.#doubts.values(), ...silent.map((host): Doubt => ({ host, why: 'silent', since: now }))]
+      .map((doubt) => ({ ...doubt }))
   }
 
   /**
@@ -98,14 +119,19 @@ export class Coherence {
     /** For each host, the least serious doubt among its sessions. */
     const best = new Map<string, Finding>()
     for (const host of this.expected) best.set(host, { why: 'disconnected', count: 0 })
+    const inSync = new Map<string, Session[]>()
     for (const session of sessions) {
       const known = best.get(session.peer?.host ?? '')
       if (known === undefined) continue
       const why = doubtOf(session)
+      if (why === null) inSync.set(session.name, [...inSync.get(session.name) ?? [], session])
       if (order.indexOf(why) > order.indexOf(known.why)) Object.assign(known, { why, count: session.audit.open })
     }
     sessions.setAbsent(absentOf(best, sessions, ended?.peer))
     this.members?.amend(best)
+    const relays = this.members?.relays ?? null
+    this.#groups = relays === null ? [...inSync.values()] : relays.length > 0 ? [relays] : []
+    for (const host of this.#overdue()) if ((best.get(host)?.why ?? null) === null) best.set(host, { why: 'silent', count: 0 })
     const doubts = new Map<string, Doubt>()
     for (const [host, { why, count, since: began = now }] of best) {
       if (why === null) continue
@@ -113,9 +139,26 @@ export class Coherence {
       const since = before?.why === why ? before.since : began
       doubts.set(host, why === 'differs' ? { host, why, since, count } : { host, why, since })
     }
-    const was = this.coherent
+    const was = this.wasCoherent
     this.#doubts = doubts
-    return was !== this.coherent
+    return was !== this.wasCoherent
+  }
+
+  #isFresh(): boolean {
+    return this.#freshUntil === Infinity || this.monotonic() < this.#freshUntil
+  }
+
+  /** Returns the hosts that have fallen silent, although their sessions have not noticed yet. */
+  #overdue(): string[] {
+    const now = this.monotonic()
+    const hosts = new Set<string>()
+    this.#freshUntil = Infinity
+    for (const group of this.#groups) {
+      const silentAt = group.reduce((at, { heartbeat }) => Math.max(at, heartbeat.silentAt), -Infinity)
+      this.#freshUntil = Math.min(this.#freshUntil, silentAt)
+      if (now >= silentAt) { for (const { name } of group) hosts.add(name) }
+    }
+    return [...hosts]
   }
 }
 

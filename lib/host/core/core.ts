@@ -55,7 +55,7 @@ export class Core extends Emitter<PeerEvents> {
   readonly membership: Membership | undefined
   /** Replaced, never modified, so that a reader can detach while the list is iterated. */
   private readers: readonly CoreSubscriber[] = []
-  private readonly coherence = new Coherence()
+  private readonly coherence = new Coherence(() => this.time.now())
   /** Null until the first call of `settled`. */
   private ackWaiter: AckWaiter | null = null
   private readonly streams: Streams
@@ -120,7 +120,7 @@ export class Core extends Emitter<PeerEvents> {
 
   /** The expected hosts that keep `coherent` false, each with the reason and its start time. */
   doubts(): Doubt[] {
-    return this.coherence.list()
+    return this.coherence.list(this.clock())
   }
 
   /**
@@ -411,7 +411,7 @@ export class Core extends Emitter<PeerEvents> {
 
   private review(ended: Session | null = null): void {
     if (!this.coherence.review(this.replica.sessions, this.clock(), ended)) return
-    if (this.coherent) this.notify('coherent')
+    if (this.coherence.wasCoherent) this.notify('coherent')
     else this.notify('incoherent', this.doubts())
   }
 

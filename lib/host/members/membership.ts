@@ -135,6 +135,10 @@ export class Membership implements MemberDoubts {
     }
   }
 
+  get relays(): Session[] | null {
+    return this.expectsAll && !this.isClosed ? [...this.#links].flatMap((link) => (link.isInSync ? [link.session] : [])) : null
+  }
+
   /** A node expects an address until a host has answered there. */
   #isThere(hostOrUri: string): boolean {
     const state = this.list.stateOf(hostOrUri)

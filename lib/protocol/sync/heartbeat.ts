@@ -64,7 +64,7 @@ export class Heartbeat {
    * has not noticed that silence, because it reads its sockets before it checks timeouts.
    */
   hear(now: number): boolean {
-    const wasSilent = this.silent || now >= this.heardAt + this.#silenceMs
+    const wasSilent = this.silent || now >= this.silentAt
     this.heardAt = now
     this.silent = false
     return wasSilent
@@ -88,7 +88,7 @@ export class Heartbeat {
    * that no frame waits to be sent.
    */
   checkTimeouts(now: number, isIdle: boolean): boolean {
-    if (!this.silent && now >= this.heardAt + this.#silenceMs) {
+    if (!this.silent && now >= this.silentAt) {
       this.silent = true
       this.#silentFrom = this.sentAt
       this.extension?.silence()
@@ -99,7 +99,12 @@ export class Heartbeat {
 
   /** When the next timeout is due, unless a frame arrives before. */
   get deadlineAt(): number {
-    return Math.min(this.helloAt, this.heardAt + this.limits.timeoutMs, this.silent ? Infinity : this.heardAt + this.#silenceMs)
+    return Math.min(this.helloAt, this.heardAt + this.limits.timeoutMs, this.silent ? Infinity : this.silentAt)
+  }
+
+  /** When the peer counts as silent, unless a frame arrives before. */
+  get silentAt(): number {
+    return this.heardAt + this.#silenceMs
   }
 
   take({ sentAt, echo, held }: { sentAt: number; echo: number; held: number }, now: number): void {

@@ -164,6 +164,29 @@ test('reads pending frames before it checks timeouts when the process was paused
   t.end()
 })
 
+for (const expect of [['β', 'γ'], 'all'] as const) {
+  test(`is in doubt in the first turn after a pause, before it has read a frame (expect: ${String(expect)})`, (t) => {
+    const clock = new Clock()
+    let pausedMs = 0
+    const time: Time = {
+      now: () => clock.now() + pausedMs,
+      soon: (run) => clock.soon(run),
+      after: (ms, run) => clock.after(ms, run)
+    }
+    const store = storeAt(clock, 'α', { time, expect })
+    for (const host of ['β', 'γ']) link(store, storeAt(clock, host, { expect: 'all' }))
+    clock.run(3_000)
+    pausedMs = 5_000
+    t.ok(store.coherent, 'a short pause is no silence')
+    pausedMs = 12_000
+    t.deepEqual(store.counter('calls').read(), { coherent: false, value: 0 })
+    t.deepEqual(store.doubts().map(({ host, why }) => `${host} ${why}`), ['β silent', 'γ silent'])
+    clock.run(10_000)
+    t.ok(store.coherent, 'the peers answer')
+    t.end()
+  })
+}
+
 test('keeps idle stores coherent by pings', (t) => {
   const clock = new Clock()
   const [a, b] = storesAt(clock, 'α', 'β')
