@@ -6,9 +6,9 @@ import { flag } from '../common/flags.js'
 import type { Row } from '../http/routes/status.js'
 import type { Terminal } from '../common/terminal.js'
 import { begin, reads, printDoubts, type AskFlags, type Coherent } from './shared.js'
-import { partsOf } from './name-parts.js'
+import { partsOf, topOf } from './name-parts.js'
 
-export type ListFlags = AskFlags & { kind?: string; csv?: boolean; prefix?: string }
+export type ListFlags = AskFlags & { kind?: string; csv?: boolean; prefix?: string; top?: number }
 
 /** How a command shows a name. */
 type Shown<Item> = {
@@ -26,11 +26,12 @@ export function lists(command: Command): Command {
 }
 
 /**
- * Prints the names that contain `text`, sorted. Then prints the hosts whose changes may be missing.
+ * Prints the names that contain `text`, sorted by name, or with `top` by value. Then prints the
+ * hosts whose changes may be missing.
  */
 export async function list<Item extends object>(
   text: string | undefined,
-  { csv = false, prefix = '', ...flags }: ListFlags,
+  { csv = false, prefix = '', top, ...flags }: ListFlags,
   shown: Shown<Item>
 ): Promise<void> {
   // `--csv` overrides PULL_GOSSIP_JSON.
@@ -47,7 +48,7 @@ export async function list<Item extends object>(
   const onWait = (isWaiting: boolean): void => (
     isWaiting ? terminal.progress('the host does not answer; the list goes on once it runs again') : terminal.clear()
   )
-  for await (const answer of partsOf(client, query, onWait)) {
+  for await (const answer of top === undefined ? partsOf(client, query, onWait) : topOf(client, query, top)) {
     if (!answer.coherent) whole = answer
     for (const row of answer.rows) {
       // A host of an older version ignores the prefix, and returns all names.

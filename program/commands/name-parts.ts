@@ -57,6 +57,22 @@ export async function* partsOf(
   }
 }
 
+/**
+ * Yields the pages of the `count` highest counters.
+ *
+ * @throws Failure if the host is too old to sort by value.
+ */
+export async function* topOf(client: Asked, query: URLSearchParams, count: number): AsyncGenerator<Part> {
+  for (let left = count, cursor: string | null = ''; left > 0 && cursor !== null;) {
+    const path = `/names?${query}&order=value&descending=1&limit=${Math.min(left, rowsMax)}&cursor=${cursor}`
+    const part = await client.get(path) as Part & { next?: string | null }
+    if (part.next === undefined) throw new Failure('the host runs an older version, which cannot sort by value: update it.')
+    left -= part.rows.length
+    cursor = part.next
+    yield part
+  }
+}
+
 /** Yields all names of one kind that contain `text`, across pages. */
 export async function* namesOf(client: Asked, kind: string, text = ''): AsyncGenerator<string> {
   for await (const { rows } of partsOf(client, new URLSearchParams({ kind, search: text }), () => {}, 0)) {

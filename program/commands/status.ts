@@ -8,7 +8,7 @@ import { remedyOf } from '../../lib/journal/remedy.js'
 import type { NodePeer } from '../../lib/node/node.js'
 import type { Explanation } from '../../lib/host/store/explanation.js'
 import { exits } from '../common/failure.js'
-import { flag } from '../common/flags.js'
+import { flag, numberFlag } from '../common/flags.js'
 import { kinds } from '../common/kinds.js'
 import { shownSpan } from '../common/parse-time.js'
 import { groupPending } from '../common/pending.js'
@@ -22,9 +22,11 @@ export function factCommands(program: Command): void {
   lists(program.command('names [text]')).summary('the names, with their values')
     .description('Lists the names that contain the text, or all names, with their values.')
     .addOption(flag('--kind <kind>', `one of ${kinds.join(', ')}`))
+    .addOption(numberFlag('--top [count]', 'only the highest counters, the highest first').preset('10'))
     .addHelpText(
       'after',
       '\nExamples:\n  $ pull-gossip names\n  $ pull-gossip names calls/ --kind counter --json\n' +
+        '  $ pull-gossip names --prefix votes/ --top 3\n' +
         '  $ pull-gossip names --prefix calls/2030-01/ --kind counter --csv > january.csv'
     )
     .action((text: string | undefined, flags: ListFlags) => (

@@ -57,9 +57,6 @@ export const settleMsMax = 20_000
 /** Changes that a stream reads before it yields to the event loop. */
 export const sliceChanges = 500
 
-/** How long the directory sorts names before it yields to the event loop. */
-export const sliceMs = 2
-
 /** Time between two updates of the page. */
 export const viewMs = 250
 

@@ -4,7 +4,6 @@
 import { limits, type Limits } from '../../base/limits.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
-import type { Name, Names } from '../../protocol/log/names.js'
 import { viewOf, type ChangeView } from './change-view.js'
 import type { Core } from './core.js'
 import type { SessionStream } from './session-stream.js'
@@ -12,15 +11,6 @@ import type { SessionStream } from './session-stream.js'
 /** Null without a journal. `failure` is set while it cannot be written. */
 export function journalOf(core: Core): { failure: Error | null } | null {
   return core.replica.writer
-}
-
-/** All names in the log, also expired ones. */
-export function namesOf(core: Core): Names {
-  return core.replica.log.names
-}
-
-export function isLive(core: Core, name: Name): boolean {
-  return core.replica.lifetimes.isLive(name)
 }
 
 export function authorsOf(core: Core): { own: Author; all: Iterable<Author>; moves: number } {

@@ -184,17 +184,22 @@ export const table = {
         search: text('A part of the name, in any letter case.'),
         prefix: text(),
         kind: oneOf(kinds, 'Only names of this kind.'),
+        order: oneOf(['name', 'value'], 'By value lists only counters, and takes no offset and no after.'),
+        descending: truth('Whether the highest come first.'),
+        cursor: text('The "next" of an earlier answer.'),
         offset: whole('The rows to skip.'),
         limit: { ...whole(), default: 100, maximum: rowsMax },
         after: text('Start after this name.'),
         afterKind: oneOf(kinds, 'The kind of that name.')
       },
-      answer: answerOf({
-        total: whole('All names.'),
-        found: whole('The names that match.'),
-        offset: whole(),
-        rows: arrayOf(ref('Row'))
-      })
+      answer: answerOf(
+        { rows: arrayOf(ref('Row')), next: textOrNull('The cursor of the following page; null if none follows.') },
+        {
+          total: whole('All names. The order by value omits it, like found and offset.'),
+          found: whole('The names that match.'),
+          offset: whole()
+        }
+      )
     },
     delete: {
       id: 'deleteNames',

@@ -12,6 +12,7 @@ import { busRoutes } from './bus.js'
 import { deleteNamesRoute } from './deletion.js'
 import { eventRoute } from './events.js'
 import { expiringRoutes } from './expiring.js'
+import { namesRoute } from './names.js'
 import { factRoutes } from './status.js'
 import { membersRoute } from './members.js'
 import { metricsRoute } from './metrics.js'
@@ -33,6 +34,7 @@ export function routesOf(watch: Watch): Route[] {
     probeRoute(watch.node),
     deleteNamesRoute(watch.node.store),
     ...factRoutes(watch),
+    namesRoute(watch),
     ...valueRoutes(watch.node.store),
     ...addedRoutes(watch.node.store),
     ...expiringRoutes(watch.node.store),

@@ -1,5 +1,5 @@
 /**
- * Serves the state of a host: `/mode`, `/health`, `/stats`, `/peers`, `/names` and `/explain/NAME`.
+ * Serves the state of a host: `/mode`, `/health`, `/stats`, `/peers` and `/explain/NAME`.
  */
 import { journalOf } from '../../../lib/host/core/inspect.js'
 import type { Doubt } from '../../../lib/host/core/coherence.js'
@@ -9,16 +9,15 @@ import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } fr
 import type { Until } from '../../../lib/host/store/handles/handle.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { reasonOf } from '../../common/link-failure.js'
-import { rowsMax, shownMax } from '../../common/limits.js'
-import { kinds, type KindName } from '../../common/kinds.js'
+import { shownMax } from '../../common/limits.js'
+import type { KindName } from '../../common/kinds.js'
 import { refusalsOf } from '../../common/refusal-advice.js'
 import { version } from '../../common/version.js'
-import { atPath, checkReading, nameIn, type Answer, type Request, type Route } from '../answer.js'
+import { atPath, checkReading, nameIn, type Answer, type Route } from '../answer.js'
 import { defaultSpanMs } from './added-kinds.js'
-import { doubted, expiryOf, reading } from './reading.js'
+import { expiryOf, reading } from './reading.js'
 import { peersOf } from '../state/traffic.js'
 import { isClosed, journalFault } from './probes.js'
-import { Query } from '../query.js'
 import type { Watch } from '../state/host-state.js'
 
 /**
@@ -51,7 +50,6 @@ export function factRoutes(watch: Watch): Route[] {
       json: { host: node.host, version, journal: journalOf(node.core) !== null, ...store.statistics() }
     })),
     atPath('peers', () => ({ json: { ...reading(store, node.host, peersOf(node)), listening: node.info() } })),
-    atPath('names', async (request) => ({ json: await names(watch, request) }), ['DELETE']),
     (request) => {
       const name = nameIn(request, 'explain')
       if (name === null) return null
@@ -93,25 +91,6 @@ function health({ node, since, journalless }: Watch): Answer {
     ...(unwritable === null ? {} : { unwritable })
   }
   return { status: coherent ? 200 : 503, json }
-}
-
-/**
- * Returns one page of the matching names with their values. The page starts at `offset`, or after
- * the name `after`.
- */
-async function names(watch: Watch, request: Request): Promise<object> {
-  const { directory, node } = watch
-  const query = new Query(request.query, ['search', 'prefix', 'kind', 'offset', 'limit', 'after', 'afterKind'])
-  const search = { text: query.text('search') ?? '', kind: query.one('kind', kinds), isServer: request.isServer }
-  const [after, afterKind] = [query.text('after'), query.one('afterKind', kinds)]
-  const [offset, limit] = [query.whole('offset', 0, Number.MAX_SAFE_INTEGER), query.whole('limit', 100, rowsMax)]
-  const found = await directory.find(search)
-  const [from, to] = found.rangeOf(query.text('prefix') ?? '')
-  const first = after === null ? from + offset : Math.min(to, Math.max(from, found.offsetAfter(after, afterKind)))
-  const rows = found.slice(first, Math.max(0, Math.min(limit, to - first))).map((title) => (
-    rowOf(node.store, title.kind, title.text, () => directory.spansOf(title.text))
-  ))
-  return { total: directory.size, found: to - from, offset: first - from, rows, ...doubted(node.store) }
 }
 
 /** How lists show a value of each kind. */

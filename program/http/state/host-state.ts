@@ -13,7 +13,7 @@ import type { ChangeView } from '../../../lib/host/core/change-view.js'
 import { hostsMax, tailMax } from '../../common/limits.js'
 import type { Expiry } from '../../host/certificates.js'
 import { DepartedAuthors } from './departed.js'
-import { Directory } from './name-index.js'
+import { Directory } from './directory.js'
 import { Heard } from './bus-buffer.js'
 import { News } from './news.js'
 import { Traffic } from './traffic.js'
@@ -81,10 +81,9 @@ export class Watch {
   /** The index of names. The first access builds it. */
   get directory(): Directory {
     if (this.names !== null) return this.names
-    const names = new Directory(this.node)
+    const names = new Directory(this.node.store)
     this.names = names
     this.node.store.on('change', (change, from) => {
-      names.add(change.kind, change.name)
       this.meet(change.host)
       if (!isServerName(change.name)) this.note(change, from)
     })

@@ -4,72 +4,70 @@
 import test from 'tape'
 import { createStore, link, type Store } from '../../../index.js'
 import { rowOf } from '../../../program/http/routes/status.js'
-import { createNode } from '../../../lib/node/create.js'
-import { Directory } from '../../../program/http/state/name-index.js'
-import { SortedNames } from '../../../program/http/state/sorted-names.js'
-import { Names } from '../../../lib/protocol/log/names.js'
+import { Directory } from '../../../program/http/state/directory.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Clock } from '../../support/clock.js'
 
-test('names stay in order while some come and others go', (t) => {
+const everything = { text: '', kind: null, isServer: true }
+
+test('names stay in order while some come and others go', async (t) => {
   const chance = new Chance(Number(process.env['SEED'] ?? 1))
-  const table = new Names([1, 2])
-  const [names, plain] = [new SortedNames(table), new Set<string>()]
-  const title = (): { kind: string; text: string } => ({
+  const store = createStore({ host: 'α' })
+  const [directory, plain] = [new Directory(store), new Set<string>()]
+  const title = (): { kind: string; name: string } => ({
     kind: ['counter', 'set'][chance.whole(0, 1)] ?? '',
-    text: `n${chance.whole(0, 2_999)}`
+    name: `n${chance.whole(0, 999)}`
   })
-  for (let i = 0; i < 20_000; i += 1) {
+  for (let i = 0; i < 6_000; i += 1) {
     const one = title()
-    const held = table.find(one.kind, one.text)
     // More come than go at first, and fewer in the end.
-    if (chance.whole(0, 19_999) > i) {
-      names.add(held ?? table.add(one.kind, one.text))
-      plain.add(`${one.text} ${one.kind}`)
-    } else if (held !== undefined) {
-      names.delete(held)
-      table.remove(held)
-      table.release()
-      plain.delete(`${one.text} ${one.kind}`)
+    if (chance.whole(0, 5_999) > i) {
+      if (one.kind === 'set') store.set(one.name).add('x')
+      else store.counter(one.name).increment()
+      plain.add(`${one.name} ${one.kind}`)
+    } else if (plain.delete(`${one.name} ${one.kind}`)) store.delete(one)
+    if (i % 300 > 0) continue
+    const [after, descending, text] = [title(), chance.whole(0, 1) === 1, ['', '1'][chance.whole(0, 1)] ?? '']
+    const prefix = after.name.slice(0, chance.whole(0, 2))
+    const all = [...plain].sort().filter((key) => key.startsWith(prefix) && key.includes(text))
+    if (descending) all.reverse()
+    const rest = all.filter((key) => (descending ? key < `${after.name} ${after.kind}` : key > `${after.name} ${after.kind}`))
+    const offset = all.length - rest.length
+    for (const start of [{ after, offset: 0 }, { offset }]) {
+      const listed = await directory.list({ ...everything, text }, { prefix, descending, limit: 300, ...start })
+      t.deepEqual(
+        [
+          directory.size,
+          listed.found,
+          listed.offset,
+          listed.names.map(({ name, kind }) => `${name} ${kind}`),
+          listed.next !== null
+        ],
+        [plain.size, all.length, offset, rest.slice(0, 300), rest.length > 300]
+      )
     }
-    if (i % 1_000 > 0) continue
-    const all = [...plain].sort()
-    if (names.size !== all.length) t.fail(`${names.size} names of ${all.length}`)
-    t.deepEqual(names.slice(0, all.length).map(({ text, kind }) => `${text} ${kind}`), all)
-    const { text, kind } = title()
-    const [offset, behind] = [names.offsetAfter(text, kind), names.offsetAfter(text, null)]
-    t.deepEqual(
-      names.slice(offset, 3).map((next) => `${next.text} ${next.kind}`),
-      all.filter((key) => key > `${text} ${kind}`).slice(0, 3)
-    )
-    t.equal(behind, all.filter((key) => key <= `${text} \uffff`).length)
-    const prefix = text.slice(0, 3)
-    const [from, to] = names.rangeOf(prefix)
-    t.deepEqual(
-      [names.slice(from, to - from).length, from],
-      [all.filter((key) => key.startsWith(prefix)).length, all.filter((key) => key < prefix).length]
-    )
   }
-  t.end()
 })
 
-test('updates a search with names that are added or expire while it is built', async (t) => {
-  const node = createNode({ host: 'α' })
-  t.teardown(() => node.close())
-  for (let i = 0; i < 2_000; i += 1) node.store.counter(`old/${i}`).increment()
-  const directory = new Directory(node)
-  t.ok(directory.size < 2_000, 'others have their turn before all are sorted')
-  node.store.on('change', ({ kind, name }) => directory.add(kind, name))
-  const [all, found] = [directory.find({ text: '', kind: null }), directory.find({ text: 'NEW', kind: 'counter' })]
+test('updates a search with names that are added while it is built', async (t) => {
+  const store = createStore({ host: 'α' })
+  for (let i = 0; i < 8_000; i += 1) store.counter(`old/${i}`).increment()
+  const directory = new Directory(store)
+  t.ok(directory.size < 8_000, 'others have their turn before all are sorted')
+  const search = (): ReturnType<Directory['list']> => (
+    directory.list({ ...everything, text: 'NEW', kind: 'counter' }, { prefix: '', offset: 0, limit: 2 })
+  )
+  const first = search()
   for (let i = 0; i < 100; i += 1) {
-    node.store.counter(`new/${i}`).increment()
+    store.counter(`new/${i}`).increment()
     await new Promise((resolve) => setImmediate(resolve))
   }
-  const [names, some] = await Promise.all([all, found])
-  t.deepEqual([names.size, some.size, directory.sizes()], [2_100, 100, [['counter', 2_100]]])
-  node.store.set('new/set').add('x')
-  node.store.counter('brand new').increment()
-  t.deepEqual([names.size, some.size, some.slice(0, 2).map(({ text }) => text)], [2_102, 101, ['brand new', 'new/0']])
+  await first
+  t.deepEqual([(await search()).found, directory.sizes()], [100, [['counter', 8_100]]])
+  store.set('new/set').add('x')
+  store.counter('brand new').increment()
+  const { found, names } = await search()
+  t.deepEqual([directory.size, found, names.map(({ name }) => name)], [8_102, 101, ['brand new', 'new/0']])
 })
 
 test('lists the same rows at two hosts, whatever the order of arrival', (t) => {

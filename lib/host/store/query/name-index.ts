@@ -33,10 +33,15 @@ export type Range = {
   after?: Named | null
 }
 
+/** Some names of the index. `rows` is complete once `whole` resolves. */
+export type Subset = { rows: SortedRows; whole: Promise<void>; end(): void }
+
 /** Called for a touched name. `added` is 1 if it has got a value, and -1 if it has lost it. */
 export type IndexListener = (name: Name, added: number) => void
 
 export class NameIndex implements NameReader, RowKeys {
+  /** The rows of all indexed names. Only this class changes them. */
+  readonly all = new SortedRows(this)
   /** The number of names of each kind. */
   readonly sizes = new Map<string, number>()
   /** Rises whenever a name is added or removed. */
@@ -46,11 +51,11 @@ export class NameIndex implements NameReader, RowKeys {
   /** Each is called once, and removed, when the next scan has ended. */
   readonly waiting = new Set<() => void>()
   readonly #names: Names
-  readonly #sorted = new SortedRows(this)
+  readonly #subsets = new Map<SortedRows, (key: Named) => boolean>()
   readonly #scopes = new Scopes()
   /** The state of each row, by block. */
   readonly #states: (Uint8Array | undefined)[] = []
-  /** The rows of each window. The first is the one in `#sorted`. */
+  /** The rows of each window. The first is the one in `all`. */
   readonly #periods = new Map<string, number[]>()
   /** The kinds whose names in the log differ from the user's names. */
   readonly #titled: readonly string[]
@@ -91,15 +96,19 @@ export class NameIndex implements NameReader, RowKeys {
    * Yields the rows of a range in order, a few hundred at a time. The caller may pause between two
    * runs. A name that has just expired may still be among them.
    */
-  *runs({ prefix, descending = false, after = null }: Range): Generator<number[], void, undefined> {
-    let [from, to] = [{ name: prefix, kind: '' }, endOf(prefix)]
-    if (after !== null && descending && (to === null || byName(after, to) < 0)) to = after
-    if (after !== null && !descending && byName(after, from) >= 0) from = { name: after.name, kind: `${after.kind}\0` }
+  *runs(range: Range): Generator<number[], void, undefined> {
     this.feed.flush()
-    for (const run of this.#sorted.runs(from, to, descending)) {
+    for (const run of this.all.runs(...boundsOf(range), range.descending === true)) {
       yield run
       this.feed.flush()
     }
+  }
+
+  /** Collects the indexed names that pass a test, in slices, and keeps them current until `end`. */
+  subset(fits: (key: Named) => boolean): Subset {
+    const rows = new SortedRows(this)
+    this.#subsets.set(rows, fits)
+    return { rows, whole: this.slicer.run(this.#fill(rows, fits)), end: () => void this.#subsets.delete(rows) }
   }
 
   /** Whether a row has a value, and that kind. A null kind stands for all. */
@@ -162,6 +171,17 @@ export class NameIndex implements NameReader, RowKeys {
     for (const wake of waiting) wake()
   }
 
+  *#fill(rows: SortedRows, fits: (key: Named) => boolean): Work {
+    for (const run of this.runs({ prefix: '' })) {
+      const { size } = rows
+      for (const row of run) {
+        const key = this.keyOf(row)
+        if (fits(key)) rows.add(row, key)
+      }
+      yield 1 + (run.length >> 1) + 2 * (rows.size - size)
+    }
+  }
+
   /** Adds or removes a name as needed, and returns its new state. */
   #update(name: Name, before: number): number {
     const state = this.#judge(name)
@@ -193,7 +213,7 @@ export class NameIndex implements NameReader, RowKeys {
       if (this.#periods.get(id)?.push(row) !== undefined) return
       this.#periods.set(id, [row])
     }
-    this.#sorted.add(row, key)
+    this.#insert(row, key)
     this.#count(key.kind, 1)
   }
 
@@ -201,14 +221,20 @@ export class NameIndex implements NameReader, RowKeys {
     const key = this.keyOf(row)
     const id = keyOf(key.kind, key.name)
     const others = this.#periods.get(id)?.filter((one) => one !== row) ?? []
-    this.#sorted.delete(key)
+    this.all.delete(key)
+    for (const [rows, fits] of this.#subsets) if (fits(key)) rows.delete(key)
     if (others[0] === undefined) {
       this.#periods.delete(id)
       this.#count(key.kind, -1)
     } else {
       this.#periods.set(id, others)
-      this.#sorted.add(others[0], key)
+      this.#insert(others[0], key)
     }
+  }
+
+  #insert(row: number, key: Named): void {
+    this.all.add(row, key)
+    for (const [rows, fits] of this.#subsets) if (fits(key)) rows.add(row, key)
   }
 
   #count(kind: string, added: number): void {
@@ -225,6 +251,14 @@ export class NameIndex implements NameReader, RowKeys {
   #blockOf(row: number): NameBlock {
     return this.#names.blocks[row >> blockBits] as NameBlock
   }
+}
+
+/** The first key of a range, and the first key after it; null for the end of all names. */
+export function boundsOf({ prefix, descending = false, after = null }: Range): [from: Named, to: Named | null] {
+  const [from, to] = [{ name: prefix, kind: '' }, endOf(prefix)]
+  if (after === null) return [from, to]
+  if (descending) return [from, to === null || byName(after, to) < 0 ? after : to]
+  return [byName(after, from) < 0 ? from : { name: after.name, kind: `${after.kind}\0` }, to]
 }
 
 /** The first key after all names with a prefix; null if there is none. */

@@ -21,26 +21,50 @@ export interface RowKeys {
 }
 
 export class SortedRows {
+  size = 0
   /** Only the first chunk may be empty. */
   readonly #chunks: Chunk[] = [{ from: { name: '', kind: '' }, rows: [] }]
 
   constructor(private readonly keys: RowKeys) {}
 
-  /** No row with that key may be present. */
+  /** Adds a row, unless it is present. No other row may have its key. */
   add(row: number, key: Named): void {
     const { at, rows, index } = this.#find(key)
+    if (rows[index] === row) return
     rows.splice(index, 0, row)
+    this.size += 1
     if (rows.length <= chunkMax) return
     const [lower, upper] = [rows.slice(0, chunkMax / 2), rows.slice(chunkMax / 2)]
     const { from } = this.#chunks[at] as Chunk
     this.#chunks.splice(at, 1, { from, rows: lower }, { from: this.keys.keyOf(upper[0] as number), rows: upper })
   }
 
-  /** A row with that key must be present. */
+  /** Deletes the row with a key, if there is one. */
   delete(key: Named): void {
     const { at, rows, index } = this.#find(key)
+    const row = rows[index]
+    if (row === undefined || this.keys.compare(row, key) !== 0) return
     rows.splice(index, 1)
+    this.size -= 1
     if (rows.length === 0 && at > 0) this.#chunks.splice(at, 1)
+  }
+
+  /** The number of rows that sort before a key. */
+  countBefore(key: Named): number {
+    const { at, index } = this.#find(key)
+    return this.#chunks.slice(0, at).reduce((sum, { rows }) => sum + rows.length, index)
+  }
+
+  /** Returns up to `count` rows, from an offset on. */
+  slice(offset: number, count: number): number[] {
+    const found: number[] = []
+    let before = 0
+    for (const { rows } of this.#chunks) {
+      if (found.length === count) break
+      if (before + rows.length > offset) found.push(...rows.slice(Math.max(0, offset - before), offset + count - before))
+      before += rows.length
+    }
+    return found
   }
 
   /**

@@ -1,0 +1,65 @@
+/**
+ * Serves `GET /names`: a page of names with their values, sorted by name or by value.
+ */
+import { positionOf, type Position, type Selection } from '../../../lib/base/query.js'
+import { catalogOf } from '../../../lib/host/store/query/catalog.js'
+import { LiveQuery } from '../../../lib/host/store/query/live-query.js'
+import { rankedSource } from '../../../lib/host/store/query/sources.js'
+import type { Store } from '../../../lib/host/store/store.js'
+import { kinds } from '../../common/kinds.js'
+import { rowsMax } from '../../common/limits.js'
+import { atPath, Refusal, type Request, type Route } from '../answer.js'
+import { Query } from '../query.js'
+import { matcherOf, type Search } from '../state/directory.js'
+import type { Watch } from '../state/host-state.js'
+import { doubted } from './reading.js'
+import { rowOf, type Row } from './status.js'
+
+/** One page. The order by value has no `total`, `found` and `offset`. */
+export type NamesAnswer = { total?: number; found?: number; offset?: number; rows: Row[]; next: string | null }
+
+const parameters = ['search', 'prefix', 'kind', 'order', 'descending', 'limit', 'cursor', 'offset', 'after', 'afterKind']
+
+export function namesRoute(watch: Watch): Route {
+  return atPath('names', async (request) => ({ json: { ...await names(watch, request), ...doubted(watch.node.store) } }), [
+    'DELETE'
+  ])
+}
+
+async function names(watch: Watch, request: Request): Promise<NamesAnswer> {
+  const { store } = watch.node
+  const query = new Query(request.query, parameters)
+  const search = { text: query.text('search') ?? '', kind: query.one('kind', kinds), isServer: request.isServer }
+  const isByValue = query.one('order', ['name', 'value']) === 'value'
+  const [prefix, descending] = [query.text('prefix') ?? '', query.flag('descending')]
+  const [offset, limit] = [query.whole('offset', 0, Number.MAX_SAFE_INTEGER), query.whole('limit', 100, rowsMax)]
+  const [name, kind] = [query.text('after'), query.one('afterKind', kinds)]
+  const cursor = cursorIn(query, isByValue)
+  if ((isByValue || cursor !== null) && (offset > 0 || name !== null)) {
+    throw new Refusal(400, `${isByValue ? 'order=value' : 'cursor'} takes no offset and no after: pass "next" as cursor.`)
+  }
+  if (isByValue) return ranked(store, search, { prefix, kind: 'counter', isByValue, descending, limit, after: cursor })
+  // Without a kind, `after` skips the name in all kinds. Kinds are ASCII.
+  const after = name === null ? cursor : { name, kind: kind ?? (descending ? '' : '\uffff') }
+  const { directory } = watch
+  const { names: found, next, ...counts } = await directory.list(search, { prefix, descending, after, offset, limit })
+  return { total: directory.size, ...counts, rows: found.map((one) => rowOf(store, one.kind, one.name, one.spansOf)), next }
+}
+
+async function ranked(store: Store, search: Search, selection: Selection): Promise<NamesAnswer> {
+  const { text, kind, isServer } = search
+  if (kind !== null && kind !== 'counter') throw new Refusal(400, `order=value sorts only the kind counter, not ${kind}.`)
+  const matches = matcherOf(search)
+  const filter = { key: JSON.stringify([text, isServer]), fits: (name: string) => matches({ kind: 'counter', name }) }
+  const source = rankedSource(catalogOf(store).guestRankings, selection, filter)
+  const { rows, next } = await new LiveQuery(store, selection, source).ready()
+  return { rows: rows.map(({ name }) => rowOf(store, 'counter', name)), next }
+}
+
+/** An empty cursor asks for the first page. */
+function cursorIn(query: Query, isByValue: boolean): Position | null {
+  const cursor = query.text('cursor') ?? ''
+  const position = cursor === '' ? null : positionOf(cursor, isByValue)
+  if (position !== undefined) return position
+  throw new Refusal(400, 'cursor must be the "next" of an earlier answer with the same order.', 'ERR_OPTION')
+}
