@@ -4,14 +4,14 @@
  * Each increment has its own digit of a counter, in base 4. So a value shows how often each write
  * has counted.
  */
+import { Edits, sharedSet, type Tracked } from './edits.js'
 import { World, type Page, type Server } from './world.js'
 import type { Storage } from './storage.js'
 
-/** `mayBeLost`: the page was told that the write is unsure, or lost it with its memory. */
-type Increment = { name: string; amount: number; mayBeLost: boolean; isRefusalTold: boolean }
+type Increment = Tracked & { name: string; amount: number; isRefusalTold: boolean }
 
-/** `open` has the increments that were made since the page last had nothing pending. */
-type Tab = { page: Page; storage: Storage | undefined; open: Increment[] }
+/** `open` has the writes that were made since the page last had nothing pending. */
+type Tab = { page: Page; storage: Storage | undefined; open: Tracked[] }
 
 const digits = 24
 const names = ['n0', 'n1', 'n2', 'forbidden']
@@ -24,6 +24,7 @@ class History {
   readonly faults: string[] = []
   readonly world: World
   readonly increments: Increment[] = []
+  readonly edits: Edits
   readonly tabs: Tab[]
   /** The last write of the register, if it must win; when any was made. */
   title: number | null = null
@@ -39,13 +40,15 @@ class History {
   constructor(seed: number) {
     const world = this.world = new World(seed)
     const { chance } = world
+    this.edits = new Edits(world)
     this.hasJournals = chance.odds(0.7)
     this.hasSmallTable = chance.odds(0.3)
     this.canFreeze = chance.odds(0.7)
     const options = {
       limits: { clientAmountMax: 4 ** digits, visitsMax: this.hasSmallTable ? 1 : 1_000 },
       authorize: ({ host }: { host: string }) =>
-        host !== 'client' || { write: ({ name }: { name: string }) => name !== 'forbidden' }
+        host !== 'client' ||
+        { write: ({ name }: { name: string }) => name !== 'forbidden', sets: true, expire: true, delete: true }
     }
     for (const host of ['a', 'b', 'c'].slice(0, chance.whole(1, 3)))
       world.server(host, options, this.hasJournals || chance.odds(0.5))
@@ -67,25 +70,28 @@ class History {
     page.client.on('error', (error) => {
       if ((error as { code?: string }).code !== 'ERR_DISK') this.faults.push(String(error))
     })
-    page.client.on('refused', (write) => {
+    page.client.on('refused', (write, code) => {
       for (const one of find(write)) one.isRefusalTold = true
+      if (write.name !== 'forbidden') this.faults.push(`${JSON.stringify(write)} was refused with ${code}`)
     })
     page.client.on('unsure', (writes) => {
-      for (const one of writes.flatMap(find)) one.mayBeLost = true
+      for (const one of writes.flatMap((write) => [...find(write), ...this.edits.find(write)])) one.mayBeLost = true
       if (!this.hasSmallTable && !this.hasLostMemory && !this.hasSkippedDay)
         this.faults.push('a write is unsure without a reason')
     })
     for (const name of names) page.client.counter(name).subscribe(() => this.checkShown(tab, name))
     page.watch(page.client.register('title'))
+    page.watch(page.client.set(sharedSet))
     page.client.here('room/', 1)
     return tab
   }
 
-  /** With one server, a page never shows a write twice. */
+  /** With one server, a page never shows a write twice, nor more than all writes together. */
   checkShown({ page }: Tab, name: string): void {
     const { value } = page.client.counter(name)
     if (this.world.servers.length > 1) return
-    if (this.increments.some((one) => one.name === name && timesOf(value, one) > 1))
+    const made = this.increments.filter((one) => one.name === name)
+    if (value > made.reduce((sum, { amount }) => sum + amount, 0) || made.some((one) => timesOf(value, one) > 1))
       this.faults.push(`a page shows a write of ${name} twice`)
   }
 
@@ -119,6 +125,7 @@ class History {
     // A page that has just opened may be closed before its database is open.
     const isKept = tab.storage?.fails === 'never' && how !== 'crash' &&
       this.world.clock.now() > (this.openedAt.get(tab) ?? 0) + 200
+    if (tab.storage !== undefined) this.edits.endScript(tab.page.client)
     if (how === 'crash') tab.page.crash()
     else await tab.page.hide(how, ...Array.from({ length: chance.whole(0, 2) }, () => () => this.increment(tab)))
     if (!isKept && (how !== 'frozen' || tab.storage !== undefined)) this.lose(tab)
@@ -175,7 +182,8 @@ class History {
     const x = chance.next()
     if (tab.page.state !== 'running') {
       if (x < 0.5) this.comeBack(index)
-    } else if (x < 0.45) this.increment(tab)
+    } else if (x < 0.25) this.increment(tab)
+    else if (x < 0.48) { for (let i = chance.whole(1, 3); i > 0; i -= 1) tab.open.push(this.edits.write(tab.page.client)) }
     else if (x < 0.55) this.writeTitle(tab)
     else if (x < 0.65) await this.leave(tab)
     else if (x < 0.85) this.disturbLink(tab)
@@ -186,7 +194,9 @@ class History {
       this.hasSkippedDay = true
     }
     await world.run(chance.pick([0, 2, 5, 10, 20, 50, 300, 2_000]))
+    this.edits.undo()
     for (const one of this.tabs) {
+      if (one.page.state === 'running') { for (const name of names) this.checkShown(one, name) }
       // Just after a return from the cache, the writes that the page has left may not be on the disk.
       const isSteady = one.page.state === 'running' && world.clock.now() > (this.openedAt.get(one) ?? -Infinity) + 200
       if (isSteady && one.page.client.status.value.pending === 0) one.open = []
@@ -225,12 +235,14 @@ class History {
       if (isForbidden ? !one.isRefusalTold : times === 0)
         faults.push(`${one.amount} of ${one.name} was lost, and no page was told`)
     }
+    faults.push(...this.edits.faultsIn(server.node.store, mayLoseAny))
+    const tags = server.node.store.set(sharedSet).values().sort().join()
     const title = server.node.store.register('title').value
     if (this.title !== null && !mayLoseAny && title !== this.title)
       faults.push(`the title of ${JSON.stringify(title)} won over ${this.title}`)
     for (const { page: { client } } of this.tabs) {
       const isEqual = names.every((name) => client.counter(name).value === server.counter(name)) &&
-        client.register('title').value === title
+        client.register('title').value === title && client.set(sharedSet).value.toSorted().join() === tags
       if (!isEqual) faults.push('a page shows other values than the server')
     }
   }

@@ -1,5 +1,5 @@
 /**
- * Runs the stories of stories.ts, and plants bugs that they must find.
+ * Runs the stories of stories.ts and edit-stories.ts, and plants bugs that they must find.
  */
 import { isDeepStrictEqual } from 'node:util'
 import test from 'tape'
@@ -9,8 +9,12 @@ import { Writes } from '../../lib/client/server/writes.js'
 import { WriteOutbox } from '../../lib/client/page/outbox.js'
 import { PendingIndex } from '../../lib/client/page/pending.js'
 import { ServerClock } from '../../lib/client/page/server-clock.js'
+import { JournalWriter } from '../../lib/protocol/persistence/writer.js'
 import { Transactions } from '../../lib/protocol/persistence/transactions.js'
-import { stories, type Story } from './stories.js'
+import { editStories } from './edit-stories.js'
+import { stories as counterStories, type Story } from './stories.js'
+
+const stories = { ...counterStories, ...editStories }
 
 /** Replaces a method until the returned function is called. */
 function replace<Method>(
@@ -93,6 +97,23 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
     () => replace(ServerClock, 'stamp', ServerClock.prototype.stamp, (real) =>
       function(this: ServerClock, above) {
         return real.call(this, above)
+      })
+  ],
+  [
+    'the redo record lacks the cells of a write',
+    'keeps a deletion and the writes to a set whole when the server is killed while its journal is written',
+    () => replace(JournalWriter, 'commit', JournalWriter.prototype.commit, (real) =>
+      function(this: JournalWriter, key) {
+        real.call(this, key, null)
+      })
+  ],
+  [
+    'a deletion of a register is stamped on arrival',
+    'keeps a write to a register that follows its deletion, when both were made offline',
+    () => replace(Writes, 'apply', Writes.prototype.apply, (real) =>
+      function(this: Writes, write) {
+        if (Array.isArray(write) && write[0] === 'delete') this['store'].delete({ kind: write[3], name: write[1] })
+        else real.call(this, write)
       })
   ],
   [

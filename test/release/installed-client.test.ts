@@ -48,6 +48,25 @@ process.once('SIGINT', async () => {
 })
 `
 
+/** Makes each sort of write that 0.3.0 lacks, between two increments, and watches a set. */
+const editor = `
+import { createClient } from 'pull-gossip/client'
+import { WebSocket } from 'ws'
+const client = createClient({ connect: process.argv[2], WebSocket })
+const [counter, set, told] = [client.counter('m'), client.set('s'), []]
+client.on('refused', (_, code) => told.push(code)).on('backoff', () => told.push('backoff'))
+for (const handle of [counter, set]) handle.subscribe(() => {})
+counter.increment()
+set.add('e')
+client.delete({ kind: 'counter', name: 'm' })
+client.register('r').write(1, { expire: 'never' })
+counter.increment()
+await client.settled()
+await client.ready()
+console.log('edited', JSON.stringify([told, counter.value, set.value]))
+await client.close()
+`
+
 function start(t: Test, { folder }: Project, program: string, ...args: string[]): Process {
   const file = join(folder, `${program === server ? 'server' : 'clients'}-${process.pid}.mjs`)
   writeFileSync(file, program)
@@ -110,6 +129,8 @@ forEachRelease('a server', (released, version) => {
     if (hasClients) {
       const next = await count(t, today, url, made)
       t.deepEqual(next.shown, Array(4).fill(made + next.made), "today's clients show what was counted at both servers")
+      const [, edited] = await start(t, today, editor, url).says(/edited (.*)\n/)
+      t.equal(edited, JSON.stringify([Array(3).fill('ERR_VERSION'), 2, []]), 'only the newer sorts of writes are refused')
     } else if (listen === url) t.ok(await start(t, today, clients, '0', url).says(/ERR_VERSION/))
   })
 })
