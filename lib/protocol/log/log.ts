@@ -134,7 +134,7 @@ export class Log {
     from: Origin,
     old: Change | undefined
   ): Change {
-    // An overwrite may keep the old seq. Then `author.series` already has the right entry.
+    // An overwrite may keep the old seq. Changes with the same seq stay in order of arrival.
     const isReplacement = old !== undefined && old.seq !== seq
     if (!isReplacement || this.#replacements === replacementsMax) this.complete()
     this.end += 1
@@ -142,8 +142,10 @@ export class Log {
     if (old !== undefined) this.checksums?.take(old)
     cell.write(seq, expire, body, this.end, from)
     if (isReplacement) this.#replaced[this.#replacements++] = cell.row
-    else if (old !== undefined) this.arrivals.move(cell.row, this.end)
-    else {
+    else if (old !== undefined) {
+      this.arrivals.move(cell.row, this.end)
+      author.series.move(cell.row, seq)
+    } else {
       this.arrivals.add(cell.row, this.end)
       author.series.add(cell.row, seq)
     }

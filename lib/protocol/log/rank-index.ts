@@ -68,7 +68,10 @@ export class RankIndex<Change> {
     // If one counter is written repeatedly, its old entry is the last one, and is reused.
     if (rank > end && last?.rowAt(last.length - 1) === row) last.length -= 1
     else this.#entries += 1
-    if (rank <= end) return this.insert(row, rank)
+    if (rank <= end) {
+      this.removeEntry(row, rank)
+      return this.insert(row, rank)
+    }
     if (last === undefined || last.length === blockMax) {
       last = new Block()
       this.blocks.push(last)
@@ -127,9 +130,24 @@ export class RankIndex<Change> {
     return Math.max(0, countUpTo(rank, this.blocks.length, (i) => (this.blocks[i] as Block).rankAt(0)) - 1)
   }
 
+  /** A dropped change may come back into the same row, and its stale entry would then be live again. */
+  private removeEntry(row: number, rank: number): void {
+    for (let b = this.#blockOf(rank); b >= 0; b -= 1) {
+      const block = this.blocks[b] as Block
+      for (let i = block.indexOf(rank) - 1; i >= 0; i -= 1) {
+        if (block.rankAt(i) !== rank) return
+        if (block.rowAt(i) !== row) continue
+        block.remove(i)
+        this.#entries -= 1
+        if (block.length === 0) this.blocks.splice(b, 1)
+        return
+      }
+    }
+  }
+
   private insert(row: number, rank: number): void {
     const b = this.#blockOf(rank)
-    const block = this.blocks[b] as Block
+    const block = this.blocks[b] ??= new Block()
     block.insert(row, rank)
     if (block.length <= blockMax) return
     const upper = new Block()
@@ -199,6 +217,12 @@ class Block {
     ;(this.#rows ??= consecutive(this.#row, this.length)).splice(i, 0, row)
     ;(this.#ranks ??= consecutive(this.#rank, this.length)).splice(i, 0, rank)
     this.length += 1
+  }
+
+  remove(i: number): void {
+    ;(this.#rows ??= consecutive(this.#row, this.length)).splice(i, 1)
+    ;(this.#ranks ??= consecutive(this.#rank, this.length)).splice(i, 1)
+    this.length -= 1
   }
 
   /** Moves the entries of `next`, starting at index `from`, to the end of this block. */
