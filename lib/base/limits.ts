@@ -39,6 +39,13 @@ export interface Limits {
    * vector.
    */
   authorsMax: number
+  /** In a signed store: the authors of one identity. Each start without a journal that writes is one. */
+  livesMax: number
+  /**
+   * In a signed store: the identities that a host or a peer follows; with `follow: 'all'`, those that
+   * it blocks. They fit into one frame, and each costs about 60 bytes.
+   */
+  followsMax: number
   /**
    * Cells that a store holds. Removals may exceed it by an eighth. A cell with a short name takes
    * under 300 bytes.
@@ -52,7 +59,8 @@ export interface Limits {
   bytesMax: number
   /**
    * The share of `bytesMax` for one author: three quarters, so that a host that writes too much
-   * leaves room for others. Only `bytesMax` limits a peer that invents authors.
+   * leaves room for others. Only `bytesMax` limits a peer that invents authors. In a signed store it
+   * is the share of one identity, and 64 MiB by default.
    */
   authorBytesMax: number
   /** Bytes of a name in UTF-8. Names are kept in memory and sent with every change. */
@@ -287,6 +295,8 @@ export const limits: Readonly<Limits> = Object.freeze({
   batchMessages: 256,
   messagesMax: 4_096,
   authorsMax: 100_000,
+  livesMax: 4_000,
+  followsMax: 50_000,
   cellsMax: 4_000_000,
   bytesMax: 1_600 << 20,
   authorBytesMax: 1_200 << 20,

@@ -2,6 +2,7 @@
  * Creates nodes in Node.js, with TCP, Unix sockets, WebSockets and journals in folders.
  */
 import type { AnyEvents, EventMap } from '../host/bus/bus.js'
+import type { WithSigned } from '../host/core/signed-part.js'
 import { misuse } from '../base/errors.js'
 import { journalIn } from '../journal/index.js'
 import { tcp } from '../transport/tcp.js'
@@ -40,6 +41,6 @@ export const nodePlatform: Platform = {
  * @throws GossipError `ERR_OPTION` for an unknown or invalid option; `ERR_PEERS` if `connect`
  * exceeds `outboundMax`; `ERR_LOCKED`, `ERR_JOURNAL` or `ERR_DISK` for an unusable journal.
  */
-export function createNode<E extends EventMap<E> = AnyEvents>(options: NodeOptions): GossipNode<E> {
-  return new ProcessNode<E>(options, nodePlatform)
+export function createNode<E extends EventMap<E> = AnyEvents>(options: NodeOptions | WithSigned<NodeOptions>): GossipNode<E> {
+  return new ProcessNode<E>(options as NodeOptions, nodePlatform)
 }

@@ -83,6 +83,7 @@ function formatMessage(message: Parsed, frame: number, names: Map<number, string
       return `${at}${audited(message)}`
     case 'members':
       return `${at}${membersOf(message)}`
+    case 'signed':
     case 'unknown':
       return `${at}a message of an unknown type`
   }

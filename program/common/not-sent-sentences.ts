@@ -12,6 +12,7 @@ export const notSentSentences: Readonly<Record<NotSentReason, string>> = {
   receiveOff: 'The peer accepts no changes on its stream.',
   handshake: 'The peer has not sent its hello, or has not proved that it knows the key.',
   vector: 'The peer has not yet reported what it holds.',
+  unfollowed: 'The peer does not follow the identity that wrote the change.',
   origin: 'The peer sent this change itself, but has not reported that it holds it.',
   disk: 'The journal of this host lacks the change, and cannot be written.',
   ahead: 'The peer reports changes of this host that this host does not know.',

@@ -54,7 +54,7 @@ const layers: readonly (readonly string[])[] = [
   ['protocol', 'protocol/dial'],
   ['host', 'client'],
   ['host/store', 'host/bus', 'transport'],
-  ['journal', 'client/server'],
+  ['journal', 'client/server', 'signed'],
   ['node', 'sim'],
   ['adapters', 'program']
 ]
@@ -75,7 +75,7 @@ const walledOff = new Set(['adapters', 'program'])
 const main = 'index.ts'
 
 /** The entries that must run in a browser, with everything that they import. */
-const browserEntries = [main, 'lib/node/browser/index.ts', 'lib/adapters/react.ts', 'lib/client/index.ts']
+const browserEntries = [main, 'lib/node/browser/index.ts', 'lib/adapters/react.ts', 'lib/client/index.ts', 'lib/signed/index.ts']
 
 const nodeAllowed = new Set(['transport', 'node', 'journal', 'program'])
 

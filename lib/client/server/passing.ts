@@ -83,6 +83,8 @@ export class Passing {
     const { store, store: { replica } } = this
     const session = this.links.session(host)
     if (session === undefined || !replica.isWritable) return
+    // Anybody can be the peer of a signed host, and must not make it sign.
+    if (replica.signing !== null && !host.startsWith(replica.signing.identity)) return
     const did = this.visits.take(writes, new Writes(store, session.permit, true)) as Json
     const answer = { id, did, author: replica.own.id, seq: replica.own.held.have }
     if (replica.writer === null) return this.links.send(host, answer)

@@ -26,7 +26,9 @@ export class Writes {
   /** Returns the code with which a write is refused, or null. */
   refusalOf(write: WireWrite): string | null {
     if (!Array.isArray(write)) return write === 0 ? null : write
-    const { store: { replica: { limits } }, permit } = this
+    const { store: { replica: { limits, signing } }, permit } = this
+    // A signed host signs these writes as its own.
+    if (signing !== null && !this.isPassed && permit?.isWriteGiven !== true) return 'ERR_RIGHT'
     const asked = askedIn(write)
     const { kind, name, amount = 0, value, element = '' } = asked
     if (name === '' || !isText(name, limits.nameBytesMax)) return 'ERR_OPTION'
@@ -56,7 +58,8 @@ export class Writes {
     // An expiry would remove what others have written to last.
     const { replica } = this.store
     const found = replica.log.names.find(kind, name)
-    const endsLasting = expire !== 'never' && isListed(replica, found) && found.expiry === null
+    const endsLasting = expire !== 'never' && isListed(replica, found) &&
+      (replica.signing?.names.endOf(found) ?? found.expiry) === null
     return endsLasting ? [...rights, 'expire', 'delete'] : [...rights, 'expire']
   }
 }

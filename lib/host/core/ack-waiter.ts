@@ -93,9 +93,7 @@ export class AckWaiter {
 
   /** The connected hosts to which this host sends all its changes, except silent ones. */
   #connected(): string[] {
-    const served = [...this.replica.sessions].filter(({ sends, withholds, heartbeat }) =>
-      sends && !withholds && !heartbeat.silent
-    )
+    const served = [...this.replica.sessions].filter(({ canConfirm, heartbeat }) => canConfirm && !heartbeat.silent)
     return served.flatMap(({ peer }) => peer?.host ?? [])
   }
 

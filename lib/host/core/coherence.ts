@@ -98,7 +98,7 @@ export class Coherence {
   confirmers(sessions: Iterable<Session>): Set<string> {
     const hosts = new Set(this.expected)
     for (const { peer } of sessions) if (peer !== null) hosts.delete(peer.host)
-    for (const { peer, sends, withholds } of sessions) if (peer !== null && sends && !withholds) hosts.add(peer.host)
+    for (const { peer, canConfirm } of sessions) if (peer !== null && canConfirm) hosts.add(peer.host)
     return hosts
   }
 

@@ -66,14 +66,16 @@ export class Core extends Emitter<PeerEvents> {
   /** @internal */
   gracefulClose: GracefulClose | null = null
 
-  constructor(options: CoreOptions, private readonly parts: Parts, isMember?: boolean) {
+  constructor(given: CoreOptions, private readonly parts: Parts, isMember = false) {
     super()
+    const { signed } = given
+    const options = signed?.adapt(given, isMember) ?? given
     checkCore(options)
     const { host, expect, net = null, pingMs, numbers = [], kinds = [], journal, limits, debug = null } = options
     const { now = Date.now, random, time = realTime, audit = parts.audits !== undefined } = options
-    const bounds = limitsOf(parts, pingMs === undefined ? limits : { ...limits, pingMs })
+    const usual = limitsOf(parts, pingMs === undefined ? limits : { ...limits, pingMs })
+    const bounds = signed?.limitsOf(usual, options) ?? usual
     const members = membersFor(parts, expect, isMember)
-    this.host = host
     this.isRestored = options.restored === true
     this.time = time
     this.clock = steady(now)
@@ -90,8 +92,10 @@ export class Core extends Emitter<PeerEvents> {
       clock: this.clock,
       hashKey: unforeseenKey(),
       soon: (wake) => time.soon(wake),
-      digest: parts.journals?.digest,
-      timelines: parts.journals?.timelines,
+      // Follows make vectors differ, and a relay could forge timelines.
+      ...signed === undefined
+        ? { digest: parts.journals?.digest, timelines: parts.journals?.timelines }
+        : { signing: (replica) => signed.open(replica, options) },
       parseOther: parserOf({ ...parts, members }),
       audit: audit ? partFor(parts, 'audits', 'audit').Audits : undefined,
       events: parts.events?.keep
@@ -105,12 +109,19 @@ export class Core extends Emitter<PeerEvents> {
         else this.notify('unwritable', failure)
       })
     }
+    this.host = this.replica.own.host
     this.membership = members && new members.Membership(this, this.coherence, expect === 'all', () => this.review())
     for (const other of typeof expect === 'object' ? expect : []) {
       this.coherence.named.add(other)
       this.coherence.expected.add(other)
     }
     this.coherence.review(this.replica.sessions, now())
+    signed?.attach(this)
+  }
+
+  /** @internal */
+  get isClosed(): boolean {
+    return this.closing !== null
   }
 
   /** Whether every expected host is connected, responsive and in sync. */
@@ -181,6 +192,7 @@ export class Core extends Emitter<PeerEvents> {
   }
 
   private get prover(): Proofs {
+    if (this.replica.signing !== null) throw misuse('a signed store has no audits, so it has neither prove nor read({ peers })')
     return new (partFor(this.parts, 'audits', 'prove or a read that peers confirm').Proofs)(this)
   }
 

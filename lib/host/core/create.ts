@@ -5,6 +5,7 @@ import { Core } from './core.js'
 import { checkOptions } from '../../base/option-rules.js'
 import { coreRules } from './options.js'
 import type { CoreOptions } from './options.js'
+import type { WithSigned } from './signed-part.js'
 import { access, audits, bounds, events, journals, members, nodes, values } from './parts.js'
 
 /**
@@ -16,7 +17,8 @@ import { access, audits, bounds, events, journals, members, nodes, values } from
  *
  * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
  */
-export function createGossip(options: CoreOptions): Core {
+export function createGossip(given: CoreOptions | WithSigned<CoreOptions>): Core {
+  const options = given as CoreOptions
   checkOptions(options, coreRules, 'createGossip')
   return createCore(options)
 }

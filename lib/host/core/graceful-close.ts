@@ -76,7 +76,7 @@ export class GracefulClose {
     this.waiting = waiting.filter((session) => {
       if (!canClose(session)) return true
       const { peer } = session
-      if (peer !== null && session.sends && !session.withholds && !this.#holds(peers.get(peer.host))) peers.set(peer.host, peer)
+      if (peer !== null && session.canConfirm && !this.#holds(peers.get(peer.host))) peers.set(peer.host, peer)
       session.close('close', this.leave)
       return false
     })

@@ -16,6 +16,7 @@ import type { Authorize } from './authority.js'
 import type { Key } from './key.js'
 import type { AddedKind } from './known-kinds.js'
 import { uuidOf } from './random-ids.js'
+import type { SignedPart } from './signed-part.js'
 
 /** A logging function like those of the `debug` package: `debug('pull-gossip')`. */
 export type Debug = ((format: string, ...args: unknown[]) => void) & { readonly enabled?: boolean }
@@ -29,6 +30,11 @@ export type CoreOptions = {
    * This host's name, unique in the network: 1–64 bytes of UTF-8, no `~`, no control characters.
    */
   host: string
+  /**
+   * Signs and verifies all changes: `await signed(…)` of `pull-gossip/signed`. It takes the place of
+   * `host`, and needs `net`. Default: peers are trusted.
+   */
+  signed?: SignedPart | undefined
   /**
    * The hosts on which `coherent` depends. With `'all'`, it depends on all members of the network,
    * also on those that are connected only through others. Each host then needs this option, or the
@@ -126,6 +132,7 @@ export const hostName: Rule = ['1–64 bytes of UTF-8 without "~" and control ch
 /** The options of `createGossip`. The tables of the other factories build on this one. */
 export const coreRules = {
   host: null,
+  signed: ['the result of await signed(…)', (value) => hasCalls(value, ['adapt'])],
   expect: ["an array or 'all'", (value) => value === 'all' || Array.isArray(value)],
   net: [`a string of 1–${tokenBytesMax} bytes`, isToken],
   key: null,
@@ -176,8 +183,10 @@ export function checkExpected(expect: readonly unknown[], self: string): void {
  * The host name of a bus or a flood. The default is a random name, which cannot be used with a
  * journal.
  */
-export function hostOf(options: { host?: string | undefined; journal?: unknown } & Pick<CoreOptions, 'random'>): string {
-  const { host, journal, random } = options
+export function hostOf(
+  options: { host?: string | undefined; journal?: unknown } & Pick<CoreOptions, 'random' | 'signed'>
+): string {
+  const { signed, host = signed?.host, journal, random } = options
   if (host === undefined && journal !== undefined) throw misuse('a journal needs a fixed host name: pass { host, journal }')
   if (random !== undefined) check('random', call, random)
   return host ?? uuidOf(random)

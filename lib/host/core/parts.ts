@@ -180,5 +180,6 @@ function begin(
   replica.timelines?.endStart()
   // The next start must continue the new life, even if this one writes nothing.
   if (isRestored) replica.writer.keepTimeline(replica.own)
+  replica.signing?.restored()
   tidy(replica)
 }

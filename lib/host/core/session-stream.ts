@@ -80,7 +80,10 @@ export class SessionStream implements Duplex<Frame, unknown> {
     if (this.#read !== null) throw secondSource()
     this.#read = read
     if (this.#ended !== null) return this.#abortRead()
-    pump(read, () => this.#isReadEnded, (frame, next) => this.#onFrame(frame, next), (end) => this.#onReadEnd(end))
+    const { signed } = this.session
+    const onFrame = (frame: unknown, next: () => void): void =>
+      signed === null ? this.#onFrame(frame, next) : signed.verify(frame, () => this.#onFrame(frame, next))
+    pump(read, () => this.#isReadEnded, onFrame, (end) => this.#onReadEnd(end))
   }
 
   /** Ends both directions at once. */

@@ -229,6 +229,7 @@ export class BasicStore extends Attached<StoreEvents> {
       expire: (name) => {
         if (name.kind === eventKind) return
         this.markChanged(name)
+        if (this.replica.signing?.names.isGone(name) === false) return
         this.emit('expire', { kind: name.kind, name: name.text })
       },
       notify: (event, ...args) => this.emit(event, ...(args as never))

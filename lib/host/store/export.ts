@@ -23,6 +23,9 @@ const arrivalsMax = 2 ** 36
 /** The characters in one chunk of output. Producing a chunk takes about a millisecond. */
 const chunkChars = 1 << 16
 
+/** The lines in one chunk of a signed store, each with its seal. */
+const sealedMax = 64
+
 /**
  * The target of an export: a pull-stream sink, or an object with `write` and `end` like Node's
  * writable streams.
@@ -116,28 +119,32 @@ export class Export {
       }
       if (typeof sink === 'function') {
         return sink((abort, cb) => {
-          const text = !abort && this.next()
-          if (text) return cb(null, text)
-          cb(abort || true)
-          if (abort) fail(abort)
-          else done()
+          if (abort) {
+            cb(abort)
+            return fail(abort)
+          }
+          this.next((text) => {
+            if (text !== null) return cb(null, text)
+            cb(true)
+            done()
+          })
         })
       }
       // A broken Node stream may never call back, and an unhandled `error` event ends the process.
       sink.on?.('error', fail)
       sink.on?.('close', fail)
-      const write = (): void => {
-        const text = this.next()
+      const write = (): void => this.next((text) => {
         if (text === null) sink.end(done)
         else promiseOf((next) => sink.write(text, next)).then(write).catch(fail)
-      }
+      })
       write()
     })
   }
 
-  /** Returns the next chunk of lines, or null at the end. */
-  private next(): string | null {
-    const { replica, from } = this
+  /** Calls back with the next chunk of lines, or with null at the end. */
+  private next(done: (text: string | null) => void): void {
+    const { replica, replica: { signing }, from } = this
+    const sealed: Change[] = []
     const exported = this.#exported
     let text = this.#head
     this.#head = ''
@@ -145,14 +152,19 @@ export class Export {
       exported.position = from + change.arrival
       if (change.name.kind === eventKind) return true
       for (const one of [change, ...this.#exportedBefore(change)]) {
-        text += `${lineOf(replica, one, this.#timelines.fieldsOf(one))}\n`
+        if (signing !== null) sealed.push(one)
+        else text += `${lineOf(replica, one, this.#timelines.fieldsOf(one))}\n`
         exported.changes += 1
       }
-      return text.length < chunkChars
+      return text.length < chunkChars && sealed.length < sealedMax
     })
-    if (text === '') return null
-    this.options.onProgress?.({ ...exported })
-    return text
+    if (text === '' && sealed.length === 0) return done(null)
+    const finish = (lines: string): void => {
+      this.options.onProgress?.({ ...exported })
+      done(text + lines)
+    }
+    if (signing === null) finish('')
+    else signing.lines.write(sealed, finish)
   }
 
   /**

@@ -12,6 +12,7 @@ import { encoder, isBytes } from '../../base/json.js'
 import { eventKind } from '../../protocol/kinds/event.js'
 import { isWhole } from '../../base/limits.js'
 import { readAuthor } from '../../protocol/log/author.js'
+import type { Verdict } from '../../protocol/signed/verification.js'
 import type { Source } from '../../base/pull.js'
 import { isDeeper } from '../../protocol/wire/depth.js'
 import { isExpire, isToken } from '../../protocol/wire/checks.js'
@@ -31,8 +32,13 @@ export type TextSource =
   | AsyncIterable<string | Uint8Array>
   | Iterable<string | Uint8Array>
 
-/** Why a line was refused: a refusal code, or `'line'` if it is not a change. */
-export type LineCode = RefusalCode | 'line'
+/**
+ * Why a line was refused: a refusal code, `'line'` if it is not a change, or `'unfollowed'` if a
+ * signed store does not follow its identity.
+ */
+export type LineCode = RefusalCode | 'line' | 'unfollowed'
+
+type LineOutcome = Outcome | LineCode
 
 /** The progress of an import. */
 export type Imported = {
@@ -95,7 +101,8 @@ export class Import {
 
   private async take(piece: string | Uint8Array): Promise<void> {
     for (const line of this.#linesOf(piece)) {
-      this.line(line)
+      const outcome = this.line(line)
+      if (outcome !== null) this.#count(typeof outcome === 'string' ? outcome : await outcome)
       if (this.#imported.lines % linesMax > 0) continue
       this.options.onProgress?.(this.#report())
       await this.pause()
@@ -135,18 +142,25 @@ export class Import {
     return 2 * this.replica.limits.frameBytesMax
   }
 
-  private line(text: string): void {
+  /** Returns null for a line without a change, and for one that is skipped. */
+  private line(text: string): LineOutcome | Promise<LineOutcome> | null {
     const imported = this.#imported
     imported.lines += 1
     // Editors add empty lines and a byte order mark, which can be on any line of joined files.
     // `trim` removes the mark too.
     const line = text.trim()
-    if (line === '') return
+    if (line === '') return null
     const value = this.read(line)
-    if (!this.#hasHeader || 'pullGossip' in value) return this.head(value)
+    if (!this.#hasHeader || 'pullGossip' in value) {
+      this.head(value)
+      return null
+    }
     this.#timelines.read(value)
-    if (imported.lines <= (this.options.after ?? 0)) return
-    const outcome = this.#learn(value)
+    return imported.lines <= (this.options.after ?? 0) ? null : this.#learn(value)
+  }
+
+  #count(outcome: LineOutcome): void {
+    const imported = this.#imported
     if (isRefusal(outcome)) {
       imported.refused[outcome] = (imported.refused[outcome] ?? 0) + 1
       this.options.onRefused?.({ line: imported.lines, code: outcome })
@@ -180,18 +194,33 @@ export class Import {
   }
 
   /** Validates the fields of a line, and stores its change. */
-  #learn(fields: Record<string, unknown>): Outcome | 'line' {
+  #learn(fields: Record<string, unknown>): LineOutcome | Promise<LineOutcome> {
     const { author: id, seq, kind, name: text, part = '', expire = null, known = expire, body, was, marked } = fields
     if (typeof id !== 'string' || readAuthor(id) === null || !isWhole(seq) || !isToken(kind) || kind === eventKind) return 'line'
     if (typeof text !== 'string' || typeof part !== 'string' || body === undefined) return 'line'
     if (!isExpire(expire) || !isExpire(known)) return 'line'
     const type = this.replica.kind(kind)
+    const { signing } = this.replica
+    if (signing !== null) {
+      return signing.lines.verify(id, kind, fields['z'], { seq, text, part, expire, body }).then((verdict) => {
+        return signing.wants(id)
+          ? this.#store({ id, seq, expire, body, timeline: null }, type, text, part, known, verdict)
+          : 'unfollowed'
+      })
+    }
     const outcomes = this.#timelines.place(id, type, part, { seq, expire, body }, { was, marked })
       .map((placed) => this.#store(placed, type, text, part, known))
     return outcomes.find(isRefusal) ?? outcomes.at(-1) as Outcome
   }
 
-  #store({ id, seq, expire, body, timeline }: Placed, kind: Kind, text: string, part: string, known: Expire): Outcome {
+  #store(
+    { id, seq, expire, body, timeline }: Placed,
+    kind: Kind,
+    text: string,
+    part: string,
+    known: Expire,
+    verdict?: Verdict
+  ): Outcome {
     const { replica } = this
     const { log, limits } = replica
     const author = authorOf(id, log, limits)
@@ -207,6 +236,7 @@ export class Import {
       body,
       from: 0,
       timeline,
+      verdict,
       repairs: null,
       permit: null
     })

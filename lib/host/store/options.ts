@@ -5,6 +5,7 @@ import type { Core } from '../core/core.js'
 import type { Rules } from '../../base/option-rules.js'
 import { coreRules, type CoreOptions } from '../core/options.js'
 import type { Factory, OwnOrShared } from '../core/shared-core.js'
+import type { WithSigned } from '../core/signed-part.js'
 
 /** The options for a store's names. */
 export type NameOptions = {
@@ -22,7 +23,7 @@ export type SharedStoreOptions = NameOptions & {
 }
 
 /** The argument of `createStore`. */
-export type AnyStoreOptions = OwnOrShared<StoreOptions, SharedStoreOptions>
+export type AnyStoreOptions = OwnOrShared<StoreOptions, SharedStoreOptions> | (WithSigned<StoreOptions> & { gossip?: undefined })
 
 export const nameRules = { expireDefault: ['a span of milliseconds', isUntil] } as const satisfies Rules<NameOptions>
 

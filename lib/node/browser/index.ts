@@ -165,6 +165,6 @@ export function createFullNode(options: FullNodeOptions): GossipNode {
   return node
 }
 
-function hostOf(options: PageOptions): string {
-  return options.host ?? (options.journal as GivenJournal)?.host ?? newHost()
+function hostOf(options: PageOptions & Pick<CoreOptions, 'signed'>): string {
+  return options.host ?? options.signed?.host ?? (options.journal as GivenJournal)?.host ?? newHost()
 }

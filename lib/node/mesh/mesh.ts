@@ -81,7 +81,8 @@ export class Mesh implements MemberNode, NodeMesh {
   }
 
   trusts(session: Session): boolean {
-    const isProven = session.handshake !== null || session.options.host !== null
+    // The signature of a signed host does not count, because anybody can make an identity.
+    const isProven = session.replica.keyCheck.handshake !== null || session.options.host !== null
     const address = this.addressOf(session)
     const isServer = session.permit?.isServer !== false
     if (isServer && (isProven || address === null || scopeOf(address) !== 'public')) return true

@@ -45,6 +45,9 @@ export class RegisterKind implements Kind {
     superseded: spentCells
   }
 
+  /** Splits a name's cells into groups that have their own value; null for one group. */
+  #groupsOf: ((cells: Change[]) => Iterable<Change[]>) | null = null
+
   constructor(
     readonly stamps: StampClock,
     private readonly limits: { bodyBytesMax: number; depthMax: number }
@@ -98,9 +101,14 @@ export class RegisterKind implements Kind {
 
   /** The current value as JSON text; null if it was never set, or was cleared. */
   latest(name: Name | undefined): string | null {
-    let last: Change | undefined
-    for (const change of name?.cells() ?? []) if (last === undefined || isLater(change, last)) last = change
-    return (last?.body as Written | undefined)?.text ?? null
+    const cells: Change[] = name?.cells() ?? []
+    if (this.#groupsOf === null) return textIn(lastOf(cells))
+    return textIn(lastOf([...this.#groupsOf(cells)].map(lastOf).filter((cell): cell is Change => textIn(cell) !== null)))
+  }
+
+  /** Makes a clear end only the value of its own group of cells. The latest other value then shows. */
+  separate(groupsOf: (cells: Change[]) => Iterable<Change[]>): void {
+    this.#groupsOf = groupsOf
   }
 
   /**
@@ -145,6 +153,16 @@ function losersOf(cells: Change[]): Change[] {
     until = latest(until, expire)
     return until === before
   })
+}
+
+function lastOf(cells: readonly Change[]): Change | undefined {
+  let last: Change | undefined
+  for (const change of cells) if (last === undefined || isLater(change, last)) last = change
+  return last
+}
+
+function textIn(cell: Change | undefined): string | null {
+  return (cell?.body as Written | undefined)?.text ?? null
 }
 
 /** Compares by stamp. The author's id breaks ties, so that all hosts choose the same write. */

@@ -27,6 +27,8 @@
  *         a visit: ["life","id",floor], the head of this table (`client/server/visits.ts`).
  *     x number
  *         [[key, value]…]: a redo record (`transactions.ts`).
+ *     z number
+ *         A seal of a signed store, which also extends `o` and `c` (`signed/seal-journal.ts`).
  *
  * The released version and this one must open each other's journals. So new items are only appended
  * to a list, and a new type of entry gets its own letter. A version that does not know the letter
@@ -72,9 +74,17 @@ export function visitKey(visit: string): string {
 }
 
 /** Returns the value for `lifeKey`: the journal's host and its life. */
-export function lifeOf({ own: { host, life, timeline }, unconfirmed, clockSetback }: Replica): string {
+export function lifeOf({ own: { host, life, timeline }, unconfirmed, clockSetback, signing }: Replica): string {
   const { since = null, from = null, publishedTo = null } = unconfirmed?.isOwn === true ? unconfirmed : {}
-  return JSON.stringify([host, life, since, from, clockSetback.overAt, timeline && jsonOf(timeline), publishedTo])
+  return JSON.stringify([
+    signing?.journal.owner ?? host,
+    life,
+    since,
+    from,
+    clockSetback.overAt,
+    timeline && jsonOf(timeline),
+    publishedTo
+  ])
 }
 
 /** Returns the value for `timelineKey`. */
@@ -83,10 +93,13 @@ export function timelineOf({ timeline }: Author): string | null {
 }
 
 /** Returns the value for `cellKey` or `earlierKey`: the content of a cell. */
-export function contentOf(replica: Replica, { seq, expire, body, part, name, arrival }: Change): string {
+export function contentOf(replica: Replica, change: Change): string {
+  const { seq, expire, body, part, name } = change
   const kind = replica.kind(name.kind)
   const value = [seq, expire, kind.encode(body, part)]
-  return JSON.stringify(kind.fleeting === true ? [...value, arrival] : value)
+  if (kind.fleeting === true) value.push(change.arrival)
+  if (replica.signing !== null) value.push(...replica.signing.journal.itemsOf(change))
+  return JSON.stringify(value)
 }
 
 /** Returns the value for `nameKey`: the name's expiry, or null if it has none. */
@@ -129,4 +142,5 @@ export function* entriesOf(replica: Replica): Generator<KeyValue, void, undefine
   }
   for (const author of log.everyAuthor()) if (author.movedAt > 0 || author === own) yield heldEntry(author)
   if (eventBuffer !== null) yield* eventBuffer.entries()
+  if (replica.signing !== null) yield* replica.signing.journal.entries()
 }

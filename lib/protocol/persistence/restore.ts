@@ -108,7 +108,8 @@ export function tidy(replica: Replica): void {
 function load(replica: Replica, journal: Journal, visits: Map<string, string>): Entries {
   const [entries, events] = [new Map<string, string>(), new Map<string, string>()]
   const cells = new CellLoader(replica)
-  journal.load((key, value) => {
+  journal.load((key, given) => {
+    const value = replica.signing === null ? given : replica.signing.journal.load(key, given)
     const isEvent = key.startsWith(eventPrefix)
     if (value === null && key[0] === 'c') replica.noteErasure()
     if (key[0] === 'c' && !isEvent) return cells.load(key, value)
@@ -196,6 +197,7 @@ class CellLoader {
     // later.
     const name = replica.nameFor(kind, text, replica.log.names.find(kind.kind, text))
     const change = replica.put(kind, author, seq, name, part, expire, decoded, 0, name.find(author, part))
+    replica.signing?.journal.loadCell(change, value)
     // If the name has expired since, listeners are notified, unless they already were.
     replica.lifetimes.extend(name, expire, change)
     if (kind.fleeting === true) replica.eventBuffer?.restore(change)
@@ -230,6 +232,8 @@ function lifeIn(entries: Entries, own: string): Life {
   const life = JSON.parse(entries.get(lifeKey) ?? '[]') as Life
   const [host = own] = life
   if (host === own) return life
+  if (host.includes('~'))
+    throw new GossipError('ERR_JOURNAL', 'the journal is signed; nothing was changed. Pass the option signed.')
   const problem = `the journal belongs to the host ${shown(host)}, but this host is "${own}"`
   throw new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. Start as ${shown(host)}, or with another journal.`)
 }

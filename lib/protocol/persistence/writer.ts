@@ -198,8 +198,13 @@ export class JournalWriter implements Source {
     })
   }
 
+  /** Schedules the removal of a key, after the cells that may still need it. */
+  removeLast(key: string): void {
+    this.note(key, removal, this.late)
+  }
+
   forget(author: Author): void {
-    this.note(heldKey(author.id), removal, this.late)
+    this.removeLast(heldKey(author.id))
     if (author.timeline !== null) this.note(timelineKey(author), removal)
   }
 

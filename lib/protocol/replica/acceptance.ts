@@ -45,9 +45,10 @@ export type RefusalCode =
   | 'disk'
   | 'right'
   | 'share'
+  | 'signature'
 
 /** Refusals whose reason does not go away by itself. These changes are not requested again. */
-export const permanentRefusals: ReadonlySet<RefusalCode> = new Set(['name', 'part', 'body', 'impostor', 'right'])
+export const permanentRefusals: ReadonlySet<RefusalCode> = new Set(['name', 'part', 'body', 'impostor', 'right', 'signature'])
 
 /**
  * Whether these refusals (counts by code) mean that this host and a peer may hold different
@@ -62,7 +63,13 @@ export function isDoubtful(refused: ReadonlyMap<string, number>, except?: string
 }
 
 /** The refusal for each quota that a change can exceed. */
-const codeOf = { cellsMax: 'room', bytesMax: 'room', authorBytesMax: 'share', unknownBytesMax: 'unknown' } as const
+const codeOf = {
+  cellsMax: 'room',
+  bytesMax: 'room',
+  authorBytesMax: 'share',
+  livesMax: 'authors',
+  unknownBytesMax: 'unknown'
+} as const
 
 /**
  * The result of `accept`.
@@ -195,6 +202,7 @@ function store(
   const wasClaimed = wasHeld && kind.fleeting !== true && author !== replica.own
   replica.timelines?.take(incoming)
   const change = replica.put(kind, author, seq, name, part, expire, body, from, old)
+  replica.signing?.stored(change, incoming)
   // Update the version vector and the name's expiry, and drop superseded changes.
   replica.note(author, seq)
   lifetimes.extend(name, latest(expire, known), change, isNew)

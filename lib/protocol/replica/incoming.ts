@@ -7,8 +7,8 @@ import type { Change, Origin } from '../log/change.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Name } from '../log/names.js'
+import type { Verdict } from '../signed/verification.js'
 import type { Permit } from '../sync/access.js'
-import type { Conflicts } from './conflict.js'
 import type { Timeline } from './timeline.js'
 
 /** A change from a peer or an import. */
@@ -28,13 +28,23 @@ export type Incoming = {
   readonly from: Origin
   /** The sender's timeline of the author, if it told one. */
   readonly timeline?: Timeline | null
-  /** Resolves a conflict with a change of the same seq. Null unless an audit is repairing. */
-  readonly repairs: Conflicts | null
+  /** In a signed store: the change's verified seal, or why it is refused. */
+  readonly verdict?: Verdict | undefined
+  /** Null unless an audit or a signed store is repairing. */
+  readonly repairs: Repairs | null
   /** The sender's rights; null if it has all rights. */
   readonly permit: Permit | null
 }
 
-/** A name that has expired. */
+/** Resolves conflicts between changes with the same author and seq. See conflict.ts. */
+export interface Repairs {
+  /** Whether a change replaces the one with the same seq that its cell holds. */
+  wins(kind: Kind, held: Change | undefined, change: Incoming): boolean
+  /** Handles a change of this life that this host did not write. Returns whether a new life began. */
+  answerForged(change: Incoming): boolean
+}
+
+/** A name that has expired. In a signed store, it may have lost only some cells. */
 export type Ended = Pick<Name, 'id' | 'kind' | 'text'>
 
 /** Receives notifications about a host's content. None of these methods may throw. */

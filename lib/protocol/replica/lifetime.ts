@@ -45,6 +45,8 @@ export class Lifetimes {
    * The time to request changes again that were refused because their timestamp was in the future.
    */
   readonly #asking: Due = { at: Infinity, heapIndex: -1 }
+  /** Whether the changes of a kind give their name an expiry; null if those of all kinds do. */
+  #isByName: ((kind: string) => boolean) | null = null
 
   constructor(
     private readonly log: Log,
@@ -54,6 +56,11 @@ export class Lifetimes {
     private readonly kinds: ReadonlyMap<string, Kind>,
     private readonly clockSetback: ClockSetback
   ) {}
+
+  /** Lets only the names of some kinds expire. A signed store expires other cells one by one. */
+  restrict(isByName: (kind: string) => boolean): void {
+    this.#isByName = isByName
+  }
 
   phase(name: Name | undefined): Phase {
     if (name === undefined) return 'new'
@@ -114,7 +121,7 @@ export class Lifetimes {
 
   /** Moves a name's expiry to `until`, if that is later. `change` is the source, if known. */
   extend(name: Name, until: Expire, change: Change | null, isNew = false): void {
-    if (until === null) return
+    if (until === null || this.#isByName?.(name.kind) === false) return
     const expiry = name.end()
     const end = latest(expiry.expire, until)
     if (end !== expiry.expire) this.#moveEnd(expiry, end, isNew)

@@ -13,6 +13,7 @@ import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Log } from '../log/log.js'
 import type { Name } from '../log/names.js'
+import type { Shares } from '../signed/shares.js'
 
 /**
  * Bytes of a cell in the worst case: it is the only cell of its name, and the name has an expiry.
@@ -33,7 +34,7 @@ const blockedBytes = 250
 const charBytes = 2
 
 /** A quota that a change can exceed. */
-export type QuotaBound = 'cellsMax' | 'bytesMax' | 'authorBytesMax' | 'unknownBytesMax'
+export type QuotaBound = 'cellsMax' | 'bytesMax' | 'authorBytesMax' | 'livesMax' | 'unknownBytesMax'
 
 /** The cells and bytes that planned writes would add. */
 export type Ahead = { readonly cells: number; readonly bytes: number }
@@ -50,8 +51,19 @@ export class Quota {
   askMoves = 0
   /** Bytes of cells of unknown kinds. */
   #unknownBytes = 0
+  #shares: Shares | null = null
 
   constructor(private readonly log: Log, private readonly limits: Limits) {}
+
+  /** Lets a signed store decide what fits. */
+  delegate(shares: Shares): void {
+    this.#shares = shares
+  }
+
+  /** Counts memory outside the cells. */
+  add(bytes: number): void {
+    this.bytes += bytes
+  }
 
   /**
    * Returns the quota that the body `kept` would exceed in place of `old`; null if it fits.
@@ -68,6 +80,7 @@ export class Quota {
     old: Change | undefined,
     ahead = nothing
   ): QuotaBound | null {
+    if (this.#shares !== null) return this.#shares.exceeded(kind, author, text, part, kept, old, ahead)
     const { log, limits } = this
     const more = growth(kind, text, part, old?.body, kept)
     if (more <= 0) return null

@@ -7,7 +7,8 @@
  * A *life* is one incarnation of this host, and `own` is the author under which it writes in that
  * life (see author-recovery.ts). A *turn* is one turn of the event loop.
  *
- * The journal, events and audits are imported only as types, so web pages load them only if needed.
+ * The journal, events, audits and signing are imported only as types, so web pages load them only if
+ * needed.
  */
 import { GossipError } from '../../base/errors.js'
 import { CounterKind } from '../kinds/counter.js'
@@ -26,6 +27,7 @@ import { unknown, type ParseOther } from '../wire/parse.js'
 import type { Audits } from '../audit/audit.js'
 import type { EventBuffer } from '../events/event-buffer.js'
 import type { JournalWriter } from '../persistence/writer.js'
+import type { Signing } from '../signed/signing.js'
 import { openKeyCheck, type KeyCheck } from '../sync/access.js'
 import type { GossipListener } from '../sync/listener.js'
 import { Sessions } from '../sync/sessions.js'
@@ -74,6 +76,8 @@ export type ReplicaOptions = {
    * forwarded, and held until they expire.
    */
   events?: ((replica: Replica) => EventBuffer) | undefined
+  /** Signs and verifies all changes. Default: peers are trusted. */
+  signing?: ((replica: Replica) => Signing) | undefined
 }
 
 export class Replica {
@@ -86,6 +90,8 @@ export class Replica {
   readonly eventBuffer: EventBuffer | null
   /** Keeps the checksums of the content, and opens each session's audit; null without audits. */
   readonly checksums: Audits | null
+  /** Null unless this is a signed store. */
+  readonly signing: Signing | null
   /** Writes the journal; null without one. */
   writer: JournalWriter | null = null
   readonly log: Log
@@ -149,7 +155,9 @@ export class Replica {
     this.lifetimes = new Lifetimes(this.log, limits, this.clock, this.#kinds, this.clockSetback)
     this.listener = options.listener
     this.keyCheck = options.keyCheck ?? openKeyCheck
-    this.parseOther = options.parseOther ?? unknown
+    this.signing = options.signing?.(this) ?? null
+    const { parseOther = unknown } = options
+    this.parseOther = this.signing?.parserOf(parseOther) ?? parseOther
     this.sessions = new Sessions(this)
     this.eventBuffer = options.events?.(this) ?? null
     this.checksums = options.audit === undefined ? null : new options.audit(this, kinds)
@@ -254,7 +262,7 @@ export class Replica {
 
   /** Stores a change from a peer or an import, if it is accepted. */
   learn(change: Incoming): Outcome {
-    return accept(this, change)
+    return this.signing?.learn(change) ?? accept(this, change)
   }
 
   /**
@@ -331,6 +339,7 @@ export class Replica {
     if (before !== undefined && kind.erases !== undefined && (kind.erases(before, body) || name.markers !== undefined))
       this.noteErasure()
     kind.witness?.(body)
+    this.signing?.put(change)
     return change
   }
 
@@ -344,6 +353,7 @@ export class Replica {
     this.noteErasure()
     this.quota.count(kind, change.author, change.name.text, change.part, change.body, undefined)
     this.quota.block(change.name)
+    this.signing?.drop(change)
     if (kind.fleeting === true) {
       this.eventBuffer?.drop(change)
       this.removeEmpty(change.name)
@@ -387,7 +397,7 @@ export class Replica {
   dropSuperseded(kind: Kind, change: Change): void {
     if (!isLive(change)) return
     const judge = kind.superseded === undefined && change.name.markers !== undefined ? kind.markers : kind
-    for (const superseded of judge?.superseded?.(change) ?? []) {
+    for (const superseded of this.signing?.superseded(judge, change) ?? judge?.superseded?.(change) ?? []) {
       const { author } = superseded
       if (author !== change.author && author === this.unconfirmed?.author) this.unconfirmed.rescue(superseded)
       this.drop(superseded)
@@ -426,6 +436,7 @@ export class Replica {
     this.log.forget(author)
     this.eventBuffer?.forget(author)
     this.sessions.forget(author)
+    this.signing?.forget(author)
     this.askAgain()
   }
 

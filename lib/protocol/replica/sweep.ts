@@ -23,7 +23,7 @@ export function sweep(replica: Replica): void {
       left -= 1
       lifetimes.schedule(due, Infinity)
       if (due instanceof Author) sweepAuthor(replica, due)
-      else replica.askAgain()
+      else if (replica.signing?.expiry.sweep(due) !== true) replica.askAgain()
     }
   }
 }

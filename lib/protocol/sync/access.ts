@@ -131,6 +131,11 @@ export class Permit {
     return !this.partial && write === true && relay === true
   }
 
+  /** Whether `authorize` has named the right `write`, and not left it to the default. */
+  get isWriteGiven(): boolean {
+    return this.rights.write !== undefined
+  }
+
   /** Whether the peer may read a change. */
   canRead({ name: { kind, text } }: Change): boolean {
     return this.allows('read', unmarked(kind), text)

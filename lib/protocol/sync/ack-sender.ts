@@ -54,6 +54,8 @@ export class AckSender {
   readonly distances = new Map<Author, number>()
   /** Whether one of these numbers asks the peer to stop holding back. */
   #isDistanceUrgent = false
+  /** The authors that the next `have` lists although their entries have not changed. */
+  readonly #restated = new Set<Author>()
   /** Whether the whole vector has still to be sent. */
   #isFullVectorDue = false
   /** `log.moves` at the last `have`, and at the last claim. */
@@ -96,6 +98,12 @@ export class AckSender {
   reconsider(): void {
     this.noted = null
     this.isClaimDue = true
+  }
+
+  /** Schedules an author's entry, and a claim, because the peer has begun to follow the author. */
+  restate(author: Author): void {
+    this.#restated.add(author)
+    this.reconsider()
   }
 
   /** Schedules a number about an author's route. With `isUrgent` it does not wait for `haveMs`. */
@@ -160,7 +168,7 @@ export class AckSender {
       return have
     }
     this.#isFullVectorDue = false
-    if (!drained) return have
+    if (!drained || this.#restated.size > 0) return have
     // Only a full claim answers the peer's request. A full pass may have begun before the request.
     this.isClaimDue = false
     sender.backlog.heldBack.claimed()
@@ -207,7 +215,9 @@ export class AckSender {
   #fillQueue(moves: number): void {
     const { isJournaledOnly, replica: { log, writer } } = this.session
     const { distances } = this
-    const moved = distances.size === 0 ? log.movedSince(moves) : new Set([...log.movedSince(moves), ...distances.keys()])
+    const more = [...distances.keys(), ...this.#restated]
+    const moved = more.length === 0 ? log.movedSince(moves) : new Set([...log.movedSince(moves), ...more])
+    this.#restated.clear()
     // While the journal cannot be written, report only what it has.
     this.queue = this.#entries(isJournaledOnly ? [...moved].filter((author) => writer?.hasHeld(author)) : moved)
     this.#reportedMoves = log.moves
@@ -216,9 +226,13 @@ export class AckSender {
 
   /** Returns the current vector entries of these authors. */
   #entries(authors: Iterable<Author>): StatedAuthor[] {
-    const { replica } = this.session
+    const { peer, replica } = this.session
     const entries: StatedAuthor[] = []
     for (const author of authors) {
+      if (peer?.wants(author) === false) {
+        this.distances.delete(author)
+        continue
+      }
       const max = Math.min(author.told, replica.reportableUpto(author))
       const held = author.held.copy()
       // Beyond `rangesMax`, `held` forgets its lowest ranges, so rebuild them from the cells.

@@ -74,7 +74,9 @@ export class Backlog {
     this.cursor = this.log.end
     this.pass = null
     this.#catchUp.clear()
-    for (const author of this.log.everyAuthor()) this.#serve(this.#catchUp, author, vector.get(author)?.have ?? 0, null)
+    for (const author of this.log.everyAuthor()) {
+      if (this.session.peer?.wants(author) !== false) this.#serve(this.#catchUp, author, vector.get(author)?.have ?? 0, null)
+    }
   }
 
   /** Resends an author's changes that `held` does not cover. Merges with a waiting request. */

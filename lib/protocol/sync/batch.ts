@@ -1,7 +1,7 @@
 /**
  * Packs changes into one frame.
  *
- * The frame has one message for each author and kind. A message has one array per field (a
+ * The frame has one message for each author and kind, or for each seal. A message has one array per field (a
  * *column*): seqs, names, bodies and so on, in order of seq.
  */
 import type { Kind } from '../kinds/kind.js'
@@ -9,6 +9,7 @@ import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
+import type { Seal, Seals } from '../signed/seals.js'
 import type { Changes } from '../wire/message.js'
 import type { TimelineExchange } from './timeline-exchange.js'
 
@@ -16,13 +17,16 @@ import type { TimelineExchange } from './timeline-exchange.js'
 export type Introduce = (author: Author) => number | [number, string]
 
 /** Changes of one author and kind. `top` is the last seq; `rises` means that they are sorted. */
-type Group = { author: Author; kind: Kind; changes: Change[]; top: Seq; rises: boolean }
+type Group = { author: Author; kind: Kind; changes: Change[]; top: Seq; rises: boolean; seal: Seal | undefined }
 
 /** The overhead of one change in bytes: the difference of seqs, quotes and commas. */
 const changeOverheadBytes = 12
 
 /** The size of one start of a timeline in bytes. */
 const startBytes = 32
+
+/** The most bytes of a seal. */
+const sealBytes = 810
 
 /** The overhead of one message in bytes. */
 const messageOverheadBytes = 60
@@ -41,7 +45,11 @@ export class Batch {
   private last: Group | null = null
 
   constructor(
-    private readonly host: { readonly limits: { batchBytes: number; batchMessages: number }; kind(name: string): Kind },
+    private readonly host: {
+      readonly limits: { batchBytes: number; batchMessages: number }
+      readonly signing?: { readonly seals: Seals } | null
+      kind(name: string): Kind
+    },
     readonly from: number
   ) {}
 
@@ -54,7 +62,10 @@ export class Batch {
   add(change: Change): void {
     const { author, seq, name: { kind, text }, part, body } = change
     const { last } = this
-    const group = last?.author === author && last.kind.kind === kind ? last : this.last = this.#groupOf(author, kind)
+    const seal = this.host.signing?.seals.of(change)
+    const group = last !== null && takes(last, author, kind, seq, seal)
+      ? last
+      : this.last = this.#groupOf(author, kind, seq, seal)
     group.changes.push(change)
     if (seq <= group.top) group.rises = false
     group.top = seq
@@ -62,10 +73,11 @@ export class Batch {
     this.#bytes += changeOverheadBytes + text.length + part.length + group.kind.bytes(body)
   }
 
-  #groupOf(author: Author, kind: string): Group {
-    const known = this.#groups.find((group) => group.author === author && group.kind.kind === kind)
+  #groupOf(author: Author, kind: string, seq: Seq, seal: Seal | undefined): Group {
+    const known = this.#groups.find((group) => takes(group, author, kind, seq, seal))
     if (known !== undefined) return known
-    const group = { author, kind: this.host.kind(kind), changes: [], top: 0, rises: true }
+    const group = { author, kind: this.host.kind(kind), changes: [], top: 0, rises: true, seal }
+    if (seal !== undefined) this.#bytes += sealBytes
     this.#groups.push(group)
     this.#bytes += messageOverheadBytes + author.id.length + kind.length + startBytes * (author.timeline?.starts.length ?? 0)
     return group
@@ -89,11 +101,17 @@ export class Batch {
       for (const changes of group.rises ? [group.changes] : sorted(group.changes)) {
         const message = columns(group, changes, introduce)
         timelines?.tell(group.author, message)
+        if (group.seal !== undefined) this.host.signing?.seals.seal(message, group.seal)
         this.frame.push(message)
         this.size += changes.length
       }
     }
   }
+}
+
+/** Whether a change belongs into a group. A sealed group stays sorted, so it is one message. */
+function takes(group: Group, author: Author, kind: string, seq: Seq, seal: Seal | undefined): boolean {
+  return seal === undefined ? group.author === author && group.kind.kind === kind : group.seal === seal && seq > group.top
 }
 
 /**

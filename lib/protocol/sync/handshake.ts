@@ -35,6 +35,9 @@ export type Lock = {
 /** The prefix of each proof's input, so that no other use of the key yields a valid proof. */
 const purpose = 'pull-gossip key 1'
 
+/** The public members of `Handshake`, so that the proof of a signed host can take its place. */
+export type SessionHandshake = Pick<Handshake, keyof Handshake>
+
 export class Handshake {
   readonly nonce = this.lock.nonce()
   /** The hello of this host and that of the peer; each is null until it exists. */
@@ -71,9 +74,14 @@ export class Handshake {
   }
 
   private codes(prover: Greeting, verifier: Greeting): string[] {
-    const bytes = encoder.encode(written([purpose, ...fieldsOf(prover), ...fieldsOf(verifier)]))
+    const bytes = encoder.encode(inputOf(purpose, prover, verifier))
     return this.lock.keys.map((key) => hmac(key, bytes))
   }
+}
+
+/** The text that a proof covers. */
+export function inputOf(use: string, prover: Greeting, verifier: Greeting): string {
+  return written([use, ...fieldsOf(prover), ...fieldsOf(verifier)])
 }
 
 function fieldsOf({ version, host, life, net, digest, features, nonce }: Greeting): string[] {

@@ -84,8 +84,22 @@ export class Peer {
     readonly greeting: Greeting,
     /** This host. No peer can hold more of its changes than it wrote. */
     private readonly ours: Replica,
-    private readonly quota: UnknownAuthorQuota
+    private readonly quota: UnknownAuthorQuota,
+    /** The authors that the peer of a signed store follows. */
+    private readonly follows?: { has(author: Author): boolean }
   ) {}
+
+  /** Whether the peer keeps an author's changes. Otherwise it is told nothing about that author. */
+  wants(author: Author): boolean {
+    return this.follows === undefined || this.follows.has(author)
+  }
+
+  /** Call when the peer has begun or ceased to follow these authors. It holds nothing of them. */
+  refollow(authors: readonly Author[]): void {
+    this.adoptAll()
+    for (const author of authors) this.forget(author)
+    this.#ackedMoves = 0
+  }
 
   /**
    * Returns the author that the peer calls `number`; null beyond `authorsMax`. The peer sends `id`
@@ -108,6 +122,7 @@ export class Peer {
       if (this.unknownAuthors.has(id) || this.#admitUnknown()) this.#raise(entryOf(this.unknownAuthors, id), stated)
       return null
     }
+    if (!this.wants(author)) return null
     // If the peer lists changes of this host that this host never sent, they may be forged. Such an
     // entry does not even prove that the peer holds the real changes.
     if (author === this.ours.own || author === this.ours.unconfirmed?.author) {
@@ -206,7 +221,7 @@ export class Peer {
     let lag = 0
     let ackedMoves = log.moves
     for (const author of log.movedSince(this.#ackedMoves)) {
-      const missing = author.held.missing(this.held(author), author.highest)
+      const missing = this.wants(author) ? author.held.missing(this.held(author), author.highest) : 0
       lag += missing
       // The most recently changed author comes first.
       if (missing > 0) ackedMoves = author.movedAt - 1

@@ -41,6 +41,7 @@ export class Receiver {
     else if (type === 'ping') this.#ping(message, now)
     else if (type === 'audit') audit.take(message, now)
     else if (type === 'members') session.members?.take(message, now)
+    else if (type === 'signed') session.signed?.take(message, peer)
     else extension?.take(message)
   }
 
@@ -66,6 +67,9 @@ export class Receiver {
     if (session.peer !== null || handshake?.theirs != null) throw sessionError('ERR_FRAME', `${host} sent its hello twice`)
     if (net !== replica.net) {
       throw sessionError('ERR_NET', `${host} belongs to ${named(net)}, we to ${named(replica.net)}`, untold)
+    }
+    if (message.features.has('signed') === (session.signed === null)) {
+      throw sessionError('ERR_NET', `only one of ${host} and this host signs its changes (the option signed)`, untold)
     }
     if (host === replica.own.host) {
       if (life === replica.own.life) session.markMirrored()
@@ -96,7 +100,7 @@ export class Receiver {
   /** Creates the peer, once its identity is established. */
   private greet(greeting: Greeting): void {
     const { session, session: { replica } } = this
-    session.admit(new Peer(greeting, replica, replica.sessions.unknownAuthorQuota))
+    session.admit(new Peer(greeting, replica, replica.sessions.unknownAuthorQuota, session.signed?.follows))
   }
 
   /** Returns the error for a wrong proof, or for a message that came before the hello and proof. */
@@ -200,7 +204,7 @@ export class Receiver {
     const { replica, counts, refusals, repeats } = session
     const { number, id, seqs } = message
     counts.addChangesIn(seqs.length)
-    if (!session.options.receive) return void peer.idOfNumber(number, id)
+    if (!session.options.receive || session.signed?.ignores(message) === true) return void peer.idOfNumber(number, id)
     const author = peer.author(number, id)
     if (author === null) this.#refuseUnknownAuthor(message, peer)
     else this.#changesOf(author, message, peer)
@@ -225,6 +229,7 @@ export class Receiver {
       if (outcome !== 'impostor' && outcome !== 'lacked') peer.show(author, seq)
       if (outcome === 'duplicate' || outcome === 'repeat' || outcome === 'past') session.counts.addDuplicate()
       if (outcome === 'repeat') session.repeats.add()
+      if (outcome === 'kept' || outcome === 'lacked') session.signed?.stored(message)
     }
     // Forget an author of which nothing was stored. Otherwise a peer could fill the table of
     // authors with changes that are refused.
@@ -258,6 +263,7 @@ export class Receiver {
       body: bodies[i],
       from: number,
       timeline,
+      verdict: session.signed?.verdictOf(message, i),
       repairs: audit.repairs,
       permit
     })

@@ -59,7 +59,11 @@ export class Refusals {
   #askMoves = this.replica.quota.askMoves
   private list: Refusal[] = []
 
-  constructor(private readonly replica: Replica) {}
+  constructor(
+    private readonly replica: Replica,
+    /** In a signed store, a change supersedes none of another identity, and may be no doubt. */
+    private readonly signed: { isDoubt(refusal: Refusal): boolean } | null = null
+  ) {}
 
   /** Adds a refusal. Returns whether the list shows that the change was refused before. */
   add(refusal: Refusal): boolean {
@@ -98,7 +102,7 @@ export class Refusals {
 
   /** Whether the session must ignore claims about all authors. */
   get ignoresAll(): boolean {
-    return this.#remembered().some(({ hides }) => hides)
+    return this.signed === null && this.#remembered().some(({ hides }) => hides)
   }
 
   /** The authors of changes that were refused in this session and are still not held. */
@@ -127,7 +131,7 @@ export class Refusals {
   /** How many refused changes are still not held, by code. */
   standing(): Map<RefusalCode, number> {
     const standing = new Map<RefusalCode, number>()
-    for (const { code, count } of this.#remembered()) increase(standing, code, count)
+    for (const one of this.#remembered()) if (this.signed?.isDoubt(one) !== false) increase(standing, one.code, one.count)
     return standing
   }
 

@@ -76,7 +76,7 @@ export class Sender {
     if (handshake?.proved === false) return handshake.prove()
     if (now >= session.heartbeat.dueAt) return this.ping(now)
     if (session.peer === null) return null
-    const request = session.recovery.next(now)
+    const request = session.signed?.follows.next() ?? session.recovery.next(now)
     if (request !== null) return request
     if (!session.synced && this.ackSender.hasClaimed && this.#catchUpPing === Infinity && !this.isCatchUpReceived) {
       const ping = session.heartbeat.ping(now, true)

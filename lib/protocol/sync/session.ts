@@ -14,10 +14,11 @@ import type { Bye, Closing, Frame, Hello } from '../wire/message.js'
 import { parse, type Parsed } from '../wire/parse.js'
 import type { GapRequests } from '../events/gap-requests.js'
 import type { Replica } from '../replica/replica.js'
+import type { SignedSession } from '../signed/signed-session.js'
 import type { Permit } from './access.js'
 import { Counts } from './counts.js'
 import { noAudit, type Extension, type SessionAudit, type SessionMembers } from './extensions.js'
-import type { Greeting, Handshake } from './handshake.js'
+import type { Greeting, SessionHandshake } from './handshake.js'
 import { Heartbeat } from './heartbeat.js'
 import type { Peer } from './peer.js'
 import { Receiver } from './receiver.js'
@@ -67,8 +68,10 @@ export class Session {
   phase: 'greeting' | 'serving' | 'synced' = 'greeting'
   /** The peer's rights; null if it has all rights. */
   permit: Permit | null = null
-  /** Proves that both ends know the network's key; null if the network has no key. */
-  readonly handshake: Handshake | null = this.replica.keyCheck.handshake?.() ?? null
+  /** Null unless this is a signed store. */
+  readonly signed: SignedSession | null = this.replica.signing?.open(this) ?? null
+  /** Proves the network's key, and the identities of signed hosts; null if there is neither. */
+  readonly handshake: SessionHandshake | null = this.signed?.proof ?? this.replica.keyCheck.handshake?.() ?? null
   /**
    * Whether the journal could not be written when the session began.
    *
@@ -79,7 +82,7 @@ export class Session {
   readonly isJournaledOnly = this.replica.writer?.failure != null
   readonly heartbeat: Heartbeat
   readonly recovery: Recovery
-  readonly refusals = new Refusals(this.replica)
+  readonly refusals = new Refusals(this.replica, this.signed)
   /** Counts changes that the peer sent again. */
   readonly repeats = new Repeats(this.replica)
   /** Asks the peer for missing events; null until this host first misses an event. */
@@ -190,9 +193,19 @@ export class Session {
     return permit !== null && (permit.partial || (!permit.isServer && this.replica.log.names.hasServerName))
   }
 
+  /** Whether the peer is sent all changes of this host, so that it can acknowledge them. */
+  get canConfirm(): boolean {
+    return this.sends && !this.withholds && this.peer?.wants(this.replica.own) !== false
+  }
+
+  /** @throws GossipError `ERR_FRAME`, `ERR_SIZE` */
+  parse(frame: unknown): Parsed[] {
+    return parse(this.#unpacked(frame), this.replica.limits, this.replica.parseOther)
+  }
+
   /**
    * Handles a frame from the peer, and returns the number of its messages plus its changes. A
-   * malformed frame ends only this session.
+   * malformed frame ends only this session. In a signed store, call `signed.verify` first.
    */
   receive(frame: unknown, now: number): number {
     if (this.state !== 'open' && !this.#isDraining) return 0
@@ -203,7 +216,7 @@ export class Session {
     let count = -counts.changesIn
     sessions.beginFrame(this)
     try {
-      const messages = parse(this.#unpacked(frame), replica.limits, replica.parseOther)
+      const messages = this.signed?.takeMessages() ?? this.parse(frame)
       count += messages.length
       for (const message of messages) {
         const isHandled = this.state === 'open' || (this.#isDraining && handledWhileDraining.has(message.type))
@@ -216,7 +229,7 @@ export class Session {
       sessions.endFrame()
     }
     this.wake()
-    return count + counts.changesIn
+    return count + counts.changesIn + (this.signed?.takeCost() ?? 0)
   }
 
   /** Returns the next frame; null if there is none now, and `ended` if none will follow. */
@@ -230,7 +243,9 @@ export class Session {
         ? this.#hello()
         : this.state === 'closing'
         ? this.#nextWhileClosing(now)
-        : this.#next(now)
+        : this.signed === null
+        ? this.#next(now)
+        : this.signed.next(now, () => this.#next(now))
       this.isReadOpen = frame === null
       if (frame !== null) this.counts.addFrameOut()
       if (sender.backlog.servedTo !== servedTo) replica.events?.dropSent()
@@ -263,7 +278,7 @@ export class Session {
 
   /** When the next frame is due, unless the session is woken. Valid after `pull` returned null. */
   get nextAt(): number {
-    return this.state === 'open' ? this.sender.nextAt : Infinity
+    return this.state === 'open' && this.signed?.isSigning !== true ? this.sender.nextAt : Infinity
   }
 
   /** Asks for the peer's rights again, and sends or requests what they now allow. */
@@ -271,7 +286,7 @@ export class Session {
     const { peer } = this
     if (peer === null) return
     try {
-      this.permit = this.replica.keyCheck.authorize(this.options, peer)
+      this.#authorize(peer)
     } catch (error) {
       return this.fail(error as Error)
     }
@@ -316,7 +331,7 @@ export class Session {
    * @throws GossipError if the peer has no rights here.
    */
   admit(peer: Peer): void {
-    this.permit = this.replica.keyCheck.authorize(this.options, peer)
+    this.#authorize(peer)
     this.peer = peer
     this.heartbeat.greeted()
     this.audit.greet(peer.greeting.features)
@@ -353,8 +368,9 @@ export class Session {
    */
   compare(): void {
     const { peer, ourHello, sender: { ackSender, backlog } } = this
-    if (peer === null || this.state !== 'open') return
-    const isEqual = ourHello?.digest === peer.greeting.digest && !this.isJournaledOnly
+    // A signed store lists only what its peer follows.
+    if (peer === null || this.state !== 'open' || this.signed?.follows.isKnown === false) return
+    const isEqual = ourHello?.digest === peer.greeting.digest && !this.isJournaledOnly && this.signed === null
     if (ourHello !== null) ackSender.start(isEqual ? ourHello.moves : null)
     if (isEqual) {
       peer.assume(ourHello.moves)
@@ -368,6 +384,7 @@ export class Session {
   serve(peer: Peer): void {
     this.phase = 'serving'
     this.replica.eventBuffer?.meet(peer)
+    if (!this.isConfirming(peer)) return
     // A peer that sends no changes cannot show more than its vector has.
     const { ahead } = peer
     if (ahead === null || (!this.receives && this.replica.unconfirmed?.isConfirmedBy(ahead.top) === true)) this.replica.confirm()
@@ -389,6 +406,16 @@ export class Session {
     this.refusals.review()
     this.replica.events?.dropSent()
     this.replica.listener.review()
+  }
+
+  /** Whether the peer's vector says how much this host has written. */
+  private isConfirming(peer: Peer): boolean {
+    return peer.wants(this.replica.own)
+  }
+
+  #authorize(peer: Peer): void {
+    const { options, signed } = this
+    this.permit = this.replica.keyCheck.authorize(signed === null ? options : { ...options, host: peer.host }, peer)
   }
 
   /** Handles the end of a silence. */
@@ -415,6 +442,7 @@ export class Session {
     if (this.extension !== null) features.push('channels')
     if (send && receive) features.push(...this.audit.features)
     if (this.members !== null) features.push('members')
+    if (this.signed !== null) features.push('signed')
     const frame: Hello = { v: 1, h: own.host, i: own.life, x: digest }
     if (net !== null) frame.net = net
     if (handshake !== null) frame.nonce = handshake.nonce

@@ -129,11 +129,12 @@ export class Sessions {
    *
    * Three cases prove nothing about the author's other changes: a repair by an audit, an import,
    * and a change of this host that comes back. Then at most this change is resent. If the change
-   * `replaces` another one with the same seq, all vectors are right and nothing is resent.
+   * `replaces` another one with the same seq, all vectors are right, and only a signed store resends
+   * it.
    */
   stored(change: Change, repairs: boolean, wasClaimed: boolean, replaces: boolean): void {
     const { replica } = this
-    if (replaces) return void (replica.audits.mended += 1)
+    if (replaces && replica.signing === null) return void (replica.audits.mended += 1)
     const { author, seq, name, from } = change
     const isImported = from === 0
     if (!isImported && !repairs && author !== replica.own) {

@@ -22,6 +22,7 @@ export const notSentReasons = [
   'receiveOff',
   'handshake',
   'vector',
+  'unfollowed',
   'origin',
   'disk',
   'ahead',
@@ -85,8 +86,12 @@ export function whyBlocked(session: Session): 'sendOff' | 'receiveOff' | 'handsh
 }
 
 /** Returns why a session leaves out a change; null if it sends it. Runs for every change. */
-export function whySkipped(session: Session, change: Change): 'origin' | 'disk' | 'ahead' | 'held' | 'forbidden' | null {
+export function whySkipped(
+  session: Session,
+  change: Change
+): 'unfollowed' | 'origin' | 'disk' | 'ahead' | 'held' | 'forbidden' | null {
   const { number, peer, permit, replica: { unconfirmed, writer } } = session
+  if (peer?.wants(change.author) === false) return 'unfollowed'
   if (change.from === number) return 'origin'
   // After a crash, this host would not know a change that its journal lacks.
   if (session.isJournaledOnly && writer?.has(change) !== true) return 'disk'

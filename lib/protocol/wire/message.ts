@@ -2,7 +2,7 @@
  * Defines the messages on the wire, as docs/protocol.md specifies them. All are plain JSON.
  *
  * A frame is one message or an array of messages. One key identifies a message's type: `v a c t m w
- * b l g proof members`. New versions only add fields, and receivers ignore unknown ones.
+ * b l g proof members follow digests`. New versions only add fields, and receivers ignore unknown ones.
  */
 import type { Json } from '../../base/json.js'
 
@@ -22,15 +22,28 @@ export type Hello = {
   z?: string[]
   /**
    * Features: `mute` sends no changes, `deaf` accepts none, `node` accepts packets and links,
-   * `members` keeps a member list.
+   * `members` keeps a member list, `signed` signs its changes.
    */
   f?: string[]
-  /** Only in a keyed network: 32 hexadecimal digits, new for each session. */
+  /** Only in a keyed or signed network: 32 hexadecimal digits, new for each session. */
   nonce?: string
 }
 
 /** Proves that the sender knows the network's key. Has one code for each of its keys. */
-export type KeyProof = { proof: string[] }
+export type KeyProof = {
+  proof: string[]
+  /** In a signed store: proves that the sender has the key of its identity. */
+  sig?: string
+}
+
+/** A seal: the signature, and the hashes of up to 32 changes without separators. */
+export type SealField = [signature: string, hashes: string]
+
+/** The identities that a signed store follows. `all` applies to those that it never listed. */
+export type Follow = { follow: string[]; unfollow: string[]; all: boolean }
+
+/** Digests of the cells of authors in a signed store, by their ids. */
+export type AuthorDigests = { digests: Record<string, string> }
 
 /** The sender's version vector. With `y` it is a claim: "you hold all that I hold". */
 export type Have = {
@@ -67,6 +80,8 @@ export type Changes = {
   c: Json[]
   /** The author's timeline: its latest starts. It ends with null if later ones may be missing. */
   i?: (readonly [token: string, first: number] | null)[]
+  /** In a signed store: the seal of all these changes. */
+  z?: SealField
 }
 
 export type Ping = {
@@ -162,7 +177,20 @@ export type Members = {
 
 export type Bye = { b: string; leave?: true }
 
-export type Message = Hello | KeyProof | Have | Changes | Ping | Ask | Packet | Bye | LinkMessage | Audit | Members
+export type Message =
+  | Hello
+  | KeyProof
+  | Have
+  | Changes
+  | Ping
+  | Ask
+  | Packet
+  | Bye
+  | LinkMessage
+  | Audit
+  | Members
+  | Follow
+  | AuthorDigests
 
 /** One message, or a batch of messages. */
 export type Frame = Message | Message[]

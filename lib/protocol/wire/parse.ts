@@ -25,7 +25,7 @@ import {
   must,
   type Fields
 } from './checks.js'
-import type { Closing, Reply } from './message.js'
+import type { AuthorDigests, Closing, Follow, Reply } from './message.js'
 import type { ParsedAudit } from './parse-audit.js'
 import type { ParsedMembers } from './parse-optional.js'
 
@@ -55,7 +55,8 @@ export type Parsed =
     features: ReadonlySet<string>
     nonce: string | null
   }
-  | { type: 'proof'; proofs: string[] }
+  | { type: 'proof'; proofs: string[]; signature?: unknown }
+  | { type: 'signed'; message: Follow | AuthorDigests }
   | {
     type: 'have'
     stated: Stated[]
@@ -78,6 +79,8 @@ export type Parsed =
     bodies: unknown[]
     /** Not validated yet: hosts without timelines ignore it. */
     timeline: unknown
+    /** Not validated yet: only signed stores read it. */
+    seal: unknown
   }
   | { type: 'ping'; sentAt: number; echo: number; held: number; sum: Checksum | null }
   | { type: 'ask'; stated: Stated[]; names: [kind: string, name: string][]; closing: Closing | null }
@@ -190,7 +193,7 @@ function parseRefused(r: unknown): Map<string, number> {
   return new Map(refused as [string, number][])
 }
 
-function parseChange({ s, k, q, n, p, e, c, i }: Fields): Parsed {
+function parseChange({ s, k, q, n, p, e, c, i, z }: Fields): Parsed {
   const [number, id] = isPair(s) ? s : [s, null]
   must(isCount(number) && (number === s || typeof id === 'string'), 'c.s')
   must(isToken(k), 'c.k')
@@ -209,7 +212,8 @@ function parseChange({ s, k, q, n, p, e, c, i }: Fields): Parsed {
     parts: p ?? null,
     expires,
     bodies: c,
-    timeline: i
+    timeline: i,
+    seal: z
   }
 }
 

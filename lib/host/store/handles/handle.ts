@@ -51,7 +51,8 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
    * not hold the name.
    */
   get expire(): Until | null {
-    const { end } = this
+    const { signing } = this.store.replica
+    const end = signing === null ? this.end : signing.names.endOf(this.found())
     return shownExpire(end === null || end === 0 ? end : Math.min(end, this.horizonAt))
   }
 
@@ -73,6 +74,8 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
    * `graceMs` ago; `ERR_OPTION`, `ERR_FULL`, `ERR_CLOSED`.
    */
   extend(at: Until): void {
+    if (this.store.replica.signing !== null)
+      throw this.misuse('cannot be extended in a signed store: write it with a later expire')
     const until = this.untilOf(at)
     if (until !== 0) this.checkAhead(until)
     this.store.checkOpen()
@@ -113,6 +116,12 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
     return this.store.replica.lifetimes.isLive(name) ? name : undefined
   }
 
+  /** Like `found`. In a signed store, it has only the cells that this host's identity may remove. */
+  protected ours(): Name | undefined {
+    const name = this.found()
+    return name && (this.store.replica.signing?.names.ours(name) ?? name)
+  }
+
   /** The name, even if it has expired. */
   protected known(): Name | undefined {
     const name = this.held()
@@ -124,7 +133,7 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
    */
   private held(): Name | undefined {
     const { replica, trial } = this.store
-    const name = replica.log.names.find(this.kind.kind, this.name)
+    const name = (replica.signing ?? replica.log).names.find(this.kind.kind, this.name)
     return trial === undefined ? name : trial.left(name)
   }
 
@@ -152,10 +161,14 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
     mine = name?.find(this.store.replica.own, part)
   ): Name | undefined {
     const { kind, store: { replica, trial } } = this
-    const { limits, own } = replica
-    const expire = this.expireOf(until, name)
+    const { limits, own, signing } = replica
+    const usual = this.expireOf(until, name)
+    const expire = signing === null
+      ? usual
+      : signing.names.expiryOf(kind, this.name, name, part, until && usual, this.store.expireDefault)
     const passed = replica.quota.exceeded(kind, own, this.name, part, body, mine, trial)
-    if (passed !== null) throw this.full(`this store would hold more than ${passed} ${limits[passed]}`)
+    if (passed !== null)
+      throw this.full(`${signing?.shares.holder ?? 'this store would hold more than'} ${passed} ${limits[passed]}`)
     if (mine === undefined && kind.exceedsLimit?.((name?.size ?? 0) + (trial?.addedTo(this.key) ?? 0), part, body) === true) {
       throw this.full(`it holds elementsMax ${limits.elementsMax} cells, including those of removed elements`)
     }

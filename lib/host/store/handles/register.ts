@@ -76,7 +76,7 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
    */
   clear(options?: WriteOptions): Reading<T | undefined> {
     const until = this.beginWrite(options)
-    if (this.text !== null) this.writeText(null, until)
+    if (this.kind.latest(this.ours()) !== null) this.writeText(null, until)
     return this.read()
   }
 

@@ -30,7 +30,8 @@ export class Members {
     const known = this.#known.get(name.id)
     if (known !== undefined) return known
     const elements = new Set(this.kind.elements(name))
-    this.#known.set(name.id, elements)
+    // The view of one identity has the id 0.
+    if (name.id > 0) this.#known.set(name.id, elements)
     return elements
   }
 

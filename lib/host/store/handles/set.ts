@@ -62,7 +62,7 @@ export class Elements extends Handle<SetKind, string[]> {
   add(element: string, options?: WriteOptions): boolean {
     const part = this.checked(element)
     const until = this.beginWrite(options)
-    const name = this.found()
+    const name = this.ours()
     const { own, nextSeq } = this.store.replica
     const mine = this.mine(part)?.body
     const adds = name === undefined ? [] : this.kind.standing(name, part)
@@ -80,20 +80,28 @@ export class Elements extends Handle<SetKind, string[]> {
   delete(element: string, options?: WriteOptions): boolean {
     const part = this.checked(element)
     const until = this.beginWrite(options)
-    const name = this.found()
-    if (name === undefined || !this.has(element)) return false
-    if (this.size === 1 && this.tryClear(name, until)) return true
+    const name = this.ours()
+    if (name === undefined || !this.kind.has(name, element)) return false
+    if (this.size === 1 && this.believesVector && this.tryClear(name, until)) return true
     this.take(part, this.removal(name, part), until)
-    this.sweep(name)
+    this.sweep(this.found() ?? name)
     return true
   }
 
   /** Removes all elements that this host has seen, in one change. Throws like `add`. */
   clear(options?: WriteOptions): void {
     const until = this.beginWrite(options)
-    const name = this.found()
-    if (name === undefined || (name.size === 1 && this.mine(clearPart) !== undefined)) return
+    const name = this.ours()
+    if (name === undefined || name.isEmpty || (name.size === 1 && this.mine(clearPart) !== undefined)) return
     if (!this.tryClear(name, until)) throw this.tooManyAuthors()
+  }
+
+  /**
+   * Whether a compaction may rely on the version vector for other authors. In a signed store, a
+   * relay's false claim would make it remove adds that this host has never seen.
+   */
+  private get believesVector(): boolean {
+    return this.store.replica.signing === null
   }
 
   private get elements(): ReadonlySet<string> {
@@ -132,8 +140,9 @@ export class Elements extends Handle<SetKind, string[]> {
     if (2 * spare() >= elementsMax) {
       for (const part of this.kind.early(name)) this.attempt(part, this.kind.add(this.removal(name, part), replica.nextSeq))
     }
-    const body = this.kind.sweep(name, haveIn(replica.log))
-    const change = planned(replica.own, name, clearPart, name.expiry?.expire ?? null, body)
+    const [ours, have] = [this.ours() ?? name, haveIn(replica.log)]
+    const body = this.kind.sweep(ours, (author) => (this.believesVector || author === replica.own.id ? have(author) : 0))
+    const change = planned(replica.own, ours, clearPart, ours.expiry?.expire ?? null, body)
     // The compaction takes a cell too, so it must free at least two.
     if (this.kind.superseded(change).length > 1) this.attempt(clearPart, body)
     members.swept(name, spare(), elementsMax)

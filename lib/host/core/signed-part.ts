@@ -1,0 +1,26 @@
+/**
+ * Defines what a core needs from the option `signed`. Only `pull-gossip/signed` has the code.
+ */
+import type { Limits } from '../../base/limits.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import type { Signing } from '../../protocol/signed/signing.js'
+import type { Core } from './core.js'
+import type { CoreOptions } from './options.js'
+
+/** The result of `await signed(…)`, from `pull-gossip/signed`. */
+export interface SignedPart {
+  readonly identity: `@${string}.ed25519`
+  /** @internal The host's name, unless a journal has another device. */
+  readonly host: string
+  /** @internal Checks and completes the options. */
+  adapt(options: CoreOptions, isMember: boolean): CoreOptions
+  /** @internal */
+  limitsOf(limits: Limits, options: CoreOptions): Limits
+  /** @internal */
+  open(replica: Replica, options: CoreOptions): Signing
+  /** @internal Called once the core is complete. */
+  attach(core: Core): void
+}
+
+/** The options of a signed host: `signed` and `net` take the place of `host`. */
+export type WithSigned<Options> = Omit<Options, 'host' | 'signed' | 'net'> & { signed: SignedPart; net: string; host?: undefined }

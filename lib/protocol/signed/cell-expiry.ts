@@ -1,0 +1,82 @@
+/**
+ * Drops each cell of a signed store at its own expiry, without grace.
+ *
+ * With one expiry for a name, a stranger could end everybody's cells. A write never expires before
+ * the cells that it replaces or removes, so a replayed change cannot outlast its successor.
+ */
+import type { Due } from '../../base/deadline-heap.js'
+import { misuse } from '../../base/errors.js'
+import type { Change } from '../log/change.js'
+import { momentOf, type Expire } from '../log/expire-time.js'
+import type { Name } from '../log/names.js'
+import type { Replica } from '../replica/replica.js'
+import { expiresByName } from './rules.js'
+
+class CellDeadline implements Due {
+  at = Infinity
+  heapIndex = -1
+
+  constructor(readonly row: number) {}
+}
+
+export class CellExpiry {
+  readonly #deadlines = new Map<number, CellDeadline>()
+
+  constructor(private readonly replica: Replica) {}
+
+  /** Call after a change was stored. */
+  put(change: Change): void {
+    const at = momentOf(change.expire)
+    if (at === Infinity || expiresByName(change.name.kind)) return this.drop(change)
+    const deadline = this.#deadlines.get(change.row) ?? new CellDeadline(change.row)
+    this.#deadlines.set(change.row, deadline)
+    this.replica.lifetimes.schedule(deadline, at)
+  }
+
+  /** Call after a change was dropped. */
+  drop({ row }: Change): void {
+    const deadline = this.#deadlines.get(row)
+    if (deadline === undefined) return
+    this.#deadlines.delete(row)
+    this.replica.lifetimes.schedule(deadline, Infinity)
+  }
+
+  /** Handles a deadline that has passed. Returns false unless it is a cell's. */
+  sweep(due: Due): boolean {
+    if (due instanceof CellDeadline) dropAndReport(this.replica, [this.replica.log.names.cells.at(due.row)])
+    return due instanceof CellDeadline
+  }
+
+  /** Drops the expired cells of a name that the sweep has not reached yet. Returns whether it did. */
+  dropDue(name: Name): boolean {
+    const { replica, replica: { lifetimes } } = this
+    if (this.#deadlines.size === 0 || expiresByName(name.kind)) return false
+    const now = replica.clock()
+    const due = lifetimes.nextAt > now ? [] : name.cells().filter(({ expire }) => momentOf(expire) <= now)
+    dropAndReport(replica, due)
+    return due.length > 0
+  }
+}
+
+/** Drops cells, and then tells the listeners of each of their names. */
+export function dropAndReport(replica: Replica, cells: readonly Change[]): void {
+  const names = new Map(cells.map(({ name }) => [name.id, name]))
+  for (const cell of cells) replica.drop(cell)
+  for (const name of names.values()) if (name.isHeld) replica.removeEmpty(name)
+  for (const name of names.values()) replica.listener.expire(name)
+}
+
+/**
+ * Returns the expiry of a write that replaces or removes `cells`; 0 for never. `given` is the option
+ * `expire`, and `byDefault` applies if there are no such cells.
+ *
+ * @throws GossipError `ERR_OPTION` for a time, if one of the cells never expires.
+ */
+export function expiryAfter(cells: readonly Change[], given: Expire, byDefault: Expire, title: string): number {
+  const end = cells.reduce((latest, { expire }) => Math.max(latest, momentOf(expire)), 0)
+  if (end === Infinity && momentOf(given) < Infinity) {
+    throw misuse(`${title} was written without an expiry, and in a signed store it cannot get one later: use another name`)
+  }
+  const at = cells.length === 0 ? momentOf(given ?? byDefault) : Math.max(end, given === null ? 0 : momentOf(given))
+  return at === Infinity ? 0 : at
+}

@@ -1,0 +1,142 @@
+/**
+ * Compares each author's cells with a peer, and asks for all of them if they keep differing.
+ *
+ * Version vectors are not signed, so a relay's false claim can hide changes. An author can also sign
+ * two changes under one seq. Only digests (digests.ts) show that.
+ *
+ * A *round* follows each ping. An author is *quiet* if its highest seq did not rise since the last
+ * round. A round looks only at authors that changed or differ.
+ */
+import type { Author } from '../log/author.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Session } from '../sync/session.js'
+import type { Frame } from '../wire/message.js'
+import type { Digests } from './digests.js'
+
+/** The most authors in one message. Part of the protocol. */
+export const digestsMax = 256
+
+/** Digests must differ for this many rounds. Before that, changes may be on their way. */
+const differingRounds = 3
+
+/** The longest wait between two requests for one author. */
+const waitMsMax = 3_600_000
+
+/** Pings come every `pingMs` at the latest. A round is due a little earlier, so it misses none. */
+const roundShare = 0.9
+
+/** What a session knows about one author. */
+type Compared = {
+  /** The highest seq at the last round. */
+  top: Seq
+  ours: string | null
+  theirs: string | null
+  /** For how many rounds the digests have differed. */
+  rounds: number
+  askAt: number
+  waitMs: number
+}
+
+export class Check {
+  readonly #compared = new WeakMap<Author, Compared>()
+  /** The authors that the next round looks at; null before the first, which looks at all. */
+  #watched: Set<Author> | null = null
+  #roundAt: number | null = null
+  readonly #stating: [id: string, digest: string][] = []
+  readonly #asking: string[] = []
+
+  constructor(
+    private readonly session: Session,
+    private readonly digests: Digests,
+    /** Makes all sessions watch the authors that have changed. */
+    private readonly spreadChanges: () => void
+  ) {}
+
+  watch(author: Author): void {
+    this.#watched?.add(author)
+  }
+
+  /** Forgets what both ends said about an author, because one of them has dropped its cells. */
+  reset(author: Author): void {
+    this.#compared.delete(author)
+    this.watch(author)
+  }
+
+  /** Call when an author leaves the log. */
+  forget(author: Author): void {
+    this.#watched?.delete(author)
+  }
+
+  /** Takes the peer's digests. It has sent its changes before, so unknown authors do not matter. */
+  take(digests: Readonly<Record<string, string>>): void {
+    for (const [id, digest] of Object.entries(digests)) {
+      const author = this.session.replica.log.author(id)
+      if (author === undefined) continue
+      this.#comparedOf(author).theirs = digest
+      this.watch(author)
+    }
+  }
+
+  /** The next message. Call it when the session has nothing else to send. */
+  next(now: number): Frame | null {
+    const { session, session: { sender, replica: { limits } } } = this
+    const isIdle = session.serving && (!session.sends || sender.isServed) && sender.barrier?.hasFrames !== true
+    if (!isIdle || session.withholds || session.peerWithholds) return null
+    if (now >= (this.#roundAt ?? now) && this.#stating.length + this.#asking.length === 0) {
+      this.#roundAt = now + roundShare * limits.pingMs
+      this.#round(now)
+    }
+    if (this.#stating.length > 0) return { digests: Object.fromEntries(this.#stating.splice(0, digestsMax)) }
+    return this.#asking.length === 0 ? null : { w: Object.fromEntries(this.#asking.splice(0, digestsMax).map((id) => [id, 0])) }
+  }
+
+  #round(now: number): void {
+    const { replica, repeats } = this.session
+    this.spreadChanges()
+    const watched = this.#watched ??= new Set(replica.log.everyAuthor())
+    for (const author of watched) if (this.#isSettled(author, now)) watched.delete(author)
+    if (this.#asking.length > 0) repeats.allowResend()
+    replica.audits.rounds += 1
+    replica.audits.differences += this.#asking.length
+  }
+
+  /** Does one round for an author. Returns false if the next round must look at it again. */
+  #isSettled(author: Author, now: number): boolean {
+    const { peer, sends, receives, sender, replica: { signing } } = this.session
+    if (peer?.wants(author) !== true || signing?.wants(author.id) !== true) return true
+    const compared = this.#comparedOf(author)
+    const isQuiet = this.isQuiet(author, compared.top) && !sender.backlog.heldBack.has(author)
+    compared.top = author.held.seen
+    const digest = isQuiet ? this.digests.of(author) : null
+    const isEqual = (compared.theirs ?? digest) === digest
+    compared.rounds = digest === null || isEqual ? 0 : compared.rounds + 1
+    if (digest === null) return false
+    if (sends && compared.ours !== digest && (author.series.size > 0 || compared.ours !== null)) {
+      compared.ours = digest
+      this.#stating.push([author.id, digest])
+    }
+    if (isEqual || !receives) return true
+    if (compared.rounds >= differingRounds && now >= compared.askAt) this.ask(author, compared, now)
+    return false
+  }
+
+  private isQuiet(author: Author, top: Seq): boolean {
+    return author.held.seen === top
+  }
+
+  /** The wait doubles, because an author can make digests differ for as long as it likes. */
+  private ask(author: Author, compared: Compared, now: number): void {
+    compared.rounds = 0
+    compared.waitMs = Math.min(waitMsMax, 2 * compared.waitMs)
+    compared.askAt = now + compared.waitMs
+    this.#asking.push(author.id)
+  }
+
+  #comparedOf(author: Author): Compared {
+    const { pingMs } = this.session.replica.limits
+    const compared = this.#compared.get(author) ??
+      { top: -1, ours: null, theirs: null, rounds: 0, askAt: -Infinity, waitMs: pingMs }
+    this.#compared.set(author, compared)
+    return compared
+  }
+}

@@ -1,0 +1,39 @@
+/**
+ * Validates the messages of signed stores: proofs with a signature, follows and digests.
+ */
+import { codeDigits, keysMax } from '../../base/limits.js'
+import { isFields, isHex, isList, must, type Fields } from '../wire/checks.js'
+import type { Parsed } from '../wire/parse.js'
+import { digestsMax } from './check.js'
+import { hashDigits } from './cryptography.js'
+import { shortDigits } from './identity.js'
+
+/** Returns null for a message of another type. */
+export function parseSigned(fields: Fields): Parsed | null {
+  if ('m' in fields) return null
+  if ('proof' in fields) return parseProof(fields)
+  if ('follow' in fields) return parseFollow(fields)
+  return 'digests' in fields ? parseDigests(fields) : null
+}
+
+function parseProof({ proof, sig }: Fields): Parsed {
+  must(isList(proof, (code) => isHex(code, codeDigits)) && proof.length <= keysMax, 'proof')
+  return { type: 'proof', proofs: proof, signature: sig }
+}
+
+function parseFollow({ follow, unfollow, all }: Fields): Parsed {
+  const isShort = (key: unknown): key is string => hasLength(key, shortDigits)
+  must(isList(follow, isShort) && isList(unfollow, isShort) && typeof all === 'boolean', 'follow')
+  return { type: 'signed', message: { follow, unfollow, all } }
+}
+
+function parseDigests({ digests }: Fields): Parsed {
+  must(isFields(digests), 'digests')
+  const values = Object.values(digests)
+  must(values.length <= digestsMax && values.every((digest) => hasLength(digest, hashDigits)), 'digests')
+  return { type: 'signed', message: { digests: digests as Record<string, string> } }
+}
+
+function hasLength(text: unknown, length: number): text is string {
+  return typeof text === 'string' && text.length === length
+}

@@ -1,0 +1,142 @@
+/**
+ * Keeps the seals of other identities in the journal, and restores them without verifying.
+ *
+ *     z number
+ *         [signature, hashes]. It is written before its cells, and removed after them.
+ *
+ * The entry of such a cell ends with `"number.place"`, which names its seal and its hash there. This
+ * host's identity needs no entries, because the host can seal its changes again.
+ *
+ * The owner's entry has `host~signed in net` in place of the host. No host has such a name, so
+ * unsigned stores and older versions refuse the journal.
+ */
+import { GossipError, shown } from '../../base/errors.js'
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import { lifeKey } from '../persistence/entries.js'
+import { resetHeld } from '../replica/author-recovery.js'
+import type { Replica } from '../replica/replica.js'
+import type { SealField } from '../wire/message.js'
+import { hashDigits } from './cryptography.js'
+import { ownerOf, type Identity } from './identity.js'
+import type { Seal, Seals } from './seals.js'
+
+const mark = '~signed in '
+
+export class SealJournal {
+  /** While the journal is read: the entries of seals by number, and each cell's reference by row. */
+  readonly #entries = new Map<number, string>()
+  readonly #references = new Map<number, string>()
+  #isRestored = false
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly seals: Seals,
+    private readonly identity: Identity,
+    /** Whether the journal's device replaces this host's. */
+    private readonly takesDevice: boolean
+  ) {}
+
+  /** What the owner's entry has in place of the host. */
+  get owner(): string {
+    return `${this.replica.own.host}${mark}${this.replica.net}`
+  }
+
+  /** Schedules the entry of a seal that is new or has grown, or its removal. */
+  note(seal: Seal): void {
+    const { writer } = this.replica
+    if (writer === null || !this.#isRestored || this.#isOwn(seal.author)) return
+    if (seal.cells > 0) writer.note(keyOf(seal.number), () => JSON.stringify(seal.field))
+    else writer.removeLast(keyOf(seal.number))
+  }
+
+  /** The further items of a cell's entry. */
+  itemsOf(change: Change): string[] {
+    const seal = this.seals.at(change)
+    return seal === undefined || this.#isOwn(change.author) ? [] : [`${seal.number}.${this.seals.placeOf(change)}`]
+  }
+
+  *entries(): Generator<[key: string, value: string], void, undefined> {
+    for (const seal of this.seals) if (!this.#isOwn(seal.author)) yield [keyOf(seal.number), JSON.stringify(seal.field)]
+  }
+
+  /**
+   * Reads an entry of the journal. Returns the value as an unsigned store would have it.
+   *
+   * @throws GossipError `ERR_JOURNAL` if the journal is unsigned, or of another identity or net.
+   */
+  load(key: string, value: string | null): string | null {
+    if (key === lifeKey && value !== null) return this.#loadOwner(value)
+    if (key[0] !== 'z') return value
+    if (value === null) this.#entries.delete(Number(key.slice(1)))
+    else this.#entries.set(Number(key.slice(1)), value)
+    return null
+  }
+
+  /** Call with each cell that is restored, and its entry. */
+  loadCell({ author, row }: Change, value: string): void {
+    if (!this.#isOwn(author)) this.#references.set(row, value.slice(value.lastIndexOf(',"') + 2, -2))
+  }
+
+  /**
+   * Gives each restored cell its seal. A cell whose seal was lost is dropped, and so peers send its
+   * author again.
+   */
+  restore(): void {
+    const { replica, replica: { log, writer } } = this
+    const used = new Map<number, Seal>()
+    const harmed = new Set<Author>()
+    for (const number of this.#entries.keys()) this.seals.reserve(number)
+    for (const cell of log.cells()) {
+      if (this.#isOwn(cell.author) || this.restoreSeal(cell, used)) continue
+      harmed.add(cell.author)
+      replica.drop(cell)
+    }
+    for (const author of harmed) resetHeld(replica, author, 0)
+    for (const number of this.#entries.keys()) if (!used.has(number)) writer?.removeLast(keyOf(number))
+    for (const name of log.names) if (name.expiry === null) replica.removeEmpty(name)
+    this.#entries.clear()
+    this.#references.clear()
+    this.#isRestored = true
+  }
+
+  private restoreSeal(cell: Change, used: Map<number, Seal>): boolean {
+    const [number = NaN, place = NaN] = (this.#references.get(cell.row) ?? '').split('.').map(Number)
+    const entry = this.#entries.get(number)
+    if (entry === undefined) return false
+    const field = used.get(number)?.field ?? JSON.parse(entry) as SealField
+    if (!(place * hashDigits < field[1].length)) return false
+    const seal = used.get(number) ?? this.seals.create(cell.author, cell.name.kind, field, number)
+    used.set(number, seal)
+    this.seals.use(cell, seal, place)
+    return true
+  }
+
+  #loadOwner(value: string): string {
+    const { replica, replica: { log, net, own } } = this
+    const [owner = '', ...rest] = JSON.parse(value) as [string?, ...unknown[]]
+    const at = owner.indexOf(mark)
+    const [host, itsNet] = [owner.slice(0, at), owner.slice(at + mark.length)]
+    if (at < 0) throw refusal(`is of the unsigned host ${shown(owner)}`, 'Use a new journal, and write the values again.')
+    if (ownerOf(host) !== this.identity)
+      throw refusal(`belongs to the identity ${ownerOf(host)}`, 'Use its keys, or another journal.')
+    if (itsNet !== net) throw refusal(`is signed for the net ${shown(itsNet)}`, 'Use that net, or another journal.')
+    if (host !== own.host && this.takesDevice) {
+      log.forget(own)
+      replica.writeAs(log.meet(`${host}~${own.life}`) as Author, 0)
+    }
+    return JSON.stringify([host, ...rest])
+  }
+
+  #isOwn({ id }: Author): boolean {
+    return id.startsWith(this.identity)
+  }
+}
+
+function keyOf(number: number): string {
+  return `z${number}`
+}
+
+function refusal(problem: string, remedy: string): GossipError {
+  return new GossipError('ERR_JOURNAL', `the journal ${problem}; nothing was changed. ${remedy}`)
+}

@@ -1,0 +1,222 @@
+/**
+ * Keeps the seal of each cell, and seals the changes of this host's identity.
+ *
+ * A *seal* is a signed list of up to 32 hashes of changes, all of one author and kind. It holds no
+ * values, and is kept while a cell uses it. Writes sign nothing: a change gets its seal when a frame
+ * or an export takes it. It joins the last seal of its author and kind, which is then signed again.
+ * So even a slow writer ends with one signature for 32 changes.
+ */
+import { bytesOf } from '../../base/utf8.js'
+import type { Kind } from '../kinds/kind.js'
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Replica } from '../replica/replica.js'
+import type { Changes, SealField } from '../wire/message.js'
+import { hashDigits, type Cryptography } from './cryptography.js'
+
+/** The most hashes in a seal. Part of the protocol. */
+export const hashesMax = 32
+
+/** The memory of a seal without its hashes. */
+const sealBytes = 300
+
+/** A verified seal, and the position of one change's hash in it. */
+export type Sealed = { readonly field: SealField; readonly place: number }
+
+export class Seal {
+  /** How many cells use the seal. */
+  cells = 0
+  /** The texts of this host's changes that joined the seal, and are not hashed yet. */
+  unhashed: string[] = []
+  /** How many changes the seal lists, including those that are not hashed yet. */
+  size: number
+  hashes: string
+
+  constructor(
+    readonly author: Author,
+    readonly kind: string,
+    /** Identifies the seal in the journal. */
+    readonly number: number,
+    /** The wire form. Null if the seal grew since it was signed; empty strings while it is signed. */
+    public field: SealField | null
+  ) {
+    this.hashes = field?.[1] ?? ''
+    this.size = this.hashes.length / hashDigits
+  }
+
+  /** Whether the signature covers all listed changes. */
+  get isSigned(): boolean {
+    return this.field !== null && this.field[0] !== ''
+  }
+}
+
+/** Is told when a seal is first used or has grown, and when its last cell has gone. */
+export type SealListener = (seal: Seal) => void
+
+export class Seals {
+  /** The seal of each cell, and the position of the cell's hash in it, by row. */
+  readonly #seals: (Seal | undefined)[] = []
+  readonly #places: number[] = []
+  /** The seal that may still grow, by author and kind. */
+  private readonly last = new WeakMap<Author, Map<string, Seal>>()
+  #number = 0
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly cryptography: Cryptography,
+    private readonly onChange: SealListener
+  ) {}
+
+  /** The seal of a cell; undefined for a change of this host's identity that was not sent yet. */
+  at({ row }: Change): Seal | undefined {
+    return this.#seals[row]
+  }
+
+  placeOf({ row }: Change): number {
+    return this.#places[row] as number
+  }
+
+  /** The seal of a cell. Adds the change to a seal if it has none. */
+  of(change: Change): Seal {
+    const known = this.at(change)
+    if (known !== undefined) return known
+    const { author, name: { kind } } = change
+    const last = this.last.get(author)?.get(kind)
+    const seal = last !== undefined && last.size < hashesMax ? last : this.create(author, kind, null)
+    seal.unhashed.push(textOfCell(this.replica, change))
+    seal.field = null
+    this.use(change, seal, seal.size)
+    this.#resize(seal, seal.size + 1)
+    return seal
+  }
+
+  /** The hash of a cell. Call `hash` for its seal first. */
+  hashOf(change: Change): string {
+    const from = this.placeOf(change) * hashDigits
+    return this.of(change).hashes.slice(from, from + hashDigits)
+  }
+
+  /** Hashes the changes that have joined a seal. `done` gets all its hashes. */
+  hash(seal: Seal, done?: (hashes: string) => void): void {
+    this.cryptography.hash(seal.unhashed.splice(0), (hashes) => {
+      seal.hashes += hashes.join('')
+      done?.(seal.hashes)
+    })
+  }
+
+  /** The wire form of a seal. With WebCrypto it is filled in later, and the sessions are woken. */
+  fieldOf(seal: Seal): SealField {
+    if (seal.field !== null) return seal.field
+    const field: SealField = seal.field = ['', '']
+    this.hash(seal, (hashes) => this.cryptography.sign(signedTextOf(this.replica.net, hashes), (signature) => {
+      field[0] = signature
+      field[1] = hashes
+      this.replica.sessions.wake()
+    }))
+    return field
+  }
+
+  /** Adds a seal to a message, and the author's id, so that it can be verified without the session. */
+  seal(message: Changes, seal: Seal): void {
+    message.s = [seal.author.number, seal.author.id]
+    message.z = this.fieldOf(seal)
+  }
+
+  /** Returns a kept seal that starts with these hashes. They then need no verification. */
+  covering(author: Author | undefined, kind: string, hashes: string): SealField | null {
+    const last = author && this.last.get(author)?.get(kind)
+    return last?.isSigned === true && last.hashes.startsWith(hashes) ? last.field : null
+  }
+
+  /** Gives a received change its seal. A longer seal replaces the one that it starts with. */
+  take(change: Change, { field, place }: Sealed): void {
+    const { author, name: { kind } } = change
+    const last = this.last.get(author)?.get(kind)
+    const [, hashes] = field
+    if (last?.isSigned !== true) return this.use(change, this.create(author, kind, field), place)
+    if (last.field === field || last.hashes.startsWith(hashes)) return this.use(change, last, place)
+    if (!hashes.startsWith(last.hashes)) return this.use(change, this.create(author, kind, field), place)
+    last.field = field
+    last.hashes = hashes
+    this.#resize(last, hashes.length / hashDigits)
+    this.use(change, last, place)
+    this.onChange(last)
+  }
+
+  /** Creates a seal, for `use`. `number` is given for a seal from the journal. */
+  create(author: Author, kind: string, field: SealField | null, number = this.#number + 1): Seal {
+    this.#number = Math.max(this.#number, number)
+    const seal = new Seal(author, kind, number, field)
+    this.last.set(author, (this.last.get(author) ?? new Map<string, Seal>()).set(kind, seal))
+    return seal
+  }
+
+  /** Keeps new seals from getting the numbers up to this one. */
+  reserve(number: number): void {
+    this.#number = Math.max(this.#number, number)
+  }
+
+  /** Gives a seal to a cell that has none. */
+  use({ row }: Change, seal: Seal, place: number): void {
+    // Gaps would turn the arrays into slow dictionaries.
+    while (this.#seals.length < row) {
+      this.#seals.push(undefined)
+      this.#places.push(0)
+    }
+    this.#seals[row] = seal
+    this.#places[row] = place
+    seal.cells += 1
+    if (seal.cells > 1) return
+    this.replica.quota.add(sealBytes + seal.size * hashDigits)
+    this.onChange(seal)
+  }
+
+  /** Call when a cell's change was overwritten or dropped. */
+  release({ row }: Change): void {
+    const seal = this.#seals[row]
+    if (seal === undefined) return
+    this.#seals[row] = undefined
+    seal.cells -= 1
+    if (seal.cells > 0) return
+    const last = this.last.get(seal.author)
+    if (last?.get(seal.kind) === seal) last.delete(seal.kind)
+    this.replica.quota.add(-sealBytes - seal.size * hashDigits)
+    this.onChange(seal)
+  }
+
+  /** Yields each seal that is in use. */
+  *[Symbol.iterator](): Generator<Seal, void, undefined> {
+    const seen = new Set<Seal>()
+    for (const seal of this.#seals) {
+      if (seal === undefined || seen.has(seal)) continue
+      seen.add(seal)
+      yield seal
+    }
+  }
+
+  #resize(seal: Seal, size: number): void {
+    this.replica.quota.add((size - seal.size) * hashDigits)
+    seal.size = size
+  }
+}
+
+/** The text that a seal's signature covers. The net keeps it from counting in another network. */
+export function signedTextOf(net: string | null, hashes: string): string {
+  return `pull-gossip seal 1\n${bytesOf(net ?? '')}:${net ?? ''},${hashes}`
+}
+
+/** The text that a change's hash covers. The body is as this host would send it. */
+export function textOf(author: string, seq: Seq, kind: Kind, text: string, part: string, expire: Expire, kept: unknown): string {
+  return JSON.stringify([author, seq, kind.kind, text, part, expire, sentBodyOf(kind, kept, part)])
+}
+
+export function textOfCell(replica: Replica, { author, seq, name, part, expire, body }: Change): string {
+  return textOf(author.id, seq, replica.kind(name.kind), name.text, part, expire, body)
+}
+
+/** A body in the form in which frames carry it. */
+export function sentBodyOf(kind: Kind, kept: unknown, part: string): unknown {
+  return kind.encodeCompact === undefined ? kind.encode(kept, part) : kind.encodeCompact(kept)
+}

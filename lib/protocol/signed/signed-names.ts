@@ -1,0 +1,100 @@
+/**
+ * Answers what handles ask about the names of a signed store: what a read sees, what a write or a
+ * deletion may touch, and when a write expires.
+ */
+import { GossipError, misuse } from '../../base/errors.js'
+import type { Kind } from '../kinds/kind.js'
+import { clearPart } from '../kinds/set.js'
+import { momentOf, type Expire } from '../log/expire-time.js'
+import { isMarkerKind } from '../log/marker-names.js'
+import type { Name } from '../log/names.js'
+import type { Ended } from '../replica/incoming.js'
+import type { Replica } from '../replica/replica.js'
+import { expiryAfter, type CellExpiry } from './cell-expiry.js'
+import type { Identity } from './identity.js'
+import { canWrite, expiresByName } from './rules.js'
+import type { Shares } from './shares.js'
+
+export class SignedNames {
+  /** Replaces each name that a handle reads; null unless `within` runs. */
+  #scope: ((name: Name) => Name) | null = null
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly shares: Shares,
+    private readonly expiry: CellExpiry,
+    private readonly identity: Identity
+  ) {}
+
+  /** Finds a name, without its expired cells. */
+  find(kind: string, text: string): Name | undefined {
+    const name = this.replica.log.names.find(kind, text)
+    if (name === undefined) return undefined
+    return this.expiry.dropDue(name) ? this.find(kind, text) : this.#scope?.(name) ?? name
+  }
+
+  /** Whether users hear `expire` for a name that has lost cells: only if it has none left. */
+  isGone({ kind, text }: Ended): boolean {
+    return !isMarkerKind(kind) && !this.replica.lifetimes.isLive(this.replica.log.names.find(kind, text))
+  }
+
+  /** Runs `read`, in which handles see what `scope` makes of each name. */
+  within<Value>(scope: (name: Name) => Name, read: () => Value): Value {
+    const before = this.#scope
+    this.#scope = scope
+    try {
+      return read()
+    } finally {
+      this.#scope = before
+    }
+  }
+
+  /** Shows a name with only the cells of this host's identity. */
+  ours(name: Name): Name {
+    return this.shares.viewOf(name, this.identity)
+  }
+
+  /**
+   * Returns what a deletion reaches of a name.
+   *
+   * @throws GossipError `ERR_OPTION` for a counter that expires, because its markers would outlast it.
+   */
+  deletable(kind: string, text: string): Name | undefined {
+    const found = this.find(kind, text)
+    const name = found && this.ours(found)
+    if (kind.startsWith('counter') && name?.cells().some(({ expire }) => momentOf(expire) < Infinity) === true) {
+      throw misuse(`${kind} "${text}" expires, and a signed store cannot delete such a counter: let it expire`)
+    }
+    return name
+  }
+
+  /** When the last cell of a name expires; null for never. */
+  endOf(name: Name | undefined): Expire {
+    const end = name?.cells().reduce((latest, { expire }) => Math.max(latest, momentOf(expire)), 0) ?? Infinity
+    return end === Infinity ? null : end
+  }
+
+  /** @throws GossipError `ERR_RIGHT` if another identity owns the name. */
+  checkOwner(text: string): void {
+    if (canWrite(this.identity, text, this.identity)) return
+    const remedy = `Use a name that begins with ${this.identity}/, or a shared one.`
+    throw new GossipError('ERR_RIGHT', `"${text}" belongs to another identity; nothing was changed. ${remedy}`)
+  }
+
+  /**
+   * Checks a write, and returns its expiry. `given` is its option `expire`, and `lifeMs` the store's
+   * `expireDefault`.
+   *
+   * @throws GossipError `ERR_RIGHT`, `ERR_OPTION`
+   */
+  expiryOf({ kind }: Kind, text: string, name: Name | undefined, part: string, given: Expire, lifeMs: number | null): Expire {
+    this.checkOwner(text)
+    if (expiresByName(kind)) return given
+    const { clock, limits } = this.replica
+    const cells = name === undefined ? [] : this.ours(name).cells(kind === 'set' && part === clearPart ? undefined : part)
+    const byDefault = lifeMs === null ? null : Math.floor(clock() + Math.min(lifeMs, limits.horizonMs))
+    const expire = expiryAfter(cells, given, byDefault, `${kind} "${text}"`)
+    // Registers and sets compare expiries when they drop cells, and take null for the earliest.
+    return expire === 0 && kind.startsWith('counter') && cells.every((cell) => cell.expire === null) ? null : expire
+  }
+}

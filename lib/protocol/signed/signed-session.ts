@@ -1,0 +1,170 @@
+/**
+ * Adds to one session what a signed store needs: the proof of the host, follows, verification and
+ * the check.
+ *
+ * Sessions are synchronous, and WebCrypto is not. So the stream lets `verify` finish before the
+ * session receives a frame, and `next` holds a frame back until it is signed. Both keep the order.
+ */
+import { GossipError } from '../../base/errors.js'
+import type { Refusal } from '../sync/refusals.js'
+import type { Peer } from '../sync/peer.js'
+import type { Session } from '../sync/session.js'
+import type { Frame } from '../wire/message.js'
+import type { Parsed } from '../wire/parse.js'
+import type { Check } from './check.js'
+import type { Cryptography } from './cryptography.js'
+import type { FollowExchange } from './follows.js'
+import type { HostProof } from './host-proof.js'
+import { identityIn } from './identity.js'
+import type { Row, Verdict, Verifier } from './verification.js'
+
+/** The most messages of changes in a frame. Part of the protocol. */
+export const sealsMax = 256
+
+/** A verification that stores nothing counts as this many changes toward `changesPerSecondMax`. */
+const wastedChanges = 1_000
+
+type ChangeMessage = Extract<Parsed, { type: 'change' }>
+
+/** The parts of the host and of the session that a signed session uses. */
+type Parts = {
+  cryptography: Cryptography
+  verifier: Verifier
+  proof: HostProof
+  follows: FollowExchange
+  check: Check
+  /** Whether this host follows an author. */
+  wants: (id: string) => boolean
+}
+
+export class SignedSession {
+  readonly proof = this.parts.proof
+  readonly follows = this.parts.follows
+  readonly check = this.parts.check
+  /** The frame that waits for a signature. */
+  #held: Frame | null = null
+  /** The messages of the frame that `verify` was last called with, or why it is invalid. */
+  #messages: Parsed[] | Error = []
+  readonly #verdicts = new Map<Parsed, Verdict[]>()
+  /** The messages whose signature was verified, and of which nothing was stored yet. */
+  readonly #unused = new Set<Parsed>()
+  /** Further work that the frame has caused, counted in changes. */
+  #cost = 0
+
+  constructor(private readonly session: Session, private readonly parts: Parts) {}
+
+  /** Whether a frame waits for a signature. The session is woken once it is signed. */
+  get isSigning(): boolean {
+    return this.#held !== null
+  }
+
+  /** Returns the next frame once it is signed. `build` returns the session's other frames. */
+  next(now: number, build: () => Frame | null): Frame | null {
+    const frame = this.#held ?? build() ?? this.check.next(now)
+    this.#held = frame !== null && lacksSignature(frame) ? frame : null
+    return this.#held === null ? frame : null
+  }
+
+  /** Parses a frame and verifies its signatures. Then `done` can pass it to the session. */
+  verify(frame: unknown, done: () => void): void {
+    const { session } = this
+    this.#verdicts.clear()
+    try {
+      const messages = this.#messages = checked(session.parse(frame))
+      if (session.state === 'open') this.#verifyAll(messages)
+    } catch (error) {
+      this.#messages = error as Error
+    }
+    this.parts.cryptography.hash([], done)
+  }
+
+  /**
+   * Returns the messages of the verified frame.
+   *
+   * @throws GossipError as `parse` does, and `ERR_SIZE` beyond `sealsMax`.
+   */
+  takeMessages(): Parsed[] {
+    const messages = this.#messages
+    this.#messages = []
+    if (!Array.isArray(messages)) throw messages
+    return messages
+  }
+
+  /** Returns the work that the last frame caused beyond its changes, counted in changes. */
+  takeCost(): number {
+    const cost = this.#cost + wastedChanges * this.#unused.size
+    this.#cost = 0
+    this.#unused.clear()
+    this.#verdicts.clear()
+    return cost
+  }
+
+  /** Whether this host does not follow a message's author, or did not when the frame arrived. */
+  ignores(message: ChangeMessage): boolean {
+    return message.id !== null && !(this.#verdicts.has(message) && this.parts.wants(message.id))
+  }
+
+  /** The verdict on row `i` of a message. */
+  verdictOf(message: ChangeMessage, i: number): Verdict {
+    return this.#verdicts.get(message)?.[i] ?? 'signature'
+  }
+
+  /** Call when a change of the message is in the log now. */
+  stored(message: ChangeMessage): void {
+    this.#unused.delete(message)
+  }
+
+  take({ message }: Extract<Parsed, { type: 'signed' }>, peer: Peer): void {
+    const { session, session: { replica } } = this
+    if ('digests' in message) return this.check.take(message.digests)
+    for (const author of this.follows.take(message, peer)) this.check.reset(author)
+    this.#cost += replica.log.authorsSize + message.follow.length + message.unfollow.length
+    replica.listener.acknowledge(session)
+  }
+
+  /** Whether a refusal means that the two hosts are out of sync. A third identity cannot cause that. */
+  isDoubt({ author, code }: Refusal): boolean {
+    const { peer, replica: { own } } = this.session
+    return code === 'disk' || code === 'room' || [own.host, peer?.host ?? own.host].map(identityIn).includes(identityIn(author))
+  }
+
+  /** A peer that has not proved its identity gets one verification: that of its proof. */
+  #verifyAll(messages: readonly Parsed[]): void {
+    const { session: { peer, options }, parts: { verifier, wants } } = this
+    if (peer === null) return this.proof.verify(messages.find((message) => message.type === 'proof')?.signature)
+    for (const message of options.receive ? messages : []) {
+      if (message.type !== 'change' || message.id === null || !wants(message.id)) continue
+      verifier.verify(message.id, message.kind, message.seal, rowsOf(message), (verdicts, wasCostly) => {
+        this.#verdicts.set(message, verdicts)
+        if (wasCostly) this.#unused.add(message)
+      })
+    }
+  }
+}
+
+/** Limits the messages of a frame that cost far more than their bytes. */
+function checked(messages: Parsed[]): Parsed[] {
+  const seals = messages.filter(({ type }) => type === 'change').length
+  const follows = messages.filter((one) => one.type === 'signed' && 'follow' in one.message).length
+  if (seals <= sealsMax && follows <= 1) return messages
+  const what = follows > 1 ? `${follows} follow messages, but may have one` : `${seals} seals, over ${sealsMax}`
+  throw new GossipError('ERR_SIZE', `a frame held ${what}; it was discarded.`)
+}
+
+function rowsOf({ seqs, names, parts, expires, bodies }: ChangeMessage): Row[] {
+  let seq = 0
+  return seqs.map((step, i) => {
+    return {
+      seq: seq += step,
+      text: names[i] as string,
+      part: parts?.[i] ?? '',
+      expire: expires?.said[i] ?? null,
+      body: bodies[i]
+    }
+  })
+}
+
+function lacksSignature(frame: Frame): boolean {
+  if (Array.isArray(frame)) return frame.some((message) => 'c' in message && message.z?.[0] === '')
+  return 'proof' in frame && frame.sig === ''
+}

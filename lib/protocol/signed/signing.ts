@@ -1,0 +1,179 @@
+/**
+ * Makes a replica a signed store, in which every change has a seal (docs/signed.md).
+ *
+ * Cells, vectors, claims and frames work as in every store. The replica calls this part where a rule
+ * differs, and imports only its type. The rules are in the other files of this folder.
+ */
+import type { Kind } from '../kinds/kind.js'
+import type { RegisterKind } from '../kinds/register.js'
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Outcome } from '../replica/acceptance.js'
+import { resetHeld } from '../replica/author-recovery.js'
+import type { Incoming } from '../replica/incoming.js'
+import type { Replica } from '../replica/replica.js'
+import type { Session } from '../sync/session.js'
+import type { ParseOther } from '../wire/parse.js'
+import { Admission } from './admission.js'
+import { CellExpiry, dropAndReport } from './cell-expiry.js'
+import { Check } from './check.js'
+import type { Cryptography } from './cryptography.js'
+import { Digests } from './digests.js'
+import { FollowExchange, type Follows } from './follows.js'
+import { HostProof } from './host-proof.js'
+import { identityIn, type Identity } from './identity.js'
+import { byIdentity } from './identity-view.js'
+import { parseSigned } from './parse-signed.js'
+import { expiresByName } from './rules.js'
+import { SealJournal } from './seal-journal.js'
+import { Seals } from './seals.js'
+import { Shares } from './shares.js'
+import { SignedExport } from './signed-export.js'
+import { SignedNames } from './signed-names.js'
+import { SignedSession } from './signed-session.js'
+import { Verifier } from './verification.js'
+
+export type SigningOptions = {
+  identity: Identity
+  cryptography: Cryptography
+  /** Always has `identity`. Call `refollow` after each change. */
+  follows: Follows
+  /** Whether the journal's device replaces the one in the host's name. */
+  takesDevice: boolean
+  /** Returns 128 random bits in hexadecimal digits, new at each call. */
+  nonce: () => string
+}
+
+export class Signing {
+  readonly identity = this.options.identity
+  readonly seals: Seals = new Seals(this.replica, this.options.cryptography, (seal) => this.journal.note(seal))
+  readonly journal = new SealJournal(this.replica, this.seals, this.identity, this.options.takesDevice)
+  readonly shares = new Shares(this.replica, this.identity)
+  readonly expiry = new CellExpiry(this.replica)
+  readonly names = new SignedNames(this.replica, this.shares, this.expiry, this.identity)
+  readonly #verifier = new Verifier(this.replica, this.options.cryptography, this.seals)
+  readonly lines = new SignedExport(this.replica, this.options.cryptography, this.seals, this.#verifier)
+  readonly #admission = new Admission(this.replica, this.shares, this.identity)
+  readonly #digests = new Digests(this.options.cryptography, this.seals)
+  /** Whether the last session began while the journal could not be written. */
+  #wasUnwritable = false
+
+  constructor(private readonly replica: Replica, private readonly options: SigningOptions) {
+    replica.quota.delegate(this.shares)
+    replica.lifetimes.restrict(expiresByName)
+    if (replica.knowsKind('register')) (replica.kind('register') as RegisterKind).separate((cells) => byIdentity(cells).values())
+  }
+
+  /** Adds the messages of signed stores to a parser. */
+  parserOf(other: ParseOther): ParseOther {
+    return (fields, limits) => parseSigned(fields) ?? other(fields, limits)
+  }
+
+  /** Whether this host follows the identity of an author. */
+  wants(id: string): boolean {
+    return this.options.follows.has(identityIn(id))
+  }
+
+  /** Returns the state of a new session. */
+  open(session: Session): SignedSession {
+    const { replica, options: { cryptography, follows, nonce } } = this
+    if (!replica.isWritable && !this.#wasUnwritable) this.unsealOwn()
+    this.#wasUnwritable = !replica.isWritable
+    return new SignedSession(session, {
+      cryptography,
+      verifier: this.#verifier,
+      proof: new HostProof(replica.keyCheck.handshake?.() ?? null, nonce, cryptography, () => session.wake()),
+      follows: new FollowExchange(session, follows),
+      check: new Check(session, this.#digests, () => this.#spreadChanges()),
+      wants: (id) => this.wants(id)
+    })
+  }
+
+  /** Takes the place of `accept`. */
+  learn(change: Incoming): Outcome {
+    return this.#admission.learn(change)
+  }
+
+  /** Call after a change was put into its cell. */
+  put(change: Change): void {
+    this.#count(change)
+    this.expiry.put(change)
+  }
+
+  /** Call after `put` for a received change. One without a verdict is of this host's identity. */
+  stored(change: Change, { verdict }: Incoming): void {
+    if (typeof verdict === 'object') this.seals.take(change, verdict)
+  }
+
+  /** Call after a change was dropped. */
+  drop(change: Change): void {
+    this.#count(change)
+    this.expiry.drop(change)
+  }
+
+  /** Call when an author leaves the log. */
+  forget(author: Author): void {
+    this.shares.forget(author)
+    this.#digests.forget(author)
+    for (const { signed } of this.replica.sessions) signed?.check.forget(author)
+  }
+
+  /** Like `Kind.superseded`, among the cells of the change's identity. */
+  superseded(judge: Kind | undefined, { author, seq, name, part, expire, body, arrival, from, row }: Change): Change[] {
+    if (judge?.superseded === undefined) return []
+    const view = this.shares.viewOf(name, identityIn(author.id))
+    // The markers of another identity do not make this one's register a deleted one.
+    if (judge.kind !== name.kind && view.markers === undefined) return []
+    const gone = judge.superseded({ author, seq, name: view, part, expire, body, arrival, from, row })
+    return gone.map((cell) => this.replica.log.names.cells.at(cell.row))
+  }
+
+  /** Call once the journal is read and can be written. */
+  restored(): void {
+    this.journal.restore()
+    for (const identity of this.shares.identities()) if (!this.wants(identity)) this.dropAll(identity)
+  }
+
+  /** Call after this host has followed or blocked an identity. */
+  refollow(identity: Identity): void {
+    for (const { signed } of this.replica.sessions) {
+      signed?.follows.note(identity)
+      for (const author of this.shares.livesOf(identity)) signed?.check.reset(author)
+    }
+    if (!this.wants(identity)) this.dropAll(identity)
+  }
+
+  /** Drops an identity's cells, and takes them out of the version vector. */
+  private dropAll(identity: Identity): void {
+    const { replica } = this
+    const cells: Change[] = []
+    const lives = this.shares.livesOf(identity)
+    for (const author of lives) author.series.after(0, (cell) => cells.push(cell) > 0)
+    dropAndReport(replica, cells)
+    for (const author of lives) {
+      author.held.seen = author.spent = 0
+      resetHeld(replica, author, 0)
+    }
+  }
+
+  /** A seal of this life may list changes that the journal lacks, and whose seqs a crash would reuse. */
+  private unsealOwn(): void {
+    this.replica.own.series.after(0, (cell) => {
+      this.seals.release(cell)
+      return true
+    })
+    this.#digests.note(this.replica.own)
+  }
+
+  #count(change: Change): void {
+    this.seals.release(change)
+    this.shares.count(change.author)
+    this.#digests.note(change.author)
+  }
+
+  #spreadChanges(): void {
+    const changed = this.#digests.takeChanged()
+    for (const { signed } of changed.size === 0 ? [] : this.replica.sessions)
+      for (const author of changed) signed?.check.watch(author)
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * Verifies received changes against their seal, before anything of them is noted.
+ */
+import type { Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Replica } from '../replica/replica.js'
+import { isPair } from '../wire/checks.js'
+import type { SealField } from '../wire/message.js'
+import { hashDigits, isSignature, type Cryptography } from './cryptography.js'
+import { ownerOf } from './identity.js'
+import { hashesMax, signedTextOf, textOf, type Sealed, type Seals } from './seals.js'
+
+/** A change as a message or a line of an export has it. */
+export type Row = { seq: Seq; text: string; part: string; expire: Expire; body: unknown }
+
+/** The seal of a genuine change, or the code of its refusal. */
+export type Verdict = Sealed | 'signature' | 'body'
+
+export class Verifier {
+  constructor(
+    private readonly replica: Replica,
+    private readonly cryptography: Cryptography,
+    private readonly seals: Seals
+  ) {}
+
+  /**
+   * Verifies changes of one author and kind, which came with the seal `given`. `done` gets a verdict
+   * for each row, and whether a signature had to be verified.
+   */
+  verify(
+    author: string,
+    kindName: string,
+    given: unknown,
+    rows: readonly Row[],
+    done: (verdicts: Verdict[], wasCostly: boolean) => void
+  ): void {
+    const { replica, cryptography } = this
+    const identity = ownerOf(author)
+    if (identity === null || !isSealField(given) || rows.length > hashesMax) return done(rows.map(() => 'signature'), false)
+    let field = this.seals.covering(replica.log.author(author), kindName, given[1])
+    const wasCostly = field === null
+    if (wasCostly) {
+      const [signature, hashes] = given
+      cryptography.verify(identity, signedTextOf(replica.net, hashes), signature, (isGenuine) => {
+        if (isGenuine) field = [signature, hashes]
+      })
+    }
+    const kind = replica.kind(kindName)
+    const texts = rows.map(({ seq, text, part, expire, body }) => {
+      const kept = kind.decode(body, part)
+      return kept === undefined ? '' : textOf(author, seq, kind, text, part, expire, kept)
+    })
+    cryptography.hash(texts, (hashes) => {
+      done(hashes.map((hash, i) => (field !== null && texts[i] === '' ? 'body' : verdictOf(field, hash))), wasCostly)
+    })
+  }
+}
+
+function verdictOf(field: SealField | null, hash: string): Verdict {
+  const place = (field?.[1].indexOf(hash) ?? -1) / hashDigits
+  return field !== null && Number.isInteger(place) ? { field, place } : 'signature'
+}
+
+function isSealField(value: unknown): value is SealField {
+  if (!isPair(value)) return false
+  const [signature, hashes] = value
+  return isSignature(signature) && typeof hashes === 'string' && hashes.length <= hashesMax * hashDigits &&
+    hashes.length % hashDigits === 0 && /^[A-Za-z0-9+/]+$/.test(hashes)
+}

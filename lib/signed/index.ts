@@ -1,0 +1,9 @@
+/**
+ * Public API of `pull-gossip/signed`: stores whose changes are signed, for Node and browsers.
+ */
+export { createKeys, identityOf } from './keys.js'
+export type { Keys, SsbKeys } from './keys.js'
+export { signed } from './signed.js'
+export type { Signed, SignedOptions } from './signed.js'
+export type { ByIdentity } from './by.js'
+export type { Identity } from '../protocol/signed/identity.js'

@@ -1,0 +1,107 @@
+/**
+ * Creates and reads Ed25519 keys, in the forms of ssb-keys, hyperswarm and WebCrypto. No error shows
+ * a secret.
+ */
+import { misuse, wrongOption } from '../base/errors.js'
+import { isBytes, isObject } from '../base/json.js'
+import { isIdentity, ownerOf, type Identity } from '../protocol/signed/identity.js'
+import { fromBase64, toBase64 } from './base64.js'
+
+/** A key pair as ssb-keys makes and stores it. It is plain JSON, and `private` is the secret. */
+export type SsbKeys = { curve: 'ed25519'; public: string; private: string; id: Identity }
+
+/** A key of WebCrypto, in the types of Node and of browsers. */
+export type WebKey = { readonly type: string; readonly extractable: boolean; readonly algorithm: { readonly name: string } }
+
+/** A key pair of ssb-keys, of hyperswarm and libsodium, or of WebCrypto. */
+export type Keys = { private: string } | { secretKey: Uint8Array } | { privateKey: WebKey; publicKey: WebKey }
+
+/** The secret is in PKCS #8, or is a key that WebCrypto does not reveal. */
+export type ReadKeys = { identity: Identity; secret: Uint8Array<ArrayBuffer> | WebKey }
+
+export type Subtle = typeof crypto.subtle
+export type SubtleKey = Parameters<Subtle['exportKey']>[1]
+
+export const algorithm = 'Ed25519'
+
+const keyBytes = 32
+const suffix = '.ed25519'
+
+/** What precedes the 32 secret bytes in PKCS #8 (RFC 8410, section 7). */
+const pkcs8Head = 'MC4CAQAwBQYDK2VwBCIEIA=='
+
+/**
+ * Creates a new identity. Store the result, and keep it secret.
+ *
+ * Rejects with `ERR_OPTION` in a page without WebCrypto or Ed25519.
+ */
+export async function createKeys(): Promise<SsbKeys> {
+  const subtle = subtleOf()
+  const pair = await subtle.generateKey(algorithm, true, ['sign', 'verify']).catch(throwUnsupported)
+  const { privateKey, publicKey } = pair as { privateKey: SubtleKey; publicKey: SubtleKey }
+  const seed = new Uint8Array(await subtle.exportKey('pkcs8', privateKey)).subarray(fromBase64(pkcs8Head).length)
+  const open = new Uint8Array(await subtle.exportKey('raw', publicKey))
+  const secret = toBase64(Uint8Array.of(...seed.subarray(0, keyBytes), ...open))
+  return { curve: 'ed25519', public: toBase64(open) + suffix, private: secret + suffix, id: identityOf(open) }
+}
+
+/**
+ * Returns the identity of a host's name, an author, an owned name, or the 32 bytes of a public key.
+ *
+ * @throws GossipError `ERR_OPTION` if the argument has no identity.
+ */
+export function identityOf(hostOrKey: string | Uint8Array): Identity {
+  if (isBytes(hostOrKey)) {
+    if (hostOrKey.length === keyBytes) return `@${toBase64(hostOrKey)}${suffix}`
+    throw misuse(`a public key has ${keyBytes} bytes, not ${hostOrKey.length}`)
+  }
+  const identity = isIdentity(hostOrKey) ? hostOrKey : typeof hostOrKey === 'string' ? ownerOf(hostOrKey) : null
+  if (identity !== null) return identity
+  throw wrongOption('the argument of identityOf', 'the name of a signed host, or a public key', hostOrKey)
+}
+
+/** The 32 bytes of an identity's key. */
+export function publicKeyOf(identity: Identity): Uint8Array<ArrayBuffer> {
+  return fromBase64(identity.slice(1, -suffix.length))
+}
+
+/** Rejects with `ERR_OPTION` unless `keys` has one of the forms of `Keys`. */
+export async function readKeys(keys: unknown): Promise<ReadKeys> {
+  const { private: text, secretKey, privateKey, publicKey, id } = isObject(keys) ? keys : {} as Record<string, unknown>
+  if (isWebKey(privateKey, 'private') && isWebKey(publicKey, 'public')) return readWebKeys(privateKey, publicKey)
+  const [, digits] = typeof text === 'string' ? /^([A-Za-z0-9+/]{86}==)(?:\.ed25519)?$/.exec(text.trim()) ?? [] : []
+  const bytes = digits === undefined ? secretKey : fromBase64(digits)
+  if (!isBytes(bytes) || bytes.length !== 2 * keyBytes) {
+    const forms = '{ private } of ssb-keys, { secretKey } with 64 bytes, or an Ed25519 pair of WebCrypto'
+    throw misuse(`keys must be the result of await createKeys(), ${forms}`)
+  }
+  const identity = identityOf(bytes.subarray(keyBytes))
+  if ((id !== undefined && id !== identity) || (isBytes(publicKey) && identityOf(publicKey) !== identity)) throwMismatch()
+  return { identity, secret: Uint8Array.of(...fromBase64(pkcs8Head), ...bytes.subarray(0, keyBytes)) }
+}
+
+async function readWebKeys(privateKey: SubtleKey, publicKey: SubtleKey): Promise<ReadKeys> {
+  const subtle = subtleOf()
+  if (!publicKey.extractable) throw misuse('the publicKey of keys must be extractable')
+  const identity = identityOf(new Uint8Array(await subtle.exportKey('raw', publicKey)))
+  return { identity, secret: privateKey.extractable ? new Uint8Array(await subtle.exportKey('pkcs8', privateKey)) : privateKey }
+}
+
+function isWebKey(key: unknown, type: string): key is SubtleKey {
+  return isObject(key) && key['type'] === type && isObject(key['algorithm']) && key['algorithm']['name'] === algorithm
+}
+
+/** @throws GossipError `ERR_OPTION` in a page from plain HTTP. */
+export function subtleOf(): Subtle {
+  const { subtle } = crypto as { subtle?: Subtle }
+  if (subtle === undefined) throw misuse('signing needs WebCrypto, which browsers offer only to pages from https:// or localhost')
+  return subtle
+}
+
+export function throwUnsupported(): never {
+  throw misuse('the WebCrypto of this browser has no Ed25519: update the browser')
+}
+
+export function throwMismatch(): never {
+  throw misuse('the secret in keys does not belong to their public key, so the keys are damaged: restore them from a backup')
+}

@@ -1,0 +1,199 @@
+/**
+ * Implements `signed()`, whose result makes a store, a bus or a node sign and verify all changes.
+ */
+import { GossipError, misuse, shown, wrongOption } from '../base/errors.js'
+import { isObject } from '../base/json.js'
+import { limits as defaults, nonceDigits, type Limits } from '../base/limits.js'
+import { check, checkOptions, type Rule } from '../base/option-rules.js'
+import type { Core } from '../host/core/core.js'
+import type { CoreOptions } from '../host/core/options.js'
+import { hexOf, unforeseen } from '../host/core/random-ids.js'
+import type { SignedPart } from '../host/core/signed-part.js'
+import { isHost } from '../protocol/log/author.js'
+import type { Replica } from '../protocol/replica/replica.js'
+import type { Cryptography } from '../protocol/signed/cryptography.js'
+import { Follows } from '../protocol/signed/follows.js'
+import { isIdentity, type Identity } from '../protocol/signed/identity.js'
+import { sealsMax } from '../protocol/signed/signed-session.js'
+import { Signing } from '../protocol/signed/signing.js'
+import { ByIdentity, type AnyHandle } from './by.js'
+import { readKeys, throwMismatch, type Keys } from './keys.js'
+import { nodeCryptography } from './node-crypto.js'
+import { webCryptography } from './web-crypto.js'
+
+/** The options of `signed`. */
+export type SignedOptions = {
+  /** The key pair of this host's identity. All devices of the identity use the same one. */
+  keys: Keys
+  /**
+   * The identities whose changes this host keeps, besides its own. The application stores this
+   * list: a start drops the cells of all other identities from the journal.
+   */
+  follow: Iterable<Identity> | 'all'
+  /** Tells the hosts of one identity apart: 1–10 bytes. Default: the journal's, or a random one. */
+  device?: string | undefined
+}
+
+const deviceBytesMax = 10
+
+/** The default of `authorBytesMax` in a signed store. */
+const shareBytes = 64 << 20
+
+/** The kinds in which one identity cannot harm another, apart from counters. */
+const signedKinds: ReadonlySet<string> = new Set(['register', 'set', 'window', 'event'])
+
+const identityRule: Rule = ['an identity such as "@…=.ed25519"', isIdentity]
+const followRule: Rule = [
+  "'all' or a list of identities",
+  (value) => value === 'all' || (isObject(value) && Symbol.iterator in value)
+]
+
+/**
+ * Prepares an identity for one store, bus or node: `createStore({ signed: await signed(…), net })`.
+ *
+ * Rejects with `ERR_OPTION` if an option is not valid, or the keys are damaged.
+ */
+export async function signed(options: SignedOptions): Promise<Signed> {
+  checkOptions(options, { keys: null, follow: null, device: null }, 'signed')
+  const { keys, follow, device } = options
+  check('follow', followRule, follow)
+  const followed = follow === 'all' ? [] : [...follow]
+  for (const one of followed) check('each of follow', identityRule, one)
+  const { identity, secret } = await readKeys(keys)
+  if (device !== undefined && (typeof device !== 'string' || device === '' || !isHost(`${identity}/${device}`))) {
+    throw wrongOption('device', `1–${deviceBytesMax} bytes of UTF-8 without "~" and control characters`, device)
+  }
+  const follows = new Follows(follow === 'all')
+  for (const one of [identity, ...followed]) follows.set(one, true)
+  let made: Signed | null = null
+  const cryptography = (secret instanceof Uint8Array ? nodeCryptography(secret) : null) ??
+    await webCryptography(secret, (error) => made?.fail(error))
+  if (!await isKeyOf(identity, cryptography)) throwMismatch()
+  return made = new Signed(identity, cryptography, follows, device)
+}
+
+function isKeyOf(identity: Identity, cryptography: Cryptography): Promise<boolean> {
+  const text = 'pull-gossip key test 1'
+  return new Promise((resolve) => cryptography.sign(text, (signature) => cryptography.verify(identity, text, signature, resolve)))
+}
+
+/** An identity with its follows. Create it with `signed`, and pass it as the option `signed`. */
+export class Signed implements SignedPart {
+  /** @internal */
+  readonly host: string
+  private core: Core | null = null
+
+  /** @internal */
+  constructor(
+    /** This host's public key. */
+    readonly identity: Identity,
+    private readonly cryptography: Cryptography,
+    private readonly follows: Follows,
+    private readonly device: string | undefined
+  ) {
+    this.host = `${identity}/${device ?? Array.from({ length: deviceBytesMax }, randomDigit).join('')}`
+  }
+
+  /**
+   * Keeps an identity's changes from now on. Connected peers send them at once.
+   *
+   * @throws GossipError `ERR_OPTION`; `ERR_FULL` beyond `followsMax`.
+   */
+  follow(identity: Identity): void {
+    this.set(identity, true)
+  }
+
+  /**
+   * Stops following an identity, and drops its cells from memory and from the journal. The listeners
+   * of their names are called.
+   *
+   * @throws GossipError `ERR_OPTION`, also for this host's identity; `ERR_FULL` beyond `followsMax`.
+   */
+  block(identity: Identity): void {
+    if (identity === this.identity) throw misuse('a host always follows its own identity')
+    this.set(identity, false)
+  }
+
+  /**
+   * Returns a read-only handle on a Map with each identity's own value of a name, if it has one.
+   *
+   * @throws GossipError `ERR_OPTION` unless `handle` is a handle of this identity's store.
+   */
+  by<Value>(handle: AnyHandle<Value>): ByIdentity<Value> {
+    const signing = this.core?.replica.signing ?? null
+    const { store, reader } = Object(handle) as { store?: { core?: unknown }; reader?: unknown }
+    if (signing === null || store?.core !== this.core || reader !== undefined || !('kind' in handle)) {
+      throw wrongOption('the argument of by', 'a counter, register, set or window of the store that was created with it', handle)
+    }
+    return new ByIdentity(handle, signing.names)
+  }
+
+  /** The bytes that each identity's cells count toward `authorBytesMax`. */
+  usage(): Map<Identity, number> {
+    return this.core?.replica.signing?.shares.usage() ?? new Map<Identity, number>()
+  }
+
+  /** @internal */
+  adapt(options: CoreOptions, isMember: boolean): CoreOptions {
+    const { host = this.host, net, audit, expect, kinds } = options
+    const unfit = kinds?.find((kind) => isObject(kind) && !signedKinds.has(kind.kind))
+    if (this.core?.isClosed === false) throw misuse('signed already serves an open store: call signed() for each store')
+    if (host !== this.host) throw misuse('a signed host is named by its identity and device: leave out the option host')
+    if (net === undefined) throw misuse('signed needs the option net (for a bus, channel): a name that no other store uses')
+    if (audit === true) throw misuse('a signed store compares contents by itself: leave out the option audit')
+    if (unfit !== undefined)
+      throw misuse(`a signed store cannot have the kind ${shown(unfit.kind)}, which any identity could upset`)
+    if ((isMember || expect === 'all') && !this.follows.isAll) throw misuse("mesh and expect: 'all' need follow: 'all'")
+    this.checkRoom(this.follows.exceptions.size, options.limits?.followsMax)
+    return { ...options, host, audit: false }
+  }
+
+  /** @internal */
+  limitsOf(limits: Limits, options: CoreOptions): Limits {
+    return {
+      ...limits,
+      authorBytesMax: options.limits?.authorBytesMax ?? shareBytes,
+      // One identity could use up a set.
+      elementsMax: 2 ** 30,
+      // A full frame may get two more changes.
+      batchMessages: Math.min(limits.batchMessages, sealsMax - 2)
+    }
+  }
+
+  /** @internal */
+  open(replica: Replica, { random }: CoreOptions): Signing {
+    const { identity, cryptography, follows, device } = this
+    const nonce = (): string => hexOf(nonceDigits, random)
+    return new Signing(replica, { identity, cryptography, follows, takesDevice: device === undefined, nonce })
+  }
+
+  /** @internal */
+  attach(core: Core): void {
+    this.core = core
+  }
+
+  /** @internal Handles a failure of WebCrypto. Frames that wait for it would never be sent. */
+  fail(error: unknown): void {
+    this.core?.replica.sessions.close('error')
+    this.core?.replica.listener.fault(error)
+  }
+
+  private set(identity: Identity, isFollowed: boolean): void {
+    const { core, follows } = this
+    check('the identity', identityRule, identity)
+    if (follows.has(identity) === isFollowed) return
+    if (isFollowed !== follows.isAll && core !== null) this.checkRoom(follows.exceptions.size + 1, core.limits.followsMax)
+    follows.set(identity, isFollowed)
+    if (core?.isClosed === false) core.replica.signing?.refollow(identity)
+  }
+
+  private checkRoom(size: number, followsMax = defaults.followsMax): void {
+    if (size <= followsMax) return
+    const problem = `${size} identities would be ${this.follows.isAll ? 'blocked' : 'followed'}, over followsMax ${followsMax}`
+    throw new GossipError('ERR_FULL', `${problem}; nothing was changed. List fewer, or raise that limit at every host.`)
+  }
+}
+
+function randomDigit(): string {
+  return Math.floor(unforeseen() * 36).toString(36)
+}

@@ -1,0 +1,176 @@
+/**
+ * Signed stores in virtual time, and the keys, seals and frames of a peer that is played by hand.
+ *
+ * The seals are made here from the protocol's description, without the code under test.
+ */
+import { createHash, createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto'
+import { createStore, type Frame, type Store, type StoreOptions } from '../../index.js'
+import { identityOf, signed, type Identity, type Signed } from '../../lib/signed/index.js'
+import type { Clock } from '../support/clock.js'
+import { FakePeer, join } from '../support/stores.js'
+
+export const net = 'here'
+
+export type Person = { id: Identity; keys: { secretKey: Uint8Array }; secret: KeyObject }
+
+export function personFrom(seed: Uint8Array): Person {
+  const key = Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), seed])
+  const secret = createPrivateKey({ key, format: 'der', type: 'pkcs8' })
+  const open = createPublicKey(secret).export({ format: 'der', type: 'spki' }).subarray(-32)
+  return { id: identityOf(open), keys: { secretKey: Buffer.concat([seed, open]) }, secret }
+}
+
+/** The same name always gives the same keys. */
+export function person(name: string): Person {
+  return personFrom(createHash('sha256').update(name).digest())
+}
+
+export const [ann, bob, carl, eve] = ['ann', 'bob', 'carl', 'eve'].map(person) as [Person, Person, Person, Person]
+
+export type Host = Store & { me: Signed }
+
+export type HostOptions = Partial<Omit<StoreOptions, 'host'>> & { follow?: Person[]; device?: string }
+
+/** A store of that person, which by default follows everybody. */
+export async function hostOf(clock: Clock, { keys }: Person, { follow, device, ...more }: HostOptions = {}): Promise<Host> {
+  const me = await signed({ keys, follow: follow?.map(({ id }) => id) ?? 'all', device })
+  return Object.assign(createStore({ time: clock, now: clock.date, ...more, signed: me, net: more.net ?? net }), { me })
+}
+
+/** Connects two hosts. Returns a function that cuts the link. */
+export function link(a: Store, b: Store): () => void {
+  const [left, right] = [a.createStream(), b.createStream()]
+  join(left, right)
+  return () => left.source(true, () => {})
+}
+
+/** Connects two hosts for some time. A minute is enough for the check. */
+export function meet(clock: Clock, a: Store, b: Store, ms = 500): void {
+  const cut = link(a, b)
+  clock.run(ms)
+  cut()
+  clock.run(10)
+}
+
+export type Row = { seq: number; name: string; part?: string; expire?: number | null; body: unknown }
+
+/** A message of changes. `Hand.send` gives the author a number. */
+export type Sealed = { author: string; k: string; q: number[]; n: string[]; p: string[]; e: unknown[]; c: unknown[]; z: unknown }
+
+export function hashOf(text: string): string {
+  return createHash('sha256').update(text).digest('base64').slice(0, 22)
+}
+
+function netstrings(fields: readonly string[]): string {
+  return fields.map((field) => `${Buffer.byteLength(field)}:${field},`).join('')
+}
+
+export function signature({ secret }: Person, text: string): string {
+  return sign(null, Buffer.from(text), secret).toString('base64')
+}
+
+/** Seals rows of one author with a person's key. `more` are further hashes for the seal. */
+export function seal(by: Person, author: string, kind: string, rows: Row[], { inNet = net, more = '' } = {}): Sealed {
+  const hashes = rows.map(({ seq, name, part = '', expire = null, body }) => {
+    return hashOf(JSON.stringify([author, seq, kind, name, part, expire, body]))
+  }).join('') + more
+  return {
+    author,
+    k: kind,
+    q: rows.map(({ seq }, i) => seq - (rows[i - 1]?.seq ?? 0)),
+    n: rows.map(({ name }) => name),
+    p: rows.map(({ part = '' }) => part),
+    e: rows.map(({ expire = null }) => expire),
+    c: rows.map(({ body }) => body),
+    z: [signature(by, `pull-gossip seal 1\n${netstrings([inNet])}${hashes}`), hashes]
+  }
+}
+
+type Hello = { v: number; h: string; i: string; net: string; x: string; f: string[]; nonce: string }
+
+function fieldsOf({ v, h, i, net: itsNet, x, f, nonce }: Hello): string[] {
+  return [String(v), h, i, itsNet, x, netstrings(f), nonce]
+}
+
+export type HandOptions = { signer?: Person; follow?: object | null; vector?: object | null }
+
+/** A peer that proves a person's identity, and then says what the test tells it to. */
+export class Hand extends FakePeer {
+  readonly #numbers = new Map<string, number>()
+  #sent = 0
+
+  constructor(private readonly clock: Clock, host: Store, as: Person, options: HandOptions = {}) {
+    super(host.createStream())
+    const { signer = as, follow = { follow: [], unfollow: [], all: true }, vector = {} } = options
+    const hello: Hello = { v: 1, h: `${as.id}/hand`, i: '1', net, x: '-', f: ['signed'], nonce: '0'.repeat(32) }
+    this.tell(hello)
+    const input = netstrings(['pull-gossip hello 1', ...fieldsOf(hello), ...fieldsOf(this.heard[0] as Hello)])
+    this.tell({ proof: [], sig: signature(signer, input) })
+    if (follow !== null) this.tell(follow)
+    if (vector !== null) this.tell({ a: vector })
+  }
+
+  tell(frame: unknown): this {
+    this.say(frame)
+    this.clock.run(1)
+    return this
+  }
+
+  /** Sends messages in one frame. */
+  send(...messages: Sealed[]): this {
+    return this.tell(messages.map(({ author, ...message }) => {
+      const number = this.#numbers.get(author) ?? this.#numbers.size + 1
+      this.#numbers.set(author, number)
+      this.#sent += message.q.length
+      return { ...message, s: [number, author] }
+    }))
+  }
+
+  /** Claims that the host holds these authors up to these seqs. */
+  claim(vector: Record<string, number>): this {
+    return this.tell({ a: vector, u: this.#sent, y: true })
+  }
+
+  /** The code of the host's bye; null while the session is open. */
+  get bye(): string | null {
+    return (this.heard.find((frame) => 'b' in frame) as { b: string } | undefined)?.b ?? null
+  }
+
+  /** The messages of changes that the host has sent. */
+  get changes(): Sealed[] {
+    return changesIn(this.heard)
+  }
+}
+
+export function changesIn(frames: readonly Frame[]): Sealed[] {
+  return frames.flat().flatMap((message) => {
+    if (!('c' in message)) return []
+    const { s, k, q, n, p = n.map(() => ''), e = n.map(() => null), c, z } = message
+    return structuredClone({ author: (s as [number, string])[1], k, q, n, p, e, c, z })
+  })
+}
+
+/** Everything that a host would send to a newcomer: what a relay can record and replay. */
+export function record(clock: Clock, host: Store): Sealed[] {
+  const hand = new Hand(clock, host, eve)
+  clock.run(20)
+  hand.stop()
+  return hand.changes
+}
+
+/** Gives messages to a host, as a relay that then leaves. */
+export function give(clock: Clock, host: Store, messages: readonly Sealed[]): void {
+  const hand = new Hand(clock, host, eve)
+  for (const message of messages) hand.send(message)
+  hand.stop()
+  clock.run(1)
+}
+
+/** Counts the changes that a host refuses from now on, by code. */
+export function refusalsOf(host: Store): Record<string, number> {
+  const counts: Record<string, number> = {}
+  host.on('refused', ({ code, count, by }) => {
+    if (by === 'us') counts[code] = (counts[code] ?? 0) + count
+  })
+  return counts
+}
