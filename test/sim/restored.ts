@@ -205,7 +205,8 @@ class Restored {
     const source = isCopy ? this.hostOf('host', shelfOf(this.host).copy(), 'copy') : this.host
     const exported = new Export(replicaOf(source.store), {})
     void exported['publish']()
-    const lines = (exported['next']() ?? '').split('\n')
+    const lines: string[] = []
+    exported['next']((text) => lines.push(...(text ?? '').split('\n')))
     if (isCopy) source.crash()
     const imported = new Import(replicaOf(this.peer().store), {}, () => Promise.resolve())
     const isOlder = this.options.older === true && this.chance.odds(0.5)
