@@ -38,7 +38,8 @@ for (const { needs = [], ...mutation } of deletionMutations) {
         ? restoredHistory(seed, { deletes: true })
         : deletionHistory(seed, { expires: needs.includes('expiry') })
     const found = find(mutation, 600, play)
-    t.ok(typeof found === 'number' && play(found).length === 0, `seed ${found} fails only with the bug`)
+    const passesWithout = typeof found === 'number' ? play(found).length === 0 : mutation.story?.() === false
+    t.ok(found !== null && passesWithout, `${found} fails only with the bug`)
     t.end()
   })
 }

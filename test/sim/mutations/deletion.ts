@@ -6,6 +6,7 @@ import { highestStamp, type Written } from '../../../lib/protocol/kinds/register
 import type { Change } from '../../../lib/protocol/log/change.js'
 import type { Planned } from '../../../lib/protocol/replica/deletion.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
+import { losesExtension, miscountsAfterBackup } from '../deletion-stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace, type Patch } from '../plant.js'
 
@@ -79,6 +80,7 @@ export const deletionMutations: readonly DeletionMutation[] = [
   },
   {
     name: 'the own cell of a counter is not written again',
+    story: miscountsAfterBackup,
     patches: [
       writes((planned, { log, own }, text) =>
         planned.filter(({ kind }) => kind.kind !== 'counter' || log.names.find('counter', text)?.find(own, '') === undefined)
@@ -128,8 +130,7 @@ export const deletionMutations: readonly DeletionMutation[] = [
   { name: 'a marker drops the winning value', needs: ['expiry'], patches: [dropsToo(() => true)] },
   {
     name: 'a marker drops the cell with the latest expiry',
-    seed: 109,
-    needs: ['expiry'],
+    story: losesExtension,
     patches: [dropsToo((cell, cells) => cells.some((other) => stampOf(other) > stampOf(cell)))]
   },
   { name: 'a deleted counter is listed', patches: [replace('whether a counter is hidden', () => () => false)] },

@@ -1,0 +1,45 @@
+/**
+ * Plays scripted deletions that random histories rarely reach. Each returns whether it went wrong.
+ */
+import { link, type Store } from '../../index.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { Shelf } from '../../lib/sim/journal.js'
+import { Clock } from '../support/clock.js'
+import { storeAt } from '../support/stores.js'
+
+function meet(clock: Clock, one: Store, other: Store): void {
+  const cut = link(one, other)
+  clock.run(1_000)
+  cut()
+  clock.run(100)
+}
+
+/** A host deletes a counter after its backup was put back. Only the count that it had lost stays. */
+export function miscountsAfterBackup(): boolean {
+  const [clock, shelf] = [new Clock(), new Shelf(new Chance(1))]
+  const [host, peer] = [storeAt(clock, 'host', { journal: shelf.open(clock) }), storeAt(clock, 'peer')]
+  host.counter('x').increment(5)
+  meet(clock, host, peer)
+  const backup = shelf.copy()
+  host.counter('x').increment()
+  meet(clock, host, peer)
+  shelf.putBack(backup, true)
+  const restored = storeAt(clock, 'host', { journal: shelf.open(clock) })
+  restored.delete({ kind: 'counter', name: 'x' })
+  meet(clock, restored, peer)
+  return [restored, peer].some((store) => store.counter('x').value !== 1)
+}
+
+/** A register is extended while another host deletes it. The new expiry passes through a relay. */
+export function losesExtension(): boolean {
+  const clock = new Clock()
+  const hostOf = (name: string): Store => storeAt(clock, name, { audit: false })
+  const [author, relay, deleter] = [hostOf('author'), hostOf('relay'), hostOf('deleter')]
+  const expire = Math.floor(clock.date()) + 60_000
+  author.register('x').write('value', { expire })
+  meet(clock, author, deleter)
+  deleter.delete({ kind: 'register', name: 'x' })
+  author.register('x').extend(expire + 60_000)
+  for (const other of [deleter, author, deleter]) meet(clock, relay, other)
+  return deleter.register('x').expire !== expire + 60_000
+}
