@@ -102,8 +102,10 @@ export class Check {
 
   /** Does one round for an author. Returns false if the next round must look at it again. */
   #isSettled(author: Author, now: number): boolean {
-    const { peer, sends, receives, sender, replica: { signing } } = this.session
+    const { peer, sends, receives, sender, replica: { signing, unconfirmed } } = this.session
     if (peer?.wants(author) !== true || signing?.wants(author.id) !== true) return true
+    // A digest would put the unconfirmed writes into a seal, which peers get with older changes.
+    if (author === unconfirmed?.author) return false
     const compared = this.#comparedOf(author)
     const isQuiet = this.isQuiet(author, compared.top) && !sender.backlog.heldBack.has(author)
     compared.top = author.held.seen

@@ -193,6 +193,15 @@ export class Backlog {
     if (saying !== null && !isSame(saying, change) && this.lacks(saying)) batch.add(saying)
   }
 
+  /**
+   * Whether a change may be sent on request. A signed host keeps its unconfirmed writes back even
+   * then: a relay could hand them back as proof of an old journal, and they would count twice.
+   */
+  private canResend(change: Change): boolean {
+    const { permit, signed, replica } = this.session
+    return (signed === null || change.seq <= replica.reportableUpto(change.author)) && permit?.canRead(change) !== false
+  }
+
   /** Whether the cursor, which a release has set back, has sent a change before. */
   #wasSent(change: Change): boolean {
     const { to, authors } = this.#released
@@ -238,7 +247,7 @@ export class Backlog {
       lack.arrival = change.arrival
       const lacking = asked === null
         ? this.lacks(change)
-        : !asked.covers(change.seq) && this.session.permit?.canRead(change) !== false
+        : !asked.covers(change.seq) && this.canResend(change)
       if (lacking && change.arrival <= until) this.put(change, batch)
       return true
     })
@@ -259,12 +268,12 @@ export class Backlog {
 
   /** Empties `repeats`, and yields the current content of those cells. */
   *#repeated(): Generator<Change, void, undefined> {
-    const { permit, number } = this.session
+    const { number } = this.session
     for (const [key, { name, author, part, until }] of this.repeats) {
       this.repeats.delete(key)
       const cells = author === null ? this.log.cellsOf(name) : [this.log.names.find(name.kind, name.text)?.find(author, part)]
       for (const change of cells) {
-        if (change === undefined || permit?.canRead(change) === false) continue
+        if (change === undefined || !this.canResend(change)) continue
         if (change.arrival <= until || change.from !== number) yield change
       }
     }
