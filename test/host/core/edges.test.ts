@@ -1014,6 +1014,19 @@ edge('diskRetryMs', 'a journal that could not be written is tried again after so
   t.deepEqual([turns, store.counter('x').increment().value], [['unwritable', 'writable'], 2])
 })
 
+edge('scrubMs', 'a journal is scrubbed in the last tenth of that time after a value was cleared', (t) => {
+  const clock = new Clock()
+  let scrubs = 0
+  const journal = Object.assign(new Shelf(new Chance(1)).open(clock), { scrub: () => void (scrubs += 1) })
+  const register = storeAt(clock, 'a', { journal, limits: { scrubMs: 1_000 } }).register('x')
+  register.write(1)
+  register.clear()
+  clock.run(899)
+  t.equal(scrubs, 0)
+  clock.run(101)
+  t.equal(scrubs, 1)
+})
+
 for (const one of clientEdges) edge(...one)
 
 for (const bound of Object.keys(limits)) {
