@@ -73,6 +73,11 @@ export class Author implements Due {
     this.series = new RankIndex(cells, this, complete)
   }
 
+  /** Replaces the timeline. `Timelines.set` also journals it. */
+  setTimeline(timeline: Timeline | null): void {
+    this.timeline = timeline
+  }
+
   /**
    * Adds the seqs of the author's live changes to another set, or to `this.held` after a reset. The
    * set keeps at most `rangesMax` ranges.

@@ -76,6 +76,18 @@ export class SeqSet {
     this.dots = none
   }
 
+  /** Holds only the seqs up to `have`. */
+  reset(have: Seq, seen = this.seen): void {
+    this.forget()
+    this.have = have
+    this.seen = seen
+  }
+
+  /** Counts all held seqs as seen, because they come from this host's own journal. */
+  seeAll(): void {
+    this.seen = Math.max(this.seen, this.top)
+  }
+
   /** The ranges above the prefix, cut at `max`: `[[from, to], …]`, ascending. */
   ranges(max: Seq = Infinity): [Seq, Seq][] {
     const pairs: [Seq, Seq][] = []

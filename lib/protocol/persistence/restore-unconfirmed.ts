@@ -22,10 +22,10 @@ export function restoreTimelines({ log }: Replica, entries: KeyValues, owner: Au
   for (const [key, value] of entries) {
     const author = log.author(key.slice(1))
     if (author === undefined || json === undefined) stale.push(key)
-    else author.timeline = readTimeline(JSON.parse(value))
+    else author.setTimeline(readTimeline(JSON.parse(value)))
   }
   // A crash may have kept a start without any of its changes.
-  if (owner !== undefined) owner.timeline = cutAt(readTimeline(json), Math.max(owner.held.seen, owner.highest))
+  owner?.setTimeline(cutAt(readTimeline(json), Math.max(owner.held.seen, owner.highest)))
   return stale
 }
 

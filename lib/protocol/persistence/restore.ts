@@ -73,7 +73,7 @@ export function restore(replica: Replica, journal: Journal, visits: Map<string, 
   const staleTimelines = restoreTimelines(replica, entriesOfTypes('b', entries), last, timeline)
   if (isLost) return null
   if (resumed !== null) resume(replica, resumed)
-  if (resumed !== null || !journal.damaged) replica.unconfirmed = unconfirmedOf(replica, last, owner, entries)
+  if (resumed !== null || !journal.damaged) replica.setUnconfirmed(unconfirmedOf(replica, last, owner, entries))
   const staleEarlier = restoreEarlier(replica, entriesOfTypes('wu', entries), replica.unconfirmed)
   // The journal does not record whose changes were dropped, so some may be this host's.
   clockSetback.note(replica.own, overAt)
@@ -279,9 +279,8 @@ function unconfirmedOf(replica: Replica, author: Author | undefined, owner: Life
   // The journal has all of this host's changes up to here. Later ones may come from an incomplete
   // batch.
   const completeTo = vectorEntryOf(entries, author)?.[0] ?? have
-  const unconfirmed = new UnconfirmedWrites(replica, author, from ?? Math.min(have, completeTo), since ?? have)
-  unconfirmed.publishedTo = Math.max(unconfirmed.since, Math.min(have, publishedTo ?? 0))
-  return unconfirmed
+  const published = Math.min(have, publishedTo ?? 0)
+  return new UnconfirmedWrites(replica, author, from ?? Math.min(have, completeTo), since ?? have, published)
 }
 
 /**
@@ -310,7 +309,7 @@ function restoreHeld(replica: Replica, author: Author, entries: Entries, hasLost
     const [have, ranges] = vectorEntryOf(entries, author) ?? [0, []]
     resetHeld(replica, author, have)
     for (const [from, to] of ranges) held.take(from, to, replica.limits.rangesMax)
-    held.seen = Math.max(held.seen, held.top)
+    held.seeAll()
   }
   if (author.series.size === 0) replica.lifetimes.forgetLater(author)
 }

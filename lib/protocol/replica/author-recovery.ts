@@ -22,8 +22,7 @@ export function beginNewLife(replica: Replica): void {
   if (unconfirmed?.isOwn === true) return unconfirmed.abandon()
   const { have } = before.held
   changeLife(replica, replica.log.meet(`${before.host}~${replica.nextLife()}`) as Author, have, () => {
-    before.held.seen = have
-    resetHeld(replica, before, have)
+    resetHeld(replica, before, have, have)
   })
   replica.writer?.renew()
   replica.listener.life({ author: replica.own.id, before: before.id })
@@ -44,7 +43,7 @@ export function recoverDroppedNames(replica: Replica): void {
   const { clockSetback, own } = replica
   const now = replica.clock()
   if (!clockSetback.isEarly(now)) return
-  clockSetback.overAt = 0
+  clockSetback.clear()
   // The reset below would hide how far the original of a copied journal had written.
   if (replica.unconfirmed?.isOwn === false) replica.confirm()
   if (clockSetback.isEarly(now, own.lostAt)) replica.beginNewLife()
@@ -53,10 +52,12 @@ export function recoverDroppedNames(replica: Replica): void {
   replica.sessions.close()
 }
 
-/** Resets an author's vector entry to all seqs up to `upto`, plus the changes in the log. */
-export function resetHeld(replica: Replica, author: Author, upto: Seq): void {
-  author.held.forget()
-  author.held.have = upto
+/**
+ * Resets an author's vector entry to all seqs up to `upto`, plus the changes in the log. Claims of
+ * peers count only up to `seen`.
+ */
+export function resetHeld(replica: Replica, author: Author, upto: Seq, seen = author.held.seen): void {
+  author.held.reset(upto, seen)
   author.show(author.held, replica.limits.rangesMax)
   replica.moved(author)
 }

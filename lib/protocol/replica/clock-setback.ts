@@ -47,6 +47,11 @@ export class ClockSetback {
     author.lostAt = Math.max(author.lostAt, overAt)
   }
 
+  /** Forgets the dropped names, because peers are about to resend them. */
+  clear(): void {
+    this.overAt = 0
+  }
+
   /** Whether `now` is before `overAt` by more than `skewMsMax`, so names were dropped too early. */
   isEarly(now: number, overAt = this.overAt): boolean {
     return now < overAt - this.limits.skewMsMax

@@ -49,15 +49,14 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   if (branch === null && !isOwn) return replica.confirm()
   const after = log.meet(`${before.host}~${branch?.life ?? replica.nextLife()}`) as Author
   const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut, after))
-  replica.unconfirmed = null
+  replica.setUnconfirmed(null)
   const known = takeOut(replica, after)
   const moveAll = (): void => {
     // Undo all changes before redoing any, because an old one could supersede a new one.
     for (const move of moves) undo(replica, move)
-    before.held.seen = from
-    resetHeld(replica, before, from)
-    before.timeline = cause === null ? cutAt(before.timeline, cut) : cause.timeline ?? null
-    after.timeline = branch?.timeline ?? (count > 0 ? { starts: [[after.life, 1]], isPartial: false } : null)
+    resetHeld(replica, before, from, from)
+    before.setTimeline(cause === null ? cutAt(before.timeline, cut) : cause.timeline ?? null)
+    after.setTimeline(branch?.timeline ?? (count > 0 ? { starts: [[after.life, 1]], isPartial: false } : null))
     redo(replica, moves, after, count, branch === null ? null : unconfirmed)
     holdBack(replica, after)
   }
@@ -130,9 +129,9 @@ function redo(replica: Replica, moves: readonly Move[], author: Author, count: S
   const { eventBuffer, lifetimes, log, own } = replica
   // A copy leaves events to the original, which numbers them anew. So it does not hold their seqs.
   const [firstLeft] = moves.find(({ kind }) => kind.fleeting === true && author !== own)?.moved ?? []
-  author.held.seen = count
-  resetHeld(replica, author, count)
-  const unconfirmed = replica.unconfirmed = earlier?.continuedBy(author) ?? null
+  resetHeld(replica, author, count, count)
+  const unconfirmed = earlier?.continuedBy(author) ?? null
+  replica.setUnconfirmed(unconfirmed)
   const stored: [Kind, Change][] = []
   const store = ({ kind, text, until, moved }: Move, part: string): void => {
     const name = replica.nameFor(kind, text, log.names.find(kind.kind, text))

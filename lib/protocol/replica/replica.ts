@@ -273,6 +273,11 @@ export class Replica {
     return author === this.unconfirmed?.author ? this.unconfirmed.from : Infinity
   }
 
+  /** Replaces the record of unconfirmed writes, at a start or a fork. This confirms nothing. */
+  setUnconfirmed(unconfirmed: UnconfirmedWrites | null): void {
+    this.unconfirmed = unconfirmed
+  }
+
   /** Confirms the journal: a peer has shown no change that the journal lacks. */
   confirm(): void {
     const { unconfirmed } = this

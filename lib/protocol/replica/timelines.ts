@@ -59,7 +59,7 @@ export class Timelines {
   }
 
   set(author: Author, timeline: Timeline | null): void {
-    author.timeline = timeline
+    author.setTimeline(timeline)
     this.replica.writer?.keepTimeline(author)
   }
 }

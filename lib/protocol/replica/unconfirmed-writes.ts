@@ -59,9 +59,10 @@ export class UnconfirmedWrites {
      * The changes above this seq are the unconfirmed ones. Changes between `from` and `since` belong
      * to a journal batch that a crash interrupted.
      */
-    readonly since: Seq = from
+    readonly since: Seq = from,
+    publishedTo: Seq = since
   ) {
-    this.publishedTo = since
+    this.publishedTo = Math.max(since, publishedTo)
     this.#loaded = this.#endedAt = author.held.have
   }
 
