@@ -1,6 +1,7 @@
 /**
  * Runs the interactive demo: the hosts count endlessly, and a page cuts links and kills hosts.
  */
+import { basename, resolve } from 'node:path'
 import { http } from '../../lib/transport/builtin.js'
 import { viewMs } from '../common/limits.js'
 import { messageOf } from '../common/failure.js'
@@ -83,7 +84,8 @@ export class Live {
       const { coherent, lag, words, total, peers } = child.progress
       return { name, pid: child.pid, coherent, lag, words, total, peers }
     })
-    return { hosts, cables: links.map(([a, b]) => ({ a, b, cut: this.network.isCut(a, b) })), working: this.isCounting }
+    const corpus = { folder: basename(resolve(this.options.corpus)), files: this.shares.flat().length }
+    return { hosts, corpus, cables: links.map(([a, b]) => ({ a, b, cut: this.network.isCut(a, b) })), working: this.isCounting }
   }
 
   private async act(request: Request): Promise<Answer> {

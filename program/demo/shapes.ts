@@ -28,4 +28,6 @@ export type DemoView = {
   cables: { a: string; b: string; cut: boolean }[]
   /** Whether the hosts are counting. */
   working: boolean
+  /** What they count: the last part of the folder's path, and the number of files. */
+  corpus: { folder: string; files: number }
 }

@@ -35,18 +35,22 @@ export async function ask(path: string, init: RequestInit = {}): Promise<Respons
   return response
 }
 
-export async function get<T>(path: string, signal?: AbortSignal): Promise<T> {
-  const response = await ask(path, signal === undefined ? {} : { signal })
-  if (!response.ok) throw new Error(await reason(response))
-  return await response.json() as T
+export function get<T>(path: string, signal?: AbortSignal): Promise<T> {
+  return answerOf(path, signal === undefined ? {} : { signal })
 }
 
-export async function post<T>(path: string, body: unknown): Promise<T> {
-  const response = await ask(path, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(body)
-  })
+/** A string is sent as it is, and must be JSON. */
+export function post<T>(path: string, body: object | string): Promise<T> {
+  const text = typeof body === 'string' ? body : JSON.stringify(body)
+  return answerOf(path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: text })
+}
+
+export function remove<T>(path: string): Promise<T> {
+  return answerOf(path, { method: 'DELETE' })
+}
+
+async function answerOf<T>(path: string, init: RequestInit): Promise<T> {
+  const response = await ask(path, init)
   if (!response.ok) throw new Error(await reason(response))
   return await response.json() as T
 }

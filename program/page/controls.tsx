@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks'
 import type { JSX } from 'preact'
 import type { DemoView } from '../demo/shapes.js'
 import { post } from './api.js'
+import { Foreign } from './foreign.js'
 
 export function Controls(
   { view, seenFrom, onHost }: { view: DemoView; seenFrom: string; onHost: (name: string) => void }
@@ -24,6 +25,10 @@ export function Controls(
             : 'hosts differ for now'}
         </small>
       </h2>
+      <p class="about">
+        Five processes count the words in {view.corpus.files.toLocaleString('en')} README and LICENSE files of{' '}
+        <Foreign text={view.corpus.folder} />, again and again. Each word is a counter.
+      </p>
       <table>
         <thead>
           <tr>

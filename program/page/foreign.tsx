@@ -10,6 +10,11 @@ export function plain(text: string): string {
   return harmless(text).replace(/^ +| +$/g, (spaces) => '\\u0020'.repeat(spaces.length))
 }
 
+/** Formats a value as indented JSON. Its escapes are those of JSON, so parsing returns the value. */
+export function jsonOf(value: unknown): string {
+  return JSON.stringify(value, null, 2).split('\n').map(harmless).join('\n')
+}
+
 export function Foreign({ text }: { text: string }): JSX.Element {
   // An escape always reads from left to right, even inside right-to-left text.
   const pieces = plain(text).split(/(\\u[\da-f]{4})/)

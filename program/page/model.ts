@@ -25,8 +25,8 @@ export type Line = {
   cuttable: boolean
 }
 
-/** `centre` is the host whose links are shown, or null for a demo. */
-export type Picture = { dots: Dot[]; lines: Line[]; centre: string | null }
+/** `farLinks` join other hosts, so this host knows neither their state nor their traffic. */
+export type Picture = { dots: Dot[]; lines: Line[]; farLinks: readonly [string, string][] }
 
 function stateOf(peer: DemoPeer): LinkState {
   if (!peer.connected) return 'away'
@@ -38,7 +38,7 @@ function lineOf(a: string, peer: DemoPeer): Line {
   return { a, b: host, state: stateOf(peer), lag, rttMs, changesOut, changesIn, bytes: bytesIn + bytesOut, cuttable: false }
 }
 
-/** The network as one host knows it: its own links, the members, and other writers. */
+/** The network as one host knows it: the members, other writers, its own links and its peers' links. */
 export function pictureOf(view: View): Picture {
   const doubts = new Map(view.doubts.map(({ host, why }) => [host, why]))
   const peers = view.peers.map(({ host, connected }): Dot => {
@@ -52,7 +52,9 @@ export function pictureOf(view: View): Picture {
   const far = [...others].map((name): Dot => (
     missing.has(name) ? { name, state: 'down', note: 'missing' } : { name, state: 'far', note: 'no link from here' }
   ))
-  return { dots: [self, ...peers, ...far], lines: view.peers.map((peer) => lineOf(view.host, peer)), centre: view.host }
+  // Sorted, so that a host keeps its place when it gains or loses its link.
+  const rest = [...peers, ...far].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))
+  return { dots: [self, ...rest], lines: view.peers.map((peer) => lineOf(view.host, peer)), farLinks: view.farLinks }
 }
 
 /** The whole network of a demo, combined from the links that each host reports. */
@@ -68,7 +70,7 @@ export function demoPicture(view: DemoView, seenFrom: string): Picture {
     const line = peer === undefined ? gone(a, b) : lineOf(a, { ...peer, host: b })
     return { ...line, state: cut ? 'cut' : line.state, cuttable: true }
   })
-  return { dots, lines, centre: null }
+  return { dots, lines, farLinks: [] }
 }
 
 function gone(a: string, b: string): Line {
@@ -83,25 +85,19 @@ function mirrored(peer: DemoPeer | undefined): DemoPeer | undefined {
 export type Point = { x: number; y: number }
 
 /**
- * Places hosts on an ellipse, and `centre` in the middle. This layout fits any network and is
- * stable. `margin` stays free for names.
+ * Places hosts on an ellipse. This layout fits any network and is stable. `margin` stays free for
+ * names.
  */
-export function pointsOf(all: readonly string[], centre: string | null, area: Point, margin: Point): Map<string, Point> {
-  const names = all.filter((name) => name !== centre)
-  const turn = (2 * Math.PI) / Math.max(1, names.length)
-  const angles = names.map((_, i) => i * turn - Math.PI / 2)
-  const [x, y] = [area.x / 2 - margin.x, area.y / 2 - margin.y]
+export function pointsOf(names: readonly string[], area: Point, margin: Point): Map<string, Point> {
+  // Two hosts stand side by side, and a single one in the middle.
+  const angles = names.map((_, i) => (2 * Math.PI * i) / names.length - (names.length > 2 ? Math.PI / 2 : Math.PI))
+  const [x, y] = [names.length > 1 ? area.x / 2 - margin.x : 0, names.length > 2 ? area.y / 2 - margin.y : 0]
   // Centre the ring vertically: an odd count gives it a corner on top and a side at the bottom.
-  const low = Math.max(...angles.map(Math.sin))
-  const down = names.length > 2 && centre === null ? (y * (1 - low)) / 2 : 0
-  const middle: [string, Point][] = centre === null ? [] : [[centre, { x: area.x / 2, y: area.y / 2 }]]
-  return new Map([
-    ...middle,
-    ...names.map((name, i): [string, Point] => {
-      const angle = angles[i] ?? 0
-      return [name, { x: area.x / 2 + x * Math.cos(angle), y: area.y / 2 + down + y * Math.sin(angle) }]
-    })
-  ])
+  const down = (y * (1 - Math.max(...angles.map(Math.sin)))) / 2
+  return new Map(names.map((name, i) => {
+    const angle = angles[i] ?? 0
+    return [name, { x: area.x / 2 + x * Math.cos(angle), y: area.y / 2 + down + y * Math.sin(angle) }]
+  }))
 }
 
 /** A rectangle: its top left corner and its size. */

@@ -17,6 +17,7 @@ import { clock, forgetRates, Rate, short } from './rates.js'
 import { follow } from './stream.js'
 import { Topology } from './topology.js'
 import { Values } from './values.js'
+import { Words } from './words.js'
 
 const tailMax = 30
 
@@ -94,15 +95,20 @@ function Host(
   const turn = (line: Line): void => (
     void post(`/demo/${line.state === 'cut' ? 'heal' : 'cut'}`, { a: line.a, b: line.b }).catch(() => {})
   )
+  const drawing = (
+    <section class="panel network" aria-label="Network">
+      <h2>Network</h2>
+      {picture !== null && <Topology picture={picture} onHost={demo ? onHost : undefined} onLine={demo ? turn : undefined} />}
+      <Legend demo={demo} />
+    </section>
+  )
   return (
     <>
       <Head name={answering} view={view} goneAt={goneAt} />
-      <div class={goneAt === null || demo ? 'panels' : 'panels old'}>
-        <section class="panel network" aria-label="Network">
-          {picture !== null && <Topology picture={picture} onHost={demo ? onHost : undefined} onLine={demo ? turn : undefined} />}
-          <Legend demo={demo} />
-        </section>
+      <div class={demo ? 'panels demo' : goneAt === null ? 'panels' : 'panels old'}>
+        {demo && drawing}
         {network !== null && <Controls view={network} seenFrom={name} onHost={onHost} />}
+        {network !== null && <Words base={base} host={name} />}
         {view !== null && <Rates view={view} />}
         {view !== null && (
           <Values
@@ -113,6 +119,7 @@ function Host(
             gone={goneAt !== null}
           />
         )}
+        {!demo && drawing}
         <Tail lines={tail} />
         {view !== null && <Peers view={view} />}
         {view !== null && view.members.length > 1 && <Members members={view.members} />}
@@ -184,7 +191,7 @@ function Legend({ demo }: { demo: boolean }): JSX.Element {
           {{ live: 'in sync', catching: 'catching up', silent: 'silent', away: demo ? 'cut or no link' : 'no link' }[state]}
         </span>
       ))}
-      {demo && <span class="hint">click a link to cut it, a host to see its view</span>}
+      {demo ? <span class="hint">click a link to cut it, a host to see its view</span> : <span class="far">link of a peer</span>}
     </p>
   )
 }

@@ -63,6 +63,16 @@ export function clock(at: number): string {
   return isToday ? date.toLocaleTimeString('en-GB') : date.toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' })
 }
 
+const units = [['day', 86_400], ['hour', 3_600], ['minute', 60]] as const
+const relative = new Intl.RelativeTimeFormat('en')
+
+/** Formats an instant in the future, such as "in 5 minutes". */
+export function fromNow(at: number): string {
+  const seconds = Math.max(0, (at - Date.now()) / 1_000)
+  const [unit, size] = units.find(([, one]) => seconds >= 2 * one) ?? ['second', 1]
+  return relative.format(Math.round(seconds / size), unit)
+}
+
 /** Formats a number compactly, such as "1.2 k". */
 export function short(n: number): string {
   if (n < 10) return n.toFixed(n === 0 || n >= 1 ? 0 : 1)

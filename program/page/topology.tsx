@@ -26,18 +26,18 @@ type Actions = {
 
 export function Topology({ picture, onHost, onLine }: { picture: Picture } & Actions): JSX.Element {
   const names = picture.dots.map(({ name }) => name).join('\n')
-  const { centre } = picture
+  const { length } = picture.dots
   const frame = useRef<HTMLDivElement>(null)
   const width = useWidth(frame)
-  const area = { x: width, y: Math.round(Math.min(420, Math.max(300, width * 0.5))) }
-  const radius = Math.max(6, Math.min(22, 260 / picture.dots.length))
+  const area = { x: width, y: length <= 2 ? 130 : length <= 12 ? 270 : 340 }
+  const radius = Math.max(6, Math.min(18, 200 / length))
   const [points, labels] = useMemo(() => {
     const all = picture.dots.map(({ name }) => name)
     const sizeOf = (name: string): { width: number; height: number } => sizeIn(plain(name), Math.max(110, width / 5))
     const beside = Math.max(...all.map((name) => sizeOf(name).width)) + 4
-    const found = pointsOf(all, centre, area, { x: radius + (beside + radius < width / 4 ? beside : 8), y: radius + linePx + 8 })
+    const found = pointsOf(all, area, { x: radius + (beside + radius < width / 4 ? beside : 8), y: radius + linePx + 8 })
     return [found, labelled(found, radius, area, sizeOf)]
-  }, [names, centre, width])
+  }, [names, width])
   const layer = useRef<SVGGElement>(null)
   const travel = useRef<Travel | null>(null)
   useEffect(() => {
@@ -53,6 +53,7 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
         role={isPressed ? 'group' : 'img'}
         aria-label={isPressed ? 'Network' : 'Network: the hosts that are listed under Peers'}
       >
+        {picture.farLinks.map(([a, b]) => <FarLink key={`${a}\n${b}`} a={a} b={b} points={points} />)}
         {picture.lines.map((line) => <Cable key={`${line.a}\n${line.b}`} line={line} points={points} onLine={onLine} />)}
         <g ref={layer} />
         {picture.dots.map(({ name, state, note }) => {
@@ -109,6 +110,16 @@ function sizeIn(name: string, widthMax: number): { width: number; height: number
   const whole = Math.ceil(measure?.measureText(name).width ?? 0) + 2
   const lines = Math.ceil(whole / (widthMax - 12))
   return { width: lines === 1 ? whole : widthMax, height: lines * linePx }
+}
+
+function FarLink({ a, b, points }: { a: string; b: string; points: ReadonlyMap<string, Point> }): JSX.Element | null {
+  const [from, to] = [points.get(a), points.get(b)]
+  if (from === undefined || to === undefined) return null
+  return (
+    <line class="wire far" data-link={`${a}-${b}`} x1={from.x} y1={from.y} x2={to.x} y2={to.y}>
+      <title>{`${plain(a)} – ${plain(b)}`}</title>
+    </line>
+  )
 }
 
 function Cable(

@@ -1,16 +1,19 @@
 /**
- * Increments counters from the page, and shows the result.
+ * Creates names from the page, increments counters, and shows the result of the last write.
  */
 import { useState } from 'preact/hooks'
 import type { JSX } from 'preact'
 import { post } from './api.js'
+import type { Title } from './details.js'
 import { Foreign } from './foreign.js'
 
-/** The result of the last write: the counter with its value, or an error message. */
+/** The result of the last write: the name with its value, or an error message. */
 export type Outcome = { name: string; value: string } | { fault: string }
 
-/** Returns the last result, and a function that increments a counter. */
-export function useCount(base: string): [Outcome | null, (name: string) => void] {
+const creatable = ['counter', 'register', 'set', 'expiring-counter', 'expiring-register']
+
+/** Returns the last result, a function that increments a counter, and one that sets the result. */
+export function useCount(base: string): [Outcome | null, (name: string) => void, (outcome: Outcome) => void] {
   const [outcome, setOutcome] = useState<Outcome | null>(null)
   const count = (name: string): void => {
     setOutcome({ name, value: '…' })
@@ -18,29 +21,37 @@ export function useCount(base: string): [Outcome | null, (name: string) => void]
     post<{ value: number }>(`${base}/counters?name=${encodeURIComponent(name)}`, { increment: 1 })
       .then(({ value }) => setOutcome({ name, value: String(value) }), (error: Error) => setOutcome({ fault: error.message }))
   }
-  return [outcome, count]
+  return [outcome, count, setOutcome]
 }
 
-/** Shows a form that increments any counter. */
-export function Writer({ outcome, onCount }: { outcome: Outcome | null; onCount: (name: string) => void }): JSX.Element {
+type WriterProps = { outcome: Outcome | null; onCount: (name: string) => void; onOpen: (title: Title) => void }
+
+/** Shows a form that increments any counter, or opens any other name for editing. */
+export function Writer({ outcome, onCount, onOpen }: WriterProps): JSX.Element {
   const [name, setName] = useState('')
+  const [kind, setKind] = useState('counter')
+  const label = `Name of ${kind.startsWith('e') ? 'an' : 'a'} ${kind.replace('-', ' ')}`
   return (
     <>
       <form
         class="writer"
         onSubmit={(event) => {
           event.preventDefault()
-          onCount(name)
+          if (kind === 'counter') onCount(name)
+          else onOpen({ kind, name })
         }}
       >
         <input
           autocapitalize="none"
-          placeholder="Name of a counter"
-          aria-label="Name of a counter"
+          placeholder={label}
+          aria-label={label}
           value={name}
           onInput={(event) => setName((event.target as HTMLInputElement).value)}
         />
-        <button type="submit" disabled={name === ''}>Count it up</button>
+        <select aria-label="Kind to write" value={kind} onChange={(event) => setKind(event.currentTarget.value)}>
+          {creatable.map((one) => <option key={one}>{one}</option>)}
+        </select>
+        <button type="submit" disabled={name === ''}>{kind === 'counter' ? 'Count it up' : 'Write…'}</button>
       </form>
       <p class="told" role="status">
         {outcome !== null && 'name' in outcome && (

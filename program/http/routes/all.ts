@@ -13,6 +13,7 @@ import { deleteNamesRoute } from './deletion.js'
 import { eventRoute } from './events.js'
 import { expiringRoutes } from './expiring.js'
 import { namesRoute } from './names.js'
+import { foldersRoute } from './folders.js'
 import { factRoutes } from './status.js'
 import { membersRoute } from './members.js'
 import { metricsRoute } from './metrics.js'
@@ -35,6 +36,7 @@ export function routesOf(watch: Watch): Route[] {
     deleteNamesRoute(watch.node.store),
     ...factRoutes(watch),
     namesRoute(watch),
+    foldersRoute(watch),
     ...valueRoutes(watch.node.store),
     ...addedRoutes(watch.node.store),
     ...expiringRoutes(watch.node.store),

@@ -15,6 +15,7 @@ import { patternMax, sliceChanges } from '../../common/limits.js'
 import { kinds } from '../../common/kinds.js'
 import { shownName } from './added-kinds.js'
 import { atPath, Refusal, type Route } from '../answer.js'
+import { parametersOf } from '../api/table.js'
 import { EventStream, lastIdOf } from '../event-stream.js'
 import { rowOf } from './status.js'
 import { matches } from '../../../lib/base/glob.js'
@@ -27,7 +28,7 @@ type Wanted = { pattern: string | null; kind: string | null; old: boolean; last:
 /** `enter` takes one of the limited slots for streams, or throws. */
 export function eventRoute(watch: Watch, enter: () => () => void): Route {
   return atPath('events', ({ query: given, raw, isServer }) => {
-    const query = new Query(given, ['names', 'kind', 'old', 'lastEventId'])
+    const query = new Query(given, parametersOf('/events'))
     const wanted = {
       pattern: query.text('names'),
       kind: query.one('kind', kinds),

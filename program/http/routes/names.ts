@@ -9,6 +9,7 @@ import type { Store } from '../../../lib/host/store/store.js'
 import { kinds } from '../../common/kinds.js'
 import { rowsMax } from '../../common/limits.js'
 import { atPath, Refusal, type Request, type Route } from '../answer.js'
+import { parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
 import { matcherOf, type Search } from '../state/directory.js'
 import type { Watch } from '../state/host-state.js'
@@ -18,8 +19,6 @@ import { rowOf, type Row } from './status.js'
 /** One page. The order by value has no `total`, `found` and `offset`. */
 export type NamesAnswer = { total?: number; found?: number; offset?: number; rows: Row[]; next: string | null }
 
-const parameters = ['search', 'prefix', 'kind', 'order', 'descending', 'limit', 'cursor', 'offset', 'after', 'afterKind']
-
 export function namesRoute(watch: Watch): Route {
   return atPath('names', async (request) => ({ json: { ...await names(watch, request), ...doubted(watch.node.store) } }), [
     'DELETE'
@@ -28,7 +27,7 @@ export function namesRoute(watch: Watch): Route {
 
 async function names(watch: Watch, request: Request): Promise<NamesAnswer> {
   const { store } = watch.node
-  const query = new Query(request.query, parameters)
+  const query = new Query(request.query, parametersOf('/names'))
   const search = { text: query.text('search') ?? '', kind: query.one('kind', kinds), isServer: request.isServer }
   const isByValue = query.one('order', ['name', 'value']) === 'value'
   const [prefix, descending] = [query.text('prefix') ?? '', query.flag('descending')]

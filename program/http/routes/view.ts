@@ -6,6 +6,7 @@ import type { Member } from '../../../lib/node/mesh/members.js'
 import type { NodePeer } from '../../../lib/node/node.js'
 import type { Statistics } from '../../../lib/host/core/peer-view.js'
 import type { Store } from '../../../lib/host/store/store.js'
+import { isMarkerKind, unmarked } from '../../../lib/protocol/log/marker-names.js'
 import { hostsMax, viewMs } from '../../common/limits.js'
 import { atPath, type Route } from '../answer.js'
 import { EventStream } from '../event-stream.js'
@@ -34,6 +35,8 @@ export type View = {
   members: Member[]
   /** Hosts that wrote stored changes, but have no link to this host. */
   others: string[]
+  /** Links between other members, as far as this host's peers have told them. */
+  farLinks: [string, string][]
   statistics: Statistics
   names: number
   /** Rises whenever a name is added or removed. */
@@ -68,6 +71,7 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
     peersCount: all.length,
     members: node.members(),
     others: [...watch.hosts].filter((host) => host !== node.host && !there.has(host)),
+    farLinks: watch.farLinks.pairs(),
     statistics: store.statistics(),
     names: directory.size,
     namesVersion: directory.version,
@@ -82,6 +86,7 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
 
 /** Formats a change with the current value of its name. */
 function changeLine(store: Store, { number, at, change: { host, kind, name: given, part }, from }: Noted): TailLine {
+  if (isMarkerKind(kind)) return { number, at, host, from, kind: unmarked(kind), name: given, text: '(deleted)' }
   const name = shownName(kind, given)
   const { value, elements } = rowOf(store, kind, name, () => [Number(part)])
   return { number, at, host, from, kind, name, text: elements === undefined ? value : `${elements}: ${value}` }

@@ -14,6 +14,7 @@ import { hostsMax, tailMax } from '../../common/limits.js'
 import type { Expiry } from '../../host/certificates.js'
 import { DepartedAuthors } from './departed.js'
 import { Directory } from './directory.js'
+import { FarLinks } from './far-links.js'
 import { Heard } from './bus-buffer.js'
 import { News } from './news.js'
 import { Traffic } from './traffic.js'
@@ -45,6 +46,7 @@ export class Watch {
   readonly journalless = new Set<string>()
   readonly traffic: Traffic
   readonly departed: DepartedAuthors
+  readonly farLinks: FarLinks
   /** Changes recorded so far. They are for the page, so names of servers are left out. */
   count = 0
   /** The first `hostsMax` hosts that wrote stored changes. */
@@ -60,6 +62,7 @@ export class Watch {
     this.news = new News(node.store)
     this.traffic = new Traffic(node)
     this.departed = new DepartedAuthors(node)
+    this.farLinks = new FarLinks(node)
     node.store.on('coherent', turned)
     node.store.on('incoherent', turned)
     const refused = (why: RefusalReason): void => {

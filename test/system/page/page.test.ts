@@ -69,6 +69,9 @@ test('five hosts appear; a link is cut by a click and the flag turns; it is heal
   const totals = new Set(await page.locator('[data-total]').allInnerTexts())
   t.equal(totals.size, 1, `all hosts hold ${[...totals].join(' and ')}`)
   t.notEqual([...totals][0], '0')
+  t.match(await page.locator('.about').innerText(), /the words in 20 README and LICENSE files of pg-corpus-/)
+  await page.locator('.words li:first-child', { hasText: /^word0/ }).waitFor()
+  t.equal(await page.locator('.words li').count(), 10, 'the most frequent words are shown')
 
   await page.getByLabel('Name of a counter').fill('clicks')
   for (let i = 0; i < 3; i += 1) await page.getByRole('button', { name: 'Count it up' }).click()
@@ -105,6 +108,13 @@ test('shows untrusted text as text, never as markup', { skip }, async (t) => {
   await page.locator('.tail li', { hasText: '<script>' }).waitFor()
   t.match(await page.locator('.doubts').innerText(), /<b>bold<\/b> disconnected/)
   t.equal(await page.locator('.panels img, .panels script, .panels bdi :not(bdi)').count(), 0)
+  for (const name of ['register <script>', 'set s']) {
+    await page.getByRole('button', { name }).click()
+    await page.locator('.whole', { hasText: '<img src=x onerror=' }).waitFor()
+    t.equal(await page.locator('dialog img, dialog script').count(), 0, `also in the dialog of ${name}`)
+    t.deepEqual(await page.getByRole('dialog').getByRole('button').allInnerTexts(), ['Close'])
+    await page.keyboard.press('Escape')
+  }
   t.equal(await page.title(), 'β – pull-gossip')
   t.equal(
     await page.getByRole('button', { name: /Count|\+1/ }).count(),
@@ -122,10 +132,13 @@ test('lists all members, and shows a killed one first with the time since it is 
     (await page.locator('.members tbody tr').allInnerTexts()).join('|').replace(/\s+/g, ' ')
   await page.locator('.members tbody tr').nth(2).waitFor()
   t.match(await rows(), new RegExp(`^hub there since [\\d:]+ ${uri}\\|near there since .*\\|zulu there since `))
+  await page.waitForSelector('[data-link="hub-zulu"]', { state: 'attached' })
+  t.equal(await page.locator('.wire').count(), 2, 'the picture has the link of the peer, and no link that does not exist')
   far.signal('SIGKILL')
   await page.locator('.members h2', { hasText: '3, 1 missing' }).waitFor()
   t.match(await rows(), /^zulu missing since .*\d\d:\d\d:\d\d –\|hub there /)
   await page.waitForSelector('.host.down[data-host="zulu"]')
+  await page.waitForSelector('[data-link]', { state: 'detached' })
   await picture(page, 'members')
 })
 
@@ -177,7 +190,7 @@ test('the page shows budgets, windows and distinct counts, and each kind alone',
   const rows = page.locator('.row')
   await rows.nth(2).waitFor()
   const texts = async (): Promise<string[]> => (await rows.allInnerTexts()).map((text) => text.replaceAll(/\s+/g, ' '))
-  t.deepEqual(await texts(), ['budget ann 7 explain', 'distinct callers 2 explain', 'window calls 4'])
+  t.deepEqual(await texts(), ['budget ann 7', 'distinct callers 2', 'window calls 4'])
   await page.getByLabel('Kind', { exact: true }).selectOption('window')
   await page.locator('.row', { hasText: 'ann' }).waitFor({ state: 'detached' })
   t.deepEqual(await texts(), ['window calls 4'])

@@ -86,8 +86,8 @@ test('the page is used with a keyboard, and read by a screen reader', { skip }, 
     return focused()
   }
   t.deepEqual(
-    [await press('Tab'), await press('Tab'), await press('Tab'), await press('Tab')],
-    ['Search names', 'Kind', 'Names', 'Name of a counter']
+    [await press('Tab'), await press('Tab'), await press('Tab'), await press('Tab'), await press('Tab'), await press('Tab')],
+    ['All names', 'Search names', 'Kind', 'Order', 'Names', 'Name of a counter']
   )
   await page.keyboard.type('calls')
   await page.keyboard.press('Enter')
@@ -103,6 +103,8 @@ test('the page is used with a keyboard, and read by a screen reader', { skip }, 
     for (const part of [
       'heading "α"',
       'status: not coherent since',
+      'navigation "Folders"',
+      'button "counter calls"',
       'img "Network',
       'table "Peers"',
       'columnheader "round trip"',
@@ -122,11 +124,11 @@ test('explains why each peer lacks a name when its button is pressed, also by ke
   await post(port, `/counters/${encodeURIComponent(name)}`, { increment: 1 })
   await post(port, `/sets/${encodeURIComponent(name)}`, { add: ['ann', 'bob'] })
   const page = await opened(t, url)
-  const buttons = page.getByRole('button', { name: `explain ${name}` })
+  const buttons = page.getByRole('button', { name }).and(page.locator('.name'))
   await buttons.nth(1).waitFor()
   await page.locator('.rows').focus()
   for (const key of ['Tab', 'Enter']) await page.keyboard.press(key)
-  const dialog = page.getByRole('dialog', { name: `Who holds the counter ${name}` })
+  const dialog = page.getByRole('dialog', { name: `counter ${name}` })
   for (const text of ['(refused)', 'good holds']) await dialog.getByText(text).waitFor()
   t.deepEqual((await dialog.getByRole('listitem').allInnerTexts()).map((text) => text.replaceAll(/\s+/g, ' ')), [
     '<b>away</b>\\u202e has not acknowledged the change. The peer is expected, but it is not connected. (disconnected)',
@@ -138,7 +140,7 @@ test('explains why each peer lacks a name when its button is pressed, also by ke
   await page.locator('dialog').waitFor({ state: 'detached' })
   t.equal(
     await page.evaluate('document.activeElement.getAttribute("aria-label")'),
-    `explain ${name}`,
+    `counter ${name}`,
     'the focus returns to the button'
   )
 
