@@ -153,8 +153,6 @@ export class Signed implements SignedPart {
     return {
       ...limits,
       authorBytesMax: options.limits?.authorBytesMax ?? shareBytes,
-      // One identity could use up a set.
-      elementsMax: 2 ** 30,
       // A full frame may get two more changes.
       batchMessages: Math.min(limits.batchMessages, sealsMax - 2)
     }

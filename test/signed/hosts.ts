@@ -5,7 +5,14 @@
  */
 import { createHash, createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto'
 import { createStore, type Frame, type Store, type StoreOptions } from '../../index.js'
-import { identityOf, signed, type Identity, type Signed } from '../../lib/signed/index.js'
+import type { Time } from '../../lib/base/time.js'
+import type { Cryptography } from '../../lib/protocol/signed/cryptography.js'
+import { Follows } from '../../lib/protocol/signed/follows.js'
+import { identityOf, type Identity } from '../../lib/signed/index.js'
+import { nodeCryptography } from '../../lib/signed/node-crypto.js'
+import { Signed } from '../../lib/signed/signed.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { Shelf } from '../../lib/sim/journal.js'
 import type { Clock } from '../support/clock.js'
 import { FakePeer, join } from '../support/stores.js'
 
@@ -29,12 +36,72 @@ export const [ann, bob, carl, eve] = ['ann', 'bob', 'carl', 'eve'].map(person) a
 
 export type Host = Store & { me: Signed }
 
-export type HostOptions = Partial<Omit<StoreOptions, 'host'>> & { follow?: Person[]; device?: string }
+export type HostOptions = Partial<Omit<StoreOptions, 'host'>> & { follow?: Person[]; device?: string; slowMs?: number }
 
-/** A store of that person, which by default follows everybody. */
-export async function hostOf(clock: Clock, { keys }: Person, { follow, device, ...more }: HostOptions = {}): Promise<Host> {
-  const me = await signed({ keys, follow: follow?.map(({ id }) => id) ?? 'all', device })
+/**
+ * A store of that person, which by default follows everybody. It is made without `signed()`, so that
+ * histories need no promises. With `slowMs`, its cryptography answers late, as WebCrypto does.
+ */
+export function hostOf(clock: Clock, { id, secret }: Person, { follow, device, slowMs, ...more }: HostOptions = {}): Host {
+  const follows = new Follows(follow === undefined)
+  for (const one of [id, ...follow?.map((followed) => followed.id) ?? []]) follows.set(one, true)
+  const real = nodeCryptography(secret.export({ format: 'der', type: 'pkcs8' })) as Cryptography
+  const me = new Signed(id, slowMs === undefined ? real : delayed(real, more.time ?? clock, slowMs), follows, device)
   return Object.assign(createStore({ time: clock, now: clock.date, ...more, signed: me, net: more.net ?? net }), { me })
+}
+
+function delayed(real: Cryptography, time: Time, ms: number): Cryptography {
+  return {
+    hash: (...args) => void time.after(ms, () => real.hash(...args)),
+    sign: (...args) => void time.after(ms, () => real.sign(...args)),
+    verify: (...args) => void time.after(ms, () => real.verify(...args))
+  }
+}
+
+/** A journal in memory, and the host that runs on it. */
+export class Machine {
+  readonly shelf: Shelf
+  host: Host
+  #isRunning = { value: true }
+
+  constructor(private readonly clock: Clock, readonly person: Person, public options: HostOptions = {}, chance = new Chance(1)) {
+    this.shelf = new Shelf(chance)
+    this.host = this.#start()
+  }
+
+  /** Kills the process, and starts another. `meanwhile` may change the journal. */
+  restart(meanwhile = (): void => {}): Host {
+    this.#isRunning.value = false
+    this.shelf.crash()
+    meanwhile()
+    this.#isRunning = { value: true }
+    return this.host = this.#start()
+  }
+
+  /** Returns the journal's entries, once it has everything. */
+  backup(): ReadonlyMap<string, string> {
+    this.clock.run(50)
+    return this.shelf.copy()
+  }
+
+  /** Restarts from a backup, which the journal takes for its original. */
+  restore(backup: ReadonlyMap<string, string>): Host {
+    return this.restart(() => this.shelf.putBack(backup, true))
+  }
+
+  #start(): Host {
+    const { clock } = this
+    const isRunning = this.#isRunning
+    const unlessKilled = (run: () => void) => (): void => {
+      if (isRunning.value) run()
+    }
+    const time: Time = {
+      now: () => clock.now(),
+      soon: (run) => clock.soon(unlessKilled(run)),
+      after: (ms, run) => clock.after(ms, unlessKilled(run))
+    }
+    return hostOf(clock, this.person, { ...this.options, time, journal: this.shelf.open(time) })
+  }
 }
 
 /** Connects two hosts. Returns a function that cuts the link. */
@@ -104,6 +171,8 @@ export class Hand extends FakePeer {
     const { signer = as, follow = { follow: [], unfollow: [], all: true }, vector = {} } = options
     const hello: Hello = { v: 1, h: `${as.id}/hand`, i: '1', net, x: '-', f: ['signed'], nonce: '0'.repeat(32) }
     this.tell(hello)
+    // A host with a journal greets once that is written.
+    while (this.heard.length === 0) clock.run(1)
     const input = netstrings(['pull-gossip hello 1', ...fieldsOf(hello), ...fieldsOf(this.heard[0] as Hello)])
     this.tell({ proof: [], sig: signature(signer, input) })
     if (follow !== null) this.tell(follow)
@@ -124,6 +193,11 @@ export class Hand extends FakePeer {
       this.#sent += message.q.length
       return { ...message, s: [number, author] }
     }))
+  }
+
+  /** Sends a version vector that claims nothing. */
+  state(vector: Record<string, number>): this {
+    return this.tell({ a: vector, u: this.#sent })
   }
 
   /** Claims that the host holds these authors up to these seqs. */
@@ -153,7 +227,7 @@ export function changesIn(frames: readonly Frame[]): Sealed[] {
 /** Everything that a host would send to a newcomer: what a relay can record and replay. */
 export function record(clock: Clock, host: Store): Sealed[] {
   const hand = new Hand(clock, host, eve)
-  clock.run(20)
+  clock.run(50)
   hand.stop()
   return hand.changes
 }
@@ -162,6 +236,7 @@ export function record(clock: Clock, host: Store): Sealed[] {
 export function give(clock: Clock, host: Store, messages: readonly Sealed[]): void {
   const hand = new Hand(clock, host, eve)
   for (const message of messages) hand.send(message)
+  clock.run(10)
   hand.stop()
   clock.run(1)
 }

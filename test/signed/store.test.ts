@@ -10,10 +10,10 @@ import { join, storeAt } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, link, meet, net, record } from './hosts.js'
 
-test('replicates every kind through a relay when all are followed', async (t) => {
+test('replicates every kind through a relay when all are followed', (t) => {
   const clock = new Clock()
   const kinds = [slidingWindow]
-  const [a, pub, b] = [await hostOf(clock, ann, { kinds }), await hostOf(clock, carl), await hostOf(clock, bob, { kinds })]
+  const [a, pub, b] = [hostOf(clock, ann, { kinds }), hostOf(clock, carl), hostOf(clock, bob, { kinds })]
   link(a, pub)
   link(pub, b)
   a.counter('n').increment(5)
@@ -30,6 +30,7 @@ test('replicates every kind through a relay when all are followed', async (t) =>
   t.match(a.host, /^@.{44}\.ed25519\/[0-9a-z]{10}$/)
   t.deepEqual([...b.me.usage().keys()].sort(), [ann.id, bob.id].sort())
   t.deepEqual([...b.me.by(b.use(slidingWindow, 'calls')).value], [[ann.id, 3]])
+  t.end()
 })
 
 test('delivers the events of a bus when it is signed', async (t) => {
@@ -46,18 +47,19 @@ test('delivers the events of a bus when it is signed', async (t) => {
   t.deepEqual(heard, ['a', 'b', 'c'])
 })
 
-test('throws and writes nothing when another identity owns the name', async (t) => {
-  const a = await hostOf(new Clock(), ann)
+test('throws and writes nothing when another identity owns the name', (t) => {
+  const a = hostOf(new Clock(), ann)
   t.equal(thrown(() => a.register(`${bob.id}/name`).write('x')), 'ERR_RIGHT')
   t.equal(thrown(() => a.counter(`${bob.id}/n`).increment()), 'ERR_RIGHT')
   t.equal(thrown(() => a.set(`${bob.id}/s`).add('x')), 'ERR_RIGHT')
   t.equal(a.statistics().cells, 0)
+  t.end()
 })
 
-test('sends only what the peer follows, also when its follows change', async (t) => {
+test('sends only what the peer follows, also when its follows change', (t) => {
   const clock = new Clock()
-  const [a, c, pub] = [await hostOf(clock, ann), await hostOf(clock, carl), await hostOf(clock, eve)]
-  const b = await hostOf(clock, bob, { follow: [ann] })
+  const [a, c, pub] = [hostOf(clock, ann), hostOf(clock, carl), hostOf(clock, eve)]
+  const b = hostOf(clock, bob, { follow: [ann] })
   for (const host of [a, c, b]) link(host, pub)
   a.counter('n').increment(1)
   c.counter('n').increment(10)
@@ -76,11 +78,12 @@ test('sends only what the peer follows, also when its follows change', async (t)
   clock.run(200)
   t.equal(b.counter('n').value, 11, 'a block and a follow in one turn')
   t.deepEqual(pub.peers().map(({ lag }) => lag), [0, 0, 0])
+  t.end()
 })
 
-test('gets changes back from the host that brought them when it follows again', async (t) => {
+test('gets changes back from the host that brought them when it follows again', (t) => {
   const clock = new Clock()
-  const [a, b, c] = [await hostOf(clock, ann), await hostOf(clock, bob), await hostOf(clock, carl)]
+  const [a, b, c] = [hostOf(clock, ann), hostOf(clock, bob), hostOf(clock, carl)]
   a.set('s').add('x')
   meet(clock, a, b)
   link(b, c)
@@ -91,20 +94,22 @@ test('gets changes back from the host that brought them when it follows again', 
   b.me.follow(ann.id)
   clock.run(200)
   t.deepEqual(b.set('s').values(), ['x'])
+  t.end()
 })
 
-test('lists no author in its vector when the peer does not follow it', async (t) => {
+test('lists no author in its vector when the peer does not follow it', (t) => {
   const clock = new Clock()
-  const a = await hostOf(clock, ann, { device: 'a' })
+  const a = hostOf(clock, ann, { device: 'a' })
   a.counter('n').increment()
   const hand = new Hand(clock, a, eve, { follow: { follow: [], unfollow: [], all: false } })
   clock.run(11_000)
   t.doesNotMatch(JSON.stringify(hand.heard.slice(1)), /ed25519/)
+  t.end()
 })
 
 test('settles only with peers that follow this host', async (t) => {
   const clock = new Clock()
-  const [a, b] = [await hostOf(clock, ann), await hostOf(clock, bob, { follow: [] })]
+  const [a, b] = [hostOf(clock, ann), hostOf(clock, bob, { follow: [] })]
   link(a, b)
   a.counter('n').increment()
   clock.run(100)
@@ -116,9 +121,9 @@ test('settles only with peers that follow this host', async (t) => {
   t.deepEqual(await settled, [b.host])
 })
 
-test('counts one like for each identity when it has several devices', async (t) => {
+test('counts one like for each identity when it has several devices', (t) => {
   const clock = new Clock()
-  const [laptop, phone, b] = [await hostOf(clock, ann), await hostOf(clock, ann), await hostOf(clock, bob)]
+  const [laptop, phone, b] = [hostOf(clock, ann), hostOf(clock, ann), hostOf(clock, bob)]
   link(laptop, b)
   link(phone, b)
   const likes = b.me.by(b.register('likes/7'))
@@ -135,11 +140,12 @@ test('counts one like for each identity when it has several devices', async (t) 
   t.deepEqual([[...likes.value.keys()], calls, b.register('likes/7').value], [[bob.id], 1, true])
   b.register('likes/7').clear()
   t.deepEqual([likes.value.size, b.register('likes/7').value], [0, undefined])
+  t.end()
 })
 
-test('shows counters and sets by identity when identities share the name', async (t) => {
+test('shows counters and sets by identity when identities share the name', (t) => {
   const clock = new Clock()
-  const [a, b] = [await hostOf(clock, ann), await hostOf(clock, bob)]
+  const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
   a.counter('n').increment(2)
   b.counter('n').increment(3)
   for (const element of 'xy') a.set('s').add(element)
@@ -149,11 +155,12 @@ test('shows counters and sets by identity when identities share the name', async
   t.deepEqual(a.me.by(a.set('s')).value, new Map([[ann.id, ['x', 'y']], [bob.id, ['y']]]))
   t.deepEqual([a.set('s').values(), a.counter('n').value], [['x', 'y'], 5])
   t.equal(thrown(() => a.me.by(b.counter('n'))), 'ERR_OPTION')
+  t.end()
 })
 
-test('keeps an element when another identity removes it or clears the set', async (t) => {
+test('keeps an element when another identity removes it or clears the set', (t) => {
   const clock = new Clock()
-  const [a, b] = [await hostOf(clock, ann), await hostOf(clock, bob)]
+  const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
   link(a, b)
   for (const element of 'xy') a.set('s').add(element)
   clock.run(100)
@@ -162,11 +169,12 @@ test('keeps an element when another identity removes it or clears the set', asyn
   b.set('s').clear()
   clock.run(100)
   t.deepEqual([a.set('s').values(), b.set('s').values()], [['x', 'y'], ['x', 'y']])
+  t.end()
 })
 
 test('deletes only its own data when a name is shared, and for good', async (t) => {
   const clock = new Clock()
-  const [old, a, b] = [await hostOf(clock, ann), await hostOf(clock, ann), await hostOf(clock, bob)]
+  const [old, a, b] = [hostOf(clock, ann), hostOf(clock, ann), hostOf(clock, bob)]
   for (const [host, word] of [[b, 'stays'], [old, 'secret']] as const) {
     host.counter('n').increment(word.length)
     host.register('r').write(word)
@@ -193,9 +201,9 @@ test('deletes only its own data when a name is shared, and for good', async (t) 
   t.doesNotMatch(JSON.stringify(record(clock, b)), /secret/)
 })
 
-test('drops each cell at its own expiry when identities share a name', async (t) => {
+test('drops each cell at its own expiry when identities share a name', (t) => {
   const clock = new Clock()
-  const [a, b] = [await hostOf(clock, ann), await hostOf(clock, bob)]
+  const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
   link(a, b)
   const [values, ended] = [[] as number[], [] as string[]]
   a.counter('n').increment(1, { expire: a.now() + 1_000 })
@@ -212,11 +220,12 @@ test('drops each cell at its own expiry when identities share a name', async (t)
   a.counter('n').increment()
   clock.run(100)
   t.equal(b.counter('n').value, 1, 'the name is writable at once')
+  t.end()
 })
 
-test('lets no write expire before the cells that it replaces', async (t) => {
+test('lets no write expire before the cells that it replaces', (t) => {
   const clock = new Clock()
-  const [old, a] = [await hostOf(clock, ann), await hostOf(clock, ann)]
+  const [old, a] = [hostOf(clock, ann), hostOf(clock, ann)]
   const at = a.now()
   old.register('r').write('old', { expire: at + 5_000 })
   old.set('s').add('x', { expire: at + 5_000 })
@@ -231,16 +240,18 @@ test('lets no write expire before the cells that it replaces', async (t) => {
   t.deepEqual([a.register('r').value, a.register('r').expire, a.set('s').size], ['new', at + 5_000, 0])
   clock.run(3_000)
   t.deepEqual(a.names().map(({ name }) => name), ['kept'])
+  t.end()
 })
 
-test('counts from zero when its cell has expired and no timer has run yet', async (t) => {
+test('counts from zero when its cell has expired and no timer has run yet', (t) => {
   let aheadMs = 0
   const clock = new Clock()
-  const a = await hostOf(clock, ann, { now: () => clock.date() + aheadMs, expireDefault: 1_000 })
+  const a = hostOf(clock, ann, { now: () => clock.date() + aheadMs, expireDefault: 1_000 })
   a.counter('n').increment(5)
   aheadMs = 1_000
   t.equal(a.counter('n').increment().value, 1)
   t.equal(a.counter('n').expire, a.now() + 1_000)
+  t.end()
 })
 
 test('throws ERR_OPTION when a signed store is asked for what it lacks', async (t) => {
@@ -271,24 +282,26 @@ test('throws ERR_OPTION when a signed store is asked for what it lacks', async (
     t.equal(await asked.catch(({ code }) => code), 'ERR_OPTION')
 })
 
-test('ends the session with ERR_NET when only one end signs', async (t) => {
+test('ends the session with ERR_NET when only one end signs', (t) => {
   const clock = new Clock()
-  const [a, plain] = [await hostOf(clock, ann), storeAt(clock, 'plain', { net })]
+  const [a, plain] = [hostOf(clock, ann), storeAt(clock, 'plain', { net })]
   const codes: unknown[] = []
   for (const host of [a, plain]) host.on('error', (error) => codes.push((error as { code?: string }).code))
   plain.counter('n').increment()
   meet(clock, a, plain)
   t.ok(codes.includes('ERR_NET'), codes.join())
   t.equal(a.statistics().cells, 0)
+  t.end()
 })
 
-test('needs the network key too when the hosts have one', async (t) => {
+test('needs the network key too when the hosts have one', (t) => {
   const clock = new Clock()
   const key = 'sixteen bytes or more'
-  const [a, b] = [await hostOf(clock, ann, { key }), await hostOf(clock, bob, { key })]
-  const others = [await hostOf(clock, carl), await hostOf(clock, eve, { key: `another ${key}` })]
+  const [a, b] = [hostOf(clock, ann, { key }), hostOf(clock, bob, { key })]
+  const others = [hostOf(clock, carl), hostOf(clock, eve, { key: `another ${key}` })]
   a.counter('n').increment()
   for (const host of [a, ...others]) host.on('error', () => {})
   for (const host of [b, ...others]) meet(clock, a, host)
   t.deepEqual([b, ...others].map((host) => host.counter('n').value), [1, 0, 0])
+  t.end()
 })

@@ -182,7 +182,9 @@ function checkTemporary(
   }
   const bound = quota.exceeded(kind, author, text, part, body, old)
   if (bound !== null) return codeOf[bound]
-  return old === undefined && kind.exceedsLimit?.(name?.size ?? 0, part, body) === true ? 'elements' : null
+  // In a signed store, one identity could use up a set.
+  if (old !== undefined || replica.signing !== null) return null
+  return kind.exceedsLimit?.(name?.size ?? 0, part, body) === true ? 'elements' : null
 }
 
 /** Stores an accepted change, and notifies the other parts. The order of the steps matters. */

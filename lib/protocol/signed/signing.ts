@@ -103,6 +103,8 @@ export class Signing {
   /** Call after `put` for a received change. One without a verdict is of this host's identity. */
   stored(change: Change, { verdict }: Incoming): void {
     if (typeof verdict === 'object') this.seals.take(change, verdict)
+    // A vector ends at the highest cell, so a repair may raise what peers are told.
+    if (change.author.held.covers(change.seq)) this.replica.moved(change.author)
   }
 
   /** Call after a change was dropped. */

@@ -169,7 +169,8 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
     const passed = replica.quota.exceeded(kind, own, this.name, part, body, mine, trial)
     if (passed !== null)
       throw this.full(`${signing?.shares.holder ?? 'this store would hold more than'} ${passed} ${limits[passed]}`)
-    if (mine === undefined && kind.exceedsLimit?.((name?.size ?? 0) + (trial?.addedTo(this.key) ?? 0), part, body) === true) {
+    const isLimited = mine === undefined && signing === null
+    if (isLimited && kind.exceedsLimit?.((name?.size ?? 0) + (trial?.addedTo(this.key) ?? 0), part, body) === true) {
       throw this.full(`it holds elementsMax ${limits.elementsMax} cells, including those of removed elements`)
     }
     if (trial === undefined) return replica.write(kind, this.name, part, expire, body, mine)

@@ -137,10 +137,10 @@ export class Elements extends Handle<SetKind, string[]> {
     const { elementsMax } = replica.limits
     const spare = (): number => name.size - this.size
     if (trial !== undefined || spare() < members.sweepAt(name)) return
-    if (2 * spare() >= elementsMax) {
-      for (const part of this.kind.early(name)) this.attempt(part, this.kind.add(this.removal(name, part), replica.nextSeq))
-    }
     const [ours, have] = [this.ours() ?? name, haveIn(replica.log)]
+    if (2 * spare() >= elementsMax) {
+      for (const part of this.kind.early(ours)) this.attempt(part, this.kind.add(this.removal(ours, part), replica.nextSeq))
+    }
     const body = this.kind.sweep(ours, (author) => (this.believesVector || author === replica.own.id ? have(author) : 0))
     const change = planned(replica.own, ours, clearPart, ours.expiry?.expire ?? null, body)
     // The compaction takes a cell too, so it must free at least two.
