@@ -24,6 +24,8 @@ export type Request = {
   /** Aborts when the connection closes or the host stops. A waiting request must then not write. */
   signal: AbortSignal
   raw: IncomingMessage
+  /** Adds sentences to the field `warning` of the answer. */
+  warn(warnings: readonly string[]): void
 }
 
 /**
@@ -127,14 +129,14 @@ export function checkWriteAccess({ writer }: Request): void {
 }
 
 /**
- * Returns the fields of the body and the query. Refuses unknown fields, so that a misspelt one is
- * not ignored.
+ * Returns the fields of the body and the query. Refuses unknown fields in the body, so that a
+ * misspelt one is not ignored.
  */
 export async function fields(request: Request, known: readonly string[]): Promise<Map<string, unknown>> {
   const body = await request.body()
   if (typeof body !== 'object' || body === null || Array.isArray(body)) throw new Refusal(400, 'the body must be an object.')
   const given = new Map(Object.entries(body))
-  addQueryFields(given, request.query, known)
+  request.warn(addQueryFields(given, request.query, known))
   for (const key of given.keys()) {
     if (key === 'spanMs' || key === 'numbers') throw new Refusal(400, `${key} goes into the query; nothing was changed.`)
     if (!known.includes(key)) throw new Refusal(400, `there is no field ${JSON.stringify(key)}; there are ${known.join(', ')}.`)

@@ -11,24 +11,30 @@ const actions = ['increment', 'decrement', 'value', 'clear', 'add', 'delete', 'g
 
 /**
  * Adds the options in the query to the fields of the body. `known` are the fields of the route.
+ * Returns a warning for each field that is ignored. Versions up to 0.3.0 accepted such requests.
  *
- * @throws Refusal if the query contradicts the body, or has a field that only the body may carry.
+ * @throws Refusal if the body is empty, and the query has a field that only the body may carry.
  */
-export function addQueryFields(given: Map<string, unknown>, query: URLSearchParams, known: readonly string[]): void {
+export function addQueryFields(given: Map<string, unknown>, query: URLSearchParams, known: readonly string[]): string[] {
+  const isEmpty = given.size === 0
+  const warnings: string[] = []
   for (const [field, text] of fieldsIn(query, [...options, ...known])) {
     const said = given.get(field) ?? undefined
     if (said === text || JSON.stringify(said) === text) continue
-    if (said !== undefined) throw new Refusal(400, `${field} has two different values; nothing was changed.`)
-    if (!options.includes(field) && field !== 'ttlMs')
-      throw new Refusal(400, `${field} goes into the body, not the query; nothing was changed.`)
-    given.set(field, field !== 'once' && /^\d{1,15}$/.test(text) ? Number(text) : text)
+    const ignored = `${field} in the query is ignored`
+    if (said !== undefined) warnings.push(`${ignored}: it has two different values, and the body or the first counts.`)
+    else if (!known.includes(field)) warnings.push(`${ignored}: there are only ${known.join(', ')}.`)
+    else if (options.includes(field)) given.set(field, field !== 'once' && /^\d{1,15}$/.test(text) ? Number(text) : text)
+    else if (isEmpty) throw new Refusal(400, `${field} goes into the body, not the query; nothing was changed.`)
+    else warnings.push(`${ignored}: it goes into the body.`)
   }
+  return warnings
 }
 
-/** Returns a warning for a read whose query asks for a write, or null. */
-export function unwrittenIn(query: URLSearchParams): string | null {
+/** Returns a warning if the query of a read asks for a write. */
+export function unwrittenIn(query: URLSearchParams): string[] {
   const [[field] = []] = fieldsIn(query, actions)
-  return field === undefined ? null : `GET only reads, so ${field} changed nothing; POST it in a body of JSON.`
+  return field === undefined ? [] : [`GET only reads, so ${field} changed nothing; POST it in a body of JSON.`]
 }
 
 /**

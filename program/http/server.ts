@@ -179,6 +179,7 @@ export class HttpServer {
     if (late && !isProbe(path)) throw this.connections.refusal
     const reads = method === 'GET' || method === 'HEAD'
     if (!isProbe(path)) this.guard?.check(raw, reads && this.options.open?.(path) === true)
+    const warnings = new Set<string>()
     const request: Request = {
       method,
       path,
@@ -187,11 +188,14 @@ export class HttpServer {
       isServer: this.guard === null,
       raw,
       signal,
-      body: () => unlessAborted(signal, readBody(raw))
+      body: () => unlessAborted(signal, readBody(raw)),
+      warn: (more) => more.forEach((warning) => warnings.add(warning))
     }
     for (const route of this.options.routes) {
       const answer = await route(request)
-      if (answer !== null) return answer
+      if (answer === null) continue
+      if (warnings.size === 0 || !('json' in answer)) return answer
+      return { ...answer, json: { ...answer.json as object, warning: [...warnings].join(' ') } }
     }
     throw new Refusal(404, missing(path))
   }

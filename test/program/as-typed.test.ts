@@ -21,9 +21,7 @@ test('applies the options of a write when they are in the query', async (t) => {
   t.equal(await value('/windows/w'), 2)
   for (
     const [path, body, message] of [
-      ['/counters/c?once=a', { increment: 1, once: 'b' }, /two different values/],
-      ['/counters/c?decrement=1', { increment: 1 }, /goes into the body/],
-      ['/counters/c?max=1', { increment: 1 }, /no field .*max/],
+      ['/counters/c?decrement=1', {}, /goes into the body/],
       ['/counters/c?once=_server/x', { increment: 1 }, /_server/],
       ['/windows/w?max=', { add: 1 }, /max is a whole number/],
       ['/windows/w', { add: 1, spanMs: 60_000 }, /goes into the query/]
@@ -32,6 +30,20 @@ test('applies the options of a write when they are in the query', async (t) => {
   t.match((await read<{ warning: string }>(port, '/counters/c?increment=1')).warning, /only reads/)
   t.deepEqual([await value('/counters/c'), await value('/windows/w')], [1, 2], 'nothing was changed')
   t.equal((await post(port, '/counters/c?nonce=1&Expires=1&_=1', { increment: 1 })).status, 200, 'others are ignored')
+})
+
+test('writes with a warning when the query has a field that cannot apply', async (t) => {
+  const { port } = await served(t, 'α', '--http-write')
+  const requests = [
+    ['/counters/c?once=a', { increment: 1, once: 'b' }, /once .* ignored.* two different values/],
+    ['/counters/c?decrement=1', { increment: 1 }, /decrement .* ignored.* body/],
+    ['/counters/c?max=1', { increment: 1 }, /max .* ignored/],
+    ['/batch?once=a', { counts: [['c', 1]] }, /once .* ignored/]
+  ] as const
+  for (const [path, body, warning] of requests) {
+    t.match((JSON.parse((await post(port, path, body)).body) as { warning?: string }).warning ?? '', warning, path)
+  }
+  t.equal((await read<{ value: number }>(port, '/counters/c')).value, requests.length)
 })
 
 test('emits the same lines when they are in Windows-1252 or UTF-16', async (t) => {

@@ -27,12 +27,11 @@ export function valueRoutes(store: Store): Route[] {
 
 /** Creates the route `/PATH/NAME`. A slash in the name must be percent-encoded. */
 export function named(path: KindPath, answer: (name: string, request: Request) => Promise<Answer>): Route {
-  return async (request) => {
+  return (request) => {
     const name = nameIn(request, path)
     if (name === null) return null
-    const answered = await answer(name, request)
-    const warning = request.method === 'GET' ? unwrittenIn(request.query) : null
-    return warning !== null && 'json' in answered ? { ...answered, json: { ...answered.json as object, warning } } : answered
+    if (request.method === 'GET') request.warn(unwrittenIn(request.query))
+    return answer(name, request)
   }
 }
 
