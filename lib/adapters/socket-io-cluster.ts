@@ -20,7 +20,13 @@ export interface Receiver {
 }
 
 /** What the next beat has to say. */
-type Due = { isHello: boolean; hasNames: boolean; changes: Map<string, boolean>; asks: Map<string, number>; answers: Set<string> }
+type Due = {
+  isHello: boolean
+  hasNames: boolean
+  changes: Map<string, boolean>
+  asks: Map<string, number>
+  answers: Map<string, number>
+}
 
 /** A volatile message is dropped after this delay. */
 const volatileMs = 1_000
@@ -85,8 +91,8 @@ export class Cluster {
     const { at } = message
     if (at === undefined) return this.#receiveLegacy(message, host)
     const beat = message.type === Type.beat ? message.data : null
-    if (beat !== null) this.#answer(beat, sender)
-    const delay = this.roster.hear(sender, host, at, beat, beat?.answers?.includes(this.id) === true)
+    if (beat !== null) this.#answer(beat, sender, at)
+    const delay = this.roster.hear(sender, host, at, beat, beat?.answers?.find(([server]) => server === this.id)?.[1])
     if (message.to !== undefined) this.requests.take(message as Answer, sender)
     else if (beat === null && 'data' in message) delay.pass(at, (sentAt) => this.#deliver(message, sentAt))
   }
@@ -111,11 +117,11 @@ export class Cluster {
   }
 
   /** Answers the question that a beat may have for this server. */
-  #answer({ isHello, asks }: Beat, sender: string): void {
+  #answer({ isHello, asks }: Beat, sender: string, at: number): void {
     const known = isHello ? noVersion : asks?.find(([server]) => server === this.id)?.[1]
     if (known === undefined) return
     const due = this.#nextBeat()
-    due.answers.add(sender)
+    due.answers.set(sender, at)
     due.hasNames ||= known !== this.#version
   }
 
@@ -134,7 +140,7 @@ export class Cluster {
   /** Schedules a beat, and returns its content so far. */
   #nextBeat(): Due {
     if (this.#due === null) queueMicrotask(() => this.#beat())
-    return this.#due ??= { isHello: false, hasNames: false, changes: new Map(), asks: new Map(), answers: new Set() }
+    return this.#due ??= { isHello: false, hasNames: false, changes: new Map(), asks: new Map(), answers: new Map() }
   }
 
   #beat(): void {

@@ -3,7 +3,7 @@
  *
  * A message has the time of its sender. If that agrees with this host's time, the message is on
  * time. Otherwise it was delayed, or a clock is wrong. It then waits, with all that follow it,
- * until the sender has answered a question. The answer is fresh, and so shows the clocks' offset.
+ * until the sender has answered a question. A prompt answer shows the clocks' offset.
  */
 import type { Core } from '../host/core/core.js'
 
@@ -15,6 +15,9 @@ const usualMs = 250
 
 /** How long messages wait for the answer. After that, the last known offset applies. */
 const answerMs = 2_000
+
+/** Clocks count whole milliseconds. Without this margin, a command could miss a socket of its time. */
+const roundingMs = 2
 
 export class Delay {
   /** This host's clock minus the sender's, plus the time in transit. */
@@ -36,8 +39,9 @@ export class Delay {
     this.ask()
   }
 
-  /** Takes the time of an answer. */
-  measure(at: number): void {
+  /** Takes the time of an answer, unless that answer may have been delayed itself. */
+  measure(at: number, askedAt: number): void {
+    if (this.core.clock() - askedAt > answerMs) return
     this.#offsetMs = this.core.clock() - at
     this.release()
   }
@@ -45,8 +49,8 @@ export class Delay {
   /** Delivers the waiting messages. */
   release(): void {
     this.#cancelWait()
-    const now = this.core.time.now()
     const due = this.#waiting.splice(0).map(({ at, deliver }) => ({ ageMs: this.#ageOf(at), deliver }))
+    const now = this.core.time.now() + roundingMs
     for (const { ageMs, deliver } of due) this.core.call(() => deliver(ageMs > usualMs ? now - ageMs : null))
   }
 

@@ -53,8 +53,8 @@ export type Beat = {
   isHello?: true
   /** Asks these servers for an answer, with their list if it is not of this version. */
   asks?: [server: string, version: number][]
-  /** The servers whose questions this beat answers. */
-  answers?: string[]
+  /** The servers whose questions this beat answers, each with the `at` of its question. */
+  answers?: [server: string, askedAt: number][]
 }
 
 /** Tells legacy adapters that one namespace has opened, is still there, or has closed. */

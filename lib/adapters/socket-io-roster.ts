@@ -79,8 +79,9 @@ export class Roster {
     remote.cutAt = Infinity
   }
 
-  /** Records a message of a server. `isAnswer` is true for a beat that answers this server. */
-  hear(server: string, host: string, at: number, beat: Beat | null, isAnswer: boolean): Delay {
+  /** Records a message of a server. `askedAt` is set for a beat that answers this server. */
+  hear(server: string, host: string, at: number, beat: Beat | null, askedAt: number | undefined): Delay {
+    const isAnswer = askedAt !== undefined
     const remote: Remote = this.#hear(server, host, () => new Delay(this.core, () => this.#ask(remote)))
     const delay = remote.delay as Delay
     if (isAnswer) {
@@ -89,7 +90,7 @@ export class Roster {
     }
     // An old beat of an unknown server does not show that the server still runs.
     if (beat !== null && (isAnswer || remote.version !== noVersion || delay.isOnTime(at))) this.#update(remote, beat)
-    if (isAnswer) delay.measure(at)
+    if (isAnswer) delay.measure(at, askedAt)
     if (remote.version === noVersion || (beat !== null && (beat.version > remote.version || !delay.isOnTime(at)))) {
       this.#ask(remote)
     }

@@ -59,6 +59,28 @@ for (const skewMs of [0, 30_000, -30_000]) {
   })
 }
 
+test('ends no later login when only one direction was blocked', { skip }, async (t) => {
+  const { pass, ...clock } = clocks()
+  const [a, node] = [await appOf(t, nodeOf(t, 'a', clock), rareHeartbeats), nodeOf(t, 'b', clock)]
+  const [left, right] = [a.node.store.createStream(), node.store.createStream()]
+  let open = Promise.resolve()
+  let unblock = (): void => {}
+  left.sink(right.source)
+  right.sink((abort, cb) => left.source(abort, (end, frame) => void open.then(() => cb(end, frame))))
+  await until('the nodes are in sync', () => node.store.peers().some(({ synced }) => synced))
+  open = new Promise((resolve) => unblock = resolve)
+  a.io.disconnectSockets()
+  // This server greets the other, whose answer is as late as the command.
+  const b = await appOf(t, node, rareHeartbeats)
+  await counted(a.io, 2)
+  pass(5_000)
+  const login = await clientOf(t, b.url)
+  const outcome = new Promise((resolve) => login.on('news', resolve).on('disconnect', resolve))
+  a.io.emit('news', 'still here')
+  unblock()
+  t.equal(await outcome, 'still here')
+})
+
 test('keeps a message, and no volatile one, when namespaces, requests and volatile messages follow it', { skip }, async (t) => {
   const { pass, ...clock } = clocks()
   const { a, b, heal } = await cutOf(t, { ...clock, limits: { bufferMax: 10 } })
