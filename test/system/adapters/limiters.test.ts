@@ -14,7 +14,7 @@ const versions = {
   'the oldest limiters': {
     'express-rate-limit': 'old-express-rate-limit',
     'hono-rate-limiter': 'old-hono-rate-limiter',
-    fastify: 'old-fastify',
+    fastify: 'old-fastify-3',
     '@fastify/rate-limit': 'old-fastify-rate-limit'
   },
   'the last limiter for Fastify 4': { fastify: 'old-fastify', '@fastify/rate-limit': 'old-fastify-rate-limit-9' }
