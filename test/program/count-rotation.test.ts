@@ -401,6 +401,7 @@ class History {
             isServer: true,
             body: async () => JSON.parse(JSON.stringify(body)) as unknown,
             raw: {} as IncomingMessage,
+            warn: () => {},
             signal: new AbortController().signal
           })
         } catch (error) {
