@@ -6,6 +6,9 @@ type Row = readonly string[]
 /** A number, an amount, a date, a time or an IPv4 address. */
 const figure = /^\s*[-+(]?\p{Sc}?\s*\.?\d/u
 
+/** What tables have in place of a missing figure. */
+const gap = /^\s*(-*|\?|n\/?a|nan|nil|none|null|unknown|\\N)\s*$/i
+
 /** Whether a row could be a header: its cells are different words. */
 export function mayBeHeader(row: Row): boolean {
   const names = row.map((cell) => cell.trim()).filter((cell) => cell !== '')
@@ -21,7 +24,7 @@ export function isHeaderOf(row: Row, rows: readonly Row[]): boolean {
   const columns = row.flatMap((name, i) => (
     name.trim() === '' ? [] : [{ name, cells: below.map((other) => other[i] ?? '').filter((cell) => cell.trim() !== '') }]
   ))
-  return columns.some(({ cells }) => cells.length > 0 && cells.every((cell) => figure.test(cell))) &&
+  return columns.some(({ name, cells }) => !gap.test(name) && cells.length > 0 && cells.every((cell) => figure.test(cell))) &&
     !columns.some(({ name, cells }) => cells.includes(name))
 }
 

@@ -463,6 +463,8 @@ test('skips a header above figures when the column is a number, and says what it
   t.match(words.warnings.join(), /jo,ok.* is counted/)
   t.deepEqual((await counted('jo,none\njo,200\n', '1', 'csv')).counts, { jo: 2 }, 'a word that comes again is no name')
   await counts(t, 'no header', 'jo,200\nal,200\n', '2', { 200: 2 }, 'csv')
+  for (const gap of ['-', 'NULL', 'n/a'])
+    await counts(t, `${gap} for a figure`, `jo,${gap}\nal,7\n`, '1', { jo: 1, al: 1 }, 'csv')
   await counts(t, 'a year as a name', 'who,2030\njo,5\n', '2030', { 5: 1 }, 'csv')
 })
 
