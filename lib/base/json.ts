@@ -69,7 +69,21 @@ function isJson(value: unknown, depth: number, bounds = { left: Infinity }): boo
   bounds.left -= 1
   if (bounds.left < 0) return false
   if (!isObject(value)) return value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
-  return depth > 0 && isPreserved(value) && Object.values(value).every((item) => isJson(item, depth - 1, bounds))
+  if (depth <= 0 || !isPreserved(value)) return false
+  for (const item of Array.isArray(value) ? value as unknown[] : Object.values(value)) {
+    if (!isJson(item, depth - 1, bounds)) return false
+  }
+  return true
+}
+
+/** Copies a value that `textOf` accepts. The copy equals the parsed text, and takes less time. */
+export function copyOf(value: Json): Json {
+  // JSON has no negative zero.
+  if (!isObject(value)) return value === 0 ? 0 : value
+  if (Array.isArray(value)) return [...value as readonly Json[]].map(copyOf)
+  const copy = { ...value } as Record<string, Json>
+  for (const key of Object.keys(copy)) copy[key] = copyOf(copy[key] as Json)
+  return copy
 }
 
 /**

@@ -32,7 +32,25 @@ export class Slicer {
   #isRunning = false
   #isTurnDue = false
 
-  constructor(private readonly time: Time) {}
+  /** @param afterSlice runs a function in a later turn */
+  constructor(time: Time, private readonly afterSlice = (run: () => void): void => afterTurn(time, run)) {}
+
+  /**
+   * Counts work that the caller has done itself, for work that is driven by callbacks. Calls `next`
+   * at once if this turn's slice is not used up, and else in a later turn.
+   */
+  spend(steps: number, next: () => void): void {
+    this.#stepsLeft -= steps
+    const canGoOn = this.#stepsLeft > 0 && this.#jobs.size === 0
+    if (!canGoOn) {
+      this.#jobs.add(() => {
+        next()
+        return 0
+      })
+    }
+    this.#requestTurn()
+    if (canGoOn) next()
+  }
 
   /**
    * Runs work, and resolves with its result, or rejects with what it throws. The work begins during
@@ -61,15 +79,24 @@ export class Slicer {
   #runSlice(): void {
     if (this.#isRunning) return
     this.#isRunning = true
-    for (const job of this.#jobs) {
-      if (this.#stepsLeft <= 0) break
-      this.#jobs.delete(job)
-      this.#stepsLeft -= job()
+    try {
+      for (const job of this.#jobs) {
+        if (this.#stepsLeft <= 0) break
+        this.#jobs.delete(job)
+        // The job may call `spend`, so `#stepsLeft` is read after it.
+        const steps = job()
+        this.#stepsLeft -= steps
+      }
+    } finally {
+      this.#isRunning = false
+      this.#requestTurn()
     }
-    this.#isRunning = false
-    if (this.#isTurnDue || this.#stepsLeft === sliceSteps) return
+  }
+
+  #requestTurn(): void {
+    if (this.#isTurnDue || (this.#stepsLeft === sliceSteps && this.#jobs.size === 0)) return
     this.#isTurnDue = true
-    afterTurn(this.time, () => {
+    this.afterSlice(() => {
       this.#isTurnDue = false
       this.#stepsLeft = sliceSteps
       this.#runSlice()

@@ -14,6 +14,11 @@ export function bytesOf(text: string): number {
   return text.length * 3 <= scratch.length ? encoder.encodeInto(text, scratch).written : encoder.encode(text).length
 }
 
+/** The bytes of a string in memory. Engines take one for each character if all are Latin-1. */
+export function memoryOf(text: string): number {
+  return /[\u0100-\uffff]/.test(text) ? 2 * text.length : text.length
+}
+
 /** Whether a value is a well-formed string of at most `bytesMax` UTF-8 bytes. */
 export function isText(value: unknown, bytesMax: number): value is string {
   return typeof value === 'string' && !exceeds(value, bytesMax) && isWellFormed(value)

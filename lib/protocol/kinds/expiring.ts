@@ -17,7 +17,8 @@ import { isCount, type Limits } from '../../base/limits.js'
 import { isSame, type Change } from '../log/change.js'
 import { momentOf } from '../log/expire-time.js'
 import { StampClock, stampsPerMs, type Stamp } from './hybrid-clock.js'
-import { byBytes, bytesOf } from '../../base/utf8.js'
+import { byBytes, bytesOf, memoryOf } from '../../base/utf8.js'
+import { splitBody } from './json-body.js'
 import type { Kind } from './kind.js'
 
 /** The content of one cell. */
@@ -75,7 +76,7 @@ export abstract class ExpiringKind<Value> implements Kind {
 
   weight(kept: unknown): number {
     const { value } = kept as ExpiringEntry<Value>
-    return 128 + (typeof value === 'string' ? 2 * value.length : 0)
+    return 128 + (typeof value === 'string' ? memoryOf(value) : 0)
   }
 
   aheadMs(kept: unknown, now: number): number {
@@ -150,6 +151,17 @@ export class ExpiringRegisterKind extends ExpiringKind<string> {
 
   decodeValue(json: unknown): string | undefined {
     return textOf(json, ...this.valueLimits)
+  }
+
+  encodeText(kept: unknown): string {
+    const { stamp, floor, endsAt, value } = kept as ExpiringEntry<string>
+    return `[${stamp},${floor},${endsAt}${value === null ? '' : `,${value}`}]`
+  }
+
+  decodeText(text: string, part: string): unknown {
+    const body = splitBody(text, 3, ...this.valueLimits)
+    const cleared = this.decode(body?.numbers, part)
+    return cleared && { ...cleared, value: body?.value ?? null }
   }
 
   erases(before: unknown, after: unknown): boolean {

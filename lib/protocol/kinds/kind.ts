@@ -61,6 +61,12 @@ export interface Kind {
   encode(kept: unknown, part: string): Json
   /** A shorter wire form for sending, which `decode` must accept too. Default: `encode`. */
   encodeCompact?(kept: unknown): Json
+  /**
+   * For kinds that store a value as JSON text: the JSON text of `encode`'s result, and the reverse.
+   * A journal uses them, so that values are not parsed. `decodeText` ignores what follows the body.
+   */
+  encodeText?(kept: unknown): string
+  decodeText?(text: string, part: string): unknown
   /** The hash of the wire form, if it can be computed without encoding; otherwise undefined. */
   hash?(kept: unknown, part: string): number | undefined
   /** An upper bound for the size of a body as JSON, in bytes. */

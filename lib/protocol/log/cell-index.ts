@@ -36,6 +36,17 @@ export class CellIndex {
     else this.#parts.delete(part)
   }
 
+  isShared(part: string): boolean {
+    return typeof this.#parts.get(part) === 'object'
+  }
+
+  /** The cells at the first `partsMax` parts. */
+  some(partsMax: number): Cell[] {
+    const parts: string[] = []
+    for (const part of this.#parts.keys()) if (parts.push(part) >= partsMax) break
+    return parts.flatMap((part) => this.all(part))
+  }
+
   parts(): Iterable<string> {
     return this.#parts.keys()
   }
