@@ -14,6 +14,7 @@ import { ignore, type Abort, type Duplex, type Source, type SourceCallback } fro
 import { sizeOf } from '../../protocol/wire/size.js'
 import type { Frame } from '../../protocol/wire/message.js'
 import { pump, type End } from '../../base/pump.js'
+import type { Slicer } from '../../base/slices.js'
 import { alarmOf, spanMsMin, type Alarm, type Time } from '../../base/time.js'
 
 /** Debugging callback for each frame: `<` is incoming, `>` is outgoing. */
@@ -24,6 +25,14 @@ export type Trace = (way: '<' | '>', frame: unknown) => void
  * in flight. Later frames are read slowly.
  */
 const discardedMax = 99
+
+/** A stream reports its work to the slicer in portions of this many steps, not for each frame. */
+const portionSteps = 500
+
+/** The cost of receiving frames, in the steps of base/slices.ts. Sending them costs half. */
+function stepsFor(count: number, bytes: number): number {
+  return count / 2 + bytes / 128
+}
 
 export class SessionStream implements Duplex<Frame, unknown> {
   /** Bytes of the received frames. Stays 0 unless this package's codec decoded them. */
@@ -52,10 +61,14 @@ export class SessionStream implements Duplex<Frame, unknown> {
    */
   #bucket = 0
   #bucketAt = 0
+  /** The work that the slicer has not counted yet. */
+  #stepsIn = 0
+  #stepsOut = 0
 
   constructor(
     readonly session: Session,
     private readonly time: Time,
+    private readonly slicer: Slicer,
     private readonly onDone: () => void,
     private readonly trace: Trace | null = null
   ) {
@@ -72,7 +85,12 @@ export class SessionStream implements Duplex<Frame, unknown> {
     if (abort) return this.#abort(abort, cb ?? ignore)
     if (this.#openRead !== null) return cb(secondRead())
     this.#openRead = cb
-    this.#serve()
+    const steps = this.#stepsOut
+    if (steps < portionSteps) return this.#serve()
+    this.#stepsOut = 0
+    this.slicer.spend(steps, () => {
+      if (this.#openRead !== null) this.#serve()
+    })
   }
 
   readonly sink = (read: Source<unknown>): void => {
@@ -112,6 +130,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
     const cb = this.#openRead
     // A frame may just have arrived and moved the peer's timeout, so the alarm is set again.
     if (cb === null) return this.#arm()
+    const { changesOut } = this.session.counts
     const frame = this.#ended === null ? this.session.pull(this.time.now()) : 'ended'
     if (frame !== null && frame !== 'ended') this.trace?.('>', frame)
     // A listener may have aborted the stream meanwhile, which has answered the read.
@@ -129,7 +148,9 @@ export class SessionStream implements Duplex<Frame, unknown> {
         this.#alarm(Infinity)
         this.#arm()
       }
-      this.#earlierBytesOut = this.bytesOut
+      const { bytesOut } = this
+      this.#stepsOut += stepsFor(this.session.counts.changesOut - changesOut, bytesOut - this.#earlierBytesOut) / 2
+      this.#earlierBytesOut = bytesOut
       this.#lastOut = frame
       cb(null, frame)
     }
@@ -147,17 +168,19 @@ export class SessionStream implements Duplex<Frame, unknown> {
   }
 
   /**
-   * Passes a frame to the session, then reads the next one as soon as the rate limit allows.
+   * Passes a frame to the session, then reads the next one as soon as the rate limit and this
+   * turn's slice allow.
    * After the session ended, frames are discarded: at first without delay, then slowly.
    */
   #onFrame(frame: unknown, next: () => void): void {
-    if (isObject(frame)) this.bytesIn += sizeOf(frame) ?? 0
+    const bytes = isObject(frame) ? sizeOf(frame) ?? 0 : 0
+    this.bytesIn += bytes
     this.trace?.('<', frame)
     const now = this.time.now()
     const count = this.session.receive(frame, now)
     if (this.session.state !== 'open') return this.#discarded++ < discardedMax ? next() : void this.time.after(spanMsMin, next)
     const waitMs = this.#pace(count, now)
-    if (waitMs === 0) return next()
+    if (waitMs === 0) return this.#readInSlices(stepsFor(count, bytes), next)
     const go = (): void => {
       this.#resume = null
       next()
@@ -167,6 +190,13 @@ export class SessionStream implements Duplex<Frame, unknown> {
       cancel()
       go()
     }
+  }
+
+  #readInSlices(more: number, next: () => void): void {
+    const steps = this.#stepsIn + more
+    this.#stepsIn = steps < portionSteps ? steps : 0
+    if (steps < portionSteps) next()
+    else this.slicer.spend(steps, next)
   }
 
   /**
