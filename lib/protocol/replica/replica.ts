@@ -387,10 +387,8 @@ export class Replica {
   /** Drops up to `max` changes of a name that is over; returns how many. */
   dropSome(name: Name, max: number): number {
     const isFleeting = this.kind(name.kind).fleeting === true
-    const cells = name.cells()
     // Readers are notified of events in order of arrival.
-    if (isFleeting) cells.sort((a, b) => a.arrival - b.arrival)
-    const dropped = cells.slice(0, max)
+    const dropped = isFleeting ? name.cells().sort((a, b) => a.arrival - b.arrival).slice(0, max) : name.someCells(max)
     for (const change of dropped) {
       if (!isFleeting) this.clockSetback.note(change.author, this.lifetimes.overAt(name.kind, endsAt(name)))
       this.drop(change)

@@ -58,6 +58,14 @@ class IdentityView implements Readable {
     return this.cellsOf(this.name, part)
   }
 
+  someCells(max: number): Cell[] {
+    return this.cells().slice(0, max)
+  }
+
+  isShared(): boolean {
+    return true
+  }
+
   parts(): string[] {
     return this.cells().map(({ part }) => part)
   }
