@@ -47,6 +47,9 @@ const countRestMs = 40
 const countValuesMax = 2_500
 const countValuesRest = 0.9
 
+/** A large value counts as one more value for each so many bytes, because it is parsed. */
+const valueBytes = 512
+
 /** Values are recounted after this many rounds, to detect memory corruption. */
 const recountRounds = 32
 
@@ -84,6 +87,8 @@ export class Checksums implements LogChecksums {
    */
   #countValuesAt = -Infinity
   #recountAt = Infinity
+  /** How many rounds the present count of values has taken. */
+  #valueRounds = 0
   /** When each disconnected host was last heard, by the local clock, in order of disconnection. */
   private readonly awaySince = new Map<string, number>()
 
@@ -207,8 +212,10 @@ export class Checksums implements LogChecksums {
     }
     // Hosts can compare values only while neither is recounting. So the pause between two recounts
     // is much longer than a recount.
-    const restRounds = Math.max(recountRounds, 4 * log.size / countValuesMax)
-    if (this.embody(countValuesMax)) this.#recountAt = Math.min(this.#recountAt, now + restRounds * pingMs)
+    const restRounds = Math.max(recountRounds, 4 * log.size / countValuesMax, 4 * this.#valueRounds)
+    const isAll = this.embody(countValuesMax)
+    this.#valueRounds = isAll ? 0 : this.#valueRounds + 1
+    if (isAll) this.#recountAt = Math.min(this.#recountAt, now + restRounds * pingMs)
   }
 
   /** Counts about `max` new cells. Returns whether all cells are counted. */
@@ -232,6 +239,10 @@ export class Checksums implements LogChecksums {
     return this.#valuesCounted === this.replica.log.end
   }
 
+  #costOfValue({ name, body }: Change): number {
+    return typeof body === 'number' ? 1 : 1 + Math.floor(this.replica.kind(name.kind).weight(body) / valueBytes)
+  }
+
   /** Restarts the counting of values. */
   private recount(): void {
     this.#valuesCounted = 0
@@ -246,7 +257,7 @@ export class Checksums implements LogChecksums {
     let [countedTo, left] = [from, max]
     const ended = this.replica.log.arrivals.after(from, (change) => {
       if (left <= 0) return false
-      left -= 1
+      left -= what === 'put' ? 1 : this.#costOfValue(change)
       this.of(change.name.kind)?.[what](change)
       countedTo = change.arrival
       return true

@@ -12,13 +12,14 @@ import { textOf } from '../../base/json.js'
 import type { Json } from '../../base/json.js'
 import { isCount, type Limits } from '../../base/limits.js'
 import type { Author } from '../log/author.js'
-import { byBytes, bytesOf } from '../../base/utf8.js'
+import { byBytes, bytesOf, memoryOf } from '../../base/utf8.js'
 import type { Change } from '../log/change.js'
 import { latest } from '../log/expire-time.js'
 import { markerKindOf } from '../log/marker-names.js'
 import type { Name } from '../log/names.js'
 import { StampClock, stampMax } from './hybrid-clock.js'
 import type { Stamp } from './hybrid-clock.js'
+import { splitBody } from './json-body.js'
 import type { Kind } from './kind.js'
 
 /** The last write of one author. */
@@ -66,12 +67,23 @@ export class RegisterKind implements Kind {
     return text === null ? [stamp] : [stamp, JSON.parse(text) as Json]
   }
 
+  encodeText(kept: unknown): string {
+    const { stamp, text } = kept as Written
+    return text === null ? `[${stamp}]` : `[${stamp},${text}]`
+  }
+
+  decodeText(text: string, part: string): unknown {
+    const body = splitBody(text, 1, this.limits.bodyBytesMax, this.limits.depthMax)
+    const cleared = this.decode(body?.numbers, part) as Written | undefined
+    return cleared && new Written(cleared.stamp, body?.value ?? null)
+  }
+
   bytes(kept: unknown): number {
     return 19 + bytesOf((kept as Written).text ?? '')
   }
 
   weight(kept: unknown): number {
-    return 64 + 2 * ((kept as Written).text?.length ?? 0)
+    return 64 + memoryOf((kept as Written).text ?? '')
   }
 
   aheadMs(kept: unknown, now: number): number {

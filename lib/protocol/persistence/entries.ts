@@ -96,10 +96,10 @@ export function timelineOf({ timeline }: Author): string | null {
 export function contentOf(replica: Replica, change: Change): string {
   const { seq, expire, body, part, name } = change
   const kind = replica.kind(name.kind)
-  const value = [seq, expire, kind.encode(body, part)]
-  if (kind.fleeting === true) value.push(change.arrival)
-  if (replica.signing !== null) value.push(...replica.signing.journal.itemsOf(change))
-  return JSON.stringify(value)
+  let items = `${seq},${JSON.stringify(expire)},${kind.encodeText?.(body) ?? JSON.stringify(kind.encode(body, part))}`
+  if (kind.fleeting === true) items += `,${change.arrival}`
+  for (const item of replica.signing?.journal.itemsOf(change) ?? []) items += `,${JSON.stringify(item)}`
+  return `[${items}]`
 }
 
 /** Returns the value for `nameKey`: the name's expiry, or null if it has none. */

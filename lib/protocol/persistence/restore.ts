@@ -188,9 +188,7 @@ class CellLoader {
   }
 
   #restore(author: Author, kind: Kind, text: string, part: string, value: string): void {
-    const [seq, expire, body] = readCell(value)
-    // Events expire soon, so one that exceeds the current limits does not prevent the start.
-    const decoded = kind.decode(body, part) ?? (kind.fleeting && JSON.stringify(body))
+    const [seq, expire, decoded] = decodeCell(kind, part, value)
     if (decoded === undefined) throw invalidCellError(kind.kind, text)
     const { replica } = this
     // Skip `accept`: the change passed it before it was journaled. `tidy` drops superseded changes
@@ -202,6 +200,18 @@ class CellLoader {
     replica.lifetimes.extend(name, expire, change)
     if (kind.fleeting === true) replica.eventBuffer?.restore(change)
   }
+}
+
+/** Reads the entry of a cell. Its body is in stored form, or undefined if the kind refuses it. */
+function decodeCell(kind: Kind, part: string, value: string): [Seq, Expire, unknown] {
+  if (kind.decodeText !== undefined) {
+    const at = value.indexOf(',', value.indexOf(',') + 1)
+    const [seq, expire] = JSON.parse(`${value.slice(0, at)}]`) as [Seq, Expire]
+    return [seq, expire, kind.decodeText(value.slice(at + 1), part)]
+  }
+  const [seq, expire, body] = readCell(value)
+  // Events expire soon, so one that exceeds the current limits does not prevent the start.
+  return [seq, expire, kind.decode(body, part) ?? (kind.fleeting && JSON.stringify(body))]
 }
 
 /**

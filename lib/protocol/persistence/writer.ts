@@ -41,6 +41,9 @@ type Waiter = { state: State; done: (error: Error | null) => void }
 /** Maximum number of cells in one batch, which then takes a few milliseconds. */
 const cellsMax = 2_000
 
+/** A large body counts as one more cell for each so many bytes. */
+const cellBytes = 1_024
+
 export type JournalWriterOptions = {
   /** Runs a function after `ms`; returns a function that cancels this. */
   after: (ms: number, run: () => void) => () => void
@@ -284,12 +287,24 @@ export class JournalWriter implements Source {
     this.replica.wake()
   }
 
+  /** Adds the changes for the next batch to `arrived`. Returns whether no others are waiting. */
+  #collect(arrived: Change[]): boolean {
+    const { replica } = this
+    let left = cellsMax
+    return replica.log.arrivals.after(this.written.end, (change) => {
+      const { body } = change
+      arrived.push(change)
+      left -= typeof body === 'number' ? 1 : 1 + Math.floor(replica.kind(change.name.kind).weight(body) / cellBytes)
+      return left > 0
+    })
+  }
+
   /** Writes the next batch, or the whole journal. */
   private write(): void {
     const [early, late, whole] = [this.#early, this.late, this.whole]
-    const { log, own } = this.replica
+    const { own } = this.replica
     const arrived: Change[] = []
-    const isAll = whole || log.arrivals.after(this.written.end, (change) => arrived.push(change) < cellsMax)
+    const isAll = whole || this.#collect(arrived)
     const state = isAll ? this.state : { ...this.written, end: (arrived.at(-1) as Change).arrival }
     const [{ have }, { added }] = [own.held, this.transactions]
     const entries = whole ? [] : [...this.batch(arrived, isAll)]

@@ -4,7 +4,7 @@
  */
 import { checkOptions, type Rule } from '../../../base/option-rules.js'
 import { GossipError, shown } from '../../../base/errors.js'
-import { flawIn, type Json } from '../../../base/json.js'
+import { copyOf, flawIn, type Json } from '../../../base/json.js'
 import { entryOf, ExpiringCounterKind, ExpiringRegisterKind } from '../../../protocol/kinds/expiring.js'
 import type { Entries, ExpiringEntry, ExpiringKind } from '../../../protocol/kinds/expiring.js'
 import { integer } from '../../../protocol/kinds/numbers.js'
@@ -205,8 +205,12 @@ export class ExpiringRegister extends Expiring<ExpiringRegisterKind, string, Jso
     const text = this.kind.decodeValue(value)
     if (text === undefined) throw this.misuse(`holds JSON, and ${flawIn(value, 'the value', ...this.kind.valueLimits)}`)
     const ttlMs = this.beginTimedWrite(options)
+    const copy = copyOf(value)
     this.replace(this.entries(), text, ttlMs)
-    return this.read()
+    // A listener may have written another value.
+    const [cell] = this.shown()
+    const isShown = cell !== undefined && entryOf(cell).value === text
+    return isShown ? { coherent: this.store.coherent, value: this.stable(copy) } : this.read()
   }
 }
 

@@ -2,7 +2,7 @@
  * Implements the handle of a register: one JSON value, where the last write wins.
  */
 import { shown } from '../../../base/errors.js'
-import { flawIn } from '../../../base/json.js'
+import { copyOf, flawIn } from '../../../base/json.js'
 import type { Json } from '../../../base/json.js'
 import { registers, Written, type RegisterKind } from '../../../protocol/kinds/register.js'
 import type { Expire } from '../../../protocol/log/expire-time.js'
@@ -53,9 +53,7 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
    */
   get value(): T | undefined {
     const { text } = this
-    if (text === null) return undefined
-    const value = JSON.parse(text) as Json
-    return this.guard === undefined || this.guard(value) ? this.stable(value as T) : undefined
+    return text === null ? undefined : this.guarded(JSON.parse(text) as Json)
   }
 
   /**
@@ -66,8 +64,11 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
    */
   write(value: T, options?: WriteOptions): Reading<T | undefined> {
     if (this.guard?.(value) === false) throw this.misuse(`cannot hold ${shown(value)}: its check rejects that value`)
-    this.writeText(this.textOf(value), this.beginWrite(options))
-    return this.read()
+    const text = this.textOf(value)
+    const copy = copyOf(value as Json)
+    this.writeText(text, this.beginWrite(options))
+    // A listener may have written another value.
+    return this.text === text ? { coherent: this.store.coherent, value: this.guarded(copy) } : this.read()
   }
 
   /**
@@ -83,6 +84,10 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
   /** The latest value as JSON; null if there is none, or it was cleared. */
   private get text(): string | null {
     return this.kind.latest(this.found())
+  }
+
+  private guarded(value: Json): T | undefined {
+    return this.guard === undefined || this.guard(value) ? this.stable(value as T) : undefined
   }
 
   private writeText(text: string | null, until: Expire): void {
