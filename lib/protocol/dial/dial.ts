@@ -188,12 +188,6 @@ export class Dial<Connection = unknown> {
         return this.dialler.failed(input.attempt, input.error, now)
       case 'dialSkipped':
         return this.dialler.skipped(input.attempt, now)
-      case 'memberDialled':
-        return this.#memberDialled(input)
-      case 'memberNeeded':
-        return this.#memberNeeded(input.host, input.uris, now)
-      case 'memberLeft':
-        return this.#memberLeft(input.host, input.uris)
       case 'hello':
         return this.#hello(input.link, input.peer, now)
       case 'message':
@@ -208,7 +202,15 @@ export class Dial<Connection = unknown> {
         return this.#wake(now)
       case 'tick':
         return this.#tick(now)
+      default:
+        return this.#applyOfMesh(input, now)
     }
+  }
+
+  #applyOfMesh(input: Extract<DialInput<Connection>, { type: `member${string}` }>, now: number): void {
+    if (input.type === 'memberDialled') this.#memberDialled(input)
+    else if (input.type === 'memberNeeded') this.#memberNeeded(input.host, input.uris, now)
+    else this.#memberLeft(input.host, input.uris)
   }
 
   #keep(host: string, isKept: boolean, now: number): void {
