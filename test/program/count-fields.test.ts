@@ -461,10 +461,10 @@ test('skips a header above figures when the column is a number, and says what it
   const words = await counted('jo,ok\nal,late\n', '2', 'csv')
   t.deepEqual(words.counts, { ok: 1, late: 1 })
   t.match(words.warnings.join(), /jo,ok.* is counted/)
-  t.deepEqual((await counted('jo,none\njo,200\n', '1', 'csv')).counts, { jo: 2 }, 'a word that comes again is no name')
+  t.deepEqual((await counted('jo,failed\njo,200\n', '1', 'csv')).counts, { jo: 2 }, 'a word that comes again is no name')
   await counts(t, 'no header', 'jo,200\nal,200\n', '2', { 200: 2 }, 'csv')
   for (const gap of ['-', 'NULL', 'n/a'])
-    await counts(t, `${gap} for a figure`, `jo,${gap}\nal,7\n`, '1', { jo: 1, al: 1 }, 'csv')
+    t.deepEqual((await counted(`jo,${gap}\nal,7\n`, '1', 'csv')).counts, { jo: 1, al: 1 }, `${gap} for a figure`)
   await counts(t, 'a year as a name', 'who,2030\njo,5\n', '2030', { 5: 1 }, 'csv')
 })
 
