@@ -12,7 +12,13 @@ import ts from 'typescript-5'
 import { engine } from './engine.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const copied = ['example', 'test/support/untyped.d.ts', 'test/support/slow.ts', 'test/host/stream/types.test.ts']
+const copied = [
+  'example',
+  'test/support/untyped.d.ts',
+  'test/support/slow.ts',
+  'test/host/stream/types.test.ts',
+  'test/host/store/schema.test.ts'
+]
 
 /** Writes into a folder what a user's compiler reads. */
 function publish(folder) {

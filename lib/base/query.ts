@@ -20,6 +20,8 @@ export type Query = {
   after?: string | null | undefined
 }
 
+export type QueryByName = Query & { order?: 'name' | undefined }
+
 /** One name in a page. */
 export type QueryRow<Value = unknown> = { kind: string; name: string; value: Value }
 

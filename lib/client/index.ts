@@ -1,10 +1,14 @@
 /**
  * Public API of pull-gossip/client.
  */
+import type { Schema } from '../base/schema.js'
 import { realTime } from '../base/time.js'
 import { Client, type ClientOptions } from './page/client.js'
 
 export type { Client, ClientEvents, ClientOptions, ListOptions, Status, WaitOptions } from './page/client.js'
+export type { Page, Query, QueryRow } from '../base/query.js'
+export type { Schema }
+export type { List, LiveQuery } from './page/lists.js'
 export type { Write } from './page/pending.js'
 export type { Counter, Elements, Reading, Register, Value, WriteOptions } from './page/values.js'
 
@@ -18,8 +22,10 @@ export type { Counter, Elements, Reading, Register, Value, WriteOptions } from '
  * In a page the client dials at once. Elsewhere it dials at the first subscription, write or wait.
  * So it dials nothing while a server renders a page.
  *
+ * `S` tells the compiler the app's names and values.
+ *
  * @throws GossipError `ERR_OPTION` for an unknown or invalid option.
  */
-export function createClient(options: ClientOptions = {}): Client {
-  return new Client(options, globalThis, realTime)
+export function createClient<S extends Schema = Schema>(options: ClientOptions = {}): Client<S> {
+  return new Client<S>(options, globalThis, realTime)
 }

@@ -4,6 +4,7 @@
 import type { AnyEvents, EventMap } from '../host/bus/bus.js'
 import type { WithSigned } from '../host/core/signed-part.js'
 import { misuse } from '../base/errors.js'
+import type { OnlySchema, Schema } from '../base/schema.js'
 import { journalIn } from '../journal/index.js'
 import { tcp } from '../transport/tcp.js'
 import type { Transport } from '../transport/transport.js'
@@ -36,11 +37,19 @@ export const nodePlatform: Platform = {
 
 /**
  * Creates a node, which immediately starts to listen and to dial. `E` describes the events of its
- * bus: `{ call: [from: string, ms: number] }`.
+ * bus: `{ call: [from: string, ms: number] }`. `S` describes its names and values. Pass either, or
+ * both as `<E, S>`.
  *
  * @throws GossipError `ERR_OPTION` for an unknown or invalid option; `ERR_PEERS` if `connect`
  * exceeds `outboundMax`; `ERR_LOCKED`, `ERR_JOURNAL` or `ERR_DISK` for an unusable journal.
  */
-export function createNode<E extends EventMap<E> = AnyEvents>(options: NodeOptions | WithSigned<NodeOptions>): GossipNode<E> {
-  return new ProcessNode<E>(options as NodeOptions, nodePlatform)
+export function createNode<S = never>(
+  options: NodeOptions | WithSigned<NodeOptions>,
+  ...none: OnlySchema<S>
+): GossipNode<AnyEvents, Extract<S, Schema>>
+export function createNode<E extends EventMap<E> = AnyEvents, S extends Schema = Schema>(
+  options: NodeOptions | WithSigned<NodeOptions>
+): GossipNode<E, S>
+export function createNode(options: NodeOptions | WithSigned<NodeOptions>, ..._: never[]): GossipNode {
+  return new ProcessNode(options as NodeOptions, nodePlatform)
 }

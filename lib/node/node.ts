@@ -6,6 +6,7 @@
  *
  * To "keep" a host means to stay connected to it: the node dials it whenever it has no link.
  */
+import type { Schema } from '../base/schema.js'
 import { Bus, type AnyEvents, type EventMap } from '../host/bus/bus.js'
 import type { Core } from '../host/core/core.js'
 import { check, checkOptions, flag, span, text } from '../base/option-rules.js'
@@ -27,11 +28,11 @@ import type { Transports } from './links/transports.js'
 
 export type { NodePeer }
 
-/** A node, created by `createNode`. `E` describes the events of its bus. */
-export class GossipNode<E extends EventMap<E> = AnyEvents> extends Messenger {
+/** A node, created by `createNode`. `E` describes the events of its bus, and `S` its names. */
+export class GossipNode<E extends EventMap<E> = AnyEvents, S extends Schema = Schema> extends Messenger {
   readonly host: string
   /** The store that this node replicates. */
-  readonly store: Store
+  readonly store: Store<S>
   /** @internal */
   readonly core: Core
   /** @internal */

@@ -246,7 +246,7 @@ test('works at its fixed limits, and throws ERR_FULL beyond them', async (t) => 
   t.deepEqual([server.counter('99'), server.node.store.names().length, client.coherent, page.ends.length], [100, 200, true, 1])
 })
 
-test('loads 11 kB, and nothing of the store', async (t) => {
+test('loads 13 kB, and nothing of the store', async (t) => {
   const { outputFiles: [bundle], metafile } = await build({
     entryPoints: ['lib/client/index.ts'],
     absWorkingDir: fileURLToPath(new URL('../..', import.meta.url)),
@@ -258,7 +258,7 @@ test('loads 11 kB, and nothing of the store', async (t) => {
     metafile: true
   })
   const bytes = gzipSync(bundle?.contents ?? '', { level: 9 }).length
-  t.ok(Math.round(bytes / 1_000) <= 11, `${bytes} bytes`)
+  t.ok(Math.round(bytes / 1_000) <= 13, `${bytes} bytes`)
   t.deepEqual(Object.keys(metafile.inputs).filter((path) => !/^lib\/(client|base)\/|\/client-messages\.ts$/.test(path)), [])
 })
 

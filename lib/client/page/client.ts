@@ -4,12 +4,15 @@
 import { Emitter, type Events } from '../../base/emitter.js'
 import { GossipError, misuse, wrongOption } from '../../base/errors.js'
 import { isObject, type Json } from '../../base/json.js'
+import { selectionOf, type Query, type QueryByName } from '../../base/query.js'
+import type { IfTyped, IfUntyped, NameIn, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
 import type { Time } from '../../base/time.js'
 import type { Backoff, ServerLink } from './server-link.js'
 import type { Write } from './pending.js'
 import { isPath, urlOf, type Connect } from './address.js'
 import { checkKeys, checkName } from './checks.js'
-import { lastMax, topicBytesMax, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
+import { cursorBytesMax, lastMax, topicBytesMax, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
+import { List, LiveQuery } from './lists.js'
 import { Replicator } from './replicator.js'
 import type { ClientSocketClass, Scope } from './scope.js'
 import { copyOf, Counter, Elements, Register, Value } from './values.js'
@@ -56,7 +59,7 @@ export type Status = {
 
 /** The events of a client. In every listener, `this` is the client. */
 export type ClientEvents = Events & {
-  /** A listener threw, or `keep` cannot use IndexedDB (`ERR_DISK`). */
+  /** A listener threw, `keep` cannot use IndexedDB (`ERR_DISK`), or the server refuses a query. */
   error: [error: unknown]
   /** The client is connected, and the server has sent the subscribed values. */
   coherent: []
@@ -91,7 +94,7 @@ const closeMs = 1_000
 const suffixBytes = 32
 
 /** A client of a server. Create it with `createClient`. */
-export class Client extends Emitter<ClientEvents> {
+export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
   /** The connection's state and the number of unanswered writes, for "offline" and "saving…". */
   readonly status: Value<Status>
   private readonly replicator: Replicator
@@ -151,17 +154,19 @@ export class Client extends Emitter<ClientEvents> {
    *
    * @throws GossipError `ERR_OPTION` unless `name` is a string of 1–256 bytes.
    */
-  counter(name: string): Counter {
+  counter(name: NameIn<S, 'counter'>): Counter {
     return this.handle(Counter, 'counter', name, 0) as Counter
   }
 
   /** Returns the handle on a register. `T` is not checked at run time. Throws like `counter`. */
-  register<T = Json>(name: string): Register<T> {
-    return this.handle(Register, 'register', name, undefined) as Register<T>
+  register<Name extends RegisterName<S>>(name: Name): Register<RegisterValue<S, Name>>
+  register<T = Json>(name: IfUntyped<S, string>): Register<T>
+  register(name: string): Value<unknown> {
+    return this.handle(Register, 'register', name, undefined)
   }
 
   /** Returns the handle on a set of strings. Throws like `counter`. */
-  set(name: string): Elements {
+  set(name: NameIn<S, 'set'>): Elements {
     return this.handle(Elements, 'set', name, []) as Elements
   }
 
@@ -172,18 +177,45 @@ export class Client extends Emitter<ClientEvents> {
 
   /**
    * Returns the registers or counters whose names begin with `prefix`, as pairs of name and value,
-   * sorted by name. To add an entry, write its register; to remove it, clear the register.
+   * sorted by name. `more` says whether earlier names are left out. To add an entry, write its register; to remove it, clear the register.
    *
    * @throws GossipError `ERR_OPTION`
    */
-  list(prefix: string, options: ListOptions & { kind: 'counter' }): Value<[name: string, value: number][]>
-  list<T = Json>(prefix: string, options?: ListOptions): Value<[name: string, value: T][]>
+  list(prefix: string, options: ListOptions & { kind: 'counter' }): List<number>
+  list<Prefix extends IfTyped<S, string>>(
+    prefix: Prefix,
+    options?: ListOptions & { kind?: 'register' | undefined }
+  ): List<ValueUnder<S, Prefix>>
+  list<T = Json>(prefix: string, options?: ListOptions): List<T>
   list(prefix: string, options: ListOptions = {}): Value<unknown> {
     checkKeys(options, ['kind', 'last'], 'list')
     const { kind = 'register', last = lastMax } = options
     if (kind !== 'register' && kind !== 'counter') throw wrongOption('kind', '"register" or "counter"', kind)
     if (!Number.isInteger(last) || last < 1 || last > lastMax) throw wrongOption('last', `an integer from 1 to ${lastMax}`, last)
-    return this.handle(Value, kind, prefix, [], last)
+    checkName('a prefix', prefix, 0)
+    return this.shared([kind, prefix, last], () => new List(kind, prefix, last, this.replicator))
+  }
+
+  /**
+   * Returns the handle on a page of counters or registers, sorted by name or value. It has only
+   * names that this client may read. Each call with an equal query returns the same handle.
+   *
+   * @throws GossipError `ERR_OPTION` if the query or its cursor is not valid.
+   */
+  query(query: Query & { kind: 'counter' }): LiveQuery<number>
+  query<Prefix extends IfTyped<S, string> = IfTyped<S, string>>(
+    query: QueryByName & { kind: 'register'; prefix?: Prefix | undefined } & IfTyped<S, unknown>
+  ): LiveQuery<ValueUnder<S, Prefix>>
+  query<T = Json>(query: QueryByName & { kind: 'register' }): LiveQuery<T>
+  query(query: Query): Value<unknown> {
+    const selection = selectionOf(query)
+    const { kind, prefix, limit, descending } = selection
+    const { order = 'name', after = null } = query
+    if (kind !== 'register' && kind !== 'counter') throw wrongOption('kind', '"register" or "counter"', query.kind)
+    checkName('a prefix', prefix, 0)
+    checkName('a cursor', after ?? '', 0, cursorBytesMax)
+    const topic: Topic = [kind, prefix, limit + 1, { order, descending, after }]
+    return this.shared(topic, () => new LiveQuery(topic, selection, this.replicator, (...args) => this.wait('ready', ...args)))
   }
 
   /**
@@ -198,7 +230,7 @@ export class Client extends Emitter<ClientEvents> {
     if (!isObject(what)) throw wrongOption('the argument of delete', 'an object like { kind, name }', what)
     const { kind, name } = what
     if (!['counter', 'register', 'set'].includes(kind)) throw wrongOption('kind', '"counter", "register" or "set"', kind)
-    const above = this[kind](name).stampOf(name)
+    const above = (this as Client)[kind](name).stampOf(name)
     const deletion = { name, action: 'delete' } as const
     this.replicator.write(kind === 'counter' ? { kind, amount: 0, ...deletion } : { kind, value: undefined, ...deletion }, above)
   }
@@ -268,18 +300,19 @@ export class Client extends Emitter<ClientEvents> {
     return (this.closing ??= isDone() ? end() : this.wait('closed', { timeoutMs: closeMs }, isDone).then(end, end))
   }
 
-  /** Returns the handle on a name, or with `last` on a list. `empty` is its value without rows. */
-  private handle(Class: HandleClass, kind: Kind, name: string, empty: Json | undefined, last = 0): Value<unknown> {
-    checkName(last > 0 ? 'a prefix' : 'a name', name, last > 0 ? 0 : 1)
-    const topic: Topic = [kind, name, last]
+  /** Returns the handle on a name. `empty` is its value without a row. */
+  private handle(Class: HandleClass, kind: Kind, name: string, empty: Json | undefined): Value<unknown> {
+    checkName('a name', name)
+    const topic: Topic = [kind, name, 0]
+    return this.shared(topic, () => new Class(name, topic, this.replicator, empty as never, ([row]) => (row ? row[2] : empty)))
+  }
+
+  /** Returns the handle of a topic, and calls `create` if there is none. */
+  private shared(topic: Topic, create: () => Value<unknown>): Value<unknown> {
     const key = JSON.stringify(topic)
     const known = this.handles.get(key)?.deref()
     if (known !== undefined) return known
-    const compute = (rows: Row[]): unknown => {
-      if (last > 0) return rows.slice(-last).map((row) => [row[0], row[2]])
-      return rows[0] === undefined ? empty : rows[0][2]
-    }
-    const made = new Class(name, topic, this.replicator, empty as never, compute)
+    const made = create()
     this.handles.set(key, new WeakRef(made))
     this.collected?.register(made, key)
     return made

@@ -59,7 +59,7 @@ export class Replicator implements ValueContext {
   readonly clock: ServerClock
   readonly outbox: WriteOutbox
   readonly link: ServerLink | null
-  readonly #subscriptions = new Subscriptions()
+  readonly #subscriptions = new Subscriptions((error) => this.#time.soon(() => this.#events.error(error)))
   readonly #presence = new Presence()
   readonly #keep: Keep | null
   /** The end of the names of presence on this connection. */
@@ -242,7 +242,7 @@ export class Replicator implements ValueContext {
     const mustWait = (one: Pending): boolean => keep?.mustWait(one) === true || isTooNew(one.write, hello)
     const writes = outbox.take(mustWait, isLast).map((one) => ({ do: one }))
     // Writes go before subscriptions, so that no value includes a write that seems unanswered.
-    link.send([...writes, ...this.#subscriptions.takeRequests(), ...this.#presence.takeRequests(this.#suffix)])
+    link.send([...writes, ...this.#subscriptions.takeRequests(hello), ...this.#presence.takeRequests(this.#suffix)])
   }
 
   /** Takes back the writes that a server of 0.3.0 does not understand. */
@@ -278,8 +278,9 @@ export class Replicator implements ValueContext {
   }
 
   /** Applies values and confirmations together, before any listener runs. */
-  #onAnswer({ is = [], did = [], no = [] }: Answer): void {
+  #onAnswer({ is = [], did = [], no = [], cannot = [] }: Answer): void {
     const updated = this.#subscriptions.receive(is)
+    this.#subscriptions.refuse(cannot)
     const outcomes = did.map((one) => [this.outbox.answer(one), one] as const)
     const answered = outcomes.flatMap(([writes]) => writesOf(writes))
     if (outcomes.some(([writes]) => writes.length > 0)) this.#flushSoon()

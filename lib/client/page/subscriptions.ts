@@ -2,7 +2,16 @@
  * Knows the handles that have subscriptions, asks the server for their values, and hands them its
  * rows.
  */
-import { listsMax, topicsMax, type Answer, type Request, type Topic } from '../../protocol/wire/client-messages.js'
+import { GossipError, type GossipErrorCode } from '../../base/errors.js'
+import {
+  listsMax,
+  rankedMax,
+  topicsMax,
+  type Answer,
+  type Hello,
+  type Request,
+  type Topic
+} from '../../protocol/wire/client-messages.js'
 import { fullError } from './checks.js'
 import type { Write } from './pending.js'
 import type { Value } from './values.js'
@@ -14,9 +23,15 @@ export class Subscriptions {
   /** The handles that the server knows of on this connection, by topic. */
   readonly #asked = new Map<string, Handle>()
 
+  /** The handles that the server of this connection is too old for. */
+  readonly #tooNew = new Set<Handle>()
+
+  /** `report` gets the refusals that no call awaits. It must not call a listener at once. */
+  constructor(private readonly report: (error: GossipError) => void) {}
+
   /** Whether the server has answered all subscriptions. */
   get isAnswered(): boolean {
-    return [...this.#watched].every(({ isCurrent }) => isCurrent)
+    return [...this.#watched].every(({ isCurrent, refusal }) => isCurrent || refusal !== null)
   }
 
   /** @throws GossipError `ERR_FULL` */
@@ -25,6 +40,9 @@ export class Subscriptions {
     if (!isWatched) return void watched.delete(value)
     if (watched.size >= topicsMax || (value.isList && [...watched].filter(({ isList }) => isList).length >= listsMax)) {
       throw fullError(`subscribes to at most ${topicsMax} names, of which ${listsMax} may be lists`)
+    }
+    if (isRanked(value) && [...watched].filter(isRanked).length >= rankedMax) {
+      throw fullError(`subscribes to at most ${rankedMax} queries by value`)
     }
     watched.add(value)
   }
@@ -37,18 +55,25 @@ export class Subscriptions {
   }
 
   /** Returns the requests for what has changed since the last call. */
-  takeRequests(): Request[] {
+  takeRequests(hello: Hello): Request[] {
     const [asked, watched] = [this.#asked, this.#watched]
     const requests: Request[] = []
     for (const [key, value] of asked) {
       if (watched.has(value)) continue
       asked.delete(key)
       value.setCurrent(false)
-      requests.push({ drop: value.topic as Topic })
+      requests.push({ drop: JSON.parse(key) as Topic })
     }
+    for (const value of this.#tooNew) if (!watched.has(value) && this.#tooNew.delete(value)) value.setCurrent(false)
     for (const value of watched) {
-      const key = JSON.stringify(value.topic)
-      if (!asked.has(key)) requests.push({ want: value.topic as Topic, ...value.topic?.[0] === 'set' && { changes: true } })
+      const topic = value.topicFor(hello)
+      if (topic === null) {
+        if (!this.#tooNew.has(value)) this.#refuse(value, 'ERR_VERSION', 'it needs version 0.4.0')
+        this.#tooNew.add(value)
+        continue
+      }
+      const key = JSON.stringify(topic)
+      if (!asked.has(key)) requests.push({ want: topic, ...topic[0] === 'set' && { changes: true } })
       asked.set(key, value)
     }
     return requests
@@ -63,6 +88,14 @@ export class Subscriptions {
     }))
   }
 
+  /** Notes the topics that the server does not serve. */
+  refuse(cannot: NonNullable<Answer['cannot']>): void {
+    for (const [topic, code] of cannot) {
+      const value = this.#asked.get(JSON.stringify(topic))
+      if (value) this.#refuse(value, code as GossipErrorCode, 'its limit rankingsMax is reached')
+    }
+  }
+
   /** Calls the listeners of the handles that match, if their value has changed. */
   notify(matches: (value: Handle) => boolean): void {
     for (const value of [...this.#watched]) if (matches(value)) value.notify()
@@ -70,7 +103,21 @@ export class Subscriptions {
 
   /** Notes that the connection has ended. */
   reset(): void {
-    for (const value of this.#asked.values()) value.setCurrent(false)
+    for (const value of [...this.#asked.values(), ...this.#tooNew]) value.setCurrent(false)
     this.#asked.clear()
+    this.#tooNew.clear()
   }
+
+  #refuse(value: Handle, code: GossipErrorCode, why: string): void {
+    const error = new GossipError(
+      code,
+      `the server does not answer the query of "${value.name}": ${why}; the page stays as it is.`
+    )
+    value.setCurrent(false, error)
+    if (!value.isAwaited) this.report(error)
+  }
+}
+
+function isRanked({ topic }: Handle): boolean {
+  return topic?.[3]?.order === 'value'
 }

@@ -2,12 +2,12 @@
  * Implements the handles of a client. A handle shows the server's last value, with the client's
  * unanswered writes on top.
  */
-import { misuse, shown, wrongOption } from '../../base/errors.js'
+import { misuse, shown, wrongOption, type GossipError } from '../../base/errors.js'
 import { isObject, textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
 import { checkKeys, checkName } from './checks.js'
 import type { PendingIndex, Write } from './pending.js'
-import { elementBytesMax, type Expiry, type Row, type Topic } from '../../protocol/wire/client-messages.js'
+import { elementBytesMax, type Expiry, type Hello, type Row, type Topic } from '../../protocol/wire/client-messages.js'
 
 /** The result of a read. */
 export type Reading<T> = {
@@ -47,10 +47,12 @@ const depthMax = 64
 export class Value<T> extends Shown {
   /** @internal Whether the server has answered the subscription on the current connection. */
   isCurrent = false
+  /** @internal Why the server does not serve the subscription on the current connection. */
+  refusal: GossipError | null = null
   /** The server's last rows, by name. */
   protected readonly rows = new Map<string, Row>()
   /** Those rows with the unanswered writes applied, sorted by name. */
-  private merged: Row[] = []
+  protected merged: Row[] = []
   private readonly listeners = new Set<() => void>()
   private cached: { version: number; text: string | undefined; value: T } | undefined
   /** The JSON of the value for which the listeners were last called. */
@@ -104,7 +106,8 @@ export class Value<T> extends Shown {
    * Calls `listener` after each change of `value`, and at once after the client's own writes.
    * Returns a function that ends the subscription. Works without `this`.
    *
-   * @throws GossipError `ERR_FULL` beyond 2,000 subscribed names or 100 lists; `ERR_OPTION`.
+   * @throws GossipError `ERR_FULL` beyond 2,000 subscribed names, 100 lists and queries, or 8 queries
+   * by value; `ERR_OPTION`.
    */
   readonly subscribe = (listener: () => void): () => void => {
     if (typeof listener !== 'function') throw wrongOption('a listener', 'a function', listener)
@@ -127,14 +130,25 @@ export class Value<T> extends Shown {
   }
 
   /** @internal */
-  setCurrent(isCurrent: boolean): void {
+  setCurrent(isCurrent: boolean, refusal: GossipError | null = null): void {
     this.isCurrent = isCurrent
+    this.refusal = refusal
+  }
+
+  /** @internal Whether a pending call reports a refusal to the user. */
+  get isAwaited(): boolean {
+    return false
+  }
+
+  /** @internal Returns the topic to ask a server for; null if that server is too old. */
+  topicFor(_hello: Hello): Topic | null {
+    return this.topic
   }
 
   /** @internal Takes rows of the server. With `isWhole`, they replace all earlier ones. */
   receive(rows: readonly Row[], isWhole: boolean): void {
     if (isWhole) this.rows.clear()
-    this.isCurrent ||= isWhole
+    if (isWhole) this.setCurrent(true)
     for (const row of rows) {
       // A row without a value removes its name from a list.
       if (row.length > 2 || !this.isList) this.rows.set(row[0], row)
@@ -161,7 +175,8 @@ export class Value<T> extends Shown {
     for (const listener of [...listeners]) if (listeners.has(listener)) this.context.call(listener)
   }
 
-  private get text(): string | undefined {
+  /** @internal Differs whenever the listeners should be called. */
+  protected get text(): string | undefined {
     void this.value
     return this.cached?.text
   }

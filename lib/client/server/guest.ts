@@ -5,6 +5,8 @@ import {
   editFeature,
   lastMax,
   listsMax,
+  queryFeature,
+  rankedMax,
   topicsMax,
   type Did,
   type Do,
@@ -18,11 +20,13 @@ import { isGossipError, sessionError } from '../../base/errors.js'
 import type { Store } from '../../host/store/store.js'
 import type { Connection } from '../../transport/connection.js'
 import type { KindView } from './kind-view.js'
+import { ListSubscription } from './list-subscription.js'
 import { Presence } from './presence.js'
-import { parseRequest } from './requests.js'
+import { RankedSubscription } from './ranked-subscription.js'
+import { parseRequest, selectionIn } from './requests.js'
 import { SetSubscription, type SetWatchers } from './set-watchers.js'
 import { ClientSocket } from './socket.js'
-import { Subscription, type Feed, type RowReader } from './subscription.js'
+import { NameSubscription, type Feed, type RowReader } from './subscription.js'
 import type { Writes } from './writes.js'
 
 /** What a guest needs of its server. */
@@ -66,9 +70,12 @@ export class Guest implements RowReader {
   #wasSent = false
   readonly #subscriptions = new Map<string, Feed>()
   #lists = 0
+  #ranked = 0
   readonly #due = new Set<Feed>()
   readonly #did = new Map<string, Did>()
   #no: [name: string, code: string][] = []
+  /** The refused topics as JSON, each with its code. */
+  readonly #cannot = new Map<string, string>()
 
   /** `link` counts this connection against the limits. `writes` has the client's rights. */
   constructor(
@@ -90,6 +97,10 @@ export class Guest implements RowReader {
     })
   }
 
+  get isServer(): boolean {
+    return this.writes.permit?.isServer !== false
+  }
+
   canRead(kind: string, name: string): boolean {
     this.steps += 1
     return this.writes.permit?.allows('read', kind, name) !== false
@@ -98,6 +109,10 @@ export class Guest implements RowReader {
   markDue(subscription: Feed): void {
     this.#due.add(subscription)
     this.server.schedule(this, false)
+  }
+
+  refuse({ key }: Feed, code: string): void {
+    this.#cannot.set(key, code)
   }
 
   /** Queues the answer to writes. */
@@ -128,14 +143,22 @@ export class Guest implements RowReader {
       this.#hasHello = true
       // A client sends nothing before the hello. If it has, the next round answers that.
       if (this.hasSpoken) this.server.schedule(this, true)
-      const hello: Hello = { ...this.hello, now: Math.floor(replica.clock()), pingMs: replica.limits.pingMs, f: [editFeature] }
+      const hello: Hello = {
+        ...this.hello,
+        now: Math.floor(replica.clock()),
+        pingMs: replica.limits.pingMs,
+        f: [editFeature, queryFeature]
+      }
       return [`${JSON.stringify(hello)}\n\n`]
     }
     const pieces = this.#values()
     const [did, no] = [[...this.#did.values()], this.#no]
     if (did.length > 0) pieces.push(`${pieces.length === 0 ? '{' : ','}"did":${JSON.stringify(did)}`)
     if (no.length > 0) pieces.push(`${pieces.length === 0 ? '{' : ','}"no":${JSON.stringify(no)}`)
+    const cannot = Array.from(this.#cannot, ([key, code]) => `[${key},"${code}"]`)
+    if (cannot.length > 0) pieces.push(`${pieces.length === 0 ? '{' : ','}"cannot":[${cannot.join()}]`)
     if (pieces.length > 0) pieces.push('}\n\n')
+    this.#cannot.clear()
     this.#did.clear()
     this.#no = []
     return pieces
@@ -166,10 +189,11 @@ export class Guest implements RowReader {
 
   #values(): string[] {
     const pieces: string[] = []
-    for (const subscription of this.#due) {
+    // A subscription that needs another round adds itself again.
+    for (const subscription of [...this.#due]) {
       if (this.steps >= stepsMax) break
       this.#due.delete(subscription)
-      const { isWhole, rows } = subscription.take()
+      const { isWhole, rows } = subscription.take() ?? { isWhole: false, rows: [] }
       if (!isWhole && rows.length === 0) continue
       pieces.push(`${pieces.length === 0 ? '{"is":[' : ','}[${subscription.key},${isWhole},[`)
       for (const row of rows) pieces.push(row, ',')
@@ -212,13 +236,24 @@ export class Guest implements RowReader {
     const key = JSON.stringify(topic)
     this.#drop(key)
     if (topic[2] > 0) this.#lists += 1
-    if (this.#subscriptions.size >= topicsMax || this.#lists > listsMax) {
-      throw sessionError('ERR_SIZE', `a client subscribed to more than ${topicsMax} names or ${listsMax} lists`)
+    if (topic[3]?.order === 'value') this.#ranked += 1
+    if (this.#subscriptions.size >= topicsMax || this.#lists > listsMax || this.#ranked > rankedMax) {
+      throw sessionError(
+        'ERR_SIZE',
+        `a client subscribed to more than ${topicsMax} names, ${listsMax} lists or ${rankedMax} queries by value`
+      )
     }
-    const subscription = topic[0] === 'set' && takesChanges
-      ? new SetSubscription(key, topic[1], this.server.sets, this)
-      : new Subscription(key, topic, this.server.view(topic[0]), this)
-    this.#subscriptions.set(key, subscription)
+    this.#subscriptions.set(key, this.#feedOf(key, topic, takesChanges))
+  }
+
+  #feedOf(key: string, topic: Topic, takesChanges: boolean): Feed {
+    const [kind, name, last] = topic
+    const view = this.server.view(kind)
+    if (kind === 'set' && takesChanges) return new SetSubscription(key, name, this.server.sets, this)
+    if (last === 0) return new NameSubscription(key, name, view, this)
+    const selection = selectionIn(topic)
+    if (selection.isByValue) return new RankedSubscription(key, selection, view.catalog.guestRankings, this)
+    return new ListSubscription(key, selection, view, this)
   }
 
   #drop(key: string): void {
@@ -226,6 +261,7 @@ export class Guest implements RowReader {
     if (subscription === undefined) return
     subscription.end()
     if (subscription.isList) this.#lists -= 1
+    if (subscription instanceof RankedSubscription) this.#ranked -= 1
     this.#due.delete(subscription)
     this.#subscriptions.delete(key)
   }

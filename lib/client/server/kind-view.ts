@@ -1,12 +1,15 @@
 /**
  * Reads the values of one kind for clients, and finds the subscriptions that a change concerns.
  *
- * The first list of a kind sorts all its names. From then on, each round keeps that index current.
+ * Lists read the store's index, which also reports the changes under their prefixes.
  */
-import type { Kind } from '../../protocol/wire/client-messages.js'
-import { isListed } from '../../protocol/replica/listing.js'
+import { Subscribers } from '../../base/subscribers.js'
+import { catalogOf, type Catalog } from '../../host/store/query/catalog.js'
+import type { NameIndex } from '../../host/store/query/name-index.js'
 import type { Store } from '../../host/store/store.js'
-import { SortedStrings } from './sorted-strings.js'
+import { copyOf } from '../../protocol/log/name-scan.js'
+import { isListed } from '../../protocol/replica/listing.js'
+import type { Kind } from '../../protocol/wire/client-messages.js'
 import { registersOf, stampOf } from './writes.js'
 
 /** A changed name. `added` is 1 if it had no value before, and -1 if it has none now. */
@@ -21,48 +24,61 @@ export interface Subscriber {
 /** A name's value as JSON, or null if it has none. */
 type State = { stamp: number; text: string | null }
 
-type Index = { names: SortedStrings; states: Map<string, State> }
+/** The states that a view remembers. Forgetting them only makes it send some rows again. */
+const statesMax = 100_000
 
 export class KindView {
-  readonly byName = new Subscribers()
-  readonly byPrefix = new Subscribers()
-  /** The names that have changed since the last round. */
+  readonly byName = new Subscribers<Subscriber>()
+  readonly byPrefix = new Subscribers<Subscriber>()
+  /** The subscribed names that have changed since the last round. */
   readonly #changed = new Set<string>()
+  /** The same for the names in lists, each with its `Update.added`. */
+  readonly #added = new Map<string, number>()
   /** The rows that were read in this round. All clients share them. */
   readonly #rows = new Map<string, string>()
-  /** The names that have a value; null before the first list. */
-  #index: Index | null = null
+  /** The states that lists were last sent. An `extend` that changes no value is not sent. */
+  readonly #states = new Map<string, State>()
+  /** Null before the first list. */
+  #catalog: Catalog | null = null
 
-  constructor(private readonly store: Store, readonly kind: Kind) {}
+  /** `requestRound` is called when a list has changed. */
+  constructor(private readonly store: Store, readonly kind: Kind, private readonly requestRound: () => void) {}
 
-  /** The names that have a value, as of this round. */
-  get names(): SortedStrings {
-    return (this.#index ??= this.#buildIndex()).names
+  get index(): NameIndex {
+    return this.catalog.index
+  }
+
+  get catalog(): Catalog {
+    if (this.#catalog !== null) return this.#catalog
+    this.#catalog = catalogOf(this.store)
+    this.#catalog.index.listeners.add(({ kind, text }, added) => {
+      if (kind === this.kind) this.#noteListed(text, added)
+    })
+    return this.#catalog
   }
 
   /** Notes that a name may have changed. Returns whether a round is needed. */
-  note(name: { readonly text: string }): boolean {
-    if (this.#index === null && (this.byName.size === 0 || !this.byName.has(name.text))) return false
-    this.#changed.add(name.text)
+  note(name: string): boolean {
+    if (this.byName.size === 0 || this.byName.of(name) === undefined) return false
+    this.#changed.add(name)
     return true
   }
 
   /** Tells the subscribers of the changed names. Call it at the start of a round. */
   beginRound(): void {
-    const lengths = this.#changed.size === 0 ? [] : [...new Set(Array.from(this.byPrefix.keys(), ({ length }) => length))]
+    this.#catalog?.feed.flush()
+    for (const name of this.#changed) for (const subscriber of this.byName.of(name) ?? []) subscriber.update([])
     const updates = new Map<string, Update[]>()
-    for (const name of this.#changed) {
-      for (const subscriber of this.byName.get(name) ?? []) subscriber.update([])
-      const update = this.#index === null ? null : this.#reindex(this.#index, name)
-      if (update === null) continue
-      for (const length of lengths) {
-        const prefix = name.slice(0, length)
-        if (length > name.length || !this.byPrefix.has(prefix)) continue
+    for (const [name, added] of this.#added) {
+      if (this.#isAsSent(name) && added === 0) continue
+      const update = { name, added }
+      for (const prefix of this.byPrefix.prefixesOf(name)) {
         if (updates.get(prefix)?.push(update) === undefined) updates.set(prefix, [update])
       }
     }
     this.#changed.clear()
-    for (const [prefix, some] of updates) for (const subscriber of this.byPrefix.get(prefix) ?? []) subscriber.update(some)
+    this.#added.clear()
+    for (const [prefix, some] of updates) for (const subscriber of this.byPrefix.of(prefix) ?? []) subscriber.update(some)
   }
 
   endRound(): void {
@@ -73,10 +89,34 @@ export class KindView {
   row(name: string): string {
     let row = this.#rows.get(name)
     if (row === undefined) {
-      const { stamp, text } = this.#index?.states.get(name) ?? this.#read(name)
+      const { stamp, text } = this.#read(name)
       this.#rows.set(name, row = `[${JSON.stringify(name)},${stamp}${text === null ? '' : `,${text}`}]`)
     }
     return row
+  }
+
+  /** Like `row`, for a list. */
+  listedRow(name: string): string {
+    if (!this.#states.has(name)) {
+      const state = this.#read(name)
+      if (this.#states.size >= statesMax) this.#states.clear()
+      if (state.text !== null) this.#states.set(name, state)
+    }
+    return this.row(name)
+  }
+
+  #noteListed(name: string, added: number): void {
+    if (this.byPrefix.prefixesOf(name).length === 0) return void this.#states.delete(name)
+    this.#added.set(copyOf(name), (this.#added.get(name) ?? 0) + added)
+    this.requestRound()
+  }
+
+  /** Whether a name still has the state that lists were sent. Forgets any other state. */
+  #isAsSent(name: string): boolean {
+    const before = this.#states.get(name)
+    if (before === undefined) return false
+    const { stamp, text } = this.#read(name)
+    return (before.stamp === stamp && before.text === text) || !this.#states.delete(name)
   }
 
   #read(text: string): State {
@@ -86,43 +126,7 @@ export class KindView {
     if (kind === 'register' && replica.lifetimes.isLive(name))
       return { stamp: stampOf(name), text: registersOf(store).latest(name) }
     if (!isListed(replica, name)) return { stamp: 0, text: null }
-    const value = kind === 'counter' ? store.counter(text).value : store.opened.get(kind)?.handle(text).value
+    const value = store.plainOf({ kind, name: text })
     return { stamp: 0, text: value === undefined ? null : JSON.stringify(value) }
-  }
-
-  /** Updates a name in the index. Returns null if its value is the same, as after `extend`. */
-  #reindex({ names, states }: Index, name: string): Update | null {
-    const [before, state] = [states.get(name), this.#read(name)]
-    if (state.text === null) {
-      if (!states.delete(name)) return null
-      names.delete(name)
-      return { name, added: -1 }
-    }
-    states.set(name, state)
-    if (before === undefined) names.add(name)
-    else if (before.text === state.text && before.stamp === state.stamp) return null
-    return { name, added: before === undefined ? 1 : 0 }
-  }
-
-  #buildIndex(): Index {
-    const states = new Map<string, State>()
-    for (const { kind, text } of this.store.replica.log.names) {
-      const state = kind === this.kind ? this.#read(text) : null
-      // `text` may be a slice of a long string (log/name-texts.ts), which V8 compares slowly.
-      if (state?.text != null) states.set(text.charAt(0) + text.slice(1), state)
-    }
-    return { names: new SortedStrings(states.keys()), states }
-  }
-}
-
-/** The subscribers of each name or prefix. */
-class Subscribers extends Map<string, Set<Subscriber>> {
-  join(key: string, subscriber: Subscriber): void {
-    this.set(key, (this.get(key) ?? new Set()).add(subscriber))
-  }
-
-  leave(key: string, subscriber: Subscriber): void {
-    const subscribers = this.get(key)
-    if (subscribers?.delete(subscriber) === true && subscribers.size === 0) this.delete(key)
   }
 }

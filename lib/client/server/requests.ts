@@ -2,17 +2,21 @@
  * Validates the messages of clients. The store checks names and values later, when it writes them.
  */
 import {
+  cursorBytesMax,
   elementBytesMax,
   kinds,
   lastMax,
+  listOrder,
   topicBytesMax,
   windowMax,
   type Did,
   type Do,
   type Request,
+  type Topic,
   type WireWrite
 } from '../../protocol/wire/client-messages.js'
 import { isCount } from '../../base/limits.js'
+import { positionOf, type Selection } from '../../base/query.js'
 import { isText } from '../../base/utf8.js'
 import { isUntil } from '../../host/store/options.js'
 import { isFields, isToken, must } from '../../protocol/wire/checks.js'
@@ -67,10 +71,25 @@ function isPassedWrite(value: unknown): boolean {
 }
 
 function isTopic(value: unknown): boolean {
-  if (!isArray(value) || value.length !== 3) return false
-  const [kind, name, last] = value
-  const canList = kind === 'counter' || kind === 'register'
-  return kinds.some((one) => one === kind) && isText(name, topicBytesMax) && isCount(last) && last <= (canList ? lastMax : 0)
+  if (!isArray(value) || value.length > 4) return false
+  const [kind, name, last, order] = value
+  const max = kind === 'counter' || kind === 'register' ? lastMax : 0
+  if (!kinds.some((one) => one === kind) || !isText(name, topicBytesMax) || !isCount(last)) return false
+  return value.length === 3 ? last <= max : max > 0 && last > 0 && last <= max + 1 && isOrder(order, kind)
+}
+
+function isOrder(value: unknown, kind: unknown): boolean {
+  if (!isFields(value)) return false
+  const { order, descending, after = null, ...others } = value
+  const isByValue = order === 'value' && kind === 'counter'
+  return (isByValue || order === 'name') && typeof descending === 'boolean' && Object.keys(others).length === 0 &&
+    (after === null || (isText(after, cursorBytesMax) && positionOf(after, isByValue) !== undefined))
+}
+
+/** Returns what a valid list asks for. Its last row is the one beyond the limit. */
+export function selectionIn([kind, prefix, last, { order, descending, after } = listOrder]: Topic): Selection {
+  const isByValue = order === 'value'
+  return { kind, prefix, isByValue, descending, limit: last - 1, after: positionOf(after, isByValue) ?? null }
 }
 
 function isArray(value: unknown): value is unknown[] {

@@ -52,7 +52,7 @@ export class ClientServer implements GuestContext {
 
   constructor(readonly store: Store, private readonly node: ServerContext, random: (() => number) | undefined) {
     const { core, replica } = store
-    this.#views = new Map(kinds.map((kind) => [kind, new KindView(store, kind)]))
+    this.#views = new Map(kinds.map((kind) => [kind, new KindView(store, kind, () => this.#rounds.request())]))
     this.#visits = new Visits(replica, random)
     this.sets = new SetWatchers(store)
     this.#rounds = new Rounds(core, [...this.#views.values(), this.sets], (guest, reason) => this.#end(guest, reason))
@@ -166,7 +166,7 @@ export class ClientServer implements GuestContext {
     if (this.#isWatching) return
     this.#isWatching = true
     watchNames(this.store.core, (kind, text) => {
-      if (this.#views.get(kind)?.note({ text }) === true) this.#rounds.request()
+      if (this.#views.get(kind)?.note(text) === true) this.#rounds.request()
     })
     const noteSet = (name: { kind: string; text: string }, part?: string): void => {
       if (name.kind === 'set' && this.sets.note(name.text, part)) this.#rounds.request()

@@ -23,6 +23,7 @@ import { isMarkerKind, unmarked } from '../../protocol/log/marker-names.js'
 import type { Numbers } from '../../protocol/kinds/numbers.js'
 import { isText } from '../../base/utf8.js'
 import type { Source } from '../../base/pull.js'
+import type { NameIn, Schema } from '../../base/schema.js'
 import type { Work } from '../../base/slices.js'
 import { openKinds, type StoreKind } from './added-kinds.js'
 import { Counter } from './handles/counter.js'
@@ -43,7 +44,7 @@ export type StoreEvents = PeerEvents & {
   expire: [name: { kind: string; name: string }]
 }
 
-export class BasicStore extends Attached<StoreEvents> {
+export class BasicStore<S extends Schema = Schema> extends Attached<StoreEvents> {
   /** @internal */
   readonly replica: Replica
   /** @internal */
@@ -78,8 +79,8 @@ export class BasicStore extends Attached<StoreEvents> {
    * @throws GossipError `ERR_OPTION` if `name` is empty, longer than `nameBytesMax` or not valid
    * Unicode, or if the store does not have that number type.
    */
-  counter(name: string, options?: WriteOptions): Counter<number>
-  counter<N>(name: string, numbers: Numbers<N>, options?: WriteOptions): Counter<N>
+  counter(name: NameIn<S, 'counter'>, options?: WriteOptions): Counter<number>
+  counter<N>(name: NameIn<S, 'counter'>, numbers: Numbers<N>, options?: WriteOptions): Counter<N>
   counter(name: string, numbers?: Numbers<unknown> | WriteOptions, options?: WriteOptions): Counter<unknown> {
     this.checkName(name)
     const { kinds } = this.core

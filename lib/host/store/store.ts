@@ -9,7 +9,8 @@ import { call, check, checkOptions } from '../../base/option-rules.js'
 import { closedError } from '../../base/errors.js'
 import { isCount } from '../../base/limits.js'
 import { isObject, type Json } from '../../base/json.js'
-import type { Query } from '../../base/query.js'
+import type { IfTyped, IfUntyped, NameIn, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
+import type { Query, QueryByName } from '../../base/query.js'
 import { turnOf, type Work } from '../../base/slices.js'
 import { BasicStore } from './basic-store.js'
 import { compact } from './compact.js'
@@ -37,14 +38,16 @@ import type { Register, RegisterOptions } from './handles/register.js'
  * Without a `journal`, every start is a new life: the host starts empty, and writes as a new
  * author. Peers send back the changes of earlier lives, and new writes add to them.
  *
+ * `S` tells the compiler the app's names and values.
+ *
  * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
  */
-export function createStore(options: AnyStoreOptions): Store {
-  return new Store(options)
+export function createStore<S extends Schema = Schema>(options: AnyStoreOptions): Store<S> {
+  return new Store<S>(options)
 }
 
 /** A replicated store. Create it with `createStore`. */
-export class Store extends BasicStore {
+export class Store<S extends Schema = Schema> extends BasicStore<S> {
   constructor(options: AnyStoreOptions) {
     super(options, createCore, [register, set])
   }
@@ -55,10 +58,14 @@ export class Store extends BasicStore {
    *
    * @throws GossipError `ERR_OPTION` like `counter`.
    */
-  register(name: string, options?: WriteOptions): Register
-  register<T = Json>(name: string, options: RegisterOptions<T>): Register<T>
-  register(name: string, options: RegisterOptions<Json> = {}): Register {
-    return this.use(register, name, options)
+  register<Name extends RegisterName<S>>(
+    name: Name,
+    options?: RegisterOptions<RegisterValue<S, Name>>
+  ): Register<RegisterValue<S, Name>>
+  register(name: IfUntyped<S, string>, options?: WriteOptions): Register
+  register<T = Json>(name: IfUntyped<S, string>, options: RegisterOptions<T>): Register<T>
+  register(name: string, options: RegisterOptions<unknown> = {}): Register<unknown> {
+    return this.use(register, name, options as RegisterOptions<Json>)
   }
 
   /**
@@ -66,7 +73,7 @@ export class Store extends BasicStore {
    *
    * @throws GossipError `ERR_OPTION` like `counter`.
    */
-  set(name: string, options?: WriteOptions): Elements {
+  set(name: NameIn<S, 'set'>, options?: WriteOptions): Elements {
     return this.use(set, name, options)
   }
 
@@ -77,7 +84,11 @@ export class Store extends BasicStore {
    * @throws GossipError `ERR_OPTION` if the query or its cursor is not valid.
    */
   query(options: Query & { kind: 'counter' }): LiveQuery<number>
-  query<Value = unknown>(options?: Query): LiveQuery<Value>
+  query<Prefix extends IfTyped<S, string> = IfTyped<S, string>>(
+    options: QueryByName & { kind: 'register'; prefix?: Prefix | undefined } & IfTyped<S, unknown>
+  ): LiveQuery<ValueUnder<S, Prefix>>
+  query<Value = unknown>(options?: QueryByName): LiveQuery<Value>
+  query(options: IfUntyped<S, Query>): LiveQuery
   query(options?: Query): LiveQuery {
     return query(this, options)
   }

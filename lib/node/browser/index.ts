@@ -8,6 +8,8 @@ import { coreRules } from '../../host/core/options.js'
 import type { Rules } from '../../base/option-rules.js'
 import type { CoreOptions } from '../../host/core/options.js'
 import { misuse } from '../../base/errors.js'
+import type { Schema } from '../../base/schema.js'
+import type { AnyEvents } from '../../host/bus/bus.js'
 import { realTime } from '../../base/time.js'
 import { watchWakes } from '../../base/wake.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
@@ -84,11 +86,11 @@ function onWake(wake: () => void): () => void {
  *
  * @throws GossipError `ERR_OPTION` if an option is unknown, invalid, or needs a missing part.
  */
-export function createStore(options: BrowserStoreOptions = {}): BasicStore {
+export function createStore<S extends Schema = Schema>(options: BrowserStoreOptions = {}): BasicStore<S> {
   checkOptions(options, storeRules(), 'createStore')
   const { parts, ...own } = options
   const given: Parts = Object.fromEntries(Object.entries(parts ?? {}).filter(([, part]) => part !== undefined))
-  return createSmallStore({ ...own, host: hostOf(own) }, { ...(own.journal as GivenJournal)?.parts, ...given })
+  return createSmallStore({ ...own, host: hostOf(own) }, { ...(own.journal as GivenJournal)?.parts, ...given }) as BasicStore<S>
 }
 
 /**
@@ -96,11 +98,11 @@ export function createStore(options: BrowserStoreOptions = {}): BasicStore {
  *
  * @throws GossipError `ERR_OPTION` as `createStore` does, or for an invalid address.
  */
-export function createNode(options: BrowserNodeOptions = {}): SmallNode {
+export function createNode<S extends Schema = Schema>(options: BrowserNodeOptions = {}): SmallNode<S> {
   checkOptions(options, { ...storeRules(), connect: null }, 'createNode')
   const { connect = [], ...own } = options
   // Async, so that a missing WebSocket, as in Node 20, fails the dial and not the page.
-  const node = new SmallNode(createStore(own), pageAddress, async (uri, signal) => dialSocket(uri, signal), onWake)
+  const node = new SmallNode(createStore<S>(own), pageAddress, async (uri, signal) => dialSocket(uri, signal), onWake)
   node.connect(connect)
   return node
 }
@@ -113,13 +115,13 @@ export function createNode(options: BrowserNodeOptions = {}): SmallNode {
  *
  * @throws GossipError `ERR_OPTION` as `createStore` does.
  */
-export function createTab(worker: () => Port, options: BrowserStoreOptions = {}): SmallNode {
+export function createTab<S extends Schema = Schema>(worker: () => Port, options: BrowserStoreOptions = {}): SmallNode<S> {
   const address = (given: unknown): string => {
     if (given === 'worker') return given
     throw misuse('a tab connects only to its "worker"')
   }
   let aheadMs = 0
-  const store = createStore({ ...options, now: options.now ?? (() => Date.now() + aheadMs) })
+  const store = createStore<S>({ ...options, now: options.now ?? (() => Date.now() + aheadMs) })
   let wakeWorker = (): void => {}
   const dial = async (): Promise<Connection> => {
     const port = worker()
@@ -144,7 +146,7 @@ export function createTab(worker: () => Port, options: BrowserStoreOptions = {})
  * @throws GossipError `ERR_OPTION` if an option is unknown or invalid; `ERR_PEERS` if `connect` has
  * more addresses than `outboundMax`.
  */
-export function createFullNode(options: FullNodeOptions): GossipNode {
+export function createFullNode<S extends Schema = Schema>(options: FullNodeOptions): GossipNode<AnyEvents, S> {
   const platform: Platform = {
     transports: () => ({ ws: pageSocket(), wss: pageSocket() }),
     onWake: (wake) => onWake(() => {
@@ -161,7 +163,7 @@ export function createFullNode(options: FullNodeOptions): GossipNode {
       throw misuse('open a journal first: await openJournal(name)')
     }
   }
-  const node: GossipNode = new GossipNode({ ...options, host: hostOf(options) }, platform)
+  const node: GossipNode<AnyEvents, S> = new GossipNode({ ...options, host: hostOf(options) }, platform)
   return node
 }
 

@@ -5,6 +5,7 @@
  * `GossipNode` also listens, detects addresses that lead to the same host, and carries packets and
  * questions.
  */
+import type { Schema } from '../../base/schema.js'
 import type { Core } from '../../host/core/core.js'
 import type { PeerEvents } from '../../host/core/events.js'
 import { checkOptions, span } from '../../base/option-rules.js'
@@ -34,7 +35,7 @@ export type SmallNodeEvents = Events & {
 const unchanged = 'nothing was changed'
 
 /** A node that only dials. Create it with `createNode` of `pull-gossip/browser`. */
-export class SmallNode extends Emitter<SmallNodeEvents> {
+export class SmallNode<S extends Schema = Schema> extends Emitter<SmallNodeEvents> {
   readonly host: string
   /** @internal */
   readonly core: Core
@@ -51,7 +52,7 @@ export class SmallNode extends Emitter<SmallNodeEvents> {
    */
   constructor(
     /** The store that this node replicates. */
-    readonly store: BasicStore,
+    readonly store: BasicStore<S>,
     private readonly address: (given: unknown) => string,
     private readonly dial: Dial,
     onWake: (wake: () => void) => () => void

@@ -20,6 +20,9 @@ export const windowMax = 256
 export const topicsMax = 2_000
 export const listsMax = 100
 
+/** Queries by value of one client. They count as lists too. */
+export const rankedMax = 8
+
 /** Entries of a list. */
 export const lastMax = 1_000
 
@@ -28,6 +31,9 @@ export const presencesMax = 100
 
 /** Bytes of a name or a prefix in UTF-8. */
 export const topicBytesMax = 256
+
+/** Bytes of a cursor. It has up to four for each byte of its name. */
+export const cursorBytesMax = 8_192
 
 /** Bytes of an element of a set in UTF-8. The server applies its own, usually lower, limit. */
 export const elementBytesMax = 4_096
@@ -38,11 +44,26 @@ export const elementBytesMax = 4_096
  */
 export const editFeature = 'edit'
 
+/**
+ * The feature of servers that take a topic with an `Order`. Its `last` may be one above `lastMax`.
+ * Version 0.3.0 ends the connection at such a topic.
+ */
+export const queryFeature = 'query'
+
 export const kinds = ['counter', 'register', 'set', 'budget'] as const
 export type Kind = (typeof kinds)[number]
 
 /** A subscription. With `last` above 0, `name` is a prefix, and the topic is a list. */
-export type Topic = [kind: Kind, name: string, last: number]
+export type Topic = [kind: Kind, name: string, last: number, order?: Order]
+
+/** Which rows a list has: the first `last` in this order. */
+export type Order = { order: 'name' | 'value'; descending: boolean; after?: string | null }
+
+/**
+ * The order of a topic that names none, and of `client.list`. A query always names `after`, so a list
+ * and a query never share a topic.
+ */
+export const listOrder: Order = { order: 'name', descending: true }
 
 /**
  * The value of one name. Only registers have a stamp above 0. A row without a value is removed.
@@ -99,6 +120,8 @@ export type Answer = {
   did?: Did[]
   /** Presence that the server has refused. */
   no?: [name: string, code: string][]
+  /** Topics that the server does not serve. */
+  cannot?: [topic: Topic, code: string][]
   /** Asks for a heartbeat. */
   ping?: true
   /** The reason why the server ends the connection. */

@@ -25,13 +25,19 @@ export type Ranked = Readonly<Position & { row: number }>
 export type NameFilter = (name: string) => boolean
 
 export class Ranking implements NameReader {
-  /** Called when `rows` may have changed. They must not write, and must not call a user's code. */
+  /**
+   * Called when the first `limit` + 1 rows may have changed, or a scan has ended; then not again
+   * until `rows` is read. They must only schedule work.
+   */
   readonly listeners = new Set<() => void>()
   #sorted: Ranked[] = []
   readonly #byRow = new Map<number, Ranked>()
   /** Null while the ranking holds all its counters. */
   #floor: Ranked | null = null
   #state: 'new' | 'scanning' | 'current' | 'ended' = 'new'
+  /** The last place whose changes concern the listeners. */
+  #watchedUpTo: number
+  #isNotified = false
   /** The calls of `filter` since the scan last paused. */
   #asked = 0
   readonly #kind: CounterKind<number>
@@ -44,6 +50,7 @@ export class Ranking implements NameReader {
     private readonly filter?: NameFilter
   ) {
     this.#kind = replica.kind('counter') as CounterKind<number>
+    this.#watchedUpTo = selection.limit
     feed.add(this)
   }
 
@@ -61,12 +68,18 @@ export class Ranking implements NameReader {
       this.#floor = null
       void this.slicer.run(this.#scan())
     }
+    this.#isNotified = false
     return this.#state === 'current' ? this.#sorted : null
   }
 
   /** Whether no counter follows `rows`. */
   get isWhole(): boolean {
     return this.#floor === null
+  }
+
+  /** Makes changes of later rows call the listeners too, for a reader that skips some rows. */
+  watchUpTo(place: number): void {
+    this.#watchedUpTo = Math.max(this.#watchedUpTo, place)
   }
 
   end(): void {
@@ -76,7 +89,8 @@ export class Ranking implements NameReader {
 
   take(name: Name): void {
     if (name.kind !== 'counter' || !name.text.startsWith(this.selection.prefix)) return
-    if (this.#offer(name) && this.#state === 'current') this.#notify()
+    const place = this.#offer(name)
+    if (place !== null && place <= this.#watchedUpTo && this.#state === 'current') this.#notify()
   }
 
   *#scan(): Work {
@@ -93,16 +107,18 @@ export class Ranking implements NameReader {
     this.#notify()
   }
 
-  /** Gives a counter its place, or removes it. Returns whether the rows have changed. */
-  #offer(name: Name): boolean {
+  /** Gives a counter its place, or removes it. Returns the first place that has changed, or null. */
+  #offer(name: Name): number | null {
     const value = totalOf(this.#kind, name)
     const held = this.#byRow.get(name.row)
     const isRanked = this.#isInside(value, name.text) && isListed(this.replica, name)
-    if (held === undefined ? !isRanked || !this.#fits(name.text) : isRanked && held.value === value) return false
-    if (held !== undefined) this.#sorted.splice(this.#placeOf(held), 1)
-    if (isRanked) this.#insert({ kind: 'counter', name: held?.name ?? copyOf(name.text), value, row: name.row })
-    else this.#byRow.delete(name.row)
-    return true
+    if (held === undefined ? !isRanked || !this.#fits(name.text) : isRanked && held.value === value) return null
+    const left = held === undefined ? Infinity : this.#placeOf(held)
+    if (held !== undefined) this.#sorted.splice(left, 1)
+    if (isRanked)
+      return Math.min(left, this.#insert({ kind: 'counter', name: held?.name ?? copyOf(name.text), value, row: name.row }))
+    this.#byRow.delete(name.row)
+    return left
   }
 
   /** Whether a counter sorts after the cursor, and before the floor. */
@@ -121,13 +137,15 @@ export class Ranking implements NameReader {
     return this.filter?.(name) !== false
   }
 
-  #insert(ranked: Ranked): void {
-    const sorted = this.#sorted
-    sorted.splice(this.#placeOf(ranked), 0, ranked)
+  /** Returns the place of the new row. */
+  #insert(ranked: Ranked): number {
+    const [sorted, place] = [this.#sorted, this.#placeOf(ranked)]
+    sorted.splice(place, 0, ranked)
     this.#byRow.set(ranked.row, ranked)
-    if (sorted.length <= this.selection.limit + spareRows) return
+    if (sorted.length <= this.selection.limit + spareRows) return place
     this.#floor = sorted.pop() as Ranked
     this.#byRow.delete(this.#floor.row)
+    return place
   }
 
   #placeOf(ranked: Ranked): number {
@@ -135,6 +153,8 @@ export class Ranking implements NameReader {
   }
 
   #notify(): void {
+    if (this.#isNotified) return
+    this.#isNotified = true
     for (const listener of this.listeners) listener()
   }
 }

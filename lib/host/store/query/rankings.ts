@@ -21,6 +21,7 @@ export class Rankings {
   /** The least recently used comes first. */
   readonly #byKey = new Map<string, { ranking: Ranking; usedAt: number }>()
   readonly #alarm: Alarm
+  #ownFilters = 0
 
   constructor(private readonly core: Core, private readonly feed: NameFeed, private readonly slicer: Slicer) {
     this.#alarm = alarmOf(core.time, () => this.#dropIdle(), true)
@@ -33,8 +34,7 @@ export class Rankings {
    */
   find(selection: Selection, filter?: KeyedFilter): Ranking | null {
     const { core: { replica, time } } = this
-    const { prefix, descending, limit, after } = selection
-    const key = JSON.stringify([prefix, descending, limit, after, filter?.key])
+    const key = keyOf(selection, filter)
     const known = this.#byKey.get(key)?.ranking
     if (known === undefined && !this.#makeRoom()) return null
     const ranking = known ?? new Ranking(replica, this.feed, this.slicer, selection, filter?.fits)
@@ -42,6 +42,18 @@ export class Rankings {
     this.#byKey.set(key, { ranking, usedAt: time.now() })
     this.#alarm(time.now() + idleMs)
     return ranking
+  }
+
+  /** Returns a filter whose ranking is not shared. `drop` that ranking after its use. */
+  ownFilter(fits: NameFilter): KeyedFilter {
+    this.#ownFilters += 1
+    return { key: `own ${this.#ownFilters}`, fits }
+  }
+
+  drop(selection: Selection, filter: KeyedFilter): void {
+    const key = keyOf(selection, filter)
+    this.#byKey.get(key)?.ranking.end()
+    this.#byKey.delete(key)
   }
 
   /** The error for a query for which `find` has no room. */
@@ -70,4 +82,8 @@ export class Rankings {
     }
     if (this.#byKey.size > 0) this.#alarm(now + idleMs)
   }
+}
+
+function keyOf({ prefix, descending, limit, after }: Selection, filter: KeyedFilter | undefined): string {
+  return JSON.stringify([prefix, descending, limit, after, filter?.key])
 }

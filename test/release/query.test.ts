@@ -1,0 +1,31 @@
+/**
+ * Lists and queries between today's clients and servers, and those of 0.3.0.
+ */
+import test from 'tape'
+import WebSocket from 'ws'
+import * as clients from '../../lib/client/index.js'
+import * as nodes from '../../lib/node/index.js'
+import { forEachRelease } from '../support/released.js'
+
+forEachRelease('queries of clients', (project, version) => {
+  if (version !== '0.3.0') return
+  for (const old of ['client', 'server']) {
+    test(`keeps lists working when the ${old} runs ${version}`, async (t) => {
+      const { createNode } = old === 'server' ? await project.load<typeof nodes>('./node') : nodes
+      const { createClient } = old === 'client' ? await project.load<typeof clients>('./client') : clients
+      const node = createNode({ host: 'site', listen: 'ws://127.0.0.1:0/gossip' })
+      await node.ready()
+      const client = createClient({ connect: [node.info()].flat()[0] as string, WebSocket })
+      t.teardown(() => Promise.all([client.close(), node.close()]))
+      for (const name of ['a', 'b', 'c']) node.store.register(`chat/${name}`).write(name)
+      const [cut, whole] = [client.list('chat/', { last: 2 }), client.list('chat/')]
+      for (const list of [cut, whole]) list.subscribe(() => {})
+      await client.ready()
+      t.deepEqual([cut.value, whole.value.length], [[['chat/b', 'b'], ['chat/c', 'c']], 3])
+      if (old === 'client') return
+      t.deepEqual([cut.more, whole.more], [true, false])
+      const code = await client.query({ kind: 'register' }).ready().catch((error: { code: string }) => error.code)
+      t.deepEqual([code, client.coherent], ['ERR_VERSION', true])
+    })
+  }
+})
