@@ -5,6 +5,7 @@ import test from 'tape'
 import type { Write } from '../../lib/protocol/sync/access.js'
 import { mayEdit } from './edit-stories.js'
 import { fakeOf } from './fake-client.js'
+import type { Storage } from './storage.js'
 import { sceneOf } from './stories.js'
 import { World, type Page } from './world.js'
 
@@ -197,4 +198,21 @@ test('sends its writes when IndexedDB does not open, and keeps later ones once i
   page.client.counter('x').increment()
   await world.run(200)
   t.equal(storage.records.size, 1)
+})
+
+test('reports no refusal for a kept write when a later write of its closed page was refused', async (t) => {
+  const authorize = () => ({ write: ({ name }: Write) => name === 'x' })
+  const { world, server, page } = await sceneOf({ authorize }, (world) => ({ storage: world.storage() }))
+  const storage = page.options.storage as Storage
+  page.end.isHeld = true
+  page.client.counter('x').increment()
+  await world.run(200)
+  storage.fails = 'always'
+  page.client.counter('forbidden').increment()
+  await world.run(200)
+  page.crash()
+  storage.fails = 'never'
+  const next = world.page({ storage })
+  await world.run(1_000)
+  t.deepEqual([server.counter('x'), next.events, storage.records.size], [1, [], 0])
 })

@@ -286,8 +286,9 @@ export class Replicator implements ValueContext {
     if (outcomes.some(([writes]) => writes.length > 0)) this.#flushSoon()
     this.#bump(null)
     for (const [writes, [, last, code]] of outcomes) {
-      const refused = writes.at(-1)?.write
-      if (code !== undefined && refused) this.#events.refused(refused, code)
+      // A closed page's record may end before the write that was refused.
+      const { write, sent } = writes.at(-1) ?? {}
+      if (code !== undefined && write && sent?.number === last) this.#events.refused(write, code)
       if (last === null) this.#reportUnsure(writes)
     }
     for (const [name, code] of no) this.#events.refused({ kind: 'register', name, value: this.#presence.whoOf(name) }, code)
