@@ -16,7 +16,7 @@
 import { isObject } from '../../base/json.js'
 import type { Json } from '../../base/json.js'
 import { isCount, isWhole, spareFor, type Limits } from '../../base/limits.js'
-import { readAuthor } from '../log/author.js'
+import { readAuthor, type Author } from '../log/author.js'
 import { isSame, type Change } from '../log/change.js'
 import { latest } from '../log/expire-time.js'
 import { markerKindOf } from '../log/marker-names.js'
@@ -177,18 +177,21 @@ export class SetKind implements Kind {
   }
 
   /** The elements of the set, in their order of arrival at this host. */
-  elements(name: Name): string[] {
-    return [...new Set(this.#liveAdds(name).map(({ part }) => part.slice(1)))]
+  elements(name: Name): Set<string> {
+    const elements = new Set<string>()
+    for (const { part } of liveAddsIn(name, name.cells()).sort(byArrival)) elements.add(part.slice(1))
+    return elements
   }
 
   /**
-   * The parts of old elements: those still in the set that have a cell in the older half of all
-   * cells, by arrival.
+   * The parts of old elements, oldest first: those with a live add in the older half of all cells,
+   * by arrival.
    */
-  early(name: Name): string[] {
-    const cells = name.cells().sort((a, b) => a.arrival - b.arrival)
-    const parts = new Set(cells.slice(0, cells.length >> 1).map(({ part }) => part))
-    return [...parts].filter((part) => this.standing(name, part).length > 0)
+  early(name: Name, partsMax = Infinity): string[] {
+    const cells = name.cells()
+    const middle = new Float64Array(cells.map(({ arrival }) => arrival)).sort()[cells.length >> 1] ?? 0
+    const old = liveAddsIn(name, cells).filter(({ arrival }) => arrival < middle)
+    return [...new Set(old.sort(byArrival).map(({ part }) => part))].slice(0, partsMax)
   }
 
   /** The cells at a part whose adds are live. */
@@ -215,35 +218,43 @@ export class SetKind implements Kind {
    * changes of an author.
    */
   clear(name: Name, have: (author: string) => Seq): unknown {
-    const adds = name.cells().filter(({ body }) => addedOf(body) > 0)
-    return clearOf(name, have, adds.map(({ author, body }): Seen => [author.id, addedOf(body)]))
+    const cells = name.cells()
+    const adds = cells.filter(({ body }) => addedOf(body) > 0)
+    return clearOf(cells, have, adds.map(({ author, body }): Seen => [author.id, addedOf(body)]))
   }
 
   /**
    * The body for compacting a set: a clear that removes no present element. For each author, it
    * removes only the adds before that author's oldest live add. The cells of those removed adds can
    * then be dropped. `have` is as in `clear`.
+   *
+   * Every host drops those cells in one go. So the clear ends at about the oldest `cellsMax` cells.
    */
-  sweep(name: Name, have: (author: string) => Seq): unknown {
+  sweep(name: Name, have: (author: string) => Seq, cellsMax = Infinity): Sweep {
+    const cells = name.cells()
     const oldest = new Map<string, Seq>()
-    for (const { author, body } of this.#liveAdds(name)) {
-      oldest.set(author.id, Math.min(addedOf(body), oldest.get(author.id) ?? Infinity))
+    for (const { author, body } of liveAddsIn(name, cells)) {
+      if (addedOf(body) < (oldest.get(author.id) ?? Infinity)) oldest.set(author.id, addedOf(body))
     }
-    return clearOf(name, (author) => Math.min(have(author), (oldest.get(author) ?? Infinity) - 1), [])
+    const whole = clearOf(cells, (author) => Math.min(have(author), (oldest.get(author) ?? Infinity) - 1), [])
+    const freed = cells.filter((cell) => includes(whole, cell))
+    if (freed.length <= cellsMax) return { body: whole, freed, isPartial: false }
+    const some = freed.sort(byArrival).slice(0, cellsMax)
+    const upto = reachOf([...some, ...name.cells(clearPart)])
+    const removed = new Map([...removedOf(whole)].filter(([id]) => upto.has(id)))
+    for (const [id, seq] of removed) removed.set(id, Math.min(seq, upto.get(id) ?? 0))
+    const seen = name.cells(clearPart).flatMap(({ body }) => singleAddsOf(body))
+    return { body: keep(0, removed, above(removed, seen)), freed: some, isPartial: true }
   }
 
-  /** The cells whose adds are live, in order of arrival. */
-  #liveAdds(name: Name): Change[] {
-    const cells = new Map<string, Change[]>()
-    for (const change of name.cells()) {
-      const known = cells.get(change.part)
-      if (known === undefined) cells.set(change.part, [change])
-      else known.push(change)
-    }
-    const clears = cells.get(clearPart) ?? []
-    return [...cells.values()].flatMap((same) => liveAddsOf(same, clears)).sort((a, b) => a.arrival - b.arrival)
+  /** Whether a clear would replace more than one of these cells. It takes a cell itself. */
+  isWorthWriting(clear: Change, cells: readonly Change[]): boolean {
+    return cells.filter((cell) => covers(clear, cell)).length > 1
   }
 }
+
+/** A compaction: its body, the cells that it includes, and whether another one can free more. */
+export type Sweep = { body: unknown; freed: Change[]; isPartial: boolean }
 
 /** Creates the set kind for a host. */
 export const sets = { kind: 'set', create: (bounds: Limits): SetKind => new SetKind(bounds) }
@@ -255,22 +266,39 @@ type Seen = readonly [author: string, seq: Seq]
  * The body for a clear. It covers each author's adds up to `upto`, everything that earlier clears
  * removed, and `adds`.
  */
-function clearOf(name: Name, upto: (author: string) => Seq, adds: Seen[]): unknown {
+function clearOf(cells: readonly Change[], upto: (author: string) => Seq, adds: Seen[]): unknown {
   const removed = new Map<string, Seq>()
-  for (const { author, part, body } of name.cells()) {
-    raise(removed, author.id, upto(author.id))
-    for (const [id, seq] of removedOf(body)) raise(removed, id, part === clearPart ? Math.max(seq, upto(id)) : upto(id))
-    for (const [id, seqs] of seenOf(body)) for (const seq of seqs) adds.push([id, seq])
+  let last: Author | null = null
+  for (const { author, part, body } of cells) {
+    if (author !== last) raise(removed, author.id, upto(author.id))
+    last = author
+    if (!(body instanceof Removal)) continue
+    for (const [id, seq] of body.removed) raise(removed, id, part === clearPart ? Math.max(seq, upto(id)) : upto(id))
+    for (const add of singleAddsOf(body)) adds.push(add)
   }
   return keep(0, removed, above(removed, adds))
 }
 
+/** By author, the seq up to which a clear must remove adds to replace these cells. */
+function reachOf(cells: readonly Change[]): Upto {
+  const upto = new Map<string, Seq>()
+  for (const cell of cells) {
+    if (cell.part !== clearPart) raise(upto, cell.author.id, supersededUpto(cell))
+    for (const [id, seq] of removedOf(cell.body)) raise(upto, id, seq)
+  }
+  return upto
+}
+
+/** The adds that a clear removes one by one. */
+function singleAddsOf(kept: unknown): Seen[] {
+  return [...seenOf(kept)].flatMap(([id, seqs]) => seqs.map((seq): Seen => [id, seq]))
+}
+
 /** The seqs of the adds above `removed`, by author, ascending and without duplicates. */
 function above(removed: Upto, adds: readonly Seen[]): Map<string, Seq[]> {
-  const seen = new Map<string, Seq[]>()
-  for (const [id, seq] of adds) if (seq > (removed.get(id) ?? 0)) seen.set(id, [...(seen.get(id) ?? []), seq])
-  for (const [id, seqs] of seen) seen.set(id, [...new Set(seqs)].sort((a, b) => a - b))
-  return seen
+  const seen = new Map<string, Set<Seq>>()
+  for (const [id, seq] of adds) if (seq > (removed.get(id) ?? 0)) seen.set(id, (seen.get(id) ?? new Set<Seq>()).add(seq))
+  return new Map([...seen].map(([id, seqs]) => [id, [...seqs].sort((a, b) => a - b)]))
 }
 
 /** The seq of the add in a body; 0 if it has no add. Another author may have removed that add. */
@@ -295,6 +323,23 @@ function liveAddsOf(cells: readonly Change[], clears: readonly Change[]): Change
   const adds = cells.filter(({ body }) => addedOf(body) > 0)
   const removers = adds.length === 0 ? [] : [...cells, ...clears].filter(({ body }) => body instanceof Removal)
   return adds.filter(({ author, body }) => !removers.some((by) => removes(by.body, author.id, addedOf(body))))
+}
+
+/** Filters the cells of a whole set to those whose adds are live. */
+function liveAddsIn(name: Name, cells: readonly Change[]): Change[] {
+  const clears = name.cells(clearPart)
+  const contested = new Set<string>()
+  for (const { part, body } of cells) if (body instanceof Removal) contested.add(part)
+  return cells.filter(({ author, part, body }) => {
+    const added = addedOf(body)
+    if (added === 0) return false
+    const removers = contested.size > 0 && contested.has(part) ? [...name.cells(part), ...clears] : clears
+    return !removers.some((by) => removes(by.body, author.id, added))
+  })
+}
+
+function byArrival(a: Change, b: Change): number {
+  return a.arrival - b.arrival
 }
 
 /** Whether a body removes an author's add at `seq`. */
@@ -324,18 +369,20 @@ function supersededUpto({ body, seq }: Change): Seq {
  * cell superseded. It must also include the cell's removals, and must not expire earlier.
  */
 function covers(clear: Change, cell: Change): boolean {
-  if (isSame(clear, cell) || !lastsUntil(clear, cell.expire) || !includes(clear, cell)) return false
+  if (!includes(clear.body, cell) || isSame(clear, cell) || !lastsUntil(clear, cell.expire)) return false
   // Between two equal clears, the author's id decides, so that all hosts keep the same one.
-  if (cell.part !== clearPart || !includes(cell, clear) || !lastsUntil(cell, clear.expire)) return true
+  if (cell.part !== clearPart || !includes(cell.body, clear) || !lastsUntil(cell, clear.expire)) return true
   return byBytes(clear.author.id, cell.author.id) > 0
 }
 
-function includes(clear: Change, cell: Change): boolean {
+/** Whether the body of a clear removes all that a cell adds, overwrote and removes. */
+function includes(clear: unknown, cell: Change): boolean {
   const { part, body } = cell
-  const upto = removedOf(clear.body)
+  const upto = removedOf(clear)
   if (part !== clearPart && (upto.get(cell.author.id) ?? 0) < supersededUpto(cell)) return false
+  if (typeof body === 'number') return true
   for (const [id, removed] of removedOf(body)) if ((upto.get(id) ?? 0) < removed) return false
-  for (const [id, seqs] of seenOf(body)) if (!seqs.every((one) => removes(clear.body, id, one))) return false
+  for (const [id, seqs] of seenOf(body)) if (!seqs.every((one) => removes(clear, id, one))) return false
   return true
 }
 

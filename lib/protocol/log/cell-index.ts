@@ -36,10 +36,6 @@ export class CellIndex {
     else this.#parts.delete(part)
   }
 
-  isShared(part: string): boolean {
-    return typeof this.#parts.get(part) === 'object'
-  }
-
   /** The cells at the first `partsMax` parts. */
   some(partsMax: number): Cell[] {
     const parts: string[] = []

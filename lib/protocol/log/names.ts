@@ -152,11 +152,6 @@ export class Name {
     return (this.index?.some(max) ?? this.cells()).slice(0, max)
   }
 
-  /** False only if at most one author has a cell at `part`. It is cheaper than `cells(part)`. */
-  isShared(part: string): boolean {
-    return this.index?.isShared(part) ?? true
-  }
-
   /** The parts that have cells. A part may be repeated. */
   parts(): Iterable<string> {
     return this.index?.parts() ?? this.cells().map(({ part }) => part)

@@ -62,10 +62,6 @@ class IdentityView implements Readable {
     return this.cells().slice(0, max)
   }
 
-  isShared(): boolean {
-    return true
-  }
-
   parts(): string[] {
     return this.cells().map(({ part }) => part)
   }

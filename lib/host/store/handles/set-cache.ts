@@ -13,6 +13,9 @@ const none: ReadonlySet<string> = new Set()
 /** Even a small set may have this many cells of removed elements before it is compacted. */
 const removedMin = 32
 
+/** One step of a compaction drops or renews about this many cells. */
+const stepCells = 2_048
+
 export class Members {
   /** The elements of each set, by the id of its name. */
   readonly #known = new Map<number, Set<string>>()
@@ -22,6 +25,9 @@ export class Members {
    */
   readonly #sweepsAt = new Map<number, number>()
 
+  /** The body of the latest compaction. It removes no element, so the cache stays valid. */
+  #compaction: unknown
+
   constructor(private readonly kind: SetKind) {}
 
   /** The elements of a set. The caller must not modify the result. */
@@ -29,7 +35,7 @@ export class Members {
     if (name === undefined) return none
     const known = this.#known.get(name.id)
     if (known !== undefined) return known
-    const elements = new Set(this.kind.elements(name))
+    const elements = this.kind.elements(name)
     // The view of one identity has the id 0.
     if (name.id > 0) this.#known.set(name.id, elements)
     return elements
@@ -43,17 +49,29 @@ export class Members {
     return this.#sweepsAt.get(name.id) ?? this.of(name).size + removedMin
   }
 
+  /** The most cells for the next step of a compaction. A set that is nearly full cannot wait. */
+  stepFor({ size }: Name, elementsMax: number): number {
+    return elementsMax - size < stepCells ? Infinity : stepCells
+  }
+
+  /** Announces the body of a compaction that is about to be written. */
+  expect(body: unknown): void {
+    this.#compaction = body
+  }
+
   /**
    * Sets the next threshold after a compaction that left `spare` cells. Once these take half of
-   * `elementsMax`, `Elements` compacts more aggressively.
+   * `elementsMax`, `Elements` compacts more aggressively. An unfinished compaction goes on soon.
    */
-  swept({ id, size }: Name, spare: number, elementsMax: number): void {
+  swept({ id, size }: Name, spare: number, elementsMax: number, isUnfinished: boolean): void {
+    if (isUnfinished) return void this.#sweepsAt.set(id, spare + Math.min(stepCells >> 2, (elementsMax - size) >> 5))
     const next = spare + Math.max(removedMin, size >> 4, Math.min(size, (elementsMax - size) >> 1))
     this.#sweepsAt.set(id, 2 * spare < elementsMax ? Math.min(next, elementsMax >> 1) : next)
   }
 
   /** Updates the cache after a change was stored. */
-  take({ name, part }: Change): void {
+  take({ name, part, body }: Change): void {
+    if (part === clearPart && body === this.#compaction) return
     if (part === clearPart) this.#known.delete(name.id)
     const elements = this.#known.get(name.id)
     if (elements === undefined) return

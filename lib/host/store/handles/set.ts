@@ -131,21 +131,34 @@ export class Elements extends Handle<SetKind, string[]> {
    * That seq must stay below the author's oldest add that is still in the set. So one old element
    * can prevent compaction. If spare cells take half of `elementsMax`, the old elements are first
    * added again, with new seqs. A concurrent removal of such an element then has no effect.
+   *
+   * A large set is compacted in steps, each in another `delete`. They are not left to a timer,
+   * because a caller that never pauses would fill the set.
    */
   private sweep(name: Name): void {
     const { members, store: { replica, trial } } = this
     const { elementsMax } = replica.limits
     const spare = (): number => name.size - this.size
     if (trial !== undefined || spare() < members.sweepAt(name)) return
-    const [ours, have] = [this.ours() ?? name, haveIn(replica.log)]
-    if (2 * spare() >= elementsMax) {
-      for (const part of this.kind.early(ours)) this.attempt(part, this.kind.add(this.removal(ours, part), replica.nextSeq))
-    }
-    const body = this.kind.sweep(ours, (author) => (this.believesVector || author === replica.own.id ? have(author) : 0))
-    const change = planned(replica.own, ours, clearPart, ours.expiry?.expire ?? null, body)
-    // The compaction takes a cell too, so it must free at least two.
-    if (this.kind.superseded(change).length > 1) this.attempt(clearPart, body)
-    members.swept(name, spare(), elementsMax)
+    const ours = this.ours() ?? name
+    const cellsMax = members.stepFor(name, elementsMax)
+    const early = 2 * spare() >= elementsMax ? this.kind.early(ours, cellsMax) : []
+    for (const part of early) this.attempt(part, this.kind.add(this.removal(ours, part), replica.nextSeq))
+    const isUnfinished = early.length === cellsMax || this.dropSpare(ours, cellsMax)
+    members.swept(name, spare(), elementsMax, isUnfinished)
+  }
+
+  /** Writes the change that replaces about `cellsMax` spare cells. Returns whether more are left. */
+  private dropSpare(name: Name, cellsMax: number): boolean {
+    const { replica } = this.store
+    const have = haveIn(replica.log)
+    const upto = (author: string): Seq => (this.believesVector || author === replica.own.id ? have(author) : 0)
+    const { body, freed, isPartial } = this.kind.sweep(name, upto, cellsMax)
+    const change = planned(replica.own, name, clearPart, name.expiry?.expire ?? null, body)
+    if (!this.kind.isWorthWriting(change, freed)) return false
+    this.members.expect(body)
+    this.attempt(clearPart, body)
+    return isPartial
   }
 
   /** Writes a change for compaction, and ignores a refusal. */
