@@ -52,3 +52,17 @@ test('rejects one job, and goes on with the others, when its work throws', async
   while (time.turn());
   t.deepEqual((await results).map(({ status }) => status), ['rejected', 'fulfilled'])
 })
+
+test('lets callbacks go on in turn when their work has used up the slice', (t) => {
+  const [time, log] = [turns(), [] as string[]]
+  const slicer = new Slicer(time)
+  const work = (name: string, left: number): void => {
+    log.push(name)
+    if (left > 1) slicer.spend(sliceSteps / 2, () => work(name, left - 1))
+  }
+  work('a', 4)
+  work('b', 3)
+  while (log.push('|') && time.turn());
+  t.equal(log.join('').replace(/\|+$/, ''), 'aab|ab|ab')
+  t.end()
+})

@@ -708,3 +708,27 @@ test('overwrites the same register normally after a clock that was two hours ahe
   setRight(t, 'x')
   t.end()
 })
+
+test('returns a copy from write that equals a later read', (t) => {
+  const register = storeAt(new Clock(), 'a').register('x')
+  const value = JSON.parse('{"list":[-0,{"__proto__":{"a":1}}]}') as { list: Json[] }
+  const written = register.write(value).value
+  value.list.push(1)
+  t.ok(isDeepStrictEqual(written, register.value))
+  register.on('change', () => {
+    if (register.value === 'first') register.write('by the listener')
+  })
+  t.deepEqual(register.write('first').value, register.value)
+  t.end()
+})
+
+test('counts one byte for each character of a value, and two if one is beyond Latin-1', (t) => {
+  const bytesOf = (value: string): number => {
+    const store = storeAt(new Clock(), 'a')
+    store.register('x').write(value)
+    return store.statistics().bytes
+  }
+  t.equal(bytesOf('é'.repeat(1_001)) - bytesOf('é'), 1_000)
+  t.equal(bytesOf('語'.repeat(1_001)) - bytesOf('語'), 2_000)
+  t.end()
+})

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'tape'
 import { bigint, createStore, link, type Numbers, type Store, type StoreOptions } from '../../../index.js'
+import { expiringRegister } from '../../../lib/host/store/handles/index.js'
 import { openJournal, type JournalOptions } from '../../../lib/journal/index.js'
 import { createNode } from '../../../lib/node/index.js'
 import { Chance } from '../../../lib/sim/chance.js'
@@ -124,6 +125,26 @@ test('keeps counters whose number kind is no longer configured, and refuses to s
   await new Promise((resolve) => journal.close(resolve))
   const again = await started(path, { numbers: [money] })
   t.equal(again.counter('x', money).value, 5n)
+  await again.close()
+})
+
+test('restores register values that look like the end of an entry, and checks their depth', async (t) => {
+  const [path, kinds] = [folder(), [expiringRegister]]
+  const values = [null, 0, '', '"],[', '\\', '\\"]', 'é😀\ud800\n', [], [[[']']]], { 'a,]': { '}': [1, 2] } }, 'x'.repeat(900)]
+  const store = await started(path, { kinds })
+  for (const [i, value] of [...values, 'cleared'].entries()) {
+    store.register(`${i}`).write(value, i % 2 === 0 ? {} : { expire: Date.now() + 600_000 })
+    store.use(expiringRegister, `${i}`).write(value, { ttlMs: 600_000 })
+  }
+  const handlesOf = (of: Store, i: number) => [of.register(`${i}`), of.use(expiringRegister, `${i}`)]
+  for (const handle of handlesOf(store, values.length)) handle.clear()
+  await store.close()
+  const journal = await openJournal(path)
+  t.equal(thrown(() => createStore({ host: 'alpha', journal, kinds, limits: { depthMax: 3 } })), 'ERR_JOURNAL')
+  await new Promise((resolve) => journal.close(resolve))
+  const again = await started(path, { kinds, limits: { depthMax: 4 } })
+  for (const [i, value] of [...values, undefined].entries())
+    t.deepEqual(handlesOf(again, i).map((one) => one.value), [value, value])
   await again.close()
 })
 
