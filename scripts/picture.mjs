@@ -46,8 +46,8 @@ try {
   const url = await opened()
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu'] })
   try {
-    const page = await browser.newPage({ viewport: { width: 1200, height: 860 }, colorScheme: 'light' })
-    await page.goto(url)
+    const page = await browser.newPage({ viewport: { width: 1200, height: 900 }, colorScheme: 'light' })
+    await page.goto(`${url}/#prefix=longest/`)
     await page.waitForSelector('.flag.coherent')
     await page.waitForTimeout(20_000)
     await page.getByRole('button', { name: 'cut γ–δ' }).click()

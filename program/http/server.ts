@@ -12,6 +12,7 @@ import { connectionsMax, idleMs, lastAnswersMs, requestMs } from '../common/limi
 import { kindPaths } from '../common/kinds.js'
 import { shownJson } from '../common/text.js'
 import { answerTo, isForeseen, Refusal, unlessAborted, type Answer, type Request, type Route } from './answer.js'
+import { table } from './api/table.js'
 import { readBody } from './body.js'
 import { Connections, type Begun } from './connections.js'
 import { askedOf, logFault } from './fault.js'
@@ -237,7 +238,7 @@ function closeIfAbandoned(response: ServerResponse, signal: AbortSignal): void {
 const named = [...kindPaths, 'explain']
 
 /** All first path segments, for suggestions. */
-const pages = [...named, 'names', 'peers', 'stats', 'health', 'alive', 'ready', 'metrics', 'events', 'bus', 'batch']
+const pages = Object.keys(table).map((path) => path.split('/')[1] ?? '')
 
 /** Returns the 404 message for a path. */
 function missing(path: readonly string[]): string {

@@ -42,7 +42,7 @@ export const until: Schema = {
 export function answerOf(required: Fields, optional: Fields = {}): Schema {
   return objectOf(
     { ...required, coherent: truth('Whether the host has heard from every expected host.') },
-    { doubts: arrayOf(ref('Doubt')), ...optional }
+    { doubts: arrayOf(ref('Doubt')), warning: text('A field in the query was ignored.'), ...optional }
   )
 }
 

@@ -11,8 +11,9 @@ import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import type { KindPath } from '../../common/kinds.js'
 import { fields, nameIn, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
+import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { deleteOne } from './deletion.js'
-import { Note, noteFields, writeOnce, type Repeated } from './once.js'
+import { Note, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
 import { unwrittenIn } from '../query-fields.js'
 import { expiryOf, reading } from './reading.js'
@@ -36,15 +37,20 @@ export function named(path: KindPath, answer: (name: string, request: Request) =
 }
 
 async function counter(store: Store, name: string, request: Request): Promise<Answer> {
-  const numbers = new Query(request.query, ['name', 'numbers']).one('numbers', ['integer', 'bigint'])
+  const numbers = new Query(request.query, parametersOf('/counters/{name}')).one('numbers', ['integer', 'bigint'])
   const big = numbers === 'bigint' ? store.counter(name, bigint) : null
   const small = store.counter(name)
   if (request.method === 'DELETE') {
-    return deleteOne(store, { kind: big === null ? 'counter' : 'counter:bigint', name }, request, ['name', 'numbers'])
+    return deleteOne(
+      store,
+      { kind: big === null ? 'counter' : 'counter:bigint', name },
+      request,
+      parametersOf('/counters/{name}', 'delete')
+    )
   }
   let repeated: Repeated = {}
   if (writing(request, ['DELETE'])) {
-    const given = await fields(request, ['increment', 'decrement', 'expire', ...noteFields])
+    const given = await fields(request, bodyFieldsOf('/counters/{name}'))
     if (given.has('increment') === given.has('decrement')) throw new Refusal(400, 'give either increment or decrement.')
     const up = given.has('increment')
     const by = given.get(up ? 'increment' : 'decrement')
@@ -62,9 +68,10 @@ async function counter(store: Store, name: string, request: Request): Promise<An
 
 async function register(store: Store, name: string, request: Request): Promise<Answer> {
   const register = store.register(name)
-  if (request.method === 'DELETE') return deleteOne(store, { kind: 'register', name }, request, ['name'])
+  if (request.method === 'DELETE')
+    return deleteOne(store, { kind: 'register', name }, request, parametersOf('/registers/{name}', 'delete'))
   if (writing(request, ['DELETE'])) {
-    const given = await fields(request, ['value', 'clear', 'expire'])
+    const given = await fields(request, bodyFieldsOf('/registers/{name}'))
     if (given.has('value') === given.has('clear')) throw new Refusal(400, 'give either value or clear.')
     if (given.has('clear') && given.get('clear') !== true) {
       throw new Refusal(400, 'clear is true, or left out; nothing was changed.')
@@ -78,10 +85,10 @@ async function register(store: Store, name: string, request: Request): Promise<A
 
 async function set(store: Store, name: string, request: Request): Promise<Answer> {
   const set = store.set(name)
-  if (request.method === 'DELETE') return deleteOne(store, { kind: 'set', name }, request, ['name'])
-  const query = new Query(request.query, ['name', 'has'])
+  if (request.method === 'DELETE') return deleteOne(store, { kind: 'set', name }, request, parametersOf('/sets/{name}', 'delete'))
+  const query = new Query(request.query, parametersOf('/sets/{name}'))
   if (writing(request, ['DELETE'])) {
-    const given = await fields(request, ['add', 'delete', 'clear', 'expire'])
+    const given = await fields(request, bodyFieldsOf('/sets/{name}'))
     const [removed, added] = [listOf(given.get('delete')), listOf(given.get('add'))]
     const options = ending(given)
     const clear = given.get('clear') ?? false
