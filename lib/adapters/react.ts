@@ -51,9 +51,10 @@ export function useValue<T>(handle: Subscribable<T> | null | undefined, serverVa
   return value
 }
 
-/** Compares arrays and plain objects by content and order, and all else by identity. */
+/** Compares arrays, Maps and plain objects by content and order, and all else by identity. */
 function isEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true
+  if (a instanceof Map && b instanceof Map) return isEqual([...a], [...b])
   if (!isPlain(a) || !isPlain(b) || Array.isArray(a) !== Array.isArray(b)) return false
   const [keys, others] = [Object.keys(a), Object.keys(b)]
   return keys.length === others.length && keys.every((key, i) => key === others[i] && isEqual(a[key], b[key]))

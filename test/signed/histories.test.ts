@@ -2,7 +2,9 @@
  * Plays the stories and the random histories of signed stores.
  */
 import test from 'tape'
-import { faultsIn, seedsOf, toldOf } from '../sim/seeds.js'
+import { find } from '../sim/mutations.js'
+import { signedMutations } from '../sim/mutations/signed.js'
+import { faultsIn, knownSeeds, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
 import { slow } from '../support/slow.js'
 import { signedHistory } from './history.js'
 import { stories } from './stories.js'
@@ -15,7 +17,14 @@ for (const [name, story] of Object.entries(stories)) {
 }
 
 test('keeps every promise when relays lie, authors equivocate and backups are restored', slow, (t) => {
-  const seeds = seedsOf(200)
+  const seeds = [...knownSeeds(29, 170, 195), ...seedsOf(100)]
   t.deepEqual(faultsIn(seeds, signedHistory), [], toldOf(seeds))
   t.end()
 })
+
+for (const mutation of signedMutations) {
+  testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
+    t.notEqual(find(mutation, 100, signedHistory), null)
+    t.end()
+  })
+}

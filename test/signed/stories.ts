@@ -237,6 +237,15 @@ export const stories = {
     same([phone, laptop].map((host) => host.set('s').values()), [['hidden'], ['hidden']])
   },
 
+  'shows no older value when the newer one would expire first'(clock = new Clock()): void {
+    const [old, a] = [hostOf(clock, ann), hostOf(clock, ann)]
+    old.register('x').write('old', { expire: a.now() + 5_000 })
+    meet(clock, old, a)
+    a.register('x').write('new', { expire: a.now() + 1_000 })
+    clock.run(2_000)
+    same(a.register('x').value, 'new')
+  },
+
   'finds a hidden change when the relay hands out old values slowly'(clock = new Clock()): void {
     const [a, b] = [hostOf(clock, ann, quick), hostOf(clock, bob, quick)]
     const old = Array.from({ length: 12 }, () => (a.counter('hot').increment(), record(clock, a)))

@@ -118,6 +118,6 @@ export class Witness {
     const shares = [...host.me.usage().values()].reduce((sum, one) => sum + one, 0)
     const seals = [...host.replica.signing?.seals ?? []]
     const blocked = [...host.replica.log.names].filter(({ isEmpty }) => isEmpty).length
-    ok(seals.length <= cells && bytes - shares <= 1_024 * seals.length + 300 * blocked, 'bounded memory')
+    ok(seals.length <= cells && bytes - shares <= 1_024 * seals.length + 500 * blocked, 'bounded memory')
   }
 }

@@ -29,6 +29,20 @@ import { Timelines } from '../../lib/protocol/replica/timelines.js'
 import { UnconfirmedWrites } from '../../lib/protocol/replica/unconfirmed-writes.js'
 import { TimelineExchange } from '../../lib/protocol/sync/timeline-exchange.js'
 import { ExportedTimelines, ImportedTimelines } from '../../lib/host/store/export-timelines.js'
+import { Admission } from '../../lib/protocol/signed/admission.js'
+import { CellExpiry } from '../../lib/protocol/signed/cell-expiry.js'
+import { Check } from '../../lib/protocol/signed/check.js'
+import { Digests } from '../../lib/protocol/signed/digests.js'
+import { FollowExchange } from '../../lib/protocol/signed/follows.js'
+import { HostProof } from '../../lib/protocol/signed/host-proof.js'
+import { SealJournal } from '../../lib/protocol/signed/seal-journal.js'
+import { Seals } from '../../lib/protocol/signed/seals.js'
+import { Shares } from '../../lib/protocol/signed/shares.js'
+import { SignedNames } from '../../lib/protocol/signed/signed-names.js'
+import { SignedSession } from '../../lib/protocol/signed/signed-session.js'
+import { Signing } from '../../lib/protocol/signed/signing.js'
+import { Verifier } from '../../lib/protocol/signed/verification.js'
+import { Elements } from '../../lib/host/store/handles/set.js'
 import { Permit } from '../../lib/protocol/sync/access.js'
 import { AckSender } from '../../lib/protocol/sync/ack-sender.js'
 import { Backlog } from '../../lib/protocol/sync/backlog.js'
@@ -291,6 +305,37 @@ export const spots = {
   'what follows when a link to a member is lost': method(MemberList, (it) => it.loseLink),
   'which absent member is dialled': method(Neighbours, (it) => it['search']),
   'whether the mesh may dial an address': method(DialPolicy, (it) => it.allows),
+
+  // Signed stores
+  'how a message is verified': method(Verifier, (it) => it.verify),
+  'which seal spares a verification': method(Seals, (it) => it.covering),
+  'which seal a received change gets': method(Seals, (it) => it.take),
+  'which seal an own change gets': method(Seals, (it) => it.of),
+  'when a seal is given up': method(Seals, (it) => it.release),
+  'how a signed store accepts a change': method(Admission, (it) => it.learn),
+  'which rule a signed change breaks': method(Admission, (it) => it['brokenRule']),
+  'which of two signed changes wins a seq': method(Admission, (it) => it.wins),
+  'what follows from an unknown change of this life': method(Admission, (it) => it.answerForged),
+  'whether a signed store follows an author': method(Signing, (it) => it.wants),
+  'what a block drops': method(Signing, (it) => it['dropAll']),
+  'what follows when the journal of a signed store fails': method(Signing, (it) => it['unsealOwn']),
+  'what follows when a signed change is stored': method(Signing, (it) => it.stored),
+  'which cells a signed change supersedes': method(Signing, (it) => it.superseded),
+  'which cells a signed host may remove': method(SignedNames, (it) => it.ours),
+  'when a signed write expires': method(SignedNames, (it) => it.expiryOf),
+  'how a cell gets its deadline': method(CellExpiry, (it) => it.put),
+  'whether a change fits its share': method(Shares, (it) => it.exceeded),
+  'how much a change frees of its share': method(Shares, (it) => it['freedBy']),
+  'what follows when a peer follows an author': method(FollowExchange, (it) => it['serve']),
+  'how the check asks for an author': method(Check, (it) => it['ask']),
+  'which cells a digest covers': method(Digests, (it) => it['cellsOf']),
+  'what a digest hashes': method(Digests, (it) => it['textOf']),
+  'whether the proof of a signed host counts': method(HostProof, (it) => it.accepts),
+  'how a restored cell gets its seal': method(SealJournal, (it) => it['restoreSeal']),
+  'whether a refusal is a doubt in a signed store': method(SignedSession, (it) => it.isDoubt),
+  'whether a peer can confirm the journal': method(Session, (it) => it['isConfirming']),
+  'whether a change is sent on request': method(Backlog, (it) => it['canResend']),
+  'whether a compaction believes the vector': getter(Elements, (it) => it['believesVector']),
 
   // Dialling
   'how a link is created': method(Dial, (it) => it['createLink']),

@@ -40,7 +40,7 @@ export class Admission implements Repairs {
     const old = replica.log.names.find(kind.kind, text)?.find(author, part)
     if ((old?.seq ?? 0) < seq && this.isCrowded(given)) return 'share'
     // Acceptance itself handles the changes above the confirmed ones.
-    if (isOwn && seq <= replica.reportableUpto(author) && this.wins(kind, old, given)) replica.beginNewLife()
+    if (isOwn && seq <= replica.reportableUpto(author) && this.wins(kind, old, given)) this.answerForged()
     const repairs = isOwn || old?.seq === seq || author.held.covers(seq) ? this : null
     // Nobody has signed the sender's timeline, or the expiry that it knows.
     const change = { ...given, known: expire, timeline: null, repairs }
@@ -61,6 +61,8 @@ export class Admission implements Repairs {
    */
   answerForged(): boolean {
     this.replica.beginNewLife()
+    // What peers have said about the previous life was true.
+    this.replica.sessions.confirmed()
     return true
   }
 

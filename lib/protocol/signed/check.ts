@@ -107,7 +107,7 @@ export class Check {
     // A digest would put the unconfirmed writes into a seal, which peers get with older changes.
     if (author === unconfirmed?.author) return false
     const compared = this.#comparedOf(author)
-    const isQuiet = this.isQuiet(author, compared.top) && !sender.backlog.heldBack.has(author)
+    const isQuiet = author.held.seen === compared.top && !sender.backlog.heldBack.has(author)
     compared.top = author.held.seen
     const digest = isQuiet ? this.digests.of(author) : null
     const isEqual = (compared.theirs ?? digest) === digest
@@ -120,10 +120,6 @@ export class Check {
     if (isEqual || !receives) return true
     if (compared.rounds >= differingRounds && now >= compared.askAt) this.ask(author, compared, now)
     return false
-  }
-
-  private isQuiet(author: Author, top: Seq): boolean {
-    return author.held.seen === top
   }
 
   /** The wait doubles, because an author can make digests differ for as long as it likes. */

@@ -1,0 +1,145 @@
+/**
+ * Tests each bound on what a peer can make a signed store verify or keep, at it and one above.
+ */
+import test from 'tape'
+import { Clock } from '../support/clock.js'
+import { thrown } from '../support/thrown.js'
+import { ann, bob, carl, eve, give, Hand, hostOf, link, record, refusalsOf, seal, type Row, type Sealed } from './hosts.js'
+
+const evil = `${eve.id}/e~1`
+const times = <Item>(count: number, make: (i: number) => Item): Item[] => Array.from({ length: count }, (_, i) => make(i))
+const rowOf = (i: number): Row => ({ seq: i + 1, name: `n${String(i).padStart(4, '0')}`, body: 1 })
+const one = (i: number, author = evil): Sealed => seal(eve, author, 'counter', [rowOf(i)])
+const shorts = (count: number): string[] => times(count, (i) => String(i).padStart(16, 'A'))
+
+/** The bytes of a cell of `rowOf`. */
+const cellBytes = 410
+
+/** Gives messages to a new host. Returns how many cells it keeps, and what it refuses. */
+function outcomeOf(messages: Sealed[], limits = {}): [number, Record<string, number>] {
+  const clock = new Clock()
+  const host = hostOf(clock, bob, { limits })
+  const refused = refusalsOf(host)
+  give(clock, host, messages)
+  return [host.statistics().cells, refused]
+}
+
+/** The bye with which a new host answers a peer's doing. */
+function byeAfter(act: (hand: Hand) => void, limits = {}): string | null {
+  const clock = new Clock()
+  const hand = new Hand(clock, hostOf(clock, bob, { limits }), eve, { follow: { follow: [], unfollow: [], all: false } })
+  act(hand)
+  return hand.bye
+}
+
+test('refuses a seal when it has more than 32 hashes', (t) => {
+  t.deepEqual(outcomeOf([seal(eve, evil, 'counter', times(32, rowOf))]), [32, {}])
+  t.deepEqual(outcomeOf([seal(eve, evil, 'counter', [rowOf(0)], { more: 'A'.repeat(32 * 22) })]), [0, { signature: 1 }])
+  t.end()
+})
+
+test('ends the session when a frame has more than 256 seals', (t) => {
+  const message = one(0)
+  t.deepEqual([256, 257].map((count) => byeAfter((hand) => hand.send(...times(count, () => message)))), [null, 'size'])
+  t.end()
+})
+
+test('forwards within the bounds when an author signs each change alone, or under one seq', (t) => {
+  const clock = new Clock()
+  const limits = { batchBytes: 1 << 20, frameBytesMax: 1 << 23, batchMessages: 4_096 }
+  const [a, b] = [hostOf(clock, ann, { limits }), hostOf(clock, bob)]
+  give(
+    clock,
+    a,
+    times(10, (seq) => {
+      const rows = times(32, (i) => ({ ...rowOf(32 * seq + i), seq: seq + 1 }))
+      const { z } = seal(eve, evil, 'counter', rows)
+      return rows.map((row) => ({ ...seal(eve, evil, 'counter', [row]), z }))
+    }).flat()
+  )
+  link(a, b)
+  clock.run(100)
+  t.deepEqual([b.statistics().cells, b.peers().length], [320, 1])
+  t.end()
+})
+
+test('refuses a change when its author has 64 cells under that seq', (t) => {
+  t.deepEqual(outcomeOf(times(65, (i) => seal(eve, evil, 'counter', [{ ...rowOf(i), seq: 1 }]))), [64, { share: 1 }])
+  t.end()
+})
+
+test('refuses a change when the lives of its identity fill authorBytesMax or livesMax', (t) => {
+  const messages = [...times(4, (i) => one(i, `${eve.id}/d${i}~1`)), seal(ann, `${ann.id}/a~1`, 'counter', [rowOf(0)])]
+  t.deepEqual(outcomeOf(messages, { authorBytesMax: 4 * cellBytes, livesMax: 4 }), [5, {}])
+  t.deepEqual(outcomeOf(messages, { authorBytesMax: 4 * cellBytes - 1 }), [4, { share: 1 }])
+  t.deepEqual(outcomeOf(messages, { livesMax: 3 }), [4, { authors: 1 }])
+  t.end()
+})
+
+test('throws ERR_FULL at three quarters of the share, and still removes', (t) => {
+  const a = hostOf(new Clock(), ann, { limits: { authorBytesMax: 8 * cellBytes } })
+  const codes = times(7, (i) => thrown(() => a.counter(rowOf(i).name).increment()))
+  t.deepEqual(codes, [...times(6, () => null), 'ERR_FULL'])
+  t.ok(a.delete({ kind: 'counter', name: 'n0000' }))
+  t.equal(thrown(() => a.delete({ kind: 'counter', name: 'n0001' })), 'ERR_FULL')
+  t.end()
+})
+
+test('still writes when other identities have filled cellsMax, bytesMax or a set', (t) => {
+  for (const limits of [{ cellsMax: 2 }, { bytesMax: 2 * cellBytes + 600 }]) {
+    const clock = new Clock()
+    const b = hostOf(clock, bob, { limits: { ...limits, elementsMax: 1 } })
+    const refused = refusalsOf(b)
+    give(clock, b, times(3, (i) => seal(eve, evil, 'set', [{ seq: i + 1, name: 's', part: `=${i}`, body: [i + 1, {}] }])))
+    b.set('s').add('own')
+    t.deepEqual([b.set('s').values(), refused], [['0', '1', 'own'], { room: 1 }])
+  }
+  t.end()
+})
+
+test('ends the session when the peer follows more than followsMax', (t) => {
+  const follow = (count: number) => (hand: Hand) => hand.tell({ follow: shorts(count), unfollow: [], all: false })
+  t.deepEqual([50_000, 50_001].map((count) => byeAfter(follow(count))), [null, 'size'])
+  t.ok(JSON.stringify({ follow: shorts(50_000), unfollow: [], all: false }).length < 1 << 20, 'they fit a frame')
+  t.equal(byeAfter((hand) => hand.tell(times(2, () => ({ follow: [], unfollow: [], all: false })))), 'size')
+  t.equal(byeAfter((hand) => hand.tell({ follow: [ann.id], unfollow: [], all: false })), 'frame')
+  t.end()
+})
+
+test('throws ERR_FULL when this host would follow more than followsMax', (t) => {
+  const limits = { followsMax: 2 }
+  const { me } = hostOf(new Clock(), ann, { follow: [], limits })
+  t.deepEqual([bob, carl].map(({ id }) => thrown(() => me.follow(id))), [null, 'ERR_FULL'])
+  t.equal(thrown(() => hostOf(new Clock(), ann, { follow: [bob, carl], limits })), 'ERR_FULL')
+  t.end()
+})
+
+test('ends the session when a message has more than 256 digests', (t) => {
+  const state = (count: number) => (hand: Hand) =>
+    hand.tell({ digests: Object.fromEntries(shorts(count).map((id) => [id, 'A'.repeat(22)])) })
+  t.deepEqual([256, 257].map((count) => byeAfter(state(count))), [null, 'frame'])
+  t.end()
+})
+
+test('reads a peer more slowly when its signatures store nothing', (t) => {
+  const waits = [times(9, (i) => one(i)), times(9, (i) => ({ ...one(i), c: [2] })), times(11, (i) => ({ ...one(i), c: [2] }))]
+    .map((messages) => {
+      const clock = new Clock()
+      const b = hostOf(clock, bob, { limits: { changesBurstMax: 10_000, changesPerSecondMax: 1_000 } })
+      new Hand(clock, b, eve).send(...messages).send(one(20))
+      return b.counter('n0020').value === 0
+    })
+  t.deepEqual(waits, [false, false, true])
+  t.end()
+})
+
+test('believes claims about others when one identity has more than refusalsMax refusals', (t) => {
+  const clock = new Clock()
+  const [a, b] = [hostOf(clock, ann), hostOf(clock, bob, { limits: { refusalsMax: 2 } })]
+  for (let i = 0; i < 3; i += 1) a.counter('n').increment()
+  const forged = times(9, (i) => ({ ...one(i, `${eve.id}/d${i}~1`), c: [2] }))
+  const hand = new Hand(clock, b, carl).send(...forged, ...record(clock, a)).claim({ [a.replica.own.id]: 3 })
+  clock.run(200)
+  t.ok(hand.heard.flat().some((message) => 'a' in message && Object.values(message.a).includes(3)))
+  t.end()
+})

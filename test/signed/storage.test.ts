@@ -1,0 +1,147 @@
+/**
+ * Tests that journals, exports and imports keep the seals, and signed nodes on real sockets.
+ */
+import test, { type Test } from 'tape'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
+import { WebSocket } from 'ws'
+import { createClient } from '../../lib/client/index.js'
+import type { Store } from '../../index.js'
+import { createNode, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
+import { signed } from '../../lib/signed/index.js'
+import { Clock } from '../support/clock.js'
+import { listening, loopback } from '../support/nodes.js'
+import { codeOf } from '../support/thrown.js'
+import { ann, bob, carl, give, hostOf, Machine, meet, net, record, refusalsOf, type Person } from './hosts.js'
+
+function folderOf(t: Test): string {
+  const folder = mkdtempSync(join(tmpdir(), 'signed-'))
+  t.teardown(() => rmSync(folder, { recursive: true, force: true }))
+  return folder
+}
+
+async function nodeOf({ keys }: Person, options: Partial<Omit<NodeOptions, 'host'>> = {}, device?: string): Promise<GossipNode> {
+  return createNode({ ...options, signed: await signed({ keys, follow: 'all', device }), net: options.net ?? net })
+}
+
+/** A start that has failed frees its journal a moment later. */
+async function unlocked(start: () => Promise<GossipNode>): Promise<GossipNode> {
+  return start().catch(async (error: unknown) => {
+    if (codeOf(error) !== 'ERR_LOCKED') throw error
+    await setImmediate()
+    return unlocked(start)
+  })
+}
+
+async function textOf(store: Store): Promise<string> {
+  let text = ''
+  await store.exportTo({ write: (chunk, done) => done(void (text += chunk)), end: (done) => done() })
+  return text
+}
+
+test('serves a newcomer from its file when the author is gone', async (t) => {
+  const journal = folderOf(t)
+  const first = await nodeOf(carl, { journal, listen: loopback })
+  await listening(first)
+  const a = await nodeOf(ann, { connect: first.info() ?? '' })
+  for (let i = 0; i < 100; i += 1) a.store.register(`${ann.id}/post/${i}`).write(i)
+  first.store.counter('own').increment()
+  await a.store.settled({ peers: 1 })
+  await first.store.compact()
+  a.store.set('later').add('x')
+  await a.store.settled({ peers: 1 })
+  await Promise.all([a.close(), first.close()])
+  const pub = await nodeOf(carl, { journal, listen: loopback })
+  t.equal(pub.host, first.host, "the device is the journal's")
+  await listening(pub)
+  const b = await nodeOf(bob, { connect: pub.info() ?? '' })
+  await b.ready()
+  t.deepEqual([b.store.names().length, b.store.statistics().refused], [102, 0])
+  await Promise.all([b.close(), pub.close()])
+})
+
+test('throws ERR_JOURNAL and changes nothing when keys, net or device do not fit the journal', async (t) => {
+  const [journal, plain] = [folderOf(t), folderOf(t)]
+  const nodes = [await nodeOf(ann, { journal }, 'one'), createNode({ host: `${ann.id}/one`, journal: plain })]
+  for (const node of nodes) node.store.counter('n').increment()
+  await Promise.all(nodes.map((node) => node.close()))
+  const starts = [
+    () => nodeOf(bob, { journal }),
+    () => nodeOf(ann, { journal, net: 'another' }),
+    () => nodeOf(ann, { journal }, 'two'),
+    () => nodeOf(ann, { journal: plain }, 'one'),
+    async () => createNode({ host: `${ann.id}/one`, journal })
+  ]
+  for (const start of starts) t.equal(await unlocked(start).catch(codeOf), 'ERR_JOURNAL')
+  const again = await unlocked(() => nodeOf(ann, { journal }))
+  t.equal(again.store.counter('n').value, 1)
+  await again.close()
+})
+
+test('gets a cell back at once when the journal has lost its seal', (t) => {
+  const clock = new Clock()
+  const [a, pub] = [hostOf(clock, ann), new Machine(clock, bob)]
+  a.counter('n').increment()
+  a.register('r').write(1)
+  meet(clock, a, pub.host)
+  t.equal(pub.restart(() => pub.shelf.lose((key) => key === 'z1')).statistics().cells, 1)
+  meet(clock, a, pub.host)
+  t.equal(pub.host.statistics().cells, 2)
+  t.end()
+})
+
+test('removes cells and seals from the journal when it blocks, or starts without a follow', (t) => {
+  const clock = new Clock()
+  const pub = new Machine(clock, bob)
+  for (const author of [ann, carl].map((one) => hostOf(clock, one))) {
+    author.counter('n').increment()
+    give(clock, pub.host, record(clock, author))
+  }
+  const letters = (): string =>
+    [...pub.backup().keys()].map((key) => key.charAt(0)).filter((letter) => 'cz'.includes(letter)).sort().join('')
+  t.equal(letters(), 'cczz')
+  pub.host.me.block(ann.id)
+  t.equal(letters(), 'cz')
+  pub.options = { follow: [] }
+  pub.restart()
+  t.equal(letters(), '')
+  t.end()
+})
+
+test('imports only genuine lines of identities that it follows', async (t) => {
+  const clock = new Clock()
+  const [a, c] = [hostOf(clock, ann), hostOf(clock, carl)]
+  for (const name of 'xyz') a.counter(name).increment(7)
+  a.set('s').add('e')
+  c.counter('x').increment()
+  meet(clock, a, c)
+  const text = await textOf(c)
+  const b = hostOf(clock, bob, { follow: [ann] })
+  const altered = text.replace('"name":"y","body":7', '"name":"y","body":8').replace(/("name":"z","body":7),"z":.*/, '$1}')
+  const { kept, refused } = await b.importFrom(altered)
+  t.deepEqual([kept, refused, b.counter('x').value], [2, { unfollowed: 1, signature: 2 }, 7])
+  t.equal((await b.importFrom(text)).kept, 2)
+  const late = hostOf(clock, carl)
+  const lateRefused = refusalsOf(late)
+  meet(clock, b, late)
+  t.deepEqual([late.statistics().cells, lateRefused], [4, {}])
+  t.deepEqual((await hostOf(clock, bob, { net: 'another' }).importFrom(text)).refused, { signature: 5 })
+})
+
+test('signs the write of a client only when authorize gives the right write', async (t) => {
+  const values: unknown[] = []
+  for (const authorize of [undefined, () => ({ read: true }), () => ({ write: true })]) {
+    const node = await nodeOf(ann, { listen: 'ws://127.0.0.1:0', authorize })
+    await listening(node)
+    const client = createClient({ connect: node.info() ?? '', WebSocket: WebSocket as never })
+    client.on('error', () => {})
+    client.counter('n').increment()
+    await client.settled().catch(() => {})
+    values.push(node.store.counter('n').value)
+    await client.close()
+    await node.close()
+  }
+  t.deepEqual(values, [0, 0, 1])
+})
