@@ -210,7 +210,7 @@ class Restored {
     if (isCopy) source.crash()
     const imported = new Import(replicaOf(this.peer().store), {}, () => Promise.resolve())
     const isOlder = this.options.older === true && this.chance.odds(0.5)
-    for (const line of lines) imported['line'](isOlder ? line.replace(/,"(starts|was)":.*/, '}') : line)
+    for (const line of lines) void imported['line'](isOlder ? line.replace(/,"(starts|was)":.*/, '}') : line)
     this.clock.run(300)
     this.give(true)
   }

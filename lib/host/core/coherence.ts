@@ -129,9 +129,7 @@ export class Coherence {
     }
     sessions.setAbsent(absentOf(best, sessions, ended?.peer))
     this.members?.amend(best)
-    const relays = this.members?.relays ?? null
-    this.#groups = relays === null ? [...inSync.values()] : relays.length > 0 ? [relays] : []
-    for (const host of this.#overdue()) if ((best.get(host)?.why ?? null) === null) best.set(host, { why: 'silent', count: 0 })
+    this.#relyOn([...inSync.values()], best)
     const doubts = new Map<string, Doubt>()
     for (const [host, { why, count, since: began = now }] of best) {
       if (why === null) continue
@@ -142,6 +140,15 @@ export class Coherence {
     const was = this.wasCoherent
     this.#doubts = doubts
     return was !== this.wasCoherent
+  }
+
+  /** Notes the sessions that are in sync, by host, and doubts the hosts that are overdue already. */
+  #relyOn(inSync: readonly Session[][], findings: Map<string, Finding>): void {
+    const relays = this.members?.relays ?? null
+    this.#groups = (relays === null ? inSync : [relays]).filter((group) => group.length > 0)
+    for (const host of this.#overdue()) {
+      if ((findings.get(host)?.why ?? null) === null) findings.set(host, { why: 'silent', count: 0 })
+    }
   }
 
   #isFresh(): boolean {
