@@ -3,8 +3,8 @@
  */
 import { Refusal } from './refusal.js'
 
-/** The fields that say how to write. The query may carry them, and `ttlMs` where a route has it. */
-const options = ['once', 'onceMs', 'expire', 'max', 'waitMs', 'peers', 'settleMs']
+/** The fields that say how to write. The query may carry them. */
+const options = ['once', 'onceMs', 'expire', 'ttlMs', 'max', 'waitMs', 'peers', 'settleMs']
 
 /** The fields that say what to write. Only the body carries them. */
 const actions = ['increment', 'decrement', 'value', 'clear', 'add', 'delete', 'grant', 'spend', 'reclaim']

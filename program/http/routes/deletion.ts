@@ -7,7 +7,7 @@
 import { isGossipError } from '../../../lib/base/errors.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { deletableKinds } from '../../common/kinds.js'
+import { deletableKinds, type KindName } from '../../common/kinds.js'
 import { checkName, checkWriteAccess, fields, Refusal, type Answer, type Request, type Route } from '../answer.js'
 import { parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
@@ -47,14 +47,7 @@ export function deleteNamesRoute(store: Store): Route {
 async function deleteNames(store: Store, request: Request): Promise<Answer> {
   const parameters = parametersOf('/names', 'delete')
   const given = await fieldsOfDeletion(request, parameters)
-  const query = new Query(request.query, parameters)
-  const [name, prefix, kind] = [query.text('name'), query.text('prefix'), query.one('kind', deletableKinds)]
-  const text = name ?? prefix
-  if (text === null || (name !== null && prefix !== null))
-    throw new Refusal(400, 'give either name or prefix; nothing was deleted.')
-  if (prefix === '') throw new Refusal(400, 'the prefix is empty, and would match every name; nothing was deleted.')
-  // An unset variable of a script must not widen the deletion to all kinds.
-  if (query.text('kind') === '') throw new Refusal(400, 'kind is empty: give it a value, or leave it out; nothing was deleted.')
+  const { name, text, kind } = selectionIn(new Query(request.query, parameters))
   checkName(request, text)
   const kinds = kind === null ? deletableKinds : [kind]
   const note = Note.of(store, given, { [name === null ? 'deleteAll' : 'delete']: text, kind })
@@ -76,6 +69,18 @@ async function deleteNames(store: Store, request: Request): Promise<Answer> {
     return { status: error.code === 'ERR_FULL' ? 507 : 503, json: { code: error.code, message, written: true } }
   }
   return { json: { deleted, ...doubted(store) } }
+}
+
+/** Returns which names are meant. `text` is the name, or the prefix if `name` is null. */
+function selectionIn(query: Query): { name: string | null; text: string; kind: KindName | null } {
+  const [name, prefix, kind] = [query.text('name'), query.text('prefix'), query.one('kind', deletableKinds)]
+  const text = name ?? prefix
+  if (text === null || (name !== null && prefix !== null))
+    throw new Refusal(400, 'give either name or prefix; nothing was deleted.')
+  if (prefix === '') throw new Refusal(400, 'the prefix is empty, and would match every name; nothing was deleted.')
+  // An unset variable of a script must not widen the deletion to all kinds.
+  if (query.text('kind') === '') throw new Refusal(400, 'kind is empty: give it a value, or leave it out; nothing was deleted.')
+  return { name, text, kind }
 }
 
 /** Checks the write access and the parameters, and returns `once` and `onceMs`. The body is optional. */
