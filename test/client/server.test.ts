@@ -269,7 +269,7 @@ test('ignores a register that a peer passes on, so authorize never throws at its
 
 test('answers a new client and a write at once while it rests after a slow round', async (t) => {
   const slowly = (): boolean => {
-    server.busyMs += 100
+    server.busyMs += 700
     return true
   }
   const authorize: Authorize = ({ id }) => id !== 'slow' || { read: slowly }

@@ -83,7 +83,7 @@ const nodeAllowed = new Set(['transport', 'node', 'journal', 'program'])
 const packages: Readonly<Record<string, readonly string[]>> = {
   transport: ['ws'],
   adapters: ['react', 'socket.io-adapter'],
-  program: ['commander', 'fastest-levenshtein', 'prom-client', 'string-width']
+  program: ['commander', 'fastest-levenshtein', 'preact/hooks', 'prom-client', 'string-width']
 }
 const impure = new Set(
   ('Date Math.random setTimeout setInterval setImmediate queueMicrotask process performance crypto console ' +

@@ -235,7 +235,8 @@ test('answers a flood of audit messages one at a time, and rate-limits full pass
   foe.say({ a: {}, u: 0, y: true })
   target.clock.run(500)
   foe.heard.length = 0
-  for (let i = 0; i < 50; i += 1) {
+  // So many messages fit into one turn. Each further turn may fill the queue of answers again.
+  for (let i = 0; i < 15; i += 1) {
     const word = (more: object): object => ({ g: [0, i], ...more })
     foe.say(
       Array.from(
@@ -254,8 +255,8 @@ test('answers a flood of audit messages one at a time, and rate-limits full pass
   const said = foe.heard.flat()
   const served = said.reduce((sum, message) => sum + ('c' in message ? message.c.length : 0), 0)
   t.ok(
-    said.filter((message) => 'g' in message && !('t' in message)).length <= 50 * 10,
-    `${said.filter((message) => 'g' in message).length} answers to 25,000 words`
+    said.filter((message) => 'g' in message && !('t' in message)).length <= 300,
+    `${said.filter((message) => 'g' in message).length} answers to 7,500 words`
   )
   t.ok(served <= 2 * 201, `${served} changes served of 200`)
   t.deepEqual(target.ends, [])

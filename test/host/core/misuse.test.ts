@@ -64,6 +64,12 @@ const misuse: Record<string, [call: (scene: Scene) => unknown, says: RegExp][]> 
     [({ store }) => link(store, undefined as never), /link joins two/],
     [({ store }) => link(store, store), /both are called "a"/]
   ],
+  'Store.query': [
+    [({ store }) => store.query({ limt: 5 } as never), /no option "limt"/],
+    [({ store }) => store.query({ kind: 'countr' }), /no values of the kind "countr"/]
+  ],
+  'Store.delete': [[({ store }) => store.delete({ kind: 'budget', name: 'x' } as never), /cannot be deleted/]],
+  'Store.deleteAll': [[({ store }) => store.deleteAll({ prefix: '' }), /prefix/]],
   'Store.counter': [
     [({ store }) => store.counter(''), /a name must be/],
     [({ store }) => store.counter('x', { expires: 5 } as never), /no option "expires"/],
@@ -167,6 +173,7 @@ const misuse: Record<string, [call: (scene: Scene) => unknown, says: RegExp][]> 
 /** Calls that take nothing, or for which anything does. */
 const easy = new Set([
   'isGossipError',
+  'Store.compact',
   'Store.doubts',
   'Store.peers',
   'Store.statistics',
@@ -197,6 +204,8 @@ const easy = new Set([
 const inner = new Set([
   'constructor',
   'open',
+  'collect',
+  'guarded',
   'confirm',
   'expectPeer',
   'forgetPeer',

@@ -12,6 +12,7 @@ import {
   type Store,
   type StoreOptions
 } from '../../../index.js'
+import { jsonOf } from '../../../lib/protocol/wire/ascii.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer, storeAt, storesAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'
@@ -379,7 +380,7 @@ test('reconnects idle default stores in at most 103 bytes each way, including ho
     const [left, right] = [alpha.createStream(), beta.createStream()]
     const tapped = (source: Source<Frame>, into: string[] | undefined): Source<Frame> => (abort, cb) => {
       source(abort, (end, frame) => {
-        if (!end) into?.push(`${JSON.stringify(frame)}\n\n`)
+        if (!end) into?.push(`${jsonOf(frame)}\n\n`)
         cb(end, frame)
       })
     }

@@ -145,7 +145,9 @@ test('answers a request for names with all their cells, regardless of the vector
 test('accepts an own change that it no longer holds', (t) => {
   const world = new World()
   const a = world.host('a')
-  a.replica.own.held.raise(5)
+  for (const name of ['y', 'y', 'y', 'x', 'y']) a.increment(name, 3)
+  a.replica.drop(a.replica.log.names.find('counter', 'x')!.find(a.replica.own, '')!)
+  t.equal(a.read('x'), 0)
   world.probe(a).say(hello('b'), made([1, 'a~1'], [4], ['x'], [[3, 0]]))
   t.deepEqual([a.read('x'), a.have('a~1')], [3, 5])
   t.end()
