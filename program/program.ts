@@ -19,6 +19,7 @@ import { simCommand } from './commands/sim.js'
 import { watchCommand } from './commands/watch.js'
 import { demoCommand } from './demo/demo.js'
 import { hostCommand } from './commands/host.js'
+import { identityCommand } from './commands/identity.js'
 import { journalCommand } from './commands/journal.js'
 import { flagByMeaning } from './common/meanings.js'
 import { expandPaths } from './common/paths.js'
@@ -65,6 +66,7 @@ and from a third
   busCommands(program)
   countCommand(program)
   journalCommand(program)
+  identityCommand(program)
   demoCommand(program)
   simCommand(program)
   benchCommand(program)

@@ -5,9 +5,10 @@ import type { Command } from 'commander'
 import { Failure } from '../common/failure.js'
 import { endingFlag, flag } from '../common/flags.js'
 import { wholeDigits } from '../common/parse-number.js'
-import { ask, asks, reads, repeats, type AskFlags, type Coherent } from './shared.js'
+import { byIdentityFlag, printByIdentity, type IdentityFlags } from './identity.js'
+import { ask, asks, reads, repeats, type Coherent } from './shared.js'
 
-type CounterFlags = AskFlags & { bigint?: boolean; expire?: number | 'never'; once?: string }
+type CounterFlags = IdentityFlags & { bigint?: boolean; expire?: number | 'never'; once?: string }
 type Answer = Coherent & { name: string; value: number | string; repeated?: boolean }
 
 const bigintFlag = (): ReturnType<typeof flag> => flag('--bigint', 'use the bigint counter of that name, for numbers of any size')
@@ -29,6 +30,7 @@ export function counterCommand(program: Command): void {
   }
   reads(counter.command('get <name>')).description('Prints the value. Names on stderr the hosts whose counts may be missing.')
     .addOption(bigintFlag())
+    .addOption(byIdentityFlag())
     .addHelpText(
       'after',
       '\nExamples:\n  $ pull-gossip counter get calls\n' +
@@ -53,7 +55,8 @@ async function write(name: string, key: string, n: string, flags: CounterFlags):
 }
 
 async function get(name: string, flags: CounterFlags): Promise<void> {
-  await ask(flags, path(name, flags), null, valueIn)
+  if (flags.byIdentity === true) await printByIdentity(path(name, flags), flags)
+  else await ask(flags, path(name, flags), null, valueIn)
 }
 
 function valueIn({ value }: Answer): string {

@@ -16,7 +16,11 @@ export function hostCommand(program: Command): void {
         'Without --journal the store is only in memory. A restart then loses the changes that no peer has acknowledged; ' +
         'the peers restore the rest.'
     )
-    .addOption(textFlag('--host <name>', 'its name, unique in the network').default(hostname()))
+    .addOption(
+      textFlag('--host <name>', 'its name, unique in the network; for a signed host, only the name that commands use').default(
+        hostname()
+      )
+    )
     .addOption(listFlag('--listen <address>', 'an address to listen at, like tcp://0.0.0.0:4000'))
     .addOption(listFlag(
       '--connect <address>',
@@ -31,6 +35,11 @@ export function hostCommand(program: Command): void {
       '--key-file <path>',
       "a file with the network's key, or with two keys on two lines during a key rotation"
     ))
+    .addOption(textFlag('--identity-file <path>', 'sign and verify all changes, with this secret of `pull-gossip identity`'))
+    .addOption(
+      textFlag('--follow-file <path>', 'the identities whose changes a signed host keeps: one a line, * for all, -ID to block')
+    )
+    .addOption(textFlag('--device <name>', 'tells the hosts of one identity apart; by default that of the journal, or random'))
     .addOption(textFlag('--tls-cert <path>', 'the certificate of this host in PEM, for tls:// and to listen at wss://'))
     .addOption(textFlag('--tls-key <path>', 'its private key in PEM'))
     .addOption(textFlag('--tls-ca <path>', "the certificate of the network's own authority in PEM"))
@@ -62,10 +71,11 @@ export function hostCommand(program: Command): void {
 Examples:
   $ pull-gossip host --host alpha --listen tcp://0.0.0.0:4000 --http 8080
   $ pull-gossip host --host beta --connect tcp://alpha.lan:4000 --journal /var/lib/pull-gossip/beta
+  $ pull-gossip host --net lunch --identity-file pub.secret --follow-file members.txt --listen tcp://0.0.0.0:4000
   $ PULL_GOSSIP_HOST=gamma PULL_GOSSIP_CONNECT=tcp://a:4000,tcp://b:4000 pull-gossip host
 
 One --connect address of any running host is enough: the host learns the other members, and dials them.
-Without --key-file, any client that reaches a listening address can join and write.
+Without --key-file or --identity-file, any client that reaches a listening address can join and write.
 A key does not encrypt the traffic: use tls:// for that.
 With --http-write, pages can connect by a WebSocket at /gossip of the HTTP address, as clients or as hosts.
 They must come from that address, or from an --http-origin.`

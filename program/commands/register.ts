@@ -6,6 +6,7 @@ import { Failure } from '../common/failure.js'
 import { endingFlag, flag } from '../common/flags.js'
 import { jsonArgument } from '../common/parse-number.js'
 import { shownJson } from '../common/text.js'
+import { byIdentityFlag, printByIdentity, type IdentityFlags } from './identity.js'
 import { ask, asks, begin, reads, printDoubts, type AskFlags, type Coherent } from './shared.js'
 
 type RegisterFlags = AskFlags & { expire?: number | 'never'; text?: boolean }
@@ -36,10 +37,13 @@ export function registerCommand(program: Command): void {
       'Prints the value: text unchanged, other values as JSON. On a terminal, control characters are escaped. ' +
         'Exit code 1 if the register is empty.'
     )
+    .addOption(byIdentityFlag())
     .addHelpText('after', '\nExamples:\n  $ pull-gossip register get level\n  $ pull-gossip register get level --json')
-    .action((name: string, flags: AskFlags) => (
-      printRegister(`/registers/${encodeURIComponent(name)}`, flags, `nothing was written to register "${name}".`)
-    ))
+    .action((name: string, flags: IdentityFlags) => {
+      const path = `/registers/${encodeURIComponent(name)}`
+      if (flags.byIdentity === true) return printByIdentity(path, flags)
+      return printRegister(path, flags, `nothing was written to register "${name}".`)
+    })
 }
 
 async function write(name: string, what: object, flags: RegisterFlags): Promise<void> {

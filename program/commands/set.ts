@@ -5,9 +5,10 @@ import type { Command } from 'commander'
 import { exits } from '../common/failure.js'
 import { endingFlag } from '../common/flags.js'
 import { plain } from '../common/text.js'
-import { ask, asks, reads, type AskFlags, type Coherent } from './shared.js'
+import { byIdentityFlag, printByIdentity, type IdentityFlags } from './identity.js'
+import { ask, asks, reads, type Coherent } from './shared.js'
 
-type SetFlags = AskFlags & { expire?: number | 'never' }
+type SetFlags = IdentityFlags & { expire?: number | 'never' }
 type Written = Coherent & { name: string; value: number; changed: number }
 
 export function setCommand(program: Command): void {
@@ -27,7 +28,7 @@ export function setCommand(program: Command): void {
   reads(set.command('has <name> <element>')).description('Prints yes or no; exit code 1 for no.')
     .addHelpText('after', example("has online alice && echo 'she is in'"))
     .action(has)
-  reads(set.command('ls <name>')).description('Prints the elements, one per line.')
+  reads(set.command('ls <name>')).description('Prints the elements, one per line.').addOption(byIdentityFlag())
     .addHelpText('after', example('ls online --json'))
     .action(ls)
 }
@@ -52,6 +53,7 @@ async function has(name: string, element: string, flags: SetFlags): Promise<void
 }
 
 async function ls(name: string, flags: SetFlags): Promise<void> {
+  if (flags.byIdentity === true) return printByIdentity(`/sets/${encodeURIComponent(name)}`, flags)
   await ask<Coherent & { value: string[] }>(flags, `/sets/${encodeURIComponent(name)}`, null, ({ value }, terminal) => {
     // Line ends stay escaped, so that each element is one line.
     return value.map((element) => terminal.data(element).replace(/[\r\n]/g, plain)).join('\n')

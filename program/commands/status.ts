@@ -135,9 +135,17 @@ async function health(flags: AskFlags): Promise<void> {
 
 async function explain(name: string, flags: AskFlags): Promise<void> {
   const path = `/explain/${encodeURIComponent(name)}`
-  const { value } = await ask<Coherent & { value: Explanation[] }>(flags, path, null, ({ value }) => (
-    value.map(explained).join('\n') || 'nothing is known of that name here'
-  ))
+  const { value } = await ask<Coherent & { value: Explanation[]; unfollowed?: string }>(
+    flags,
+    path,
+    null,
+    ({ value, unfollowed }) => (
+      value.map(explained).join('\n') ||
+      `nothing is known of that name here${
+        unfollowed === undefined ? '' : `: this host does not follow its owner ${plain(unfollowed)}`
+      }`
+    )
+  )
   if (value.length === 0) process.exitCode = exits.failed
 }
 

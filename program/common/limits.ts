@@ -144,6 +144,9 @@ export const filesMs = 1_000
 /** How often a host checks whether its certificate and key files were replaced. */
 export const renewalMs = 60_000
 
+/** The interval between two checks of the follow file. */
+export const followFileMs = 1_000
+
 /** How often a host looks for departed authors. */
 export const departedReviewMs = 60_000
 

@@ -14,6 +14,7 @@ const advice: Record<string, (at: string) => string> = {
   authors: (at) => `raise authorsMax at ${at}`,
   unknown: (at) => `update ${at}, or raise unknownBytesMax there`,
   disk: (at) => `the journal of ${at} cannot be written: make room there`,
+  signature: () => 'they were altered or forged on the way. Connect to another follower of their author',
   right: (at) => `the option authorize of ${at} does not allow them`
 }
 

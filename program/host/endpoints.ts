@@ -10,6 +10,7 @@ import { meetMs, socketMs } from '../common/limits.js'
 import type { Endpoints } from './endpoint-flags.js'
 import { Failure, messageOf } from '../common/failure.js'
 import type { HostLog } from './log.js'
+import type { Pub } from './pub.js'
 import { kindPaths } from '../common/kinds.js'
 import { markedSockets } from '../common/socket-folders.js'
 import { unlessAborted, type Route } from '../http/answer.js'
@@ -40,9 +41,10 @@ export class Host {
   constructor(
     readonly node: GossipNode,
     /** With a journal, a write is answered only after the journal has it. */
-    private readonly hasJournal = false
+    private readonly hasJournal = false,
+    pub: Pub | null = null
   ) {
-    this.watch = new Watch(node)
+    this.watch = new Watch(node, pub)
   }
 
   /**

@@ -89,6 +89,32 @@ export function noteOn(encoding: string): string {
   return `the key file is in ${encoding.toUpperCase()}, and is read as such; earlier versions read a different key from it`
 }
 
+/**
+ * Reads the lines of a text file in any of these encodings, without blank lines and comments.
+ *
+ * @throws Failure, which `wrong` makes if the file is too large or is not text.
+ */
+export function linesOf(
+  path: string,
+  what: string,
+  bytesMax: number,
+  wrong: (why: string) => Failure
+): { line: string; number: number }[] {
+  let bytes: Buffer
+  try {
+    bytes = readFileSync(path)
+  } catch (error) {
+    throw new Failure(`cannot read the ${what} file: ${unreadable(path, error)}`, exits.usage)
+  }
+  if (bytes.length > bytesMax) throw wrong(`has ${bytes.length} bytes`)
+  // A comment in a Windows code page is not UTF-8.
+  const text = decoded(bytes, encodingOf(bytes)) ?? bytes.toString('latin1')
+  if (text.includes('\0')) throw wrong('is not text, or mixes encodings')
+  return text.split(/\r\n|\r|\n/)
+    .map((line, i) => ({ line: line.trim(), number: i + 1 }))
+    .filter(({ line }) => line !== '' && !line.startsWith('#'))
+}
+
 function encodingOf(bytes: Buffer): string {
   const [marked] = encodings.find(([, mark]) => mark.every((byte, i) => bytes[i] === byte)) ?? []
   if (marked !== undefined || bytes.length < 2 || bytes.length % 2 !== 0) return marked ?? 'utf-8'

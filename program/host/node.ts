@@ -2,6 +2,7 @@
  * Creates the node of a host from the flags of `pull-gossip host`.
  */
 import { checkExpected } from '../../lib/host/core/options.js'
+import { slidingWindow } from '../../lib/host/store/handles/index.js'
 import { journalIn } from '../../lib/journal/index.js'
 import { createNode } from '../../lib/node/create.js'
 import type { GossipNode } from '../../lib/node/node.js'
@@ -11,10 +12,16 @@ import { exits, Failure } from '../common/failure.js'
 import { limitsOf } from '../common/flags.js'
 import { HiddenTokens } from './hidden-tokens.js'
 import type { HostFlags } from './run.js'
+import type { Pub } from './pub.js'
 import type { KeyFile } from './key-file.js'
 import { addedKinds } from '../http/routes/added-kinds.js'
 
-export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certificates: Certificates): GossipNode {
+export function nodeOf(
+  flags: HostFlags,
+  key: KeyFile['key'] | undefined,
+  certificates: Certificates,
+  pub: Pub | null
+): GossipNode {
   const { host, listen = [], connect = [], expect = [], net, pingMs, expireDefault, limit, journal: folder, durable } = flags
   const { expectAll = false, mesh = true, advertise, restored = false } = flags
   const tokens = new HiddenTokens()
@@ -26,23 +33,26 @@ export function nodeOf(flags: HostFlags, key: KeyFile['key'] | undefined, certif
   const journal = folder === undefined ? undefined : journalIn(folder, { durable, limits })
   try {
     checkExpected(expect, host)
-    const node = createNode({
-      host,
+    const options = {
       listen,
       connect: connect.map((one) => one.split('|').map((address) => tokens.hide(address.trim()))),
       net,
       key,
-      expect: expectAll ? 'all' : expect,
-      mesh: mesh || 'passive',
+      expect: expectAll ? 'all' as const : expect,
       advertise,
       pingMs,
       expireDefault,
       limits,
       journal,
       restored,
-      transports,
-      kinds: addedKinds
-    })
+      transports
+    }
+    // Members are trusted, and anybody can make an identity. So a signed mesh needs a key.
+    const isMember = pub === null || (pub.isFollowingAll && key !== undefined)
+    const common = { ...options, mesh: isMember && (mesh || 'passive' as const) }
+    const node = pub === null
+      ? createNode({ ...common, host, kinds: addedKinds })
+      : createNode({ ...common, net: net as string, signed: pub.signed, kinds: [slidingWindow] })
     if (expectAll) {
       for (const other of expect) node.store.expect(other)
     }

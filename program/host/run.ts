@@ -9,7 +9,7 @@ import { isatty } from 'node:tty'
 import { isGossipError } from '../../lib/base/errors.js'
 import type { Durable } from '../../lib/protocol/persistence/journal.js'
 import type { GossipNode } from '../../lib/node/node.js'
-import { departedReviewMs, filesMs, renewalMs } from '../common/limits.js'
+import { departedReviewMs, filesMs, followFileMs, renewalMs } from '../common/limits.js'
 import { Certificates, firstExpiry, mistakesIn } from './certificates.js'
 import { closeLostTerminals, shortage } from '../common/descriptors.js'
 import { endpointsOf, type EndpointFlags } from './endpoint-flags.js'
@@ -18,6 +18,7 @@ import { Host } from './endpoints.js'
 import { HostLog } from './log.js'
 import { nodeOf } from './node.js'
 import { Keys, noteOn, readKey } from './key-file.js'
+import { Pub } from './pub.js'
 import { LogWriter } from './log-writer.js'
 import { Terminal } from '../common/terminal.js'
 
@@ -31,6 +32,9 @@ export type HostFlags = EndpointFlags & {
   advertise?: string[]
   net?: string
   keyFile?: string
+  identityFile?: string
+  followFile?: string
+  device?: string
   tlsCert?: string
   tlsKey?: string
   tlsCa?: string
@@ -60,7 +64,8 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
   const endpoints = endpointsOf(flags)
   const file = keyFile === undefined ? undefined : readKey(keyFile)
   const certificates = new Certificates(flags)
-  const node = nodeOf(flags, file?.key, certificates)
+  const pub = await Pub.open(flags)
+  const node = nodeOf(flags, file?.key, certificates, pub)
   const failed = failureOf(node)
   const log = new HostLog(node, new Terminal(json, lines), quiet)
   if (file !== undefined && file.encoding !== 'utf-8') log.say('key', { encoding: file.encoding }, noteOn(file.encoding))
@@ -70,7 +75,7 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
     log.say('socket', { at: null }, 'no folder for a socket can be made: only requests over HTTP reach this host (--http, --url)')
   }
   logWarnings(log)
-  const host = new Host(node, flags.journal !== undefined)
+  const host = new Host(node, flags.journal !== undefined, pub)
   host.watch.expiry = firstExpiry(flags)
   log.noteLosses(host.watch.heard.bus.stream)
   const look = (): void => {
@@ -91,6 +96,7 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
     })
     renewing(log, 'key', () => keys?.renew(node.store) === true)
   }, renewalMs)
+  const follows = pub === null ? undefined : setInterval(() => refollow(pub, log), followFileMs)
   const reviews = setInterval(() => {
     host.watch.departed.review()
     log.noteDeparted(host.watch.departed)
@@ -99,6 +105,7 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
     await Promise.race([host.open(endpoints, log), failed])
     // Logged after the endpoints, so that the first lines have the host's addresses.
     if (flags.journal !== undefined) log.announce('journal', resolve(flags.journal), `its journal is ${resolve(flags.journal)}`)
+    if (pub !== null) log.say('identity', { host: node.host }, `it signs as ${node.host}, and follows ${pub.summary}`)
     await Promise.race([stopped, failed])
   } finally {
     // A second signal does not wait for slow peers.
@@ -109,7 +116,7 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
         throw lossOf(error)
       })
     } finally {
-      for (const timer of [files, renewal, reviews]) clearInterval(timer)
+      for (const timer of [files, renewal, follows, reviews]) clearInterval(timer)
       await lines.end()
     }
   }
@@ -131,6 +138,21 @@ function renewing(log: HostLog, what: 'certificate' | 'key', renew: () => boolea
     if (renew()) log.noteRenewal(null, what)
   } catch (error) {
     log.noteRenewal(messageOf(error), what)
+  }
+}
+
+/** Reloads the follow file, and logs the result. */
+function refollow(pub: Pub, log: HostLog): void {
+  try {
+    const change = pub.renew()
+    if (change === null) return
+    log.say(
+      'follows',
+      { ...change, why: null },
+      `it now follows ${pub.summary}: ${change.followed} added, ${change.dropped} dropped`
+    )
+  } catch (error) {
+    log.say('follows', { why: messageOf(error) }, `the old follows stay: ${messageOf(error)}`)
   }
 }
 

@@ -62,8 +62,10 @@ function valued(value: Schema, required: Fields = {}, optional: Fields = {}): Sc
   return answerOf({ name: text(), value, ...required }, { expire, warning: text('A GET had the field of a write.'), ...optional })
 }
 
-const counter = valued(amount, {}, repeated)
-const register = valued(anyJson('Null if it is empty.'), { written: truth('False if it is empty.') })
+const byIdentity = { byIdentity: truth("Of a signed host: also answer each identity's own value.") }
+const identities = { byIdentity: { type: 'object', description: 'The value of each identity that has one.' } }
+const counter = valued(amount, {}, { ...repeated, ...identities })
+const register = valued(anyJson('Null if it is empty.'), { written: truth('False if it is empty.') }, identities)
 const budget = valued(
   objectOf({ available: whole('What this host can spend now.'), left: whole() }),
   { granted: whole() },
@@ -86,7 +88,7 @@ function probe(id: string, summary: string, field: string): Operations {
 
 export const table = {
   '/counters/{name}': {
-    get: { id: 'getCounter', summary: 'Reads a counter', query: numbers, answer: counter },
+    get: { id: 'getCounter', summary: 'Reads a counter', query: { ...numbers, ...byIdentity }, answer: counter },
     post: {
       id: 'writeCounter',
       summary: 'Increments or decrements a counter',
@@ -97,7 +99,7 @@ export const table = {
     delete: deletion('Counter', numbers)
   },
   '/registers/{name}': {
-    get: { id: 'getRegister', summary: 'Reads a register', answer: register },
+    get: { id: 'getRegister', summary: 'Reads a register', query: byIdentity, answer: register },
     post: {
       id: 'writeRegister',
       summary: 'Writes or clears a register',
@@ -110,8 +112,8 @@ export const table = {
     get: {
       id: 'getSet',
       summary: 'Lists the elements of a set, or tests one',
-      query: { has: text('The element to test. The value is then a boolean.') },
-      answer: valued({ anyOf: [arrayOf(text()), truth()] })
+      query: { has: text('The element to test. The value is then a boolean.'), ...byIdentity },
+      answer: valued({ anyOf: [arrayOf(text()), truth()] }, {}, identities)
     },
     post: {
       id: 'writeSet',
@@ -236,7 +238,11 @@ export const table = {
     get: {
       id: 'explain',
       summary: 'Says which hosts hold a name, and why others do not',
-      answer: valued(arrayOf(ref('Explanation')))
+      answer: valued(
+        arrayOf(ref('Explanation')),
+        {},
+        { unfollowed: text('The owner of the name, if this host does not follow it.') }
+      )
     }
   },
   '/events': {

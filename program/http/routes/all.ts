@@ -9,6 +9,7 @@ import { atPath, Refusal, type Route } from '../answer.js'
 import { openApiOf } from '../api/openapi.js'
 import { batchRoute } from './batch.js'
 import { busRoutes } from './bus.js'
+import { withIdentities } from './by-identity.js'
 import { deleteNamesRoute } from './deletion.js'
 import { eventRoute } from './events.js'
 import { expiringRoutes } from './expiring.js'
@@ -37,7 +38,7 @@ export function routesOf(watch: Watch): Route[] {
     ...factRoutes(watch),
     namesRoute(watch),
     foldersRoute(watch),
-    ...valueRoutes(watch.node.store),
+    ...valueRoutes(watch.node.store).map((route) => withIdentities(watch, route)),
     ...addedRoutes(watch.node.store),
     ...expiringRoutes(watch.node.store),
     batchRoute(watch.node.store),

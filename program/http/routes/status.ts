@@ -5,6 +5,7 @@ import { journalOf } from '../../../lib/host/core/inspect.js'
 import type { Doubt } from '../../../lib/host/core/coherence.js'
 import { isGossipError } from '../../../lib/base/errors.js'
 import { bigint } from '../../../lib/protocol/kinds/bigint.js'
+import { ownerOf } from '../../../lib/protocol/signed/identity.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/host/store/handles/index.js'
 import type { Until } from '../../../lib/host/store/handles/handle.js'
 import type { Store } from '../../../lib/host/store/store.js'
@@ -54,7 +55,9 @@ export function factRoutes(watch: Watch): Route[] {
       const name = nameIn(request, 'explain')
       if (name === null) return null
       checkReading(request.method)
-      return { json: reading(store, name, store.explain(name)) }
+      const owner = ownerOf(name)
+      const isUnfollowed = owner !== null && watch.pub?.follows(owner) === false
+      return { json: { ...reading(store, name, store.explain(name)), ...(isUnfollowed ? { unfollowed: owner } : {}) } }
     }
   ]
 }

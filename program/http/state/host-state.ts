@@ -12,6 +12,7 @@ import { mismatches, type RefusalReason } from '../../../lib/node/links/link-ref
 import type { ChangeView } from '../../../lib/host/core/change-view.js'
 import { hostsMax, tailMax } from '../../common/limits.js'
 import type { Expiry } from '../../host/certificates.js'
+import type { Pub } from '../../host/pub.js'
 import { DepartedAuthors } from './departed.js'
 import { Directory } from './directory.js'
 import { FarLinks } from './far-links.js'
@@ -54,7 +55,8 @@ export class Watch {
   private readonly ring: Noted[] = []
   private names: Directory | null = null
 
-  constructor(readonly node: GossipNode) {
+  /** `pub` is null unless the host is signed. */
+  constructor(readonly node: GossipNode, readonly pub: Pub | null = null) {
     const turned = (): void => {
       this.since = Date.now()
     }

@@ -1,0 +1,46 @@
+/**
+ * Defines the command `identity`, and the flag `--by-identity` of reads.
+ */
+import { existsSync } from 'node:fs'
+import type { Command, Option } from 'commander'
+import { Failure } from '../common/failure.js'
+import { flag } from '../common/flags.js'
+import { Terminal } from '../common/terminal.js'
+import { plain, shownJson } from '../common/text.js'
+import { begin, printAnswer, type AskFlags, type Coherent } from './shared.js'
+
+export type IdentityFlags = AskFlags & { byIdentity?: boolean }
+
+export const byIdentityFlag = (): Option => flag('--by-identity', 'of a signed host: print each identity with its own value')
+
+export function identityCommand(program: Command): void {
+  program.command('identity <file>').summary('create or show the identity of a signed host')
+    .description(
+      'Prints the public identity of a secret file in the format of ssb-keys. Creates the file if it is missing, and never replaces one.'
+    )
+    .addOption(flag('--json', 'print JSON'))
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ pull-gossip identity pub.secret\n  $ pull-gossip identity ~/.ssb/secret >> follows.txt'
+    )
+    .action(async (file: string, _: unknown, command: Command) => {
+      const { createIdentity, readIdentity } = await import('../host/identity-file.js')
+      const [path = file] = command.processedArgs as string[]
+      const terminal = new Terminal(command.opts<{ json?: boolean }>().json === true)
+      const created = !existsSync(path) && await createIdentity(path)
+      const { identity } = await readIdentity(path)
+      if (created && !terminal.json) terminal.note(`created ${plain(path)}: keep it secret, and keep a backup`)
+      terminal.answer({ identity, created }, () => identity)
+    })
+}
+
+/** Prints one line for each identity that has a value at a path: the identity, and the value as JSON. */
+export async function printByIdentity(path: string, flags: AskFlags): Promise<void> {
+  const { client, terminal } = await begin(flags)
+  const answer = await client.get(`${path}${path.includes('?') ? '&' : '?'}byIdentity=1`) as Coherent & { byIdentity?: object }
+  const { byIdentity } = answer
+  if (byIdentity === undefined) throw new Failure('that host is too old to have identities.')
+  printAnswer(terminal, flags, answer, () => (
+    Object.entries(byIdentity).map(([identity, value]) => `${plain(identity)}  ${shownJson(value)}`).join('\n')
+  ))
+}

@@ -1,0 +1,104 @@
+/**
+ * Makes a host a signed one, from `--identity-file`, and keeps its follows equal to `--follow-file`.
+ */
+import { statSync } from 'node:fs'
+import type { Follows } from '../../lib/protocol/signed/follows.js'
+import { signed, type Identity, type Signed } from '../../lib/signed/index.js'
+import { exits, Failure } from '../common/failure.js'
+import { limitsOf } from '../common/flags.js'
+import { limits } from '../../lib/base/limits.js'
+import { readFollows } from './follow-file.js'
+import { readIdentity } from './identity-file.js'
+import type { HostFlags } from './run.js'
+
+/** How many identities a new follow file has added, and how many it has dropped. */
+export type Refollowed = { followed: number; dropped: number }
+
+export class Pub {
+  /** The file's stamp at the last call of `renew`, and when it was last read. */
+  #seen = ''
+  #read = ''
+
+  private constructor(
+    readonly signed: Signed,
+    private readonly path: string,
+    private list: Follows,
+    private readonly followsMax: number
+  ) {}
+
+  /**
+   * Returns null for a host without an identity.
+   *
+   * @throws Failure if a flag is missing, or a file is not valid.
+   */
+  static async open(
+    { identityFile, followFile, device, net, limit, expectAll, advertise, keyFile }: HostFlags
+  ): Promise<Pub | null> {
+    const usage = (text: string): Failure => new Failure(text, exits.usage)
+    if (identityFile === undefined) {
+      if (followFile === undefined && device === undefined) return null
+      throw usage(`${device === undefined ? '--follow-file' : '--device'} means nothing without --identity-file.`)
+    }
+    if (net === undefined) throw usage('--identity-file needs --net: the name that the application gives its store.')
+    if (followFile === undefined) throw usage('--identity-file needs --follow-file: the identities whose changes the host keeps.')
+    const { keys, identity } = await readIdentity(identityFile)
+    const list = readFollows(followFile)
+    if ((expectAll === true || advertise !== undefined) && !(list.isAll && keyFile !== undefined)) {
+      throw usage(
+        'with --identity-file, --expect-all and --advertise need --key-file, and * in the follow file: members are trusted.'
+      )
+    }
+    const me = await signed({ keys, device, follow: list.isAll ? 'all' : list.exceptions })
+    if (list.isAll) { for (const other of list.exceptions) if (other !== identity) me.block(other) }
+    return new Pub(me, followFile, list, limitsOf(limit).followsMax ?? limits.followsMax)
+  }
+
+  get isFollowingAll(): boolean {
+    return this.list.isAll
+  }
+
+  /** Says whom the host follows, for its log. */
+  get summary(): string {
+    const { size } = this.list.exceptions
+    const some = `${size} ${size === 1 ? 'identity' : 'identities'}`
+    return !this.list.isAll ? some : size === 0 ? 'everybody' : `everybody but ${some}`
+  }
+
+  follows(identity: Identity): boolean {
+    return identity === this.signed.identity || this.list.has(identity)
+  }
+
+  /**
+   * Applies the follow file if it has changed, and has then stayed the same for two calls. A file
+   * that is half written would drop data. Returns null if the follows are as before.
+   *
+   * @throws Failure if the file is not valid. The old follows then stay.
+   */
+  renew(): Refollowed | null {
+    const stats = statSync(this.path, { throwIfNoEntry: false })
+    // A pipe can be read only once, and a file may have been removed after the start.
+    const stamp = stats?.isFile() === true ? `${stats.ino} ${stats.size} ${stats.ctimeMs}` : ''
+    const isStable = stamp === this.#seen
+    this.#seen = stamp
+    if (stamp === '' || !isStable || stamp === this.#read) return null
+    this.#read = stamp
+    return this.apply(readFollows(this.path))
+  }
+
+  private apply(list: Follows): Refollowed | null {
+    const { list: before, signed: me, path, followsMax } = this
+    if (list.isAll !== before.isAll) throw new Failure(`adding or removing * in ${path} needs a restart.`)
+    if (list.exceptions.size > followsMax) throw new Failure(`${path} lists more identities than followsMax ${followsMax}.`)
+    const missingIn = (one: Follows, other: Follows): Identity[] =>
+      [...other.exceptions].filter((id) => id !== me.identity && !one.exceptions.has(id))
+    // Removed entries come first, so that the list never exceeds its limit.
+    const changed = [...missingIn(list, before), ...missingIn(before, list)]
+    for (const identity of changed) {
+      if (list.has(identity)) me.follow(identity)
+      else me.block(identity)
+    }
+    this.list = list
+    const followed = changed.filter((identity) => list.has(identity)).length
+    return changed.length === 0 ? null : { followed, dropped: changed.length - followed }
+  }
+}

@@ -1,0 +1,157 @@
+/**
+ * Tests the command `identity`, the identity and follow files, and a host that serves as a pub.
+ */
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import test, { type Test } from 'tape'
+import { createNode, type GossipNode } from '../../lib/node/index.js'
+import { createKeys, signed, type Identity } from '../../lib/signed/index.js'
+import { readFollows } from '../../program/host/follow-file.js'
+import { readIdentity } from '../../program/host/identity-file.js'
+import { Pub } from '../../program/host/pub.js'
+import { ann, bob, eve, net, type Person } from '../signed/hosts.js'
+import { folderOf, listening, run, says } from '../support/built.js'
+import { until } from '../support/requests.js'
+
+const savedAs: ((text: string) => string | Buffer)[] = [
+  (text) => text,
+  (text) => `\ufeff${text.replaceAll('\n', ' \r\n\r\n')}`,
+  (text) => text.replaceAll('\n', '\r'),
+  (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
+  (text) => Buffer.from(`# f\u00fcr alle\n${text}`, 'latin1')
+]
+
+function filesIn(t: Test): (name: string, content?: string | Buffer) => string {
+  const folder = folderOf(t)
+  return (name, content) => {
+    if (content !== undefined) writeFileSync(join(folder, name), content)
+    return join(folder, name)
+  }
+}
+
+async function nodeOf(t: Test, { keys }: Person, follow: Identity[], connect: string): Promise<GossipNode> {
+  const node = createNode({ signed: await signed({ keys, follow }), net, connect })
+  t.teardown(() => node.close())
+  await node.ready()
+  return node
+}
+
+test('creates a private secret once, and then shows its identity', async (t) => {
+  const path = filesIn(t)('new/secret')
+  const first = await run(['identity', path])
+  const secret = readFileSync(path, 'utf8')
+  t.match(first.out, /^@.{43}=\.ed25519\n$/)
+  t.match(first.err, /created/)
+  t.equal(statSync(path).mode & 0o777, 0o400)
+  t.deepEqual(JSON.parse((await run(['identity', path, '--json'])).out), { identity: first.out.trim(), created: false })
+  t.equal(readFileSync(path, 'utf8'), secret)
+})
+
+test('reads the same identity and follows however their files were saved', async (t) => {
+  const [file, keys] = [filesIn(t), await createKeys()]
+  for (const save of savedAs) {
+    for (const text of [`# mine\n${JSON.stringify(keys, null, 2)}\n# ${keys.id}`, `${keys.private}\n`]) {
+      t.equal((await readIdentity(file('secret', save(text)))).identity, keys.id)
+    }
+    const some = readFollows(file('follows', save(`-${eve.id}\n${ann.id} # Ann\n"${bob.id}"\n${eve.id}\n`)))
+    t.deepEqual([some.isAll, [...some.exceptions]], [false, [ann.id, bob.id]])
+    const all = readFollows(file('follows', save(`${ann.id}\n-${eve.id}\n*`)))
+    t.deepEqual([all.isAll, [...all.exceptions]], [true, [eve.id]])
+  }
+})
+
+test('names the fault of a wrong identity or follow file, and shows no secret', async (t) => {
+  const [file, keys] = [filesIn(t), await createKeys()]
+  const json = JSON.stringify(keys)
+  const flipped = `${keys.private.startsWith('A') ? 'B' : 'A'}${keys.private.slice(1)}`
+  const secrets: [string, RegExp][] = [
+    ['# nothing', /has no secret/],
+    [json.slice(0, -70), /is cut off/],
+    [keys.id, /only a public identity/],
+    [JSON.stringify({ ...keys, private: flipped }), /does not fit/],
+    [JSON.stringify({ ...keys, id: ann.id }), /does not fit/],
+    ['9f2c61d07b1e4a58b3a4d1c2e5f60718', /no Ed25519 secret/],
+    [json.padEnd((64 << 10) + 1), /has 65537 bytes/]
+  ]
+  t.equal((await readIdentity(file('secret', json.padEnd(64 << 10)))).identity, keys.id)
+  for (const [content, fault] of secrets) {
+    const { code, message } = await readIdentity(file('secret', content)).catch((error: unknown) => error) as Record<
+      string,
+      string
+    >
+    t.deepEqual([code, fault.test(message ?? ''), message?.includes(keys.private.slice(1, 9))], ['ERR_KEY', true, false], message)
+  }
+  const follows: [string, RegExp][] = [
+    ['', /has no entries/],
+    [`${ann.id}\n\n${bob.id.slice(0, 30)}`, /no single identity in line 3/],
+    [`${ann.id} ${bob.id}`, /no single identity in line 1/],
+    [`- ${ann.id}`, /a space after the - in line 1/],
+    [json, /no single identity in line 1;(?!.*private)/]
+  ]
+  for (const [content, fault] of follows) t.throws(() => readFollows(file('follows', content)), fault)
+})
+
+test('keeps its follows while the follow file is half written, wrong or too long', async (t) => {
+  const file = filesIn(t)
+  const identityFile = file('secret', JSON.stringify(await createKeys()))
+  const pub = await Pub.open(
+    { host: 'pub', net, identityFile, followFile: file('follows', ann.id), limit: ['followsMax=2'] } as never
+  ) as Pub
+  const renewed = (content: string): unknown => (file('follows', content), pub.renew(), pub.renew())
+  file('follows', bob.id)
+  t.equal(pub.renew(), null, 'a file that has just changed is not read')
+  t.deepEqual(renewed(`${bob.id}\n${ann.id}`), { followed: 1, dropped: 0 })
+  t.throws(() => renewed(''), /no entries/)
+  t.throws(() => renewed('*'), /needs a restart/)
+  t.throws(() => renewed([ann.id, bob.id, eve.id].join('\n')), /followsMax 2/)
+  t.deepEqual([ann, bob, eve].map(({ id }) => pub.follows(id)), [true, true, false])
+})
+
+test('relays its members, reads by identity, and loses nothing to a wrong secret', async (t) => {
+  const file = filesIn(t)
+  const [secret, other] = [file('secret', JSON.stringify(await createKeys())), file('other', JSON.stringify(await createKeys()))]
+  const flags = ['--net', net, '--journal', file('data'), '--follow-file', file('follows', `${ann.id}\n${bob.id}\n`)]
+  const { host, uri } = await listening(t, 'pub', ...flags, '--identity-file', secret, '--device', 'attic')
+  const ask = (...words: string[]): Promise<string> => says(t, [...words, '--host', 'pub'])
+  await host.says(/it signs as @.*\/attic, and follows 2 identities/)
+  const nodes = await Promise.all([nodeOf(t, ann, [], uri), nodeOf(t, bob, [ann.id], uri), nodeOf(t, eve, [], uri)])
+  const [atAnn, atBob] = nodes
+  for (const [i, { store }] of nodes.entries()) store.counter('likes').increment(i + 1)
+  atAnn.store.register(`${ann.id}/name`).write('Ann')
+  atAnn.store.set('tags').add('soup')
+  await Promise.all([atAnn.store.settled(), atBob.store.settled()])
+  await until(() => atBob.store.register(`${ann.id}/name`).value === 'Ann')
+  t.deepEqual((await ask('counter', 'get', 'likes', '--by-identity')).trim().split('\n'), [`${ann.id}  1`, `${bob.id}  2`].sort())
+  t.equal((await ask('register', 'get', `${ann.id}/name`, '--by-identity')).trim(), `${ann.id}  "Ann"`)
+  t.equal((await ask('set', 'ls', 'tags', '--by-identity')).trim(), `${ann.id}  ["soup"]`)
+  t.ok(
+    (await ask('explain', `${ann.id}/name`)).split('\n').some((line) => line.includes(eve.id) && line.endsWith('(unfollowed)'))
+  )
+  t.ok((await run(['explain', `${eve.id}/name`, '--host', 'pub'])).out.includes(`does not follow its owner ${eve.id}`))
+
+  file('follows', `${ann.id}\n${eve.id}\n`)
+  await host.says(/1 added, 1 dropped/)
+  await until(async () => (await run(['counter', 'get', 'likes', '--host', 'pub'])).out === '4\n')
+  await Promise.all(nodes.map((node) => node.close()))
+  host.signal('SIGTERM')
+  await host.end
+
+  const journal = readFileSync(file('data/journal'))
+  for (const wrong of [other, file('cut', '{')]) {
+    const { code, err } = await run(['host', '--host', 'pub', ...flags, '--identity-file', wrong])
+    t.ok(code === 1 || code === 2, err)
+    t.ok(readFileSync(file('data/journal')).equals(journal), 'the journal is as it was')
+  }
+  await listening(t, 'pub', ...flags, '--identity-file', secret)
+  t.equal((await ask('counter', 'get', 'likes')).trim(), '4')
+})
+
+test('names the missing flag of a signed host', async (t) => {
+  const cases: [object, RegExp][] = [
+    [{ device: 'a' }, /--device means nothing/],
+    [{ followFile: 'a' }, /--follow-file means nothing/],
+    [{ identityFile: 'a' }, /needs --net/],
+    [{ identityFile: 'a', net }, /needs --follow-file/]
+  ]
+  for (const [flags, fault] of cases) t.match(String(await Pub.open(flags as never).catch(String)), fault)
+})
