@@ -15,7 +15,7 @@ const installed = existsSync(new URL(`../../${folder}/node_modules`, import.meta
   : `the packages of ${folder} are not installed: npm ci --prefix ${folder}`
 const server = spawnSync('nats-server', ['--version']).status === 0 ? null : 'there is no nats-server'
 
-for (const file of ['multiserver.mjs', 'secret-stack.cjs', 'hyperswarm.cjs', 'libp2p.mjs']) {
+for (const file of ['multiserver.mjs', 'secret-stack.cjs', 'hyperswarm.cjs', 'hyperswarm-signed.cjs', 'libp2p.mjs']) {
   const tooOld = file === 'libp2p.mjs' && !('withResolvers' in Promise) ? 'libp2p 3 needs Node 22' : null
   test(`two stores count together in ${folder}/${file}`, { skip: lack(installed ?? tooOld) }, async (t) => {
     const program = new Program(t, `${folder}/${file}`)
