@@ -23,7 +23,8 @@ const remedies = {
   elements: 'remove elements, or raise that limit',
   disk: 'free or repair the disk',
   right: 'grant the right, and call `reauthorize()`',
-  share: 'find out why that host writes so much, or raise that limit'
+  share: 'find out why that host writes so much, or raise that limit',
+  signature: 'nothing is lost; turn that peer away in `authorize`'
 }
 
 function read(path) {
