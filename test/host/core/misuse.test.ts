@@ -205,6 +205,7 @@ const inner = new Set([
   'constructor',
   'open',
   'collect',
+  'dropSpare',
   'guarded',
   'confirm',
   'expectPeer',
