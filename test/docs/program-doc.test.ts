@@ -6,6 +6,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'tape'
+import { table, type Operations } from '../../program/http/api/table.js'
 import { env, program } from '../support/built.js'
 import { programOf } from '../../program/program.js'
 import { lack } from '../support/lack.js'
@@ -76,7 +77,8 @@ test('docs/http.md names every parameter and status, and only existing routes', 
   const sources = readdirSync(new URL('program/http', root), { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.ts')
   ).map((name) => text(`program/http/${name}`)).join('\n')
-  const parameters = [...sources.matchAll(/new Query\([^[]*\[(.*?)\]/g)].flatMap(([, names = '']) => names.match(/\w+/g) ?? [])
+  const operations = Object.values<Operations>(table).flatMap((methods) => Object.values(methods))
+  const parameters = operations.flatMap(({ query = {} }) => Object.keys(query))
   for (const name of new Set(parameters)) t.ok(new RegExp(`[\`?&]${name}[\`=]`).test(page), `the parameter ${name}`)
   const statuses = (given: string): string[] => [...new Set(given.match(/\b(?:4\d\d|50\d)\b/g))].sort()
   t.deepEqual(statuses(page.slice(page.indexOf('## Errors'))), statuses(sources))
