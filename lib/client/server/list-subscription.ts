@@ -104,8 +104,7 @@ export class ListSubscription implements Feed, Subscriber {
     const descending = this.selection.descending === isGrowing
     let steps = 0
     for (const run of index.runs({ prefix, descending, after: this.#edge === 'end' ? null : this.#edge ?? after })) {
-      for (const row of run) {
-        if (!index.hasValue(row, kind)) continue
+      for (const row of index.withValue(run, kind)) {
         const { name } = index.keyOf(row)
         steps += 1
         if (!this.reader.canRead(kind, name)) continue

@@ -19,11 +19,14 @@ import type { NameFeed, NameReader } from './name-feed.js'
 import { Scopes } from './scopes.js'
 import { SortedRows, type RowKeys } from './sorted-rows.js'
 
-/** The states of a row. A cleared register, or a name of an unknown kind, is `valueless`. */
-const [absent, valueless, valued] = [0, 1, 2]
+/**
+ * The states of a row. A cleared register, or a name of an unknown kind, is `valueless`. Each higher
+ * state stands for a value of one kind, so that a query can skip other kinds quickly.
+ */
+const [absent, valueless] = [0, 1]
 
 /** The cost of adding a name, in the steps of base/slices.ts. */
-const addSteps = 4
+const addSteps = 6
 
 /** The names with a prefix, in one direction. */
 export type Range = {
@@ -54,7 +57,9 @@ export class NameIndex implements NameReader, RowKeys {
   readonly #subsets = new Map<SortedRows, (key: Named) => boolean>()
   readonly #scopes = new Scopes()
   /** The state of each row, by block. */
-  readonly #states: (Uint8Array | undefined)[] = []
+  readonly #states: (Uint16Array | undefined)[] = []
+  /** The state of the values of each known kind. */
+  readonly #stateByKind = new Map<string, number>()
   /** The rows of each window. The first is the one in `all`. */
   readonly #periods = new Map<string, number[]>()
   /** The kinds whose names in the log differ from the user's names. */
@@ -111,9 +116,15 @@ export class NameIndex implements NameReader, RowKeys {
     return { rows, whole: this.slicer.run(this.#fill(rows, fits)), end: () => void this.#subsets.delete(rows) }
   }
 
-  /** Whether a row has a value, and that kind. A null kind stands for all. */
-  hasValue(row: number, kind: string | null): boolean {
-    return this.#stateOf(row) === valued && (kind === null || this.kindOf(row) === kind)
+  /** Returns the rows that have a value of a kind. A null kind stands for all. */
+  withValue(rows: readonly number[], kind: string | null): number[] {
+    const wanted = kind === null ? null : this.#stateFor(kind)
+    const found: number[] = []
+    for (const row of rows) {
+      const state = this.#stateOf(row)
+      if (wanted === null ? state > valueless : state === wanted) found.push(row)
+    }
+    return found
   }
 
   /** Whether the name in a row of the index is listed at this moment. */
@@ -149,7 +160,7 @@ export class NameIndex implements NameReader, RowKeys {
     if (before === absent && !this.#scopes.has(name.text)) return
     const state = this.#update(name, before)
     if (state === absent && before === absent) return
-    for (const listener of this.listeners) listener(name, Number(state === valued) - Number(before === valued))
+    for (const listener of this.listeners) listener(name, Number(state > valueless) - Number(before > valueless))
   }
 
   *#scan(scope: string): Work {
@@ -187,7 +198,7 @@ export class NameIndex implements NameReader, RowKeys {
     const state = this.#judge(name)
     if (state === before) return state
     const { row } = name
-    ;(this.#states[row >> blockBits] ??= new Uint8Array(blockRows))[offsetOf(row)] = state
+    ;(this.#states[row >> blockBits] ??= new Uint16Array(blockRows))[offsetOf(row)] = state
     if (before === absent) this.#add(row)
     if (state === absent) this.#remove(row)
     return state
@@ -199,7 +210,7 @@ export class NameIndex implements NameReader, RowKeys {
     if (isListed(replica, name)) {
       const isCleared = kind === 'register' && replica.knowsKind(kind) &&
         (replica.kind(kind) as RegisterKind).latest(name) === null
-      return isCleared || !replica.knowsKind(kind) ? valueless : valued
+      return isCleared || !replica.knowsKind(kind) ? valueless : this.#stateFor(kind)
     }
     const end = endsAt(name)
     if (end > this.#expiredAt && end <= this.store.now()) this.#expiredAt = end
@@ -242,6 +253,12 @@ export class NameIndex implements NameReader, RowKeys {
     if (size === 0) this.sizes.delete(kind)
     else this.sizes.set(kind, size)
     this.version += 1
+  }
+
+  #stateFor(kind: string): number {
+    const state = this.#stateByKind.get(kind) ?? valueless + 1 + this.#stateByKind.size
+    this.#stateByKind.set(kind, state)
+    return state
   }
 
   #stateOf(row: number): number {

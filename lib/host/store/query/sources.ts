@@ -77,8 +77,8 @@ export class IndexSource implements RowSource {
     const { catalog: { index }, selection } = this
     const rows: QueryRow[] = []
     for (const run of index.runs(selection)) {
-      for (const row of run) {
-        if (!index.hasValue(row, selection.kind) || !index.isListed(row)) continue
+      for (const row of index.withValue(run, selection.kind)) {
+        if (!index.isListed(row)) continue
         const key = index.keyOf(row)
         const value = this.store.plainOf(key)
         if (value !== undefined && rows.push({ ...key, value }) > selection.limit) return rows
