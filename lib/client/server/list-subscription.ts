@@ -103,7 +103,7 @@ export class ListSubscription implements Feed, Subscriber {
     if (this.#size === limit + 1 || (isGrowing && this.#edge === 'end')) return true
     const descending = this.selection.descending === isGrowing
     let steps = 0
-    for (const run of index.runs({ prefix, descending, after: this.#edge === 'end' ? null : this.#edge ?? after })) {
+    for (const run of index.runs({ prefix, kind, descending, after: this.#edge === 'end' ? null : this.#edge ?? after })) {
       for (const row of index.withValue(run, kind)) {
         const { name } = index.keyOf(row)
         steps += 1

@@ -3,6 +3,7 @@ import { bigint, createStore, link, type LiveQuery, type Page, type Query, type 
 import { slidingWindow } from '../../../lib/host/store/handles/index.js'
 import { createStore as createSmallStore, query } from '../../../lib/node/browser/index.js'
 import { Clock } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
 
@@ -159,7 +160,7 @@ test('ends the iteration of entries when the reader adds names ahead of it', asy
   t.equal(count, 600)
 })
 
-test('agrees with a scan of an unindexed peer after random writes, deletions and expiries', (t) => {
+test('agrees with a scan of an unindexed peer after random writes, deletions and expiries', slow, (t) => {
   const seed = Number(process.env.SEED ?? 1)
   t.comment(`seed ${seed}`)
   let state = seed

@@ -34,6 +34,8 @@ export type Range = {
   descending?: boolean
   /** Only names that come later in that direction. */
   after?: Named | null
+  /** Allows to skip names without a value of that kind; see `withValue`. */
+  kind?: string | null
 }
 
 /** Some names of the index. `rows` is complete once `whole` resolves. */
@@ -102,8 +104,10 @@ export class NameIndex implements NameReader, RowKeys {
    * runs. A name that has just expired may still be among them.
    */
   *runs(range: Range): Generator<number[], void, undefined> {
+    const { kind } = range
+    const wanted = kind === undefined ? -1 : kind === null ? ~bitOf(valueless) : bitOf(this.#stateFor(kind))
     this.feed.flush()
-    for (const run of this.all.runs(...boundsOf(range), range.descending === true)) {
+    for (const run of this.all.runs(...boundsOf(range), range.descending === true, wanted)) {
       yield run
       this.feed.flush()
     }
@@ -147,6 +151,10 @@ export class NameIndex implements NameReader, RowKeys {
   keyOf(row: number): Named {
     const kind = this.kindOf(row)
     return { kind, name: copyOf(this.store.titleOf(kind, this.#blockOf(row).texts.at(offsetOf(row)))) }
+  }
+
+  markOf(row: number): number {
+    return bitOf(this.#stateOf(row))
   }
 
   compare(row: number, key: Named): number {
@@ -200,7 +208,8 @@ export class NameIndex implements NameReader, RowKeys {
     const { row } = name
     ;(this.#states[row >> blockBits] ??= new Uint16Array(blockRows))[offsetOf(row)] = state
     if (before === absent) this.#add(row)
-    if (state === absent) this.#remove(row)
+    else if (state === absent) this.#remove(row)
+    else this.all.remark(this.keyOf(row))
     return state
   }
 
@@ -268,6 +277,11 @@ export class NameIndex implements NameReader, RowKeys {
   #blockOf(row: number): NameBlock {
     return this.#names.blocks[row >> blockBits] as NameBlock
   }
+}
+
+/** The highest states share a bit. */
+function bitOf(state: number): number {
+  return 1 << Math.min(state, 29)
 }
 
 /** The first key of a range, and the first key after it; null for the end of all names. */

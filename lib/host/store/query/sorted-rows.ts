@@ -11,11 +11,16 @@ import type { Named } from '../names.js'
 /** A chunk is split in two above this size. */
 const chunkMax = 256
 
-/** `from` sorts after the rows of all earlier chunks, and not after any row of this one. */
-type Chunk = { from: Named; rows: number[] }
+/**
+ * `from` sorts after the rows of all earlier chunks, and not after any row of this one. `marks` has
+ * at least the marks of all its rows.
+ */
+type Chunk = { from: Named; rows: number[]; marks: number }
 
 export interface RowKeys {
   keyOf(row: number): Named
+  /** A bit for the sort of a row, by which `runs` skips whole chunks. */
+  markOf(row: number): number
   /** Like `byName(keyOf(row), key)`. */
   compare(row: number, key: Named): number
 }
@@ -23,7 +28,7 @@ export interface RowKeys {
 export class SortedRows {
   size = 0
   /** Only the first chunk may be empty. */
-  readonly #chunks: Chunk[] = [{ from: { name: '', kind: '' }, rows: [] }]
+  readonly #chunks: Chunk[] = [{ from: { name: '', kind: '' }, rows: [], marks: 0 }]
 
   constructor(private readonly keys: RowKeys) {}
 
@@ -33,10 +38,18 @@ export class SortedRows {
     if (rows[index] === row) return
     rows.splice(index, 0, row)
     this.size += 1
+    const chunk = this.#chunks[at] as Chunk
+    chunk.marks |= this.keys.markOf(row)
     if (rows.length <= chunkMax) return
     const [lower, upper] = [rows.slice(0, chunkMax / 2), rows.slice(chunkMax / 2)]
-    const { from } = this.#chunks[at] as Chunk
-    this.#chunks.splice(at, 1, { from, rows: lower }, { from: this.keys.keyOf(upper[0] as number), rows: upper })
+    this.#chunks.splice(at, 1, this.#chunkWith(chunk.from, lower), this.#chunkWith(this.keys.keyOf(upper[0] as number), upper))
+  }
+
+  /** Call this when the mark of the row with a key has changed. */
+  remark(key: Named): void {
+    const at = this.#chunkOf(key)
+    const { from, rows } = this.#chunks[at] as Chunk
+    this.#chunks[at] = this.#chunkWith(from, rows)
   }
 
   /** Deletes the row with a key, if there is one. */
@@ -69,17 +82,18 @@ export class SortedRows {
 
   /**
    * Yields the rows from `from` up to, but without, `to`, some at a time. With a null `to`, it goes
-   * to the end. The caller may pause between two runs, while rows are added and deleted.
+   * to the end. The caller may pause between two runs, while rows are added and deleted. Rows
+   * without one of the `wanted` marks may be left out.
    */
-  *runs(from: Named, to: Named | null, descending: boolean): Generator<number[], void, undefined> {
+  *runs(from: Named, to: Named | null, descending: boolean, wanted = -1): Generator<number[], void, undefined> {
     const chunks = this.#chunks
     while (to === null || byName(from, to) < 0) {
       const end = to
       const at = descending ? countBefore(chunks, (one) => end === null || byName(one.from, end) < 0) - 1 : this.#chunkOf(from)
-      const { from: lowest, rows } = chunks[at] as Chunk
+      const { from: lowest, rows, marks } = chunks[at] as Chunk
       const following = chunks[at + 1]?.from
       const isEndInside = end !== null && (following === undefined || byName(end, following) < 0)
-      const run = rows.slice(
+      const run = (marks & wanted) === 0 ? [] : rows.slice(
         byName(lowest, from) < 0 ? this.#indexIn(rows, from) : 0,
         isEndInside ? this.#indexIn(rows, end) : rows.length
       )
@@ -95,6 +109,10 @@ export class SortedRows {
     const at = this.#chunkOf(key)
     const { rows } = this.#chunks[at] as Chunk
     return { at, rows, index: this.#indexIn(rows, key) }
+  }
+
+  #chunkWith(from: Named, rows: number[]): Chunk {
+    return { from, rows, marks: rows.reduce((marks, row) => marks | this.keys.markOf(row), 0) }
   }
 
   #chunkOf(key: Named): number {
