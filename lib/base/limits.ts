@@ -53,8 +53,9 @@ export interface Limits {
   cellsMax: number
   /**
    * Bytes of memory of all cells. Removals may exceed it by an eighth. A cell counts as 400 bytes,
-   * plus two for each character of its name, part and body. A set's cell adds about 100 for each
-   * host that it names. Real use is rarely higher; a counter without expiry takes about 100.
+   * plus two for each character of its name, part and body. A register's value counts one, if all
+   * its characters are Latin-1. A set's cell adds about 100 for each host that it names.
+   * Real use is rarely higher; a counter without expiry takes about 100.
    */
   bytesMax: number
   /**

@@ -48,36 +48,32 @@ export function splitBody(
   depthMax: number
 ): { numbers: unknown; value: string | null } | null {
   let at = 0
-  for (let i = 0; i < count && at >= 0 && text[at] !== ']'; i += 1) at = endOfItem(text, at + 1, 0)
-  if (at < 0) return null
+  for (let i = 0; i < count && text[at] !== ']'; i += 1) at = skip(numberText, text, at + 1)
   const numbers: unknown = JSON.parse(`${text.slice(0, at)}]`)
   if (text[at] === ']') return { numbers, value: null }
-  const end = endOfItem(text, at + 1, depthMax)
+  const end = endOfList(text, at, depthMax)
   const value = text.slice(at + 1, end)
-  return text[end] !== ']' || exceeds(value, bytesMax) ? null : { numbers, value }
+  return end < 0 || exceeds(value, bytesMax) ? null : { numbers, value }
 }
 
-const quote = 34
-const comma = 44
-const backslash = 92
+const numberText = /[^,\]]*/y
 
-/** The index of the `,` or `]` after an item of a list; -1 if the item has too many levels. */
-function endOfItem(text: string, from: number, depthMax: number): number {
-  const { length } = text
+/** JSON up to the next bracket or brace outside a string. A loop takes longer. */
+const flatText = /[^"[\]{}]*(?:"[^"\\]*(?:\\.[^"\\]*)*"[^"[\]{}]*)*/y
+
+/** Returns the index after the match of a sticky pattern. */
+function skip(pattern: RegExp, text: string, from: number): number {
+  pattern.lastIndex = from
+  return pattern.test(text) ? pattern.lastIndex : text.length
+}
+
+/** The index of the `]` that ends the list around `from`; -1 if an item has too many levels. */
+function endOfList(text: string, from: number, depthMax: number): number {
   let depth = 0
-  for (let i = from; i < length && depth <= depthMax; i += 1) {
-    const char = text.charCodeAt(i)
-    // Brackets and braces differ in one bit.
-    const bracket = char | 32
-    if (char === quote) {
-      for (i += 1; i < length; i += 1) {
-        const inner = text.charCodeAt(i)
-        if (inner === quote) break
-        if (inner === backslash) i += 1
-      }
-    } else if (bracket === 123) depth += 1
-    else if (depth === 0 && (bracket === 125 || char === comma)) return i
-    else if (bracket === 125) depth -= 1
+  for (let at = skip(flatText, text, from); at < text.length && depth <= depthMax; at = skip(flatText, text, at + 1)) {
+    if (text[at] === '[' || text[at] === '{') depth += 1
+    else if (depth === 0) return at
+    else depth -= 1
   }
   return -1
 }
