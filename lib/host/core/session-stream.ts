@@ -29,6 +29,9 @@ const discardedMax = 99
 /** A stream reports its work to the slicer in portions of this many steps, not for each frame. */
 const portionSteps = 500
 
+/** The steps for each cell that a received change drops. */
+const dropSteps = 3
+
 /** The cost of receiving frames, in the steps of base/slices.ts. Sending them costs half. */
 function stepsFor(count: number, bytes: number): number {
   return count / 2 + bytes / 128
@@ -177,10 +180,12 @@ export class SessionStream implements Duplex<Frame, unknown> {
     this.bytesIn += bytes
     this.trace?.('<', frame)
     const now = this.time.now()
+    const { log } = this.session.replica
+    const { drops } = log
     const count = this.session.receive(frame, now)
     if (this.session.state !== 'open') return this.#discarded++ < discardedMax ? next() : void this.time.after(spanMsMin, next)
     const waitMs = this.#pace(count, now)
-    if (waitMs === 0) return this.#readInSlices(stepsFor(count, bytes), next)
+    if (waitMs === 0) return this.#readInSlices(stepsFor(count, bytes) + dropSteps * (log.drops - drops), next)
     const go = (): void => {
       this.#resume = null
       next()
