@@ -279,7 +279,8 @@ test('answers a new client and a write at once while it rests after a slow round
   const watcher = world.page({ user: 'slow' })
   const counter = watcher.watch(watcher.client.counter('x'))
   while (!watcher.client.coherent) await world.run(10)
-  await world.run(1_000)
+  // The first answer was slow too, and has its own rest.
+  await world.run(6_000)
   server.node.store.counter('x').increment()
   while (counter.value === 0) await world.run(10)
   const { client } = world.page()
