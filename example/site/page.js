@@ -1,11 +1,11 @@
 /**
- * Shows votes, a chat and who is here. Visitors' text goes into the page only as `textContent`.
+ * Shows votes, a top ten, a chat and who is here. Visitors' text goes into the page only as text.
  */
 import { createClient } from 'pull-gossip/client'
-import { choices, nameLengthMax, textLengthMax } from './shared.js'
+import { choices, nameLengthMax, songLengthMax, textLengthMax } from './shared.js'
 
 const client = createClient({ keep: 'site' })
-const [status, problem, votes, here, chat, form] = ['status', 'problem', 'votes', 'here', 'chat', 'say']
+const [status, problem, votes, songs, wish, here, chat, form] = 'status problem votes songs wish here chat say'.split(' ')
   .map((id) => document.getElementById(id))
 const { who, text } = form.elements
 
@@ -30,6 +30,36 @@ for (const choice of choices) {
     count.textContent = value
   })
 }
+
+wish.elements.song.maxLength = songLengthMax
+wish.onsubmit = (event) => {
+  event.preventDefault()
+  const title = wish.elements.song.value.trim()
+  if (title !== '') client.counter(`song/${title}`).increment()
+  wish.reset()
+}
+
+function songItem(name) {
+  const title = name.slice('song/'.length)
+  const button = (sign, ariaLabel, onclick) => Object.assign(element('button', sign), { ariaLabel, onclick })
+  const vote = button('+1', `Vote for ${title}`, () => client.counter(name).increment())
+  const remove = button('×', `Delete ${title}`, () => client.delete({ kind: 'counter', name }))
+  return element('li', '', element('span', title), element('b', ''), vote, remove)
+}
+
+// Items are kept while their song is listed, so that a vote of another visitor ends no click.
+let songItems = new Map()
+watch(client.query({ prefix: 'song/', kind: 'counter', order: 'value', descending: true, limit: 10 }), ({ rows }) => {
+  const { activeElement } = document
+  songItems = new Map(rows.map(({ name }) => [name, songItems.get(name) ?? songItem(name)]))
+  for (const [i, { name, value }] of rows.entries()) {
+    const item = songItems.get(name)
+    item.querySelector('b').textContent = value
+    if (songs.children[i] !== item) songs.insertBefore(item, songs.children[i] ?? null)
+  }
+  while (songs.children.length > rows.length) songs.lastChild.remove()
+  activeElement?.focus({ preventScroll: true })
+})
 
 who.maxLength = nameLengthMax
 who.value = `Guest ${Math.floor(Math.random() * 1_000)}`

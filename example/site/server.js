@@ -1,17 +1,17 @@
 /**
- * Serves a site with votes, a chat and presence. Its pages are clients (`pull-gossip/client`).
+ * Serves a site with votes, a top ten, a chat and presence. Its pages are clients.
  *
  *     npm start -- [port] [journal folder]
  *
  * Open it in two windows. Stop the server, vote on, and start it again: each vote counts once.
- * In a copy of this folder, first run `npm install path/to/pull-gossip-0.3.0.tgz`.
+ * In a copy of this folder, first run `npm install path/to/pull-gossip-VERSION.tgz`.
  */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { build } from 'esbuild'
 import { createNode, ws } from 'pull-gossip/node'
-import { choices, nameLengthMax, textLengthMax } from './shared.js'
+import { choices, nameLengthMax, songLengthMax, textLengthMax } from './shared.js'
 
 const [port = '8080', journal = 'data'] = process.argv.slice(2)
 
@@ -41,7 +41,7 @@ const node = createNode({
   journal,
   listen: `ws://${address}/gossip`,
   transports: { ws: ws({ server }) },
-  authorize: () => ({ write: mayWrite })
+  authorize: () => ({ write: mayWrite, delete: isSong })
 })
 await node.ready()
 console.log(`open http://${address}`)
@@ -51,15 +51,21 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => node.clos
 /**
  * Whether a visitor may make a write. Visitors can send anything, so the server checks it all.
  *
- * This site has no login, so a visitor can vote often and use any name. docs/access.md adds users.
+ * This site has no login, so a visitor can vote often, use any name, and delete any song.
+ * docs/access.md adds users.
  */
 function mayWrite(write) {
-  const { kind, name, amount, value } = write
+  const { kind, name, amount, value, action } = write
+  if (isSong(write)) return amount === 1 || action === 'delete'
   if (kind === 'counter') return amount === 1 && choices.some((choice) => name === `vote/${choice}`)
   // Only the writes of clients have `value`. It is undefined when a visitor leaves.
   if (kind !== 'register' || !('value' in write)) return false
   if (name.startsWith('here/')) return value === undefined || isText(value, nameLengthMax)
   return isMessage(value) && isChatName(name) && isUnchanged(name, value)
+}
+
+function isSong({ kind, name }) {
+  return kind === 'counter' && name.startsWith('song/') && isText(name.slice('song/'.length), songLengthMax)
 }
 
 function isMessage(value) {

@@ -82,7 +82,7 @@ async function misbehave(t: Test, url: string): Promise<{ tried: string[]; refus
   chat.subscribe(() => {})
   await client.ready()
   const first = chat.value[0]?.[0] ?? ''
-  const counts = [['vote/Tea', 100], ['vote/Coffee', -1], ['vote/Beer', 1]] as const
+  const counts = [['vote/Tea', 100], ['vote/Coffee', -1], ['vote/Beer', 1], ['song/Loud', 100], ['song/', 1]] as const
   const writes: [string, unknown][] = [
     [first, ['Ann', 'forged']],
     [`chat/${Date.now()}-a`, 5],
@@ -95,8 +95,35 @@ async function misbehave(t: Test, url: string): Promise<{ tried: string[]; refus
   for (const [name, value] of writes) client.register<unknown>(name).write(value)
   await client.settled()
   client.register(first).clear()
+  client.delete({ kind: 'counter', name: 'vote/Tea' })
   await client.settled()
-  return { tried: [...[...counts, ...writes].map(([name]) => name), first], refused }
+  return { tried: [...[...counts, ...writes].map(([name]) => name), first, 'vote/Tea'], refused }
+}
+
+/** Waits until the top ten are these, in this order. Each is a title and its votes. */
+async function ranks(page: Page, ...songs: string[]): Promise<void> {
+  const shown = `[...document.querySelectorAll('#songs :is(span, b)')].map((one) => one.textContent).join(' ')`
+  await page.waitForFunction(`${shown} === ${JSON.stringify(songs.join(' '))}`)
+}
+
+/** Wishes for eleven songs, and deletes the first. */
+async function rank(t: Test, ann: Page, bob: Page): Promise<void> {
+  const wish = async (title: string): Promise<void> => {
+    await ann.getByLabel('Song', { exact: true }).fill(title)
+    await ann.keyboard.press('Enter')
+  }
+  const titles = Array.from('ABCDEFGHIJK', (letter) => `Song ${letter}`)
+  const once = titles.map((title) => `${title} 1`)
+  const others = once.filter((song) => song !== 'Song C 1')
+  for (const title of titles) await wish(title)
+  await ranks(bob, ...once.slice(0, 10))
+  await bob.getByLabel('Vote for Song C').click()
+  await Promise.all([ann, bob].map((page) => ranks(page, 'Song C 2', ...others.slice(0, 9))))
+  t.equal(await bob.evaluate('document.activeElement.ariaLabel'), 'Vote for Song C', 'a button keeps the focus when it moves')
+  await ann.getByLabel('Delete Song C').click()
+  await Promise.all([ann, bob].map((page) => ranks(page, ...others)))
+  await wish('Song C')
+  await ranks(bob, ...once.slice(0, 10))
 }
 
 test('pins the versions that the tests use', (t) => {
@@ -106,7 +133,7 @@ test('pins the versions that the tests use', (t) => {
   t.end()
 })
 
-test('shares votes, chat and presence between visitors, also through a restart of the server', { skip }, async (t) => {
+test('shares votes, a top ten, chat and presence between visitors, also through a restart of the server', { skip }, async (t) => {
   install()
   const browser = await chromium.launch({ executablePath, args, headless: true, timeout: deadlineMs })
   t.teardown(() => browser.close())
@@ -119,6 +146,7 @@ test('shares votes, chat and presence between visitors, also through a restart o
   await Promise.all([ann, bob].map((page) => page.getByRole('button', { name: 'Tea' }).click()))
   await shows(ann, '#chat li *', '<i>Bob</i>', markup)
   t.equal(await ann.locator('img, i').count(), 0, "visitors' text stays text")
+  await rank(t, ann, bob)
   const { tried, refused } = await misbehave(t, url)
   t.deepEqual(refused, tried, 'the server refuses what the page does not offer')
   await shows(bob, '#status', 'live')
