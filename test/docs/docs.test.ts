@@ -29,6 +29,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/http.md': ['html'], // test/system/page/reconnects.test.ts
   'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
   'docs/recipes.md': ['python'], // python.test.ts
+  'docs/leaderboard.md': ['js', 'jsx', 'html'], // test/system/page/leaderboard.test.ts
   'docs/sharing.md': ['js'], // sharing.test.ts
   'docs/streams.md': ['js'], // test/system/streams/manual.test.ts
   'docs/whole-store.md': ['js'], // test/system/page/browser-node.test.ts
