@@ -7,5 +7,6 @@ export function toBase64(bytes: Uint8Array | ArrayBuffer): string {
 
 /** The text must be valid base64. */
 export function fromBase64(text: string): Uint8Array<ArrayBuffer> {
-  return Uint8Array.from(atob(text), (char) => char.charCodeAt(0))
+  const chars = atob(text)
+  return new Uint8Array(chars.length).map((_, i) => chars.charCodeAt(i))
 }

@@ -207,7 +207,7 @@ export class Hand extends FakePeer {
 
   /** The code of the host's bye; null while the session is open. */
   get bye(): string | null {
-    return (this.heard.find((frame) => 'b' in frame) as { b: string } | undefined)?.b ?? null
+    return this.heard.find((frame) => 'b' in frame)?.b ?? null
   }
 
   /** The messages of changes that the host has sent. */

@@ -27,7 +27,7 @@ const vectors = [[
 
 const platforms = {
   'node:crypto': async (secret: unknown) => nodeCryptography(secret as Uint8Array) as Cryptography,
-  WebCrypto: (secret: unknown) => webCryptography(secret as Uint8Array<ArrayBuffer>, (error) => Promise.reject(error))
+  WebCrypto: (secret: unknown) => webCryptography(secret as Uint8Array<ArrayBuffer>, (error) => void Promise.reject(error))
 }
 
 for (const [name, platformOf] of Object.entries(platforms)) {

@@ -133,6 +133,19 @@ test('reads a peer more slowly when its signatures store nothing', (t) => {
   t.end()
 })
 
+test('reads a peer more slowly when it replays what was removed', (t) => {
+  const clock = new Clock()
+  const b = hostOf(clock, bob, { limits: { changesBurstMax: 10_000, changesPerSecondMax: 1_000 } })
+  const adds = times(11, (i) => seal(eve, evil, 'set', [{ seq: i + 1, name: 's', part: `=${i}`, body: [i + 1, {}] }]))
+  new Hand(clock, b, eve).send(seal(eve, evil, 'set', [{ seq: 12, name: 's', body: [0, { [evil]: 11 }, {}] }]), ...adds).send(
+    one(20)
+  )
+  t.equal(b.counter('n0020').value, 0)
+  clock.run(2_000)
+  t.equal(b.counter('n0020').value, 1)
+  t.end()
+})
+
 test('believes claims about others when one identity has more than refusalsMax refusals', (t) => {
   const clock = new Clock()
   const [a, b] = [hostOf(clock, ann), hostOf(clock, bob, { limits: { refusalsMax: 2 } })]

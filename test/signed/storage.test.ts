@@ -135,7 +135,7 @@ test('signs the write of a client only when authorize gives the right write', as
   for (const authorize of [undefined, () => ({ read: true }), () => ({ write: true })]) {
     const node = await nodeOf(ann, { listen: 'ws://127.0.0.1:0', authorize })
     await listening(node)
-    const client = createClient({ connect: node.info() ?? '', WebSocket: WebSocket as never })
+    const client = createClient({ connect: node.info() ?? '', WebSocket })
     client.on('error', () => {})
     client.counter('n').increment()
     await client.settled().catch(() => {})

@@ -254,6 +254,20 @@ test('counts from zero when its cell has expired and no timer has run yet', (t) 
   t.end()
 })
 
+test('ends the elements of a large set one by one, also before a timer has run', (t) => {
+  let aheadMs = 0
+  const clock = new Clock()
+  const a = hostOf(clock, ann, { now: () => clock.date() + aheadMs })
+  const [set, at] = [a.set('s'), a.now()]
+  for (let i = 1; i <= 100; i += 1) set.add(String(i), { expire: at + 100 * i })
+  const sizes = [set.size]
+  clock.run(1_050)
+  sizes.push(set.size)
+  for (aheadMs of [1_000, 60_000]) sizes.push(set.size)
+  t.deepEqual(sizes, [100, 90, 80, 0])
+  t.end()
+})
+
 test('throws ERR_OPTION when a signed store is asked for what it lacks', async (t) => {
   const clock = new Clock()
   const me = await signed({ keys: ann.keys, follow: [] })

@@ -3,9 +3,10 @@
  * promise is broken. Planted bugs name the story that finds them.
  */
 import { deepStrictEqual as same, doesNotMatch, ok } from 'node:assert'
-import { createBus, createGossip } from '../../index.js'
+import { createBus } from '../../index.js'
 import { slidingWindow } from '../../lib/host/store/handles/index.js'
 import { Clock } from '../support/clock.js'
+import { join } from '../support/stores.js'
 import { ann, bob, carl, eve, give, Hand, hashOf, hostOf, link, Machine, meet, record, refusalsOf, seal } from './hosts.js'
 import type { Host, Sealed } from './hosts.js'
 
@@ -282,12 +283,9 @@ export const stories = {
 
   'never asks when all hosts are honest'(clock = new Clock()): void {
     const [a, b] = [hostOf(clock, ann, quick), hostOf(clock, bob, quick)]
-    const [busA] = [a, b].map((host, i) =>
-      createBus({ gossip: host.core as ReturnType<typeof createGossip>, bufferMax: i === 0 ? 100 : 1 })
-    )
+    const [busA] = [a, b].map((host, i) => createBus({ gossip: host.core, bufferMax: i === 0 ? 100 : 1 }))
     const slow = [a.createStream({ delayMs: 150 }), b.createStream()] as const
-    slow[0].sink(slow[1].source)
-    slow[1].sink(slow[0].source)
+    join(...slow)
     for (let i = 0; i < 8; i += 1) {
       a.counter(`n${i}`).increment(1, { expire: a.now() + 1_050 })
       busA?.emit('typing', i)
@@ -305,6 +303,21 @@ export const stories = {
       b.me[call](ann.id)
     }
     clock.run(100)
+    same(b.counter('x').value, 1)
+  },
+
+  'sends an author that it meets late when the peer has blocked and followed it'(clock = new Clock()): void {
+    const [a, b, c] = [hostOf(clock, ann), hostOf(clock, bob), hostOf(clock, carl)]
+    a.counter('x').increment()
+    meet(clock, a, b)
+    const [left, right] = [b.createStream({ send: false }), c.createStream()]
+    join(left, right)
+    for (const call of ['block', 'follow'] as const) {
+      clock.run(100)
+      b.me[call](ann.id)
+    }
+    clock.run(100)
+    meet(clock, a, c)
     same(b.counter('x').value, 1)
   },
 

@@ -44,8 +44,8 @@ export interface Repairs {
   answerForged(change: Incoming): boolean
 }
 
-/** A name that has expired. In a signed store, it may have lost only some cells. */
-export type Ended = Pick<Name, 'id' | 'kind' | 'text'>
+/** A name that has expired. In a signed store it may live on, and `lost` is then its dropped cell. */
+export type Ended = Pick<Name, 'id' | 'kind' | 'text'> & { lost?: Change }
 
 /** Receives notifications about a host's content. None of these methods may throw. */
 export interface ReplicaListener {

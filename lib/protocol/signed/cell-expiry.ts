@@ -12,6 +12,9 @@ import type { Name } from '../log/names.js'
 import type { Replica } from '../replica/replica.js'
 import { expiresByName } from './rules.js'
 
+/** A name with more cells is not searched for expired ones. Doing all due work is cheaper. */
+const searchedMax = 64
+
 class CellDeadline implements Due {
   at = Infinity
   heapIndex = -1
@@ -47,12 +50,17 @@ export class CellExpiry {
     return due instanceof CellDeadline
   }
 
-  /** Drops the expired cells of a name that the sweep has not reached yet. Returns whether it did. */
+  /** Drops the expired cells of a name that the sweep has not reached yet. True if it may be gone. */
   dropDue(name: Name): boolean {
     const { replica, replica: { lifetimes } } = this
     if (this.#deadlines.size === 0 || expiresByName(name.kind)) return false
     const now = replica.clock()
-    const due = lifetimes.nextAt > now ? [] : name.cells().filter(({ expire }) => momentOf(expire) <= now)
+    if (lifetimes.nextAt > now) return false
+    if (name.size > searchedMax) {
+      while (lifetimes.nextAt <= replica.clock()) replica.sweep()
+      return !name.isHeld
+    }
+    const due = name.cells().filter(({ expire }) => momentOf(expire) <= now)
     dropAndReport(replica, due)
     return due.length > 0
   }
@@ -63,7 +71,11 @@ export function dropAndReport(replica: Replica, cells: readonly Change[]): void 
   const names = new Map(cells.map(({ name }) => [name.id, name]))
   for (const cell of cells) replica.drop(cell)
   for (const name of names.values()) if (name.isHeld) replica.removeEmpty(name)
-  for (const name of names.values()) replica.listener.expire(name)
+  for (const name of names.values()) {
+    const { id, kind, text } = name
+    // A large set that loses one element after the other need not be read anew each time.
+    replica.listener.expire(cells.length === 1 && !name.isEmpty ? { id, kind, text, lost: cells[0] as Change } : name)
+  }
 }
 
 /**

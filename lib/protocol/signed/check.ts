@@ -102,7 +102,7 @@ export class Check {
 
   /** Does one round for an author. Returns false if the next round must look at it again. */
   #isSettled(author: Author, now: number): boolean {
-    const { peer, sends, receives, sender, replica: { signing, unconfirmed } } = this.session
+    const { peer, receives, sender, replica: { signing, unconfirmed } } = this.session
     if (peer?.wants(author) !== true || signing?.wants(author.id) !== true) return true
     // A digest would put the unconfirmed writes into a seal, which peers get with older changes.
     if (author === unconfirmed?.author) return false
@@ -113,13 +113,17 @@ export class Check {
     const isEqual = (compared.theirs ?? digest) === digest
     compared.rounds = digest === null || isEqual ? 0 : compared.rounds + 1
     if (digest === null) return false
-    if (sends && compared.ours !== digest && (author.series.size > 0 || compared.ours !== null)) {
-      compared.ours = digest
-      this.#stating.push([author.id, digest])
-    }
+    this.#state(author, compared, digest)
     if (isEqual || !receives) return true
     if (compared.rounds >= differingRounds && now >= compared.askAt) this.ask(author, compared, now)
     return false
+  }
+
+  /** An author without cells is stated only to correct an earlier digest. */
+  #state(author: Author, compared: Compared, digest: string): void {
+    if (!this.session.sends || compared.ours === digest || (author.series.size === 0 && compared.ours === null)) return
+    compared.ours = digest
+    this.#stating.push([author.id, digest])
   }
 
   /** The wait doubles, because an author can make digests differ for as long as it likes. */

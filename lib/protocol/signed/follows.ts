@@ -96,8 +96,9 @@ export class FollowExchange {
       throw sessionError('ERR_SIZE', `${peer.host} lists ${theirs.exceptions.size} identities, over followsMax ${followsMax}`)
     }
     if (isFirst) session.compare()
-    const authors = isFirst ? [] : [...log.everyAuthor()].filter(({ id }) => changed.has(shortOf(id)))
-    peer.refollow(authors)
+    const isChanged = (id: string): boolean => !isFirst && changed.has(shortOf(id))
+    const authors = [...log.everyAuthor()].filter(({ id }) => isChanged(id))
+    peer.refollow(isChanged)
     for (const author of authors) if (this.has(author)) this.serve(author)
     return authors
   }

@@ -93,8 +93,7 @@ export class Shares {
     const more = growth(kind, text, part, old?.body, body)
     if (more <= 0) return null
     const { log, limits, own, quota } = this.replica
-    const identity = identityIn(author.id)
-    const { bytes, lives } = this.#shareOf(identity)
+    const { bytes, lives } = this.#last?.author === author ? this.#last.share : this.#shareOf(identityIn(author.id))
     const removes = kind.removes?.(body) === true || body === kind.empty || isMarkerKind(kind.kind)
     const maxOf = (
       max: number
@@ -102,7 +101,7 @@ export class Shares {
     if (!lives.has(author) && lives.size >= maxOf(limits.livesMax)) return 'livesMax'
     const passed = (added: number): QuotaBound | null => {
       if (bytes + added > maxOf(limits.authorBytesMax)) return 'authorBytesMax'
-      if (identity === this.identity) return null
+      if (author.id.startsWith(this.identity)) return null
       if (old === undefined && log.size >= maxOf(limits.cellsMax)) return 'cellsMax'
       return quota.bytes + added > maxOf(limits.bytesMax) ? 'bytesMax' : null
     }

@@ -6,6 +6,7 @@
  * session receives a frame, and `next` holds a frame back until it is signed. Both keep the order.
  */
 import { GossipError } from '../../base/errors.js'
+import type { Author } from '../log/author.js'
 import type { Refusal } from '../sync/refusals.js'
 import type { Peer } from '../sync/peer.js'
 import type { Session } from '../sync/session.js'
@@ -109,16 +110,18 @@ export class SignedSession {
     return this.#verdicts.get(message)?.[i] ?? 'signature'
   }
 
-  /** Call when a change of the message is in the log now. */
-  stored(message: ChangeMessage): void {
-    this.#unused.delete(message)
+  /** Call when row `i` of a message was stored. It does not count if it was superseded at once. */
+  stored(message: ChangeMessage, i: number, author: Author): void {
+    if (!this.#unused.has(message)) return
+    const name = this.session.replica.log.names.find(message.kind, message.names[i] as string)
+    if (name?.find(author, message.parts?.[i] ?? '') !== undefined) this.#unused.delete(message)
   }
 
   take({ message }: Extract<Parsed, { type: 'signed' }>, peer: Peer): void {
     const { session, session: { replica } } = this
     if ('digests' in message) return this.check.take(message.digests)
     for (const author of this.follows.take(message, peer)) this.check.reset(author)
-    this.#cost += replica.log.authorsSize + message.follow.length + message.unfollow.length
+    this.#cost += replica.log.authorsSize + peer.unknownAuthors.size + message.follow.length + message.unfollow.length
     replica.listener.acknowledge(session)
   }
 

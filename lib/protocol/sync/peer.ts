@@ -94,10 +94,10 @@ export class Peer {
     return this.follows === undefined || this.follows.has(author)
   }
 
-  /** Call when the peer has begun or ceased to follow these authors. It holds nothing of them. */
-  refollow(authors: readonly Author[]): void {
-    this.adoptAll()
-    for (const author of authors) this.forget(author)
+  /** Call when the peer has begun or ceased to follow some authors. It holds nothing of them. */
+  refollow(isMeant: (id: string) => boolean): void {
+    for (const author of this.vector.keys()) if (isMeant(author.id)) this.forget(author)
+    for (const id of this.unknownAuthors.keys()) if (isMeant(id) && this.unknownAuthors.delete(id)) this.releaseQuota(1)
     this.#ackedMoves = 0
   }
 

@@ -229,7 +229,7 @@ export class Receiver {
       if (outcome !== 'impostor' && outcome !== 'lacked') peer.show(author, seq)
       if (outcome === 'duplicate' || outcome === 'repeat' || outcome === 'past') session.counts.addDuplicate()
       if (outcome === 'repeat') session.repeats.add()
-      if (outcome === 'kept' || outcome === 'lacked') session.signed?.stored(message)
+      if (outcome === 'kept' || outcome === 'lacked') session.signed?.stored(message, i, author)
     }
     // Forget an author of which nothing was stored. Otherwise a peer could fill the table of
     // authors with changes that are refused.

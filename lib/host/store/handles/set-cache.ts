@@ -81,7 +81,8 @@ export class Members {
   }
 
   /** Drops the cache of an expired set. */
-  forget({ id }: Ended): void {
+  forget({ id, lost }: Ended): void {
+    if (lost !== undefined) return this.take(lost)
     this.#known.delete(id)
     this.#sweepsAt.delete(id)
   }
