@@ -306,7 +306,7 @@ export class Elements extends Value<string[]> {
 function expiryIn(options: WriteOptions | undefined): { expire: Expiry } | undefined {
   if (!isObject(options)) return undefined
   checkKeys(options, ['expire'], 'a write')
-  const { expire } = options as WriteOptions
+  const { expire } = options
   if (expire === undefined) return undefined
   if (expire === 'never' || (typeof expire === 'number' && expire >= 1 && expire < 2 ** 53)) return { expire }
   throw wrongOption('expire', 'milliseconds since 1970, or "never"', expire)
