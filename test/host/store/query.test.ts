@@ -156,7 +156,10 @@ test('ends the iteration of entries when the reader adds names ahead of it', asy
   fill(store, 'a/', 600)
   await store.query().ready()
   let count = 0
-  for await (const { name } of store.entries('a/')) if ((count += 1) < 2_000) store.counter(`${name}/copy`).increment()
+  for await (const { name } of store.entries('a/')) {
+    count += 1
+    if (count < 2_000) store.counter(`${name}/copy`).increment()
+  }
   t.equal(count, 600)
 })
 
