@@ -32,10 +32,9 @@ const portionSteps = 500
 /** The steps for each cell that a received change drops. */
 const dropSteps = 3
 
-/** The cost of receiving frames, in the steps of base/slices.ts. Sending them costs half. */
-function stepsFor(count: number, bytes: number): number {
-  return count / 2 + bytes / 128
-}
+/** In a signed store, the further steps to hash a change, and to sign or verify a message. */
+const hashSteps = 4
+const sealSteps = 100
 
 export class SessionStream implements Duplex<Frame, unknown> {
   /** Bytes of the received frames. Stays 0 unless this package's codec decoded them. */
@@ -152,7 +151,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
         this.#arm()
       }
       const { bytesOut } = this
-      this.#stepsOut += stepsFor(this.session.counts.changesOut - changesOut, bytesOut - this.#earlierBytesOut) / 2
+      this.#stepsOut += this.#stepsFor(frame, this.session.counts.changesOut - changesOut, bytesOut - this.#earlierBytesOut) / 2
       this.#earlierBytesOut = bytesOut
       this.#lastOut = frame
       cb(null, frame)
@@ -185,7 +184,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
     const count = this.session.receive(frame, now)
     if (this.session.state !== 'open') return this.#discarded++ < discardedMax ? next() : void this.time.after(spanMsMin, next)
     const waitMs = this.#pace(count, now)
-    if (waitMs === 0) return this.#readInSlices(stepsFor(count, bytes) + dropSteps * (log.drops - drops), next)
+    if (waitMs === 0) return this.#readInSlices(this.#stepsFor(frame, count, bytes) + dropSteps * (log.drops - drops), next)
     const go = (): void => {
       this.#resume = null
       next()
@@ -195,6 +194,12 @@ export class SessionStream implements Duplex<Frame, unknown> {
       cancel()
       go()
     }
+  }
+
+  /** The cost of receiving a frame, in the steps of base/slices.ts. Sending it costs half. */
+  #stepsFor(frame: unknown, count: number, bytes: number): number {
+    const isSealed = this.session.signed !== null && Array.isArray(frame)
+    return count / 2 + bytes / 128 + (isSealed ? hashSteps * count + sealSteps * frame.length : 0)
   }
 
   #readInSlices(more: number, next: () => void): void {
