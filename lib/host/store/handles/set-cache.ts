@@ -49,9 +49,9 @@ export class Members {
     return this.#sweepsAt.get(name.id) ?? this.of(name).size + removedMin
   }
 
-  /** The most cells for the next step of a compaction. A set that is nearly full cannot wait. */
+  /** The most cells for the next step of a compaction. A small or nearly full set takes one step. */
   stepFor({ size }: Name, elementsMax: number): number {
-    return elementsMax - size < stepCells ? Infinity : stepCells
+    return size < stepCells || elementsMax - size < stepCells ? Infinity : stepCells
   }
 
   /** Announces the body of a compaction that is about to be written. */
@@ -64,7 +64,7 @@ export class Members {
    * `elementsMax`, `Elements` compacts more aggressively. An unfinished compaction goes on soon.
    */
   swept({ id, size }: Name, spare: number, elementsMax: number, isUnfinished: boolean): void {
-    if (isUnfinished) return void this.#sweepsAt.set(id, spare + Math.min(stepCells >> 2, (elementsMax - size) >> 5))
+    if (isUnfinished) return void this.#sweepsAt.set(id, spare + Math.min(stepCells >> 1, (elementsMax - size) >> 4))
     const next = spare + Math.max(removedMin, size >> 4, Math.min(size, (elementsMax - size) >> 1))
     this.#sweepsAt.set(id, 2 * spare < elementsMax ? Math.min(next, elementsMax >> 1) : next)
   }

@@ -142,10 +142,18 @@ export class Elements extends Handle<SetKind, string[]> {
     if (trial !== undefined || spare() < members.sweepAt(name)) return
     const ours = this.ours() ?? name
     const cellsMax = members.stepFor(name, elementsMax)
-    const early = 2 * spare() >= elementsMax ? this.kind.early(ours, cellsMax) : []
-    for (const part of early) this.attempt(part, this.kind.add(this.removal(ours, part), replica.nextSeq))
-    const isUnfinished = early.length === cellsMax || this.dropSpare(ours, cellsMax)
+    let isUnfinished = this.dropSpare(ours, cellsMax)
+    if (!isUnfinished && 2 * spare() >= elementsMax && this.renewOld(ours, cellsMax)) {
+      isUnfinished = cellsMax < Infinity || this.dropSpare(ours, cellsMax)
+    }
     members.swept(name, spare(), elementsMax, isUnfinished)
+  }
+
+  /** Adds up to `max` old elements again. Returns whether there were any. */
+  private renewOld(name: Name, max: number): boolean {
+    const early = this.kind.early(name, max)
+    for (const part of early) this.attempt(part, this.kind.add(this.removal(name, part), this.store.replica.nextSeq))
+    return early.length > 0
   }
 
   /** Writes the change that replaces about `cellsMax` spare cells. Returns whether more are left. */
