@@ -16,6 +16,7 @@ import { increments } from './rows/increments.js'
 import { latency } from './rows/latency.js'
 import { mesh } from './rows/mesh.js'
 import { names } from './rows/names.js'
+import { pauses } from './rows/pauses.js'
 import { peers } from './rows/peers.js'
 import { plugs } from './rows/plugs.js'
 import { reconnect } from './rows/reconnect.js'
@@ -59,5 +60,6 @@ export const rows: readonly Row[] = [
   { name: 'import', measure: imports, seconds: 5 },
   { name: 'size', measure: size, seconds: 5, canOverlap: true },
   { name: 'peers', measure: peers, seconds: 60, canOverlap: true },
-  { name: 'names', measure: names, seconds: 35 }
+  { name: 'names', measure: names, seconds: 35 },
+  { name: 'pauses', measure: pauses, seconds: 120 }
 ]
