@@ -11,6 +11,7 @@ import { Confirm } from './confirm.js'
 import { Editor, type Held } from './editors.js'
 import { Holders } from './explain.js'
 import { Foreign, jsonOf, plain } from './foreign.js'
+import { Identities } from './identities.js'
 import { usePolled } from './polled.js'
 import { clock, fromNow } from './rates.js'
 
@@ -30,6 +31,7 @@ export function Details({ base, title, writable, onClose }: DetailsProps): JSX.E
     isDeleted.current = true
     dialog.current?.close()
   }
+  const identities = <Identities path={pathOf(base, title, { byIdentity: '1' })} />
   return (
     <dialog class="details" ref={dialog} aria-labelledby="detailed" onClose={() => onClose(isDeleted.current)}>
       <form method="dialog" class="title">
@@ -42,7 +44,7 @@ export function Details({ base, title, writable, onClose }: DetailsProps): JSX.E
         ? <Value base={base} title={title} writable={writable} onDeleted={onDeleted} />
         : <p class="empty">This host replicates that kind, but cannot read it.</p>}
       {/* `store.explain` knows no windows. */}
-      {title.kind !== 'window' && <Holders base={base} kind={title.kind} name={title.name} />}
+      {title.kind !== 'window' && <Holders base={base} kind={title.kind} name={title.name} ifSigned={identities} />}
     </dialog>
   )
 }

@@ -3,22 +3,29 @@
  */
 import type { JSX } from 'preact'
 import type { Explanation } from '../../lib/host/store/explanation.js'
+import { ownerOf } from '../../lib/protocol/signed/identity.js'
 import { groupPending } from '../common/pending.js'
 import { Foreign } from './foreign.js'
 import { usePolled } from './polled.js'
 
-export function Holders({ base, kind, name }: { base: string; kind: string; name: string }): JSX.Element {
+type HoldersProps = { base: string; kind: string; name: string; ifSigned: JSX.Element }
+
+/** `ifSigned` is shown above the holders if identities wrote the name. */
+export function Holders({ base, kind, name, ifSigned }: HoldersProps): JSX.Element {
   const { answer, fault } = usePolled<{ value: Explanation[] }>(`${base}/explain?${new URLSearchParams({ name })}`)
   const found = answer?.value.find((one) => one.kind === kind)
   return (
-    <section class="holders" aria-live="polite">
-      <h3>Who holds it?</h3>
-      {fault !== ''
-        ? <p class="fault">{fault}</p>
-        : found === undefined
-        ? <p class="empty">{answer === null ? 'Asking the host…' : 'This host does not hold the name.'}</p>
-        : <Peers explanation={found} />}
-    </section>
+    <>
+      {found?.cells.some(({ author }) => ownerOf(author) !== null) === true && ifSigned}
+      <section class="holders" aria-live="polite">
+        <h3>Who holds it?</h3>
+        {fault !== ''
+          ? <p class="fault">{fault}</p>
+          : found === undefined
+          ? <p class="empty">{answer === null ? 'Asking the host…' : 'This host does not hold the name.'}</p>
+          : <Peers explanation={found} />}
+      </section>
+    </>
   )
 }
 

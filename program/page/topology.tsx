@@ -3,6 +3,7 @@
  */
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { JSX } from 'preact'
+import { ownerOf } from '../../lib/protocol/signed/identity.js'
 import { Foreign, plain } from './foreign.js'
 import { labelled, pointsOf, type Line, type LinkState, type Picture, type Point } from './model.js'
 import { perSecond } from './rates.js'
@@ -80,7 +81,7 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
           aria-hidden="true"
           style={{ left: `${box.x}px`, top: `${box.y}px`, width: `${box.width}px` }}
         >
-          <Foreign text={name} />
+          <Foreign text={labelOf(name)} />
         </span>
       ))}
     </div>
@@ -100,6 +101,12 @@ function useWidth(element: { current: HTMLElement | null }): number {
   return width
 }
 
+/** Shortens the identity of a signed host. The dot's title and the list of peers have all of it. */
+function labelOf(name: string): string {
+  const identity = ownerOf(name)
+  return identity === null ? name : `${identity.slice(0, 9)}…${name.slice(identity.length)}`
+}
+
 const measure = document.createElement('canvas').getContext('2d')
 
 /** Returns the size of a name wrapped at `widthMax` pixels. It may break at any character. */
@@ -107,7 +114,7 @@ function sizeIn(name: string, widthMax: number): { width: number; height: number
   const { fontSize, fontFamily } = getComputedStyle(document.body)
   // The computed `font` is empty in forced-colours mode.
   if (measure !== null) measure.font = `${fontSize} ${fontFamily}`
-  const whole = Math.ceil(measure?.measureText(name).width ?? 0) + 2
+  const whole = Math.ceil(measure?.measureText(labelOf(name)).width ?? 0) + 2
   const lines = Math.ceil(whole / (widthMax - 12))
   return { width: lines === 1 ? whole : widthMax, height: lines * linePx }
 }

@@ -6,12 +6,14 @@ import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { createNode, type GossipNode } from '../../lib/node/index.js'
 import { createKeys, signed, type Identity } from '../../lib/signed/index.js'
+import { table } from '../../program/http/api/table.js'
 import { readFollows } from '../../program/host/follow-file.js'
 import { readIdentity } from '../../program/host/identity-file.js'
 import { Pub } from '../../program/host/pub.js'
 import { ann, bob, eve, net, type Person } from '../signed/hosts.js'
+import { freePort } from '../support/loopback.js'
 import { folderOf, listening, run, says } from '../support/built.js'
-import { until } from '../support/requests.js'
+import { ask as request, events, served, until } from '../support/requests.js'
 
 const savedAs: ((text: string) => string | Buffer)[] = [
   (text) => text,
@@ -144,6 +146,23 @@ test('relays its members, reads by identity, and loses nothing to a wrong secret
   }
   await listening(t, 'pub', ...flags, '--identity-file', secret)
   t.equal((await ask('counter', 'get', 'likes')).trim(), '4')
+})
+
+test('answers every read, also after a stranger has sent it a packet', async (t) => {
+  const [file, uri] = [filesIn(t), `tcp://127.0.0.1:${await freePort()}`]
+  const files = ['--identity-file', file('secret', JSON.stringify(await createKeys())), '--follow-file', file('follows', ann.id)]
+  const { host, port } = await served(t, 'pub', '--net', net, '--listen', uri, ...files)
+  const stranger = await nodeOf(t, eve, [], uri)
+  stranger.channel('pull-gossip/links').send(stranger.peers().map((peer) => peer.host), 'ask')
+  const view = events(t, port, '/view')
+  await until(() => view.text().includes(eve.id))
+  const reads = Object.entries(table).filter(([, one]) => 'get' in one && one.get.answer !== 'text/event-stream')
+  for (const [path] of reads) {
+    const { status, body } = await request(port, path.replace(/\{.*\}/, 'x'))
+    const isMissingKind = /^\/(budgets|distinct|expiring)/.test(path)
+    t.equal(status, isMissingKind ? 400 : 200, `${path}: ${body.slice(0, 150)}`)
+  }
+  t.doesNotMatch(host.out + host.err, /ERR_|failed/)
 })
 
 test('names the missing flag of a signed host', async (t) => {

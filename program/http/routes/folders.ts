@@ -6,6 +6,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { BoundedMap } from '../../../lib/base/bounded-map.js'
 import type { Named } from '../../../lib/host/store/names.js'
+import { ownerOf } from '../../../lib/protocol/signed/identity.js'
 import { rowsMax } from '../../common/limits.js'
 import { atPath, type Request, type Route } from '../answer.js'
 import { Query } from '../query.js'
@@ -43,6 +44,8 @@ async function foldersOf(
   { isServer, signal }: Request
 ): Promise<Folders> {
   const search = { text: '', kind: null, isServer }
+  // The base64 of an identity may have slashes.
+  const startOf = (name: string): number => Math.max(prefix.length, ownerOf(name)?.length ?? 0)
   /** Returns the size of a folder, and its last name. */
   const measure = async (folder: string): Promise<{ names: number; end: Named }> => {
     const { found, names: [end] } = await directory.list(search, { prefix: folder, descending: true, offset: 0, limit: 1 })
@@ -54,12 +57,12 @@ async function foldersOf(
   for (;; await turn()) {
     signal.throwIfAborted()
     const { names, next } = await directory.list(search, { prefix, after, offset: 0, limit: rowsMax })
-    const inner = names.find(({ name }) => name.includes('/', prefix.length))?.name
+    const inner = names.find(({ name }) => name.includes('/', startOf(name)))?.name
     if (inner === undefined && next === null) return { folders, hasMore: false }
     after = names.at(-1) ?? null
     if (inner === undefined) continue
     if (folders.length === foldersMax) return { folders, hasMore: true }
-    const folder = inner.slice(0, inner.indexOf('/', prefix.length) + 1)
+    const folder = inner.slice(0, inner.indexOf('/', startOf(inner)) + 1)
     const { names: size, end } = await measure(folder)
     if (size > 0) folders.push({ prefix: folder, names: size })
     after = end

@@ -8,6 +8,7 @@ import { atPath, type Route } from '../answer.js'
 import { labelOf, peersOf, type Figure } from '../state/traffic.js'
 import { journalFault } from './probes.js'
 import type { Watch } from '../state/host-state.js'
+import { membersOf } from '../state/members.js'
 
 /** One sample of a metric. */
 type Reading = { labels: Record<string, string>; value: number }
@@ -168,14 +169,14 @@ function peerMetrics(add: Add, watch: Watch): void {
 
 function memberMetrics(add: Add, { node }: Watch): void {
   add('members', 'Members of the network, including this host, by state: there, missing or closed.', ['state'], () => {
-    const states = node.members().map(({ state }) => state)
+    const states = membersOf(node).map(({ state }) => state)
     return ['there', 'missing', 'closed'].map((state) => ({
       labels: { state },
       value: states.filter((one) => one === state).length
     }))
   })
   add('member_missing_since_seconds', 'When each missing member was last heard, in seconds since 1970.', ['member'], () => {
-    const missing = node.members().filter(({ state }) => state === 'missing')
+    const missing = membersOf(node).filter(({ state }) => state === 'missing')
     return missing.map(({ host, since }) => ({ labels: { member: host }, value: since / 1_000 }))
   })
 }

@@ -15,6 +15,7 @@ import { cut, rowOf } from './status.js'
 import type { HeardItem } from '../state/bus-buffer.js'
 import { peersOf } from '../state/traffic.js'
 import type { Noted, Watch } from '../state/host-state.js'
+import { membersOf } from '../state/members.js'
 
 /**
  * A shortened change, or a bus event (kind `event`). Changes and events are numbered separately.
@@ -69,7 +70,7 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
     doubts: doubts.slice(0, hostsMax),
     peers,
     peersCount: all.length,
-    members: node.members(),
+    members: membersOf(node),
     others: [...watch.hosts].filter((host) => host !== node.host && !there.has(host)),
     farLinks: watch.farLinks.pairs(),
     statistics: store.statistics(),

@@ -6,6 +6,7 @@
  */
 import type { Channel } from '../../../lib/node/packets/channel.js'
 import type { GossipNode } from '../../../lib/node/node.js'
+import { membersOf } from './members.js'
 
 const askMs = 2_000
 
@@ -37,7 +38,7 @@ export class FarLinks {
       this.#channel.send(linked, 'ask')
     }
     const others = new Set(
-      this.node.members().filter(({ host, state }) => state === 'there' && host !== this.node.host).map(({ host }) => host)
+      membersOf(this.node).filter(({ host, state }) => state === 'there' && host !== this.node.host).map(({ host }) => host)
     )
     const pairs = linked.flatMap((a) =>
       (this.#told.get(a) ?? []).filter((b) => others.has(b)).map((b): [string, string] => (a < b ? [a, b] : [b, a]))
@@ -47,7 +48,7 @@ export class FarLinks {
 
   /** Silent peers are left out, so that no questions pile up for them. */
   #linkedMembers(): string[] {
-    const members = new Set(this.node.members().map(({ host }) => host))
+    const members = new Set(membersOf(this.node).map(({ host }) => host))
     return this.node.peers().filter(({ host, connected, silent }) => connected && !silent && members.has(host)).map(({ host }) =>
       host
     )
