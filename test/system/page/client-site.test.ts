@@ -1,61 +1,22 @@
 /**
  * Tests example/site in a headless Chromium. `npm start` runs a copy of it with the packed package.
  */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { chromium, type Browser, type Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
 import { createClient } from '../../../lib/client/index.js'
-import { args, executablePath, inTime, root, skip } from '../../support/chromium.js'
+import { args, executablePath, root, skip } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 import { until } from '../../support/nodes.js'
-import { openToday } from '../../support/released.js'
+import { startExample } from './example.js'
 import { picture } from './opened.js'
 
 type Manifest = Record<'dependencies' | 'devDependencies', Record<string, string>>
 
 const example = join(root, 'example/site')
-const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-site-'))
-test.onFinish(() => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }))
-
-/** Copies the site and the package. Links the other dependencies, so that no registry is needed. */
-function install(): void {
-  cpSync(example, folder, { recursive: true, filter: (path) => !['node_modules', 'data'].includes(basename(path)) })
-  cpSync(realpathSync(openToday().path('')), join(folder, 'node_modules/pull-gossip'), { recursive: true })
-  for (const name of ['esbuild', 'ws'])
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
-}
-
-/** Runs `npm start` without the step that installs. `stop` acts like Ctrl-C. */
-async function start(t: Test, port: string): Promise<{ url: string; stop: () => Promise<void> }> {
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
-  const npm = spawn('npm', ['start', '--ignore-scripts', '--no-update-notifier', '--', port], {
-    cwd: folder,
-    env,
-    detached: true
-  })
-  let [text, isOver] = ['', false]
-  for (const stream of [npm.stdout, npm.stderr])
-    stream.on('data', (chunk) => {
-      text += String(chunk)
-    })
-  const ended = once(npm, 'close').then(() => {
-    isOver = true
-  })
-  const stop = async (): Promise<void> => {
-    if (!isOver) process.kill(-(npm.pid as number), 'SIGINT')
-    await inTime('the site had stopped', ended)
-  }
-  t.teardown(stop)
-  await until('the site had started', () => isOver || /^open .*\n/m.test(text))
-  const [, url] = /^open (.*)/m.exec(text) ?? []
-  if (url === undefined) throw new Error(`the site did not start:\n${text}`)
-  return { url, stop }
-}
 
 async function visit(t: Test, browser: Browser, url: string, name: string): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: 700, height: 760 } })
@@ -134,10 +95,9 @@ test('pins the versions that the tests use', (t) => {
 })
 
 test('shares votes, a top ten, chat and presence between visitors, also through a restart of the server', { skip }, async (t) => {
-  install()
   const browser = await chromium.launch({ executablePath, args, headless: true, timeout: deadlineMs })
   t.teardown(() => browser.close())
-  const { url, stop } = await start(t, '0')
+  const { url, stop } = await startExample(t, 'site')
   const [ann, bob] = await Promise.all([visit(t, browser, url, 'Ann'), visit(t, browser, url, '<i>Bob</i>')])
   await shows(ann, '#here li', 'Ann', '<i>Bob</i>')
   const markup = '<img src=x onerror="document.title = 1"> & 🍵'
@@ -154,7 +114,7 @@ test('shares votes, a top ten, chat and presence between visitors, also through 
   await stop()
   await ann.getByRole('button', { name: 'Coffee' }).click()
   await shows(ann, '#status', 'offline, 1 to send')
-  await start(t, new URL(url).port)
+  await startExample(t, 'site', new URL(url).port)
   await Promise.all([ann, bob].map((page) => page.evaluate("dispatchEvent(new Event('online'))")))
   await Promise.all([ann, bob].map((page) => shows(page, '#votes button', 'Tea 2', 'Coffee 1', 'Water 0')))
   await shows(ann, '#here li', 'Ann', '<i>Bob</i>')

@@ -1,0 +1,47 @@
+/**
+ * Runs `npm start` in a copy of an example that has the packed package.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import test, { type Test } from 'tape'
+import { inTime, root } from '../../support/chromium.js'
+import { until } from '../../support/nodes.js'
+import { openToday } from '../../support/released.js'
+
+const copies = mkdtempSync(join(tmpdir(), 'pull-gossip-example-'))
+test.onFinish(() => rmSync(copies, { recursive: true, force: true, maxRetries: 10 }))
+
+/** Copies the example and the package once. Links the other dependencies, so that no registry is needed. */
+function installed(example: string): string {
+  const folder = join(copies, example)
+  if (existsSync(folder)) return folder
+  const filter = (path: string): boolean => !['node_modules', 'data'].includes(basename(path))
+  cpSync(join(root, 'example', example), folder, { recursive: true, filter })
+  cpSync(realpathSync(openToday().path('')), join(folder, 'node_modules/pull-gossip'), { recursive: true })
+  for (const name of ['esbuild', 'ws']) {
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
+  }
+  return folder
+}
+
+/** Starts a folder of `example`, without the step that installs. `stop` acts like Ctrl-C. */
+export async function startExample(t: Test, example: string, port = '0'): Promise<{ url: string; stop: () => Promise<void> }> {
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
+  const words = ['start', '--ignore-scripts', '--no-update-notifier', '--', port]
+  const npm = spawn('npm', words, { cwd: installed(example), env, detached: true })
+  let [text, isOver] = ['', false]
+  for (const stream of [npm.stdout, npm.stderr]) stream.on('data', (chunk) => (text += String(chunk)))
+  const ended = once(npm, 'close').then(() => (isOver = true))
+  const stop = async (): Promise<void> => {
+    if (!isOver) process.kill(-(npm.pid as number), 'SIGINT')
+    await inTime('the example had stopped', ended)
+  }
+  t.teardown(stop)
+  await until('the example had started', () => isOver || /^open .*\n/m.test(text))
+  const [, url] = /^open (.*)/m.exec(text) ?? []
+  if (url === undefined) throw new Error(`the example did not start:\n${text}`)
+  return { url, stop }
+}

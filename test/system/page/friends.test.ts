@@ -1,0 +1,52 @@
+/**
+ * Tests example/friends in a headless Chromium. `npm start` runs a copy of it with the packed package.
+ */
+import type { Page } from 'playwright-core'
+import test from 'tape'
+import { skip } from '../../support/chromium.js'
+import { startExample } from './example.js'
+import { opened, picture } from './opened.js'
+
+/** Waits until the posts are these, the newest first. Each has its author, text and likes. */
+async function shows(page: Page, ...posts: string[]): Promise<void> {
+  const pattern = JSON.stringify(`^${posts.join(';')}$`)
+  const lines =
+    `[...document.querySelectorAll('#posts li')].map((li) => [...li.children].map((one) => one.textContent).join(' '))`
+  await page.waitForFunction(`new RegExp(${pattern}).test(${lines}.join(';'))`, null, { polling: 50 })
+}
+
+test('shows friends of friends, keeps its key, and refuses the posts that the pub forges', { skip }, async (t) => {
+  const { url } = await startExample(t, 'friends')
+  const ann = await opened(t, url)
+  const [carol, bob] = ['Carol The new soup place is good. ♥ 0', 'Bob Who comes to lunch today. ♥ ']
+  await shows(ann, carol, `${bob}1`)
+  await ann.getByRole('button', { name: '♥ 1' }).click()
+  await ann.getByLabel('Your post').fill('<b>Me</b>')
+  await ann.getByRole('button', { name: 'Post' }).click()
+  const own = 'Ann <b>Me</b> ♥ 0'
+  await shows(ann, own, carol, `${bob}2`)
+  const identity = await ann.locator('#identity').textContent() ?? ''
+
+  const zoe = await opened(t, `${url}/`)
+  await zoe.getByLabel('An identity').fill(identity)
+  await zoe.getByRole('button', { name: 'Add a friend' }).click()
+  await shows(zoe, own, carol, `${bob}2`)
+  await zoe.close()
+
+  await ann.reload()
+  await shows(ann, own, carol, `${bob}2`)
+  t.equal(await ann.locator('#identity').textContent(), identity, 'the browser has kept the key')
+
+  await ann.getByRole('switch').check()
+  await ann.getByText('This page refused 1 change').waitFor()
+  await shows(ann, own, carol, `${bob}2`)
+  await picture(ann, 'friends')
+  await ann.getByRole('switch').uncheck()
+  const lunch = 'Bob Lunch is at [\\d:]+. ♥ 0'
+  await shows(ann, lunch, own, carol, `${bob}2`)
+
+  await ann.getByRole('button', { name: 'Follow', exact: true }).click()
+  await shows(ann, lunch, own, 'Dave I only know Carol here. ♥ 0', carol, `${bob}3`)
+  await ann.locator('#people li', { hasText: 'Bob' }).getByRole('button').click()
+  await shows(ann, own, 'Dave I only know Carol here. ♥ 0', carol)
+})
