@@ -31,6 +31,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/recipes.md': ['python'], // python.test.ts
   'docs/leaderboard.md': ['js', 'jsx', 'html'], // test/system/page/leaderboard.test.ts
   'docs/sharing.md': ['js'], // sharing.test.ts
+  'docs/strangers.md': ['js'], // test/system/ssb
   'docs/streams.md': ['js'], // test/system/streams/manual.test.ts
   'docs/whole-store.md': ['js'], // test/system/page/browser-node.test.ts
   'docs/without-redis.md': ['js', 'jsx'] // test/system/adapters/without-redis.test.ts, test/system/runtimes

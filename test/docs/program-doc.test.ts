@@ -35,6 +35,7 @@ async function shell(lines: readonly string[]): Promise<{ printed: string[]; err
   const setup = "trap 'kill $(jobs -p) 2> /dev/null; wait' EXIT\n"
   const more = { PATH: `${bin}:${env['PATH'] ?? ''}` }
   const child = spawn('bash', ['-c', setup + script.join('\n')], {
+    cwd: mkdtempSync(join(bin, 'cwd-')),
     env: { ...env, ...more },
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: 60_000
@@ -52,12 +53,20 @@ async function shell(lines: readonly string[]): Promise<{ printed: string[]; err
 
 const skip = lack(spawnSync('curl', ['--version']).status === 0 ? null : 'there is no curl')
 
-for (const path of ['docs/program.md', 'docs/operations.md', 'docs/count.md', 'docs/http.md', 'docs/budgets.md', 'README.md']) {
+for (const path of [
+  'docs/program.md',
+  'docs/operations.md',
+  'docs/count.md',
+  'docs/http.md',
+  'docs/budgets.md',
+  'docs/strangers.md',
+  'README.md'
+]) {
   test(`the commands of ${path} print what they say`, { skip: path === 'docs/http.md' && skip }, async (t) => {
     const lines = blocksOf(path).flatMap((block) => block.trimEnd().split('\n'))
     t.ok(lines.length > 3, `${lines.length} commands`)
     const { printed, err } = await shell(lines)
-    t.equal(err, '')
+    t.equal(err.replace(/^created .*\.secret: .*\n/gm, ''), '')
     t.deepEqual(printed, lines.filter((line) => !line.endsWith('&')).map((line) => / # prints: (.*)$/.exec(line)?.[1] ?? ''))
   })
 }

@@ -16,12 +16,15 @@ async function listening(peer) {
   return peer
 }
 
+function database() {
+  return require('secret-stack-6')({ caps, connections }).use(require('ssb-db2')).use(require('ssb-db2/compat'))
+}
+
 module.exports = {
   generate,
   loadOrCreateSync,
   bare: (plugins, config) => listening(require('secret-stack')({}).use(plugins)({ global: { caps, connections, ...config } })),
-  scuttlebutt(plugin, config) {
-    const stack = require('secret-stack-6')({ caps }).use(require('ssb-db2')).use(require('ssb-db2/compat'))
-    return listening(stack.use(plugin).use(require('ssb-friends'))({ connections, ...config }))
-  }
+  stack: () => database().use(require('ssb-friends')),
+  // The order of the plugins must not matter.
+  scuttlebutt: (plugin, config) => listening(database().use(plugin).use(require('ssb-friends'))(config))
 }

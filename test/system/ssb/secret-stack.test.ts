@@ -1,17 +1,19 @@
 /**
  * Tests the plugin in the real secret-stack, also with ssb-db2 and ssb-friends.
  */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { runInThisContext } from 'node:vm'
 import test, { type Test } from 'tape'
 import { createStore } from '../../../index.js'
 import { gossip, type Plugin, type PluginApi } from '../../../lib/adapters/secret-stack.js'
 import type { Duplex } from '../../../lib/base/pull.js'
 import { signed, type Identity, type SsbKeys } from '../../../lib/signed/index.js'
 import { createIdentity, readIdentity } from '../../../program/host/identity-file.js'
+import { pageOf } from '../../docs/pages.js'
 import { lack } from '../../support/lack.js'
 import { until } from '../../support/nodes.js'
 
@@ -28,6 +30,7 @@ type Peer = {
 type Peers = {
   generate(): SsbKeys
   loadOrCreateSync(path: string): SsbKeys
+  stack(): unknown
   bare(plugins: Plugin[], config: object): Promise<Peer>
   scuttlebutt(plugin: Plugin, config: object): Promise<Peer>
 }
@@ -138,6 +141,21 @@ test('says what is missing when the plugin cannot open its store', { skip }, asy
     await started(t, ssb.bare([opening], config))
     t.match(String(await failure), fault)
   }
+})
+
+/** The JavaScript under a heading of the manual, without its imports. */
+function codeUnder(heading: string): string {
+  const block = pageOf('docs/strangers.md').blocks.find((one) => one.heading === heading)
+  return block?.text.replace(/^import .*\n/gm, '').trim() ?? 'missing'
+}
+
+test('runs the code of the manual', { skip }, async (t) => {
+  const code = `async (gossip, stack, config) => {\n${codeUnder('In secret-stack')}\nreturn peer\n}`
+  const run = runInThisContext(code) as (...args: unknown[]) => Promise<Peer>
+  const peer = await started(t, run(gossip, ssb.stack(), { keys: ssb.generate(), path: join(folder, 'manual') }))
+  t.equal((await peer.pullGossip.open()).store.register(`${peer.id}/name`).value, 'Ann')
+  const example = readFileSync(new URL('../../../example/networks/hyperswarm-signed.cjs', import.meta.url), 'utf8')
+  t.ok(example.includes(codeUnder('In a hyperswarm')), 'test/docs/networks.test.ts runs that for hyperswarm')
 })
 
 test('shares its secret files with ssb-keys', { skip }, async (t) => {
