@@ -1,7 +1,6 @@
 /**
  * Tests example/site in a headless Chromium. `npm start` runs a copy of it with the packed package.
  */
-import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { chromium, type Browser, type Page } from 'playwright-core'
@@ -10,7 +9,6 @@ import { WebSocket } from 'ws'
 import { createClient } from '../../../lib/client/index.js'
 import { args, executablePath, root, skip } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
-import { until } from '../../support/nodes.js'
 import { startExample } from './example.js'
 import { picture } from './opened.js'
 
