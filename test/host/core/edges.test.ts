@@ -222,7 +222,7 @@ edge('cellsMax', 'so many cells are held; one more is refused, and a cell that i
 
 /** Bytes that a counter of one letter is counted as, and a register of one letter that holds text of so many characters. */
 const counterBytes = 402
-const registerBytes = (characters: number): number => counterBytes + 64 + 2 * (characters + 2)
+const registerBytes = (characters: number): number => counterBytes + 64 + characters + 2
 
 /** A register that `a` wrote, with text of so many characters. */
 function written(seq: number, name: string, characters: number): object {
