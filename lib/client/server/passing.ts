@@ -3,6 +3,9 @@
  *
  * Only that server knows whether it has made the writes. Nothing here is retried: the client sends
  * its writes again until it has an answer.
+ *
+ * A signed host neither passes writes nor takes them. Packets have no signature, and a relay that
+ * reaches two devices of one identity can forward their proofs. It could then have anything signed.
  */
 import type { Did, Do, WireWrite } from '../../protocol/wire/client-messages.js'
 import type { Session } from '../../protocol/sync/session.js'
@@ -46,7 +49,7 @@ export class Passing {
   /** Passes writes to `host`, if it is linked and may read their names. */
   pass(host: string, [visit, server, known, first, writes]: Do, asker: Asker): void {
     const { time, limits } = this.store.core
-    const session = this.links.session(host)
+    const session = this.store.replica.signing === null ? this.links.session(host) : undefined
     // A client moves its register writes to the current visit, so those are not passed.
     const canPass = (write: WireWrite): boolean => {
       const name = onceOnlyNameOf(write)
@@ -82,9 +85,7 @@ export class Passing {
   #take(host: string, id: number, writes: Do): void {
     const { store, store: { replica } } = this
     const session = this.links.session(host)
-    if (session === undefined || !replica.isWritable) return
-    // Anybody can be the peer of a signed host, and must not make it sign.
-    if (replica.signing !== null && !host.startsWith(replica.signing.identity)) return
+    if (session === undefined || !replica.isWritable || replica.signing !== null) return
     const did = this.visits.take(writes, new Writes(store, session.permit, true)) as Json
     const answer = { id, did, author: replica.own.id, seq: replica.own.held.have }
     if (replica.writer === null) return this.links.send(host, answer)

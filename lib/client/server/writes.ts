@@ -28,7 +28,7 @@ export class Writes {
     if (!Array.isArray(write)) return write === 0 ? null : write
     const { store: { replica: { limits, signing } }, permit } = this
     // A signed host signs these writes as its own.
-    if (signing !== null && !this.isPassed && permit?.isWriteGiven !== true) return 'ERR_RIGHT'
+    if (signing !== null && permit?.isWriteGiven !== true) return 'ERR_RIGHT'
     const asked = askedIn(write)
     const { kind, name, amount = 0, value, element = '' } = asked
     if (name === '' || !isText(name, limits.nameBytesMax)) return 'ERR_OPTION'
