@@ -132,11 +132,19 @@ function isEcho({ unconfirmed, isWritable }: Replica, change: Incoming): boolean
   return change.author === unconfirmed?.author && change.seq > unconfirmed.from && isWritable && unconfirmed.takeEcho(change)
 }
 
-/** Refuses an empty name, a name or part that is too long or not UTF-8, and a forbidden write. */
-function checkPlace({ author, kind, text, part, permit }: Incoming, { nameBytesMax, partBytesMax }: Limits): RefusalCode | null {
+/** Refuses an invalid name or part, and a forbidden write. */
+function checkPlace(change: Incoming, limits: Limits): RefusalCode | null {
+  const { author, kind, text, permit } = change
+  return checkTexts(change, limits) ?? (permit?.canWrite(author, kind.kind, text) === false ? 'right' : null)
+}
+
+/**
+ * Refuses an empty name, and a name or part that is too long or not UTF-8. Check this first: a
+ * session remembers the name and part of a change that is refused with any other code.
+ */
+export function checkTexts({ text, part }: Incoming, { nameBytesMax, partBytesMax }: Limits): 'name' | 'part' | null {
   if (text === '' || !isText(text, nameBytesMax)) return 'name'
-  if (!isText(part, partBytesMax)) return 'part'
-  return permit?.canWrite(author, kind.kind, text) === false ? 'right' : null
+  return isText(part, partBytesMax) ? null : 'part'
 }
 
 /**

@@ -9,7 +9,7 @@ import { byBytes } from '../../base/utf8.js'
 import type { Kind } from '../kinds/kind.js'
 import type { Change } from '../log/change.js'
 import { momentOf } from '../log/expire-time.js'
-import { accept, type Outcome } from '../replica/acceptance.js'
+import { accept, checkTexts, type Outcome } from '../replica/acceptance.js'
 import type { Incoming, Repairs } from '../replica/incoming.js'
 import type { Replica } from '../replica/replica.js'
 import type { Identity } from './identity.js'
@@ -29,7 +29,7 @@ export class Admission implements Repairs {
   learn(given: Incoming): Outcome {
     const { replica } = this
     const { author, seq, kind, text, part, expire, verdict } = given
-    const refusal = typeof verdict === 'string' ? verdict : this.brokenRule(given)
+    const refusal = checkTexts(given, replica.limits) ?? (typeof verdict === 'string' ? verdict : this.brokenRule(given))
     if (refusal !== null) return refusal
     if (this.hasExpired(given)) {
       if (author.movedAt > 0 && author !== replica.own) replica.note(author, seq)

@@ -91,7 +91,8 @@ export class Signing {
 
   /** Takes the place of `accept`. */
   learn(change: Incoming): Outcome {
-    return this.#admission.learn(change)
+    // A listener may have blocked the author at an earlier change of the same message.
+    return this.wants(change.author.id) ? this.#admission.learn(change) : 'past'
   }
 
   /** Call after a change was put into its cell. */
