@@ -83,6 +83,21 @@ export class MemberList {
     return [{ host, state, sinceAt: state === 'there' ? this.#startedAt : madeAt, uris }, ...this.#statuses.values()]
   }
 
+  /**
+   * Like `statuses`, but also right after a pause, when no `tick` or `loseLink` has run yet.
+   *
+   * `silent` has the members whose links have fallen silent, with the last count that each sent.
+   */
+  statusesAt(now: number, silent: ReadonlyMap<string, number>): MemberStatus[] {
+    return this.statuses().map((status) => {
+      const { host, state } = status
+      const entry = this.#entries.get(host)
+      if (entry === undefined || state !== 'there' || (this.#linked.has(host) && !silent.has(host))) return status
+      const isHeard = this.#isFresh(entry, now) && entry.count > (silent.get(host) ?? -1)
+      return isHeard ? status : { ...status, state: 'missing', sinceAt: entry.madeAt }
+    })
+  }
+
   /** Returns another member; undefined if it is not on the list. */
   statusOf(host: string): MemberStatus | undefined {
     return this.#statuses.get(host)

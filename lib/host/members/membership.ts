@@ -4,7 +4,7 @@
  */
 import type { Session } from '../../protocol/sync/session.js'
 import { countMs } from './entry.js'
-import { MemberList, type MemberChange } from './member-list.js'
+import { MemberList, type MemberChange, type MemberStatus } from './member-list.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Coherence, Finding, MemberDoubts } from '../core/coherence.js'
 import type { Core } from '../core/core.js'
@@ -76,6 +76,17 @@ export class Membership implements MemberDoubts {
     const offsetMs = this.core.clock() - this.core.time.now()
     if (Math.abs(offsetMs - this.#offsetMs) > 1_000) this.#offsetMs = offsetMs
     return Math.round(at + this.#offsetMs)
+  }
+
+  /** Returns the members for users. After a pause, the caller may run before any timer or frame. */
+  statuses(): MemberStatus[] {
+    if (this.isClosed) return this.list.statuses()
+    const now = this.core.time.now()
+    const silent = new Map<string, number>()
+    const links = [...this.#links].filter(({ isInSync }) => isInSync)
+    for (const { session, exchange } of links) silent.set(session.name, exchange?.peerEntry?.count ?? -1)
+    for (const { session } of links) if (now < session.heartbeat.silentAt) silent.delete(session.name)
+    return this.list.statusesAt(now, silent)
   }
 
   /** Whether an expected host is connected, and its list is still to come. */

@@ -41,13 +41,13 @@ export class Mesh implements MemberNode, NodeMesh {
   }
 
   members(): Member[] {
-    const all = this.context.membership.list.statuses().map((status) => this.#viewOf(status))
+    const all = this.context.membership.statuses().map((status) => this.#viewOf(status))
     return all.filter((one): one is Member => one.state !== 'left').sort((a, b) => byBytes(a.host, b.host))
   }
 
   remove(host: string): boolean {
     const { core, membership, membership: { list } } = this.context
-    const state = host === core.host ? 'there' : list.stateOf(host)
+    const state = host === core.host ? 'there' : membership.statuses().find((one) => one.host === host)?.state
     if (state === 'there') throw misuse(`"${host}" is running, so it cannot be removed: close it with leave`)
     if (state === undefined || state === 'left') return false
     list.remove(host, core.time.now())
