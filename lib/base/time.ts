@@ -69,6 +69,32 @@ export const realTime: Time = {
   }
 }
 
+/** One reading of the clock serves this many calls in a burst. */
+const burstCalls = 32
+let calls = 0
+let isInBurst = false
+
+/**
+ * Like `time.now()`, for hot loops, in which the clock would be a fifth of the work.
+ *
+ * A *burst* begins at every `burstCalls`-th call, and ends with the next microtask. So no result
+ * outlives its turn of the event loop, and single calls rarely pay for a microtask. A virtual clock
+ * has its own turns, and is always read.
+ */
+export function burstNow(time: Time): number {
+  if (time !== realTime) return time.now()
+  calls = (calls + 1) % burstCalls
+  if (calls > 0) return isInBurst ? latest : time.now()
+  // Fake timers may replace `queueMicrotask`, but not promises.
+  if (!isInBurst) void Promise.resolve().then(endBurst)
+  isInBurst = true
+  return time.now()
+}
+
+function endBurst(): void {
+  isInBurst = false
+}
+
 /**
  * Sets the alarm to ring at `at`, unless it is already set to ring earlier. `Infinity` cancels it.
  */

@@ -72,7 +72,13 @@ export class Coherence {
    * caused a review.
    */
   get coherent(): boolean {
-    return this.#doubts.size === 0 && (this.#isFresh() || this.#overdue().length === 0)
+    return this.isCoherentBy(this.monotonic)
+  }
+
+  /** Like `coherent`, but first asks a cheaper clock, which may be slightly behind. */
+  isCoherentBy(clock: () => number): boolean {
+    if (this.#doubts.size > 0) return false
+    return this.#freshUntil === Infinity || clock() < this.#freshUntil || this.#overdue().length === 0
   }
 
   /** Whether the last review found no doubt. */
@@ -149,10 +155,6 @@ export class Coherence {
     for (const host of this.#overdue()) {
       if ((findings.get(host)?.why ?? null) === null) findings.set(host, { why: 'silent', count: 0 })
     }
-  }
-
-  #isFresh(): boolean {
-    return this.#freshUntil === Infinity || this.monotonic() < this.#freshUntil
   }
 
   /** Returns the hosts that have fallen silent, although their sessions have not noticed yet. */

@@ -14,7 +14,7 @@ import type { GossipListener, Session, SessionOptions } from '../../protocol/syn
 import type { Limits } from '../../base/limits.js'
 import type { Duplex } from '../../base/pull.js'
 import type { SessionStream } from './session-stream.js'
-import { realTime, type Time } from '../../base/time.js'
+import { burstNow, realTime, type Time } from '../../base/time.js'
 import type { Frame } from '../../protocol/wire/message.js'
 import { AckWaiter, settledPeers, type SettledOptions } from './ack-waiter.js'
 import { Coherence, type Doubt } from './coherence.js'
@@ -56,6 +56,7 @@ export class Core extends Emitter<PeerEvents> {
   /** Replaced, never modified, so that a reader can detach while the list is iterated. */
   private readers: readonly CoreSubscriber[] = []
   private readonly coherence = new Coherence(() => this.time.now())
+  private readonly burstClock = (): number => burstNow(this.time)
   /** Null until the first call of `settled`. */
   private ackWaiter: AckWaiter | null = null
   private readonly streams: Streams
@@ -127,6 +128,11 @@ export class Core extends Emitter<PeerEvents> {
   /** Whether every expected host is connected, responsive and in sync. */
   get coherent(): boolean {
     return this.coherence.coherent
+  }
+
+  /** @internal Like `coherent`, for the result of a write that may be one of many in its turn. */
+  get isCoherentAtWrite(): boolean {
+    return this.coherence.isCoherentBy(this.burstClock)
   }
 
   /** The expected hosts that keep `coherent` false, each with the reason and its start time. */

@@ -2,7 +2,7 @@
  * Tests `coherent`, `doubts` and `settled`.
  */
 import test from 'tape'
-import { link, type StreamOptions } from '../../../index.js'
+import { createStore, link, type StreamOptions } from '../../../index.js'
 import type { Time } from '../../../lib/base/time.js'
 import { resumingHost } from '../../sim/resuming.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
@@ -186,6 +186,33 @@ for (const expect of [['β', 'γ'], 'all'] as const) {
     t.end()
   })
 }
+
+test('is in doubt at an increment after a real pause, also when many increments came before', async (t) => {
+  const pingMs = 20
+  const [store, peer] = [createStore({ host: 'α', expect: ['β'], pingMs }), createStore({ host: 'β', pingMs })]
+  link(store, peer)
+  const calls = store.counter('calls')
+  const burst = (count: number): boolean[] => Array.from({ length: count }, () => calls.increment().coherent)
+  const pause = (): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3 * pingMs)
+  const untilCoherent = async (): Promise<void> => {
+    do await new Promise((resolve) => setTimeout(resolve, 1))
+    while (!store.coherent)
+  }
+  await untilCoherent()
+  burst(40)
+  await Promise.resolve()
+  pause()
+  t.deepEqual(burst(1), [false], 'at once in a later turn')
+  await untilCoherent()
+  burst(40)
+  pause()
+  t.equal(burst(32).at(-1), false, 'within 32 increments in the same turn')
+  await untilCoherent()
+  burst(40)
+  pause()
+  t.equal(calls.read().coherent, false, 'at once at a read in the same turn')
+  await Promise.all([store.close(), peer.close()])
+})
 
 test('keeps idle stores coherent by pings', (t) => {
   const clock = new Clock()

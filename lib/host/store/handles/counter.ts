@@ -89,7 +89,7 @@ export class Counter<N = number> extends Handle<CounterKind<N>, N> {
     const sum = up > 0 ? numbers.add(plus, n) : numbers.subtract(minus, n)
     if (!kind.fits(sum)) throw this.outOfRange(sum, up > 0 ? 'added' : 'took away')
     const written = this.putIn(name, '', up > 0 ? kind.keep(sum, minus) : kind.keep(plus, sum), until, mine)
-    return { coherent: this.store.coherent, value: totalOf(kind, written) }
+    return { coherent: this.store.core.isCoherentAtWrite, value: totalOf(kind, written) }
   }
 
   private checked(n = this.kind.numbers.one): N {
