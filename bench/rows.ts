@@ -22,6 +22,7 @@ import { plugs } from './rows/plugs.js'
 import { reconnect } from './rows/reconnect.js'
 import { relay } from './rows/relay.js'
 import { ring, saturated } from './rows/ring.js'
+import { signed } from './rows/signed.js'
 import { size } from './rows/size.js'
 import { stalled } from './rows/stalled.js'
 import { start } from './rows/start.js'
@@ -51,6 +52,7 @@ export const rows: readonly Row[] = [
   { name: 'stalled', measure: stalled, seconds: 70 },
   { name: 'fan', measure: fan, seconds: 15 },
   { name: 'audit', measure: audit, seconds: 15 },
+  { name: 'signed', measure: signed, seconds: 150 },
   { name: 'mesh', measure: mesh, seconds: 50 },
   { name: 'visits', measure: visits, seconds: 75 },
   { name: 'watchers', measure: watchers, seconds: 70 },
