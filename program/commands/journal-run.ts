@@ -25,6 +25,8 @@ import type { Limits } from '../../lib/base/limits.js'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
 import type { Imported } from '../../lib/host/store/import.js'
 import { createStore, type Store } from '../../lib/host/store/store.js'
+import { signed, type Signed } from '../../lib/signed/index.js'
+import { readIdentity } from '../host/identity-file.js'
 import { refusedLinesMax } from '../common/limits.js'
 import { textOf, type Form } from '../count/unpack.js'
 import { interrupted } from './watch.js'
@@ -33,9 +35,15 @@ import { limitsOf } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
 import { bytes, figure, plain, table } from '../common/text.js'
 
-export type ExportFlags = { output?: string; limit?: string[] }
+/** The flags that open the journal of a signed host. */
+type SignedFlags = { identityFile?: string; net?: string }
 
-export type ImportFlags = { host?: string; durable?: Durable; after?: number; limit?: string[]; json?: boolean }
+/** The options of a store that say whose journal it opens. */
+type Owner = { host: string; audit: false } | { signed: Signed; net: string }
+
+export type ExportFlags = SignedFlags & { output?: string; limit?: string[] }
+
+export type ImportFlags = SignedFlags & { host?: string; durable?: Durable; after?: number; limit?: string[]; json?: boolean }
 
 /** Prints the state of a journal. Sets exit code 1 if it is damaged. */
 export async function checkJournal(folder: string, { json = false }: { json?: boolean }): Promise<void> {
@@ -57,7 +65,7 @@ function rows(found: Checked): string[][] {
   const closing = closed ? ', and closed' : ', and not closed'
   return [
     ['state', states[state]],
-    ['host', host === null ? 'unknown' : plain(host)],
+    ['host', host === null ? 'unknown' : plain(host.replace('~', ', '))],
     ['life', life === null ? 'unknown' : plain(life)],
     ['size', `${bytes(all)}, ${figure(entries)} entries in ${figure(records)} records`],
     ['cells', cells === '' ? 'none' : cells],
@@ -68,16 +76,18 @@ function rows(found: Checked): string[][] {
 }
 
 /** Writes the changes in a journal as lines of JSON. */
-export async function exportJournal(folder: string, { output, limit }: ExportFlags): Promise<void> {
+export async function exportJournal(folder: string, flags: ExportFlags): Promise<void> {
+  const { output, limit } = flags
   const { state, host, wholeBytes } = await check(folder)
   if (state === 'none') throw noJournalError(folder)
   if (output !== undefined && existsSync(output) && realpathSync(output) === realpathSync(join(folder, 'journal'))) {
     throw new Failure(`${output} is the journal itself; choose another file for --output.`, exits.usage)
   }
+  const owner = await ownerOf(host, flags)
   const journal = snapshotOf(folder)
-  if (host === null) throw new Failure(`the journal in ${folder} has no host name; there is nothing to export.`)
+  if (owner === null) throw new Failure(`the journal in ${folder} has no host name; there is nothing to export.`)
   const terminal = new Terminal(false)
-  const store = createStore({ host, journal, limits: limitsOf(limit), audit: false })
+  const store = createStore({ ...owner, journal, limits: limitsOf(limit) })
   try {
     const onProgress = ({ changes }: { changes: number }): void => terminal.progress(`${figure(changes)} changes`)
     const { changes } = output === undefined
@@ -91,6 +101,16 @@ export async function exportJournal(folder: string, { output, limit }: ExportFla
   if (journal.damaged) {
     throw new Failure(`the journal in ${folder} is damaged at byte ${wholeBytes}: only the data before it was exported.`)
   }
+}
+
+/** Returns null if neither the journal nor a flag names an owner. */
+async function ownerOf(host: string | null, { identityFile, net }: SignedFlags): Promise<Owner | null> {
+  // Only a signed journal has a `~` in the place of the host.
+  if (identityFile === undefined && host?.includes('~') !== true) return host === null ? null : { host, audit: false }
+  if (identityFile === undefined || net === undefined) {
+    throw new Failure('a signed journal needs the --identity-file and the --net of its host.', exits.usage)
+  }
+  return { signed: await signed({ keys: (await readIdentity(identityFile)).keys, follow: 'all' }), net }
 }
 
 function snapshotOf(folder: string): Snapshot {
@@ -169,11 +189,11 @@ async function write(store: Store, path: string, onProgress: OnProgress): Promis
 /** Imports the lines of an export into a journal. */
 export async function importJournal(folder: string, file: string | undefined, flags: ImportFlags): Promise<void> {
   const { durable, after, limit, json = false } = flags
-  const host = flags.host ?? (await check(folder)).host
-  if (host === null) throw new Failure(`the journal in ${folder} has no host name; pass --host NAME.`, exits.usage)
+  const owner = await ownerOf(flags.host ?? (await check(folder)).host, flags)
+  if (owner === null) throw new Failure(`the journal in ${folder} has no host name; pass --host NAME.`, exits.usage)
   const terminal = new Terminal(json)
   const input = file === undefined || file === '-' ? process.stdin : openInput(file)
-  const store = await openStore(folder, host, durable, limitsOf(limit))
+  const store = await openStore(folder, owner, durable, limitsOf(limit))
   const importRun = new ImportRun(terminal, interrupted())
   try {
     const imported = await importRun.from(store, input, after)
@@ -196,10 +216,10 @@ function openInput(file: string): ReadStream {
   }
 }
 
-async function openStore(folder: string, host: string, durable: Durable | undefined, limits: Partial<Limits>): Promise<Store> {
+async function openStore(folder: string, owner: Owner, durable: Durable | undefined, limits: Partial<Limits>): Promise<Store> {
   const journal: Journal = await openJournal(folder, { durable, limits, waitMs: 0 })
   try {
-    return createStore({ host, journal, limits, audit: false })
+    return createStore({ ...owner, journal, limits })
   } catch (error) {
     journal.close(() => {})
     throw error

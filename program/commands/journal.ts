@@ -1,9 +1,12 @@
 /**
  * Defines the commands `pull-gossip journal check|export|import FOLDER`, and their help.
  */
-import type { Command } from 'commander'
+import type { Command, Option } from 'commander'
 import { durableFlag, flag, limitFlag, numberFlag, textFlag } from '../common/flags.js'
 import type { ExportFlags, ImportFlags } from './journal-run.js'
+
+const identityFlag = (): Option => textFlag('--identity-file <path>', 'for a signed journal: the secret of its host')
+const netFlag = (): Option => textFlag('--net <name>', 'for a signed journal: the name of its network')
 
 export function journalCommand(program: Command): void {
   const journal = program.command('journal').summary("check, export or import a host's journal")
@@ -33,6 +36,8 @@ Example:
         'Exit code 1 if the journal is damaged; the data before the damage is still written.'
     )
     .addOption(textFlag('--output <file>', 'write to this file, which appears only when it is complete'))
+    .addOption(identityFlag())
+    .addOption(netFlag())
     .addOption(limitFlag())
     .addHelpText(
       'after',
@@ -50,6 +55,8 @@ Examples:
         'Known changes are skipped, so an interrupted import can be run again. Exit code 1 if a line was refused.'
     )
     .addOption(flag('--host <name>', 'the host name, if the journal has none yet'))
+    .addOption(identityFlag())
+    .addOption(netFlag())
     .addOption(durableFlag())
     .addOption(numberFlag('--after <lines>', 'skip this many lines, to continue an interrupted import', 0))
     .addOption(limitFlag())

@@ -22,9 +22,11 @@ export async function readIdentity(path: string): Promise<{ keys: Keys; identity
       exits.usage,
       'ERR_KEY'
     )
-  const text = linesOf(path, 'identity', fileBytesMax, wrong).map(({ line }) => line).join('')
+  const lines = linesOf(path, 'identity', fileBytesMax, wrong)
+  const text = lines.map(({ line }) => line).join('')
   if (text === '') throw wrong('has no secret')
   if (isIdentity(text)) throw wrong('has only a public identity, and no secret')
+  if (lines.length > 1 && !text.startsWith('{')) throw wrong(`has neither JSON nor a # comment in line ${lines[0]?.number}`)
   // Old versions of ssb-keys wrote the secret alone.
   const keys = (text.startsWith('{') ? parsed(text) : { private: text }) as Keys | null
   if (keys === null) throw wrong('is cut off, or is not JSON')

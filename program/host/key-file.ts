@@ -110,6 +110,7 @@ export function linesOf(
   // A comment in a Windows code page is not UTF-8.
   const text = decoded(bytes, encodingOf(bytes)) ?? bytes.toString('latin1')
   if (text.includes('\0')) throw wrong('is not text, or mixes encodings')
+  if (text.includes('\x1b')) throw wrong('has the colour codes of a terminal')
   return text.split(/\r\n|\r|\n/)
     .map((line, i) => ({ line: line.trim(), number: i + 1 }))
     .filter(({ line }) => line !== '' && !line.startsWith('#'))

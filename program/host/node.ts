@@ -23,7 +23,7 @@ export function nodeOf(
   pub: Pub | null
 ): GossipNode {
   const { host, listen = [], connect = [], expect = [], net, pingMs, expireDefault, limit, journal: folder, durable } = flags
-  const { expectAll = false, mesh = true, advertise, restored = false } = flags
+  const { expectAll = false, advertise, restored = false } = flags
   const tokens = new HiddenTokens()
   const schemes = Object.entries({ ws: ws(), wss: ws(), ...certificates.transports })
   const transports = Object.fromEntries(schemes.map(([scheme, one]) => [scheme, tokens.over(one)]))
@@ -33,12 +33,13 @@ export function nodeOf(
   const journal = folder === undefined ? undefined : journalIn(folder, { durable, limits })
   try {
     checkExpected(expect, host)
-    const options = {
+    const common = {
       listen,
       connect: connect.map((one) => one.split('|').map((address) => tokens.hide(address.trim()))),
       net,
       key,
       expect: expectAll ? 'all' as const : expect,
+      mesh: meshOf(flags, pub),
       advertise,
       pingMs,
       expireDefault,
@@ -47,9 +48,6 @@ export function nodeOf(
       restored,
       transports
     }
-    // Members are trusted, and anybody can make an identity. So a signed mesh needs a key.
-    const isMember = pub === null || (pub.isFollowingAll && key !== undefined)
-    const common = { ...options, mesh: isMember && (mesh || 'passive' as const) }
     const node = pub === null
       ? createNode({ ...common, host, kinds: addedKinds })
       : createNode({ ...common, net: net as string, signed: pub.signed, kinds: [slidingWindow] })
@@ -61,4 +59,10 @@ export function nodeOf(
     journal?.close(() => {})
     throw error
   }
+}
+
+/** Members are trusted, and anybody can make an identity. So a signed host joins a mesh only with a key. */
+function meshOf({ mesh = true, keyFile }: HostFlags, pub: Pub | null): boolean | 'passive' {
+  const isMember = pub === null || (pub.isFollowingAll && keyFile !== undefined)
+  return isMember && (mesh || 'passive')
 }

@@ -9,7 +9,18 @@ import { limitsOf } from '../common/flags.js'
 import { limits } from '../../lib/base/limits.js'
 import { readFollows } from './follow-file.js'
 import { readIdentity } from './identity-file.js'
-import type { HostFlags } from './run.js'
+
+/** The flags of `host` that concern a signed host. */
+export type PubFlags = {
+  identityFile?: string
+  followFile?: string
+  device?: string
+  net?: string
+  keyFile?: string
+  expectAll?: boolean
+  advertise?: string[]
+  limit?: string[]
+}
 
 /** How many identities a new follow file has added, and how many it has dropped. */
 export type Refollowed = { followed: number; dropped: number }
@@ -32,7 +43,7 @@ export class Pub {
    * @throws Failure if a flag is missing, or a file is not valid.
    */
   static async open(
-    { identityFile, followFile, device, net, limit, expectAll, advertise, keyFile }: HostFlags
+    { identityFile, followFile, device, net, limit, expectAll, advertise, keyFile }: PubFlags
   ): Promise<Pub | null> {
     const usage = (text: string): Failure => new Failure(text, exits.usage)
     if (identityFile === undefined) {

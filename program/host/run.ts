@@ -18,12 +18,12 @@ import { Host } from './endpoints.js'
 import { HostLog } from './log.js'
 import { nodeOf } from './node.js'
 import { Keys, noteOn, readKey } from './key-file.js'
-import { Pub } from './pub.js'
+import { Pub, type PubFlags } from './pub.js'
 import { LogWriter } from './log-writer.js'
 import { Terminal } from '../common/terminal.js'
 
 /** The parsed flags of `host`, which `commands/host.ts` defines. */
-export type HostFlags = EndpointFlags & {
+export type HostFlags = EndpointFlags & Pick<PubFlags, 'identityFile' | 'followFile' | 'device'> & {
   listen?: string[]
   connect?: string[]
   expect?: string[]
@@ -32,9 +32,6 @@ export type HostFlags = EndpointFlags & {
   advertise?: string[]
   net?: string
   keyFile?: string
-  identityFile?: string
-  followFile?: string
-  device?: string
   tlsCert?: string
   tlsKey?: string
   tlsCa?: string

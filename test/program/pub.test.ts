@@ -69,6 +69,8 @@ test('names the fault of a wrong identity or follow file, and shows no secret', 
   const secrets: [string, RegExp][] = [
     ['# nothing', /has no secret/],
     [json.slice(0, -70), /is cut off/],
+    [`\n// mine\n${json}`, /neither JSON nor a # comment in line 2/],
+    [`\x1b[32m${json}`, /colour codes/],
     [keys.id, /only a public identity/],
     [JSON.stringify({ ...keys, private: flipped }), /does not fit/],
     [JSON.stringify({ ...keys, id: ann.id }), /does not fit/],
@@ -97,7 +99,7 @@ test('keeps its follows while the follow file is half written, wrong or too long
   const file = filesIn(t)
   const identityFile = file('secret', JSON.stringify(await createKeys()))
   const pub = await Pub.open(
-    { host: 'pub', net, identityFile, followFile: file('follows', ann.id), limit: ['followsMax=2'] } as never
+    { net, identityFile, followFile: file('follows', ann.id), limit: ['followsMax=2'] }
   ) as Pub
   const renewed = (content: string): unknown => (file('follows', content), pub.renew(), pub.renew())
   file('follows', bob.id)
@@ -144,6 +146,12 @@ test('relays its members, reads by identity, and loses nothing to a wrong secret
     t.ok(code === 1 || code === 2, err)
     t.ok(readFileSync(file('data/journal')).equals(journal), 'the journal is as it was')
   }
+  t.match((await run(['journal', 'export', file('data')])).err, /needs the --identity-file and the --net/)
+  const owner = ['--identity-file', secret, '--net', net]
+  const exported = (folder: string): Promise<string> => says(t, ['journal', 'export', file(folder), ...owner])
+  const lines = await exported('data')
+  await says(t, ['journal', 'import', file('copy'), ...owner], lines)
+  t.deepEqual((await exported('copy')).split('\n').slice(1), lines.split('\n').slice(1), 'an import has the same changes')
   await listening(t, 'pub', ...flags, '--identity-file', secret)
   t.equal((await ask('counter', 'get', 'likes')).trim(), '4')
 })
@@ -172,5 +180,5 @@ test('names the missing flag of a signed host', async (t) => {
     [{ identityFile: 'a' }, /needs --net/],
     [{ identityFile: 'a', net }, /needs --follow-file/]
   ]
-  for (const [flags, fault] of cases) t.match(String(await Pub.open(flags as never).catch(String)), fault)
+  for (const [flags, fault] of cases) t.match(String(await Pub.open(flags).catch(String)), fault)
 })

@@ -104,7 +104,8 @@ export class BasicStore<S extends Schema = Schema> extends Attached<StoreEvents>
     if (opened !== undefined) return opened.handle(name, options) as Handle
     const given = [...this.opened.keys()].join(', ') || 'none'
     const problem = `this host was not given the kind ${shown(kindName || kind)}, but ${given}`
-    throw misuse(`${problem}: pass it in createStore({ kinds: [...] })`)
+    const unless = this.replica.signing === null ? '' : ', unless signed stores lack it'
+    throw misuse(`${problem}: pass it in createStore({ kinds: [...] })${unless}`)
   }
 
   /**

@@ -14,7 +14,7 @@ async function signAndVerify(secretKey: string, text: string, signature: string)
   return Promise.all([
     new Promise((resolve) => cryptography.sign(text, resolve)),
     ...[text, `${text} `].map((one) => new Promise((resolve) => cryptography.verify(identity, one, signature, resolve))),
-    identityOf(bytesOf(secretKey).subarray(32)) === identity
+    Promise.resolve(identityOf(bytesOf(secretKey).subarray(32)) === identity)
   ])
 }
 
