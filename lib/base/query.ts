@@ -23,11 +23,11 @@ export type Query = {
 export type QueryByName = Query & { order?: 'name' | undefined }
 
 /** One name in a page. */
-export type QueryRow<Value = unknown> = { kind: string; name: string; value: Value }
+export type QueryRow<Value = unknown, Name extends string = string> = { kind: string; name: Name; value: Value }
 
 /** The result of a query. */
-export type Page<Value = unknown> = {
-  rows: QueryRow<Value>[]
+export type Page<Value = unknown, Name extends string = string> = {
+  rows: QueryRow<Value, Name>[]
   /** The `after` for the following page; null if no row follows. */
   next: string | null
 }

@@ -28,10 +28,12 @@ export type IfUntyped<S, T> = S extends { register: object } ? never : T
 /** The opposite of `IfUntyped`. */
 export type IfTyped<S, T> = S extends { register: object } ? T : never
 
+/** The names of the registers under a prefix; all names of registers if none fits. */
+export type NameUnder<S, Prefix extends string> = [KeysUnder<RegisterName<S>, Prefix>] extends [never] ? RegisterName<S>
+  : KeysUnder<RegisterName<S>, Prefix> & string
+
 /** The values of the registers under a prefix. */
-export type ValueUnder<S, Prefix extends string> = S extends { register: infer Registers }
-  ? Registers[[KeysUnder<keyof Registers, Prefix>] extends [never] ? keyof Registers : KeysUnder<keyof Registers, Prefix>]
-  : never
+export type ValueUnder<S, Prefix extends string> = RegisterValue<S, NameUnder<S, Prefix>>
 
 type KeysUnder<Key, Prefix extends string> = Key extends `${Prefix}${string}` ? Key : `${Prefix}_` extends Key ? Key : never
 

@@ -5,7 +5,7 @@ import { Emitter, type Events } from '../../base/emitter.js'
 import { GossipError, misuse, wrongOption } from '../../base/errors.js'
 import { isObject, type Json } from '../../base/json.js'
 import { selectionOf, type Query, type QueryByName } from '../../base/query.js'
-import type { IfTyped, IfUntyped, NameIn, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
+import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
 import type { Time } from '../../base/time.js'
 import type { Backoff, ServerLink } from './server-link.js'
 import type { Write } from './pending.js'
@@ -181,11 +181,11 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
    *
    * @throws GossipError `ERR_OPTION`
    */
-  list(prefix: string, options: ListOptions & { kind: 'counter' }): List<number>
+  list(prefix: string, options: ListOptions & { kind: 'counter' }): List<number, NameIn<S, 'counter'>>
   list<Prefix extends IfTyped<S, string>>(
     prefix: Prefix,
     options?: ListOptions & { kind?: 'register' | undefined }
-  ): List<ValueUnder<S, Prefix>>
+  ): List<ValueUnder<S, Prefix>, NameUnder<S, Prefix>>
   list<T = Json>(prefix: string, options?: ListOptions): List<T>
   list(prefix: string, options: ListOptions = {}): Value<unknown> {
     checkKeys(options, ['kind', 'last'], 'list')
@@ -202,10 +202,10 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
    *
    * @throws GossipError `ERR_OPTION` if the query or its cursor is not valid.
    */
-  query(query: Query & { kind: 'counter' }): LiveQuery<number>
+  query(query: Query & { kind: 'counter' }): LiveQuery<number, NameIn<S, 'counter'>>
   query<Prefix extends IfTyped<S, string> = IfTyped<S, string>>(
     query: QueryByName & { kind: 'register'; prefix?: Prefix | undefined } & IfTyped<S, unknown>
-  ): LiveQuery<ValueUnder<S, Prefix>>
+  ): LiveQuery<ValueUnder<S, Prefix>, NameUnder<S, Prefix>>
   query<T = Json>(query: QueryByName & { kind: 'register' }): LiveQuery<T>
   query(query: Query): Value<unknown> {
     const selection = selectionOf(query)

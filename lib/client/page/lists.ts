@@ -9,7 +9,7 @@ import type { WaitOptions } from './client.js'
 import { Value, type Reading, type ValueContext } from './values.js'
 
 /** A client's handle on the last names with a prefix. */
-export class List<T> extends Value<[name: string, value: T][]> {
+export class List<T, Name extends string = string> extends Value<[name: Name, value: T][]> {
   /** The number of rows from which on the list is cut. */
   private cutAt = Infinity
 
@@ -28,7 +28,7 @@ export class List<T> extends Value<[name: string, value: T][]> {
   }
 
   /** Returns the value, whether the server keeps it current, and `more`. */
-  override read(): Reading<[name: string, value: T][]> & { more: boolean } {
+  override read(): Reading<[name: Name, value: T][]> & { more: boolean } {
     return { ...super.read(), more: this.more }
   }
 
@@ -49,7 +49,7 @@ export class List<T> extends Value<[name: string, value: T][]> {
 type Wait = (options: WaitOptions, isDone: () => boolean) => Promise<void>
 
 /** A client's handle on the page of a query. */
-export class LiveQuery<T> extends Value<Page<T>> {
+export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Name>> {
   /** The calls of `ready` that are pending. They report a refusal, so the client need not. */
   private waits = 0
 
@@ -64,7 +64,7 @@ export class LiveQuery<T> extends Value<Page<T>> {
    * Rejects like `client.ready`; with `ERR_FULL` if the server has no room for another query by
    * value; with `ERR_VERSION` if the server is older than 0.4.0.
    */
-  async ready(options: WaitOptions = {}): Promise<Page<T>> {
+  async ready(options: WaitOptions = {}): Promise<Page<T, Name>> {
     const stop = this.subscribe(() => {})
     this.waits += 1
     try {

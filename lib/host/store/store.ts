@@ -9,7 +9,7 @@ import { call, check, checkOptions } from '../../base/option-rules.js'
 import { closedError } from '../../base/errors.js'
 import { isCount } from '../../base/limits.js'
 import { isObject, type Json } from '../../base/json.js'
-import type { IfTyped, IfUntyped, NameIn, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
+import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
 import type { Query, QueryByName } from '../../base/query.js'
 import { turnOf, type Work } from '../../base/slices.js'
 import { BasicStore } from './basic-store.js'
@@ -83,10 +83,10 @@ export class Store<S extends Schema = Schema> extends BasicStore<S> {
    *
    * @throws GossipError `ERR_OPTION` if the query or its cursor is not valid.
    */
-  query(options: Query & { kind: 'counter' }): LiveQuery<number>
+  query(options: Query & { kind: 'counter' }): LiveQuery<number, NameIn<S, 'counter'>>
   query<Prefix extends IfTyped<S, string> = IfTyped<S, string>>(
     options: QueryByName & { kind: 'register'; prefix?: Prefix | undefined } & IfTyped<S, unknown>
-  ): LiveQuery<ValueUnder<S, Prefix>>
+  ): LiveQuery<ValueUnder<S, Prefix>, NameUnder<S, Prefix>>
   query<Value = unknown>(options?: QueryByName): LiveQuery<Value>
   query(options: IfUntyped<S, Query>): LiveQuery
   query(options?: Query): LiveQuery {

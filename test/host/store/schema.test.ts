@@ -26,6 +26,8 @@ export function typedStore(id: string, store = createNode<App>({ host: 'a' }).st
   is<Idea[]>()(store.query({ kind: 'register', prefix: 'ideas/' }).value.rows.map(({ value }) => value), true)
   is<(Idea | string)[]>()(store.query({ kind: 'register' }).value.rows.map(({ value }) => value), true)
   is<number[]>()(store.query({ kind: 'counter', order: 'value' }).value.rows.map(({ value }) => value), true)
+  for (const { name } of store.query({ kind: 'counter', prefix: 'votes/' }).value.rows) store.counter(name).increment()
+  for (const { name, value } of store.query({ kind: 'register', prefix: 'ideas/' }).value.rows) store.register(name).write(value)
   // @ts-expect-error a misspelt counter
   store.counter(`vote/${id}`)
   // @ts-expect-error a misspelt register
@@ -45,7 +47,11 @@ export function typedStore(id: string, store = createNode<App>({ host: 'a' }).st
 export function typedClient(id: string, client = createClient<App>()): Client {
   client.counter(`votes/${id}`).increment()
   is<string | undefined>()(client.register('motd').value, true)
-  is<[name: string, value: Idea][]>()(client.list(`ideas/${id}/`).value, true)
+  is<[name: `ideas/${string}`, value: Idea][]>()(client.list(`ideas/${id}/`).value, true)
+  for (const [name] of client.list('votes/', { kind: 'counter' }).value) client.counter(name).increment()
+  for (const { name } of client.query({ kind: 'counter', order: 'value' }).value.rows) client.counter(name).increment()
+  for (const { name, value } of client.query({ kind: 'register', prefix: 'ideas/' }).value.rows)
+    client.register(name).write(value)
   is<Idea[]>()(client.query({ kind: 'register', prefix: 'ideas/' }).value.rows.map(({ value }) => value), true)
   // @ts-expect-error a misspelt counter
   client.counter('visit')

@@ -33,9 +33,9 @@ export function query(store: BasicStore, options: Query = {}): LiveQuery {
 }
 
 /** A handle on the page of a query. Creating it reads nothing. */
-export class LiveQuery<Value = unknown> extends Shown {
+export class LiveQuery<Value = unknown, Name extends string = string> extends Shown {
   /** The empty page. `useValue` of `pull-gossip/react` renders it on a server. */
-  readonly initial: Page<Value> = { rows: [], next: null }
+  readonly initial: Page<Value, Name> = { rows: [], next: null }
   private page = this.initial
   /** The rows from which `page` was made; null during a scan. */
   private rows: readonly QueryRow[] | null = null
@@ -49,21 +49,21 @@ export class LiveQuery<Value = unknown> extends Shown {
    * The current page. While a large store is scanned, it is the last page, at first an empty one.
    * The page and each row are the same objects until they change, so do not modify them.
    */
-  get value(): Page<Value> {
+  get value(): Page<Value, Name> {
     const rows = this.source.read()
-    if (rows !== null && rows !== this.rows) this.page = reuse(this.page, pageOf(rows, this.selection) as Page<Value>)
+    if (rows !== null && rows !== this.rows) this.page = reuse(this.page, pageOf(rows, this.selection) as Page<Value, Name>)
     this.rows = rows
     return this.page
   }
 
   /** Returns the page, and whether it is current and this host is in sync with all expected hosts. */
-  read(): Reading<Page<Value>> {
+  read(): Reading<Page<Value, Name>> {
     const { value } = this
     return { coherent: this.rows !== null && this.store.coherent, value }
   }
 
   /** The value that `JSON.stringify` shows: the result of `read`. */
-  toJSON(): Reading<Page<Value>> {
+  toJSON(): Reading<Page<Value, Name>> {
     return this.read()
   }
 
@@ -72,7 +72,7 @@ export class LiveQuery<Value = unknown> extends Shown {
    *
    * Rejects with `ERR_FULL` if `rankingsMax` other queries by value are in use.
    */
-  async ready(): Promise<Page<Value>> {
+  async ready(): Promise<Page<Value, Name>> {
     let wake = (): void => {}
     const stop = this.source.watch(() => wake())
     try {
@@ -120,8 +120,8 @@ export class LiveQuery<Value = unknown> extends Shown {
 }
 
 /** Returns `page` with the equal rows of `old`, or `old` itself if nothing has changed. */
-function reuse<Value>(old: Page<Value>, page: Page<Value>): Page<Value> {
-  let byKey: Map<string, QueryRow<Value>> | undefined
+function reuse<Value, Name extends string>(old: Page<Value, Name>, page: Page<Value, Name>): Page<Value, Name> {
+  let byKey: Map<string, QueryRow<Value, Name>> | undefined
   const rows = page.rows.map((row, i) => {
     let before = old.rows[i]
     if (before?.name !== row.name || before.kind !== row.kind) {
