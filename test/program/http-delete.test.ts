@@ -94,6 +94,17 @@ test('keeps later writes when a deletion with once is repeated', async (t) => {
   t.equal(await deleted(port, '/counters/other?once=a'), 409)
 })
 
+test('deletes a prefix once when the retry arrives during the deletion', async (t) => {
+  const { port } = await served(t, 'alpha', '--http-write')
+  await post(port, '/batch', { counts: Array.from({ length: 5_000 }, (_, i) => [`v/${i}`, 1]) })
+  const answers = await Promise.all([1, 2, 3].map(() => deleted(port, '/names?prefix=v/&once=job')))
+  t.deepEqual(answers.map((one) => JSON.stringify(one)).sort(), [
+    '{"deleted":0,"repeated":true}',
+    '{"deleted":0,"repeated":true}',
+    '{"deleted":5000}'
+  ])
+})
+
 test('the command deletes a name or a prefix, which stays deleted after a kill', async (t) => {
   const flags = ['--journal', join(folderOf(t), 'journal'), '--http-write']
   const { host, port } = await served(t, 'alpha', ...flags)

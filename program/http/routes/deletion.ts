@@ -14,6 +14,12 @@ import { Query } from '../query.js'
 import { doubted } from './reading.js'
 import { Note, noteFields } from './once.js'
 
+/** Which names are meant. `text` is the name, or the prefix if `name` is null. */
+type Selection = { name: string | null; text: string; kind: KindName | null }
+
+/** The deletions that are under way, by the name of their note. */
+type Running = Map<string, Promise<Answer>>
+
 /** Deletes one name of one kind. `parameters` are those that the query may have. */
 export async function deleteOne(
   store: Store,
@@ -38,22 +44,32 @@ export async function deleteOne(
 
 /** Serves `DELETE /names`: one `name` in all kinds, or all names with a `prefix`. */
 export function deleteNamesRoute(store: Store): Route {
+  const running: Running = new Map()
   return (request) => {
     const { method, path } = request
-    return method === 'DELETE' && path.length === 1 && path[0] === 'names' ? deleteNames(store, request) : null
+    return method === 'DELETE' && path.length === 1 && path[0] === 'names' ? deleteNames(store, request, running) : null
   }
 }
 
-async function deleteNames(store: Store, request: Request): Promise<Answer> {
+async function deleteNames(store: Store, request: Request, running: Running): Promise<Answer> {
   const parameters = parametersOf('/names', 'delete')
   const given = await fieldsOfDeletion(request, parameters)
-  const { name, text, kind } = selectionIn(new Query(request.query, parameters))
+  const selection = selectionIn(new Query(request.query, parameters))
+  const { name, text, kind } = selection
   checkName(request, text)
-  const kinds = kind === null ? deletableKinds : [kind]
   const note = Note.of(store, given, { [name === null ? 'deleteAll' : 'delete']: text, kind })
-  if (note !== null && kinds.includes('register') && (name === null ? note.name.startsWith(text) : note.name === text)) {
+  if (note === null) return deleteSelected(store, selection, null)
+  if ((kind ?? 'register') === 'register' && (name === null ? note.name.startsWith(text) : note.name === text))
     throw deletesNote()
-  }
+  // A retry after a timeout may arrive before the first request has written its note.
+  while (running.has(note.name)) await Promise.allSettled([running.get(note.name)])
+  const answer = deleteSelected(store, selection, note).finally(() => running.delete(note.name))
+  running.set(note.name, answer)
+  return answer
+}
+
+async function deleteSelected(store: Store, { name, text, kind }: Selection, note: Note | null): Promise<Answer> {
+  const kinds = kind === null ? deletableKinds : [kind]
   if (note?.isWritten === true) return { json: { deleted: 0, ...doubted(store), repeated: true } }
   // The dry run refuses a note without room before anything is deleted.
   together(store, () => (store.trial === undefined ? undefined : note?.write()))
@@ -71,8 +87,7 @@ async function deleteNames(store: Store, request: Request): Promise<Answer> {
   return { json: { deleted, ...doubted(store) } }
 }
 
-/** Returns which names are meant. `text` is the name, or the prefix if `name` is null. */
-function selectionIn(query: Query): { name: string | null; text: string; kind: KindName | null } {
+function selectionIn(query: Query): Selection {
   const [name, prefix, kind] = [query.text('name'), query.text('prefix'), query.one('kind', deletableKinds)]
   const text = name ?? prefix
   if (text === null || (name !== null && prefix !== null))
