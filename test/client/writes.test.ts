@@ -46,6 +46,20 @@ test('tells write and the further right what a client wants', async (t) => {
   ])
 })
 
+test('judges a write and a deletion of one register apart when both wait to be sent', async (t) => {
+  const { world, server: { node: { store } }, page, page: { client } } = await sceneOf({
+    authorize: () => ({ write: ({ value }) => value !== 'forbidden', delete: ({ name }) => name === 'b' })
+  })
+  for (const name of ['a', 'b']) store.register(name).write('old')
+  await world.run(200)
+  client.register('a').write('new')
+  for (const name of ['a', 'b']) client.delete({ kind: 'register', name })
+  client.register('b').write('forbidden')
+  await world.run(1_000)
+  t.deepEqual([store.register('a').value, store.register('b').value], ['new', undefined])
+  t.deepEqual(page.events, ['refused a ERR_RIGHT', 'refused b ERR_RIGHT'])
+})
+
 test('refuses a deletion of a name for servers', async (t) => {
   const { world, page } = await sceneOf(mayEdit)
   page.client.delete({ kind: 'counter', name: '_server/x' })

@@ -64,6 +64,8 @@ export class WriteOutbox {
   /**
    * Adds a write. A register write gets a stamp above `above`. It replaces an unsent write to the
    * same register, unless that asks for a later expiry, and inherits its order.
+   *
+   * A deletion and a write never replace each other, because the server may refuse only one of them.
    */
   add(write: Write, above: number): void {
     let order = this.added += 1
@@ -71,7 +73,8 @@ export class WriteOutbox {
     if (write.kind !== 'register') return this.#insert({ write, stamp: 0, madeAt }, order)
     for (const one of this.index.writesTo(write.name)) {
       above = Math.max(above, one.stamp)
-      if (!one.sent && endOf(one.write) <= endOf(write)) order = Math.min(order, this.#delete(one))
+      const isReplaced = !one.sent && one.write?.action === write.action && endOf(one.write) <= endOf(write)
+      if (isReplaced) order = Math.min(order, this.#delete(one))
     }
     this.#insert({ write, stamp: this.clock.stamp(above), madeAt }, order)
   }
