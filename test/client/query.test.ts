@@ -89,6 +89,24 @@ test('refuses a ranking beyond rankingsMax, and keeps the connection and the ran
   t.equal(thrown(() => page.watch(client.query({ ...top, limit: 9 }))), 'ERR_FULL', 'a client has at most 8')
 })
 
+test('answers a refused ranking when the server has room again, with only the readable rows', async (t) => {
+  let clients = 0
+  const authorize: Authorize = () => ((clients += 1) === 1 ? { read: ({ name }) => !name.startsWith('v/secret') } : true)
+  const { world, server: { node: { store } }, page } = await sceneOf({ authorize, limits: { rankingsMax: 2 } })
+  fill(store, 'v/', 1)
+  fill(store, 'v/secret', 600, 100)
+  const other = world.page()
+  other.watch(other.client.query({ ...top, limit: 2 }))
+  const stop = other.client.query({ ...top, limit: 3 }).subscribe(() => {})
+  await world.run(500)
+  const best = page.watch(page.client.query({ ...top, limit: 2 }))
+  await world.run(65_000)
+  t.deepEqual([best.read().coherent, page.events], [false, ['error ERR_FULL']], 'it needs a ranking of its own')
+  stop()
+  await world.run(31_000)
+  t.deepEqual([best.read().coherent, pairsOf(best.value), page.events.length], [true, 'v/0=1', 1])
+})
+
 test('throws at a malformed query, and ends the connection that sends one', async (t) => {
   const { world, server, page: { client } } = await sceneOf()
   for (

@@ -2,7 +2,8 @@
  * Decides which rows one client is sent of a query by value.
  *
  * Clients with equal queries share a ranking, and each gets the rows that it may read. If too few
- * of them remain, the client gets a ranking of its own.
+ * of them remain, the client gets a ranking of its own. If there is no room for a ranking, the
+ * client is told so once, and gets its rows later.
  */
 import type { Selection } from '../../base/query.js'
 import type { Ranked, Ranking } from '../../host/store/query/ranking.js'
@@ -40,13 +41,14 @@ export class RankedSubscription implements Feed {
   }
 
   end(): void {
+    this.rankings.waiting.delete(this.#markDue)
     this.#ranking?.listeners.delete(this.#markDue)
     if (this.#own !== null) this.rankings.drop(this.selection, this.#own)
     this.#ranking = this.#own = null
   }
 
   take(): Taken | null {
-    const rows = this.#isRefused ? null : this.#read()
+    const rows = this.#read()
     if (rows === null) return null
     const sent = this.#sent
     const [had, names] = [new Set(sent), new Set(rows.map(({ name }) => name))]
@@ -61,7 +63,7 @@ export class RankedSubscription implements Feed {
   /** Returns the rows that the client should have; null during a scan, or if there is no room. */
   #read(): Ranked[] | null {
     const { reader, selection: { limit } } = this
-    const ranking = this.#ranking ?? this.#join(reader.isServer ? undefined : publicNames)
+    const ranking = this.#ranking ?? this.#join(this.#own ?? (reader.isServer ? undefined : publicNames))
     const all = ranking?.rows ?? null
     if (ranking === null || all === null) return null
     if (this.#own !== null) return all.slice(0, limit + 1)
@@ -80,9 +82,15 @@ export class RankedSubscription implements Feed {
 
   #join(filter: KeyedFilter | undefined): Ranking | null {
     const ranking = this.#ranking = this.rankings.find(this.selection, filter)
-    ranking?.listeners.add(this.#markDue)
+    if (ranking === null) this.#awaitRoom()
+    else ranking.listeners.add(this.#markDue)
     this.#isRefused = ranking === null
-    if (this.#isRefused) this.reader.refuse(this, 'ERR_FULL')
     return ranking
+  }
+
+  #awaitRoom(): void {
+    if (!this.#isRefused) this.reader.refuse(this, 'ERR_FULL')
+    this.#sent = null
+    this.rankings.waiting.add(this.#markDue)
   }
 }

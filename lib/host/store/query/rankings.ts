@@ -18,6 +18,8 @@ export const idleMs = 30_000
 export type KeyedFilter = { key: string; fits: NameFilter }
 
 export class Rankings {
+  /** Each is called once, within `idleMs`, to try `find` again. They must only schedule work. */
+  readonly waiting = new Set<() => void>()
   /** The least recently used comes first. */
   readonly #byKey = new Map<string, { ranking: Ranking; usedAt: number }>()
   readonly #alarm: Alarm
@@ -81,6 +83,8 @@ export class Rankings {
       this.#byKey.delete(key)
     }
     if (this.#byKey.size > 0) this.#alarm(now + idleMs)
+    for (const wake of this.waiting) wake()
+    this.waiting.clear()
   }
 }
 
