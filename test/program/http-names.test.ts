@@ -2,6 +2,8 @@
  * Tests the orders and cursors of `GET /names`, and `names --top`.
  */
 import test from 'tape'
+import WebSocket from 'ws'
+import { createClient } from '../../lib/client/index.js'
 import { run, says } from '../support/built.js'
 import { ask, post, read, served } from '../support/requests.js'
 
@@ -43,4 +45,15 @@ test('pages through names in each order, and prints the highest counters', async
   t.equal((await top('many/', '--top')).length, 10)
   t.deepEqual((await top('many/', '--top', '502')).slice(-2), ['counter,many/99,100', 'counter,many/98,99'])
   t.equal((await run(['names', '--top', '0'])).code, 2)
+})
+
+test('ranks for a command when visitors use all their rankings', async (t) => {
+  const { port } = await served(t, 'alpha', '--http-write', '--limit', 'rankingsMax=1')
+  await post(port, '/counters/best', { increment: 5 })
+  const client = createClient({ connect: `ws://127.0.0.1:${port}/gossip`, WebSocket })
+  t.teardown(() => client.close())
+  client.query({ kind: 'counter', order: 'value' }).subscribe(() => {})
+  await client.ready()
+  t.match((await ask(port, '/names?order=value')).body, /ERR_FULL/)
+  t.match(await says(t, ['names', '--top', '1']), /best/)
 })

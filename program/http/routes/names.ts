@@ -50,7 +50,9 @@ async function ranked(store: Store, search: Search, selection: Selection): Promi
   if (kind !== null && kind !== 'counter') throw new Refusal(400, `order=value sorts only the kind counter, not ${kind}.`)
   const matches = matcherOf(search)
   const filter = { key: JSON.stringify([text, isServer]), fits: (name: string) => matches({ kind: 'counter', name }) }
-  const source = rankedSource(catalogOf(store).guestRankings, selection, filter)
+  // Visitors must not keep the operator's commands from ranking.
+  const { rankings, guestRankings } = catalogOf(store)
+  const source = rankedSource(isServer ? rankings : guestRankings, selection, filter)
   const { rows, next } = await new LiveQuery(store, selection, source).ready()
   return { rows: rows.map(({ name }) => rowOf(store, 'counter', name)), next }
 }
