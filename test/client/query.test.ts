@@ -90,8 +90,8 @@ test('refuses a ranking beyond rankingsMax, and keeps the connection and the ran
 })
 
 test('answers a refused ranking when the server has room again, with only the readable rows', async (t) => {
-  let clients = 0
-  const authorize: Authorize = () => ((clients += 1) === 1 ? { read: ({ name }) => !name.startsWith('v/secret') } : true)
+  const rights: ReturnType<Authorize>[] = [{ read: ({ name }) => !name.startsWith('v/secret') }]
+  const authorize: Authorize = () => rights.shift() ?? true
   const { world, server: { node: { store } }, page } = await sceneOf({ authorize, limits: { rankingsMax: 2 } })
   fill(store, 'v/', 1)
   fill(store, 'v/secret', 600, 100)
