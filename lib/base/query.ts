@@ -55,7 +55,7 @@ export const limitMax = 1_000
  */
 export function selectionOf(query: Query): Selection {
   if (!isObject(query) || Array.isArray(query)) throw wrongOption('a query', 'an object', query)
-  const { prefix = '', kind, order = 'name', descending = false, limit = 100, after = null, ...rest } = query as Query
+  const { prefix = '', kind, order = 'name', descending = false, limit = 100, after = null, ...rest } = query
   const [unknown] = Object.keys(rest)
   if (unknown !== undefined) {
     throw misuse(`a query has no option ${shown(unknown)}; it has prefix, kind, order, descending, limit, after`)
@@ -66,12 +66,19 @@ export function selectionOf(query: Query): Selection {
   const isByValue = order === 'value'
   if (isByValue && kind !== 'counter') throw wrongOption('kind', '"counter" for the order "value"', kind)
   if (typeof descending !== 'boolean') throw wrongOption('descending', 'true or false', descending)
-  if (!Number.isInteger(limit) || limit < 1 || limit > limitMax) {
-    throw wrongOption('limit', `an integer from 1 to ${limitMax}`, limit)
-  }
-  const position = after === null ? null : positionOf(after, isByValue)
+  checkLimit(limit)
+  return { prefix, kind: kind ?? null, isByValue, descending, limit, after: startOf(after, order) }
+}
+
+function checkLimit(limit: number): void {
+  if (Number.isInteger(limit) && limit >= 1 && limit <= limitMax) return
+  throw wrongOption('limit', `an integer from 1 to ${limitMax}`, limit)
+}
+
+function startOf(after: string | null, order: 'name' | 'value'): Position | null {
+  const position = after === null ? null : positionOf(after, order === 'value')
   if (position === undefined) throw wrongOption('a cursor', `the "next" of a page in the order "${order}"`, after)
-  return { prefix, kind: kind ?? null, isByValue, descending, limit, after: position }
+  return position
 }
 
 /** Makes a page of sorted rows. Pass one row more than the limit, if there is one. */

@@ -72,7 +72,7 @@ export function untyped(id: string, store: ReturnType<typeof createStore>, clien
   is<[name: string, value: string][]>()(client.list<string>(id).value, true)
   is<string[]>()(client.query<string>({ kind: 'register' }).value.rows.map(({ value }) => value), true)
   is<Idea[]>()(store.query<Idea>({ kind: 'register', prefix: id }).value.rows.map(({ value }) => value), true)
-  is<string>()(id as Parameters<Store['counter']>[0], true)
+  is<string[]>()([] as Parameters<Store['counter']>[0][], true)
 }
 
 export function nodes<E extends { [K in keyof E]: readonly unknown[] }>(options = { host: 'a' }): GossipNode[] {
