@@ -62,7 +62,7 @@ type Peer = {
   }
 }
 
-/** From secret-stack 7 on, these fields are under `global`. */
+/** In secret-stack 8, these fields are under `global`. */
 type Config = { keys?: Keys; timers?: { inactivity?: number }; global?: Config }
 
 /** secret-stack closes a connection after this silence, unless it has the option `timers`. */
