@@ -9,7 +9,7 @@ import { passingChannel } from '../../lib/protocol/wire/client-messages.js'
 import { signed } from '../../lib/signed/index.js'
 import { Clock } from '../support/clock.js'
 import { listening } from '../support/nodes.js'
-import { ann, bob, eve, Hand, hostOf, net, refusalsOf, seal } from './hosts.js'
+import { ann, bob, eve, give, Hand, hostOf, link, net, record, refusalsOf, seal } from './hosts.js'
 
 const evil = `${eve.id}/e~1`
 
@@ -59,4 +59,24 @@ test('signs no write that a peer passes on, also when the peer has its identity'
   other.send(server.store.host, 'last')
   await arrived
   t.equal(server.store.counter('n').value, 0)
+})
+
+test('keeps and sends no value of a register when another device has overwritten it', (t) => {
+  const clock = new Clock()
+  const [laptop, phone, pub] = [hostOf(clock, ann), hostOf(clock, ann), hostOf(clock, bob)]
+  for (const name of ['edited', 'cleared']) laptop.register(name).write('old')
+  pub.register('edited').write('his')
+  const old = record(clock, laptop)
+  link(laptop, pub)
+  link(phone, pub)
+  clock.run(100)
+  phone.register('edited').write('new')
+  phone.register('cleared').clear()
+  clock.run(100)
+  for (const host of [laptop, phone, pub]) {
+    give(clock, host, old)
+    const values = record(clock, host).flatMap(({ c }) => c.flatMap((body) => (body as unknown[]).slice(1)))
+    t.deepEqual(values.sort(), ['his', 'new'])
+  }
+  t.end()
 })

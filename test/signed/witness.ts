@@ -2,18 +2,24 @@
  * Records what honest identities did in a random history, and checks each host's cells against that.
  */
 import { ok } from 'node:assert'
+import { Written } from '../../lib/protocol/kinds/register.js'
 import type { Change } from '../../lib/protocol/log/change.js'
 import { sentBodyOf } from '../../lib/protocol/signed/seals.js'
 import { hashOf, type Host } from './hosts.js'
 import { crooks } from './liar.js'
 
-type Seen = { seq: number; endsAt: number; identity: string; place: string; part: string; isGone: boolean }
+type Seen = { seq: number; endsAt: number; identity: string; place: string; part: string; stamp: number; isGone: boolean }
 
 const identityOf = (text: string): string => text.slice(0, 53)
 const isHonest = (id: string): boolean => !crooks.some((crook) => id.startsWith(crook.id))
 
 function textOf({ replica }: Host, { author, seq, name, part, expire, body }: Change): string {
   return JSON.stringify([author.id, seq, name.kind, name.text, part, expire, sentBodyOf(replica.kind(name.kind), body, part)])
+}
+
+/** Whether one cell of a register has taken the place of another life's cell. */
+function overwrites(one: Seen, other: Seen): boolean {
+  return one !== other && one.place === other.place && one.stamp >= other.stamp && one.endsAt >= other.endsAt
 }
 
 /** The cells of an identity at a host, without events. */
@@ -70,9 +76,14 @@ export class Witness {
     for (const one of missing) {
       if (one.isGone || one.endsAt <= host.now() || this.forked.has(one.identity)) continue
       const isRemoved = [one.place, one.place + one.part].some((place) => this.#removed.has(place))
-      ok(isRemoved, `only its identity removes a cell: ${one.place}${one.part}`)
+      ok(
+        isRemoved || [...seen.values()].some((other) => overwrites(other, one)),
+        `only its identity removes a cell: ${one.place}${one.part}`
+      )
       one.isGone = true
     }
+    const values = [...seen.values()].filter((one) => one.stamp >= 0 && !missing.has(one))
+    ok(!values.some((one) => values.some((other) => other.stamp > one.stamp && overwrites(other, one))), 'keeps no old value')
     for (const { id, held } of log.everyAuthor())
       ok(!isHonest(id) || held.top <= (this.#tops.get(id) ?? 0), 'notes no unsigned seq')
     for (const [identity, bytes] of host.me.usage()) {
@@ -92,7 +103,7 @@ export class Witness {
     ok(identity === host.me.identity || seal?.field?.[1].includes(hashOf(line)), 'can forward each cell')
   }
 
-  #checkProgress(host: Host, { author, seq, name: { kind, text }, part, expire }: Change, seen: Map<string, Seen>): Seen {
+  #checkProgress(host: Host, { author, seq, name: { kind, text }, part, expire, body }: Change, seen: Map<string, Seen>): Seen {
     const [identity, key] = [identityOf(author.id), `${author.id} ${kind} ${text} ${part}`]
     const before = seen.get(key)
     const endsAt = expire || Infinity
@@ -105,7 +116,8 @@ export class Witness {
     }
     // A set's clear and a register's marker may be replaced by those of another life.
     const place = `${identity} ${kind.replace('-', '')} ${text}`
-    const now = Object.assign(before ?? {}, { seq, endsAt, identity, place, part, isGone: false })
+    const stamp = kind === 'register' && body instanceof Written ? body.stamp : NaN
+    const now = Object.assign(before ?? {}, { seq, endsAt, identity, place, part, stamp, isGone: false })
     seen.set(key, now)
     if (kind === 'set' && part === '') this.#removed.add(`${place}#clear`)
     if (kind === 'set' && part === '') now.part = '#clear'

@@ -46,6 +46,9 @@ export class RegisterKind implements Kind {
     superseded: spentCells
   }
 
+  /** Set by `separate`. Otherwise a cell that has lost stays until a deletion. */
+  superseded?: (change: Change) => Change[]
+
   /** Splits a name's cells into groups that have their own value; null for one group. */
   #groupsOf: ((cells: Change[]) => Iterable<Change[]>) | null = null
 
@@ -118,9 +121,16 @@ export class RegisterKind implements Kind {
     return textIn(lastOf([...this.#groupsOf(cells)].map(lastOf).filter((cell): cell is Change => textIn(cell) !== null)))
   }
 
-  /** Makes a clear end only the value of its own group of cells. The latest other value then shows. */
+  /**
+   * Makes a clear end only the value of its own group of cells. The latest other value then shows.
+   * A cell is dropped once it has lost within its group.
+   */
   separate(groupsOf: (cells: Change[]) => Iterable<Change[]>): void {
     this.#groupsOf = groupsOf
+    this.superseded = (change) => {
+      const rivals = change.name.cells().filter(({ author }) => author !== change.author)
+      return rivals.length === 0 ? [] : [...groupsOf([...rivals, change])].flatMap(losersOf)
+    }
   }
 
   /**

@@ -157,6 +157,13 @@ export const signedMutations: readonly Mutation[] = [
     name: 'a deletion drops the cells of other identities',
     patches: [replace('which cells a signed change supersedes', () => (judge, change) => judge?.superseded?.(change) ?? [])]
   },
+  {
+    name: 'a value stays when another life has overwritten it',
+    patches: [replace('which cells a signed change supersedes', (real) =>
+      function(judge, change) {
+        return change.name.kind === 'register' && change.name.markers === undefined ? [] : real.call(this, judge, change)
+      })]
+  },
   { name: 'a removal looks at all identities', patches: [replace('which cells a signed host may remove', () => (name) => name)] },
   {
     name: 'a write may expire before the cells of other devices',
