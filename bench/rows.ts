@@ -19,6 +19,7 @@ import { names } from './rows/names.js'
 import { pauses } from './rows/pauses.js'
 import { peers } from './rows/peers.js'
 import { plugs } from './rows/plugs.js'
+import { query } from './rows/query.js'
 import { reconnect } from './rows/reconnect.js'
 import { relay } from './rows/relay.js'
 import { ring, saturated } from './rows/ring.js'
@@ -63,5 +64,6 @@ export const rows: readonly Row[] = [
   { name: 'size', measure: size, seconds: 5, canOverlap: true },
   { name: 'peers', measure: peers, seconds: 60, canOverlap: true },
   { name: 'names', measure: names, seconds: 35 },
+  { name: 'query', measure: query, seconds: 240 },
   { name: 'pauses', measure: pauses, seconds: 120 }
 ]

@@ -58,12 +58,8 @@ function formatMessage(message: Parsed, frame: number, names: Map<number, string
       return `${at}${hello(message)}`
     case 'proof':
       return `${at}proves that it knows ${message.proofs.length === 1 ? 'a key' : `${message.proofs.length} keys`}`
-    case 'have': {
-      const kind = stanceOf(message)
-      const refused = [...message.refused ?? []].map(([code, count]) => `, refused ${count}: ${plain(code)}`)
-      return `${at}${kind} ${listed(message.stated, names)}; ` +
-        `${message.sent} changes sent${refused.join('')}${message.more ? ', more follows' : ''}`
-    }
+    case 'have':
+      return `${at}${vectorOf(message, names)}`
     case 'change':
       return `${at}${changes(message, names).join(`\n${' '.repeat(14)}`)}`
     case 'ping':
@@ -84,9 +80,16 @@ function formatMessage(message: Parsed, frame: number, names: Map<number, string
     case 'members':
       return `${at}${membersOf(message)}`
     case 'signed':
+      return `${at}the follows or digests of a signed store`
     case 'unknown':
       return `${at}a message of an unknown type`
   }
+}
+
+function vectorOf(message: Extract<Parsed, { type: 'have' }>, names: Map<number, string>): string {
+  const refused = [...message.refused ?? []].map(([code, count]) => `, refused ${count}: ${plain(code)}`)
+  return `${stanceOf(message)} ${listed(message.stated, names)}; ` +
+    `${message.sent} changes sent${refused.join('')}${message.more ? ', more follows' : ''}`
 }
 
 function membersOf({ rows }: Extract<Parsed, { type: 'members' }>): string {

@@ -8,7 +8,7 @@
  */
 import { Emitter } from '../../base/emitter.js'
 import { closedError, misuse } from '../../base/errors.js'
-import { Replica } from '../../protocol/replica/replica.js'
+import { Replica, type ReplicaOptions } from '../../protocol/replica/replica.js'
 import type { Sessions } from '../../protocol/sync/sessions.js'
 import type { GossipListener, Session, SessionOptions } from '../../protocol/sync/session.js'
 import type { Limits } from '../../base/limits.js'
@@ -73,7 +73,7 @@ export class Core extends Emitter<PeerEvents> {
     const options = signed?.adapt(given, isMember) ?? given
     checkCore(options)
     const { host, expect, net = null, pingMs, numbers = [], kinds = [], journal, limits, debug = null } = options
-    const { now = Date.now, random, time = realTime, audit = parts.audits !== undefined } = options
+    const { now = Date.now, random, time = realTime } = options
     const usual = limitsOf(parts, pingMs === undefined ? limits : { ...limits, pingMs })
     const bounds = signed?.limitsOf(usual, options) ?? usual
     const members = membersFor(parts, expect, isMember)
@@ -93,13 +93,8 @@ export class Core extends Emitter<PeerEvents> {
       clock: this.clock,
       hashKey: unforeseenKey(),
       soon: (wake) => time.soon(wake),
-      // Follows make vectors differ, and a relay could forge timelines.
-      ...signed === undefined
-        ? { digest: parts.journals?.digest, timelines: parts.journals?.timelines }
-        : { signing: (replica) => signed.open(replica, options) },
       parseOther: parserOf({ ...parts, members }),
-      audit: audit ? partFor(parts, 'audits', 'audit').Audits : undefined,
-      events: parts.events?.keep
+      ...replicaPartsOf(parts, options, signed)
     })
     this.streams = new Streams(this, debug)
     this.stopSweeping = sweepBy(time, this.clock, this.replica)
@@ -453,5 +448,22 @@ function steady(now: () => number): () => number {
     const time = now()
     if (Number.isFinite(time)) last = time
     return last
+  }
+}
+
+/** Chooses the optional parts of a replica. */
+function replicaPartsOf(
+  parts: Parts,
+  options: CoreOptions,
+  signed: CoreOptions['signed']
+): Pick<ReplicaOptions, 'digest' | 'timelines' | 'signing' | 'audit' | 'events'> {
+  const { audit = parts.audits !== undefined } = options
+  return {
+    // Follows make vectors differ, and a relay could forge timelines.
+    ...signed === undefined
+      ? { digest: parts.journals?.digest, timelines: parts.journals?.timelines }
+      : { signing: (replica) => signed.open(replica, options) },
+    audit: audit ? partFor(parts, 'audits', 'audit').Audits : undefined,
+    events: parts.events?.keep
   }
 }

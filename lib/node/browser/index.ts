@@ -90,7 +90,7 @@ export function createStore<S extends Schema = Schema>(options: BrowserStoreOpti
   checkOptions(options, storeRules(), 'createStore')
   const { parts, ...own } = options
   const given: Parts = Object.fromEntries(Object.entries(parts ?? {}).filter(([, part]) => part !== undefined))
-  return createSmallStore({ ...own, host: hostOf(own) }, { ...(own.journal as GivenJournal)?.parts, ...given }) as BasicStore<S>
+  return createSmallStore({ ...own, host: hostOf(own) }, { ...(own.journal as GivenJournal)?.parts, ...given })
 }
 
 /**

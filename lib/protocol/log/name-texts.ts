@@ -41,7 +41,7 @@ export class Texts {
     const string = this.strings?.[i]
     const text = string ?? this.#packed
     const start = string === undefined ? this.#starts[i] as number : 0
-    const end = string?.length ?? this.#starts[i + 1] as number
+    const end = string === undefined ? this.#starts[i + 1] as number : string.length
     if (end - start < prefix.length) return false
     // Names differ most at the end of a prefix.
     for (let at = prefix.length - 1; at >= 0; at -= 1) if (text.charCodeAt(start + at) !== prefix.charCodeAt(at)) return false

@@ -28,8 +28,8 @@ export class Admission implements Repairs {
 
   learn(given: Incoming): Outcome {
     const { replica } = this
-    const { author, seq, kind, text, part, expire, verdict } = given
-    const refusal = checkTexts(given, replica.limits) ?? (typeof verdict === 'string' ? verdict : this.brokenRule(given))
+    const { author, seq, kind, text, part, expire } = given
+    const refusal = this.#refusalOf(given)
     if (refusal !== null) return refusal
     if (this.hasExpired(given)) {
       if (author.movedAt > 0 && author !== replica.own) replica.note(author, seq)
@@ -64,6 +64,11 @@ export class Admission implements Repairs {
     // What peers have said about the previous life was true.
     this.replica.sessions.confirmed()
     return true
+  }
+
+  #refusalOf(change: Incoming): Outcome | null {
+    const { verdict } = change
+    return checkTexts(change, this.replica.limits) ?? (typeof verdict === 'string' ? verdict : this.brokenRule(change))
   }
 
   private brokenRule(change: Incoming): 'right' | 'body' | null {

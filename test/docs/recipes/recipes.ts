@@ -35,9 +35,7 @@ export async function admit(
       // If the store is full, this throws before the customer pays.
       if (account.available >= cents) paid.write(cents, { expire: Date.now() + 600_000 })
       if (account.spend(cents)) rate.add()
-      else await new Promise((resolve) => {
-          setTimeout(resolve, 100)
-        })
+      else await new Promise((resolve) => setTimeout(resolve, 100))
     }
     await store.settled({ disk: true })
     return 200
@@ -87,22 +85,18 @@ export async function assign(boss: GossipNode, name: string, timeoutMs: number):
       job.clear()
     } catch (error) {
       if (isGossipError(error) && error.code === 'ERR_CLOSED') return
-      await new Promise((resolve) => {
-        setTimeout(resolve, 100)
-      }) // No worker is there, or it failed.
+      await new Promise((resolve) => setTimeout(resolve, 100)) // No worker is there, or it failed.
     }
   }
 }
 
 /** Writes the counts under a prefix to a CSV file, atomically. */
 export async function report(store: Store, prefix: string, file: string): Promise<void> {
-  while (!store.coherent)
-    await new Promise((resolve) => {
-      store.once('coherent', () => resolve(null))
-    })
+  while (!store.coherent) await new Promise((resolve) => store.once('coherent', () => resolve(null)))
   const lines: string[] = []
-  for await (const { name, value } of store.entries(prefix))
+  for await (const { name, value } of store.entries(prefix)) {
     lines.push(`"${name.slice(prefix.length).replaceAll('"', '""')}",${String(value)}\n`)
+  }
   writeFileSync(`${file}.part`, lines.join(''))
   renameSync(`${file}.part`, file)
 }

@@ -1029,7 +1029,16 @@ edge('scrubMs', 'a journal is scrubbed in the last tenth of that time after a va
 
 for (const one of clientEdges) edge(...one)
 
-for (const bound of Object.keys(limits)) {
+edge('rankingsMax', 'so many different queries by value are live at once', (t) => {
+  const store = storeAt(new Clock(), 'a', { limits: { rankingsMax: 2 } })
+  const rank = (prefix: string): unknown => store.query({ prefix, kind: 'counter', order: 'value' }).subscribe(() => {})
+  t.deepEqual(['a/', 'b/', 'c/'].map((prefix) => thrown(() => rank(prefix))), [null, null, 'ERR_FULL'])
+})
+
+/** These limits need signed stores. test/signed/limits.test.ts tests each at it and one above. */
+const ofSignedStores = ['livesMax', 'followsMax']
+
+for (const bound of Object.keys(limits).filter((one) => !ofSignedStores.includes(one))) {
   const known = edges.get(bound)
   test(known === undefined ? `${bound} has an entry` : `${bound}: ${known.sentence}`, async (t) => {
     if (known === undefined)

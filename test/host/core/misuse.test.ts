@@ -68,7 +68,7 @@ const misuse: Record<string, [call: (scene: Scene) => unknown, says: RegExp][]> 
     [({ store }) => store.query({ limt: 5 } as never), /no option "limt"/],
     [({ store }) => store.query({ kind: 'countr' }), /no values of the kind "countr"/]
   ],
-  'Store.delete': [[({ store }) => store.delete({ kind: 'budget', name: 'x' } as never), /cannot be deleted/]],
+  'Store.delete': [[({ store }) => store.delete({ kind: 'budget', name: 'x' }), /cannot be deleted/]],
   'Store.deleteAll': [[({ store }) => store.deleteAll({ prefix: '' }), /prefix/]],
   'Store.counter': [
     [({ store }) => store.counter(''), /a name must be/],
