@@ -61,11 +61,12 @@ test('lists the names of servers on the socket only', async (t) => {
 test('holds the keys of a rate limit beyond unknownBytesMax, and lists them', async (t) => {
   const { store, socket } = await hostOf(t)
   const app = nodeOf(t, 'app', { kinds: [expiringCounter] }).store
-  app.use(expiringCounter, '_server/rate-limit/ann', { ttlMs: 3_600_000 }).increment()
+  const calls = app.use(expiringCounter, '_server/rate-limit/ann', { ttlMs: 3_600_000 })
+  calls.increment()
   link(app, store)
   await until(() => store.names().length > 0)
   const { rows } = await read<{ rows: unknown }>(socket, '/names')
-  t.deepEqual(rows, [{ kind: 'expiring-counter', name: '_server/rate-limit/ann', value: '' }])
+  t.deepEqual(rows, [{ kind: 'expiring-counter', name: '_server/rate-limit/ann', value: '1', expire: calls.expire }])
 })
 
 test('streams the changes and expiries of servers on the socket only', async (t) => {
