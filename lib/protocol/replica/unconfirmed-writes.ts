@@ -88,8 +88,10 @@ export class UnconfirmedWrites {
     const { seq, timeline: theirs = null } = change
     const shared = sharedBy(author.timeline, theirs, this.since)
     const upto = Math.min(shared?.upto ?? 0, author.held.have)
-    if (shared?.hasOther === false && seq <= upto) this.publishedTo = Math.max(this.publishedTo, upto)
-    else if (shared?.isCertain === true) return this.forkAt(Math.max(this.since, upto), change)
+    if (shared?.hasOther === false && seq <= upto) {
+      this.publishedTo = Math.max(this.publishedTo, upto)
+      if (this.isCutOff(change)) return this.forkAt(this.publishedTo, change)
+    } else if (shared?.isCertain === true) return this.forkAt(Math.max(this.since, upto), change)
     else if (!this.isOwn) {
       // Without timelines, a copy cannot know what the original will decide.
       replica.confirm()
@@ -204,6 +206,22 @@ export class UnconfirmedWrites {
   private forkAt(cut: Seq, cause: Incoming): false {
     fork(this.replica, this, cut, cause)
     return false
+  }
+
+  /**
+   * Whether the journal lost a change, although it has the change's seq and start. A batch records
+   * its seqs before its cells, and a disk may keep only the first entries of a batch.
+   *
+   * Otherwise the cell held that change, or a newer one, at the end of that start.
+   */
+  private isCutOff({ seq, kind, text, part }: Incoming): boolean {
+    const { author, since } = this
+    if (seq > this.#loaded || this.#replaced.has(seq)) return false
+    const cell = this.replica.log.names.find(kind.kind, text)?.find(author, part)
+    const nextStart = author.timeline?.starts.find(([, first]) => first > seq)?.[1] ?? Infinity
+    const last = (cell === undefined ? [] : [...this.earlierOf(cell), cell]).filter((was) => was.seq < nextStart).at(-1)
+    // A missing cell may also have been dropped. But peers got no seq of an interrupted batch.
+    return last === undefined ? seq <= since : last.seq < seq
   }
 
   /**
