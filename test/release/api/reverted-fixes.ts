@@ -20,7 +20,14 @@ export const revertedFixes: readonly RevertedFix[] = [
   {
     name: 'an own change that comes back through an import is mistaken for a sign of an old journal',
     seed: 67,
-    patches: [replace('how an export is recorded', () => () => Promise.resolve())]
+    patches: [
+      replace('how an export is recorded', () => () => Promise.resolve()),
+      // The timeline of such a change also shows that it is an echo.
+      replace('whether a returning change is an echo', (real) =>
+        function(change) {
+          return real.call(this, { ...change, timeline: null })
+        })
+    ]
   },
   {
     name: 'a host claims to hold a batch that was cut off its journal',
