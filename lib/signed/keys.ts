@@ -5,7 +5,7 @@
 import { misuse, wrongOption } from '../base/errors.js'
 import { isBytes, isObject } from '../base/json.js'
 import { isIdentity, ownerOf, type Identity } from '../protocol/signed/identity.js'
-import { fromBase64, toBase64 } from './base64.js'
+import { fromBase64, toBase64, type OwnBytes } from './base64.js'
 
 /** A key pair as ssb-keys makes and stores it. It is plain JSON, and `private` is the secret. */
 export type SsbKeys = { curve: 'ed25519'; public: string; private: string; id: Identity }
@@ -17,7 +17,7 @@ export type WebKey = { readonly type: string; readonly extractable: boolean; rea
 export type Keys = { private: string } | { secretKey: Uint8Array } | { privateKey: WebKey; publicKey: WebKey }
 
 /** The secret is in PKCS #8, or is a key that WebCrypto does not reveal. */
-export type ReadKeys = { identity: Identity; secret: Uint8Array<ArrayBuffer> | WebKey }
+export type ReadKeys = { identity: Identity; secret: OwnBytes | WebKey }
 
 export type Subtle = typeof crypto.subtle
 export type SubtleKey = Parameters<Subtle['exportKey']>[1]
@@ -61,7 +61,7 @@ export function identityOf(hostOrKey: string | Uint8Array): Identity {
 }
 
 /** The 32 bytes of an identity's key. */
-export function publicKeyOf(identity: Identity): Uint8Array<ArrayBuffer> {
+export function publicKeyOf(identity: Identity): OwnBytes {
   return fromBase64(identity.slice(1, -suffix.length))
 }
 
