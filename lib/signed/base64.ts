@@ -4,6 +4,7 @@
 
 /** Bytes in memory that is not shared, as WebCrypto takes them. Compilers before 5.7 cannot spell that out. */
 export type OwnBytes = ReturnType<typeof Uint8Array.of>
+
 export function toBase64(bytes: Uint8Array | ArrayBuffer): string {
   return btoa(String.fromCharCode(...new Uint8Array(bytes)))
 }
