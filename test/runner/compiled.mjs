@@ -16,6 +16,7 @@ const started = [
   'test/system/heap/heap.ts',
   'test/system/network/leaks.ts',
   'test/system/network/host.ts',
+  'test/system/network/listed-host.ts',
   'test/system/network/lost.ts',
   'test/system/network/member.ts',
   'test/system/network/node.ts',

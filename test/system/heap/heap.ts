@@ -27,7 +27,8 @@ function frame(author: number, first: boolean, from: number, to: number, plus: n
 
 /** Bytes that an author costs who has one cell and writes it again and again, the change itself included. */
 function hotAuthor(authors: number, writes: number): number {
-  const { hand, store } = newStore(new Clock())
+  const clock = new Clock()
+  const { hand, store } = newStore(clock)
   const tellAll = (seq: number): void => {
     const messages = Array.from({ length: authors }, (_, i) => {
       return { s: seq === 1 ? [i + 1, `h${i}~1`] : i + 1, k: 'counter', q: [seq], n: ['hot'], c: [[seq, 0]] }
@@ -36,6 +37,7 @@ function hotAuthor(authors: number, writes: number): number {
   }
   const before = heapAfterGc()
   for (let seq = 1; seq <= writes; seq += 1) tellAll(seq)
+  clock.settle()
   const bytes = Math.round((heapAfterGc() - before) / authors)
   if (store.counter('hot').value !== authors * writes) throw new Error('a write was lost')
   return bytes
@@ -43,7 +45,8 @@ function hotAuthor(authors: number, writes: number): number {
 
 /** Bytes that a kind costs which nobody here knows, with one name of one cell. */
 function unknownKind(kinds: number): number {
-  const { hand, store } = newStore(new Clock())
+  const clock = new Clock()
+  const { hand, store } = newStore(clock)
   const before = heapAfterGc()
   for (let from = 0; from < kinds; from += batch) {
     const messages = Array.from({ length: batch }, (_, i) => {
@@ -52,13 +55,14 @@ function unknownKind(kinds: number): number {
     })
     hand.say(JSON.parse(JSON.stringify(messages)))
   }
+  clock.settle()
   const bytes = Math.round((heapAfterGc() - before) / kinds)
   if (store.statistics().cells !== kinds) throw new Error('a kind was lost')
   return bytes
 }
 
 /** Lets a peer tell `count` changes of an author; gives the nanoseconds that each took, the parsing of JSON left out. */
-function tell(hand: FakePeer, author: number, count: number, plus: number, offset = 0): number {
+function tell(clock: Clock, hand: FakePeer, author: number, count: number, plus: number, offset = 0): number {
   let ns = 0
   for (let from = 0; from < count; from += batch) {
     const parsed: unknown = JSON.parse(
@@ -66,6 +70,7 @@ function tell(hand: FakePeer, author: number, count: number, plus: number, offse
     )
     const startedAt = process.hrtime.bigint()
     hand.say(parsed)
+    clock.settle()
     ns += Number(process.hrtime.bigint() - startedAt)
   }
   return Math.round(ns / count)
@@ -80,7 +85,7 @@ function newStore(clock: Clock): { store: Store; hand: FakePeer } {
 function measure(count: number): Record<string, number> {
   const clock = new Clock()
   const warm = newStore(clock)
-  tell(warm.hand, 1, batch, 1)
+  tell(clock, warm.hand, 1, batch, 1)
   warm.store.counter('n').increment()
 
   const { store, hand } = newStore(clock)
@@ -94,12 +99,12 @@ function measure(count: number): Record<string, number> {
     before = after
   }
   step('nothing', 0)
-  const firstNs = tell(hand, 1, count, 1)
+  const firstNs = tell(clock, hand, 1, count, 1)
   step('first', firstNs)
   const { cells } = store.statistics()
-  const secondNs = tell(hand, 2, count, 1)
+  const secondNs = tell(clock, hand, 2, count, 1)
   step('second', secondNs)
-  step('rewritten', tell(hand, 2, count, 2, count))
+  step('rewritten', tell(clock, hand, 2, count, 2, count))
   const other = newStore(clock)
   const startedAt = process.hrtime.bigint()
   for (let i = 0; i < count; i += 1) other.store.counter(`name${String(i).padStart(12, '0')}`).increment()

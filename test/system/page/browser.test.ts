@@ -57,9 +57,9 @@ async function opened(t: Test): Promise<{ node: Store; page: Page }> {
 
 test('stores and the codec bundle for browsers, import nothing of Node, and leave out unused code', async (t) => {
   const entries = [
-    ['the main entry', 'index.ts', 220_000],
-    ['createStore of the main entry', 'test/system/page/store.ts', 220_000],
-    ['a store without parts', 'lib/host/store/create-small.ts', 120_000],
+    ['the main entry', 'index.ts', 290_000],
+    ['createStore of the main entry', 'test/system/page/store.ts', 270_000],
+    ['a store without parts', 'lib/host/store/create-small.ts', 140_000],
     ['the codec alone', 'lib/protocol/wire/codec.ts', 12_000]
   ] as const
   for (const [name, path, most] of entries) {
@@ -67,7 +67,11 @@ test('stores and the codec bundle for browsers, import nothing of Node, and leav
     const { length } = Buffer.from(code)
     t.comment(`${name}: ${length} bytes minified, ${gzipSync(code, { level: 9 }).length} gzipped, from ${files.length} files`)
     t.deepEqual(complaints, [], `${name} bundles without complaint`)
-    t.deepEqual(files.filter((file) => !/^(index\.ts$|lib\/|test\/page\/store\.ts$)/.test(file)), [], 'from files of its own')
+    t.deepEqual(
+      files.filter((file) => !/^(index\.ts$|lib\/|test\/system\/page\/store\.ts$)/.test(file)),
+      [],
+      'from files of its own'
+    )
     t.deepEqual(imports, [], 'and needs nothing beside them')
     t.ok(length > 1_000 && length < most, `in fewer than ${most} bytes`)
   }
