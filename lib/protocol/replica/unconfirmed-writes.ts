@@ -91,6 +91,9 @@ export class UnconfirmedWrites {
     if (shared?.hasOther === false && seq <= upto) {
       this.publishedTo = Math.max(this.publishedTo, upto)
       if (this.isCutOff(change)) return this.forkAt(this.publishedTo, change)
+      // The peer's last change confirms the writes. Its claim may never come: a peer with
+      // unconfirmed writes of its own waits for this host's claim.
+      if (replica.sessions.of(change.from)?.peer?.ahead?.top === seq) replica.confirm()
     } else if (shared?.isCertain === true) return this.forkAt(Math.max(this.since, upto), change)
     else if (!this.isOwn) {
       // Without timelines, a copy cannot know what the original will decide.

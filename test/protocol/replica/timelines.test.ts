@@ -117,6 +117,26 @@ test('sends new writes over a one-way stream to a peer that imported the export'
   t.deepEqual([pair.peer.counter('n').value, pair.peer.names().length, pair.peer.statistics().cells], [111, 1, 1])
 })
 
+test('syncs two restarted hosts when each has imported unconfirmed writes of the other', async (t) => {
+  const pair = new Pair()
+  const { clock, chance } = pair
+  const shelf = new Shelf(new Chance(3), { writeMs: 0.01 })
+  const startOther = (): Store => storeAt(clock, 'other', { journal: shelf.open(clock), random: () => chance.next() })
+  startOther().counter('n').increment(100)
+  pair.run(100, false)
+  shelf.crash()
+  const [host, other] = [pair.start(), startOther()]
+  for (const store of [host, other]) store.counter('n').increment()
+  for (const [from, to] of [[host, other], [other, host]] as const) {
+    const imported = to.importFrom(await pair.export(from))
+    while (await Promise.race([imported, setImmediate()]) === undefined) clock.run(1)
+  }
+  for (const store of [host, other]) store.counter('n').increment(10)
+  link(host, other)
+  clock.run(1_000)
+  t.deepEqual([host, other].map((store) => [store.counter('n').value, store.coherent]), [[222, true], [222, true]])
+})
+
 /** Makes the peer hold a batch of which the journal keeps `kept` entries. Returns the batch's size. */
 function tearBatch({ clock, shelf, peer }: Pair, kept: number): number {
   const journal = shelf.open(clock)
