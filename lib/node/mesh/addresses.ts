@@ -1,5 +1,5 @@
 /**
- * Decides which addresses the mesh tells, dials and trusts.
+ * Classifies addresses, and decides which ones the mesh dials and trusts.
  *
  * Other hosts choose the addresses in the member list. So the mesh dials only those that are of the
  * same sort as an address that the user gave.

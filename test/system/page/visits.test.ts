@@ -112,9 +112,9 @@ test('the legend distinguishes links by more than colour, and a time of another 
   await flag(page, 'coherent')
   t.match(await page.locator('.flag').innerText(), /since \d\d:\d\d:\d\d$/)
   const styles = await page.evaluate(
-    '[...document.querySelectorAll(".legend span")].map((one) => getComputedStyle(one, "::before").borderTopStyle)'
+    '[...document.querySelectorAll(".legend span")].map((one) => getComputedStyle(one, "::before").borderTop.split(" rgb")[0])'
   )
-  t.deepEqual(styles, ['solid', 'dashed', 'dotted', 'dashed'])
+  t.deepEqual(styles, ['3px solid', '3px dashed', '3px dotted', '3px dashed', '1px solid'])
   await page.clock.install({ time: Date.now() + 3 * 86_400_000 })
   await page.reload()
   await flag(page, 'coherent')
