@@ -20,7 +20,7 @@ function start(journal) {
   const { store } = node
   const tell = () =>
     state.postMessage(
-      store.coherent ? 'in step' : store.doubts().some(({ why }) => why === 'refused') ? 'something was refused' : 'offline'
+      store.coherent ? 'in sync' : store.doubts().some(({ why }) => why === 'refused') ? 'something was refused' : 'offline'
     )
   store.on('coherent', tell).on('incoherent', tell)
   state.onmessage = tell
