@@ -2,6 +2,7 @@
  * Tests each bound on what a peer can make a signed store verify or keep, at it and one above.
  */
 import test from 'tape'
+import { Cells } from '../../lib/protocol/log/cells.js'
 import { Clock } from '../support/clock.js'
 import { thrown } from '../support/thrown.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, link, record, refusalsOf, seal, type Row, type Sealed } from './hosts.js'
@@ -145,6 +146,39 @@ test('reads a peer more slowly when it replays what was removed', (t) => {
   t.equal(b.counter('n0020').value, 1)
   t.end()
 })
+
+/** How many cells `work` looks up. */
+function lookupsOf(work: () => void): number {
+  const { at } = Cells.prototype
+  let count = 0
+  Cells.prototype.at = function(row) {
+    count += 1
+    return at.call(this, row)
+  }
+  try {
+    work()
+  } finally {
+    Cells.prototype.at = at
+  }
+  return count
+}
+
+for (const part of ['', '=x']) {
+  test(`does no work for each pair of lives and adds when each life ${part ? 'adds one element' : 'clears a set'}`, (t) => {
+    const [clock, count] = [new Clock(), 64]
+    const host = hostOf(clock, bob)
+    const hand = new Hand(clock, host, eve)
+    const lives = times(count, (i) => `${eve.id}/d~${i + 1}`)
+    const bodyOf = (life: string): Row['body'] => (part ? [2, { [life]: 1 }] : [0, { [life]: 1 }, {}])
+    hand.send(...lives.map((life) => seal(eve, life, 'set', [{ seq: 2, name: 's', part, body: bodyOf(life) }])))
+    const adds = times(count, (i) => seal(eve, evil, 'set', [{ seq: i + 1, name: 's', part: `=${i}`, body: [i + 1, {}] }]))
+    t.ok(lookupsOf(() => hand.send(...adds)) < 20 * count, 'to accept the adds')
+    t.ok(lookupsOf(() => t.equal(host.set('s').size, part ? count + 1 : count)) < 20 * count, 'to read them')
+    hand.send(seal(eve, lives[0] as string, 'set', [{ seq: 3, name: 's', body: [0, { [evil]: 2 }, { [evil]: [5] }] }]))
+    t.deepEqual(['1', '2', '4'].map((element) => host.set('s').has(element)), [false, true, false], 'a later clear counts')
+    t.end()
+  })
+}
 
 test('believes claims about others when one identity has more than refusalsMax refusals', (t) => {
   const clock = new Clock()

@@ -162,8 +162,9 @@ export class SetKind implements Kind {
     const superseded = part === clearPart
       ? name.cells().filter((cell) => covers(change, cell))
       : same.filter((cell) => removesAll(change, cell))
+    const mayBeCleared = part === clearPart || (name.summary(removedBy).upto.get(change.author.id) ?? 0) >= supersededUpto(change)
     const isSuperseded = same.some((cell) => removesAll(cell, change)) ||
-      name.cells(clearPart).some((clear) => covers(clear, change))
+      mayBeCleared && name.cells(clearPart).some((clear) => covers(clear, change))
     return isSuperseded ? [...superseded, change] : superseded
   }
 
@@ -196,7 +197,7 @@ export class SetKind implements Kind {
 
   /** The cells at a part whose adds are live. */
   standing(name: Name, part: string): Change[] {
-    return liveAddsOf(name.cells(part), name.cells(clearPart))
+    return liveAddsOf(name, name.cells(part))
   }
 
   /** The body for an add at `seq`. `mine` is the current body of the author's cell. */
@@ -296,8 +297,7 @@ function singleAddsOf(kept: unknown): Seen[] {
 
 /** The seqs of the adds above `removed`, by author, ascending and without duplicates. */
 function above(removed: Upto, adds: readonly Seen[]): Map<string, Seq[]> {
-  const seen = new Map<string, Set<Seq>>()
-  for (const [id, seq] of adds) if (seq > (removed.get(id) ?? 0)) seen.set(id, (seen.get(id) ?? new Set<Seq>()).add(seq))
+  const seen = byAuthor(adds.filter(([id, seq]) => seq > (removed.get(id) ?? 0)))
   return new Map([...seen].map(([id, seqs]) => [id, [...seqs].sort((a, b) => a - b)]))
 }
 
@@ -318,24 +318,50 @@ function keep(added: Seq, removed: Upto, seen: Removal['seen']): unknown {
   return removed.size === 0 && seen.size === 0 ? added : new Removal(added, removed, seen)
 }
 
+/** All that some cells remove, merged. So judging an add takes no longer if they are thousands. */
+type Removed = { readonly upto: Upto; hasSingle(author: string, seq: Seq): boolean }
+
+const noneRemoved: Removed = { upto: nothing, hasSingle: () => false }
+
+function removedBy(cells: readonly Change[]): Removed {
+  if (!cells.some(({ body }) => body instanceof Removal)) return noneRemoved
+  const bodies = cells.map(({ body }) => body).filter((body) => body instanceof Removal)
+  if (bodies.length === 1) return { upto: removedOf(bodies[0]), hasSingle: (id, seq) => removes(bodies[0], id, seq) }
+  const upto = new Map<string, Seq>()
+  for (const body of bodies) for (const [id, seq] of removedOf(body)) raise(upto, id, seq)
+  // Single adds may be millions, and only reads need them.
+  let singles: Map<string, Set<Seq>> | undefined
+  return { upto, hasSingle: (id, seq) => (singles ??= byAuthor(bodies.flatMap(singleAddsOf))).get(id)?.has(seq) === true }
+}
+
+function byAuthor(adds: readonly Seen[]): Map<string, Set<Seq>> {
+  const seqs = new Map<string, Set<Seq>>()
+  for (const [id, seq] of adds) seqs.set(id, (seqs.get(id) ?? new Set<Seq>()).add(seq))
+  return seqs
+}
+
+/** Whether a cell has an add that is not among the removed ones. */
+function survives({ author: { id }, body }: Change, removed: Removed): boolean {
+  const added = addedOf(body)
+  return added > (removed.upto.get(id) ?? 0) && !removed.hasSingle(id, added)
+}
+
 /** Filters the cells of one element to those whose adds are live. */
-function liveAddsOf(cells: readonly Change[], clears: readonly Change[]): Change[] {
-  const adds = cells.filter(({ body }) => addedOf(body) > 0)
-  const removers = adds.length === 0 ? [] : [...cells, ...clears].filter(({ body }) => body instanceof Removal)
-  return adds.filter(({ author, body }) => !removers.some((by) => removes(by.body, author.id, addedOf(body))))
+function liveAddsOf(name: Name, cells: readonly Change[]): Change[] {
+  const [cleared, removed] = [name.summary(removedBy), removedBy(cells)]
+  return cells.filter((cell) => survives(cell, cleared) && survives(cell, removed))
 }
 
 /** Filters the cells of a whole set to those whose adds are live. */
 function liveAddsIn(name: Name, cells: readonly Change[]): Change[] {
-  const clears = name.cells(clearPart)
-  const contested = new Set<string>()
-  for (const { part, body } of cells) if (body instanceof Removal) contested.add(part)
-  return cells.filter(({ author, part, body }) => {
-    const added = addedOf(body)
-    if (added === 0) return false
-    const removers = contested.size > 0 && contested.has(part) ? [...name.cells(part), ...clears] : clears
-    return !removers.some((by) => removes(by.body, author.id, added))
-  })
+  const cleared = name.summary(removedBy)
+  const contested = new Map<string, Removed>()
+  for (const { part, body } of cells) {
+    if (body instanceof Removal && part !== clearPart && !contested.has(part)) contested.set(part, removedBy(name.cells(part)))
+  }
+  return cells.filter((cell) =>
+    survives(cell, cleared) && (contested.size === 0 || survives(cell, contested.get(cell.part) ?? noneRemoved))
+  )
 }
 
 function byArrival(a: Change, b: Change): number {

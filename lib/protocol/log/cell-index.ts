@@ -7,6 +7,8 @@ import type { Cell, Cells } from './cells.js'
 
 export class CellIndex {
   size = 0
+  /** The result of `Name.summary`; undefined once a cell at the empty part has changed. */
+  #summary: unknown = undefined
   /**
    * For each part: the row of its cell, or a map from author to row if several authors wrote it.
    */
@@ -32,8 +34,23 @@ export class CellIndex {
   remove({ author, part }: Cell): void {
     const entry = this.#parts.get(part)
     this.size -= 1
+    this.touch(part)
     if (typeof entry === 'object' && entry.size > 1) entry.delete(author)
     else this.#parts.delete(part)
+  }
+
+  /** Call when a cell at `part` has changed. */
+  touch(part: string): void {
+    if (part === '') this.#summary = undefined
+  }
+
+  summarize(make: () => unknown): unknown {
+    return this.#summary ??= make()
+  }
+
+  sizeAt(part: string): number {
+    const entry = this.#parts.get(part)
+    return typeof entry === 'object' ? entry.size : entry === undefined ? 0 : 1
   }
 
   /** The cells at the first `partsMax` parts. */

@@ -141,6 +141,7 @@ export class Log {
     const cell = old === undefined ? name.add(author, part) : (old as Cell)
     if (old !== undefined) this.checksums?.take(old)
     cell.write(seq, expire, body, this.end, from)
+    name.touch(part)
     if (isReplacement) this.#replaced[this.#replacements++] = cell.row
     else if (old !== undefined) {
       this.arrivals.move(cell.row, this.end)

@@ -116,6 +116,26 @@ export class Name {
     return this.index?.size ?? this.cells().length
   }
 
+  /** The number of cells at a part. */
+  sizeAt(part: string): number {
+    return this.index?.sizeAt(part) ?? this.cells(part).length
+  }
+
+  /**
+   * What `make` computes from the bodies at the empty part. If these are many, the result is kept
+   * until one changes. So all callers for one kind must pass the same function.
+   */
+  summary<Summary>(make: (cells: readonly Cell[]) => Summary): Summary {
+    const { index } = this
+    if (index === null || index.sizeAt('') <= 1) return make(this.cells(''))
+    return index.summarize(() => make(index.all(''))) as Summary
+  }
+
+  /** Call after a cell at `part` was written. */
+  touch(part: string): void {
+    this.index?.touch(part)
+  }
+
   /** The change in the cell of `author` at `part`. */
   find(author: Author, part: string): Cell | undefined {
     const { index } = this

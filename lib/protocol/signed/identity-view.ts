@@ -13,7 +13,7 @@ import { identityIn, type Identity } from './identity.js'
 export type CellsOf = (name: Name, part?: string) => Cell[]
 
 /** The members of `Name` that only read. */
-type Readable = Omit<Name, 'expiry' | 'end' | 'add' | 'remove'>
+type Readable = Omit<Name, 'expiry' | 'end' | 'add' | 'remove' | 'touch'>
 
 class IdentityView implements Readable {
   readonly kind = this.name.kind
@@ -49,6 +49,15 @@ class IdentityView implements Readable {
     return this.cells().length
   }
 
+  sizeAt(part: string): number {
+    return this.cells(part).length
+  }
+
+  /** This includes other identities. That is harmless, because their bodies name only their own lives. */
+  summary<Summary>(make: (cells: readonly Cell[]) => Summary): Summary {
+    return this.name.summary(make)
+  }
+
   /** Callers ask only for authors of the identity. */
   find(author: Author, part: string): Cell | undefined {
     return this.name.find(author, part)
@@ -79,7 +88,7 @@ export function viewOf(name: Name, cellsOf: CellsOf): Name {
 export function cellsOfLives(lives: ReadonlyMap<Author, unknown>): CellsOf {
   return (name, given) => {
     const part = given ?? (/^(counter|-?register$|-set$)/.test(name.kind) ? '' : undefined)
-    if (part === undefined || name.size <= lives.size) return name.cells(part).filter(({ author }) => lives.has(author))
+    if (part === undefined || name.sizeAt(part) <= lives.size) return name.cells(part).filter(({ author }) => lives.has(author))
     return [...lives.keys()].flatMap((author) => name.find(author, part) ?? [])
   }
 }
