@@ -13,7 +13,7 @@ import { Pub } from '../../program/host/pub.js'
 import { ann, bob, eve, net, type Person } from '../signed/hosts.js'
 import { freePort } from '../support/loopback.js'
 import { folderOf, listening, run, says } from '../support/built.js'
-import { ask as request, events, served, until } from '../support/requests.js'
+import { ask as request, events, post, served, until } from '../support/requests.js'
 
 const savedAs: ((text: string) => string | Buffer)[] = [
   (text) => text,
@@ -171,6 +171,22 @@ test('answers every read, also after a stranger has sent it a packet', async (t)
     t.equal(status, isMissingKind ? 400 : 200, `${path}: ${body.slice(0, 150)}`)
   }
   t.doesNotMatch(host.out + host.err, /ERR_|failed/)
+})
+
+test('applies a write with once when another identity has written its note', async (t) => {
+  const [file, uri] = [filesIn(t), `tcp://127.0.0.1:${await freePort()}`]
+  const files = ['--identity-file', file('secret', JSON.stringify(await createKeys())), '--follow-file', file('follows', eve.id)]
+  const { port } = await served(t, 'pub', '--http-write', '--net', net, '--listen', uri, ...files)
+  const { store } = await nodeOf(t, eve, [], uri)
+  store.register('same').write({ counter: 'n', increment: 1 })
+  store.register('other').write('taken')
+  await until(async () => (await request(port, '/registers/other')).body.includes('taken'))
+  const values: unknown[] = []
+  for (const once of ['same', 'other', 'same', 'other']) {
+    const answer = await post(port, '/counters/n', { increment: 1, once })
+    values.push((JSON.parse(answer.body) as { value: unknown }).value)
+  }
+  t.deepEqual(values, [1, 2, 2, 2])
 })
 
 test('names the missing flag of a signed host', async (t) => {

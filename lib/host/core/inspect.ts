@@ -18,6 +18,12 @@ export function authorsOf(core: Core): { own: Author; all: Iterable<Author>; mov
   return { own, all: log.everyAuthor(), moves: log.moves }
 }
 
+/** Runs `read`. In a signed store, its handles see only the cells of this host's identity. */
+export function readOwn<Value>(core: Core, read: () => Value): Value {
+  const names = core.replica.signing?.names
+  return names === undefined ? read() : names.within((name) => names.ours(name), read)
+}
+
 /** The position of the newest change. */
 export function endOf(core: Core): number {
   return core.replica.log.end

@@ -6,6 +6,7 @@
  * after its note, so it may be lost. So a customer never pays twice, and no payment is lost.
  */
 import type { Json } from '../../../lib/base/json.js'
+import { readOwn } from '../../../lib/host/core/inspect.js'
 import type { Register } from '../../../lib/host/store/handles/register.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
@@ -22,6 +23,7 @@ const defaultMs = { grant: 30 * 86_400_000, other: 3_600_000 }
 
 export class Note {
   private constructor(
+    private readonly store: Store,
     private readonly register: Register,
     private readonly written: Json,
     private readonly keptMs: number
@@ -40,16 +42,18 @@ export class Note {
     if (!Number.isSafeInteger(ms) || (ms as number) <= 0) {
       throw new Refusal(400, 'onceMs is a whole number of milliseconds above zero; nothing was changed.')
     }
-    return new Note(store.register(name), written, ms as number)
+    return new Note(store, store.register(name), written, ms as number)
   }
 
   /**
-   * Whether the write was already applied.
+   * Whether the write was already applied. Notes of other identities do not count: anybody may write
+   * a shared register.
    *
    * @throws Refusal if the register records a different write.
    */
   get isWritten(): boolean {
-    const { value, name } = this.register
+    const { name } = this.register
+    const value = readOwn(this.store.core, () => this.register.value)
     if (value === undefined) return false
     const [held, wanted] = [value, this.written].map((one) => JSON.stringify(one))
     if (held === wanted) return true
