@@ -14,7 +14,12 @@ export const networkOf = (isSigned: boolean): Network => () => async (journal) =
   const listen = `tcp://127.0.0.1:${await freePort()}`
   const common = { net: 'bench', journal, listen }
   const node = isSigned
-    ? createNode({ ...common, signed: await signed({ keys: await createKeys(), follow: 'all' }) })
+    // One author writes more here than the default share of an identity.
+    ? createNode({
+      ...common,
+      signed: await signed({ keys: await createKeys(), follow: 'all' }),
+      limits: { authorBytesMax: 1 << 29 }
+    })
     : createNode({ ...common, host: listen, audit: false })
   await node.ready()
   const received = new Received()
