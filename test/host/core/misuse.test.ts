@@ -206,6 +206,7 @@ const inner = new Set([
   'open',
   'collect',
   'dropSpare',
+  'renewOld',
   'guarded',
   'confirm',
   'expectPeer',

@@ -7,6 +7,7 @@ import { GossipError, link, type Frame, type Store, type StoreOptions } from '..
 import type { Done, Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
 import { notSentSentences } from '../../../program/common/not-sent-sentences.js'
 import { notSentReasons, type NotSentReason } from '../../../lib/protocol/sync/why-not-sent.js'
+import { ann, bob, hostOf, link as linkSigned } from '../../signed/hosts.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer, join, storeAt } from '../../support/stores.js'
 
@@ -134,6 +135,14 @@ reason('vector', 'the peer has sent its hello, but no version vector', (t, clock
   const peer = new FakePeer(store.createStream()).hello('β')
   clock.run(100)
   t.deepEqual([pending(store), wasSent(peer.heard)], [['β vector'], false])
+})
+
+reason('unfollowed', 'the peer of a signed store does not follow the author', (t, clock) => {
+  const [author, peer] = [hostOf(clock, ann, { follow: [] }), hostOf(clock, bob, { follow: [] })]
+  author.counter('x').increment()
+  linkSigned(author, peer)
+  clock.run(500)
+  t.deepEqual([pending(author), peer.counter('x').value], [[`${peer.host} unfollowed`], 0])
 })
 
 reason('origin', 'the peer sent a change that it had claimed was held here', (t, clock) => {
