@@ -193,6 +193,11 @@ export interface Limits {
   closeMs: number
   /** Inbound links of a node. Inbound and outbound links together are limited by `peersMax`. */
   inboundMax: number
+  /**
+   * The addresses of one DNS name up to which a node of a mesh keeps every host there. With more,
+   * the mesh chooses the links.
+   */
+  linkedAddressesMax: number
   /** Inbound links from one address. Several hosts may share an address. */
   inboundAddressMax: number
   /**
@@ -335,6 +340,7 @@ export const limits: Readonly<Limits> = Object.freeze({
   askMs: 5_000,
   closeMs: 1_000,
   inboundMax: 800,
+  linkedAddressesMax: 1_000,
   inboundAddressMax: 200,
   pendingMax: 100,
   pendingAddressMax: 50,

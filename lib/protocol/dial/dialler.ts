@@ -8,9 +8,9 @@
  * A "seeker" is an extra target that dials an address again after a host has answered there, to
  * find more hosts. `resolved-addresses.ts` remembers which host answered where.
  *
- * In a mesh, a name with many addresses is "crowded". It only serves to find hosts that are no
- * members yet. The mesh chooses the links among members; otherwise all pairs would be linked. A
- * member gets a target only when the user needs that very host (`memberNeeded`).
+ * In a mesh, a name with more than `linkedAddressesMax` addresses is "crowded". It only serves to
+ * find hosts that are no members yet. The mesh chooses the links among members; otherwise all pairs
+ * would be linked. A member gets a target only when the user needs that very host (`memberNeeded`).
  */
 import { GossipError } from '../../base/errors.js'
 import type { Dial } from './dial.js'
@@ -33,9 +33,6 @@ const rechecksMax = 3
 
 /** `dialSoon` leaves at least this time between two dials of one target. */
 const soonIntervalMs = 1_000
-
-/** A name with more addresses is crowded. Up to this size, a mesh links most pairs anyway. */
-const uncrowdedMax = 16
 
 export class Dialler {
   readonly targets: Targets
@@ -277,7 +274,7 @@ export class Dialler {
   }
 
   #isCrowded(target: Target): boolean {
-    return this.dial.members !== null && target.resolvedCount > uncrowdedMax
+    return this.dial.members !== null && target.resolvedCount > this.dial.limits.linkedAddressesMax
   }
 
   /** Returns the wait before the next search, after a target has found a host. */

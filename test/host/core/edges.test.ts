@@ -20,6 +20,7 @@ import { GossipError, type GossipErrorCode } from '../../../lib/base/errors.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { PacketOutbox } from '../../../lib/node/packets/outbox.js'
 import { clientEdges } from '../../client/edges.js'
+import { Fleet, service } from '../../node/mesh/fleet.js'
 import { Clock } from '../../support/clock.js'
 import { Record as Recorded } from '../../protocol/dial/record.js'
 import { codeOf, FakePeer, storeAt } from '../../support/stores.js'
@@ -1028,6 +1029,16 @@ edge('scrubMs', 'a journal is scrubbed in the last tenth of that time after a va
 })
 
 for (const one of clientEdges) edge(...one)
+
+edge('linkedAddressesMax', 'a node of a mesh keeps every host at a name with so many addresses', async (t) => {
+  const keepsAll = async (count: number): Promise<boolean> => {
+    const fleet = new Fleet(1)
+    for (let i = 1; i <= count; i += 1) fleet.start(`h${i}`, { connect: service, limits: { linkedAddressesMax: 6 } })
+    await fleet.run(10_000)
+    return fleet.running.every(({ node }) => node.peers().filter(({ kept }) => kept).length === count - 1)
+  }
+  t.deepEqual([await keepsAll(6), await keepsAll(7)], [true, false])
+})
 
 edge('rankingsMax', 'so many different queries by value are live at once', (t) => {
   const store = storeAt(new Clock(), 'a', { limits: { rankingsMax: 2 } })

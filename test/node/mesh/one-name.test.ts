@@ -7,9 +7,10 @@ import { Fleet, service, uriOf, type HostOptions } from './fleet.js'
 import { doubtsOf } from './stories.js'
 
 const size = 30
+const sparse: HostOptions = { mesh: true, expect: 'all', limits: { linkedAddressesMax: 16 } }
 
 async function behindName(count: number, optionsOf: (i: number, fleet: Fleet) => HostOptions = () => ({})): Promise<Fleet> {
-  const fleet = new Fleet(1)
+  const fleet = new Fleet(1, sparse)
   for (let i = 1; i <= count; i += 1) fleet.start(`h${i}`, { connect: service, ...optionsOf(i, fleet) })
   await fleet.run(10_000)
   return fleet
@@ -80,7 +81,7 @@ for (const isNamed of [false, true]) {
 }
 
 test('doubts a crashed host without a link while a name with many addresses lists it', slow, async (t) => {
-  const fleet = new Fleet(1, { mesh: true, connect: 'tcp://all:4000' })
+  const fleet = new Fleet(1, { limits: sparse.limits, mesh: true, connect: 'tcp://all:4000' })
   const uris = Array.from({ length: size }, (_, i) => uriOf(i + 1))
   fleet.names.set('tcp://all:4000', [...uris].reverse())
   for (let i = 1; i <= size; i += 1) fleet.start(`h${i}`)
@@ -116,7 +117,7 @@ test('keeps every host when a name has at most 16 addresses', slow, async (t) =>
 })
 
 test('doubts no closed host that DNS still lists, unless the user has named it', async (t) => {
-  const fleet = new Fleet(1)
+  const fleet = new Fleet(1, sparse)
   const [all, own] = ['tcp://all:4000', 'tcp://h3.all:4000']
   fleet.names.set(all, [1, 2, 3].map((i) => uriOf(i))).set(own, [uriOf(3)])
   for (const name of ['h1', 'h2', 'h3']) fleet.start(name, { connect: all })
@@ -129,4 +130,11 @@ test('doubts no closed host that DNS still lists, unless the user has named it',
   fleet.crash('h2')
   await fleet.run(1_000)
   t.equal(doubtsOf(fleet, 'h1').length, 1, 'a crashed host is a doubt')
+})
+
+test('links every pair behind a name, as 0.3.0 does, when linkedAddressesMax is not set', slow, async (t) => {
+  const fleet = new Fleet(1)
+  for (let i = 1; i <= 20; i += 1) fleet.start(`h${i}`, { connect: service })
+  await fleet.run(10_000)
+  t.deepEqual([linkedShare(fleet), keptMax(fleet)], [1, 19])
 })
