@@ -83,7 +83,7 @@ async function measure(
   const idle = await longest(() => new Promise((resolve) => setTimeout(resolve, 1_000)))
   const most = await longest(() => timed(`${what}, written anew`, () => rewrite(journal)))
   console.log(
-    `${what}: ${most.toFixed(0)} ms between turns at most while it was written anew, ${idle.toFixed(0)} while nothing went on`
+    `${what}: the longest turn took ${most.toFixed(0)} ms during the rewrite, and ${idle.toFixed(0)} ms when idle`
   )
   await again.close()
   await after()

@@ -127,7 +127,7 @@ const deeds = {
     }
     return median(spans)
   },
-  /** Returns the longest turn in ms. Redis serves nobody else during a command, so there it is its duration. */
+  /** Returns the longest turn in ms. For Redis, that is the command's duration: it blocks other clients. */
   async first(what: 'rank' | 'index'): Promise<number> {
     if (system === 'ours') return longestTurnMs(() => subject[what]())
     const startedAt = performance.now()
