@@ -38,7 +38,7 @@ export async function takeLock(name: string, onLost: () => void): Promise<() => 
     const timer = setInterval(() => {
       // A prerendered page gets no lock until it is shown.
       if (globalThis.document?.prerendering) stepsLeft = steps
-      else if (--stepsLeft <= 0) waiting.abort(lockedError(name))
+      else if (--stepsLeft <= 0) giveUp()
       // This page may soon close its first journal: React's StrictMode runs each effect twice.
       else if (!ownLocks.has(name)) pages.postMessage(0)
     }, stepMs)
@@ -48,10 +48,18 @@ export async function takeLock(name: string, onLost: () => void): Promise<() => 
       clearInterval(timer)
       pages.close()
     }
+    // Chromium ignores an abort while it checks the page's first request. So this does not wait
+    // for the request to fail, and a lock that is granted later is released at once.
+    const giveUp = (): void => {
+      end()
+      reject(lockedError(name))
+      waiting.abort()
+    }
     pages.onmessage = ({ data }) => {
       stepsLeft -= data
     }
     locks.request(name, waiting, () => new Promise((release) => {
+      if (waiting.signal.aborted) return release()
       clearInterval(timer)
       isHeld = true
       ownLocks.add(name)

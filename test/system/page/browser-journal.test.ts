@@ -83,6 +83,19 @@ test('refuses a second tab when the first tab answers, and admits it when the fi
   t.equal(await inPage(second, "open().then(() => 'opened', String)"), 'opened')
 })
 
+test('refuses a second tab when its wait ends before the browser has queued its request', { skip }, async (t) => {
+  const { page, at } = await visited(t)
+  await inPage(page, 'open()')
+  const second = await pageOf(t, page.context())
+  await second.addInitScript('globalThis.setInterval = (step) => { globalThis.step = step }')
+  await second.goto(at, { timeout: deadlineMs })
+  const open = "open().then(() => 'opened', String)"
+  const outcome = await inPage(second, `{ const outcome = ${open}; for (let i = 0; i < 100; i += 1) step(); outcome }`)
+  t.match(String(outcome), /ERR_LOCKED: another tab has this journal/)
+  await page.close()
+  t.equal(await inPage(second, open), 'opened', 'the abandoned request does not keep the lock')
+})
+
 const click = 'clicks.increment(); store.settled({ disk: true }).then(() => "stored", ({ code }) => code)'
 const takeLock = "navigator.locks.request('pull-gossip clicks', { steal: true }, () => {})"
 
