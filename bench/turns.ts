@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import type * as Main from '../index.js'
 import type { Source } from '../lib/base/pull.js'
+import { realTime, type Time } from '../lib/base/time.js'
 import type * as Codec from '../lib/protocol/wire/codec.js'
 import { median } from './figures.js'
 
@@ -23,11 +24,11 @@ const [warm, turns] = [15, 40]
 
 /** A writer, a relay and a reader of one build, joined in memory by its codec. */
 class Line {
-  private readonly writer = this.build.createStore({ host: 'alpha', audit: false })
-  private readonly relay = this.build.createStore({ host: 'beta', audit: false })
-  private readonly reader = this.build.createStore({ host: 'gamma', audit: false })
   private ms = byEnd(() => 0)
   private made = 0
+  private readonly writer = this.storeOf('writes', 'alpha')
+  private readonly relay = this.storeOf('relays', 'beta')
+  private readonly reader = this.storeOf('reads', 'gamma')
 
   constructor(private readonly build: typeof Main & typeof Codec) {
     const { doubleline } = build
@@ -50,6 +51,16 @@ class Line {
     await this.writer.settled()
     while (this.reader.statistics().recvChanges < this.relay.statistics().recvChanges) await setImmediate()
     return byEnd((end) => (this.ms[end] * 1_000) / size)
+  }
+
+  /** Creates the store of an end. What it defers to a later turn or to a timer is timed too. */
+  private storeOf(end: End, host: string): Main.Store {
+    const time: Time = {
+      now: () => realTime.now(),
+      soon: (run) => realTime.soon(() => this.timed(end, run)),
+      after: (ms, run) => realTime.after(ms, () => this.timed(end, run))
+    }
+    return this.build.createStore({ host, audit: false, time })
   }
 
   /** Carries chunks from one end to the other in turns of their own, as a socket does, so that each end can be timed. */
