@@ -95,9 +95,9 @@ test('answers a refused ranking when the server has room again, with only the re
   const { world, server: { node: { store } }, page } = await sceneOf({ authorize, limits: { rankingsMax: 2 } })
   fill(store, 'v/', 1)
   fill(store, 'v/secret', 600, 100)
-  const other = world.page()
+  const [other, third] = [world.page(), world.page()]
   other.watch(other.client.query({ ...top, limit: 2 }))
-  const stop = other.client.query({ ...top, limit: 3 }).subscribe(() => {})
+  const stop = third.client.query({ ...top, limit: 3 }).subscribe(() => {})
   await world.run(500)
   const best = page.watch(page.client.query({ ...top, limit: 2 }))
   await world.run(65_000)
@@ -105,6 +105,42 @@ test('answers a refused ranking when the server has room again, with only the re
   stop()
   await world.run(31_000)
   t.deepEqual([best.read().coherent, pairsOf(best.value), page.events.length], [true, 'v/0=1', 1])
+})
+
+test('takes a ranking from the visitor with the most when another has no room', async (t) => {
+  for (const address of [undefined, '192.0.2.7']) {
+    const { world, server: { node: { store } }, page } = await sceneOf({ limits: { rankingsMax: 4 } })
+    fill(store, 'v/', 1)
+    const pages = address === undefined ? [world.page()] : [1, 2, 3, 4].map(() => world.page({ address }))
+    const first = [1, 2, 3, 4].map((limit) => {
+      const one = pages[limit % pages.length] as typeof page
+      return one.watch(one.client.query({ ...top, limit }))
+    })
+    await world.run(500)
+    const later = [5, 6, 7].map((limit) => page.watch(page.client.query({ ...top, limit })))
+    await world.run(500)
+    store.counter('v/0').increment()
+    await world.run(65_000)
+    const live = (queries: typeof first): string[] =>
+      queries.filter((one) => one.read().coherent).map(({ value }) => pairsOf(value))
+    t.deepEqual([live(first), live(later)], [['v/0=2', 'v/0=2'], ['v/0=2', 'v/0=2']], 'each keeps half')
+    t.deepEqual(pages.flatMap(({ events }) => events), ['error ERR_FULL', 'error ERR_FULL'], 'each loss is told once')
+    t.deepEqual(page.events, ['error ERR_FULL'])
+  }
+})
+
+test('keeps a shared ranking when the visitor that began it loses one', async (t) => {
+  const { world, server: { node: { store } }, page } = await sceneOf({ limits: { rankingsMax: 3 } })
+  const [greedy, late] = [world.page(), world.page()]
+  for (const limit of [1, 2, 3]) greedy.watch(greedy.client.query({ ...top, limit }))
+  await world.run(500)
+  const shared = page.watch(page.client.query({ ...top, limit: 3 }))
+  await world.run(500)
+  const own = late.watch(late.client.query({ ...top, limit: 4 }))
+  await world.run(500)
+  fill(store, 'v/', 1)
+  await world.run(500)
+  t.deepEqual([pairsOf(shared.value), pairsOf(own.value), page.events, late.events], ['v/0=1', 'v/0=1', [], []])
 })
 
 test('throws at a malformed query, and ends the connection that sends one', async (t) => {

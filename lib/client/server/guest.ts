@@ -17,6 +17,7 @@ import {
 } from '../../protocol/wire/client-messages.js'
 import type { Link } from '../../protocol/dial/link.js'
 import { isGossipError, sessionError } from '../../base/errors.js'
+import type { Visitor } from '../../host/store/query/rankings.js'
 import type { Store } from '../../host/store/store.js'
 import type { Connection } from '../../transport/connection.js'
 import type { KindView } from './kind-view.js'
@@ -56,6 +57,7 @@ const stepsMax = 2 * listsMax * lastMax
 export class Guest implements RowReader {
   readonly socket: ClientSocket
   readonly presence: Presence
+  readonly visitor: Visitor
   /** When the last message arrived, or the connection was accepted. */
   heardAt: number
   hasSpoken = false
@@ -86,6 +88,7 @@ export class Guest implements RowReader {
     public writes: Writes
   ) {
     this.heardAt = server.store.core.time.now()
+    this.visitor = link.address ?? Symbol()
     this.presence = new Presence(server.store)
     this.socket = new ClientSocket(connection, server.store.core, {
       frame: (frame) => this.#onFrame(frame),

@@ -2,8 +2,8 @@
  * Decides which rows one client is sent of a query by value.
  *
  * Clients with equal queries share a ranking, and each gets the rows that it may read. If too few
- * of them remain, the client gets a ranking of its own. If there is no room for a ranking, the
- * client is told so once, and gets its rows later.
+ * of them remain, the client gets a ranking of its own. If there is no room for a ranking, or it
+ * went to another visitor, the client is told so once, and gets its rows later.
  */
 import type { Selection } from '../../base/query.js'
 import type { Ranked, Ranking } from '../../host/store/query/ranking.js'
@@ -63,6 +63,7 @@ export class RankedSubscription implements Feed {
   /** Returns the rows that the client should have; null during a scan, or if there is no room. */
   #read(): Ranked[] | null {
     const { reader, selection: { limit } } = this
+    if (this.#ranking?.isEnded === true) this.#ranking = null
     const ranking = this.#ranking ?? this.#join(this.#own ?? (reader.isServer ? undefined : publicNames))
     const all = ranking?.rows ?? null
     if (ranking === null || all === null) return null
@@ -81,7 +82,7 @@ export class RankedSubscription implements Feed {
   }
 
   #join(filter: KeyedFilter | undefined): Ranking | null {
-    const ranking = this.#ranking = this.rankings.find(this.selection, filter)
+    const ranking = this.#ranking = this.rankings.find(this.selection, filter, this.reader.visitor)
     if (ranking === null) this.#awaitRoom()
     else ranking.listeners.add(this.#markDue)
     this.#isRefused = ranking === null

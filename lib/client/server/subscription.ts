@@ -1,12 +1,15 @@
 /**
  * Defines what all subscriptions of a client have in common, and implements that to a single name.
  */
+import type { Visitor } from '../../host/store/query/rankings.js'
 import type { KindView, Subscriber } from './kind-view.js'
 
 /** What a subscription needs of its client. */
 export interface RowReader {
   /** Whether the client may read some names that begin with `_server/`. */
   readonly isServer: boolean
+  /** Clients of one address are one visitor. A client without an address is a visitor of its own. */
+  readonly visitor: Visitor
   canRead(kind: string, name: string): boolean
   /** The subscription has something to send. */
   markDue(subscription: Feed): void

@@ -82,9 +82,15 @@ export class Ranking implements NameReader {
     this.#watchedUpTo = Math.max(this.#watchedUpTo, place)
   }
 
+  get isEnded(): boolean {
+    return this.#state === 'ended'
+  }
+
+  /** Stops following changes, and calls the listeners that remain. */
   end(): void {
     this.#state = 'ended'
     this.feed.remove(this)
+    this.#notify()
   }
 
   take(name: Name): void {
