@@ -4,7 +4,7 @@
 import { Refusal } from './refusal.js'
 
 /** The fields that say how to write. The query may carry them. */
-const options = ['once', 'onceMs', 'expire', 'ttlMs', 'max', 'waitMs', 'peers', 'settleMs']
+export const queryOptions: readonly string[] = ['once', 'onceMs', 'expire', 'ttlMs', 'max', 'waitMs', 'peers', 'settleMs']
 
 /** The fields that say what to write. Only the body carries them. */
 const actions = ['increment', 'decrement', 'value', 'clear', 'add', 'delete', 'grant', 'spend', 'reclaim']
@@ -18,13 +18,13 @@ const actions = ['increment', 'decrement', 'value', 'clear', 'add', 'delete', 'g
 export function addQueryFields(given: Map<string, unknown>, query: URLSearchParams, known: readonly string[]): string[] {
   const isEmpty = given.size === 0
   const warnings: string[] = []
-  for (const [field, text] of fieldsIn(query, [...options, ...known])) {
+  for (const [field, text] of fieldsIn(query, [...queryOptions, ...known])) {
     const said = given.get(field) ?? undefined
     if (said === text || JSON.stringify(said) === text) continue
     const ignored = `${field} in the query is ignored`
     if (said !== undefined) warnings.push(`${ignored}: it has two different values, and the body or the first counts.`)
     else if (!known.includes(field)) warnings.push(`${ignored}: there are only ${known.join(', ')}.`)
-    else if (options.includes(field)) given.set(field, field !== 'once' && /^\d{1,15}$/.test(text) ? Number(text) : text)
+    else if (queryOptions.includes(field)) given.set(field, field !== 'once' && /^\d{1,15}$/.test(text) ? Number(text) : text)
     else if (isEmpty) throw new Refusal(400, `${field} goes into the body, not the query; nothing was changed.`)
     else warnings.push(`${ignored}: it goes into the body.`)
   }

@@ -21,8 +21,11 @@ const closed = JSON.parse(shipped, (_, value: { type?: unknown; properties?: unk
 )) as Description
 
 const operations = Object.entries(closed.paths).flatMap(([path, item]) => (
-  Object.keys(item).filter((key) => key !== 'parameters').map((method) => `${method.toUpperCase()} ${path}`)
+  Object.keys(item).map((method) => `${method.toUpperCase()} ${path}`)
 ))
+
+/** `GET /counters/{name}` may also be asked as `GET /counters?name=`. */
+const withTwin = (operation: string): string[] => [...new Set([operation, operation.replace('/{name}', '')])]
 
 const ajv = new Ajv2020({ allowUnionTypes: true, keywords: ['components'] })
 
@@ -38,6 +41,7 @@ const requests: [request: string, status: number, body?: object][] = [
   ['POST /counters/a', 200, { increment: 2, once: 'job' }],
   ['POST /counters/a', 409, { decrement: 1, once: 'job' }],
   ['POST /counters/a?numbers=bigint', 200, { increment: '18446744073709551616', expire: 'never' }],
+  ['POST /counters/a?once=query&onceMs=60000&expire=never', 200, { increment: 1 }],
   ['GET /counters/a?numbers=integer', 200],
   ['GET /registers/a', 200],
   ['POST /registers/a', 200, { value: { on: [1] }, expire }],
@@ -49,6 +53,7 @@ const requests: [request: string, status: number, body?: object][] = [
   ['POST /budgets/a', 200, { reclaim: true }],
   ['GET /budgets/a', 200],
   ['POST /windows/a?spanMs=3600000', 200, { add: 1, max: 5 }],
+  ['POST /windows/a?max=5', 200, { add: 1 }],
   ['GET /windows/a', 200],
   ['POST /distinct/a', 200, { add: ['x', 'y'], expire }],
   ['GET /distinct/a', 200],
@@ -83,13 +88,19 @@ const requests: [request: string, status: number, body?: object][] = [
   ['GET /openapi.json', 200]
 ]
 
+/** The same requests with the name in the query. */
+const all = requests.flatMap(([request, ...rest]): typeof requests => {
+  const twin = request.replace(/\/a(\?|$)/, (_, more) => (more === '' ? '?name=a' : '?name=a&'))
+  return [...new Set([request, twin])].map((one) => [one, ...rest])
+})
+
 test('the description in the package is valid OpenAPI, and lists the routes of the manual', async (t) => {
   t.deepEqual(await new Validator().validate(JSON.parse(shipped) as Record<string, unknown>), { valid: true })
   const manual = readFileSync(new URL('../../docs/http.md', import.meta.url), 'utf8')
   const documented = [...manual.matchAll(/^\| (`(GET|POST|DELETE) .*?) \|/gm)].flatMap(([, cell = '', method]) => (
     (cell.match(/\/[^`]*/g) ?? []).map((path) => `${method} ${path.replace(/NAME|EVENT/, '{name}')}`)
   ))
-  t.deepEqual(documented.sort(), operations.toSorted())
+  t.deepEqual(documented.flatMap(withTwin).sort(), operations.toSorted())
 })
 
 test('every route answers as the description says', async (t) => {
@@ -98,7 +109,7 @@ test('every route answers as the description says', async (t) => {
   await until(async () => (await read<{ value: unknown[] }>(port, '/members')).value.length === 2)
   t.deepEqual(await read(port, '/openapi.json'), JSON.parse(shipped), 'the host serves what the package has')
   const untried = new Set(operations)
-  for (const [request, status, body] of requests) {
+  for (const [request, status, body] of all) {
     const [method = '', target = ''] = request.split(' ')
     const { pathname, searchParams } = new URL(target, 'http://localhost')
     const path = pathname.replace(/\/a$/, '/{name}')

@@ -1,16 +1,16 @@
 /**
  * Makes the OpenAPI 3.1 description from the table of routes. The build writes it into the package.
  */
-import { components, ref, text, type Schema } from './schemas.js'
-import { table, type Operation, type Operations } from './table.js'
+import { queryOptions } from '../query-fields.js'
+import type { Operation, Operations } from './operation.js'
+import { components, ref, text, type Fields, type Schema } from './schemas.js'
+import { table } from './table.js'
 
 const nameInPath = { name: 'name', in: 'path', required: true, description: 'URL-encoded: a slash is %2F.', schema: text() }
+const nameInQuery = { ...nameInPath, in: 'query', description: 'Any name, also . and .., which a path cannot carry.' }
+const lastEventId = { name: 'Last-Event-ID', in: 'header', description: 'Overrides lastEventId.', schema: text() }
 
 export function openApiOf(version: string): object {
-  const paths = Object.entries<Operations>(table).map(([path, operations]) => [path, {
-    ...(path.endsWith('{name}') ? { parameters: [nameInPath] } : {}),
-    ...Object.fromEntries(Object.entries(operations).map(([method, operation]) => [method, described(operation)]))
-  }])
   return {
     openapi: '3.1.0',
     info: {
@@ -25,7 +25,7 @@ export function openApiOf(version: string): object {
       { url: 'http://{address}', variables: { address: { default: '127.0.0.1:8080', description: 'The value of --http' } } }
     ],
     security: [{}, { token: [] }],
-    paths: Object.fromEntries(paths) as object,
+    paths: pathsOf(),
     components: {
       schemas: components,
       securitySchemes: { token: { type: 'http', scheme: 'bearer', description: 'Required if the host has --http-token.' } }
@@ -33,7 +33,35 @@ export function openApiOf(version: string): object {
   }
 }
 
-function described({ id, summary, query = {}, body, required = [], answer, unless, isPublic }: Operation): object {
+/** A route of one name stands twice: as `/counters/{name}`, and as `/counters?name=`. */
+function pathsOf(): object {
+  const paths: Record<string, Record<string, object>> = {}
+  const add = (path: string, method: string, operation: object): void => {
+    paths[path] = { ...paths[path], [method]: operation }
+  }
+  for (const [path, operations] of Object.entries<Operations>(table)) {
+    const bare = path.replace('/{name}', '')
+    for (const [method, operation] of Object.entries(operations)) {
+      add(path, method, described(operation, bare === path ? [] : [nameInPath]))
+      if (bare !== path) add(bare, method, described({ ...operation, id: `${operation.id}ByQuery` }, [nameInQuery]))
+    }
+  }
+  return paths
+}
+
+function parametersIn({ query = {}, body = {} }: Operation): object[] {
+  const options: Fields = Object.fromEntries(
+    Object.entries(body).filter(([name]) => queryOptions.includes(name))
+      .map(([name, schema]) => [name, { ...schema, description: 'As in the body, whose value counts if both have one.' }])
+  )
+  const all = Object.entries({ ...query, ...options })
+  const inQuery = all.map(([name, { description, ...schema }]) => ({ name, in: 'query', description, schema }))
+  return 'lastEventId' in query ? [...inQuery, lastEventId] : inQuery
+}
+
+/** `naming` has the parameter that carries the name, if the route has one. */
+function described(operation: Operation, naming: readonly object[]): object {
+  const { id, summary, body, required = [], answer, unless, isPublic } = operation
   const content = typeof answer === 'string' ? { [answer]: { schema: text() } } : json(answer)
   const failed = typeof answer === 'string' || unless === undefined
     ? {}
@@ -42,7 +70,7 @@ function described({ id, summary, query = {}, body, required = [], answer, unles
     operationId: id,
     summary,
     ...(isPublic === true ? { security: [] } : {}),
-    parameters: Object.entries(query).map(([name, { description, ...schema }]) => ({ name, in: 'query', description, schema })),
+    parameters: [...naming, ...parametersIn(operation)],
     ...(body === undefined
       ? {}
       : {
