@@ -8,6 +8,7 @@ import { createNode } from '../../lib/node/create.js'
 import type { GossipNode } from '../../lib/node/node.js'
 import { ws } from '../../lib/transport/ws.js'
 import type { Certificates } from './certificates.js'
+import { authorizeOf } from './client-rights.js'
 import { exits, Failure } from '../common/failure.js'
 import { limitsOf } from '../common/flags.js'
 import { HiddenTokens } from './hidden-tokens.js'
@@ -30,6 +31,7 @@ export function nodeOf(
   if (folder === undefined && durable !== undefined) throw new Failure('--durable means nothing without --journal.', exits.usage)
   if (folder === undefined && restored) throw new Failure('--restored means nothing without --journal.', exits.usage)
   const limits = limitsOf(limit)
+  const authorize = authorizeOf(flags)
   const journal = folder === undefined ? undefined : journalIn(folder, { durable, limits })
   try {
     checkExpected(expect, host)
@@ -38,6 +40,7 @@ export function nodeOf(
       connect: connect.map((one) => one.split('|').map((address) => tokens.hide(address.trim()))),
       net,
       key,
+      authorize,
       expect: expectAll ? 'all' as const : expect,
       mesh: meshOf(flags, pub),
       advertise,

@@ -1,7 +1,6 @@
 /**
  * Runs `pull-gossip host`: a node with its endpoints and its log, until a signal stops it.
  */
-import { subscribe } from 'node:diagnostics_channel'
 import { fstatSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -9,9 +8,8 @@ import { isatty } from 'node:tty'
 import { isGossipError } from '../../lib/base/errors.js'
 import type { Durable } from '../../lib/protocol/persistence/journal.js'
 import type { GossipNode } from '../../lib/node/node.js'
-import { departedReviewMs, filesMs, followFileMs, renewalMs } from '../common/limits.js'
 import { Certificates, firstExpiry, mistakesIn } from './certificates.js'
-import { closeLostTerminals, shortage } from '../common/descriptors.js'
+import { closeLostTerminals } from '../common/descriptors.js'
 import { endpointsOf, type EndpointFlags } from './endpoint-flags.js'
 import { Failure, messageOf } from '../common/failure.js'
 import { Host } from './endpoints.js'
@@ -20,6 +18,7 @@ import { nodeOf } from './node.js'
 import { Keys, noteOn, readKey } from './key-file.js'
 import { Pub, type PubFlags } from './pub.js'
 import { LogWriter } from './log-writer.js'
+import { startUpkeep } from './upkeep.js'
 import { Terminal } from '../common/terminal.js'
 
 /** The parsed flags of `host`, which `commands/host.ts` defines. */
@@ -32,6 +31,7 @@ export type HostFlags = EndpointFlags & Pick<PubFlags, 'identityFile' | 'followF
   advertise?: string[]
   net?: string
   keyFile?: string
+  clientRight?: string[]
   tlsCert?: string
   tlsKey?: string
   tlsCa?: string
@@ -73,31 +73,9 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
   }
   logWarnings(log)
   const host = new Host(node, flags.journal !== undefined, pub)
-  host.watch.expiry = firstExpiry(flags)
   log.noteLosses(host.watch.heard.bus.stream)
-  const look = (): void => {
-    log.noteShortage(shortage())
-    log.noteExpiry(host.watch.expiry)
-  }
-  look()
-  // A connection may take the last descriptor, and release it before the next timed check.
-  subscribe('net.server.socket', look)
-  // This timer also keeps a process alive that has no address, socket or peer.
-  const files = setInterval(look, filesMs)
   const keys = keyFile === undefined || file === undefined ? null : new Keys(keyFile, file)
-  const renewal = setInterval(() => {
-    renewing(log, 'certificate', () => {
-      const isNew = certificates.renew()
-      if (isNew) host.watch.expiry = firstExpiry(flags)
-      return isNew
-    })
-    renewing(log, 'key', () => keys?.renew(node.store) === true)
-  }, renewalMs)
-  const follows = pub === null ? undefined : setInterval(() => refollow(pub, log), followFileMs)
-  const reviews = setInterval(() => {
-    host.watch.departed.review()
-    log.noteDeparted(host.watch.departed)
-  }, departedReviewMs)
+  const endUpkeep = startUpkeep(host.watch, log, { certificates, keys, pub, expiry: () => firstExpiry(flags) })
   try {
     await Promise.race([host.open(endpoints, log), failed])
     // Logged after the endpoints, so that the first lines have the host's addresses.
@@ -113,7 +91,7 @@ export async function runHost(flags: HostFlags, notes: readonly string[] = []): 
         throw lossOf(error)
       })
     } finally {
-      for (const timer of [files, renewal, follows, reviews]) clearInterval(timer)
+      endUpkeep()
       await lines.end()
     }
   }
@@ -127,30 +105,6 @@ function logWarnings(log: HostLog): void {
     if (warning.name === 'PullGossipWarning') log.say('warning', { why: warning.message }, warning.message)
     else for (const listener of others) listener(warning)
   })
-}
-
-/** Reloads certificates or the key, and logs the result. */
-function renewing(log: HostLog, what: 'certificate' | 'key', renew: () => boolean): void {
-  try {
-    if (renew()) log.noteRenewal(null, what)
-  } catch (error) {
-    log.noteRenewal(messageOf(error), what)
-  }
-}
-
-/** Reloads the follow file, and logs the result. */
-function refollow(pub: Pub, log: HostLog): void {
-  try {
-    const change = pub.renew()
-    if (change === null) return
-    log.say(
-      'follows',
-      { ...change, why: null },
-      `it now follows ${pub.summary}: ${change.followed} added, ${change.dropped} dropped`
-    )
-  } catch (error) {
-    log.say('follows', { why: messageOf(error) }, `the old follows stay: ${messageOf(error)}`)
-  }
 }
 
 /** Rewords a journal error at closing, so that it says what is lost. */

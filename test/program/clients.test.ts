@@ -84,6 +84,38 @@ test('refuses clients when it has a key, unless --http-clients lets them in', as
   t.deepEqual([code, /--http-clients means nothing without --http and --http-write/.test(err)], [2, true], err)
 })
 
+test('lets clients write sets, pass an expiry and delete only as far as --client-right says', async (t) => {
+  const refusedWith = async (...flags: string[]): Promise<string[]> => {
+    const client = clientOf(t, (await served(t, `web${flags.length}`, '--http-write', ...flags)).port)
+    const refused: string[] = []
+    client.on('refused', ({ name }, code) => refused.push(`${name} ${code}`))
+    client.counter('plain').increment()
+    client.set('set').add('ann')
+    client.counter('expiring').increment(1, { expire: Date.now() + 3_600_000 })
+    client.delete({ kind: 'counter', name: 'deleted' })
+    await client.settled().catch(() => {})
+    return refused.sort()
+  }
+  t.deepEqual(await refusedWith(), ['deleted ERR_RIGHT', 'expiring ERR_RIGHT', 'set ERR_RIGHT'])
+  t.deepEqual(await refusedWith('--client-right', 'sets, Expire'), ['deleted ERR_RIGHT'])
+  t.deepEqual(await refusedWith('--client-right', 'delete', '--client-right', 'sets'), ['expiring ERR_RIGHT'])
+})
+
+test('refuses a --client-right that is unknown, or that no client could use', async (t) => {
+  const file = join(folderOf(t), 'network.key')
+  writeFileSync(file, 'a key that nobody can guess')
+  const web = ['--http', '0', '--http-write']
+  const mistakes: [string[], RegExp][] = [
+    [[...web, '--client-right', 'set'], /not "set"; did you mean sets\?/],
+    [['--client-right', 'sets'], /means nothing without --http-write/],
+    [[...web, '--key-file', file, '--client-right', 'sets'], /unless --http-clients/]
+  ]
+  for (const [flags, message] of mistakes) {
+    const { code, err } = await run(['host', '--host', 'a', ...flags])
+    t.deepEqual([code, message.test(err)], [2, true], err)
+  }
+})
+
 test('serves more clients than HTTP connections, up to clientsMax, and counts them in its metrics', async (t) => {
   const clientsMax = connectionsMax + 20
   const { host, port } = await served(t, 'web', '--http-write', '--limit', `clientsMax=${clientsMax}`)

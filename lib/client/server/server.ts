@@ -33,7 +33,7 @@ export interface ServerContext extends ServerLinks {
 }
 
 /** The host name that `authorize` gets for every client. */
-const clientHost = 'client'
+export const clientHost = 'client'
 
 export class ClientServer implements GuestContext {
   readonly passing: Passing

@@ -1,0 +1,36 @@
+/**
+ * Turns `--client-right` into the option `authorize` of a host.
+ */
+import { clientHost } from '../../lib/client/server/server.js'
+import type { Authorize } from '../../lib/host/core/authority.js'
+import type { ClientRight } from '../../lib/protocol/sync/access.js'
+import { exits, Failure } from '../common/failure.js'
+import { nearest } from '../common/flags.js'
+import type { HostFlags } from './run.js'
+
+const known: readonly string[] = ['sets', 'expire', 'delete'] satisfies ClientRight[]
+
+/**
+ * Returns undefined without the flag. Hosts and pages with a store keep their default rights.
+ *
+ * @throws Failure for an unknown right, or if no client can write at this host.
+ */
+export function authorizeOf(flags: HostFlags): Authorize | undefined {
+  const given = flags.clientRight?.map((right) => right.toLowerCase()) ?? []
+  if (given.length === 0) return undefined
+  const unknown = given.find((right) => !known.includes(right))
+  if (unknown !== undefined) {
+    throw new Failure(`--client-right takes ${known.join(', ')}, not "${unknown}"${nearest(unknown, known)}`, exits.usage)
+  }
+  const why = whyNoClientWrites(flags)
+  if (why !== null) throw new Failure(`--client-right means nothing ${why}.`, exits.usage)
+  const rights = Object.fromEntries(given.map((right) => [right, true]))
+  return ({ host }) => (host === clientHost ? rights : true)
+}
+
+function whyNoClientWrites({ identityFile, keyFile, httpClients, httpWrite, listen = [] }: HostFlags): string | null {
+  if (identityFile !== undefined) return 'with --identity-file: the clients of a signed host only read'
+  if (keyFile !== undefined && httpClients !== true) return 'with --key-file, unless --http-clients lets clients in'
+  const hasWebSocket = httpWrite === true || listen.some((address) => /^wss?:/i.test(address))
+  return hasWebSocket ? null : 'without --http-write, or --listen at a ws:// or wss:// address'
+}

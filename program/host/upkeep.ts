@@ -1,0 +1,69 @@
+/**
+ * Does the regular work of a running host: reloads its files, and logs what runs short.
+ */
+import { subscribe } from 'node:diagnostics_channel'
+import { shortage } from '../common/descriptors.js'
+import { messageOf } from '../common/failure.js'
+import { departedReviewMs, filesMs, followFileMs, renewalMs } from '../common/limits.js'
+import type { Watch } from '../http/state/host-state.js'
+import type { Certificates } from './certificates.js'
+import type { Keys } from './key-file.js'
+import type { HostLog } from './log.js'
+import type { Pub } from './pub.js'
+
+/** What a host has read from files. `expiry` reads when the first certificate expires. */
+type Loaded = { certificates: Certificates; keys: Keys | null; pub: Pub | null; expiry: () => Watch['expiry'] }
+
+/** Starts the timers, and returns a function that stops them. */
+export function startUpkeep(watch: Watch, log: HostLog, { certificates, keys, pub, expiry }: Loaded): () => void {
+  watch.expiry = expiry()
+  const look = (): void => {
+    log.noteShortage(shortage())
+    log.noteExpiry(watch.expiry)
+  }
+  look()
+  // A connection may take the last descriptor, and release it before the next timed check.
+  subscribe('net.server.socket', look)
+  // This timer also keeps a process alive that has no address, socket or peer.
+  const files = setInterval(look, filesMs)
+  const renewal = setInterval(() => {
+    renewing(log, 'certificate', () => {
+      const isNew = certificates.renew()
+      if (isNew) watch.expiry = expiry()
+      return isNew
+    })
+    renewing(log, 'key', () => keys?.renew(watch.node.store) === true)
+  }, renewalMs)
+  const follows = pub === null ? undefined : setInterval(() => refollow(pub, log), followFileMs)
+  const reviews = setInterval(() => {
+    watch.departed.review()
+    log.noteDeparted(watch.departed)
+  }, departedReviewMs)
+  return () => {
+    for (const timer of [files, renewal, follows, reviews]) clearInterval(timer)
+  }
+}
+
+/** Reloads certificates or the key, and logs the result. */
+function renewing(log: HostLog, what: 'certificate' | 'key', renew: () => boolean): void {
+  try {
+    if (renew()) log.noteRenewal(null, what)
+  } catch (error) {
+    log.noteRenewal(messageOf(error), what)
+  }
+}
+
+/** Reloads the follow file, and logs the result. */
+function refollow(pub: Pub, log: HostLog): void {
+  try {
+    const change = pub.renew()
+    if (change === null) return
+    log.say(
+      'follows',
+      { ...change, why: null },
+      `it now follows ${pub.summary}: ${change.followed} added, ${change.dropped} dropped`
+    )
+  } catch (error) {
+    log.say('follows', { why: messageOf(error) }, `the old follows stay: ${messageOf(error)}`)
+  }
+}
