@@ -11,6 +11,12 @@ const netFlag = (): Option => textFlag('--net <name>', 'for a signed journal: th
 export function journalCommand(program: Command): void {
   const journal = program.command('journal').summary("check, export or import a host's journal")
     .description('Works on the folder in which `pull-gossip host --journal FOLDER` saves a host.')
+  checkCommand(journal)
+  exportCommand(journal)
+  importCommand(journal)
+}
+
+function checkCommand(journal: Command): void {
   journal.command('check <folder>').summary('show its state, its host and a summary of its content')
     .description(
       'Reads the journal in a folder and shows its state, even while a host uses it. Changes nothing. ' +
@@ -29,6 +35,9 @@ Example:
   $ pull-gossip journal check /var/lib/pull-gossip/beta`
     )
     .action(async (folder: string, flags: { json?: boolean }) => (await import('./journal-run.js')).checkJournal(folder, flags))
+}
+
+function exportCommand(journal: Command): void {
   journal.command('export <folder>').summary('write its changes as lines of JSON')
     .description(
       'Writes the changes in a journal as NDJSON, one per line, to stdout or a file. ' +
@@ -49,6 +58,9 @@ Examples:
   $ pull-gossip journal export data --output alpha.ndjson`
     )
     .action(async (folder: string, flags: ExportFlags) => (await import('./journal-run.js')).exportJournal(folder, flags))
+}
+
+function importCommand(journal: Command): void {
   journal.command('import <folder> [file]').summary('read an export into a journal')
     .description(
       'Reads an export from a file or stdin into the journal in a folder. Creates the journal if needed. ' +

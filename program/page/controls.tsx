@@ -7,11 +7,14 @@ import type { DemoView } from '../demo/shapes.js'
 import { post } from './api.js'
 import { Foreign } from './foreign.js'
 
+/** Returns a click handler that sends an action to the demo. */
+type Order = (action: string, body: object) => () => void
+
 export function Controls(
   { view, seenFrom, onHost }: { view: DemoView; seenFrom: string; onHost: (name: string) => void }
 ): JSX.Element {
   const [fault, setFault] = useState('')
-  const order = (action: string, body: object) => (
+  const order: Order = (action, body) => (
     () => void post(`/demo/${action}`, body).then(() => setFault(''), (error: Error) => setFault(error.message))
   )
   const totals = new Set(view.hosts.filter(({ pid }) => pid !== null).map(({ total }) => total))
@@ -40,31 +43,14 @@ export function Controls(
           </tr>
         </thead>
         <tbody>
-          {view.hosts.map(({ name, pid, coherent, words, total }) => (
-            <tr key={name} class={pid !== null && coherent ? '' : 'wrong'} data-demo-host={name}>
-              <th scope="row">
-                <button
-                  type="button"
-                  aria-pressed={name === seenFrom}
-                  title="Show the view of this host"
-                  onClick={() => onHost(name)}
-                >
-                  {name}
-                </button>
-              </th>
-              <td>{pid === null ? 'down' : coherent ? 'coherent' : 'not coherent'}</td>
-              <td>{words.toLocaleString('en')}</td>
-              <td data-total>{total.toLocaleString('en')}</td>
-              <td>
-                {pid === null
-                  ? (
-                    <button type="button" onClick={order('restart', { host: name })} aria-label={`Restart ${name}`}>
-                      restart
-                    </button>
-                  )
-                  : <button type="button" onClick={order('kill', { host: name })} aria-label={`Kill ${name}`}>kill</button>}
-              </td>
-            </tr>
+          {view.hosts.map((host) => (
+            <HostRow
+              key={host.name}
+              host={host}
+              isShown={host.name === seenFrom}
+              onShow={() => onHost(host.name)}
+              order={order}
+            />
           ))}
         </tbody>
       </table>
@@ -80,5 +66,37 @@ export function Controls(
       </p>
       {fault !== '' && <p class="fault" role="alert">{fault}</p>}
     </section>
+  )
+}
+
+function HostRow(
+  { host, isShown, onShow, order }: { host: DemoView['hosts'][number]; isShown: boolean; onShow: () => void; order: Order }
+): JSX.Element {
+  const { name, pid, coherent, words, total } = host
+  return (
+    <tr class={pid !== null && coherent ? '' : 'wrong'} data-demo-host={name}>
+      <th scope="row">
+        <button
+          type="button"
+          aria-pressed={isShown}
+          title="Show the view of this host"
+          onClick={onShow}
+        >
+          {name}
+        </button>
+      </th>
+      <td>{pid === null ? 'down' : coherent ? 'coherent' : 'not coherent'}</td>
+      <td>{words.toLocaleString('en')}</td>
+      <td data-total>{total.toLocaleString('en')}</td>
+      <td>
+        {pid === null
+          ? (
+            <button type="button" onClick={order('restart', { host: name })} aria-label={`Restart ${name}`}>
+              restart
+            </button>
+          )
+          : <button type="button" onClick={order('kill', { host: name })} aria-label={`Kill ${name}`}>kill</button>}
+      </td>
+    </tr>
   )
 }

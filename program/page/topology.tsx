@@ -26,19 +26,8 @@ type Actions = {
 }
 
 export function Topology({ picture, onHost, onLine }: { picture: Picture } & Actions): JSX.Element {
-  const names = picture.dots.map(({ name }) => name).join('\n')
-  const { length } = picture.dots
   const frame = useRef<HTMLDivElement>(null)
-  const width = useWidth(frame)
-  const area = { x: width, y: length <= 2 ? 130 : length <= 12 ? 270 : 340 }
-  const radius = Math.max(6, Math.min(18, 200 / length))
-  const [points, labels] = useMemo(() => {
-    const all = picture.dots.map(({ name }) => name)
-    const sizeOf = (name: string): { width: number; height: number } => sizeIn(plain(name), Math.max(110, width / 5))
-    const beside = Math.max(...all.map((name) => sizeOf(name).width)) + 4
-    const found = pointsOf(all, area, { x: radius + (beside + radius < width / 4 ? beside : 8), y: radius + linePx + 8 })
-    return [found, labelled(found, radius, area, sizeOf)]
-  }, [names, width])
+  const { area, radius, points, labels } = useLayout(picture, useWidth(frame))
   const layer = useRef<SVGGElement>(null)
   const travel = useRef<Travel | null>(null)
   useEffect(() => {
@@ -86,6 +75,24 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
       ))}
     </div>
   )
+}
+
+type Layout = { area: Point; radius: number; points: ReturnType<typeof pointsOf>; labels: ReturnType<typeof labelled> }
+
+/** Places the hosts and their labels. They move only when the names or the width change. */
+function useLayout(picture: Picture, width: number): Layout {
+  const names = picture.dots.map(({ name }) => name).join('\n')
+  const { length } = picture.dots
+  const area = { x: width, y: length <= 2 ? 130 : length <= 12 ? 270 : 340 }
+  const radius = Math.max(6, Math.min(18, 200 / length))
+  const [points, labels] = useMemo(() => {
+    const all = picture.dots.map(({ name }) => name)
+    const sizeOf = (name: string): { width: number; height: number } => sizeIn(plain(name), Math.max(110, width / 5))
+    const beside = Math.max(...all.map((name) => sizeOf(name).width)) + 4
+    const found = pointsOf(all, area, { x: radius + (beside + radius < width / 4 ? beside : 8), y: radius + linePx + 8 })
+    return [found, labelled(found, radius, area, sizeOf)]
+  }, [names, width])
+  return { area, radius, points, labels }
 }
 
 /** Tracks the width of an element. */

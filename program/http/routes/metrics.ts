@@ -38,7 +38,9 @@ async function metricsOf(watch: Watch): Promise<Registry> {
   const add = adder(registry, Gauge)
   registry.setDefaultLabels({ host: watch.node.host })
   collectDefaultMetrics({ register: registry })
-  hostMetrics(add, watch)
+  healthMetrics(add, watch)
+  storeMetrics(add, watch)
+  trafficMetrics(add, watch)
   peerMetrics(add, watch)
   memberMetrics(add, watch)
   return registry
@@ -63,9 +65,10 @@ function adder(registry: Registry, Gauge: typeof import('prom-client').Gauge): A
   }
 }
 
-function hostMetrics(add: Add, watch: Watch): void {
-  const { store, core: { limits } } = watch.node
-  const one = (value: number): Reading[] => [{ labels: {}, value }]
+const one = (value: number): Reading[] => [{ labels: {}, value }]
+
+function healthMetrics(add: Add, watch: Watch): void {
+  const { store } = watch.node
   add('info', 'Always 1; the label says which version runs.', ['version'], () => [{ labels: { version }, value: 1 }])
   add('coherent', '1 while every expected host was heard from.', [], () => one(store.coherent ? 1 : 0))
   add(
@@ -84,6 +87,10 @@ function hostMetrics(add: Add, watch: Watch): void {
   add('doubt', '1 for each expected host that keeps this host from being coherent, with the reason.', ['peer', 'why'], () => {
     return store.doubts().map(({ host, why }) => ({ labels: { peer: labelOf(host), why }, value: 1 }))
   })
+}
+
+function storeMetrics(add: Add, watch: Watch): void {
+  const { store, core: { limits } } = watch.node
   add('names', 'Names in the store.', ['kind'], async () => {
     await watch.directory.whole
     return watch.directory.sizes().map(([kind, value]) => ({ labels: { kind }, value }))
@@ -104,9 +111,12 @@ function hostMetrics(add: Add, watch: Watch): void {
     [],
     () => one(watch.departed.bytes)
   )
+}
+
+function trafficMetrics(add: Add, watch: Watch): void {
+  const { node: { store }, heard, refusals } = watch
   add('peers', 'Peers that are connected.', [], () => one(store.statistics().peers))
   add('clients', 'Clients (pull-gossip/client) that are connected.', [], () => one(watch.node.listening.clients?.size ?? 0))
-  const { heard, refusals } = watch
   add('links_refused_total', 'Inbound links that were refused, by the limit that was reached or the reason.', ['bound'], () => {
     return [...refusals].map(([bound, value]) => ({ labels: { bound }, value }))
   })
@@ -172,7 +182,7 @@ function memberMetrics(add: Add, { node }: Watch): void {
     const states = membersOf(node).map(({ state }) => state)
     return ['there', 'missing', 'closed'].map((state) => ({
       labels: { state },
-      value: states.filter((one) => one === state).length
+      value: states.filter((other) => other === state).length
     }))
   })
   add('member_missing_since_seconds', 'When each missing member was last heard, in seconds since 1970.', ['member'], () => {
