@@ -28,6 +28,7 @@ import { size } from './rows/size.js'
 import { stalled } from './rows/stalled.js'
 import { start } from './rows/start.js'
 import { store } from './rows/store.js'
+import { restart, values } from './rows/stored.js'
 
 export type Row = {
   name: string
@@ -56,10 +57,12 @@ export const rows: readonly Row[] = [
   { name: 'signed', measure: signed, seconds: 150 },
   { name: 'mesh', measure: mesh, seconds: 50 },
   { name: 'visits', measure: visits, seconds: 75 },
-  { name: 'watchers', measure: watchers, seconds: 70 },
+  { name: 'watchers', measure: watchers, seconds: 110 },
   { name: 'plugs', measure: plugs, seconds: 30 },
   { name: 'growth', measure: growth, seconds: 90 },
   { name: 'start', measure: start, seconds: 10 },
+  { name: 'restart', measure: restart, seconds: 25 },
+  { name: 'values', measure: values, seconds: 30 },
   { name: 'import', measure: imports, seconds: 5 },
   { name: 'size', measure: size, seconds: 5, canOverlap: true },
   { name: 'peers', measure: peers, seconds: 60, canOverlap: true },

@@ -15,7 +15,7 @@ import { traffic } from '../sockets.js'
 type Site = {
   port: number
   count(): number
-  /** Only ours: adds one at the server. */
+  /** Adds one at the server. Not for yjs. */
   add?(): void
   /** Only ours: plays one visit that adds one, without a socket. */
   visit?(): Promise<void>
@@ -59,14 +59,15 @@ const sites: Record<string, () => Promise<Site>> = {
     const http = createServer()
     const server = new (await import('socket.io')).Server(http)
     let votes = 0
+    const add = (): void => server.emit('votes', votes += 1)
     server.on('connection', (socket) => {
       socket.emit('votes', votes)
       socket.on('vote', (acknowledge: () => void) => {
-        server.emit('votes', votes += 1)
+        add()
         acknowledge()
       })
     })
-    return { port: await portOf(http), count: () => votes }
+    return { port: await portOf(http), count: () => votes, add }
   },
   'yjs': async () => {
     const [{ WebSocketServer }, { getYDoc, setupWSConnection }] = [await import('ws'), await import('@y/websocket-server/utils')]
@@ -108,6 +109,8 @@ const site = await sites[process.argv[2] ?? '']?.() as Site
 const deeds = {
   port: () => site.port,
   count: () => site.count(),
+  cpuMs,
+  add: () => site.add?.(),
   spent: () => {
     const { read, written } = traffic()
     return { cpuMs: cpuMs(), bytes: read + written }

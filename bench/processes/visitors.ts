@@ -54,16 +54,30 @@ const visits: Record<string, () => Promise<void>> = {
 }
 
 let updates = 0
+let awaited = { updates: Infinity, resolve: (): void => {} }
 
-async function watch(): Promise<void> {
-  const client = createClient({ connect: url, WebSocket })
-  client.counter('votes').subscribe(() => {
-    updates += 1
-  })
-  await client.ready()
+function countUpdate(): void {
+  updates += 1
+  if (updates === awaited.updates) awaited.resolve()
 }
 
-async function repeat(count: number, step: () => Promise<void>): Promise<void> {
+/** Each connects, gets the counter's value, and stays to get its changes. */
+const watches: Record<string, () => Promise<unknown>> = {
+  'ours': () => {
+    const client = createClient({ connect: url, WebSocket })
+    client.counter('votes').subscribe(countUpdate)
+    return client.ready()
+  },
+  'socket.io': async () => {
+    const socket = (await import('socket.io-client')).io(url, { transports: ['websocket'], forceNew: true })
+    socket.on('votes', countUpdate)
+    return new Promise((resolve) => {
+      socket.once('votes', resolve)
+    })
+  }
+}
+
+async function repeat(count: number, step: () => Promise<unknown>): Promise<void> {
   let left = count
   await Promise.all(Array.from({ length: atOnce }, async () => {
     while (left-- > 0) await step()
@@ -72,10 +86,14 @@ async function repeat(count: number, step: () => Promise<void>): Promise<void> {
 
 const deeds = {
   visit: (count: number) => repeat(count, visits[system] as () => Promise<void>),
-  /** Only ours: connects more clients, which stay and subscribe to the counter. */
-  watch: (count: number) => repeat(count, watch),
+  watch: (count: number) => repeat(count, watches[system] as () => Promise<unknown>),
   /** The values that all these clients have got together. */
-  updates: () => updates
+  updates: () => updates,
+  /** Resolves when they have got so many. */
+  reach: (count: number) => new Promise<void>((resolve) => {
+    awaited = { updates: count, resolve }
+    if (updates >= count) resolve()
+  })
 }
 
 export type Deeds = typeof deeds

@@ -3,7 +3,7 @@
  */
 import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
-import { atLeast, atMost, plain, ratio, type Outcome } from '../figures.js'
+import { atLeast, atMost, median, plain, ratio, type Outcome } from '../figures.js'
 import type { Host } from '../host.js'
 import type { Deeds as SiteDeeds } from '../processes/site.js'
 import type { Deeds as VisitorDeeds } from '../processes/visitors.js'
@@ -13,6 +13,9 @@ type Site = { server: Host<SiteDeeds>; visitors: Host<VisitorDeeds> }
 const [rate, cpu, bytes] = ['visits/s', 'server CPU a visit, ms', 'bytes a visit']
 
 const waitSecondsMax = 20
+
+/** How many single changes are timed, and the pause before each. */
+const [singleChangesCount, quietMs] = [9, 1_000]
 
 async function siteOf(bench: Bench, system: string): Promise<Site> {
   const server = await bench.fork<SiteDeeds>('site', 'site', system)
@@ -61,35 +64,65 @@ async function visit({ server, visitors }: Site, count: number): Promise<Record<
   return { [rate]: count / seconds, [cpu]: (after.cpuMs - before.cpuMs) / count, [bytes]: (after.bytes - before.bytes) / count }
 }
 
-/** Clients that watch a counter which changes 100 times a second. Their number doubles four times. */
+const [share, fresh, wait] = ['% of a core', 'seconds between two values', 'seconds for a new visit']
+const [reach, reachCpu] = ['ms until the last has one change', 'server CPU of one change, ms']
+
+const partOf = (count: number, what: string): string => `${count.toLocaleString('en')} clients, ${what}`
+
+/** Clients that watch a counter: under constant change, and then for single changes beside Socket.IO. */
 export async function watchers(bench: Bench): Promise<Outcome> {
   const most = bench.size(10_000, 1_600)
-  const [share, fresh, wait] = ['% of a core', 'seconds between two values', 'seconds for a new visit']
-  const partOf = (count: number, what: string): string => `${count.toLocaleString('en')} clients, ${what}`
-  const { figures, notes } = await bench.interleaved(['ours'], '', async (system) => {
-    const { server, visitors } = await siteOf(bench, system)
-    const measured: Record<string, number> = {}
-    let connected = 0
-    for (const count of [16, 8, 4, 2, 1].map((part) => most / part)) {
-      await visitors.do('watch', count - connected)
-      connected = count
-      // The last step is long enough for several rounds and heartbeats.
-      const seconds = count === most ? bench.size(10, 3) : 2
-      const [before, updates] = [await server.do('spent'), await visitors.do('updates')]
-      await server.do('change', 100, seconds)
-      measured[partOf(count, share)] = ((await server.do('spent')).cpuMs - before.cpuMs) / seconds / 10
-      measured[partOf(count, fresh)] = seconds * count / (await visitors.do('updates') - updates)
+  const { figures, notes } = await bench.interleaved(bench.present(['ours', 'socket.io']), '', async (system) => {
+    const site = await siteOf(bench, system)
+    if (system !== 'ours') {
+      await site.visitors.do('watch', most)
+      return singleChanges(site, most)
     }
-    return { ...measured, [partOf(most, wait)]: await lateVisit(bench, server) }
+    const measured = { ...await constantChange(bench, site, most), ...await singleChanges(site, most) }
+    return { ...measured, [partOf(most, wait)]: await lateVisit(bench, site.server) }
   })
-  const last = (what: string, at: number) => plain(partOf(most, what), figures.get(`ours: ${partOf(most, what)}`), atMost(at))
+  const of = (system: string, what: string) => figures.get(`${system}: ${partOf(most, what)}`)
+  const last = (what: string, at: number) => plain(partOf(most, what), of('ours', what), atMost(at))
+  const toRival = (what: string) => ratio(`${what}: ours / socket.io`, of('ours', what), of('socket.io', what), atMost(1.1))
   return {
     row: 'watchers',
-    title: 'clients that watch a counter which changes 100 times a second',
+    title: 'clients that watch a counter which changes 100 times a second, or once',
     figures: [...figures.values()],
     notes,
-    verdicts: [...last(share, 60), ...last(fresh, 1), ...last(wait, 1)]
+    verdicts: [...last(share, 60), ...last(fresh, 1), ...last(wait, 1), ...toRival(reach), ...toRival(reachCpu)]
   }
+}
+
+/** Changes the counter 100 times a second, while the number of clients doubles four times. */
+async function constantChange(bench: Bench, { server, visitors }: Site, most: number): Promise<Record<string, number>> {
+  const measured: Record<string, number> = {}
+  let connected = 0
+  for (const count of [16, 8, 4, 2, 1].map((part) => most / part)) {
+    await visitors.do('watch', count - connected)
+    connected = count
+    // The last step is long enough for several rounds and heartbeats.
+    const seconds = count === most ? bench.size(10, 3) : 2
+    const [before, updates] = [await server.do('spent'), await visitors.do('updates')]
+    await server.do('change', 100, seconds)
+    measured[partOf(count, share)] = ((await server.do('spent')).cpuMs - before.cpuMs) / seconds / 10
+    measured[partOf(count, fresh)] = seconds * count / (await visitors.do('updates') - updates)
+  }
+  return measured
+}
+
+/** The medians of some changes, each at an idle server. */
+async function singleChanges({ server, visitors }: Site, count: number): Promise<Record<string, number>> {
+  const [spansMs, costsMs]: [number[], number[]] = [[], []]
+  // Earlier changes may still be on their way.
+  await setTimeout(2 * quietMs)
+  for (let i = 0; i < singleChangesCount; i += 1) {
+    await setTimeout(quietMs)
+    const [updates, beforeMs, startedAt] = [await visitors.do('updates'), await server.do('cpuMs'), performance.now()]
+    await Promise.all([visitors.do('reach', updates + count), server.do('add')])
+    spansMs.push(performance.now() - startedAt)
+    costsMs.push(await server.do('cpuMs') - beforeMs)
+  }
+  return { [partOf(count, reach)]: median(spansMs), [partOf(count, reachCpu)]: median(costsMs) }
 }
 
 /** The seconds of one visit while the counter changes, but at most `waitSecondsMax`. */
