@@ -41,7 +41,8 @@ test('passes the same histories and stories when no bug is planted', slow, (t) =
   for (const { seed, mutation } of finders.values())
     t.deepEqual(faultsAt(seed, mutation), [], `${mutation.history ?? 'plain'} seed ${seed}`)
   t.notOk(
-    tooFarAhead() || lateArrival() > 0 || !asksOthers() || !claimsAllAfterPass() || !servesAll() || keptAgain() > 0,
+    tooFarAhead() || lateArrival() > 0 || !asksOthers() || !asksOthers(2) || !claimsAllAfterPass() || !servesAll() ||
+      keptAgain() > 0,
     'stories of sessions'
   )
   t.ok(

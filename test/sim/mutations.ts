@@ -15,7 +15,7 @@ import { syncMutations } from './mutations/sync.js'
 import { checkedNetwork } from './checked.js'
 import { doubleHistory } from './doubles.js'
 import { eventfulNetwork } from './eventful.js'
-import { joiningHost } from './joining.js'
+import { joiningBehindRelays, joiningHost } from './joining.js'
 import { leavingHost } from './leaving.js'
 import { mortalHistory } from './mortal.js'
 import { plant, type Patch } from './plant.js'
@@ -49,6 +49,7 @@ export const histories = {
   leaving: leavingHost,
   /** Hosts that join while events flow. */
   joining: joiningHost,
+  relayed: joiningBehindRelays,
   /** Hosts whose link stalls, or that are paused. */
   resuming: (seed: number): string[] => resumingHost(seed)
 }

@@ -17,6 +17,7 @@ import { ChecksumComparison } from '../../lib/protocol/audit/checksum-comparison
 import { Checksums } from '../../lib/protocol/audit/checksums.js'
 import { Delivery } from '../../lib/protocol/events/delivery.js'
 import { EventBuffer } from '../../lib/protocol/events/event-buffer.js'
+import { Stragglers } from '../../lib/protocol/events/stragglers.js'
 import { Topic } from '../../lib/protocol/events/topic.js'
 import { JournalWriter } from '../../lib/protocol/persistence/writer.js'
 import { ClockSetback } from '../../lib/protocol/replica/clock-setback.js'
@@ -254,6 +255,9 @@ export const spots = {
   'how the oldest event is dropped': method(EventBuffer, (it) => it['dropOldest']),
   'up to where all peers were sent the events': getter(EventBuffer, (it) => it['servedTo']),
   'from where events are held back': getter(EventBuffer, (it) => it['heldFrom']),
+  'whether a claim may cover events in transit': method(Stragglers, (it) => it.doubts),
+  'whether earlier events may be in transit': method(Stragglers, (it) => it.precede),
+  'how a claim is deferred': method(Stragglers, (it) => it.defer),
   'how a topic records an event': method(Topic, (it) => it.add),
   'whether an event was dropped already': method(Topic, (it) => it.isSpent),
   'how a topic is restored from the journal': method(Topic, (it) => it.restore),

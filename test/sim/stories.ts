@@ -248,12 +248,12 @@ export function tooFarAhead(): boolean {
 }
 
 /** A peer kept but the latest events, another all of them: whether a host that was away hears all. */
-export function asksOthers(): boolean {
+export function asksOthers(bufferMax = 1_000): boolean {
   const { host, link, cut, wait, network } = story()
   const heard: Json[] = []
   host('α', { limits: { bufferMax: 10 } })
   host('β')
-  host('γ')
+  host('γ', { limits: { bufferMax } })
   network.host('γ').bus.on('n', (n) => heard.push(n))
   link('α', 'β')
   link('α', 'γ')
@@ -266,7 +266,7 @@ export function asksOthers(): boolean {
   wait(3_000)
   // γ knows that β is there, but not yet what it holds, when α has served it.
   link('β', 'γ', { latencyMs: 100 })
-  wait(150)
+  wait(bufferMax < 10 ? 0 : 150)
   link('α', 'γ')
   wait(20_000)
   return heard.length === 100 && heard.every((n, i) => n === i)

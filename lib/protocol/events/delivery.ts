@@ -7,7 +7,8 @@
  *
  * The wait ends with a *claim*: a peer's report that it has sent all it holds. If the claim covers
  * the missing seqs and events are still missing, that peer has dropped those events. Every other
- * peer is then asked for them, once.
+ * peer is then asked for them, once. Events that may be in transit get some time first
+ * (stragglers.ts).
  *
  * An event is lost if no peer has it, if it arrives after its expiry, or if it leaves the log
  * before delivery.
@@ -19,11 +20,17 @@ import type { Seq } from '../log/seq-set.js'
 import type { Peer } from '../sync/peer.js'
 import type { Session } from '../sync/session.js'
 import { askPeers } from './gap-requests.js'
+import type { Stragglers } from './stragglers.js'
 import { Readers, type DeliveryOptions, type TopicReader } from './topic-readers.js'
 import { noEvent, progressFrom, type Progress, type Topic } from './topic.js'
 
 /** The part of `EventBuffer` that a delivery uses. */
-type DeliveryHost = { readonly metAt: number | null; readonly deliveries: Map<Topic, Delivery>; trimSoon(): void }
+type DeliveryHost = {
+  readonly metAt: number | null
+  readonly deliveries: Map<Topic, Delivery>
+  readonly stragglers: Stragglers
+  trimSoon(): void
+}
 
 export class Delivery {
   readonly readers: Readers
@@ -143,7 +150,7 @@ export class Delivery {
     const progress = this.progressOf(author)
     const next = this.next(author, progress)
     if (next === null) return true
-    if (this.isAsking(progress, next, null)) return false
+    if (this.host.stragglers.precede(next) || this.isAsking(progress, next, null)) return false
     progress.number ??= this.numberBefore(progress, next)
     this.lose(author, progress, Number(next.part) - 1)
     this.deliver(author, null)
@@ -322,8 +329,10 @@ export class Delivery {
    */
   #isComplete(from: Seq, { author, seq, arrival }: Change): boolean {
     if (author.held.holds(from, seq - 1)) return true
-    for (const { peer } of this.replica.sessions) {
-      if (peer !== null && peer.claimedTo >= arrival && peer.held(author)?.holds(from, seq - 1) === true) return true
+    for (const session of this.replica.sessions) {
+      const { peer } = session
+      if (peer === null || peer.claimedTo < arrival || this.host.stragglers.doubts(author, session)) continue
+      if (peer.held(author)?.holds(from, seq - 1) === true) return true
     }
     return false
   }

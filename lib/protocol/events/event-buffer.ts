@@ -23,6 +23,7 @@ import type { Replica } from '../replica/replica.js'
 import type { Peer } from '../sync/peer.js'
 import type { Session } from '../sync/session.js'
 import type { Delivery } from './delivery.js'
+import { Stragglers } from './stragglers.js'
 import { Topic, topicIn } from './topic.js'
 
 /** Overhead of an event in addition to its body. It counts against `bufferBytesMax`. */
@@ -37,6 +38,7 @@ export class EventBuffer {
   private readonly unread = new Topic(this.replica, null, this.topics)
   /** The delivery of each topic that has readers. */
   readonly deliveries = new Map<Topic, Delivery>()
+  readonly stragglers = new Stragglers(() => this.claimed(null))
   /**
    * Whether this host is writing its events again for a new life (see `beginAnew`). Readers have
    * already received them, so they are not delivered again.
@@ -126,8 +128,11 @@ export class EventBuffer {
     topic.add(event)
     topic.unsent.count += 1
     this.bytes += this.#bytesOf(event)
+    if (from !== null) this.stragglers.take(event, before, topic, from)
     if (before !== undefined && before.seq < event.seq && before.arrival <= topic.from) this.evict(topic, before)
     if (!this.#isRewriting) this.deliveries.get(topic)?.take(event, from)
+    // Events pile up during the wait. It ends at half of `bufferBytesMax`, before any is lost.
+    if (this.isFull(this.bytes)) this.stragglers.end()
     if (topic.counted > topic.max || this.isFull()) {
       for (const delivery of this.deliveries.values()) delivery.open()
       this.trim(topic)
@@ -171,7 +176,7 @@ export class EventBuffer {
    * Call when a peer has sent all that it holds, of one `author` or of all. Events that waited for
    * earlier ones may now be delivered.
    */
-  claimed(by: Session, author?: Author): void {
+  claimed(by: Session | null, author?: Author): void {
     for (const delivery of this.deliveries.values()) delivery.deliverAll(by, author)
     this.trimSoon()
   }
@@ -192,6 +197,7 @@ export class EventBuffer {
 
   /** Call when an author leaves the log. */
   forget(author: Author): void {
+    this.stragglers.forget(author)
     for (const topic of this.topics) topic.forget(author)
     for (const delivery of this.deliveries.values()) delivery.forget(author)
   }
@@ -201,6 +207,8 @@ export class EventBuffer {
    * sent, or a peer connected, left (`ended`) or changed its health.
    */
   dropSent(ended?: Session): void {
+    // Only sessions tell the time.
+    if (this.replica.sessions.size === 0) this.stragglers.end()
     this.#servedToGone = Math.max(this.#servedToGone, ended?.sender.backlog.servedTo ?? 0)
     this.#servedToAll = this.#heldFromAll = null
     this.trimSoon()

@@ -34,6 +34,8 @@ export class Heartbeat {
   /** When the last frame arrived, and when the stream last pulled. */
   heardAt: number
   pulledAt: number
+  /** When the session began, or the last silence ended. */
+  steadyAt: number
   /** When the next regular ping is due. */
   #pingAt: number
   /** The timestamp of this host's last ping; 0 before the first. */
@@ -54,7 +56,7 @@ export class Heartbeat {
 
   /** @param extension is notified of each ping, each echo, and the peer's silence */
   constructor(private readonly limits: Limits, private readonly extension: Extension | null, now: number) {
-    this.heardAt = this.pulledAt = now
+    this.heardAt = this.pulledAt = this.steadyAt = now
     this.helloAt = now + limits.helloMs
     this.#pingAt = now + limits.pingMs
   }
@@ -67,6 +69,7 @@ export class Heartbeat {
     const wasSilent = this.silent || now >= this.silentAt
     this.heardAt = now
     this.silent = false
+    if (wasSilent) this.steadyAt = now
     return wasSilent
   }
 

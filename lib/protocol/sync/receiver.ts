@@ -186,6 +186,7 @@ export class Receiver {
   private believe(author: Author, have: Seq, ranges: readonly Range[], refused: ReadonlySet<string>): boolean {
     const { receives, replica } = this.session
     if (!receives || refused.has(author.id)) return false
+    if (replica.eventBuffer?.stragglers.doubts(author, this.session) === true) return this.#defer(author, have, ranges)
     const { held } = author
     let moved = held.raise(Math.min(have, held.seen))
     for (const [from, to] of ranges) {
@@ -197,6 +198,17 @@ export class Receiver {
       replica.events?.claimed(this.session, author)
     }
     return true
+  }
+
+  /** Keeps a claim for later, because it may cover events that are still in transit. */
+  #defer(author: Author, have: Seq, ranges: readonly Range[]): false {
+    const { session } = this
+    session.replica.eventBuffer?.stragglers.defer(
+      author,
+      session,
+      () => this.believe(author, have, ranges, session.refusals.authors)
+    )
+    return false
   }
 
   #changes(message: Of<'change'>, peer: Peer): void {

@@ -261,7 +261,8 @@ export class Session {
   /** Handles timeouts: ends the session, or marks the peer silent or stalled. See heartbeat.ts. */
   tick(now: number): void {
     if (this.state !== 'open') return
-    const { heartbeat, heartbeat: { heardAt }, sender, replica: { limits: { helloMs, timeoutMs } } } = this
+    const { heartbeat, heartbeat: { heardAt }, sender, replica: { eventBuffer, limits: { helloMs, timeoutMs } } } = this
+    eventBuffer?.stragglers.tick(now)
     if (now >= heartbeat.helloAt) {
       const missing = this.handshake?.theirs == null ? 'sent no hello' : 'did not prove that it knows the key'
       this.fail(sessionError('ERR_HELLO', `the peer ${missing} for ${helloMs} ms`))
@@ -273,7 +274,8 @@ export class Session {
 
   /** When `tick` is due next, unless a frame arrives before. */
   get deadlineAt(): number {
-    return this.state === 'open' ? this.heartbeat.deadlineAt : Infinity
+    const { state, heartbeat, replica: { eventBuffer } } = this
+    return state === 'open' ? Math.min(heartbeat.deadlineAt, eventBuffer?.stragglers.endsAt ?? Infinity) : Infinity
   }
 
   /** When the next frame is due, unless the session is woken. Valid after `pull` returned null. */

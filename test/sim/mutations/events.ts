@@ -77,10 +77,28 @@ export const eventMutations: readonly Mutation[] = [
   },
   {
     name: 'a full topic gives up missing events before the peers have answered',
-    history: 'joining',
+    story: () => !asksOthers(2),
     patches: [replace('whether peers are asked for missing events', (real) =>
       function(progress, next, by) {
         return by !== null && real.call(this, progress, next, by)
       })]
+  },
+  {
+    name: 'a claim is believed while the events that it covers are in transit',
+    seed: 8,
+    history: 'relayed',
+    patches: [replace('whether a claim may cover events in transit', () => () => false)]
+  },
+  {
+    name: 'a full topic gives up events for which its relay still waits',
+    seed: 8,
+    history: 'relayed',
+    patches: [replace('whether earlier events may be in transit', () => () => false)]
+  },
+  {
+    name: 'a deferred claim is forgotten',
+    seed: 18,
+    history: 'relayed',
+    patches: [replace('how a claim is deferred', () => () => {})]
   }
 ]
