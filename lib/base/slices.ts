@@ -15,6 +15,9 @@
  *
  * Costs are estimated, not measured. So work pauses at the same places in every run, also in
  * virtual time.
+ *
+ * A host's streams and its protocol share `Replica.slicer`. Work that a timer or a journal paces
+ * takes the size of its steps from `sliceSteps`.
  */
 import type { Time } from './time.js'
 
@@ -33,7 +36,7 @@ export class Slicer {
   #isTurnDue = false
 
   /** @param afterSlice runs a function in a later turn */
-  constructor(time: Time, private readonly afterSlice = (run: () => void): void => afterTurn(time, run)) {}
+  constructor(private readonly afterSlice: (run: () => void) => void) {}
 
   /**
    * Counts work that the caller has done itself, for work that is driven by callbacks. Calls `next`
@@ -104,9 +107,14 @@ export class Slicer {
   }
 }
 
+/** Returns a slicer that lets other tasks run between its slices, also in a browser. */
+export function slicerIn(time: Time): Slicer {
+  return new Slicer((run) => afterTurn(time, run))
+}
+
 /** Runs one piece of work, with a slice of its own in each turn. See `Slicer.run`. */
 export function inSlices<Result>(time: Time, work: Work<Result>): Promise<Result> {
-  return new Slicer(time).run(work)
+  return slicerIn(time).run(work)
 }
 
 /** Runs work without a pause, for callers that cannot wait. */

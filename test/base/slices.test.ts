@@ -1,5 +1,5 @@
 import test from 'tape'
-import { atOnce, inSlices, Slicer, sliceSteps, type Work } from '../../lib/base/slices.js'
+import { atOnce, inSlices, slicerIn, sliceSteps, type Work } from '../../lib/base/slices.js'
 import type { Time } from '../../lib/base/time.js'
 
 /** A time whose turns the test runs one by one. */
@@ -31,7 +31,7 @@ test('finishes short work during the call', async (t) => {
 
 test('does one slice in each turn when several jobs share a slicer', async (t) => {
   const [time, long, short] = [turns(), { steps: 0 }, { steps: 0 }]
-  const slicer = new Slicer(time)
+  const slicer = slicerIn(time)
   const results = Promise.all([slicer.run(count(4 * sliceSteps, long)), slicer.run(count(100, short))])
   t.deepEqual([long.steps, short.steps], [sliceSteps, 0])
   time.turn()
@@ -43,7 +43,7 @@ test('does one slice in each turn when several jobs share a slicer', async (t) =
 
 test('rejects one job, and goes on with the others, when its work throws', async (t) => {
   const time = turns()
-  const slicer = new Slicer(time)
+  const slicer = slicerIn(time)
   function* broken(): Work {
     yield sliceSteps
     throw new Error('broken')
@@ -55,7 +55,7 @@ test('rejects one job, and goes on with the others, when its work throws', async
 
 test('lets callbacks go on in turn when their work has used up the slice', (t) => {
   const [time, log] = [turns(), [] as string[]]
-  const slicer = new Slicer(time)
+  const slicer = slicerIn(time)
   const work = (name: string, left: number): void => {
     log.push(name)
     if (left > 1) slicer.spend(sliceSteps / 2, () => work(name, left - 1))

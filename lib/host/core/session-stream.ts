@@ -8,6 +8,7 @@
  * Then the stream is "cut": both directions are aborted.
  */
 import { GossipError, isGossipError, secondRead, secondSource, wrongOption } from '../../base/errors.js'
+import { dropSteps } from '../../protocol/replica/drop-queue.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { isObject } from '../../base/json.js'
 import { ignore, type Abort, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
@@ -29,11 +30,8 @@ const discardedMax = 99
 /** A stream reports its work to the slicer in portions of this many steps, not for each frame. */
 const portionSteps = 500
 
-/** The steps for each cell that a received change drops. */
-const dropSteps = 3
-
 /** In a signed store, the further steps to hash a change, and to sign or verify a message. */
-const hashSteps = 4
+const hashSteps = 8
 const sealSteps = 100
 
 export class SessionStream implements Duplex<Frame, unknown> {
@@ -199,7 +197,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
   /** The cost of receiving a frame, in the steps of base/slices.ts. Sending it costs half. */
   #stepsFor(frame: unknown, count: number, bytes: number): number {
     const isSealed = this.session.signed !== null && Array.isArray(frame)
-    return count / 2 + bytes / 128 + (isSealed ? hashSteps * count + sealSteps * frame.length : 0)
+    return count + bytes / 128 + (isSealed ? hashSteps * count + sealSteps * frame.length : 0)
   }
 
   #readInSlices(more: number, next: () => void): void {

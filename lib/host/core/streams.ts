@@ -2,7 +2,6 @@
  * Creates and tracks the open streams of a host.
  */
 import { GossipError } from '../../base/errors.js'
-import { Slicer } from '../../base/slices.js'
 import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
 import { withoutRequest } from '../../protocol/wire/ascii.js'
@@ -22,14 +21,10 @@ export class Streams {
   readonly idle: Promise<void>
   /** The traffic of streams that have ended. */
   readonly #past = traffic()
-  /** Shared by all streams, so that many peers block the event loop no longer than one. */
-  readonly #slicer: Slicer
   #isClosed = false
   #onIdle = (): void => {}
 
   constructor(private readonly core: Core, private readonly debug: Debug | null) {
-    // It needs no timer in a browser, where each message is a task. Hidden tabs delay timers.
-    this.#slicer = new Slicer(core.time, (run) => core.time.soon(run))
     this.idle = new Promise((resolve) => {
       this.#onIdle = resolve
     })
@@ -46,7 +41,7 @@ export class Streams {
     const trace: Trace | null = debug && ((way, frame) => this.core.call(() => {
       if (debug.enabled !== false) debug('%s %s %s %j', replica.own.host, way, session.name, withoutRequest(frame))
     }))
-    const stream = new SessionStream(session, time, this.#slicer, () => {
+    const stream = new SessionStream(session, time, replica.slicer, () => {
       addTraffic(this.#past, session, stream)
       open.delete(session)
       ends.onDone?.()

@@ -5,9 +5,7 @@ import { closedError } from '../../base/errors.js'
 import { promiseOf } from '../core/journal-closer.js'
 import type { BasicStore } from './basic-store.js'
 import { inSlices, type Work } from '../../base/slices.js'
-
-/** The steps (base/slices.ts) for each dropped cell. */
-const dropSteps = 5
+import { dropSteps } from '../../protocol/replica/drop-queue.js'
 
 export async function compact(store: BasicStore): Promise<void> {
   const { replica, core } = store
@@ -20,6 +18,7 @@ export async function compact(store: BasicStore): Promise<void> {
 /** The sweep would drop these names too, but not while it distrusts the clock after a start. */
 function* dropEnded(store: BasicStore): Work {
   const { replica } = store
+  yield* replica.dropQueue.work()
   for (const name of replica.log.names) {
     checkOpen(store)
     const { drops } = replica.log

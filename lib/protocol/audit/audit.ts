@@ -16,12 +16,12 @@
  * means to add its hash to the checksums (checksums.ts).
  */
 import { depthOf } from '../../base/base64-digits.js'
-import { momentOf } from '../log/expire-time.js'
 import { SeqSet } from '../log/seq-set.js'
 import { byBytes } from '../../base/utf8.js'
 import type { Audit as Message, Ping } from '../wire/message.js'
 import type { ParsedAudit } from '../wire/parse-audit.js'
 import { Conflicts } from '../replica/conflict.js'
+import { endsAt } from '../replica/lifetime.js'
 import type { Session } from '../sync/session.js'
 import { Checksums } from './checksums.js'
 import { HashTree, type Item, type RootChecksum } from './hash-tree.js'
@@ -289,7 +289,7 @@ export class Audit {
 
   /** Handles the peer's request to resend everything, or all expiring names. */
   private sendAgain(what: 'all' | 'ends', now: number): void {
-    const { session, session: { replica: { limits, log }, sender: { backlog } } } = this
+    const { session, session: { replica: { limits }, sender: { backlog } } } = this
     this.#expectRepairs()
     this.#isPingDue = true
     if (now < this.#resentAt + limits.pingMs) return
@@ -298,10 +298,7 @@ export class Audit {
     // Ask for the peer's expiring names too. After a restart, this host does not know how long the
     // two were disconnected.
     this.#askForExpiring()
-    for (const name of log.names) {
-      const isExpiring = momentOf(name.expiry?.expire ?? null) < Infinity
-      if (isExpiring && this.checksums.of(name.kind) !== undefined) backlog.repeatName(name)
-    }
+    backlog.repeatNames((name) => endsAt(name) < Infinity && this.checksums.of(name.kind) !== undefined)
   }
 }
 

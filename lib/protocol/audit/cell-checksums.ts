@@ -27,6 +27,9 @@ import type { Expiry } from '../log/name-expiry.js'
 /** Replaces the author's hash when the expiry of a name is hashed. */
 const expiryLanes = { low: 0x656e6473, high: 0x74696d65 }
 
+/** To move a name to another span takes as long as counting this many cells. */
+const moveCells = 3
+
 /** The contribution of a cell or an expiry to the checksums, and its position. */
 type Counted = Part & { position: number }
 
@@ -129,7 +132,7 @@ export class CellChecksums {
   }
 
   /**
-   * Moves names whose expiry changed to their new spans, until about `max` sums are moved. Returns
+   * Moves names whose expiry changed to their new spans, for about the work of `max` cells. Returns
    * the unused rest of `max`.
    *
    * The checksums contain cells up to the log position `countedTo`, and values up to `valuesTo`.
@@ -139,7 +142,7 @@ export class CellChecksums {
     let left = max
     for (const expiry of this.moved) {
       this.moved.delete(expiry)
-      left -= 1 + this.move(expiry, countedTo, valuesTo)
+      left -= moveCells + this.move(expiry, countedTo, valuesTo)
       if (left <= 0) break
     }
     return left
@@ -215,10 +218,15 @@ export class CellChecksums {
   private count(name: Name, counted: Counted, sign: 1 | -1): void {
     addPart(this.all, counted, sign)
     const index = this.spanOf(name)
-    if (index === Infinity) {
-      const buckets = this.buckets[counted.position >>> 26] ??= []
-      return addPart(buckets[(counted.position >>> 20) & 63] ??= emptyPart(), counted, sign)
-    }
+    if (index === Infinity) addPart(this.#bucketAt(counted.position), counted, sign)
+    else this.#countInSpan(name, index, counted, sign)
+  }
+
+  #bucketAt(position: number): Part {
+    return (this.buckets[position >>> 26] ??= [])[(position >>> 20) & 63] ??= emptyPart()
+  }
+
+  #countInSpan(name: Name, index: number, counted: Part, sign: 1 | -1): void {
     addPart(this.partOf(name.expiry as Expiry), counted, sign)
     let span = this.spans.get(index)
     if (span === undefined) this.spans.set(index, span = emptyPart())
@@ -234,23 +242,27 @@ export class CellChecksums {
 
   /**
    * Moves a name to the span of its current expiry. Between buckets and a span, the name moves cell
-   * by cell. Returns the number of sums that were moved.
+   * by cell. Returns the number of those cells.
    */
   private move(expiry: Expiry, countedTo: number, valuesTo: number): number {
     const { name, expire } = expiry
     const [from, to] = [this.spanOf(name), this.#indexOf(expire)]
     const part = this.partOf(expiry)
     this.#countExpiry(expiry, -1)
-    let moved: Counted[] = []
-    if (Math.max(from, to) < Infinity) moved = from === to ? [] : [Object.assign({}, part, { touched: this.#latest })]
-    else if (from !== to) {
-      const cells = name.cells().filter(({ arrival }) => arrival <= countedTo)
-      moved = cells.map((change) => this.cell(change, change.arrival <= valuesTo))
+    const cells = from !== to && Math.max(from, to) === Infinity ? name.cells() : []
+    const sum = emptyPart()
+    if (from !== to && Math.max(from, to) < Infinity) addPart(sum, part)
+    sum.touched = this.#latest
+    for (const change of cells) {
+      if (change.arrival > countedTo) continue
+      const one = this.cell(change, change.arrival <= valuesTo)
+      addPart(this.#bucketAt(one.position), one, to === Infinity ? 1 : -1)
+      addPart(sum, one)
     }
-    for (const one of moved) this.count(name, one, -1)
+    if (from !== to && from < Infinity) this.#countInSpan(name, from, sum, -1)
+    if (from !== to && to < Infinity) this.#countInSpan(name, to, sum, 1)
     part.expire = expire
-    for (const one of moved) this.count(name, one, 1)
     this.#countExpiry(expiry, 1)
-    return moved.length
+    return cells.length
   }
 }

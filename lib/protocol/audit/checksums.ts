@@ -12,6 +12,7 @@
 import { hashSaid } from '../kinds/content-hash.js'
 import type { Kind } from '../kinds/kind.js'
 import { silentPings } from '../../base/limits.js'
+import { sliceSteps } from '../../base/slices.js'
 import type { Change } from '../log/change.js'
 import type { LogChecksums } from '../log/log.js'
 import { unmarked } from '../log/marker-names.js'
@@ -37,14 +38,14 @@ const commonKinds: ReadonlySet<string> = new Set(['counter', 'counter:bigint', '
 const ownKindsMax = 32
 
 /** Cells per counting step, and the pause between two steps. */
-const countMax = 10_000
+const countMax = 2 * sliceSteps
 const countRestMs = 40
 
 /**
  * Values per counting step, and the pause between two steps, in rounds. The pause is less than one
  * round, because some pings come slightly early.
  */
-const countValuesMax = 2_500
+const countValuesMax = sliceSteps / 2
 const countValuesRest = 0.9
 
 /** A large value counts as one more value for each so many bytes, because it is parsed. */
@@ -96,7 +97,10 @@ export class Checksums implements LogChecksums {
    * Starts to count the cells of these kinds. Events are not audited, because each host drops them
    * by its own limits.
    */
-  constructor(private readonly replica: Pick<Replica, 'kind' | 'limits' | 'log' | 'clock'>, kinds: readonly Kind[]) {
+  constructor(
+    private readonly replica: Pick<Replica, 'kind' | 'limits' | 'log' | 'clock' | 'dropQueue'>,
+    kinds: readonly Kind[]
+  ) {
     replica.log.checksums = this
     const hashValue = (change: Change): number => hashSaid(replica.kind(change.name.kind), change)
     const newChecksums = (): CellChecksums => new CellChecksums(replica.limits.skewMsMax, hashValue)
@@ -167,10 +171,13 @@ export class Checksums implements LogChecksums {
     return clock() - (this.awaySince.get(peer?.host ?? '') ?? Infinity) > Math.max(graceMs / 2, graceMs - silentPings * pingMs)
   }
 
-  /** Runs one counting step if it is due. Returns whether all changes are counted. */
+  /**
+   * Runs one counting step if it is due. Returns whether all changes are counted, and none waits to
+   * be dropped.
+   */
   count(now: number): boolean {
     if (now < this.countAt) return false
-    const isAll = this.countSome(countMax)
+    const isAll = this.replica.dropQueue.isEmpty && this.countSome(countMax)
     this.countAt = isAll ? -Infinity : now + countRestMs
     return isAll
   }

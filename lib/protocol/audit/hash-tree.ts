@@ -107,7 +107,6 @@ export class HashTree {
       const span = index === Infinity ? '' : `${index}.`
       left -= 1
       if (checksums !== undefined && spans.has(span) && !name.isEmpty) {
-        left -= name.size
         const add = (part: string, sumOf: () => Part): void => {
           // All cells of an expiring name share one position.
           const item = { name, part: span === '' ? part : null }
@@ -115,9 +114,16 @@ export class HashTree {
           for (const depth of depths)
             subtrees.get(span + position.slice(0, depth))?.add(position, this.#withValues(sumOf()), item)
         }
-        for (const change of name.cells()) add(change.part, () => checksums.cell(change, this.bodies))
         const expire = name.expiry?.expire ?? null
         if (expire !== null) add('', () => checksums.end(name, expire))
+        const isLarge = name.size > stepMax / 8
+        for (const change of isLarge ? log.cellsOf(name) : name.cells()) {
+          add(change.part, () => checksums.cell(change, this.bodies))
+          left -= 1
+          if (left > 0 || !isLarge) continue
+          yield
+          left = stepMax
+        }
       }
       if (left > 0) continue
       yield

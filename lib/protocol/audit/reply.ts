@@ -13,6 +13,7 @@
  */
 import { depthOf } from '../../base/base64-digits.js'
 import type { Limits } from '../../base/limits.js'
+import { sliceSteps } from '../../base/slices.js'
 import type { Audit as Message } from '../wire/message.js'
 import type { ParsedAudit } from '../wire/parse.js'
 import type { Session } from '../sync/session.js'
@@ -28,8 +29,8 @@ const resendAllMin = 256
 /** Half of the root's 64 children. */
 const halfOfParts = 32
 
-/** Cells per scan step (about one millisecond of work), and the pause between two steps. */
-const scanMax = 10_000
+/** Cells per scan step (a cell takes half a step of a slice), and the pause between two steps. */
+const scanMax = 2 * sliceSteps
 export const scanRestMs = 4
 
 /**

@@ -185,14 +185,14 @@ export class SetKind implements Kind {
   }
 
   /**
-   * The parts of old elements, oldest first: those with a live add in the older half of all cells,
+   * Up to `partsMax` parts of old elements, oldest first: those with a live add in the older half of all cells,
    * by arrival.
    */
   early(name: Name, partsMax = Infinity): string[] {
     const cells = name.cells()
-    const middle = new Float64Array(cells.map(({ arrival }) => arrival)).sort()[cells.length >> 1] ?? 0
-    const old = liveAddsIn(name, cells).filter(({ arrival }) => arrival < middle)
-    return [...new Set(old.sort(byArrival).map(({ part }) => part))].slice(0, partsMax)
+    const middle = arrivalAt(cells, cells.length >> 1)
+    const old = oldest(liveAddsIn(name, cells).filter(({ arrival }) => arrival < middle), partsMax)
+    return [...new Set(old.sort(byArrival).map(({ part }) => part))]
   }
 
   /** The cells at a part whose adds are live. */
@@ -220,7 +220,7 @@ export class SetKind implements Kind {
    */
   clear(name: Name, have: (author: string) => Seq): unknown {
     const cells = name.cells()
-    const adds = cells.filter(({ body }) => addedOf(body) > 0)
+    const adds = cells.filter(({ author, body }) => addedOf(body) > 0 && addedOf(body) > have(author.id))
     return clearOf(cells, have, adds.map(({ author, body }): Seen => [author.id, addedOf(body)]))
   }
 
@@ -233,14 +233,14 @@ export class SetKind implements Kind {
    */
   sweep(name: Name, have: (author: string) => Seq, cellsMax = Infinity): Sweep {
     const cells = name.cells()
-    const oldest = new Map<string, Seq>()
+    const lowest = new Map<string, Seq>()
     for (const { author, body } of liveAddsIn(name, cells)) {
-      if (addedOf(body) < (oldest.get(author.id) ?? Infinity)) oldest.set(author.id, addedOf(body))
+      if (addedOf(body) < (lowest.get(author.id) ?? Infinity)) lowest.set(author.id, addedOf(body))
     }
-    const whole = clearOf(cells, (author) => Math.min(have(author), (oldest.get(author) ?? Infinity) - 1), [])
+    const whole = clearOf(cells, (author) => Math.min(have(author), (lowest.get(author) ?? Infinity) - 1), [])
     const freed = cells.filter((cell) => includes(whole, cell))
     if (freed.length <= cellsMax) return { body: whole, freed, isPartial: false }
-    const some = freed.sort(byArrival).slice(0, cellsMax)
+    const some = oldest(freed, cellsMax)
     const upto = reachOf([...some, ...name.cells(clearPart)])
     const removed = new Map([...removedOf(whole)].filter(([id]) => upto.has(id)))
     for (const [id, seq] of removed) removed.set(id, Math.min(seq, upto.get(id) ?? 0))
@@ -362,6 +362,17 @@ function liveAddsIn(name: Name, cells: readonly Change[]): Change[] {
   return cells.filter((cell) =>
     survives(cell, cleared) && (contested.size === 0 || survives(cell, contested.get(cell.part) ?? noneRemoved))
   )
+}
+
+/** The `count` cells that arrived first, in no order. Sorting the cells would take far longer. */
+function oldest(cells: Change[], count: number): Change[] {
+  const end = arrivalAt(cells, count)
+  return cells.filter(({ arrival }) => arrival < end)
+}
+
+/** The arrival of the cell that `count` others arrived before; `Infinity` if there is none. */
+function arrivalAt(cells: readonly Change[], count: number): number {
+  return new Float64Array(cells.map(({ arrival }) => arrival)).sort()[count] ?? Infinity
 }
 
 function byArrival(a: Change, b: Change): number {

@@ -202,12 +202,22 @@ export class Log {
 
   /**
    * The cells of a name, for code that reads them over several turns. Each cell is looked up when
-   * it is read, because it may have been dropped by then.
+   * it is read, because it may have been dropped by then. Cells that are added meanwhile may be left
+   * out.
    */
   *cellsOf({ kind, text }: Name): Generator<Change, void, undefined> {
-    for (const [author, part] of this.names.find(kind, text)?.cells().map((cell) => [cell.author, cell.part] as const) ?? []) {
-      const cell = this.names.find(kind, text)?.find(author, part)
-      if (cell !== undefined) yield cell
+    const name = this.names.find(kind, text)
+    if (name === undefined) return
+    const { sole } = name
+    if (sole !== null) return yield sole
+    // New parts come last. The count ends the loop even if they come faster than they are read.
+    let left = name.size
+    for (const part of name.parts()) {
+      if (left-- === 0) return
+      for (const author of this.names.find(kind, text)?.cells(part).map((cell) => cell.author) ?? []) {
+        const cell = this.names.find(kind, text)?.find(author, part)
+        if (cell !== undefined) yield cell
+      }
     }
   }
 

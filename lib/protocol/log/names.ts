@@ -172,9 +172,9 @@ export class Name {
     return (this.index?.some(max) ?? this.cells()).slice(0, max)
   }
 
-  /** The parts that have cells. A part may be repeated. */
+  /** The parts that have cells, each once. */
   parts(): Iterable<string> {
-    return this.index?.parts() ?? this.cells().map(({ part }) => part)
+    return this.index?.parts() ?? new Set(this.cells().map(({ part }) => part))
   }
 
   /** `read(body)` for each cell. */

@@ -16,6 +16,7 @@
  * next start thus knows which seqs were never sent. If a peer knows one of them, the disk has lost
  * data.
  */
+import { sliceSteps } from '../../base/slices.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Seq } from '../log/seq-set.js'
@@ -38,8 +39,9 @@ type State = { readonly end: number; readonly moves: number; readonly turns: num
 
 type Waiter = { state: State; done: (error: Error | null) => void }
 
-/** Maximum number of cells in one batch, which then takes a few milliseconds. */
-const cellsMax = 2_000
+/** Maximum number of cells in one batch, and of the entries that follow the cells. */
+const cellsMax = 0.4 * sliceSteps
+const lateMax = sliceSteps
 
 /** A large body counts as one more cell for each so many bytes. */
 const cellBytes = 1_024
@@ -304,10 +306,13 @@ export class JournalWriter implements Source {
     const [early, late, whole] = [this.#early, this.late, this.whole]
     const { own } = this.replica
     const arrived: Change[] = []
-    const isAll = whole || this.#collect(arrived)
-    const state = isAll ? this.state : { ...this.written, end: (arrived.at(-1) as Change).arrival }
+    const hasAllCells = whole || this.#collect(arrived)
+    const isAll = whole || (hasAllCells && late.size <= lateMax)
+    const someLate = hasAllCells && !isAll ? takeFirst(late, lateMax) : []
+    const state = isAll ? this.state : { ...this.written, end: arrived.at(-1)?.arrival ?? this.written.end }
     const [{ have }, { added }] = [own.held, this.transactions]
     const entries = whole ? [] : [...this.batch(arrived, isAll)]
+    for (const [key, getValue] of someLate) entries.push([key, getValue()])
     this.#early = new Map()
     if (isAll) this.late = new Map()
     this.#isWriting = true
@@ -324,7 +329,7 @@ export class JournalWriter implements Source {
       this.#hasCellCount = false
       this.whole ||= whole
       this.#early = new Map([...early, ...this.#early])
-      this.late = new Map([...late, ...this.late])
+      this.late = new Map([...someLate, ...late, ...this.late])
       this.fail(error)
     }
     if (whole) this.journal.rewrite(done)
@@ -398,4 +403,12 @@ export class JournalWriter implements Source {
     this.replica.sessions.close('disk')
     this.options.onTurn(this.failure)
   }
+}
+
+/** Removes the first entries of a map, and returns them. */
+function takeFirst<Key, Value>(map: Map<Key, Value>, count: number): [Key, Value][] {
+  const taken: [Key, Value][] = []
+  for (const entry of map) if (taken.push(entry) === count) break
+  for (const [key] of taken) map.delete(key)
+  return taken
 }

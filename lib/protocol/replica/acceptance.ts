@@ -217,6 +217,7 @@ function store(
   replica.note(author, seq)
   lifetimes.extend(name, latest(expire, known), change, isNew)
   if (kind.superseded !== undefined || name.markers !== undefined) replica.dropSuperseded(kind, change)
+  if (!replica.dropQueue.isEmpty) replica.dropQueue.makeRoom(change)
   if (isLive(change)) {
     if (wasClaimed || repairs !== null || author === replica.own) sessions.stored(change, repairs !== null, wasClaimed, replaces)
     listener.change(change)

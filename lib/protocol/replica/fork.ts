@@ -8,6 +8,7 @@
  * Peers may hold the new author already, from such a copy. So the moved writes are unconfirmed
  * again, and can fork again at a later start.
  */
+import { atOnce } from '../../base/slices.js'
 import type { Kind, Redo } from '../kinds/kind.js'
 import type { Author } from '../log/author.js'
 import { copyOf, isLive, type Change } from '../log/change.js'
@@ -48,6 +49,8 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   // Only this host's own writes may move to a random life. The original would move a copy's again.
   if (branch === null && !isOwn) return replica.confirm()
   const after = log.meet(`${before.host}~${branch?.life ?? replica.nextLife()}`) as Author
+  // The undo below may take back the change that superseded these.
+  atOnce(replica.dropQueue.work())
   const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut, after))
   replica.setUnconfirmed(null)
   const known = takeOut(replica, after)

@@ -16,6 +16,7 @@ import type { Kind } from '../kinds/kind.js'
 import { cancelPart, needsCancel } from '../kinds/quote.js'
 import { UnknownKind } from '../kinds/json-body.js'
 import type { Limits } from '../../base/limits.js'
+import { Slicer } from '../../base/slices.js'
 import type { Author } from '../log/author.js'
 import { isLive, type Change, type Origin } from '../log/change.js'
 import { latest, type Expire } from '../log/expire-time.js'
@@ -35,6 +36,7 @@ import { accept, type Outcome } from './acceptance.js'
 import { beginNewLife, recoverDroppedNames } from './author-recovery.js'
 import { ClockSetback } from './clock-setback.js'
 import type { Planned } from './deletion.js'
+import { droppedAtOnceMax, DropQueue } from './drop-queue.js'
 import { DroppedCells } from './dropped-cells.js'
 import type { Incoming } from './incoming.js'
 import { endsAt, Lifetimes } from './lifetime.js'
@@ -118,6 +120,12 @@ export class Replica {
   readonly clock: () => number
   /** Runs a function once this turn is over. */
   readonly soon: (run: () => void) => void
+  /**
+   * Runs the long work of all sessions, so that many peers block the event loop no longer than one.
+   * It needs no timer in a browser, where each message is a task. Hidden tabs delay timers.
+   */
+  readonly slicer: Slicer
+  readonly dropQueue = new DropQueue(this)
   readonly lifetimes: Lifetimes
   readonly quota: Quota
   readonly mentions = new Mentions()
@@ -148,6 +156,7 @@ export class Replica {
     this.timelines = options.timelines?.(this) ?? null
     this.limits = limits
     this.soon = soon
+    this.slicer = new Slicer(soon)
     this.#kinds = new Map(kinds.map((kind) => [kind.kind, kind]))
     this.quota = new Quota(this.log, limits)
     this.clockSetback = new ClockSetback(limits)
@@ -248,6 +257,7 @@ export class Replica {
     this.note(own, change.seq)
     this.lifetimes.extend(name, change.expire, change)
     if (kind.superseded !== undefined || name.markers !== undefined) this.dropSuperseded(kind, change)
+    if (!this.dropQueue.isEmpty) this.dropQueue.makeRoom(change)
     return change
   }
 
@@ -396,15 +406,24 @@ export class Replica {
     return dropped.length
   }
 
-  /** Drops the changes that are superseded once `change` is stored, perhaps `change` itself. */
+  /**
+   * Drops the changes that are superseded once `change` is stored, perhaps `change` itself. If they
+   * are very many, most are left to `dropQueue`.
+   */
   dropSuperseded(kind: Kind, change: Change): void {
     if (!isLive(change)) return
     const judge = kind.superseded === undefined && change.name.markers !== undefined ? kind.markers : kind
-    for (const superseded of this.signing?.superseded(judge, change) ?? judge?.superseded?.(change) ?? []) {
+    const all = this.signing?.superseded(judge, change) ?? judge?.superseded?.(change) ?? []
+    // A signed store counts its limits by identity. Unconfirmed writes must be rescued now.
+    const canWait = all.length > droppedAtOnceMax && this.signing === null &&
+      (this.unconfirmed === null || this.unconfirmed.author === change.author)
+    // The last one may be `change` itself.
+    for (const superseded of canWait ? all.splice(-droppedAtOnceMax) : all) {
       const { author } = superseded
       if (author !== change.author && author === this.unconfirmed?.author) this.unconfirmed.rescue(superseded)
       this.drop(superseded)
     }
+    if (canWait) this.dropQueue.add(change.name, all)
   }
 
   /** Returns `found`, or a new name if `found` has no cells. */

@@ -4,15 +4,19 @@
  *
  * `Lifetimes` keeps the deadlines, and lifetime.ts explains them.
  */
+import { sliceSteps } from '../../base/slices.js'
 import { Author } from '../log/author.js'
 import { Expiry } from '../log/name-expiry.js'
 import { endsAt } from './lifetime.js'
 import type { Replica } from './replica.js'
 
-/** Steps in one sweep, which takes 1 to 2 ms. An expiry takes two steps, a dropped change one. */
-const sweepMax = 500
+/**
+ * The actions in one sweep: an expiry takes two, a dropped change one. With its listeners and its
+ * journal entry, an action takes about ten steps.
+ */
+const sweepMax = sliceSteps / 10
 
-/** Handles names and authors that are due, about `sweepMax` steps at a time. */
+/** Handles names and authors that are due, about `sweepMax` actions at a time. */
 export function sweep(replica: Replica): void {
   const { lifetimes, lifetimes: { deadlines } } = replica
   const now = replica.clock()
@@ -29,7 +33,7 @@ export function sweep(replica: Replica): void {
 }
 
 /**
- * Does the next due action for a name, and returns the number of steps. Events cannot be revived,
+ * Does the next due action for a name, and returns the number of actions. Events cannot be revived,
  * so they are dropped at their expiry.
  */
 function sweepName(replica: Replica, expiry: Expiry, cellsMax: number): number {

@@ -4,19 +4,25 @@
  * A digest is the hash of the hashes of an author's cells, by seq and then by hash. It leaves out
  * events, because hosts drop those at different times.
  */
+import type { Slicer, Work } from '../../base/slices.js'
 import { eventKind } from '../kinds/event.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Cryptography } from './cryptography.js'
-import type { Seal, Seals } from './seals.js'
+import type { Seals } from './seals.js'
+
+/** The cells to read before other work has its turn. */
+const portion = 500
+
+/** A digest is null while it is computed: in slices, or by WebCrypto. */
+type Result = { digest: string | null }
 
 export class Digests {
   /** The authors whose cells changed since `takeChanged`. */
   #changed = new Set<Author>()
-  /** A digest is null while WebCrypto computes it. */
-  readonly #known = new WeakMap<Author, { digest: string | null }>()
+  readonly #known = new WeakMap<Author, Result>()
 
-  constructor(private readonly cryptography: Cryptography, private readonly seals: Seals) {}
+  constructor(private readonly cryptography: Cryptography, private readonly seals: Seals, private readonly slicer: Slicer) {}
 
   /** Call after a cell of the author was stored or dropped. */
   note(author: Author): void {
@@ -40,30 +46,48 @@ export class Digests {
     return (this.#known.get(author) ?? this.#compute(author)).digest
   }
 
-  #compute(author: Author): { digest: string | null } {
+  #compute(author: Author): Result {
     const { cryptography, seals } = this
-    const result: { digest: string | null } = { digest: null }
+    const result: Result = { digest: null }
     this.#known.set(author, result)
-    const unhashed = new Set<Seal>()
-    for (const cell of this.cellsOf(author)) if (seals.of(cell).unhashed.length > 0) unhashed.add(seals.of(cell))
-    for (const seal of unhashed) seals.hash(seal)
-    cryptography.hash([], () => {
-      if (this.#changed.has(author) || this.#known.get(author) !== result) return
-      cryptography.hash([this.textOf(author)], ([digest = null]) => {
+    const isCurrent = (): boolean => !this.#changed.has(author) && this.#known.get(author) === result
+    const visit = (each: (cells: Change[]) => void, done: () => void): void =>
+      void this.slicer.run(this.#visit(author, isCurrent, each, done))
+    const hashSeals = (cells: Change[]): void => {
+      for (const cell of cells) if (seals.of(cell).unhashed.length > 0) seals.hash(seals.of(cell))
+    }
+    const texts: string[] = []
+    const hashAll = (): void =>
+      cryptography.hash([texts.join('')], ([digest = null]) => {
         result.digest = digest
       })
-    })
+    visit(hashSeals, () => cryptography.hash([], () => visit((cells) => texts.push(this.textOf(cells)), hashAll)))
     return result
   }
 
-  private textOf(author: Author): string {
-    const cells = this.cellsOf(author).map((cell) => ({ seq: cell.seq, hash: this.seals.hashOf(cell) }))
-    return cells.sort((a, b) => a.seq - b.seq || (a.hash < b.hash ? -1 : 1)).map(({ hash }) => hash).join('')
+  /** Passes an author's cells to `each`, some at a time, and then calls `done`. Stops if they change. */
+  *#visit(author: Author, isCurrent: () => boolean, each: (cells: Change[]) => void, done: () => void): Work {
+    for (let after = 0; isCurrent();) {
+      const cells: Change[] = []
+      // Changes with one seq stay together, because they are sorted by hash.
+      const isLast = author.series.after(after, (cell) => {
+        if (cells.length >= portion && cell.seq !== after) return false
+        after = cell.seq
+        return cells.push(cell) > 0
+      })
+      each(cells.filter((cell) => this.covers(cell)))
+      if (isLast) done()
+      yield cells.length
+      if (isLast) return
+    }
   }
 
-  private cellsOf(author: Author): Change[] {
-    const cells: Change[] = []
-    author.series.after(0, (cell) => cell.name.kind === eventKind || cells.push(cell) > 0)
-    return cells
+  private covers({ name }: Change): boolean {
+    return name.kind !== eventKind
+  }
+
+  private textOf(cells: readonly Change[]): string {
+    const hashed = cells.map((cell) => ({ seq: cell.seq, hash: this.seals.hashOf(cell) }))
+    return hashed.sort((a, b) => a.seq - b.seq || (a.hash < b.hash ? -1 : 1)).map(({ hash }) => hash).join('')
   }
 }

@@ -54,7 +54,7 @@ export class Signing {
   readonly #verifier = new Verifier(this.replica, this.options.cryptography, this.seals)
   readonly lines = new SignedExport(this.replica, this.options.cryptography, this.seals, this.#verifier)
   readonly #admission = new Admission(this.replica, this.shares, this.identity)
-  readonly #digests = new Digests(this.options.cryptography, this.seals)
+  readonly #digests = new Digests(this.options.cryptography, this.seals, this.replica.slicer)
   /** Whether the last session began while the journal could not be written. */
   #wasUnwritable = false
 

@@ -11,6 +11,7 @@
  *
  * The cursor passes the changes that the peer gets from another host. They wait in `heldBack`.
  */
+import { sliceSteps } from '../../base/slices.js'
 import { cancelPart } from '../kinds/quote.js'
 import type { Author } from '../log/author.js'
 import { isSame } from '../log/change.js'
@@ -39,7 +40,13 @@ type Repeat = { name: Name; author: Author | null; part: string; until: number }
 /** A full pass over all cells. It sends the changes that arrived after `from` and up to `end`. */
 type Pass = { cells: Iterator<Change>; from: number; end: number }
 
+/** After so many skipped changes, a backlog rests until the next turn. */
+export const skipsMax = 4 * sliceSteps
+
 export class Backlog {
+  /** Whether `fill` and `skip` do nothing until the next turn, which wakes the session. */
+  isResting = false
+  #skipsLeft = skipsMax
   /** The log position, in order of arrival, up to which changes were sent or skipped. */
   cursor = 0
   /** Whether the last `fill` skipped a change. */
@@ -59,8 +66,10 @@ export class Backlog {
   private asked = new Map<Author, AuthorCatchUp>()
   /** Cells (by row) and whole names (by negative id) to resend regardless of the peer's vector. */
   private readonly repeats = new Map<number, Repeat>()
+  /** Further names to resend, which a scan must find; null if there are none. */
+  #search: { isMeant: (name: Name) => boolean; until: number } | null = null
   /** The resend that is in progress; null if there is none. */
-  #repeating: Generator<Change, void, undefined> | null = null
+  #repeating: Generator<Change | null, void, undefined> | null = null
 
   private readonly log = this.session.replica.log
 
@@ -97,6 +106,11 @@ export class Backlog {
     this.repeats.set(-name.id, { name, author: null, part: '', until: this.log.end })
   }
 
+  /** Like `repeatName`, for all names that pass a test. It replaces a call that still waits. */
+  repeatNames(isMeant: (name: Name) => boolean): void {
+    this.#search = { isMeant, until: this.log.end }
+  }
+
   /** Whether everything was sent, except for changes that are held back. */
   get drained(): boolean {
     return this.live && this.cursor === this.log.end
@@ -114,7 +128,7 @@ export class Backlog {
 
   /** Whether no catch-up, request or resend is left. */
   get caughtUp(): boolean {
-    return this.#catchUp.size + this.asked.size + this.repeats.size === 0 && this.#repeating === null
+    return this.#catchUp.size + this.asked.size + this.repeats.size === 0 && (this.#search ?? this.#repeating) === null
   }
 
   /**
@@ -154,7 +168,7 @@ export class Backlog {
 
   /** Advances the cursor past changes that need not be sent. */
   skip(): void {
-    if (this.live) this.#serveLive(null)
+    if (this.live && !this.isResting) this.#serveLive(null)
   }
 
   /** Whether a change is to be sent to the peer. */
@@ -208,14 +222,31 @@ export class Backlog {
     return this.cursor < to && change.arrival <= to && !authors.has(change.author)
   }
 
+  /** Counts a change or name that need not be sent. Returns false if the backlog must rest. */
+  #countSkip(): boolean {
+    this.#skipsLeft -= 1
+    if (this.#skipsLeft > 0) return true
+    this.#skipsLeft = skipsMax
+    this.isResting = true
+    this.session.replica.slicer.spend(sliceSteps, () => {
+      this.isResting = false
+      this.session.wake()
+    })
+    return false
+  }
+
   /** Adds new arrivals to `batch`. Without one, stops at the first change that the peer lacks. */
   #serveLive(batch: Batch | null): void {
     this.hasSkipped = false
     const ended = this.log.arrivals.after(this.cursor, (change) => {
       if (batch?.full === true) return false
-      if (this.#wasSent(change) || !this.lacks(change) || this.heldBack.hold(change)) this.hasSkipped = true
-      else if (batch === null) return false
-      else this.put(change, batch)
+      if (this.#wasSent(change) || !this.lacks(change) || this.heldBack.hold(change)) {
+        this.hasSkipped = true
+        this.cursor = change.arrival
+        return this.#countSkip()
+      }
+      if (batch === null) return false
+      this.put(change, batch)
       this.cursor = change.arrival
       return true
     })
@@ -248,7 +279,8 @@ export class Backlog {
       const lacking = asked === null
         ? this.lacks(change)
         : !asked.covers(change.seq) && this.canResend(change)
-      if (lacking && change.arrival <= until) this.put(change, batch)
+      if (!lacking || change.arrival > until) return this.#countSkip()
+      this.put(change, batch)
       return true
     })
   }
@@ -259,23 +291,33 @@ export class Backlog {
       const change = this.#repeating.next().value
       if (change === undefined) {
         this.#repeating = null
-        return true
-      }
-      this.put(change, batch)
+        if (this.repeats.size === 0 && this.#search === null) return true
+      } else if (change !== null) this.put(change, batch)
+      else if (!this.#countSkip()) break
     }
     return false
   }
 
-  /** Empties `repeats`, and yields the current content of those cells. */
-  *#repeated(): Generator<Change, void, undefined> {
-    const { number } = this.session
-    for (const [key, { name, author, part, until }] of this.repeats) {
+  /** Takes all that is to be resent, and yields its current cells, or null for each skipped one. */
+  *#repeated(): Generator<Change | null, void, undefined> {
+    for (const [key, repeat] of this.repeats) {
       this.repeats.delete(key)
-      const cells = author === null ? this.log.cellsOf(name) : [this.log.names.find(name.kind, name.text)?.find(author, part)]
-      for (const change of cells) {
-        if (change === undefined || !this.canResend(change)) continue
-        if (change.arrival <= until || change.from !== number) yield change
-      }
+      yield* this.#cellsOf(repeat)
+    }
+    const search = this.#search
+    if (search === null) return
+    this.#search = null
+    for (const name of this.log.names) {
+      if (search.isMeant(name)) yield* this.#cellsOf({ name, author: null, part: '', until: search.until })
+      else yield null
+    }
+  }
+
+  *#cellsOf({ name, author, part, until }: Repeat): Generator<Change | null, void, undefined> {
+    const cells = author === null ? this.log.cellsOf(name) : [this.log.names.find(name.kind, name.text)?.find(author, part)]
+    for (const change of cells) {
+      const canSend = change !== undefined && this.canResend(change)
+      yield canSend && (change.arrival <= until || change.from !== this.session.number) ? change : null
     }
   }
 
@@ -293,6 +335,7 @@ export class Backlog {
       }
       const change = next.value
       if (change.arrival > pass.from && this.lacks(change)) this.put(change, batch)
+      else if (!this.#countSkip()) break
     }
     return false
   }

@@ -246,7 +246,7 @@ export class Sender {
       backlog.heldBack.expire(now)
       backlog.release()
     }
-    while (sent === null && !backlog.drained) {
+    while (sent === null && !backlog.drained && !backlog.isResting) {
       this.waitingSince ??= now
       if (whyDelayed(this, now) !== null) return null
       if (this.#behindSince === null || !backlog.caughtUp) this.#behindSince = now

@@ -3,6 +3,7 @@
  */
 import fc from 'fast-check'
 import test from 'tape'
+import type { DropQueue } from '../../../lib/protocol/replica/drop-queue.js'
 import type { CellChecksums } from '../../../lib/protocol/audit/cell-checksums.js'
 import { CounterKind } from '../../../lib/protocol/kinds/counter.js'
 import { integer } from '../../../lib/protocol/kinds/numbers.js'
@@ -21,6 +22,8 @@ import { Clock } from '../../support/clock.js'
 import { holds } from '../../support/property.js'
 import { storeAt } from '../../support/stores.js'
 import { slow } from '../../support/slow.js'
+
+const dropQueue = { isEmpty: true } as DropQueue
 
 const spanMs = 1_000
 const kinds = ['counter', 'set'] as const
@@ -69,7 +72,13 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
 /** Counts what a log holds, with numbers as bodies that are their own hashes. */
 function counted(log: Log, hash = (body: unknown) => body as number): Checksums {
   const byKind = kinds.map((kind) => ({ kind, hash }) as unknown as Kind)
-  return new Checksums({ log, limits: { ...limits, skewMsMax: spanMs }, kind: () => byKind[0] as Kind, clock: () => 0 }, byKind)
+  return new Checksums({
+    log,
+    limits: { ...limits, skewMsMax: spanMs },
+    kind: () => byKind[0] as Kind,
+    clock: () => 0,
+    dropQueue
+  }, byKind)
 }
 
 /** A log with checksums. */
@@ -339,7 +348,13 @@ for (const embodied of [false, true]) {
 
 test('counts ten thousand cells per step, at most once every forty milliseconds', (t) => {
   const asked: number[] = []
-  const checksums = new Checksums({ log: new Log([0, 0]), limits, kind: () => new CounterKind(integer), clock: () => 0 }, [])
+  const checksums = new Checksums({
+    log: new Log([0, 0]),
+    limits,
+    kind: () => new CounterKind(integer),
+    clock: () => 0,
+    dropQueue
+  }, [])
   checksums.countSome = (max) => asked.push(max) > 10
   for (let now = 0; now < 400; now += 1) if (checksums.count(now)) t.fail(`all is counted at ${now}`)
   t.deepEqual(asked, new Array<number>(10).fill(10_000))

@@ -210,18 +210,11 @@ export const signedMutations: readonly Mutation[] = [
   {
     name: 'a digest covers events',
     story: story('never asks when all hosts are honest'),
-    patches: [replace('which cells a digest covers', () => (author) => {
-      const cells: Change[] = []
-      author.series.after(0, (cell) => cells.push(cell) > 0)
-      return cells
-    })]
+    patches: [replace('which cells a digest covers', () => () => true)]
   },
   {
     name: 'a digest covers only seqs',
-    patches: [replace('what a digest hashes', () =>
-      function(author) {
-        return this['cellsOf'](author).map(({ seq }) => seq).join()
-      })]
+    patches: [replace('what a digest hashes', () => (cells) => cells.map(({ seq }) => seq).join())]
   },
   {
     name: 'a host need not prove its identity',

@@ -138,7 +138,7 @@ export class Elements extends Handle<SetKind, string[]> {
   private sweep(name: Name): void {
     const { members, store: { replica, trial } } = this
     const { elementsMax } = replica.limits
-    const spare = (): number => name.size - this.size
+    const spare = (): number => name.size - replica.dropQueue.sizeOf(name) - this.size
     if (trial !== undefined || spare() < members.sweepAt(name)) return
     const ours = this.ours() ?? name
     const cellsMax = members.stepFor(name, elementsMax)

@@ -2,7 +2,7 @@
  * Owns what the queries of one host share: the index of names, the rankings, and their slice of
  * each turn. A host that is never queried has no catalog.
  */
-import { Slicer, type Work } from '../../../base/slices.js'
+import { slicerIn, type Slicer, type Work } from '../../../base/slices.js'
 import { Subscribers } from '../../../base/subscribers.js'
 import { blockRows } from '../../../protocol/log/rows.js'
 import type { Core } from '../../core/core.js'
@@ -38,7 +38,7 @@ export class Catalog {
   constructor(store: BasicStore) {
     const { core } = store
     this.feed = new NameFeed(store.replica.log, core.time)
-    this.slicer = new Slicer(core.time)
+    this.slicer = slicerIn(core.time)
     this.index = new NameIndex(store, this.feed, this.slicer)
     this.rankings = new Rankings(core, this.feed, this.slicer)
     this.guestRankings = new Rankings(core, this.feed, this.slicer)

@@ -1,0 +1,74 @@
+/**
+ * Drops superseded changes in slices when one change supersedes very many, as the clear of a large
+ * set does.
+ *
+ * A superseded change has no effect on any value, so it may wait. It still counts toward the limits.
+ * So each new change first makes room for itself (`makeRoom`), and is not refused for the waiting ones.
+ */
+import { sliceSteps, type Work } from '../../base/slices.js'
+import type { Change } from '../log/change.js'
+import type { Name } from '../log/names.js'
+import { weightOf } from './quota.js'
+import type { Replica } from './replica.js'
+
+/** The steps (base/slices.ts) for each dropped change. */
+export const dropSteps = 5
+
+/** So many superseded changes are dropped at once. That leaves room for any single change. */
+export const droppedAtOnceMax = sliceSteps / 2
+
+/** The changes to drop before other work has its turn. */
+const portion = 100
+
+export class DropQueue {
+  /** A field, because it is read for each change. */
+  isEmpty = true
+  /**
+   * By the id of their name, the row and the arrival of each waiting change. No list is empty. A row
+   * may hold a newer change by now, or none.
+   */
+  readonly #waiting = new Map<number, number[]>()
+
+  constructor(private readonly replica: Replica) {}
+
+  /** At most so many cells of a name are waiting. */
+  sizeOf({ id }: Name): number {
+    return (this.#waiting.get(id)?.length ?? 0) / 2
+  }
+
+  /** Queues the changes that a change of `name` has superseded. There must be at least one. */
+  add({ id }: Name, changes: readonly Change[]): void {
+    const waiting = this.#waiting.get(id) ?? []
+    for (const { row, arrival } of changes) waiting.push(row, arrival)
+    this.#waiting.set(id, waiting)
+    if (!this.isEmpty) return
+    this.isEmpty = false
+    void this.replica.slicer.run(this.work())
+  }
+
+  /** Frees at least the cell and the bytes that a change takes, in its own name if possible. */
+  makeRoom(change: Change): void {
+    const { replica, replica: { quota } } = this
+    const bytesMax = quota.bytes - weightOf(replica.kind(change.name.kind), change)
+    while (!this.isEmpty && quota.bytes > bytesMax) this.#dropNext(change.name.id)
+  }
+
+  /** Drops changes until none is waiting. */
+  *work(): Work {
+    while (!this.isEmpty) {
+      for (let left = portion; left > 0 && !this.isEmpty; left -= 1) this.#dropNext(0)
+      yield portion * dropSteps
+    }
+  }
+
+  /** No name has the id 0. */
+  #dropNext(preferredId: number): void {
+    const { replica, replica: { log: { names: { cells } } } } = this
+    const id = this.#waiting.has(preferredId) ? preferredId : this.#waiting.keys().next().value as number
+    const waiting = this.#waiting.get(id) as number[]
+    const [row, arrival] = waiting.splice(-2) as [number, number]
+    if (waiting.length === 0) this.#waiting.delete(id)
+    this.isEmpty = this.#waiting.size === 0
+    if (cells.rankIn(row, null) === arrival) replica.drop(cells.at(row))
+  }
+}
