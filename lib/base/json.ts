@@ -24,9 +24,18 @@ export function isBytes(value: unknown): value is Uint8Array {
   return ({}).toString.call(value) === '[object Uint8Array]'
 }
 
+/** Texts are measured in this buffer, which takes a fraction of the time of a new one. */
+const scratch = /* @__PURE__ */ new Uint8Array(32_768)
+
+/** The length of a string in UTF-8 bytes. */
+export function bytesOf(text: string): number {
+  const { read, written } = encoder.encodeInto(text, scratch)
+  return read === text.length ? written : encoder.encode(text).length
+}
+
 /** Whether a string is longer than `bytesMax` in UTF-8. Short strings are not encoded. */
 export function exceeds(text: string, bytesMax: number): boolean {
-  return text.length * 3 > bytesMax && (text.length > bytesMax || encoder.encode(text).length > bytesMax)
+  return text.length * 3 > bytesMax && (text.length > bytesMax || bytesOf(text) > bytesMax)
 }
 
 /**
@@ -70,8 +79,10 @@ function isJson(value: unknown, depth: number, bounds = { left: Infinity }): boo
   if (bounds.left < 0) return false
   if (!isObject(value)) return value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
   if (depth <= 0 || !isPreserved(value)) return false
-  for (const item of Array.isArray(value) ? value as unknown[] : Object.values(value)) {
-    if (!isJson(item, depth - 1, bounds)) return false
+  if (Array.isArray(value)) {
+    for (const item of value as unknown[]) if (!isJson(item, depth - 1, bounds)) return false
+  } else {
+    for (const key in value) if (isOwn(value, key) && !isJson(value[key], depth - 1, bounds)) return false
   }
   return true
 }
@@ -82,8 +93,16 @@ export function copyOf(value: Json): Json {
   if (!isObject(value)) return value === 0 ? 0 : value
   if (Array.isArray(value)) return [...value as readonly Json[]].map(copyOf)
   const copy = { ...value } as Record<string, Json>
-  for (const key of Object.keys(copy)) copy[key] = copyOf(copy[key] as Json)
+  for (const key in copy) {
+    const item = copy[key] as Json
+    if ((isObject(item) || item === 0) && isOwn(copy, key)) copy[key] = copyOf(item)
+  }
   return copy
+}
+
+/** For `for … in`. V8 runs such a loop twice as fast as one over `Object.values`. */
+function isOwn(object: object, key: string): boolean {
+  return Object.prototype.hasOwnProperty.call(object, key)
 }
 
 /**
@@ -93,7 +112,7 @@ export function copyOf(value: Json): Json {
 function isPreserved(value: object): boolean {
   // Objects of another realm have their own prototypes.
   const above = Object.getPrototypeOf(value) as object | null
-  const top = above === null ? null : (Object.getPrototypeOf(above) as object | null)
+  const top = above === null || above === Object.prototype ? null : (Object.getPrototypeOf(above) as object | null)
   const isPlain = Array.isArray(value)
     ? top !== null && Object.getPrototypeOf(top) === null && Object.keys(value).length === value.length
     : top === null

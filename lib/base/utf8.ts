@@ -2,17 +2,9 @@
  * Measures, validates and compares strings as UTF-8, because messages and limits count bytes.
  */
 
-import { encoder, exceeds } from './json.js'
+import { bytesOf, exceeds } from './json.js'
 
-export { exceeds }
-
-/** Short texts are measured in this buffer, which takes an eighth of the time of a new one. */
-const scratch = /* @__PURE__ */ new Uint8Array(4_096)
-
-/** The length of a string in UTF-8 bytes. */
-export function bytesOf(text: string): number {
-  return text.length * 3 <= scratch.length ? encoder.encodeInto(text, scratch).written : encoder.encode(text).length
-}
+export { bytesOf, exceeds }
 
 /** The bytes of a string in memory. Engines take one for each character if all are Latin-1. */
 export function memoryOf(text: string): number {
