@@ -17,6 +17,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { crc32 as zlibCrc32 } from 'node:zlib'
 import fc from 'fast-check'
 import test from 'tape'
 import type { Entry, Journal } from '../../lib/protocol/persistence/journal.js'
@@ -941,13 +942,17 @@ test('writes a new file at close when its file was just removed', { skip: proces
 })
 
 test('crc32 returns the standard values at any offset and length', (t) => {
-  const bytes = new TextEncoder().encode('..123456789..')
+  const bytes = new DataView(new TextEncoder().encode('..123456789..').buffer)
   t.equal(crc32(bytes, 2, 11), 0xcbf43926, 'the standard check value')
   t.deepEqual(
     [crc32(bytes, 2, 2), crc32(bytes, 2, 3), crc32(bytes, 2, 5), crc32(bytes, 2, 6)],
     [0, 0x83dcefb7, 0x884863d2, 0x9be3e0a3],
     'of 0, 1, 3 and 4 bytes'
   )
+  const long = Uint8Array.from({ length: 600 }, (_, i) => i * i + 7 * i).subarray(5)
+  const view = new DataView(long.buffer, long.byteOffset)
+  const ends = Array.from({ length: 590 }, (_, i) => 3 + i)
+  t.deepEqual(ends.filter((to) => crc32(view, 3, to) !== zlibCrc32(long.subarray(3, to))), [], 'as zlib')
   t.end()
 })
 

@@ -18,6 +18,8 @@ export class Appender {
 
   /** End of the last complete record. The next record is written there. */
   bytes = 0
+  /** The live entries that the source's `size` left out, when the file was filled from it. */
+  uncounted = 0
 
   constructor(private readonly file: DiskFile) {}
 
@@ -40,8 +42,9 @@ export class Appender {
     return Math.max(this.liveEntryBytes, this.puts === 0 ? 0 : this.putBytes / this.puts)
   }
 
-  /** Notes that all records so far are live entries. */
-  noteAllLive(): void {
+  /** Notes that all records so far are live entries, and how many the source did not count. */
+  noteAllLive(uncounted: number): void {
+    this.uncounted = Math.max(0, uncounted)
     this.liveEntryBytes = this.entryBytes
   }
 

@@ -1,7 +1,7 @@
 /**
  * CRC-32 (IEEE 802.3). Detects every flipped bit, and every error burst of up to 32 bits.
  *
- * It reads four bytes a step ("slicing by 4"; Kounavis, Berry, 2005), because each start checks the
+ * It reads eight bytes a step ("slicing by 8"; Kounavis, Berry, 2005), because each start checks the
  * whole journal. Long records go to zlib, which is faster still.
  */
 
@@ -15,8 +15,8 @@ function loadNative(): ((bytes: Uint8Array) => number) | null {
   return (process.getBuiltinModule('node:zlib') as Partial<typeof import('node:zlib')>).crc32 ?? null
 }
 
-/** Four tables: the CRC of each byte, followed by zero, one, two and three zero bytes. */
-const table = new Int32Array(4 * 256)
+/** Eight tables: the CRC of each byte, followed by zero to seven zero bytes. */
+const table = new Int32Array(8 * 256)
 for (let i = 0; i < table.length; i += 1) {
   let crc = i < 256 ? i : table[i - 256] as number
   for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0)
@@ -24,19 +24,24 @@ for (let i = 0; i < table.length; i += 1) {
 }
 
 /** Returns the unsigned 32-bit checksum of `bytes` from `from` up to, but not including, `to`. */
-export function crc32(bytes: Uint8Array, from: number, to: number): number {
+export function crc32(bytes: DataView, from: number, to: number): number {
   if (to - from >= nativeBytesMin) {
     if (native === undefined) native = loadNative()
-    if (native !== null) return native(bytes.subarray(from, to))
+    if (native !== null) return native(new Uint8Array(bytes.buffer, bytes.byteOffset + from, to - from))
   }
   let crc = -1
   let i = from
-  for (; i + 4 <= to; i += 4) {
-    crc ^= (bytes[i] as number) | ((bytes[i + 1] as number) << 8) |
-      ((bytes[i + 2] as number) << 16) | ((bytes[i + 3] as number) << 24)
-    crc = (table[768 + (crc & 255)] as number) ^ (table[512 + ((crc >>> 8) & 255)] as number) ^
-      (table[256 + ((crc >>> 16) & 255)] as number) ^ (table[crc >>> 24] as number)
+  for (; i + 8 <= to; i += 8) crc = crcOfWord(crc ^ bytes.getInt32(i, true), 1_024) ^ crcOfWord(bytes.getInt32(i + 4, true), 0)
+  if (i + 4 <= to) {
+    crc = crcOfWord(crc ^ bytes.getInt32(i, true), 0)
+    i += 4
   }
-  for (; i < to; i += 1) crc = (table[(crc ^ (bytes[i] as number)) & 255] as number) ^ (crc >>> 8)
+  for (; i < to; i += 1) crc = (table[(crc ^ bytes.getUint8(i)) & 255] as number) ^ (crc >>> 8)
   return ~crc >>> 0
+}
+
+/** Looks up the four bytes of a word, in the four tables from index `at`. */
+function crcOfWord(word: number, at: number): number {
+  return (table[at + 768 + (word & 255)] as number) ^ (table[at + 512 + ((word >>> 8) & 255)] as number) ^
+    (table[at + 256 + ((word >>> 16) & 255)] as number) ^ (table[at + (word >>> 24)] as number)
 }

@@ -109,8 +109,7 @@ export class FileJournal implements Journal {
   }
 
   write(entries: readonly Entry[], done: Done): void {
-    const records = new Records()
-    for (const [key, value] of entries) records.entry(key, value)
+    const records = new Records().entries(entries)
     // A replacement that starts later gets these entries from the source.
     const { next } = this
     this.enqueue(async () => {
@@ -266,7 +265,7 @@ export class FileJournal implements Journal {
   /** The size above which the file is compacted. */
   private bytesMax({ size }: Source, file: Appender): number {
     const { journalRatio, journalBytesMin } = this.options.limits
-    return Math.max(journalBytesMin, journalRatio * size * file.entryBytes, this.bytesMin)
+    return Math.max(journalBytesMin, journalRatio * (size + file.uncounted) * file.entryBytes, this.bytesMin)
   }
 
   /**

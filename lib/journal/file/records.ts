@@ -9,6 +9,7 @@
  * The length has its own checksum, so a truncated record can be distinguished from a damaged one.
  * Only a record that a crash truncated is certain to be unknown to peers.
  */
+import type { Entry } from '../../protocol/persistence/journal.js'
 import { crc32 } from './crc.js'
 
 /**
@@ -25,15 +26,15 @@ export type Ending = 'whole' | 'torn' | 'damaged'
 
 const headBytes = 12
 const encoder = new TextEncoder()
-const newline = 10
+const noBytes: Uint8Array = new Uint8Array(0)
 
 /** Receives an entry. The value is null for a deleted key. */
 export type Each = (key: string, value: string | null) => void
 
 /** A buffer of encoded records. */
 export class Records {
-  private bytes = new Uint8Array(1_024)
-  private view = new DataView(this.bytes.buffer)
+  private bytes = noBytes
+  private view = viewOf(noBytes)
   /** Total bytes. */
   size = 0
   /** Count and bytes of the `p` records. */
@@ -48,8 +49,8 @@ export class Records {
     bytes[start] = mark.charCodeAt(0)
     const length = 1 + encoder.encodeInto(text, bytes.subarray(start + 1)).written
     view.setUint32(at, length, true)
-    view.setUint32(at + 4, crc32(bytes, at, at + 4), true)
-    view.setUint32(at + 8, crc32(bytes, start, start + length), true)
+    view.setUint32(at + 4, crc32(view, at, at + 4), true)
+    view.setUint32(at + 8, crc32(view, start, start + length), true)
     this.size = start + length
     return this
   }
@@ -60,6 +61,19 @@ export class Records {
     if (value === null) return this
     this.puts += 1
     this.putBytes += this.size - before
+    return this
+  }
+
+  /** Adds entries. Their room is allocated at once, which suffices if they are ASCII. */
+  entries(entries: readonly Entry[]): this {
+    let [total, longest] = [0, 0]
+    for (const [key, value] of entries) {
+      const length = headBytes + 2 + key.length + (value?.length ?? 0)
+      total += length
+      longest = Math.max(longest, length)
+    }
+    this.fit(this.size + total + 2 * longest)
+    for (const [key, value] of entries) this.entry(key, value)
     return this
   }
 
@@ -76,18 +90,18 @@ export class Records {
   /** Returns the bytes and empties the buffer. Later records do not overwrite the result. */
   take(): Uint8Array {
     const taken = this.bytes.subarray(0, this.size)
-    this.bytes = new Uint8Array(1_024)
-    this.view = new DataView(this.bytes.buffer)
+    this.bytes = noBytes
+    this.view = viewOf(noBytes)
     this.size = 0
     return taken
   }
 
   private fit(size: number): void {
     if (size <= this.bytes.length) return
-    const larger = new Uint8Array(Math.max(size, 2 * this.bytes.length))
+    const larger = new Uint8Array(Math.max(size, 2 * this.bytes.length, 1_024))
     larger.set(this.bytes.subarray(0, this.size))
     this.bytes = larger
-    this.view = new DataView(larger.buffer)
+    this.view = viewOf(larger)
   }
 }
 
@@ -109,9 +123,13 @@ export class Scan {
   private readonly source: Bytes
   /** Holds `filled` bytes of the file, from offset `from`. */
   private piece = Buffer.alloc(0)
+  private view = viewOf(this.piece)
   private from = 0
   private filled = 0
   private length = 0
+  /** The current record's text, and the index of its first newline; null until they are needed. */
+  private decoded: string | null = null
+  private newlineAt: number | null = null
 
   constructor(bytes: Bytes | Uint8Array, private readonly size = bytes instanceof Uint8Array ? bytes.length : bytes.size) {
     this.source = bytes instanceof Uint8Array ? inMemory(bytes) : bytes
@@ -124,14 +142,15 @@ export class Scan {
     if (left === 0) return null
     if (left < headBytes) return this.end('torn')
     const head = this.fetch(at, headBytes)
-    const length = this.piece.readUInt32LE(head)
-    const isLengthIntact = this.piece.readUInt32LE(head + 4) === crc32(this.piece, head, head + 4)
+    const length = this.view.getUint32(head, true)
+    const isLengthIntact = this.view.getUint32(head + 4, true) === crc32(this.view, head, head + 4)
     if (!isLengthIntact) return this.end(this.isBlank(at) ? 'torn' : 'damaged')
     if (length > left - headBytes) return this.end('torn')
     const start = this.fetch(at, headBytes + length) + headBytes
-    const isTextIntact = length > 0 && this.piece.readUInt32LE(start - 4) === crc32(this.piece, start, start + length)
+    const isTextIntact = length > 0 && this.view.getUint32(start - 4, true) === crc32(this.view, start, start + length)
     if (!isTextIntact) return this.end('damaged')
     this.length = length
+    this.decoded = this.newlineAt = null
     this.at = at + headBytes + length
     return String.fromCharCode(this.piece[start] as number)
   }
@@ -139,23 +158,24 @@ export class Scan {
   /** The current record's text, without its mark. */
   get text(): string {
     const end = this.at - this.from
-    return this.piece.toString('utf8', end - this.length + 1, end)
+    return this.decoded ??= this.piece.toString(undefined, end - this.length + 1, end)
   }
 
   /** Whether the current record has a key, as a `p` record must. */
   get hasKey(): boolean {
-    const end = this.at - this.from
-    const at = this.piece.indexOf(newline, end - this.length + 1)
-    return at >= 0 && at < end
+    return this.keyLength >= 0
   }
 
   /** Calls `each` if the current record is a put or a delete. */
   readEntry(mark: string, each: Each): void {
     if (mark === 'd') each(this.text, null)
     if (mark !== 'p') return
-    const { text } = this
-    const at = text.indexOf('\n')
-    each(text.slice(0, at), text.slice(at + 1))
+    const { text, keyLength } = this
+    each(text.slice(0, keyLength), text.slice(keyLength + 1))
+  }
+
+  private get keyLength(): number {
+    return this.newlineAt ??= this.text.indexOf('\n')
   }
 
   /** Size of the current record. */
@@ -168,6 +188,7 @@ export class Scan {
     if (at >= this.from && at + length <= this.from + this.filled) return at - this.from
     const wanted = Math.min(Math.max(pieceBytes, length), this.size - at)
     if (this.piece.length < wanted || this.piece.length > 2 * pieceBytes) this.piece = Buffer.allocUnsafe(wanted)
+    this.view = viewOf(this.piece)
     this.from = at
     this.filled = 0
     while (this.filled < wanted) {
@@ -193,6 +214,10 @@ export class Scan {
     }
     return true
   }
+}
+
+function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
+  return new DataView(buffer, byteOffset, length)
 }
 
 function inMemory(bytes: Uint8Array): Bytes {

@@ -46,8 +46,11 @@ export class Replacement {
   async fill(first: Records, source: Source | null, leavesRoom = false): Promise<void> {
     let records = first
     let checkedBytes = leavesRoom ? 0 : Infinity
+    let count = 0
+    const sizeBefore = source?.size ?? 0
     for (const [key, value] of source?.entries() ?? []) {
       records.entry(key, value)
+      count += 1
       const { size } = records
       if (size < chunkBytes) continue
       checkedBytes -= size
@@ -59,7 +62,7 @@ export class Replacement {
       if (this.file.unsynced > syncBytes) await this.file.sync()
     }
     await this.file.append(records)
-    if (source !== null) this.file.noteAllLive()
+    if (source !== null) this.file.noteAllLive(count - Math.max(sizeBefore, source.size))
     await this.file.sync()
     this.end('filled')
   }

@@ -259,7 +259,8 @@ export class JournalWriter implements Source {
 
   /** The approximate number of entries. */
   get size(): number {
-    return this.replica.log.size + this.replica.log.authorsSize + this.visits.size
+    const { log, lifetimes } = this.replica
+    return log.size + lifetimes.size + log.authorsSize + this.visits.size
   }
 
   /**

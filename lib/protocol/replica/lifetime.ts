@@ -39,6 +39,8 @@ export class Lifetimes {
    * writer then stores the new state.
    */
   onTurn: ((name: Name) => void) | null = null
+  /** How many names have an expiry. */
+  size = 0
   /** The deadlines of names, of authors, and of `#asking`. */
   readonly deadlines = new Deadlines()
   /**
@@ -133,7 +135,10 @@ export class Lifetimes {
    */
   #moveEnd(expiry: Expiry, end: Expire, isNew: boolean): void {
     const { name } = expiry
-    if (expiry.expire === null) expiry.since = this.clock()
+    if (expiry.expire === null) {
+      expiry.since = this.clock()
+      this.size += 1
+    }
     expiry.expire = end
     this.log.checksums?.extend(expiry)
     this.log.watcher?.touch(name)
@@ -147,6 +152,7 @@ export class Lifetimes {
   /** Clears the expiry of a name that is removed or created again. */
   clear(name: Name): void {
     if (name.expiry === null) return
+    if (name.expiry.expire !== null) this.size -= 1
     this.deadlines.remove(name.expiry)
     name.expiry = null
     this.onTurn?.(name)
