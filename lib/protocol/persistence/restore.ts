@@ -4,7 +4,6 @@
  */
 import { GossipError, shown } from '../../base/errors.js'
 import { eventKind } from '../kinds/event.js'
-import type { Kind } from '../kinds/kind.js'
 import type { Author } from '../log/author.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
@@ -12,6 +11,7 @@ import { endsAt } from '../replica/lifetime.js'
 import { resetHeld } from '../replica/author-recovery.js'
 import { UnconfirmedWrites } from '../replica/unconfirmed-writes.js'
 import type { Replica } from '../replica/replica.js'
+import { CellLoader, readCell } from './cell-loader.js'
 import { heldKey, lifeKey, visitKey } from './entries.js'
 import type { Journal } from './journal.js'
 import { restoreEarlier, restoreTimelines } from './restore-unconfirmed.js'
@@ -110,6 +110,7 @@ function load(replica: Replica, journal: Journal, visits: Map<string, string>): 
   const cells = new CellLoader(replica)
   journal.load((key, given) => {
     const value = replica.signing === null ? given : replica.signing.journal.load(key, given)
+    if (value !== null && cells.loadExpected(key, value)) return
     const isEvent = key.startsWith(eventPrefix)
     if (value === null && key[0] === 'c') replica.noteErasure()
     if (key[0] === 'c' && !isEvent) return cells.load(key, value)
@@ -155,83 +156,6 @@ function redo({ log, own }: Replica, cells: CellLoader, entries: Map<string, str
       if ((held?.seq ?? 0) < readCell(value)[0]) cells.load(key, value)
     }
   }
-}
-
-/** Puts cells into the log while their entries are read. */
-class CellLoader {
-  /** The last cell without a part, and the pieces of its key before and after the name. */
-  private last: { before: string; after: string; author: Author; kind: Kind } | null = null
-
-  constructor(private readonly replica: Replica) {}
-
-  load(key: string, value: string | null): void {
-    const { last, replica, replica: { log } } = this
-    // Fast path: most keys differ from the previous key only in the name.
-    if (value !== null && last !== null && key.endsWith(last.after) && key.startsWith(last.before)) {
-      const nameText = JSON.parse(key.slice(last.before.length, -last.after.length)) as string
-      return this.#restore(last.author, last.kind, nameText, '', value)
-    }
-    const [kindName, text, part, id] = JSON.parse(key.slice(1)) as [string, string, string, string]
-    const author = log.meet(id)
-    if (author === null) throw invalidCellError(kindName, text)
-    if (value === null) {
-      const old = log.names.find(kindName, text)?.find(author, part)
-      if (old !== undefined) replica.drop(old)
-      return
-    }
-    const kind = replica.kind(kindName)
-    // A key without escapes has 14 characters in addition to these strings.
-    if (part === '' && key.length === 14 + kindName.length + text.length + id.length) {
-      this.last = { before: `c["${kindName}",`, after: `,"","${id}"]`, author, kind }
-    }
-    this.#restore(author, kind, text, part, value)
-  }
-
-  #restore(author: Author, kind: Kind, text: string, part: string, value: string): void {
-    const [seq, expire, decoded] = decodeCell(kind, part, value)
-    if (decoded === undefined) throw invalidCellError(kind.kind, text)
-    const { replica } = this
-    // Skip `accept`: the change passed it before it was journaled. `tidy` drops superseded changes
-    // later.
-    const name = replica.nameFor(kind, text, replica.log.names.find(kind.kind, text))
-    const change = replica.put(kind, author, seq, name, part, expire, decoded, 0, name.find(author, part))
-    replica.signing?.journal.loadCell(change, value)
-    // If the name has expired since, listeners are notified, unless they already were.
-    replica.lifetimes.extend(name, expire, change)
-    if (kind.fleeting === true) replica.eventBuffer?.restore(change)
-  }
-}
-
-/** Reads the entry of a cell. Its body is in stored form, or undefined if the kind refuses it. */
-function decodeCell(kind: Kind, part: string, value: string): [Seq, Expire, unknown] {
-  if (kind.decodeText !== undefined) {
-    const at = value.indexOf(',', value.indexOf(',') + 1)
-    const [seq, expire] = JSON.parse(`${value.slice(0, at)}]`) as [Seq, Expire]
-    return [seq, expire, kind.decodeText(value.slice(at + 1), part)]
-  }
-  const [seq, expire, body] = readCell(value)
-  // Events expire soon, so one that exceeds the current limits does not prevent the start.
-  return [seq, expire, kind.decode(body, part) ?? (kind.fleeting && JSON.stringify(body))]
-}
-
-/**
- * Parses the entry of a cell. The fast path reads `[seq,null,[plus,minus]]`, the form of most
- * counters. It takes a third of the time of JSON.parse.
- */
-function readCell(value: string): [Seq, Expire, unknown] {
-  const end = value.indexOf(',null,[')
-  if (end > 0) {
-    const from = end + ',null,['.length
-    const comma = value.indexOf(',', from)
-    const [seq, plus, minus] = [Number(value.slice(1, end)), Number(value.slice(from, comma)), Number(value.slice(comma + 1, -2))]
-    if (!Number.isNaN(seq + plus + minus)) return [seq, null, [plus, minus]]
-  }
-  return JSON.parse(value) as [Seq, Expire, unknown]
-}
-
-function invalidCellError(kind: string, text: string): GossipError {
-  const problem = `the journal holds ${kind} ${shown(text)}, which the option 'limits' or 'numbers' does not allow`
-  return new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. Use the options that it was written with.`)
 }
 
 /**

@@ -91,3 +91,27 @@ test('a host ignores journal entries of later versions, and continues its life',
   t.deepEqual([store.counter('calls').value, replicaOf(store).own.life], [5, 'before'])
   t.end()
 })
+
+test('restores many cells when their authors and kinds come in runs, take turns, or look alike', async (t) => {
+  const authors = ['a.b~1', 'a-b~1', '","",(\\d~1', 'é😀$&~1']
+  const names = ['n', 'a long name, é😀 ', 'x","","a.b~1"]', '\\', '\n', '\ud800']
+  const held = new Map<string, string>()
+  const entries = Array.from({ length: 6_000 }, (_, i): Entry => {
+    const id = authors[(i < 3_000 ? i : i >> 4) % authors.length]
+    const kindName = i % 50 < 45 ? 'counter' : 'count.r'
+    const part = kindName !== 'counter' && i % 2 === 0 ? 'part' : ''
+    // The last entries replace or remove earlier ones.
+    const key = `c${JSON.stringify([kindName, `${names[(i >> 3) % 20] ?? 'plain'}${i % 5_000}`, part, id])}`
+    const value = i % 97 === 0 ? null : JSON.stringify([i + 1, null, [i, i % 3]])
+    if (value === null) held.delete(key)
+    else held.set(key, value)
+    return [key, value]
+  })
+  const store = createStore({ host: 'own', journal: journalOf(entries) })
+  const replica = replicaOf(store)
+  const restored = new Map([...replica.log.cells()].map((cell) => [cellKey(cell), contentOf(replica, cell)]))
+  t.deepEqual([...held].filter(([key, value]) => restored.get(key) !== value), [])
+  t.equal(restored.size, held.size)
+  await store.close()
+  t.end()
+})

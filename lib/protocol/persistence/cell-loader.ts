@@ -1,0 +1,126 @@
+/**
+ * Puts cells into the log while their journal entries are read (entries.ts).
+ */
+import { GossipError, shown } from '../../base/errors.js'
+import type { Kind } from '../kinds/kind.js'
+import type { Author } from '../log/author.js'
+import type { Expire } from '../log/expire-time.js'
+import { copyOf } from '../log/name-scan.js'
+import type { Seq } from '../log/seq-set.js'
+import type { Replica } from '../replica/replica.js'
+
+/** An author gets patterns once it has so many cells. Compiling one costs as much as 100 keys. */
+const patternCellsMin = 500
+
+/**
+ * Matches the keys of one author and kind that have no part, and no escape in the name. That takes
+ * a tenth of the time of JSON.parse.
+ */
+class KeyPattern {
+  /** The pattern that followed this one last time. Authors come in runs, or take turns. */
+  next: KeyPattern = this
+  readonly #keys: RegExp
+
+  /** `before` and `after` are the text around the name. */
+  constructor(readonly author: Author, readonly kind: Kind, private readonly before: string, private readonly after: string) {
+    const literal = (text: string): string => text.replace(/\W/g, '\\$&')
+    this.#keys = new RegExp(`^${literal(before)}[^"\\\\\\0-\\x1f]+${literal(after)}$`)
+  }
+
+  /** The name in a key; null if the key does not match. */
+  nameIn(key: string): string | null {
+    return this.#keys.test(key) ? copyOf(key.slice(this.before.length, -this.after.length)) : null
+  }
+}
+
+export class CellLoader {
+  readonly #patterns = new Map<string, KeyPattern>()
+  /** The pattern of the last cell that had one. */
+  #last: KeyPattern | null = null
+
+  constructor(private readonly replica: Replica) {}
+
+  /** Loads an entry if it is a cell of the expected author and kind. Returns whether it was. */
+  loadExpected(key: string, value: string): boolean {
+    const pattern = this.#last?.next
+    const text = pattern?.nameIn(key) ?? null
+    if (pattern === undefined || text === null) return false
+    this.#last = pattern
+    this.#restore(pattern.author, pattern.kind, text, '', value)
+    return true
+  }
+
+  /** Loads the entry of any cell. The value null removes the cell. */
+  load(key: string, value: string | null): void {
+    const { replica, replica: { log } } = this
+    const [kindName, text, part, id] = JSON.parse(key.slice(1)) as [string, string, string, string]
+    const author = log.meet(id)
+    if (author === null) throw invalidCellError(kindName, text)
+    if (value === null) {
+      const old = log.names.find(kindName, text)?.find(author, part)
+      if (old !== undefined) replica.drop(old)
+      return
+    }
+    const kind = replica.kind(kindName)
+    if (part === '' && author.series.size >= patternCellsMin) this.#expect(author, kind)
+    this.#restore(author, kind, text, part, value)
+  }
+
+  /** Notes that a cell of this author and kind has followed the last one. */
+  #expect(author: Author, kind: Kind): void {
+    const id = `${author.number} ${kind.kind}`
+    let pattern = this.#patterns.get(id)
+    if (pattern === undefined) {
+      pattern = new KeyPattern(author, kind, `c[${JSON.stringify(kind.kind)},"`, `","",${JSON.stringify(author.id)}]`)
+      this.#patterns.set(id, pattern)
+    }
+    if (this.#last !== null) this.#last.next = pattern
+    this.#last = pattern
+  }
+
+  #restore(author: Author, kind: Kind, text: string, part: string, value: string): void {
+    const [seq, expire, decoded] = decodeCell(kind, part, value)
+    if (decoded === undefined) throw invalidCellError(kind.kind, text)
+    const { replica } = this
+    // Skip `accept`: the change passed it before it was journaled. `tidy` drops superseded changes
+    // later.
+    const name = replica.nameFor(kind, text, replica.log.names.find(kind.kind, text))
+    const change = replica.put(kind, author, seq, name, part, expire, decoded, 0, name.find(author, part))
+    replica.signing?.journal.loadCell(change, value)
+    // If the name has expired since, listeners are notified, unless they already were.
+    replica.lifetimes.extend(name, expire, change)
+    if (kind.fleeting === true) replica.eventBuffer?.restore(change)
+  }
+}
+
+/** Reads the entry of a cell. Its body is in stored form, or undefined if the kind refuses it. */
+function decodeCell(kind: Kind, part: string, value: string): [Seq, Expire, unknown] {
+  if (kind.decodeText !== undefined) {
+    const at = value.indexOf(',', value.indexOf(',') + 1)
+    const [seq, expire] = JSON.parse(`${value.slice(0, at)}]`) as [Seq, Expire]
+    return [seq, expire, kind.decodeText(value.slice(at + 1), part)]
+  }
+  const [seq, expire, body] = readCell(value)
+  // Events expire soon, so one that exceeds the current limits does not prevent the start.
+  return [seq, expire, kind.decode(body, part) ?? (kind.fleeting && JSON.stringify(body))]
+}
+
+/**
+ * Parses the entry of a cell. The fast path reads `[seq,null,[plus,minus]]`, the form of most
+ * counters. It takes a third of the time of JSON.parse.
+ */
+export function readCell(value: string): [Seq, Expire, unknown] {
+  const end = value.indexOf(',null,[')
+  if (end > 0) {
+    const from = end + ',null,['.length
+    const comma = value.indexOf(',', from)
+    const [seq, plus, minus] = [Number(value.slice(1, end)), Number(value.slice(from, comma)), Number(value.slice(comma + 1, -2))]
+    if (!Number.isNaN(seq + plus + minus)) return [seq, null, [plus, minus]]
+  }
+  return JSON.parse(value) as [Seq, Expire, unknown]
+}
+
+function invalidCellError(kind: string, text: string): GossipError {
+  const problem = `the journal holds ${kind} ${shown(text)}, which the option 'limits' or 'numbers' does not allow`
+  return new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. Use the options that it was written with.`)
+}
