@@ -130,6 +130,12 @@ export class NamespaceAdapter extends Base implements Receiver {
     })
   }
 
+  /** Returns the rooms of all servers, like the method of the Redis adapter. */
+  async allRooms(): Promise<Set<Room>> {
+    const sockets = await this.fetchSockets({ rooms: new Set() }) as { rooms: Iterable<Room> }[]
+    return new Set(sockets.flatMap(({ rooms }) => [...rooms]))
+  }
+
   override serverSideEmit(packet: unknown[]): void {
     const { name } = this.#namespace
     const last = packet.at(-1)

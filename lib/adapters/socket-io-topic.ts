@@ -62,7 +62,7 @@ export class Topics {
   /** Sends a message to all other servers. Reports a failure, because Socket.IO would hide it. */
   publish(message: Message, isSignal: boolean): void {
     try {
-      const chunks = this.#chunksOf(encode(message))
+      const chunks = this.#chunksOf(textOf(message))
       // A topic makes room only among its own events. If `bufferBytesMax` is low, old messages may
       // fill all of it, and a signal must replace one of them.
       if ((isSignal && fits(this.#signals, chunks)) || fits(this.#messages, chunks)) return
@@ -105,6 +105,18 @@ export class Topics {
       { max, lifeMs, replay: false, echo: true },
       { hear: ({ author, body }) => core.call(() => receive(author, argsOf(body) as Chunk)), gap, drop: () => {} }
     )
+  }
+}
+
+/** @throws GossipError `ERR_OPTION` */
+function textOf(message: Message): string {
+  try {
+    return encode(message)
+  } catch (cause) {
+    const problem = `a message of Socket.IO in "${message.nsp}" is not JSON (${String(cause)}), so no other server gets it`
+    throw new GossipError('ERR_OPTION', `${problem}. Leave BigInts and cycles out of arguments, answers and socket.data.`, {
+      cause
+    })
   }
 }
 

@@ -30,7 +30,7 @@ type Audience = {
 }
 export type Namespace = Audience & Pick<EventEmitter, 'on'> & {
   sockets: Map<string, Remote & { join(room: string): void; leave(room: string): void }>
-  adapter: { serverCount(): Promise<number>; close(): void }
+  adapter: { serverCount(): Promise<number>; allRooms(): Promise<Set<string>>; close(): void }
   serverSideEmit(event: string, ...args: unknown[]): void
   serverSideEmitWithAck(event: string, ...args: unknown[]): Promise<unknown[]>
 }

@@ -35,6 +35,7 @@ test('joins, leaves, fetches and disconnects the sockets of other servers', { sk
   a.io.to(b.client.id).socketsLeave('red')
   const sockets = await a.io.to('red').except(a.client.id).fetchSockets()
   t.deepEqual(sockets.map(({ id, data, rooms }) => [id, data, rooms.has('red')]), [[c.client.id, { user: 'ann' }, true]])
+  t.deepEqual([...await b.io.adapter.allRooms()].sort(), [...apps.map(({ client }) => client.id), 'red'].sort())
   sockets[0]?.emit('news', 'to ann')
   t.deepEqual(await heardBy(apps, a), [[], [], ['to ann']])
   a.io.to('red').disconnectSockets()
@@ -118,7 +119,7 @@ test('emits an error at the sender when a message is too large or not JSON', { s
   a.io.emit('news', 'x'.repeat(100_000))
   a.io.serverSideEmit('count', 1n)
   t.deepEqual((await heardBy(apps, a)).map((heard) => heard.length), [2, 1])
-  t.match(a.errors.join('\n'), /^.*ERR_SIZE.*bufferBytesMax.*\n.*BigInt.*$/)
+  t.match(a.errors.join('\n'), /^.*ERR_SIZE.*bufferBytesMax.*\n.*ERR_OPTION.*Socket\.IO.*BigInt.*$/)
   t.deepEqual(b.errors, [])
 })
 
