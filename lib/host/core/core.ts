@@ -8,7 +8,8 @@
  */
 import { Emitter } from '../../base/emitter.js'
 import { closedError, misuse } from '../../base/errors.js'
-import { Replica, type ReplicaOptions } from '../../protocol/replica/replica.js'
+import { Replica } from '../../protocol/replica/replica.js'
+import type { ReplicaOptions } from '../../protocol/replica/replica-options.js'
 import type { Sessions } from '../../protocol/sync/sessions.js'
 import type { GossipListener, Session, SessionOptions } from '../../protocol/sync/session.js'
 import type { Limits } from '../../base/limits.js'

@@ -6,6 +6,7 @@ import { promiseOf } from '../core/journal-closer.js'
 import type { BasicStore } from './basic-store.js'
 import { inSlices, type Work } from '../../base/slices.js'
 import { dropSteps } from '../../protocol/replica/drop-queue.js'
+import { dropPast } from '../../protocol/replica/sweep.js'
 
 export async function compact(store: BasicStore): Promise<void> {
   const { replica, core } = store
@@ -22,7 +23,7 @@ function* dropEnded(store: BasicStore): Work {
   for (const name of replica.log.names) {
     checkOpen(store)
     const { drops } = replica.log
-    if (replica.dropPast(name)) replica.listener.expire(name)
+    if (dropPast(replica, name)) replica.listener.expire(name)
     yield 1 + dropSteps * (replica.log.drops - drops)
   }
 }

@@ -21,6 +21,7 @@ import type { Name } from '../log/names.js'
 import { isText } from '../../base/utf8.js'
 import type { Incoming } from './incoming.js'
 import type { Replica } from './replica.js'
+import { dropPast } from './sweep.js'
 
 /**
  * Why a change was refused. ONLY APPEND TO THIS LIST.
@@ -106,7 +107,7 @@ export function accept(replica: Replica, change: Incoming): Outcome {
   if (isForged(replica, change, found)) return repairs?.answerForged(change) === true ? accept(replica, change) : 'impostor'
 
   if (isPast(replica, change, found)) return countAsHeld(replica, change)
-  if (found !== undefined && replica.dropPast(found)) {
+  if (found !== undefined && dropPast(replica, found)) {
     replica.listener.expire(found)
     // A listener may have created the name again.
     return accept(replica, change)

@@ -105,6 +105,11 @@ export class Quota {
     if (more < 0) this.askMoves += 1
   }
 
+  /** Notes that refused changes might now be accepted. */
+  noteChance(): void {
+    this.askMoves += 1
+  }
+
   /** Counts a name as blocked, if it has no cells left. */
   block(name: Name): void {
     if (this.isBlocked(name)) this.bytes += blockedBytesOf(name.text)

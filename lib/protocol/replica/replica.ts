@@ -20,7 +20,6 @@ import { Slicer } from '../../base/slices.js'
 import type { Author } from '../log/author.js'
 import { isLive, type Change, type Origin } from '../log/change.js'
 import { latest, type Expire } from '../log/expire-time.js'
-import type { HashKey } from '../../base/siphash.js'
 import type { Seq } from '../log/seq-set.js'
 import { Log } from '../log/log.js'
 import type { Name } from '../log/names.js'
@@ -39,48 +38,13 @@ import type { Planned } from './deletion.js'
 import { droppedAtOnceMax, DropQueue } from './drop-queue.js'
 import { DroppedCells } from './dropped-cells.js'
 import type { Incoming } from './incoming.js'
-import { endsAt, Lifetimes } from './lifetime.js'
+import { Lifetimes } from './lifetime.js'
 import { Mentions } from './mentions.js'
 import type { UnconfirmedWrites } from './unconfirmed-writes.js'
 import { Quota } from './quota.js'
-import { sweep } from './sweep.js'
+import type { ReplicaOptions } from './replica-options.js'
+import { dropPast, sweep } from './sweep.js'
 import type { Timelines } from './timelines.js'
-
-export type ReplicaOptions = {
-  host: string
-  /** Returns a life that this host never had. Called at the start, and for each new life. */
-  life: () => string
-  net: string | null
-  limits: Limits
-  kinds: readonly Kind[]
-  /** The time by this host's clock, in milliseconds since 1970. */
-  clock: () => number
-  /** Random numbers that no peer knows. */
-  hashKey: HashKey
-  /**
-   * Creates the digest of the version vector, by which two hosts see from their hellos that they
-   * hold the same changes. Default: hosts always exchange their vectors.
-   */
-  digest?: ((log: Log) => { readonly text: string }) | undefined
-  /** Keeps the timelines of authors, for hosts with journals. Default: they are not passed on. */
-  timelines?: ((replica: Replica) => Timelines) | undefined
-  /** Runs a function after this turn, so that sessions are woken once a turn, not once a change. */
-  soon: (wake: () => void) => void
-  listener: GossipListener
-  /** Decides which peers are admitted. Default: all. */
-  keyCheck?: KeyCheck
-  /** Parses messages of audits and nodes, and proofs of a key. Default: they count as unknown. */
-  parseOther?: ParseOther
-  /** Keeps the checksums that audits compare. Default: no audits. */
-  audit?: (new(replica: Replica, kinds: readonly Kind[]) => Audits) | undefined
-  /**
-   * Keeps events for peers and readers. Default: events are changes of an unknown kind, which are
-   * forwarded, and held until they expire.
-   */
-  events?: ((replica: Replica) => EventBuffer) | undefined
-  /** Signs and verifies all changes. Default: peers are trusted. */
-  signing?: ((replica: Replica) => Signing) | undefined
-}
 
 export class Replica {
   readonly sessions: Sessions
@@ -225,7 +189,7 @@ export class Replica {
    */
   write(kind: Kind, text: string, part: string, expire: Expire, body: unknown, mine?: Change): Name {
     const found = mine?.name ?? this.log.names.find(kind.kind, text)
-    const ended = found !== undefined && this.dropPast(found)
+    const ended = found !== undefined && dropPast(this, found)
     const name = this.nameFor(kind, text, found)
     const old = (name === found && mine) || name.find(this.own, part)
     const cancel = old === undefined ? this.cancelQuotes(kind, name) : null
@@ -382,31 +346,6 @@ export class Replica {
   }
 
   /**
-   * Drops the remaining cells of a name that is over (see lifetime.ts), before the name is created
-   * again. Returns true if the caller must still notify listeners of the expiry.
-   */
-  dropPast(name: Name): boolean {
-    if (!this.lifetimes.isOver(name) || name.isEmpty) return false
-    const expiry = name.end()
-    const { ended } = expiry
-    expiry.ended = true
-    this.dropSome(name, Infinity)
-    return !ended
-  }
-
-  /** Drops up to `max` changes of a name that is over; returns how many. */
-  dropSome(name: Name, max: number): number {
-    const isFleeting = this.kind(name.kind).fleeting === true
-    // Readers are notified of events in order of arrival.
-    const dropped = isFleeting ? name.cells().sort((a, b) => a.arrival - b.arrival).slice(0, max) : name.someCells(max)
-    for (const change of dropped) {
-      if (!isFleeting) this.clockSetback.note(change.author, this.lifetimes.overAt(name.kind, endsAt(name)))
-      this.drop(change)
-    }
-    return dropped.length
-  }
-
-  /**
    * Drops the changes that are superseded once `change` is stored, perhaps `change` itself. If they
    * are very many, most are left to `dropQueue`.
    */
@@ -467,7 +406,7 @@ export class Replica {
    * longer too far ahead, or the journal works again.
    */
   askAgain(): void {
-    this.quota.askMoves += 1
+    this.quota.noteChance()
     this.wake()
   }
 

@@ -7,6 +7,7 @@
 import { sliceSteps } from '../../base/slices.js'
 import { Author } from '../log/author.js'
 import { Expiry } from '../log/name-expiry.js'
+import type { Name } from '../log/names.js'
 import { endsAt } from './lifetime.js'
 import type { Replica } from './replica.js'
 
@@ -53,7 +54,7 @@ function sweepName(replica: Replica, expiry: Expiry, cellsMax: number): number {
   const overAt = name.isEmpty ? lifetimes.newAt(name) : Math.max(lifetimes.overAt(name.kind, end), clockSetback.steadyAt)
   const nextAt = isLive || isFleeting ? end : overAt
   if (replica.clock() < nextAt) lifetimes.schedule(expiry, nextAt)
-  else if (!name.isEmpty) return replica.dropSome(name, cellsMax)
+  else if (!name.isEmpty) return dropSome(replica, name, cellsMax)
   else {
     replica.removeEmpty(name)
     replica.askAgain()
@@ -61,10 +62,35 @@ function sweepName(replica: Replica, expiry: Expiry, cellsMax: number): number {
   return 1
 }
 
+/**
+ * Drops the remaining cells of a name that is over (see lifetime.ts), before the name is created
+ * again. Returns true if the caller must still notify listeners of the expiry.
+ */
+export function dropPast(replica: Replica, name: Name): boolean {
+  if (!replica.lifetimes.isOver(name) || name.isEmpty) return false
+  const expiry = name.end()
+  const { ended } = expiry
+  expiry.ended = true
+  dropSome(replica, name, Infinity)
+  return !ended
+}
+
+/** Drops up to `max` changes of a name that is over; returns how many. */
+function dropSome(replica: Replica, name: Name, max: number): number {
+  const isFleeting = replica.kind(name.kind).fleeting === true
+  // Readers are notified of events in order of arrival.
+  const dropped = isFleeting ? name.cells().sort((a, b) => a.arrival - b.arrival).slice(0, max) : name.someCells(max)
+  for (const change of dropped) {
+    if (!isFleeting) replica.clockSetback.note(change.author, replica.lifetimes.overAt(name.kind, endsAt(name)))
+    replica.drop(change)
+  }
+  return dropped.length
+}
+
 /** Forgets an author that has no changes left, unless a stored change refers to it (`Mentions`). */
 function sweepAuthor(replica: Replica, author: Author): void {
   const { lifetimes } = replica
-  if (author.spent > 0 && replica.clock() >= author.spentUntil) author.spent = 0
+  if (author.spent > 0 && replica.clock() >= author.spentUntil) author.forgetSpent()
   // This host's own author is never forgotten, even if all its events are dropped.
   if (author.series.size > 0 || author === replica.own) {
     if (author.spent > 0) lifetimes.schedule(author, author.spentUntil)

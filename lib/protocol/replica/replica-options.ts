@@ -1,0 +1,51 @@
+/**
+ * Defines what a `Replica` is given: the host's name, time and chance, and the optional parts.
+ */
+import type { Limits } from '../../base/limits.js'
+import type { HashKey } from '../../base/siphash.js'
+import type { Audits } from '../audit/audit.js'
+import type { EventBuffer } from '../events/event-buffer.js'
+import type { Kind } from '../kinds/kind.js'
+import type { Log } from '../log/log.js'
+import type { Signing } from '../signed/signing.js'
+import type { KeyCheck } from '../sync/access.js'
+import type { GossipListener } from '../sync/listener.js'
+import type { ParseOther } from '../wire/parse.js'
+import type { Replica } from './replica.js'
+import type { Timelines } from './timelines.js'
+
+export type ReplicaOptions = {
+  host: string
+  /** Returns a life that this host never had. Called at the start, and for each new life. */
+  life: () => string
+  net: string | null
+  limits: Limits
+  kinds: readonly Kind[]
+  /** The time by this host's clock, in milliseconds since 1970. */
+  clock: () => number
+  /** Random numbers that no peer knows. */
+  hashKey: HashKey
+  /**
+   * Creates the digest of the version vector, by which two hosts see from their hellos that they
+   * hold the same changes. Default: hosts always exchange their vectors.
+   */
+  digest?: ((log: Log) => { readonly text: string }) | undefined
+  /** Keeps the timelines of authors, for hosts with journals. Default: they are not passed on. */
+  timelines?: ((replica: Replica) => Timelines) | undefined
+  /** Runs a function after this turn, so that sessions are woken once a turn, not once a change. */
+  soon: (wake: () => void) => void
+  listener: GossipListener
+  /** Decides which peers are admitted. Default: all. */
+  keyCheck?: KeyCheck
+  /** Parses messages of audits and nodes, and proofs of a key. Default: they count as unknown. */
+  parseOther?: ParseOther
+  /** Keeps the checksums that audits compare. Default: no audits. */
+  audit?: (new(replica: Replica, kinds: readonly Kind[]) => Audits) | undefined
+  /**
+   * Keeps events for peers and readers. Default: events are changes of an unknown kind, which are
+   * forwarded, and held until they expire.
+   */
+  events?: ((replica: Replica) => EventBuffer) | undefined
+  /** Signs and verifies all changes. Default: peers are trusted. */
+  signing?: ((replica: Replica) => Signing) | undefined
+}
