@@ -14,8 +14,8 @@ import type { Membership } from './membership.js'
 export class MemberLink implements SessionMembers {
   /** Null before the peer has identified itself, and if the two ends exchange no lists. */
   exchange: Exchange | null = null
-  /** Whether the session was open and not silent at the last review. */
-  wasResponsive = false
+  /** Whether the session was open and not silent at the last `takeLoss`. */
+  #wasResponsive = false
   /** Whether the whole list was queued. From then on, news are queued too. */
   isSending = false
   /** Whether the peer is still to be told that this host exchanges no lists with it. */
@@ -80,6 +80,13 @@ export class MemberLink implements SessionMembers {
     else if (!this.#hasGreeted) this.exchange = new Exchange(this.membership.list, peer.host, limits)
     this.#isRefusalDue = !isTrusted
     this.#hasGreeted = true
+  }
+
+  /** Returns whether the session has stopped being responsive since the last call. */
+  takeLoss(): boolean {
+    const was = this.#wasResponsive
+    this.#wasResponsive = this.isResponsive
+    return was && !this.#wasResponsive
   }
 
   take({ rows, seen }: ParsedMembers, now: number): void {

@@ -177,12 +177,12 @@ export class Membership implements MemberDoubts {
     const linked = new Set<string>()
     for (const link of this.#links) {
       link.review()
-      const { session, isResponsive, wasResponsive } = link
+      const { session, isResponsive } = link
+      const isLost = link.takeLoss()
       if (session.state !== 'open') this.#links.delete(link)
-      link.wasResponsive = isResponsive
       if (link.isInSync) linked.add(session.name)
       if (isResponsive) this.#take(link, now)
-      else if (wasResponsive) this.#lose(link, now)
+      else if (isLost) this.#lose(link, now)
     }
     this.list.setLinked(linked, now)
     if (this.list.hasChanges || this.#left.size > 0 || now >= this.list.deadlineAt) this.updateSoon()

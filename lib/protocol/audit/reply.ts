@@ -33,12 +33,6 @@ const halfOfParts = 32
 const scanMax = 2 * sliceSteps
 export const scanRestMs = 4
 
-/**
- * A scan that made no step for this long stops blocking other scans. Its session has ended, or is
- * waiting for its peer.
- */
-const scanTimeoutMs = 1_000
-
 /** The address of a subtree, and its checksums at both hosts. */
 type Compared = [address: string, theirs: string, ours: string]
 type Addressed = readonly [address: string, theirs: string]
@@ -84,14 +78,14 @@ export class Reply {
     const addresses = this.question.bodies && !checksums.embodiesAll ? [] : this.#compareTree()
     if (addresses.length === 0) return this
     const { heartbeat, refusals, replica: { log } } = session
-    while (heartbeat.pulledAt < checksums.scannedAt + scanTimeoutMs) yield
+    while (checksums.isScanning(heartbeat.pulledAt)) yield
     const scan = this.tree.scan(log, new Set(addresses), this.limits.auditPlacesMax, scanMax)
     let step = scan.next()
     for (; step.done !== true; step = scan.next()) {
-      checksums.scannedAt = heartbeat.pulledAt
+      checksums.noteScanStep(heartbeat.pulledAt)
       yield
     }
-    checksums.scannedAt = -Infinity
+    checksums.endScan()
     const positions = refusals.all().flatMap(({ kind, text, part }) => positionsOf(kind, text, part))
     this.kept.refused = new Map(positions.map((position) => [position, this.kept.refused.get(position) ?? 'never']))
     this.#compareFound(step.value)

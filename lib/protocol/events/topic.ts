@@ -191,8 +191,7 @@ export class Topic {
    */
   spend(author: Author, seq: Seq, until: number): void {
     this.droppedTo.set(author.id, Math.max(seq, this.droppedTo.get(author.id) ?? 0))
-    author.spent = Math.max(author.spent, seq)
-    author.spentUntil = Math.max(author.spentUntil, until)
+    author.spend(seq, until)
     if (author.heapIndex < 0) this.replica.lifetimes.schedule(author, author.spentUntil)
     this.note('s', author.id)
   }

@@ -116,6 +116,16 @@ export class Author implements Due {
   get told(): Seq {
     return Math.max(this.highest, this.spent)
   }
+
+  /** Remembers until `until` that the events up to `seq` were dropped before their expiry. */
+  spend(seq: Seq, until: number): void {
+    this.spent = Math.max(this.spent, seq)
+    this.spentUntil = Math.max(this.spentUntil, until)
+  }
+
+  forgetSpent(): void {
+    this.spent = 0
+  }
 }
 
 const lifePattern = new RegExp(`^[0-9a-z]{1,${lifeBytesMax}}$`)
