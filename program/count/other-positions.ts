@@ -6,6 +6,7 @@
  */
 import { hostname } from 'node:os'
 import { basename, dirname } from 'node:path'
+import { ownerOf } from '../../lib/protocol/signed/identity.js'
 import type { Client } from '../common/host-client.js'
 import { namesOf } from '../commands/name-parts.js'
 import { inputOf, type CountKey, type LogPath } from './input.js'
@@ -23,8 +24,17 @@ import { TextFile } from './text-file.js'
 
 type Host = Pick<Client, 'get'>
 
+/** At a signed host, anybody may write the register. Only the identity in its name is believed. */
 export async function readPosition(client: Host, register: string): Promise<Position | null> {
-  return (await client.get(`/registers/${encodeURIComponent(register)}`) as { value: Position | null }).value
+  const identity = identityOf(register)
+  const answer = await client.get(`/registers/${encodeURIComponent(register)}${identity === null ? '' : '?byIdentity=1'}`)
+  const { value, byIdentity } = answer as { value: Position | null; byIdentity?: Record<string, Position> }
+  return identity === null ? value : byIdentity?.[identity] ?? null
+}
+
+/** The identity of the host in a position's name; null unless that is a signed host. */
+function identityOf(register: string): string | null {
+  return ownerOf(register.slice('position/'.length))
 }
 
 /** Returns the furthest position of another host, or null if none is ahead of `own`. */
@@ -37,7 +47,8 @@ export async function furtherElsewhere(
   const id = ownRegister.slice(ownRegister.lastIndexOf('/') + 1)
   let [host, furthest] = ['', own]
   for await (const name of namesOf(client, 'register', id)) {
-    const position = name === ownRegister ? null : await readPosition(client, name)
+    const isOther = name !== ownRegister && identityOf(name) === identityOf(ownRegister)
+    const position = isOther ? await readPosition(client, name) : null
     if (position === null || !await isFurther(log, position, furthest)) continue
     host = name.slice('position/'.length, -id.length - 1)
     furthest = furthest === null ? position : merge(position, furthest)

@@ -189,6 +189,28 @@ test('applies a write with once when another identity has written its note', asy
   t.deepEqual(values, [1, 2, 2, 2])
 })
 
+test('counts each line and batch once when another identity writes their positions', async (t) => {
+  const [file, uri, keys] = [filesIn(t), `tcp://127.0.0.1:${await freePort()}`, await createKeys()]
+  const files = ['--identity-file', file('secret', JSON.stringify(keys)), '--follow-file', file('follows', eve.id)]
+  const { port } = await served(t, 'pub', '--http-write', '--net', net, '--listen', uri, ...files)
+  const { store } = await nodeOf(t, eve, [keys.id], uri)
+  const log = file('app.log', 'a\nb\n')
+  const count = async (): Promise<string> => (await run(['count', log, '--host', 'pub'])).out
+  const batch = async (): Promise<number> =>
+    (await post(port, '/batch', { counts: [['n', 1]], position: { name: 'at', before: null, after: 1 } })).status
+  t.equal(await count(), '2 lines\n')
+  await until(() => store.names().some(({ name }) => name.startsWith('position/')))
+  const { name = '' } = store.names().find((one) => one.name.startsWith('position/')) ?? {}
+  const position = store.register(name).value as { offset: number }
+  store.register(name).write({ ...position, offset: 0 })
+  store.register(name.replace(/\/.*\//, '/other/')).write('no position')
+  store.register('at').write(1)
+  await until(async () => (await request(port, '/registers/at')).body.includes('"value":1'))
+  t.equal(await count(), '0 lines\n')
+  t.deepEqual([await batch(), await batch()], [200, 200])
+  t.match((await request(port, '/counters/n')).body, /"value":1\b/)
+})
+
 test('names the missing flag of a signed host', async (t) => {
   const cases: [object, RegExp][] = [
     [{ device: 'a' }, /--device means nothing/],

@@ -5,6 +5,7 @@
  * and gets the same answer, so a client can retry safely.
  */
 import type { Json } from '../../../lib/base/json.js'
+import { readOwn } from '../../../lib/host/core/inspect.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import { batchNamesMax } from '../../common/limits.js'
@@ -26,7 +27,8 @@ async function answer(store: Store, request: Request): Promise<{ json: unknown }
   for (const name of [...counts.keys(), position?.name]) checkName(request, name)
   const register = position === null ? null : store.register(position.name)
   if (register !== null && position !== null) {
-    const now = register.value ?? null
+    // At a signed host, anybody may write a shared register.
+    const now = readOwn(store.core, () => register.value) ?? null
     if (same(now, position.after)) return { json: { taken: true, coherent: store.coherent } }
     if (!same(now, position.before)) {
       throw new Refusal(
