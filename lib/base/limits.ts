@@ -42,6 +42,11 @@ export interface Limits {
   /** In a signed store: the authors of one identity. Each start without a journal that writes is one. */
   livesMax: number
   /**
+   * In a signed store: the cells with which another identity's changes are compared in `askMs`,
+   * beyond 128 for each change. Further changes of it are refused, and requested again.
+   */
+  comparisonsMax: number
+  /**
    * In a signed store: the identities that a host or a peer follows; with `follow: 'all'`, those that
    * it blocks. They fit into one frame, and each costs about 60 bytes.
    */
@@ -302,6 +307,7 @@ export const limits: Readonly<Limits> = Object.freeze({
   messagesMax: 4_096,
   authorsMax: 100_000,
   livesMax: 4_000,
+  comparisonsMax: 250_000,
   followsMax: 50_000,
   cellsMax: 4_000_000,
   bytesMax: 1_600 << 20,

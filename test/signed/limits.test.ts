@@ -2,10 +2,10 @@
  * Tests each bound on what a peer can make a signed store verify or keep, at it and one above.
  */
 import test from 'tape'
-import { Cells } from '../../lib/protocol/log/cells.js'
 import { Clock } from '../support/clock.js'
 import { thrown } from '../support/thrown.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, link, record, refusalsOf, seal, type Row, type Sealed } from './hosts.js'
+import { lookupsOf } from './lookups.js'
 
 const evil = `${eve.id}/e~1`
 const times = <Item>(count: number, make: (i: number) => Item): Item[] => Array.from({ length: count }, (_, i) => make(i))
@@ -146,22 +146,6 @@ test('reads a peer more slowly when it replays what was removed', (t) => {
   t.equal(b.counter('n0020').value, 1)
   t.end()
 })
-
-/** How many cells `work` looks up. */
-function lookupsOf(work: () => void): number {
-  const { at } = Cells.prototype
-  let count = 0
-  Cells.prototype.at = function(row) {
-    count += 1
-    return at.call(this, row)
-  }
-  try {
-    work()
-  } finally {
-    Cells.prototype.at = at
-  }
-  return count
-}
 
 for (const part of ['', '=x']) {
   test(`does no work for each pair of lives and adds when each life ${part ? 'adds one element' : 'clears a set'}`, (t) => {

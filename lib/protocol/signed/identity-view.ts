@@ -12,6 +12,9 @@ import { identityIn, type Identity } from './identity.js'
 /** Returns one identity's cells of a name: all, or those at a part. */
 export type CellsOf = (name: Name, part?: string) => Cell[]
 
+/** Like `Name.summary`, for one identity's cells. */
+export type Summarize = <Summary>(name: Name, make: (cells: readonly Cell[]) => Summary) => Summary
+
 /** The members of `Name` that only read. */
 type Readable = Omit<Name, 'expiry' | 'end' | 'add' | 'remove' | 'touch'>
 
@@ -24,7 +27,7 @@ class IdentityView implements Readable {
   readonly isHeld = true
   readonly sole = null
 
-  constructor(private readonly name: Name, private readonly cellsOf: CellsOf) {}
+  constructor(private readonly name: Name, private readonly cellsOf: CellsOf, private readonly summarize?: Summarize) {}
 
   /** The latest expiry of the cells. */
   get expiry(): { expire: Expire } | null {
@@ -33,7 +36,7 @@ class IdentityView implements Readable {
   }
 
   get twin(): Name | undefined {
-    const twin = this.name.twin && viewOf(this.name.twin, this.cellsOf)
+    const twin = this.name.twin && viewOf(this.name.twin, this.cellsOf, this.summarize)
     return twin?.isEmpty === false ? twin : undefined
   }
 
@@ -53,9 +56,9 @@ class IdentityView implements Readable {
     return this.cells(part).length
   }
 
-  /** This includes other identities. That is harmless, because their bodies name only their own lives. */
+  /** This may include other identities. That is harmless, because their bodies name only their own lives. */
   summary<Summary>(make: (cells: readonly Cell[]) => Summary): Summary {
-    return this.name.summary(make)
+    return this.summarize?.(this.name, make) ?? this.name.summary(make)
   }
 
   /** Callers ask only for authors of the identity. */
@@ -80,17 +83,35 @@ class IdentityView implements Readable {
   }
 }
 
-export function viewOf(name: Name, cellsOf: CellsOf): Name {
-  return new IdentityView(name, cellsOf) as Readable as Name
+export function viewOf(name: Name, cellsOf: CellsOf, summarize?: Summarize): Name {
+  return new IdentityView(name, cellsOf, summarize) as Readable as Name
 }
 
-/** Finds the cells of these lives. It does not visit the cells of a name that thousands share. */
-export function cellsOfLives(lives: ReadonlyMap<Author, unknown>): CellsOf {
-  return (name, given) => {
-    const part = given ?? (/^(counter|-?register$|-set$)/.test(name.kind) ? '' : undefined)
-    if (part === undefined || name.sizeAt(part) <= lives.size) return name.cells(part).filter(({ author }) => lives.has(author))
-    return [...lives.keys()].flatMap((author) => name.find(author, part) ?? [])
-  }
+/**
+ * Finds the cells of these lives, and counts the cells that it had to visit.
+ *
+ * It searches either the name or the lives, whichever is shorter. Thousands may share a name.
+ */
+export function cellsOfLives(
+  lives: ReadonlyMap<Author, unknown>,
+  name: Name,
+  given: string | undefined
+): { cells: Cell[]; visited: number } {
+  const part = given ?? (/^(counter|-?register$|-set$)/.test(name.kind) ? '' : undefined)
+  const inName = part === undefined ? name.size : name.sizeAt(part)
+  let inLives = lives.size
+  if (part === undefined && inName > inLives) { for (const { series } of lives.keys()) inLives += series.size }
+  if (inName <= inLives) return { cells: name.cells(part).filter(({ author }) => lives.has(author)), visited: inName }
+  const cells = [...lives.keys()].flatMap((
+    author
+  ) => (part === undefined ? cellsIn(name, author) : name.find(author, part) ?? []))
+  return { cells, visited: inLives }
+}
+
+function cellsIn(name: Name, author: Author): Cell[] {
+  const parts: string[] = []
+  author.series.after(0, (change) => change.name.row !== name.row || parts.push(change.part) > 0)
+  return parts.flatMap((part) => name.find(author, part) ?? [])
 }
 
 export function byIdentity<C extends Change>(cells: readonly C[]): Map<Identity, C[]> {

@@ -170,7 +170,7 @@ export class Signing {
 
   #count(change: Change): void {
     this.seals.release(change)
-    this.shares.count(change.author)
+    this.shares.count(change)
     this.#digests.note(change.author)
   }
 
