@@ -15,7 +15,7 @@
 import type { Json } from '../../base/json.js'
 import type { Change } from '../log/change.js'
 import type { Author } from '../log/author.js'
-import { unmarked } from '../log/marker-names.js'
+import { isMarkerKind, unmarked } from '../log/marker-names.js'
 import { isServerName } from '../log/server-names.js'
 import type { Handshake } from './handshake.js'
 import type { Peer } from './peer.js'
@@ -104,7 +104,10 @@ export type Rights = {
   sets?: boolean | ((write: Write) => boolean) | undefined
   /** Whether a client may give its writes an expiry. Default: false. */
   expire?: boolean | ((write: Write) => boolean) | undefined
-  /** Whether a client may delete a name, or make a lasting name expire. Default: false. */
+  /**
+   * Whether a client may delete a name, or make a lasting name expire. Default: false. If given, it
+   * also decides the deletions of a peer with a store whose right `relay` is restricted.
+   */
   delete?: boolean | ((write: Write) => boolean) | undefined
 }
 
@@ -144,7 +147,8 @@ export class Permit {
   /** Whether the peer may write a change of that author to that name. */
   canWrite(author: Author, kind: string, text: string): boolean {
     return (author.host === this.host || this.#relays(author.host)) &&
-      this.allows('write', unmarked(kind), text, { author: author.host })
+      this.allows('write', unmarked(kind), text, { author: author.host }) &&
+      (!isMarkerKind(kind) || this.canDelete(author, kind, text))
   }
 
   /** Whether the peer may read or write a name. The author of a write defaults to the peer. */
@@ -169,6 +173,13 @@ export class Permit {
     if (!this.isServer && isServerName(channel ?? '')) return false
     const { packets = true } = this.rights
     return typeof packets === 'function' ? packets(channel) : packets
+  }
+
+  /** A marker may quote any author. A peer that may relay everything could also forge those. */
+  private canDelete({ host }: Author, kind: string, name: string): boolean {
+    const { relay = true, delete: given = true } = this.rights
+    if (relay === true) return true
+    return typeof given === 'function' ? given({ kind: unmarked(kind), name, author: host, action: 'delete' }) : given
   }
 
   #relays(host: string): boolean {

@@ -305,6 +305,34 @@ test('limits the memory for refusals by right, whatever their names', (t) => {
   t.end()
 })
 
+/** A guest quotes totals that the court has not counted yet, and then the court counts. */
+function forgedDeletion(t: Test): void {
+  const countWith = (rights: Rights): [number, Court['refused']] => {
+    const court = new Court(() => rights)
+    count(court.store, 'n')
+    const peer = new FakePeer(court.store.createStream())
+    peer.say({ v: 1, h: 'guest', i: '1', x: '-' })
+    peer.say([
+      { s: [1, 'guest~1'], k: 'counter', q: [1], n: ['n'], c: [1] },
+      { s: 1, k: '-counter', q: [2], n: ['n'], p: [court.store.replica.own.id], c: [[1_000, 0]] }
+    ])
+    court.clock.run(300)
+    count(court.store, 'n')
+    return [court.store.counter('n').value, court.refused]
+  }
+  const [refused, hidden] = [[3, [['right', 1, 'us']]], [1, []]]
+  t.deepEqual(countWith({ relay: false, delete: false }), refused)
+  t.deepEqual(
+    countWith({ relay: ['other'], delete: ({ kind, name, action }) => [kind, name, action].join() !== 'counter,n,delete' }),
+    refused
+  )
+  t.deepEqual(countWith({ relay: false }), hidden, 'the right is granted if it is left out')
+  t.deepEqual(countWith({ delete: false }), hidden, 'a server may forward the deletions of its clients')
+  t.end()
+}
+
+test('refuses the markers of a peer with a store when it may neither delete nor relay', forgedDeletion)
+
 /** Whether somebody gets what it may not have, or lacks what it may. */
 function isBroken(run: (t: Test) => void): boolean {
   let failed = false
@@ -371,6 +399,11 @@ const mutations: (Mutation & { run: (t: Test) => void })[] = [
       function(change) {
         return real.call(this, { ...change, permit: null })
       })]
+  },
+  {
+    name: 'the right to delete is not checked',
+    run: forgedDeletion,
+    patches: [replace('whether a peer may delete', () => () => true)]
   },
   {
     name: 'the relaying peer is taken for the author',
