@@ -5,7 +5,7 @@ import { link, type Store } from '../../index.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Shelf } from '../../lib/sim/journal.js'
 import { Clock } from '../support/clock.js'
-import { storeAt } from '../support/stores.js'
+import { join, storeAt } from '../support/stores.js'
 
 function meet(clock: Clock, one: Store, other: Store): void {
   const cut = link(one, other)
@@ -42,4 +42,35 @@ export function losesExtension(): boolean {
   author.register('x').extend(expire + 60_000)
   for (const other of [deleter, author, deleter]) meet(clock, relay, other)
   return deleter.register('x').expire !== expire + 60_000
+}
+
+/**
+ * A backup is put back and written, and a copy of it deletes. Only what the backup lacked stays: the count 10, and the
+ * element `lost`.
+ */
+export function copyDeletesOthers(): boolean {
+  const [clock, shelf, copied] = [new Clock(), new Shelf(new Chance(1)), new Shelf(new Chance(2))]
+  const start = (from: Shelf): Store => storeAt(clock, 'host', { journal: from.open(clock), audit: false })
+  const write = (store: Store, amount: number, element: string): void => {
+    store.counter('x').increment(amount)
+    store.set('s').add(element)
+    clock.run(100)
+  }
+  const [host, peer] = [start(shelf), storeAt(clock, 'peer')]
+  write(host, 1, 'old')
+  meet(clock, host, peer)
+  const backup = shelf.copy()
+  write(host, 10, 'lost')
+  meet(clock, host, peer)
+  shelf.putBack(backup, true)
+  const restored = start(shelf)
+  write(restored, 100, 'new')
+  copied.putBack(shelf.copy(), false)
+  const copy = start(copied)
+  for (const [kind, name] of [['counter', 'x'], ['set', 's']] as const) copy.delete({ kind, name })
+  // The peer's changes come late, so the copy could send first.
+  join(copy.createStream(), peer.createStream({ delayMs: 100 }))
+  clock.run(1_000)
+  meet(clock, restored, peer)
+  return [copy, restored, peer].some((store) => store.counter('x').value !== 10 || store.set('s').values().join() !== 'lost')
 }

@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { slow } from '../support/slow.js'
+import { importersHistory } from './importers.js'
 import { find } from './mutations.js'
 import { restoreMutations } from './mutations/restore.js'
 import { restoredHistory } from './restored.js'
@@ -22,9 +23,17 @@ for (const [when, options] of Object.entries(sorts)) {
   })
 }
 
+test('syncs restarted hosts when they have imported unconfirmed writes of each other', slow, (t) => {
+  const seeds = seedsOf(300)
+  t.deepEqual(faultsIn(seeds, importersHistory), [], toldOf(seeds))
+  t.end()
+})
+
 for (const mutation of restoreMutations) {
   testOnce(`finds the planted bug: ${mutation.name}`, (t) => {
-    const play = (seed: number): string[] => restoredHistory(seed, mutation.restored)
+    const play = (
+      seed: number
+    ): string[] => (mutation.imports ? importersHistory(seed) : restoredHistory(seed, mutation.restored))
     const found = find(mutation, 600, play)
     t.ok(typeof found === 'number' && play(found).length === 0, `seed ${found} fails only with the bug`)
     t.end()

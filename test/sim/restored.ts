@@ -124,13 +124,21 @@ class Restored {
     const name = chance.pick(['n0', 'n0', 'n1', 'set'])
     const deleter = chance.odds(0.8) ? this.host : this.peer()
     const seen = deleter === this.host ? [...this.written, ...this.learned] : [...this.given]
-    const erased = seen.filter((one) => (name === 'set' ? one.type === 'add' : one.type === 'count' && one.name === name))
+    const erased = writesOf(name, seen)
     deleter.store.delete({ kind: name === 'set' ? 'set' : 'counter', name })
     this.steps.push(`${deleter.name} erases ${name}`)
     if (deleter === this.host) this.written.push({ type: 'erase', name, erased })
     else this.given.add({ type: 'erase', name, erased })
     this.clock.run(300)
     if (this.cutHost !== null) this.give()
+  }
+
+  /** A copy deletes a name before it has met a peer. */
+  private eraseIn({ store }: SimHost): void {
+    const name = this.chance.pick(['n0', 'n0', 'n1', 'set'])
+    store.delete({ kind: name === 'set' ? 'set' : 'counter', name })
+    this.steps.push(`the copy erases ${name}`)
+    this.given.add({ type: 'erase', name, erased: writesOf(name, [...this.written, ...this.learned]) })
   }
 
   private restart(): void {
@@ -191,6 +199,7 @@ class Restored {
     if (this.options.older === true) return
     this.clock.run(20)
     const copy = this.hostOf('host', shelfOf(this.host).copy(), 'copy')
+    if (this.options.deletes === true && this.chance.odds(0.5)) this.eraseIn(copy)
     const cut = this.connect(copy, this.peer())
     this.clock.run(400)
     cut()
@@ -291,6 +300,11 @@ class Restored {
       this.clock.run(20)
     }
   }
+}
+
+/** The counts of a counter, or the adds of the set. */
+function writesOf(name: string, writes: readonly Write[]): Write[] {
+  return writes.filter((one) => (name === 'set' ? one.type === 'add' : one.type === 'count' && one.name === name))
 }
 
 function shelfOf({ shelf }: SimHost): Shelf {

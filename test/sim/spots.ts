@@ -33,6 +33,7 @@ import { ExportedTimelines, ImportedTimelines } from '../../lib/host/store/expor
 import { Admission } from '../../lib/protocol/signed/admission.js'
 import { CellExpiry } from '../../lib/protocol/signed/cell-expiry.js'
 import { Check } from '../../lib/protocol/signed/check.js'
+import { Comparisons } from '../../lib/protocol/signed/comparisons.js'
 import { Digests } from '../../lib/protocol/signed/digests.js'
 import { FollowExchange } from '../../lib/protocol/signed/follows.js'
 import { HostProof } from '../../lib/protocol/signed/host-proof.js'
@@ -120,6 +121,7 @@ export const spots = {
   'whether changes flow from the peer': getter(Session, (it) => it.receives),
   'whether this host filters what the peer reads': getter(Session, (it) => it.withholds),
   'whether a peer may read a change': method(Permit, (it) => it.canRead),
+  'whether a peer may delete': method(Permit, (it) => it['canDelete']),
   'whether a peer may write a change': method(Permit, (it) => it.canWrite),
   'whether the peer knows own changes that this host lost': getter(Session, (it) => it.ahead),
   'which number a new session gets': method(Sessions, (it) => it.add),
@@ -188,6 +190,10 @@ export const spots = {
   'how a start enters the timeline': method(Timelines, (it) => it.beginStart),
   'how a received timeline is kept': method(Timelines, (it) => it.take),
   'whether a change belongs to a start of this host': method(Timelines, (it) => it.isOfOwnStart),
+  'whether a change was cut off the journal': method(UnconfirmedWrites, (it) => it['isCutOff']),
+  'which changes wait for the journal to be confirmed': method(UnconfirmedWrites, (it) => it.isAtRisk),
+  'whether a host tells that it waits': method(AckSender, (it) => it['isWaiting']),
+  'which timeline a peer is told': method(TimelineExchange, (it) => it.tell),
   'whether a peer knows a timeline': method(TimelineExchange, (it) => it.isTold),
   'how a timeline enters the journal': method(JournalWriter, (it) => it.keepTimeline),
   'how earlier content enters the journal': method(JournalWriter, (it) => it.keepEarlier),
@@ -214,6 +220,7 @@ export const spots = {
   'where an imported change is placed': method(ImportedTimelines, (it) => it.place),
   'how quotes are cancelled': method(Replica, (it) => it['cancelQuotes']),
   'which quotes hold': method(QuoteKind<number>, (it) => it.highest),
+  'how a quote of a copy is split': method(QuoteKind<number>, (it) => it.redirect),
   'how a quote is split': method(QuoteKind<number>, (it) => it.reissue),
   'how far totals exceed a quote': method(CounterKind<number>, (it) => it.above),
   'what a deleted counter is worth': method(CounterKind<number>, (it) => it.sumUndeleted),
@@ -227,6 +234,7 @@ export const spots = {
   'which write of a register wins': method(RegisterKind, (it) => it.latest),
   'what an add to a set writes': method(SetKind, (it) => it.add),
   'what a new life reissues of a set': method(SetKind, (it) => it.reissue),
+  'how a removal of a copy follows moved adds': method(SetKind, (it) => it.redirect),
   'what a clear of a set covers': method(SetKind, (it) => it.clear),
   'what a sweep of a set covers': method(SetKind, (it) => it.sweep),
   'which cells of a set are superseded': method(SetKind, (it) => it.superseded),
@@ -328,6 +336,7 @@ export const spots = {
   'which cells a signed host may remove': method(SignedNames, (it) => it.ours),
   'when a signed write expires': method(SignedNames, (it) => it.expiryOf),
   'how a cell gets its deadline': method(CellExpiry, (it) => it.put),
+  'whether an identity has caused too many comparisons': method(Comparisons, (it) => it.isExceeded),
   'whether a change fits its share': method(Shares, (it) => it.exceeded),
   'how much a change frees of its share': method(Shares, (it) => it['freedBy']),
   'what follows when a peer follows an author': method(FollowExchange, (it) => it['serve']),

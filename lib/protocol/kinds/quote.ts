@@ -30,7 +30,7 @@ export type Totals = ReadonlyMap<string, unknown>
 /**
  * The stored body of a quote. `more` quotes further authors, and is a third item on the wire.
  *
- * Only `reissue` adds to it. A new life takes over some counts of the old one, and so must split
+ * Only `reissue` and `redirect` add to it. A new life takes over some counts of the old one, and so must split
  * their quote. It cannot write a second quote, because each moved change keeps its place.
  */
 export type Quote = { readonly totals: unknown; readonly more: Totals }
@@ -89,6 +89,17 @@ export class QuoteKind<N> implements Kind {
     const moved = this.counter.above(own, marked)
     const stays = this.counter.above(own, moved)
     const split = new Map(more).set(writerKey, moved)
+    return part === author ? { totals: stays, more: split } : { totals, more: split.set(author, stays) }
+  }
+
+  /** Splits another writer's quote of the old author. */
+  redirect(kept: unknown, { author, part, marked, successor }: Redo): Quote | undefined {
+    const { totals, more } = kept as Quote
+    const quoted = part === author ? totals : more.get(author)
+    const moved = this.counter.above(quoted ?? this.counter.empty, marked)
+    if (this.counter.isZero(moved) || more.size >= moreMax) return undefined
+    const stays = this.counter.above(quoted, moved)
+    const split = new Map(more).set(successor, moved)
     return part === author ? { totals: stays, more: split } : { totals, more: split.set(author, stays) }
   }
 

@@ -13,6 +13,7 @@
  * applies to all elements. For each author, it is the seq up to which the clearing host held all
  * changes. `seen` lists the seqs of later adds that this host held too, and also removes.
  */
+import { countBefore } from '../../base/binary-search.js'
 import { isObject } from '../../base/json.js'
 import type { Json } from '../../base/json.js'
 import { isCount, isWhole, spareFor, type Limits } from '../../base/limits.js'
@@ -127,6 +128,16 @@ export class SetKind implements Kind {
     }))
     if (seen.get(author)?.length === 0) seen.delete(author)
     return keep(addedOf(kept) > upto ? seq : 0, removed, seen)
+  }
+
+  redirect(kept: unknown, { author, upto, successor }: Redo): unknown {
+    const removed = new Map(removedOf(kept))
+    const moved = (removed.get(author) ?? 0) - upto
+    if (moved <= 0) return undefined
+    raise(removed, successor, moved)
+    if (upto > 0) removed.set(author, upto)
+    else removed.delete(author)
+    return keep(addedOf(kept), removed, seenOf(kept))
   }
 
   /**
@@ -381,7 +392,9 @@ function byArrival(a: Change, b: Change): number {
 
 /** Whether a body removes an author's add at `seq`. */
 function removes(by: unknown, author: string, seq: Seq): boolean {
-  return (removedOf(by).get(author) ?? 0) >= seq || seenOf(by).get(author)?.includes(seq) === true
+  if ((removedOf(by).get(author) ?? 0) >= seq) return true
+  const singles = seenOf(by).get(author)
+  return singles !== undefined && singles[countBefore(singles, (one) => one < seq)] === seq
 }
 
 /**

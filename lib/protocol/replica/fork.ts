@@ -10,11 +10,13 @@
  */
 import { atOnce } from '../../base/slices.js'
 import type { Kind, Redo } from '../kinds/kind.js'
+import { isCancelled } from '../kinds/quote.js'
 import type { Author } from '../log/author.js'
 import { copyOf, isLive, type Change } from '../log/change.js'
 import { latest, type Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import { changeLife, resetHeld } from './author-recovery.js'
+import type { Planned } from './deletion.js'
 import type { Incoming } from './incoming.js'
 import type { Replica } from './replica.js'
 import { branchOf, cutAt } from './timeline.js'
@@ -52,6 +54,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   // The undo below may take back the change that superseded these.
   atOnce(replica.dropQueue.work())
   const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut, after))
+  const removals = isOwn ? [] : redirected(replica, unconfirmed, cut, after)
   replica.setUnconfirmed(null)
   const known = takeOut(replica, after)
   const moveAll = (): void => {
@@ -65,6 +68,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   }
   if (isOwn) changeLife(replica, after, cut, moveAll)
   else moveAll()
+  for (const [text, planned] of removals) replica.writeAll(text, [planned])
   replica.writer?.renew()
   // An echo above the cut matched the journal only by chance. It is a change of the old author.
   for (const change of [...unconfirmed.echoes.values(), ...known]) replica.learn(change)
@@ -83,10 +87,28 @@ function moveOf(replica: Replica, unconfirmed: UnconfirmedWrites, { change, earl
   return { change, kind, text, part, until, ...split(kind, [...earlier, change], redo) }
 }
 
-/** For a quote: the contents of its author's cell in the deleted counter, oldest first. */
+/**
+ * In a copy of a journal: this host's deletions and removals of the moving changes, by name, as
+ * they must be written again. Peers that hold other changes under those seqs have got none of them.
+ */
+function redirected(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq, after: Author): [string, Planned][] {
+  const planned: [string, Planned][] = []
+  replica.own.series.after(0, (change) => {
+    const { name, part, expire } = change
+    const kind: Kind & { redirect?(kept: unknown, move: Redo): unknown } = replica.kind(name.kind)
+    const marked = markedContents(unconfirmed, change).filter(({ seq }) => seq <= cut).at(-1)?.body
+    const body = kind.redirect?.(change.body, { author: unconfirmed.author.id, upto: cut, successor: after.id, part, marked })
+    const isVoid = name.kind.startsWith('-counter') && isCancelled(name, change)
+    if (body !== undefined && !isVoid) planned.push([name.text, { kind, part, expire, body }])
+    return true
+  })
+  return planned
+}
+
+/** For a quote: the contents of the unconfirmed author's cell in the deleted counter, oldest first. */
 export function markedContents(unconfirmed: UnconfirmedWrites, change: Change): Content[] {
-  const { author, name } = change
-  const cell = isLive(change) && name.kind.startsWith('-counter') ? name.twin?.find(author, '') : undefined
+  const { name } = change
+  const cell = isLive(change) && name.kind.startsWith('-counter') ? name.twin?.find(unconfirmed.author, '') : undefined
   return cell === undefined ? [] : [...unconfirmed.earlierOf(cell), cell]
 }
 

@@ -77,6 +77,14 @@ export class UnconfirmedWrites {
   }
 
   /**
+   * Whether a change must not reach a peer that may hold other changes under the unconfirmed seqs.
+   * In a copy, this host's own changes may delete such seqs.
+   */
+  isAtRisk({ author, seq }: Change): boolean {
+    return author === this.author ? seq > this.from : author === this.replica.own
+  }
+
+  /**
    * Checks a received change of the author above `from`. Returns true for an *echo*: the journal has
    * the same change, and the sender got it from a copy or an export.
    *
@@ -91,9 +99,6 @@ export class UnconfirmedWrites {
     if (shared?.hasOther === false && seq <= upto) {
       this.publishedTo = Math.max(this.publishedTo, upto)
       if (this.isCutOff(change)) return this.forkAt(this.publishedTo, change)
-      // The peer's last change confirms the writes. Its claim may never come: a peer with
-      // unconfirmed writes of its own waits for this host's claim.
-      if (replica.sessions.of(change.from)?.peer?.ahead?.top === seq) replica.confirm()
     } else if (shared?.isCertain === true) return this.forkAt(Math.max(this.since, upto), change)
     else if (!this.isOwn) {
       // Without timelines, a copy cannot know what the original will decide.

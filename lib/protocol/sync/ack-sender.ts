@@ -19,6 +19,7 @@ import type { Ask, Have } from '../wire/message.js'
 import { heldMs } from './held-back.js'
 import { Question } from './question.js'
 import type { Session } from './session.js'
+import { whyBlocked } from './why-not-sent.js'
 
 /** A snapshot of one author's vector entry, or a part of it. */
 type StatedAuthor = { author: Author; have: number; ranges: [number, number][] }
@@ -74,6 +75,8 @@ export class AckSender {
   #checkpoint = 0
   /** For each `have` that was built while changes were held back: whether it is a checkpoint. */
   readonly #checkpoints = new WeakMap<Have, boolean>()
+  /** Whether a `have` has told the peer that this host waits (`isWaiting`). */
+  #hasToldWait = false
   private queue: StatedAuthor[] = []
   private noted: Noted | null = null
 
@@ -126,7 +129,7 @@ export class AckSender {
    */
   nextAt(drained: boolean, alone = false): number {
     const { refusals, sender, replica: { log } } = this.session
-    if (this.isUrgent || (drained && this.isClaimDue)) return -Infinity
+    if (this.isUrgent || (drained ? this.isClaimDue : !this.#hasToldWait && this.isWaiting())) return -Infinity
     const moved = log.moves > this.#reportedMoves || refusals.moves > this.#refused || this.distances.size > 0
     const isUnclaimed = this.#reportedMoves > (drained ? this.#claimedMoves : this.#claimedSomeMoves)
     const isDue = moved || (isUnclaimed && (drained || sender.isServed))
@@ -168,6 +171,10 @@ export class AckSender {
       return have
     }
     this.#isFullVectorDue = false
+    if (!drained && this.isWaiting()) {
+      this.#hasToldWait = true
+      return { ...have, p: true, wait: true }
+    }
     if (!drained || this.#restated.size > 0) return have
     // Only a full claim answers the peer's request. A full pass may have begun before the request.
     this.isClaimDue = false
@@ -178,11 +185,21 @@ export class AckSender {
   }
 
   /**
+   * Whether only this host's unconfirmed writes are unsent, and the peer may have such writes too.
+   * Its digest shows that. Each host would then wait for the other's claim for good.
+   */
+  private isWaiting(): boolean {
+    const { session, session: { peer, sender: { backlog } } } = this
+    return session.ahead && peer?.greeting.digest === `- ${peer?.life}` && whyBlocked(session) === null &&
+      !session.isJournaledOnly && backlog.drained && backlog.heldBack.isEmpty
+  }
+
+  /**
    * Whether a `have` is a *checkpoint*: the peer was sent, or has acknowledged, all that this host
    * held at the checkpoint before. Unlike full claims, these go on while changes are held back.
    */
   isCheckpoint(have: Have): boolean {
-    return this.#checkpoints.get(have) ?? (have.y ?? have.p) !== undefined
+    return this.#checkpoints.get(have) ?? (have.wait !== true && (have.y ?? have.p) !== undefined)
   }
 
   /** Takes a snapshot of the vector, for the claim at the end of the full pass that begins now. */

@@ -110,7 +110,7 @@ export class Receiver {
     return sessionError('ERR_KEY', `${theirs.host} did not prove that it knows the key`, untold)
   }
 
-  private have({ stated, sent, refused, claim, partial, more, distances }: Of<'have'>, peer: Peer): void {
+  private have({ stated, sent, refused, claim, partial, waits, more, distances }: Of<'have'>, peer: Peer): void {
     const { session, session: { refusals, sender: { backlog } } } = this
     if (sent !== session.counts.changesIn) {
       const problem = `${peer.host} counts ${sent} changes sent, and ${session.counts.changesIn} arrived`
@@ -129,6 +129,7 @@ export class Receiver {
     }
     if (believed === 'all') this.#believeAll(peer, authors)
     if (isAnswer) this.#answered(partial, peer)
+    if (isAnswer || waits) this.confirmBy(peer)
     if (refused !== null) session.takeRefusals(refused)
     backlog.heldBack.acknowledge()
     for (const one of distances) this.#distance(one, peer)
@@ -167,9 +168,15 @@ export class Receiver {
     peer.answered(replica.log.end, echoedTo)
     session.gapRequests?.answered(echoedTo)
     replica.events?.claimed(session)
-    // The peer listed changes that this host never sent, but the journal has them too. So the peer
-    // got them from a copy of the journal, and nothing was lost.
-    if (peer.ahead !== null && replica.unconfirmed?.isConfirmedBy(peer.ahead.top) === true) replica.confirm()
+  }
+
+  /**
+   * Call when the peer has sent all changes of this host that it holds. It may have listed some that
+   * this host never sent. If the journal has those too, they came from a copy, and nothing was lost.
+   */
+  private confirmBy({ ahead }: Peer): void {
+    const { replica } = this.session
+    if (ahead !== null && replica.unconfirmed?.isConfirmedBy(ahead.top) === true) replica.confirm()
   }
 
   #believeAll(peer: Peer, refused: ReadonlySet<string>): void {

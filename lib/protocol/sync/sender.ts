@@ -120,7 +120,7 @@ export class Sender {
     if (frame === question) return this.#question(now)
     // The peer sent a request while this frame waited. It would take the frame's claim for the
     // answer, so remove the claim. A new one follows.
-    if (this.ackSender.isClaimDue && frame !== null && 'a' in frame && frame.y !== 'these') {
+    if (this.ackSender.isClaimDue && frame !== null && 'a' in frame && frame.y !== 'these' && frame.wait !== true) {
       delete frame.y
       delete frame.p
     }

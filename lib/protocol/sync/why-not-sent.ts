@@ -96,7 +96,7 @@ export function whySkipped(
   // After a crash, this host would not know a change that its journal lacks.
   if (session.isJournaledOnly && writer?.has(change) !== true) return 'disk'
   // The journal may be an old copy. Then the peer knows another change with this seq.
-  if (session.ahead && change.author === unconfirmed?.author && change.seq > unconfirmed.from) return 'ahead'
+  if (session.ahead && unconfirmed?.isAtRisk(change) === true) return 'ahead'
   if (peer?.covers(change.author, change.seq) === true) return 'held'
   // The user's function is called last, so only for changes that would be sent.
   return permit?.canRead(change) === false ? 'forbidden' : null

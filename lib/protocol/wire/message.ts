@@ -57,6 +57,8 @@ export type Have = {
   y?: true | 'these'
   /** The sender has sent all that the receiver may read, but filters some. This is not a claim. */
   p?: true
+  /** The sender has sent all but its unconfirmed writes. It sets `p` too, for older versions. */
+  wait?: true
   /** The vector continues in the next `have`. */
   o?: true
   /**

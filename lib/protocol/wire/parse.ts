@@ -64,6 +64,7 @@ export type Parsed =
     refused: ReadonlyMap<string, number> | null
     claim: 'all' | 'these' | null
     partial: boolean
+    waits: boolean
     more: boolean
     distances: Stated[]
   }
@@ -153,7 +154,7 @@ function parseHello({ v, h, i, net, x, f = [], nonce }: Fields): Parsed {
   return { type: 'hello', version: v, host: h, life: i, net: net ?? null, digest: x, features: new Set(f), nonce: nonce ?? null }
 }
 
-function parseHave({ a, d, u = 0, r, y, p, o, j = {} }: Fields): Parsed {
+function parseHave({ a, d, u = 0, r, y, p, o, wait, j = {} }: Fields): Parsed {
   must(isCount(u), 'a.u')
   must(y === undefined || y === true || y === 'these', 'a.y')
   return {
@@ -162,7 +163,8 @@ function parseHave({ a, d, u = 0, r, y, p, o, j = {} }: Fields): Parsed {
     sent: u,
     refused: r === undefined ? null : parseRefused(r),
     claim: y === true ? 'all' : y ?? null,
-    partial: p === true && y === undefined,
+    partial: p === true && y === undefined && wait !== true,
+    waits: wait === true,
     more: o === true,
     distances: parseStated(j)
   }

@@ -12,6 +12,7 @@ import { Chance } from '../../../lib/sim/chance.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { VirtualClock } from '../../../lib/sim/clock.js'
 import { Shelf } from '../../../lib/sim/journal.js'
+import { plant, replace } from '../../sim/plant.js'
 import { hello, made } from '../../sim/world.js'
 import { slow } from '../../support/slow.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
@@ -172,6 +173,18 @@ test('gets a batch back from a peer when the journal kept only its first entries
       t.deepEqual(counts, [expected, expected], `${kept} of ${size} entries, then ${amounts.join(' and ')}`)
     }
   }
+  t.end()
+})
+
+test('finds the planted bug: a change that was cut off the last batch passes for an echo', (t) => {
+  t.teardown(plant([replace('whether a change was cut off the journal', () => () => false)]))
+  const counts = new Set<number>()
+  for (let kept = 0, size = 1; kept < size; kept += 1) {
+    const pair = new Pair()
+    size = tearBatch(pair, kept)
+    counts.add(pair.run(100, true))
+  }
+  t.notDeepEqual([...counts], [111])
   t.end()
 })
 

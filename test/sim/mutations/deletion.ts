@@ -6,7 +6,7 @@ import { highestStamp, type Written } from '../../../lib/protocol/kinds/register
 import type { Change } from '../../../lib/protocol/log/change.js'
 import type { Planned } from '../../../lib/protocol/replica/deletion.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
-import { losesExtension, miscountsAfterBackup } from '../deletion-stories.js'
+import { copyDeletesOthers, losesExtension, miscountsAfterBackup } from '../deletion-stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace, type Patch } from '../plant.js'
 
@@ -103,8 +103,26 @@ export const deletionMutations: readonly DeletionMutation[] = [
     patches: [replace('how a quote is split', () => (kept) => kept as Quote)]
   },
   {
+    name: "a copy's quote stays with the old author",
+    story: copyDeletesOthers,
+    patches: [replace('how a quote of a copy is split', () => () => undefined)]
+  },
+  {
+    name: "a copy's clear stays with the old author",
+    story: copyDeletesOthers,
+    patches: [replace('how a removal of a copy follows moved adds', () => () => undefined)]
+  },
+  {
+    name: "a copy's deletion is sent before the fork",
+    story: copyDeletesOthers,
+    patches: [replace('which changes wait for the journal to be confirmed', (real) =>
+      function(change) {
+        return change.author === this.author && real.call(this, change)
+      })]
+  },
+  {
     name: "a new life's clear of a set spares the adds that moved with it",
-    seed: 41,
+    seed: 118,
     needs: ['exports'],
     patches: [replace('what a new life reissues of a set', (real) =>
       function(kept, was, seq, redo) {
@@ -113,7 +131,7 @@ export const deletionMutations: readonly DeletionMutation[] = [
   },
   {
     name: 'an export does not say where a quote is split',
-    seed: 24,
+    seed: 65,
     needs: ['exports'],
     patches: [replace('where an imported change is placed', (real) =>
       function(id, kind, part, content, { was }) {

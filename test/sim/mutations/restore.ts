@@ -1,11 +1,12 @@
 /**
  * Defines planted bugs of timelines, and of the move of unconfirmed writes to a new author.
  */
+import { jsonOf } from '../../../lib/protocol/replica/timeline.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 import type { RestoredOptions } from '../restored.js'
 
-export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
+export const restoreMutations: (Mutation & { restored?: RestoredOptions; imports?: true })[] = [
   {
     name: 'a later start gets no token',
     seed: 12,
@@ -100,6 +101,22 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions })[] = [
       function(change) {
         return { ...real.call(this, change), was: undefined }
       })]
+  },
+  {
+    name: 'a peer is told the starts of writes that it does not get',
+    seed: 456,
+    restored: { deletes: true },
+    patches: [replace('which timeline a peer is told', (real) =>
+      function(author, message) {
+        real.call(this, author, message)
+        if (message.i !== undefined && author.timeline !== null) message.i = jsonOf(author.timeline)
+      })]
+  },
+  {
+    name: 'two hosts with unconfirmed writes wait for each other',
+    seed: 15,
+    imports: true,
+    patches: [replace('whether a host tells that it waits', () => () => false)]
   },
   {
     name: 'an import moves nothing',
