@@ -55,9 +55,9 @@ export class CellChecksums {
   #lowest = Infinity
   /**
    * Expiries that changed since they were counted. A host without peers never counts, so `empty`
-   * must remove the entries of names without cells.
+   * must remove the entries of names without cells. A Set would take long to grow to a million.
    */
-  private readonly moved = new Set<Expiry>()
+  private readonly moved: Expiry[] = []
   /** The current mark: a coarse timestamp that each sum gets when it changes (`touched`). */
   #latest = 0
   /** How often `recount` has restarted the summing of values. */
@@ -121,14 +121,22 @@ export class CellChecksums {
   /** Called when the last cell of a name was removed. */
   empty({ expiry }: Name): void {
     if (expiry === null) return
-    this.moved.delete(expiry)
+    this.#unlist(expiry)
     this.#countExpiry(expiry, -1)
     expiry.counted = null
   }
 
   /** Records a changed expiry, which `settle` counts later. Names without cells are ignored. */
   extend(expiry: Expiry): void {
-    if (!expiry.name.isEmpty) this.moved.add(expiry)
+    if (expiry.movedIndex < 0 && !expiry.name.isEmpty) expiry.movedIndex = this.moved.push(expiry) - 1
+  }
+
+  /** Removes an expiry from `moved`. The last one takes its place. */
+  #unlist(expiry: Expiry): void {
+    if (expiry.movedIndex < 0) return
+    const last = this.moved.pop() as Expiry
+    if (last !== expiry) this.moved[last.movedIndex = expiry.movedIndex] = last
+    expiry.movedIndex = -1
   }
 
   /**
@@ -140,8 +148,8 @@ export class CellChecksums {
    */
   settle(countedTo: number, valuesTo: number, max: number): number {
     let left = max
-    for (const expiry of this.moved) {
-      this.moved.delete(expiry)
+    for (let expiry = this.moved.at(-1); expiry !== undefined; expiry = this.moved.at(-1)) {
+      this.#unlist(expiry)
       left -= moveCells + this.move(expiry, countedTo, valuesTo)
       if (left <= 0) break
     }

@@ -31,6 +31,8 @@ export class Expiry implements Due {
   heapIndex = -1
   /** The name's contribution to the checksums. Only the checksum code reads it. */
   counted: object | null = null
+  /** The index in the checksums' list of expiries to count; -1 if it is not in that list. */
+  movedIndex = -1
 
   constructor(private readonly cells: Cells, private readonly row: number) {}
 

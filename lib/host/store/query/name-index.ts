@@ -136,6 +136,11 @@ export class NameIndex implements NameReader, RowKeys {
     return this.periodsOf(row).some((name) => isListed(this.store.replica, name))
   }
 
+  /** Removes a row if its name has expired, without waiting for the sweep. */
+  review(row: number): void {
+    for (const name of this.periodsOf(row)) this.take(name)
+  }
+
   /** The names in the log for a row of the index: one, except for a window. */
   periodsOf(row: number): Name[] {
     const kind = this.kindOf(row)

@@ -3,6 +3,7 @@
  * by value.
  */
 import { byName, type QueryRow, type Selection } from '../../../base/query.js'
+import { sliceSteps, type Work } from '../../../base/slices.js'
 import type { BasicStore } from '../basic-store.js'
 import type { Named } from '../names.js'
 import type { Catalog } from './catalog.js'
@@ -38,11 +39,21 @@ export function rankedSource(rankings: Rankings, selection: Selection, filter?: 
   }
 }
 
+/**
+ * A read passes so many names that have expired, but that the sweep has not reached yet. If there are
+ * more, a scan removes them from the index first.
+ */
+const expiredMax = sliceSteps
+
+/** The steps (base/slices.ts) to remove a name from the index. */
+const removeSteps = 4
+
 export class IndexSource implements RowSource {
   /** The row that followed the last page. Changes beyond it do not matter. */
   #end: Named | null = null
   /** The rows of the last read, and the version of the feed at that time. */
   #last: { version: number; rows: QueryRow[] } | null = null
+  #isPruning = false
   readonly #wakes = new Set<() => void>()
 
   constructor(private readonly store: BasicStore, private readonly catalog: Catalog, private readonly selection: Selection) {}
@@ -54,7 +65,8 @@ export class IndexSource implements RowSource {
       if (!index.cover(selection.prefix)) return null
     }
     if (this.#last?.version === feed.version) return this.#last.rows
-    const rows = this.#walk()
+    const rows = this.#isPruning ? null : this.#page()
+    if (rows === null) return null
     this.#end = rows[selection.limit] ?? null
     // The values of other kinds, such as windows, also change with time.
     if (rows.every(({ kind }) => kind === 'counter' || kind === 'register' || kind === 'set')) {
@@ -73,16 +85,38 @@ export class IndexSource implements RowSource {
     }
   }
 
-  #walk(): QueryRow[] {
+  /** Returns null if too many expired names are in the way, and begins to remove them. */
+  #page(): QueryRow[] | null {
+    let expired = 0
+    const walk = this.#walk(() => expired += 1)
+    while (expired <= expiredMax) {
+      const next = walk.next()
+      if (next.done === true) return next.value
+    }
+    this.#isPruning = true
+    // The work may end during this call, and the reader must be woken after it has got null.
+    void this.catalog.slicer.run(this.#walk((row) => this.catalog.index.review(row))).finally(() => {
+      this.#isPruning = false
+      this.#wake()
+    })
+    return null
+  }
+
+  /** Collects the rows of the page. Its cost is that of removing each name that it meets. */
+  *#walk(onExpired: (row: number) => void): Work<QueryRow[]> {
     const { catalog: { index }, selection } = this
     const rows: QueryRow[] = []
     for (const run of index.runs(selection)) {
       for (const row of index.withValue(run, selection.kind)) {
-        if (!index.isListed(row)) continue
+        if (!index.isListed(row)) {
+          onExpired(row)
+          continue
+        }
         const key = index.keyOf(row)
         const value = this.store.plainOf(key)
         if (value !== undefined && rows.push({ ...key, value }) > selection.limit) return rows
       }
+      yield 1 + removeSteps * run.length
     }
     return rows
   }

@@ -1,0 +1,216 @@
+/**
+ * Tests that long work is spread over many turns of the event loop. Each test counts work, not time.
+ */
+import test from 'tape'
+import type { Store } from '../../../index.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { Shelf } from '../../../lib/sim/journal.js'
+import { ann, bob, hostOf, link } from '../../signed/hosts.js'
+import { Clock, doneIn } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
+import { FakePeer, storeAt, storesAt } from '../../support/stores.js'
+import { thrown } from '../../support/thrown.js'
+
+/** A count, and the most that it has risen in one turn. */
+type Meter = { readonly read: () => number; readonly first: number; last: number; most: number }
+
+class MeteredClock extends Clock {
+  readonly #meters: Meter[] = []
+
+  /** Work that the test does itself counts toward the next turn. */
+  meter(read: () => number): Meter {
+    const meter = { read, first: read(), last: read(), most: 0 }
+    this.#meters.push(meter)
+    return meter
+  }
+
+  /** Meters the calls of a method. */
+  calls<Key extends string>(object: Record<Key, (...args: never[]) => unknown>, key: Key): Meter {
+    const real = object[key]
+    let count = 0
+    object[key] = (...args) => {
+      count += 1
+      return real.apply(object, args)
+    }
+    return this.meter(() => count)
+  }
+
+  override soon(run: () => void): void {
+    super.soon(() => this.#turn(run))
+  }
+
+  override after(ms: number, run: () => void): () => void {
+    return super.after(ms, () => this.#turn(run))
+  }
+
+  #turn(run: () => void): void {
+    run()
+    for (const meter of this.#meters) {
+      meter.most = Math.max(meter.most, meter.read() - meter.last)
+      meter.last = meter.read()
+    }
+  }
+}
+
+function isSpread(t: test.Test, { first, last, most }: Meter, totalMin: number, turnMax: number): void {
+  t.ok(last - first >= totalMin && most <= turnMax, `${last - first} in all, at most ${most} in a turn`)
+}
+
+function repeat(count: number, deed: (i: number) => unknown): void {
+  for (let i = 0; i < count; i += 1) deed(i)
+}
+
+const cellsOf = (store: Store): number => store.statistics().cells
+
+for (const [how, cells] of [['cleared', 1], ['deleted', 2]] as const) {
+  test(`drops a part of a large set in each turn when it is ${how}`, (t) => {
+    const clock = new MeteredClock()
+    const [a, b] = storesAt(clock, 'a', 'b')
+    link(a, b)
+    repeat(12_000, (i) => a.set('s').add(`e${i}`))
+    clock.run(100)
+    const meters = [a, b].map((store) => clock.meter(() => -cellsOf(store)))
+    if (how === 'cleared') a.set('s').clear()
+    else a.delete({ kind: 'set', name: 's' })
+    t.deepEqual([a.set('s').values(), a.names().length], [[], 2 - cells], 'it reads as gone at once')
+    clock.run(100)
+    for (const meter of meters) isSpread(t, meter, 11_998, 5_000)
+    t.deepEqual([cellsOf(a), cellsOf(b), b.set('s').size], [cells, cells, 0])
+    t.end()
+  })
+}
+
+test('keeps an element that is added again while the cells of a cleared set wait to be dropped', (t) => {
+  const clock = new Clock()
+  const [a, b] = storesAt(clock, 'a', 'b')
+  link(a, b)
+  repeat(8_000, (i) => a.set('s').add(`e${i}`))
+  clock.run(100)
+  a.set('s').clear()
+  t.ok(a.set('s').add('e7'))
+  clock.run(100)
+  t.deepEqual([a, b].map((store) => [store.set('s').values(), cellsOf(store)]), [[['e7'], 2], [['e7'], 2]])
+  t.end()
+})
+
+const refills: Record<string, [limit: number, write: (store: Store, i: number) => unknown]> = {
+  elementsMax: [8_000, (store, i) => store.set('s').add(`new${i}`)],
+  cellsMax: [8_000, (store, i) => store.counter(`c${i}`).increment()],
+  bytesMax: [4_000_000, (store, i) => store.register(`r${i}`).write('x'.repeat(10_000))]
+}
+
+for (const [name, [limit, write]] of Object.entries(refills)) {
+  test(`has all of ${name} at once when a large set is cleared`, (t) => {
+    const fitting = (pauseMs: number | null): number => {
+      const clock = new Clock()
+      const store = storeAt(clock, 'a', { limits: { [name]: limit } })
+      repeat(7_900, (i) => store.set('s').add(`e${i}`))
+      store.set('s').clear()
+      if (pauseMs !== null) clock.run(pauseMs)
+      let count = 0
+      t.equal(thrown(() => repeat(Infinity, () => write(store, count++))), 'ERR_FULL')
+      return count
+    }
+    t.equal(fitting(null), fitting(100))
+    t.end()
+  })
+}
+
+for (const when of ['before', 'after']) {
+  test(`skips a part of the hidden changes in each turn when they are written ${when} a peer connects`, slow, (t) => {
+    const clock = new MeteredClock()
+    const rights = { read: ({ name }: { name: string }) => name === 'shown' }
+    const [a, b] = [storeAt(clock, 'a', { authorize: () => rights }), storeAt(clock, 'b')]
+    const write = (): void => repeat(70_001, (i) => a.counter(i < 70_000 ? `hidden/${i}` : 'shown').increment())
+    const asked = clock.calls(rights, 'read')
+    if (when === 'before') write()
+    link(a, b)
+    clock.run(100)
+    if (when === 'after') write()
+    clock.run(100)
+    isSpread(t, asked, 70_000, 21_000)
+    t.equal(b.counter('shown').value, 1)
+    t.end()
+  })
+}
+
+test('searches a part of the names in each turn when a peer asks for all that expire', slow, (t) => {
+  const clock = new MeteredClock()
+  const store = storeAt(clock, 'a')
+  repeat(70_000, (i) => store.counter(`lasting/${i}`).increment())
+  store.counter('brief').increment(1, { expire: clock.date() + 1e6 })
+  const peer = new FakePeer(store.createStream()).hello('hand', { f: ['g'] }).say({ a: {}, u: 0, y: true })
+  clock.run(1_000)
+  peer.heard.length = 0
+  const visits = clock.calls(store.replica.log.names, 'at')
+  peer.say({ g: [0, 0], x: 'ends' })
+  clock.run(10)
+  isSpread(t, visits, 70_000, 21_000)
+  t.deepEqual(JSON.stringify(peer.heard).match(/brief|lasting/g), ['brief'])
+  t.end()
+})
+
+test('scans a part of a large set in each turn when an audit repairs it', slow, (t) => {
+  const clock = new MeteredClock()
+  const [a, b] = storesAt(clock, 'a', 'b')
+  link(a, b)
+  repeat(30_000, (i) => a.set('s').add(`e${i}`))
+  clock.run(30_000)
+  const hashed = clock.calls(a.replica.checksums?.of('set') as Record<'positionOf', () => number>, 'positionOf')
+  for (const cell of b.replica.log.names.find('set', 's')?.cells('=e7') ?? []) b.replica.drop(cell)
+  clock.run(60_000)
+  isSpread(t, hashed, 30_000, 15_000)
+  t.ok(b.set('s').has('e7'))
+  t.end()
+})
+
+test('writes a part of the expiries in each batch when many names expire', slow, (t) => {
+  const clock = new MeteredClock()
+  const shelf = new Shelf(new Chance(1))
+  const journal = shelf.open(clock)
+  const store = storeAt(clock, 'a', { journal })
+  clock.run(100)
+  const write = journal.write.bind(journal)
+  let entries = 0
+  journal.write = (batch, done) => {
+    entries += batch.length
+    write(batch, done)
+  }
+  const written = clock.meter(() => entries)
+  repeat(16_000, (i) => store.counter(`c${i}`).increment(1, { expire: clock.date() + 1e6 }))
+  clock.run(1_000)
+  isSpread(t, written, 32_000, 7_100)
+  t.equal([...shelf.copy().keys()].filter((key) => key.startsWith('n')).length, 16_000)
+  t.end()
+})
+
+test('reads a part of the cells in each turn when signed hosts compare a large author', slow, (t) => {
+  const clock = new MeteredClock()
+  const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
+  repeat(12_000, (i) => a.counter(`c${i}`).increment())
+  const read = clock.calls(b.replica.signing?.seals as Record<'hashOf', () => string>, 'hashOf')
+  link(a, b)
+  clock.run(60_000)
+  isSpread(t, read, 12_000, 5_500)
+  t.equal(b.replica.audits.differences, 0)
+  for (const cell of b.replica.log.names.find('counter', 'c11000')?.cells() ?? []) b.replica.drop(cell)
+  clock.run(60_000)
+  t.equal(b.counter('c11000').value, 1, 'the digest covers the last part too')
+  t.end()
+})
+
+test('passes a part of the expired names in each turn when a query comes before the sweep', slow, async (t) => {
+  const clock = new MeteredClock()
+  const date = { aheadMs: 0, now: (): number => clock.date() + date.aheadMs }
+  const store = storeAt(clock, 'a', { now: () => date.now() })
+  repeat(30_000, (i) => store.counter(`c/${i}`).increment(1, { expire: clock.date() + 60_000 }))
+  store.counter('c/last').increment()
+  t.ok(await doneIn(clock, 0, store.query({ prefix: 'c/' }).ready()))
+  date.aheadMs = 60_000
+  const looks = clock.calls(store.replica.lifetimes, 'isLive')
+  const page = store.query({ prefix: 'c/' }).ready()
+  t.ok(await doneIn(clock, 0, page))
+  isSpread(t, looks, 30_000, 12_000)
+  t.deepEqual((await page).rows.map(({ name }) => name), ['c/last'])
+  t.end()
+})
