@@ -28,6 +28,7 @@ import { Replica } from '../../lib/protocol/replica/replica.js'
 import { DroppedCells } from '../../lib/protocol/replica/dropped-cells.js'
 import { Timelines } from '../../lib/protocol/replica/timelines.js'
 import { UnconfirmedWrites } from '../../lib/protocol/replica/unconfirmed-writes.js'
+import { HelloExchange } from '../../lib/protocol/sync/hello-exchange.js'
 import { TimelineExchange } from '../../lib/protocol/sync/timeline-exchange.js'
 import { ExportedTimelines, ImportedTimelines } from '../../lib/host/store/export-timelines.js'
 import { Admission } from '../../lib/protocol/signed/admission.js'
@@ -117,7 +118,7 @@ function getter<This, Value extends boolean | number | Set<string> | string[]>(
 
 export const spots = {
   // Sessions: what is sent to a peer, and what is claimed
-  'how the digests of two hellos are compared': method(Session, (it) => it.compare),
+  'how the digests of two hellos are compared': method(HelloExchange, (it) => it.compare),
   'whether changes flow from the peer': getter(Session, (it) => it.receives),
   'whether this host filters what the peer reads': getter(Session, (it) => it.withholds),
   'whether a peer may read a change': method(Permit, (it) => it.canRead),

@@ -95,7 +95,7 @@ export class FollowExchange {
     if (theirs.exceptions.size > followsMax) {
       throw sessionError('ERR_SIZE', `${peer.host} lists ${theirs.exceptions.size} identities, over followsMax ${followsMax}`)
     }
-    if (isFirst) session.compare()
+    if (isFirst) session.hello.compare()
     const isChanged = (id: string): boolean => !isFirst && changed.has(shortOf(id))
     const authors = [...log.everyAuthor()].filter(({ id }) => isChanged(id))
     peer.refollow(isChanged)

@@ -12,17 +12,10 @@ import { encoder } from '../../base/json.js'
 import { hmac, isSameCode } from '../../base/hmac.js'
 import { bytesOf } from '../../base/utf8.js'
 import type { KeyProof } from '../wire/message.js'
+import type { Parsed } from '../wire/parse.js'
 
 /** The content of a hello. */
-export type Greeting = {
-  version: number
-  host: string
-  life: string
-  net: string | null
-  digest: string
-  features: ReadonlySet<string>
-  nonce: string | null
-}
+export type Greeting = Omit<Extract<Parsed, { type: 'hello' }>, 'type'>
 
 /** The key of a network, and the source of nonces. */
 export type Lock = {

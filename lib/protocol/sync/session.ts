@@ -9,49 +9,31 @@
  * as they come. A *claim* tells the other side that it now holds all that the sender holds.
  */
 import { GossipError, sessionError } from '../../base/errors.js'
-import { asAscii, askForAscii, isPacked, unpack } from '../wire/ascii.js'
-import type { Bye, Closing, Frame, Hello } from '../wire/message.js'
+import { asAscii, isPacked, unpack } from '../wire/ascii.js'
+import type { Bye, Closing, Frame } from '../wire/message.js'
 import { parse, type Parsed } from '../wire/parse.js'
 import type { GapRequests } from '../events/gap-requests.js'
 import type { Replica } from '../replica/replica.js'
 import type { SignedSession } from '../signed/signed-session.js'
 import type { Permit } from './access.js'
 import { Counts } from './counts.js'
+import { Drain } from './drain.js'
 import { noAudit, type Extension, type SessionAudit, type SessionMembers } from './extensions.js'
-import type { Greeting, SessionHandshake } from './handshake.js'
+import type { SessionHandshake } from './handshake.js'
 import { Heartbeat } from './heartbeat.js'
+import { HelloExchange } from './hello-exchange.js'
 import type { Peer } from './peer.js'
 import { Receiver } from './receiver.js'
 import { Recovery } from './recovery.js'
 import { Refusals } from './refusals.js'
 import { Repeats } from './repeats.js'
 import { Sender } from './sender.js'
+import type { SessionOptions } from './session-options.js'
 import type { TimelineExchange } from './timeline-exchange.js'
 
 export type { Extension } from './extensions.js'
 export type { GossipListener } from './listener.js'
-
-export type SessionOptions = {
-  /** The user's label for the stream. It is only displayed. */
-  id: string | null
-  /** The host that must be at the other end, if that is known. */
-  host: string | null
-  /** Whether the peer came by a way that is open to web pages. See `Rights.server`. */
-  isPublic?: boolean | undefined
-  /** Whether the other end is expected back when the session ends. */
-  expected: boolean
-  /** Whether this host sends changes. */
-  send: boolean
-  /** Whether the peer's changes are accepted. */
-  receive: boolean
-  /** How long changes wait before they are sent. */
-  delayMs: number
-  /** Sends and receives the messages of a node in this session. */
-  extension?: Extension | undefined
-}
-
-/** The messages that a closing session still handles while its packets await acknowledgement. */
-const handledWhileDraining: ReadonlySet<Parsed['type']> = new Set<Parsed['type']>(['ping', 'packet', 'bye'])
+export type { SessionOptions }
 
 export class Session {
   /** The session's number in this host. Changes that it receives have this number as origin. */
@@ -80,6 +62,7 @@ export class Session {
    * journal works again.
    */
   readonly isJournaledOnly = this.replica.writer?.failure != null
+  readonly hello = new HelloExchange(this)
   readonly heartbeat: Heartbeat
   readonly recovery: Recovery
   readonly refusals = new Refusals(this.replica, this.signed)
@@ -99,8 +82,6 @@ export class Session {
   readonly #receiver = new Receiver(this)
   /** A `closing` session has still to send its bye. A `closed` session sends nothing. */
   state: 'open' | 'closing' | 'closed' = 'open'
-  /** The digest in this host's hello, and the log position at that time; null before the hello. */
-  ourHello: { digest: string; end: number; moves: number } | null = null
   /** Whether the peer announced that it will not come back. */
   left = false
   /** The peer's last notice that it is closing; null if it has sent none. */
@@ -119,7 +100,7 @@ export class Session {
   isReadOpen = false
   /** The bye that is still to be sent; null if none is. */
   #bye: Bye | null = null
-  #hasFailed = false
+  readonly #drain = new Drain(this)
   /** Whether the peer has asked for ASCII (wire/ascii.ts). */
   #sendsAscii = false
 
@@ -208,7 +189,7 @@ export class Session {
    * malformed frame ends only this session. In a signed store, call `signed.verify` first.
    */
   receive(frame: unknown, now: number): number {
-    if (this.state !== 'open' && !this.#isDraining) return 0
+    if (this.state !== 'open' && !this.#drain.isUnderWay) return 0
     const { counts, heartbeat, replica, replica: { sessions } } = this
     counts.addFrameIn()
     this.heardAt = replica.clock()
@@ -219,8 +200,7 @@ export class Session {
       const messages = this.signed?.takeMessages() ?? this.parse(frame)
       count += messages.length
       for (const message of messages) {
-        const isHandled = this.state === 'open' || (this.#isDraining && handledWhileDraining.has(message.type))
-        if (isHandled) this.#receiver.take(message, now)
+        if (this.state === 'open' || this.#drain.handles(message)) this.#receiver.take(message, now)
       }
     } catch (error) {
       this.fail(error as Error)
@@ -239,8 +219,8 @@ export class Session {
     replica.sessions.pulled()
     if (heartbeat.pulled(now)) this.review()
     try {
-      const frame = this.ourHello === null
-        ? this.#hello()
+      const frame = this.hello.ours === null
+        ? this.hello.next()
         : this.state === 'closing'
         ? this.#nextWhileClosing(now)
         : this.signed === null
@@ -338,7 +318,7 @@ export class Session {
     this.heartbeat.greeted()
     this.audit.greet(peer.greeting.features)
     this.replica.listener.connect(this)
-    this.compare()
+    this.hello.compare()
     this.extension?.greet(peer)
   }
 
@@ -360,26 +340,6 @@ export class Session {
       const more = count - (before.get(code) ?? 0)
       if (more > 0) this.replica.listener.refused(this, code, more, 'peer')
     }
-  }
-
-  /**
-   * Compares the digests of both hellos.
-   *
-   * Equal digests mean that both ends held the same changes at the time of this host's hello. Then
-   * the session sends no version vector, only a claim without authors.
-   */
-  compare(): void {
-    const { peer, ourHello, sender: { ackSender, backlog } } = this
-    // A signed store lists only what its peer follows.
-    if (peer === null || this.state !== 'open' || this.signed?.follows.isKnown === false) return
-    const isEqual = ourHello?.digest === peer.greeting.digest && !this.isJournaledOnly && this.signed === null
-    if (ourHello !== null) ackSender.start(isEqual ? ourHello.moves : null)
-    if (isEqual) {
-      peer.assume(ourHello.moves)
-      backlog.skipTo(ourHello.end)
-      this.serve(peer)
-    }
-    this.review()
   }
 
   /** Starts sending changes, now that the peer's version vector is known. */
@@ -432,30 +392,6 @@ export class Session {
     return unpack(frame, this.replica.limits.frameDepthMax)
   }
 
-  /** Builds the hello, which is the first frame. */
-  #hello(): Frame | null {
-    const { replica, replica: { own, log, net }, options: { send, receive }, handshake, sender: { barrier } } = this
-    // If this host may not reveal all that it holds, the vectors must not seem equal. So it sends a
-    // digest that no other host has.
-    const isPartial = this.isJournaledOnly || replica.unconfirmed?.hasWrites === true
-    const digest = (isPartial ? null : replica.digest) ?? `- ${own.life}`
-    this.ourHello = { digest, end: log.end, moves: log.moves }
-    const features = [...(send ? [] : ['mute']), ...(receive ? [] : ['deaf']), ...(this.extension === null ? [] : ['node'])]
-    if (this.extension !== null) features.push('channels')
-    if (send && receive) features.push(...this.audit.features)
-    if (this.members !== null) features.push('members')
-    if (this.signed !== null) features.push('signed')
-    const frame: Hello = { v: 1, h: own.host, i: own.life, x: digest }
-    if (net !== null) frame.net = net
-    if (handshake !== null) frame.nonce = handshake.nonce
-    if (features.length > 0) frame.f = features
-    // The proof covers the hello as the peer parses it.
-    if (handshake !== null) handshake.setOurs(parse(frame, replica.limits)[0] as Greeting)
-    askForAscii(frame)
-    this.compare()
-    return barrier === null ? frame : barrier.put(frame)
-  }
-
   /** The member list is asked again if the sender has nothing, because it waits for exactly that. */
   #next(now: number): Frame | null {
     const { members, sender } = this
@@ -465,16 +401,10 @@ export class Session {
     return frame
   }
 
-  /** Whether the bye waits, because packets are not acknowledged yet. */
-  get #isDraining(): boolean {
-    return this.state === 'closing' && !this.#hasFailed && this.extension?.idle === false
-  }
-
   /** Returns the next frame of a closing session: first the accepted packets, then the bye. */
   #nextWhileClosing(now: number): Frame | null {
-    const packet = this.#isDraining ? this.extension?.next(now) ?? null : null
-    if (packet !== null) return packet
-    if (this.#isDraining) return now >= this.heartbeat.dueAt ? this.sender.ping(now) : null
+    const frame = this.#drain.next(now)
+    if (frame !== null || this.#drain.isUnderWay) return frame
     const last = this.members?.last(now) ?? null
     if (last !== null) return last
     this.state = 'closed'
@@ -483,7 +413,7 @@ export class Session {
 
   #terminate(error: Error | null, bye: Bye | null): void {
     const { state: was, replica } = this
-    this.#hasFailed ||= error !== null
+    if (error !== null) this.#drain.giveUp()
     if (was === 'closed' || (was === 'closing' && bye !== null)) return
     this.state = bye === null ? 'closed' : 'closing'
     this.#bye = bye

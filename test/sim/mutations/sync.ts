@@ -67,8 +67,8 @@ export const syncMutations: readonly Mutation[] = [
     seed: 2,
     patches: [replace('how the digests of two hellos are compared', (real) =>
       function() {
-        const { log } = this.replica
-        if (this.ourHello !== null) this.ourHello = { digest: digestOf(log), end: log.end, moves: log.moves }
+        const { log } = this['session'].replica
+        if (this.ours !== null) this.ours = { digest: digestOf(log), end: log.end, moves: log.moves }
         return real.call(this)
       })]
   },
@@ -77,9 +77,9 @@ export const syncMutations: readonly Mutation[] = [
     seed: 2,
     patches: [replace('how the digests of two hellos are compared', (real) =>
       function() {
-        const { log } = this.replica
-        const { ourHello } = this
-        if (ourHello !== null) this.ourHello = { ...ourHello, end: log.end, moves: log.moves }
+        const { log } = this['session'].replica
+        const { ours } = this
+        if (ours !== null) this.ours = { ...ours, end: log.end, moves: log.moves }
         return real.call(this)
       })]
   },

@@ -1,0 +1,23 @@
+/**
+ * Defines what a stream tells its `Session` at the start.
+ */
+import type { Extension } from './extensions.js'
+
+export type SessionOptions = {
+  /** The user's label for the stream. It is only displayed. */
+  id: string | null
+  /** The host that must be at the other end, if that is known. */
+  host: string | null
+  /** Whether the peer came by a way that is open to web pages. See `Rights.server`. */
+  isPublic?: boolean | undefined
+  /** Whether the other end is expected back when the session ends. */
+  expected: boolean
+  /** Whether this host sends changes. */
+  send: boolean
+  /** Whether the peer's changes are accepted. */
+  receive: boolean
+  /** How long changes wait before they are sent. */
+  delayMs: number
+  /** Sends and receives the messages of a node in this session. */
+  extension?: Extension | undefined
+}
