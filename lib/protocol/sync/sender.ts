@@ -153,7 +153,7 @@ export class Sender {
     const { drained, session: { audit, counts, gapRequests, heartbeat, refusals } } = this
     if (this.barrier?.hasFrames === true) return counts.framesOut > 0 ? heartbeat.dueAt : Infinity
     const askAt = this.#canAsk ? Math.min(refusals.askAt, gapRequests?.nextAt ?? Infinity) : Infinity
-    const changesAt = Math.min(delayedUntil(this), this.backlog.heldBack.releaseAt)
+    const changesAt = this.backlog.isResting ? Infinity : Math.min(delayedUntil(this), this.backlog.heldBack.releaseAt)
     return Math.min(heartbeat.dueAt, changesAt, askAt, this.ackSender.nextAt(drained, true), drained ? audit.nextAt : Infinity)
   }
 
