@@ -145,7 +145,7 @@ function checkPlace(change: Incoming, limits: Limits): RefusalCode | null {
  */
 export function checkTexts({ text, part }: Incoming, { nameBytesMax, partBytesMax }: Limits): 'name' | 'part' | null {
   if (text === '' || !isText(text, nameBytesMax)) return 'name'
-  return isText(part, partBytesMax) ? null : 'part'
+  return part === '' || isText(part, partBytesMax) ? null : 'part'
 }
 
 /**
@@ -214,6 +214,7 @@ function store(
   replica.timelines?.take(incoming)
   const change = replica.put(kind, author, seq, name, part, expire, body, from, old)
   replica.signing?.stored(change, incoming)
+  if (kind.fleeting !== true) sessions.received(change)
   // Update the version vector and the name's expiry, and drop superseded changes.
   replica.note(author, seq)
   lifetimes.extend(name, latest(expire, known), change, isNew)

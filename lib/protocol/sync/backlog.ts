@@ -166,6 +166,11 @@ export class Backlog {
     this.cursor = position
   }
 
+  /** Passes a change that the peer has just sent, if it is next. That saves reading it again. */
+  skipReceived({ arrival }: Change): void {
+    if (this.cursor === arrival - 1) this.cursor = arrival
+  }
+
   /** Advances the cursor past changes that need not be sent. */
   skip(): void {
     if (this.live && !this.isResting) this.#serveLive(null)

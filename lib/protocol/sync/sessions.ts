@@ -66,6 +66,14 @@ export class Sessions {
     this.#receiving = null
   }
 
+  /**
+   * Call when a received change was stored. Do not call it for an event: the event buffer hears of
+   * a cursor's move only when its session is pulled.
+   */
+  received(change: Change): void {
+    if (this.#receiving?.number === change.from) this.#receiving.sender.backlog.skipReceived(change)
+  }
+
   /** Call when any session is pulled. */
   pulled(): void {
     this.#isAwake = false
