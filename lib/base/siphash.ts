@@ -21,12 +21,10 @@ export function hashOf(text: string, key: HashKey): number {
   const words = (length >> 1) + 1
   for (let i = 0; i < words + 3; i += 1) {
     const at = i << 1
-    const word = i >= words
-      ? 0
-      : i < words - 1
-      ? text.charCodeAt(at) | (text.charCodeAt(at + 1) << 16)
-      : (length << 25) | (at < length ? text.charCodeAt(at) : 0)
-    if (i === words) v2 ^= 0xff
+    let word = 0
+    if (at + 1 < length) word = text.charCodeAt(at) | (text.charCodeAt(at + 1) << 16)
+    else if (i < words) word = (length << 25) | (at < length ? text.charCodeAt(at) : 0)
+    else if (i === words) v2 ^= 0xff
     v3 ^= word
     v0 = (v0 + v1) | 0
     v1 = ((v1 << 5) | (v1 >>> 27)) ^ v0

@@ -163,7 +163,11 @@ export class RankIndex<Change> {
     if (this.#nextToClean >= blocks.length) this.#nextToClean = 0
     const old = blocks[this.#nextToClean] as Block
     const block = blocks[this.#nextToClean] = new Block()
-    for (let i = 0; i < old.length; i += 1) if (this.isLive(old, i)) block.push(old.rowAt(i), old.rankAt(i))
+    for (let i = 0; i < old.length; i += 1) {
+      const row = old.rowAt(i)
+      const rank = old.rankAt(i)
+      if (this.cells.rankIn(row, this.author) === rank) block.push(row, rank)
+    }
     const stale = old.length - block.length
     if (stale < old.length >> 3) this.#skips = skipsMax
     this.#entries -= stale

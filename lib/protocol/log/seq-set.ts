@@ -131,6 +131,7 @@ export class SeqSet {
 
   /** Whether a single range above the prefix contains all of `from … to`. */
   #isInOneRange(from: Seq, to: Seq): boolean {
+    if (to > this.top) return false
     const { dots } = this
     const after = 2 * countUpTo(from, dots.length >> 1, (i) => dots[2 * i] as Seq)
     return after > 0 && to <= (dots[after - 1] as Seq)
@@ -140,6 +141,11 @@ export class SeqSet {
     if (this.dots === none) this.dots = []
     const { dots } = this
     let end = dots.length
+    // Changes mostly arrive in order, and extend the last range.
+    if (end > 0 && from === (dots[end - 1] as Seq) + 1) {
+      dots[end - 1] = to
+      return
+    }
     while (end > 0 && (dots[end - 2] as Seq) > to + 1) end -= 2
     let start = end
     while (start > 0 && (dots[start - 1] as Seq) >= from - 1) start -= 2

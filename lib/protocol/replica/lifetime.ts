@@ -116,9 +116,10 @@ export class Lifetimes {
    * may ignore the change until an audit brings it.
    */
   isOlder({ kind, expiry }: Name, known: Expire): boolean {
+    if (expiry === null) return false
     const { graceMs, skewMsMax } = this.limits
     const [now, overAt] = [this.clock(), this.overAt(kind, known)]
-    return expiry !== null && Math.min(expiry.since, now) >= overAt && now < overAt + graceMs + skewMsMax
+    return Math.min(expiry.since, now) >= overAt && now < overAt + graceMs + skewMsMax
   }
 
   /** Moves a name's expiry to `until`, if that is later. `change` is the source, if known. */

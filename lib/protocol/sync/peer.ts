@@ -190,12 +190,14 @@ export class Peer {
 
   /** Records that the peer holds a change, because it sent the change. */
   show(author: Author, seq: Seq): void {
-    entryOf(this.vector, author).note(seq, this.ours.limits.rangesMax + author.series.size)
+    const held = this.held(author) ?? entryOf(this.vector, author)
+    held.note(seq, this.ours.limits.rangesMax + author.series.size)
   }
 
   /** Sets the peer's vector to this host's vector at the time when `log.moves` was `moves`. */
   assume(moves: number): void {
     this.#ackedMoves = moves
+    this.#lastHeld = undefined
     for (const author of this.log.everyAuthor()) {
       if (author.series.size > 0 && author.movedAt <= moves) this.vector.set(author, author.held.copy())
     }
