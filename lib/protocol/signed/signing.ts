@@ -154,8 +154,8 @@ export class Signing {
     for (const author of lives) author.series.after(0, (cell) => cells.push(cell) > 0)
     dropAndReport(replica, cells)
     for (const author of lives) {
-      author.held.seen = author.spent = 0
-      resetHeld(replica, author, 0)
+      author.forgetSpent()
+      resetHeld(replica, author, 0, 0)
     }
   }
 
