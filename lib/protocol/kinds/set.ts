@@ -131,12 +131,11 @@ export class SetKind implements Kind {
   }
 
   redirect(kept: unknown, { author, upto, successor }: Redo): unknown {
-    const removed = new Map(removedOf(kept))
-    const moved = (removed.get(author) ?? 0) - upto
+    const moved = (removedOf(kept).get(author) ?? 0) - upto
     if (moved <= 0) return undefined
+    const removed = new Map([...removedOf(kept)].filter(([id]) => id !== author))
+    raise(removed, author, upto)
     raise(removed, successor, moved)
-    if (upto > 0) removed.set(author, upto)
-    else removed.delete(author)
     return keep(addedOf(kept), removed, seenOf(kept))
   }
 

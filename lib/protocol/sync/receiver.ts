@@ -129,18 +129,22 @@ export class Receiver {
     }
     if (believed === 'all') this.#believeAll(peer, authors)
     if (isAnswer) this.#answered(partial, peer)
-    if (isAnswer || waits) this.confirmBy(peer)
+    else if (waits) this.#confirmBy(peer)
     if (refused !== null) session.takeRefusals(refused)
     backlog.heldBack.acknowledge()
     for (const one of distances) this.#distance(one, peer)
     if (claim !== null || partial) this.#claimed(peer, isAnswer)
-    // The peer's first vector is complete, so the catch-up can start.
-    if (!more && !session.serving) {
-      backlog.startFrom(peer.vector)
-      session.serve(peer)
-    }
+    if (!more) this.#startCatchUp(peer)
     session.replica.listener.acknowledge(session)
     if (!session.synced || refused !== null || refusals.moved) session.review()
+  }
+
+  /** Call when a vector is complete. The peer's first one starts the catch-up. */
+  #startCatchUp(peer: Peer): void {
+    const { session } = this
+    if (session.serving) return
+    session.sender.backlog.startFrom(peer.vector)
+    session.serve(peer)
   }
 
   #claimed(peer: Peer, isFull: boolean): void {
@@ -168,13 +172,14 @@ export class Receiver {
     peer.answered(replica.log.end, echoedTo)
     session.gapRequests?.answered(echoedTo)
     replica.events?.claimed(session)
+    this.#confirmBy(peer)
   }
 
   /**
    * Call when the peer has sent all changes of this host that it holds. It may have listed some that
    * this host never sent. If the journal has those too, they came from a copy, and nothing was lost.
    */
-  private confirmBy({ ahead }: Peer): void {
+  #confirmBy({ ahead }: Peer): void {
     const { replica } = this.session
     if (ahead !== null && replica.unconfirmed?.isConfirmedBy(ahead.top) === true) replica.confirm()
   }
