@@ -2,6 +2,7 @@
  * Tests the bound on the comparisons that a followed identity can cause.
  */
 import test from 'tape'
+import { createBus } from '../../index.js'
 import { plant, replace } from '../sim/plant.js'
 import { Clock } from '../support/clock.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, link, refusalsOf, seal, type Row, type Sealed } from './hosts.js'
@@ -112,3 +113,20 @@ test('finds the planted bug: time pays off no comparisons', (t) => {
   t.equal(cellsAfterCatchUp(), 321)
   t.end()
 })
+
+for (const [when, skipped] of [['in order', 0], ['behind a missing one', 1]] as const) {
+  test(`does not search an author's other cells for each event when events arrive ${when}`, (t) => {
+    const clock = new Clock()
+    const host = hostOf(clock, bob)
+    const bus = createBus({ gossip: host.core, bufferMax: 2 })
+    bus.on('said', () => {})
+    const hand = new Hand(clock, host, eve).send(...rows('set', 30, 0, add))
+    const expire = Math.floor(clock.date()) + 60_000
+    const events = rows('event', 8, 960 + skipped, (seq) => {
+      return { seq, name: `bus:${expire.toString(36)}`, part: String(seq - 960), expire, body: ['said'] }
+    })
+    const lookups = lookupsOf(() => hand.send(...events))
+    t.ok(lookups < 10_000, `${lookups} lookups`)
+    t.end()
+  })
+}

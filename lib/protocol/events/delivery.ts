@@ -36,6 +36,8 @@ export class Delivery {
   readonly readers: Readers
   /** Authors with events in the log that are still to be delivered. */
   private readonly waiting = new Set<Author>()
+  /** By author: no undelivered event has a seq up to this one. It spares searching other changes. */
+  readonly #searchedTo = new WeakMap<Author, Seq>()
   /**
    * Whether readers continue at the saved positions of earlier readers, as after a restart. The
    * first reader of a process does, and so do readers that start before any peer has connected.
@@ -107,6 +109,7 @@ export class Delivery {
     const progress = this.progressOf(author)
     const number = Number(part)
     if (seq <= progress.seq && number > (progress.before?.number ?? 0)) progress.before = { number, seq }
+    if (seq > progress.seq && seq <= (this.#searchedTo.get(author) ?? 0)) this.#searchedTo.set(author, seq - 1)
     this.deliver(author, from)
   }
 
@@ -275,8 +278,11 @@ export class Delivery {
    * Returns the author's next event of this topic in the log. Returns null if there is none, or no
    * reader is left.
    */
-  private next({ series }: Author, { seq }: Progress): Change | null {
-    return this.readers.size > 0 ? this.topic.first(seq, series) : null
+  private next(author: Author, { seq }: Progress): Change | null {
+    if (this.readers.size === 0) return null
+    const next = this.topic.first(Math.max(seq, this.#searchedTo.get(author) ?? 0), author.series)
+    this.#searchedTo.set(author, next === null ? author.highest : next.seq - 1)
+    return next
   }
 
   /** Reports an author's pending gap to the readers. */

@@ -370,7 +370,7 @@ export class EventBuffer {
    */
   private trim(topic: Topic, bytes = 0): void {
     while (topic.counted > topic.max || this.isFull(bytes)) {
-      const oldest = topic.first()
+      const oldest = topic.oldest()
       if (oldest === null || oldest.arrival > this.servedTo) return
       if (oldest.arrival > this.heldFrom) {
         if (this.isFull(bytes)) {
@@ -406,7 +406,7 @@ export class EventBuffer {
    */
   private force(first: Topic): void {
     for (const topic of [first, ...this.topics]) {
-      for (let oldest = topic.first(); oldest !== null && this.isFull(); oldest = topic.first()) this.dropOldest(topic, oldest)
+      for (let oldest = topic.oldest(); oldest !== null && this.isFull(); oldest = topic.oldest()) this.dropOldest(topic, oldest)
       for (const event of topic.latest.values()) if (this.isFull()) this.evict(topic, event)
     }
   }

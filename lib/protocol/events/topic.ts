@@ -76,6 +76,8 @@ export class Topic {
    * author's latest event remains.
    */
   from = 0
+  /** No event that counts arrived up to here. A million other changes may precede the oldest one. */
+  #searchedTo = 0
   /**
    * Each author's latest event. It is held beyond `max`, so that other hosts can detect what they
    * missed. An author is missing here if its latest event has expired, even if earlier events have
@@ -140,11 +142,15 @@ export class Topic {
     })
   }
 
-  /**
-   * Returns the first event after `above` in `order`, or null. By default that is the oldest event
-   * that counts against `max`.
-   */
-  first(above = this.from, order?: RankIndex<Change>): Change | null {
+  /** Returns the oldest event that counts against `max`, or null. */
+  oldest(): Change | null {
+    const oldest = this.counted > 0 ? this.first(Math.max(this.from, this.#searchedTo)) : null
+    if (oldest !== null) this.#searchedTo = oldest.arrival - 1
+    return oldest
+  }
+
+  /** Returns the first event after `above` in `order`, or null. */
+  first(above: number, order?: RankIndex<Change>): Change | null {
     let first: Change | null = null
     this.after(above, (event) => {
       first = event
