@@ -37,7 +37,7 @@ export class FileJournal implements Journal {
   readonly durable: Durable
   source: Source | null = null
   onFault: ((error: Error) => void) | null = null
-  /** The existing file, until `load` has read it; null if there was none. */
+  /** The existing file, until the first write; null if there was none. */
   private unread: DiskReader | null
   /** The state of the existing file; null until the file was read. */
   private state: FileState | null = null
@@ -80,11 +80,7 @@ export class FileJournal implements Journal {
 
   load(each: Each): void {
     checkUnused(this)
-    const { unread } = this
-    if (unread === null) return
-    this.readState(each)
-    unread.close()
-    this.unread = null
+    if (this.unread !== null) this.readState(each)
   }
 
   /**
@@ -159,6 +155,9 @@ export class FileJournal implements Journal {
   private enqueue(run: () => Promise<void>, done: Done): void {
     this.queue.add(() => {
       this.readState()
+      // Until now a store could refuse the entries, and another one load them.
+      this.unread?.close()
+      this.unread = null
       return this.whileLocked(run)
     }, done)
   }

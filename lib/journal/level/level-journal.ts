@@ -120,7 +120,10 @@ class LevelJournal implements Journal {
     checkUnused(this)
     const skip = this.#keyOf('').length
     for (const [key, value] of this.entries) each(key.slice(skip), value)
-    this.entries = []
+    // If the store refuses the entries, another one may load them.
+    queueMicrotask(() => {
+      if (this.source !== null) this.entries = []
+    })
   }
 
   write(entries: readonly Entry[], done: Done): void {
