@@ -55,6 +55,8 @@ export class NameHashTable {
    * others appears several times.
    */
   private segments = [new Segment(0)]
+  /** Depends on all that `prefetch` has read, so that the compiler keeps those reads. */
+  prefetched = 0
 
   constructor(private readonly names: Names) {}
 
@@ -68,6 +70,17 @@ export class NameHashTable {
       if (block?.texts.has(offsetOf(row), text) === true && (block.groups?.[offsetOf(row)] ?? block.group) === group) return row
     }
     return -1
+  }
+
+  /**
+   * Loads the first slots of these hashes into the processor's cache.
+   *
+   * In a large table, each lookup waits for memory. In this short loop, those waits overlap.
+   */
+  prefetch(hashes: readonly number[]): void {
+    let bits = 0
+    for (const hash of hashes) bits ^= this.#segmentOf(hash).slots[firstOf(hash)] as number
+    this.prefetched = bits & 1
   }
 
   add(hash: number, row: number): void {

@@ -289,6 +289,11 @@ export class Names extends Rows<NameBlock, Name> {
     return this.#row === noRow ? undefined : this.at(this.#row, text)
   }
 
+  /** Makes `find` faster for some names that follow soon. */
+  prefetch(names: readonly { kind: { kind: string }; text: string }[]): void {
+    this.hashTable.prefetch(names.map(({ kind, text }) => hashOf(text, this.key) ^ (this.groups.get(kind.kind)?.hash ?? 0)))
+  }
+
   /** Adds a name without cells. The name must not exist yet. */
   add(kind: string, text: string): Name {
     // Usually `find` was just called for this name, and has computed the hash.

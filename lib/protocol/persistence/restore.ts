@@ -118,6 +118,7 @@ function load(replica: Replica, journal: Journal, visits: Map<string, string>): 
     if (value === null) map.delete(key)
     else map.set(key, value)
   })
+  cells.flush()
   redo(replica, cells, entries)
   for (const [key, value] of entriesOfTypes('v', entries)) visits.set(key, value)
   // Restore events in order of arrival, so that the oldest is dropped first. New events get higher
