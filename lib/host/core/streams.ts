@@ -5,6 +5,7 @@ import { GossipError } from '../../base/errors.js'
 import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
 import { withoutRequest } from '../../protocol/wire/ascii.js'
+import { parseBodies } from '../../protocol/wire/unparsed.js'
 import { SessionStream, type Trace } from './session-stream.js'
 import type { Core } from './core.js'
 import type { Debug } from './options.js'
@@ -39,7 +40,9 @@ export class Streams {
     const session = new Session(replica, options, time.now())
     this.core.membership?.attach(session)
     const trace: Trace | null = debug && ((way, frame) => this.core.call(() => {
-      if (debug.enabled !== false) debug('%s %s %s %j', replica.own.host, way, session.name, withoutRequest(frame))
+      if (debug.enabled === false) return
+      parseBodies(frame)
+      debug('%s %s %s %j', replica.own.host, way, session.name, withoutRequest(frame))
     }))
     const stream = new SessionStream(session, time, replica.slicer, () => {
       addTraffic(this.#past, session, stream)

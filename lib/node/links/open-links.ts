@@ -64,6 +64,7 @@ export class OpenLinks {
       onDone: () => this.#remove(link)
     })
     port.attach(session)
+    session.sender.allowUnparsed()
     this.#all.set(link, { link, connection, port, session, isDraining: false })
     pipeFrames(stream, connection, this.core.limits)
   }

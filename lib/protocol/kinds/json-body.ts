@@ -28,6 +28,10 @@ export class TextKind implements Kind {
     return JSON.parse(kept as string) as Json
   }
 
+  encodeText(kept: unknown): string {
+    return kept as string
+  }
+
   bytes(kept: unknown): number {
     return bytesOf(kept as string)
   }

@@ -63,7 +63,8 @@ export interface Kind {
   encodeCompact?(kept: unknown): Json
   /**
    * For kinds that store a value as JSON text: the JSON text of `encode`'s result, and the reverse.
-   * A journal uses them, so that values are not parsed. `decodeText` ignores what follows the body.
+   * Journals and frames use them, so that values are not parsed. `decodeText` ignores what follows
+   * the body. Such a kind has no `encodeCompact`.
    */
   encodeText?(kept: unknown): string
   decodeText?(text: string, part: string): unknown

@@ -11,6 +11,7 @@ import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Seal, Seals } from '../signed/seals.js'
 import type { Changes } from '../wire/message.js'
+import { unparsed } from '../wire/unparsed.js'
 import type { TimelineExchange } from './timeline-exchange.js'
 
 /** Returns an author's reference in this session: its number, with its id the first time. */
@@ -36,7 +37,7 @@ export class Batch {
   size = 0
   /**
    * The frame. It covers the log from position `from` to `to`, so other sessions whose cursor is at
-   * `from` may reuse it.
+   * `from` may reuse it. Its bodies may be unparsed (wire/unparsed.ts).
    */
   readonly frame: Changes[] = []
   to = 0
@@ -124,7 +125,8 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
   for (const { seq, name: { text, expiry }, part, expire, body } of changes) {
     message.q = grown(message.q, seq - before)
     message.n = grown(message.n, text)
-    message.c = grown(message.c, kind.encodeCompact === undefined ? kind.encode(body, part) : kind.encodeCompact(body))
+    const wire = kind.encodeCompact === undefined ? kind.encodeText?.(body) ?? kind.encode(body, part) : kind.encodeCompact(body)
+    message.c = grown(message.c, wire)
     // Send the latest known expiry too, so that the receiver does not expire the name too early.
     const known = expiry?.expire ?? null
     const end: Expire | [Expire, number] = known === null || known === expire ? expire : [expire, known]
@@ -134,6 +136,7 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
     before = seq
     i += 1
   }
+  if (kind.encodeText !== undefined) message.c = unparsed(message.c as string[])
   return message
 }
 

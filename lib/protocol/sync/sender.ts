@@ -13,6 +13,7 @@
  */
 import { isLive } from '../log/change.js'
 import type { Ask, Closing, Frame } from '../wire/message.js'
+import { parseBodies } from '../wire/unparsed.js'
 import { AckSender } from './ack-sender.js'
 import { Backlog } from './backlog.js'
 import { Batch } from './batch.js'
@@ -64,10 +65,16 @@ export class Sender {
   #catchUpPing = Infinity
   /** The notice that each question carries; null unless a host with budgets is closing. */
   #closing: Closing | null = null
+  #sendsUnparsed = false
 
   constructor(private readonly session: Session) {
     const { writer, log } = session.replica
     this.barrier = writer === null ? null : new JournalBarrier(writer, log)
+  }
+
+  /** Call if only this package's codec reads the frames. Their bodies then stay text. */
+  allowUnparsed(): void {
+    this.#sendsUnparsed = true
   }
 
   next(now: number): Frame | null {
@@ -265,6 +272,7 @@ export class Sender {
     if (sent.size > manyChanges && backlog.drained && sent.everyAuthor((author) => author === own)) {
       this.pausedUntil = now + limits.restMs * Math.min(pauseFactorMax, (sent.to - sent.from) / sent.size)
     }
+    if (!this.#sendsUnparsed) parseBodies(sent.frame)
     return sent.frame
   }
 

@@ -13,6 +13,7 @@ import { encoder, isObject } from '../../base/json.js'
 import { must } from './checks.js'
 import { isDeeper } from './depth.js'
 import type { Frame } from './message.js'
+import { stringify } from './unparsed.js'
 
 const beyondAscii = /[\x80-\uffff]/
 
@@ -39,7 +40,7 @@ export function withoutRequest(frame: unknown): unknown {
  */
 export function jsonOf(frame: unknown): string | undefined {
   const plain = withoutRequest(frame)
-  const text = JSON.stringify(plain)
+  const text = stringify(plain)
   return plain === frame
     ? text
     : text.replace(/[\x80-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
