@@ -65,12 +65,10 @@ export class Delivery {
     host.deliveries.set(topic, this)
     this.readers = new Readers(topic)
     this.resumed = topic.since !== null && (host.metAt === null || (topic.met && !topic.read))
-    topic.read = true
+    topic.markRead()
     if (!this.resumed) {
       // Before any peer has connected, the reader counts as started together with this host's life.
-      topic.since = host.metAt === null ? startOf(own) : Math.floor(replica.clock())
-      topic.met = host.metAt !== null
-      topic.note('t')
+      topic.startAt(host.metAt === null ? startOf(own) : Math.floor(replica.clock()), host.metAt !== null)
       for (const id of [...topic.progress.keys()]) this.#forgetProgress(id)
     }
     if (replay || this.resumed) {
@@ -175,8 +173,7 @@ export class Delivery {
   meet(peer: Peer): void {
     const { topic, resumed, replay } = this
     const again = resumed && topic.met
-    topic.met = true
-    topic.note('t')
+    topic.markMet()
     if (replay || again) return
     for (const [{ id }, { top }] of peer.vector) this.skip(id, top)
     for (const [id, { top }] of peer.unknownAuthors) this.skip(id, top)

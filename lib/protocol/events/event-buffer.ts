@@ -74,7 +74,7 @@ export class EventBuffer {
   /** Returns the topic for a new reader. With several readers, the largest `max` applies. */
   open(name: string, max: number): Topic {
     const topic = this.topicNamed(name)
-    topic.max = topic.read ? Math.max(topic.max, max) : max
+    topic.keep(max)
     if (topic.since !== null && !topic.read) this.trim(topic)
     return topic
   }
@@ -154,10 +154,7 @@ export class EventBuffer {
     const topic = topicIn(this.topics, event.name)
     const delivery = this.deliveries.get(topic)
     this.remove(event)
-    if (event.author === this.replica.own) {
-      topic.ownDroppedTo = Math.max(topic.ownDroppedTo, Number(event.part))
-      topic.note('t')
-    }
+    if (event.author === this.replica.own) topic.dropOwn(Number(event.part))
     this.trimSoon()
     if (delivery === undefined || this.#isRewriting) return
     const isLost = this.#isMissingAtPeer(event)
@@ -232,7 +229,7 @@ export class EventBuffer {
    * calls `renew`. The new author numbers its events from 1.
    */
   beginAnew(): void {
-    for (const topic of this.topics) topic.ownDroppedTo = 0
+    for (const topic of this.topics) topic.beginAnew()
     this.#isRewriting = true
   }
 
@@ -389,8 +386,7 @@ export class EventBuffer {
    * `max`.
    */
   private dropOldest(topic: Topic, oldest: Change): void {
-    topic.from = oldest.arrival
-    topic.counted -= 1
+    topic.uncount(oldest)
     if (!topic.isLatest(oldest)) this.evict(topic, oldest)
     else for (const reader of this.deliveries.get(topic)?.readers ?? []) reader.drop(oldest, false)
   }

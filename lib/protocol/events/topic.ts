@@ -186,6 +186,44 @@ export class Topic {
     return isSame(this.latest.get(event.author), event)
   }
 
+  /** Sets `max` for a new reader. It never falls below that of an earlier reader. */
+  keep(max: number): void {
+    this.max = this.read ? Math.max(this.max, max) : max
+  }
+
+  markRead(): void {
+    this.read = true
+  }
+
+  /** Records the start of a reader that resumes no earlier one. */
+  startAt(since: number, hasMet: boolean): void {
+    this.since = since
+    this.met = hasMet
+    this.note('t')
+  }
+
+  markMet(): void {
+    this.met = true
+    this.note('t')
+  }
+
+  /** Stops counting the oldest counted event against `max`. */
+  uncount(oldest: Change): void {
+    this.from = oldest.arrival
+    this.counted -= 1
+  }
+
+  /** Records that this host's own event of that number was dropped. */
+  dropOwn(number: number): void {
+    this.ownDroppedTo = Math.max(this.ownDroppedTo, number)
+    this.note('t')
+  }
+
+  /** This host has a new author, which numbers its events from 1. */
+  beginAnew(): void {
+    this.ownDroppedTo = 0
+  }
+
   forget(author: Author): void {
     this.latest.delete(author)
     if (this.droppedTo.delete(author.id)) this.note('s', author.id)
