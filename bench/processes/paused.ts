@@ -88,7 +88,7 @@ const deeds = {
     await store.deleteAll({ prefix })
     await store.settled()
   },
-  fillSet: (size: number) => repeat(size, 200, (i) => store.set('online').add(`user${i}`)),
+  fillSet: (name: string, size: number) => repeat(size, 200, (i) => store.set(name).add(`user${i}`)),
   /** One member of the set stays, while the others come and go. */
   turnOver: (size: number, from: number, count: number) =>
     repeat(count, 50, (i) => {

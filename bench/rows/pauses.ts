@@ -14,6 +14,7 @@ type Site = Host<Deeds>
 
 const turnMsMax = 50
 const setSize = 40_000
+const fullSetSize = 99_000
 
 export async function pauses(bench: Bench): Promise<Outcome> {
   const count = bench.size(1_000_000, 200_000)
@@ -60,13 +61,18 @@ async function measure(alpha: Site, beta: Site, count: number): Promise<Record<s
   await during('rewrite', () => beta.do('compact'))
   await during('query', () => beta.do('query', 'customer/'))
   await during('large set', async () => {
-    await alpha.do('fillSet', setSize)
+    await alpha.do('fillSet', 'online', setSize)
     for (let from = 0; from < 1.5 * setSize; from += 10_000) await alpha.do('turnOver', setSize, from, 10_000)
   })
   await during('sweep', async () => {
     await alpha.do('expireSet')
     await alpha.do('count', 'visit/', count / 20, 3_000)
     await Promise.all([alpha, beta].map((site) => site.do('hold', 0, cells)))
+  })
+  await during('deleted set', async () => {
+    await alpha.do('fillSet', 'visitors', fullSetSize)
+    await alpha.do('deleteAll', 'visitors')
+    await Promise.all([alpha, beta].map((site) => site.do('hold', 0, cells + 2)))
   })
   await during('deleteAll', () => alpha.do('deleteAll', 'former/'))
   return turns

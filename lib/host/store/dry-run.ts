@@ -73,6 +73,10 @@ export class Trial implements Ahead {
     return Object.create(name, {
       size: { value: name.size },
       find: { value: (author: Author, part: string) => (removed.has(part) ? undefined : name.find(author, part)) },
+      someCells: {
+        value: (max: number, test: (cell: Change) => boolean) =>
+          name.someCells(max, (cell) => !removed.has(cell.part) && test(cell))
+      },
       cells: { value: (part?: string) => name.cells(part).filter((cell) => !removed.has(cell.part)) }
     }) as Name
   }

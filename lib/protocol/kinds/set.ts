@@ -170,7 +170,7 @@ export class SetKind implements Kind {
     const same = part === clearPart ? [] : name.cells(part)
     // The other cells were already compared with each other when they arrived.
     const superseded = part === clearPart
-      ? name.cells().filter((cell) => covers(change, cell))
+      ? name.someCells(Infinity, (cell) => covers(change, cell))
       : same.filter((cell) => removesAll(change, cell))
     const mayBeCleared = part === clearPart || (name.summary(removedBy).upto.get(change.author.id) ?? 0) >= supersededUpto(change)
     const isSuperseded = same.some((cell) => removesAll(cell, change)) ||
@@ -179,8 +179,8 @@ export class SetKind implements Kind {
   }
 
   isHidden(name: Name): boolean {
-    for (const part of name.parts()) if (this.standing(name, part).length > 0) return false
-    return true
+    const cleared = name.summary(removedBy)
+    return name.someCells(1, (cell) => survives(cell, cleared) && survives(cell, removedBy(name.cells(cell.part)))).length === 0
   }
 
   has(name: Name, element: string): boolean {
@@ -195,8 +195,8 @@ export class SetKind implements Kind {
   }
 
   /**
-   * Up to `partsMax` parts of old elements, oldest first: those with a live add in the older half of all cells,
-   * by arrival.
+   * Up to `partsMax` parts of old elements, oldest first: those with a live add in the older half
+   * of all cells, by arrival.
    */
   early(name: Name, partsMax = Infinity): string[] {
     const cells = name.cells()
@@ -239,7 +239,7 @@ export class SetKind implements Kind {
    * removes only the adds before that author's oldest live add. The cells of those removed adds can
    * then be dropped. `have` is as in `clear`.
    *
-   * Every host drops those cells in one go. So the clear ends at about the oldest `cellsMax` cells.
+   * With `cellsMax`, the clear ends at about so many of the oldest cells.
    */
   sweep(name: Name, have: (author: string) => Seq, cellsMax = Infinity): Sweep {
     const cells = name.cells()

@@ -53,11 +53,19 @@ export class CellIndex {
     return typeof entry === 'object' ? entry.size : entry === undefined ? 0 : 1
   }
 
-  /** The cells at the first `partsMax` parts. */
-  some(partsMax: number): Cell[] {
-    const parts: string[] = []
-    for (const part of this.#parts.keys()) if (parts.push(part) >= partsMax) break
-    return parts.flatMap((part) => this.all(part))
+  /** The first `max` cells that pass a test. The others are not kept, which spares the garbage collector. */
+  filter(test: (cell: Cell) => boolean, max: number): Cell[] {
+    const found: Cell[] = []
+    const take = (row: number): void => {
+      const cell = this.cells.at(row)
+      if (test(cell)) found.push(cell)
+    }
+    for (const entry of this.#parts.values()) {
+      if (typeof entry === 'number') take(entry)
+      else for (const row of entry.values()) take(row)
+      if (found.length >= max) return found.slice(0, max)
+    }
+    return found
   }
 
   parts(): Iterable<string> {

@@ -167,9 +167,9 @@ export class Name {
     return found
   }
 
-  /** Up to `max` cells. The time does not depend on how many others the name has. */
-  someCells(max: number): Cell[] {
-    return (this.index?.some(max) ?? this.cells()).slice(0, max)
+  /** The first `max` cells that pass a test. Later cells are not visited. */
+  someCells(max: number, test: (cell: Cell) => boolean = () => true): Cell[] {
+    return this.index?.filter(test, max) ?? this.cells().filter(test).slice(0, max)
   }
 
   /** The parts that have cells, each once. */

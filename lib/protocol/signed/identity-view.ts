@@ -70,12 +70,12 @@ class IdentityView implements Readable {
     return this.cellsOf(this.name, part)
   }
 
-  someCells(max: number): Cell[] {
-    return this.cells().slice(0, max)
+  someCells(max: number, test: (cell: Cell) => boolean = () => true): Cell[] {
+    return this.cells().filter(test).slice(0, max)
   }
 
-  parts(): string[] {
-    return this.cells().map(({ part }) => part)
+  parts(): Set<string> {
+    return new Set(this.cells().map(({ part }) => part))
   }
 
   bodies<Read>(read: (body: unknown) => Read): Read[] {
