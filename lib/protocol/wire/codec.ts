@@ -12,7 +12,7 @@ import { encoder, isObject } from '../../base/json.js'
 import { withLimits } from '../../base/limits.js'
 import type { Through } from '../../base/pull.js'
 import { jsonOf } from './ascii.js'
-import { isDeeper } from './depth.js'
+import { isDeeper, mayBeDeeper } from './depth.js'
 import { Sized } from './size.js'
 import { none, through, type Step } from './through.js'
 
@@ -158,17 +158,19 @@ class Parser implements Step<Uint8Array | string, unknown> {
   }
 
   #decode(bytes: Uint8Array): unknown {
-    if (isDeeper(bytes, this.frameDepthMax)) {
-      throw tooLarge(`is nested deeper than ${this.frameDepthMax} levels`, 'frameDepthMax')
-    }
+    const { frameDepthMax } = this
     try {
-      const frame: unknown = JSON.parse(decoder.decode(bytes))
-      Sized.note(frame, bytes.length)
-      return frame
+      const text = decoder.decode(bytes)
+      if (!mayBeDeeper(text, frameDepthMax) || !isDeeper(bytes, frameDepthMax)) {
+        const frame: unknown = JSON.parse(text)
+        Sized.note(frame, bytes.length)
+        return frame
+      }
     } catch (cause) {
       const message = `a received frame of ${bytes.length} bytes is not JSON; all earlier frames were accepted.`
       throw new GossipError('ERR_FRAME', message, { cause })
     }
+    throw tooLarge(`is nested deeper than ${frameDepthMax} levels`, 'frameDepthMax')
   }
 
   #hold(bytes: Uint8Array): void {

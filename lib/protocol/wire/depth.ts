@@ -23,6 +23,16 @@ export function isDeeper(bytes: Uint8Array, levels: number): boolean {
   return depth > levels
 }
 
+/** Whether a text has enough brackets to be nested deeper. This takes a tenth of `isDeeper`. */
+export function mayBeDeeper(text: string, levels: number): boolean {
+  if (text.length <= levels) return false
+  let count = 0
+  for (const bracket of '[{') {
+    for (let at = text.indexOf(bracket); at >= 0 && count <= levels; at = text.indexOf(bracket, at + 1)) count += 1
+  }
+  return count > levels
+}
+
 function endOfString(bytes: Uint8Array, from: number): number {
   let i = from
   while (i < bytes.length && bytes[i] !== quote) i += bytes[i] === backslash ? 2 : 1
