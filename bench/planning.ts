@@ -66,6 +66,34 @@ const lines: readonly Line[] = [
     ours: 'ours: 10,000 clients, seconds between two values'
   },
   {
+    what: 'Time until the last of 10,000 clients has one change',
+    row: 'watchers',
+    unit: 'ms',
+    ours: 'ours: 10,000 clients, ms until the last has one change',
+    others: { 'Socket.IO': 'socket.io: 10,000 clients, ms until the last has one change' }
+  },
+  {
+    what: 'CPU of a restart with a million counters',
+    row: 'restart',
+    unit: 'ms',
+    ours: 'ours: 1,000,000 counters',
+    others: { Redis: 'Redis: 1,000,000 counters' }
+  },
+  {
+    what: 'CPU of a restart with 30,000 sessions of 2 kB',
+    row: 'restart',
+    unit: 'ms',
+    ours: 'ours: 30,000 sessions of 2 kB',
+    others: { Redis: 'Redis: 30,000 sessions of 2 kB' }
+  },
+  {
+    what: 'CPU of all processes to write a session of 2 kB to two disks',
+    row: 'values',
+    unit: 'µs',
+    ours: 'ours: 2 kB, two copies',
+    others: { Redis: 'Redis: 2 kB, two copies' }
+  },
+  {
     what: 'CPU of a host with 1,000 idle peers',
     row: 'peers',
     unit: 'ms a second',
