@@ -30,6 +30,9 @@ const discardedMax = 99
 /** A stream reports its work to the slicer in portions of this many steps, not for each frame. */
 const portionSteps = 500
 
+/** The steps for a received change if it must be journaled too; else it takes one. */
+const journaledSteps = 2
+
 /** In a signed store, the further steps to hash a change, and to sign or verify a message. */
 const hashSteps = 8
 const sealSteps = 100
@@ -197,7 +200,8 @@ export class SessionStream implements Duplex<Frame, unknown> {
   /** The cost of receiving a frame, in the steps of base/slices.ts. Sending it costs half. */
   #stepsFor(frame: unknown, count: number, bytes: number): number {
     const isSealed = this.session.signed !== null && Array.isArray(frame)
-    return count + bytes / 128 + (isSealed ? hashSteps * count + sealSteps * frame.length : 0)
+    const changeSteps = this.session.replica.writer === null ? 1 : journaledSteps
+    return changeSteps * count + bytes / 128 + (isSealed ? hashSteps * count + sealSteps * frame.length : 0)
   }
 
   #readInSlices(more: number, next: () => void): void {

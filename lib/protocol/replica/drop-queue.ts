@@ -15,7 +15,7 @@ import type { Replica } from './replica.js'
 export const dropSteps = 5
 
 /** So many superseded changes are dropped at once. That leaves room for any single change. */
-export const droppedAtOnceMax = sliceSteps / 2
+export const droppedAtOnceMax = sliceSteps / dropSteps
 
 /** The changes to drop before other work has its turn. */
 const portion = 100
@@ -43,7 +43,9 @@ export class DropQueue {
     this.#waiting.set(id, waiting)
     if (!this.isEmpty) return
     this.isEmpty = false
-    void this.replica.slicer.run(this.work())
+    // The changes that were dropped at once have used up this turn's slice.
+    const { slicer } = this.replica
+    slicer.spend(sliceSteps, () => void slicer.run(this.work()))
   }
 
   /** Frees at least the cell and the bytes that a change takes, in its own name if possible. */

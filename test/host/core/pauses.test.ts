@@ -3,6 +3,8 @@
  */
 import test from 'tape'
 import type { Store } from '../../../index.js'
+import type { CellChecksums } from '../../../lib/protocol/audit/cell-checksums.js'
+import type { Signing } from '../../../lib/protocol/signed/signing.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { ann, bob, hostOf, link } from '../../signed/hosts.js'
@@ -74,7 +76,7 @@ for (const [how, cells] of [['cleared', 1], ['deleted', 2]] as const) {
     else a.delete({ kind: 'set', name: 's' })
     t.deepEqual([a.set('s').values(), a.names().length], [[], 2 - cells], 'it reads as gone at once')
     clock.run(100)
-    for (const meter of meters) isSpread(t, meter, 11_998, 5_000)
+    for (const meter of meters) isSpread(t, meter, 11_998, 2_000)
     t.deepEqual([cellsOf(a), cellsOf(b), b.set('s').size], [cells, cells, 0])
     t.end()
   })
@@ -156,7 +158,7 @@ test('scans a part of a large set in each turn when an audit repairs it', slow, 
   link(a, b)
   repeat(30_000, (i) => a.set('s').add(`e${i}`))
   clock.run(30_000)
-  const hashed = clock.calls(a.replica.checksums?.of('set') as Record<'positionOf', () => number>, 'positionOf')
+  const hashed = clock.calls(a.replica.checksums?.of('set') as CellChecksums, 'positionOf')
   for (const cell of b.replica.log.names.find('set', 's')?.cells('=e7') ?? []) b.replica.drop(cell)
   clock.run(60_000)
   isSpread(t, hashed, 30_000, 15_000)
@@ -188,7 +190,7 @@ test('reads a part of the cells in each turn when signed hosts compare a large a
   const clock = new MeteredClock()
   const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
   repeat(12_000, (i) => a.counter(`c${i}`).increment())
-  const read = clock.calls(b.replica.signing?.seals as Record<'hashOf', () => string>, 'hashOf')
+  const read = clock.calls((b.replica.signing as Signing).seals, 'hashOf')
   link(a, b)
   clock.run(60_000)
   isSpread(t, read, 12_000, 5_500)
