@@ -14,6 +14,7 @@ const histories = {
   'partitions last for a year': (seed: number) => deletionHistory(seed),
   'names expire and are used again': (seed: number) => deletionHistory(seed, { expires: true }),
   'journals are put back, copied and exported': (seed: number) => restoredHistory(seed, { deletes: true }),
+  'a copy deletes before it meets a peer': (seed: number) => restoredHistory(seed, { deletes: true, copyDeletes: true }),
   'a host is told of its restore': (seed: number) => restoredHistory(seed, { deletes: true, told: true })
 }
 

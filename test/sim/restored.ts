@@ -23,6 +23,8 @@ export type RestoredOptions = {
   told?: boolean
   /** Whether the host and its peers also delete names. */
   deletes?: boolean
+  /** Whether a copy deletes names before it meets a peer. */
+  copyDeletes?: boolean
 }
 
 /** A write of the host: an amount of 1 at `name`, an element that is added or deleted, or an event. */
@@ -199,7 +201,7 @@ class Restored {
     if (this.options.older === true) return
     this.clock.run(20)
     const copy = this.hostOf('host', shelfOf(this.host).copy(), 'copy')
-    if (this.options.deletes === true && this.chance.odds(0.5)) this.eraseIn(copy)
+    if (this.options.copyDeletes === true && this.chance.odds(0.5)) this.eraseIn(copy)
     const cut = this.connect(copy, this.peer())
     this.clock.run(400)
     cut()

@@ -95,7 +95,8 @@ export class ImportedTimelines {
     // If this host has unconfirmed writes of the author, those move instead.
     const shared = known === undefined || known === unconfirmed?.author ? null : sharedBy(timeline, known.timeline, since)
     const cut = Math.max(since, shared?.upto ?? Infinity)
-    const isForked = shared?.hasOther === true || (shared?.isCertain === true && (known?.held.top ?? 0) > cut)
+    // The exporting host forks only at a change that it is sent, so dropped ones do not count.
+    const isForked = shared?.hasOther === true || (shared?.isCertain === true && (known?.told ?? 0) > cut)
     const branch = isForked && cut < Infinity ? branchOf(timeline, cut) : null
     if (known === undefined || branch === null || branch.life === known.life) return [{ id, timeline, cut: Infinity }]
     return [{ id, timeline: cutAt(timeline, cut), cut }, ...this.branchesOf(`${known.host}~${branch.life}`, branch.timeline, 0)]

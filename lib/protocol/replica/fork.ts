@@ -95,7 +95,7 @@ function redirected(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq, 
   const planned: [string, Planned][] = []
   replica.own.series.after(0, (change) => {
     const { name, part, expire } = change
-    const kind: Kind & { redirect?(kept: unknown, move: Redo): unknown } = replica.kind(name.kind)
+    const kind = replica.kind(name.kind)
     const marked = markedContents(unconfirmed, change).filter(({ seq }) => seq <= cut).at(-1)?.body
     const body = kind.redirect?.(change.body, { author: unconfirmed.author.id, upto: cut, successor: after.id, part, marked })
     const isVoid = name.kind.startsWith('-counter') && isCancelled(name, change)

@@ -122,7 +122,7 @@ export const deletionMutations: readonly DeletionMutation[] = [
   },
   {
     name: "a new life's clear of a set spares the adds that moved with it",
-    seed: 118,
+    seed: 41,
     needs: ['exports'],
     patches: [replace('what a new life reissues of a set', (real) =>
       function(kept, was, seq, redo) {
@@ -131,7 +131,7 @@ export const deletionMutations: readonly DeletionMutation[] = [
   },
   {
     name: 'an export does not say where a quote is split',
-    seed: 65,
+    seed: 24,
     needs: ['exports'],
     patches: [replace('where an imported change is placed', (real) =>
       function(id, kind, part, content, { was }) {

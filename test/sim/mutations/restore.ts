@@ -104,7 +104,7 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions; imports
   },
   {
     name: 'a peer is told the starts of writes that it does not get',
-    seed: 456,
+    seed: 235,
     restored: { deletes: true },
     patches: [replace('which timeline a peer is told', (real) =>
       function(author, message) {
