@@ -17,9 +17,8 @@
  * virtual time.
  *
  * A host's streams and its protocol share `Replica.slicer`. Work that a timer or a journal paces
- * takes the size of its steps from `sliceSteps`.
+ * takes the size of its steps from `sliceSteps`. This file knows no time; `inSlices` is in turns.ts.
  */
-import type { Time } from './time.js'
 
 /** Work that can be paused. It yields its cost in steps. A step takes about a microsecond. */
 export type Work<Result = void> = Generator<number, Result, undefined>
@@ -107,31 +106,10 @@ export class Slicer {
   }
 }
 
-/** Returns a slicer that lets other tasks run between its slices, also in a browser. */
-export function slicerIn(time: Time): Slicer {
-  return new Slicer((run) => afterTurn(time, run))
-}
-
-/** Runs one piece of work, with a slice of its own in each turn. See `Slicer.run`. */
-export function inSlices<Result>(time: Time, work: Work<Result>): Promise<Result> {
-  return slicerIn(time).run(work)
-}
-
 /** Runs work without a pause, for callers that cannot wait. */
 export function atOnce<Result>(work: Work<Result>): Result {
   for (;;) {
     const next = work.next()
     if (next.done === true) return next.value
   }
-}
-
-/** Resolves after other tasks have had a turn. For loops that also await other things. */
-export function turnOf(time: Time): Promise<void> {
-  return new Promise((resolve) => afterTurn(time, resolve))
-}
-
-/** In a browser, `soon` does not yield to other tasks, but a timer does. */
-function afterTurn(time: Time, run: () => void): void {
-  if ('setImmediate' in globalThis) time.soon(run)
-  else time.after(0, run)
 }

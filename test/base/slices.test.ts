@@ -1,5 +1,6 @@
 import test from 'tape'
-import { atOnce, inSlices, slicerIn, sliceSteps, type Work } from '../../lib/base/slices.js'
+import { atOnce, sliceSteps, type Work } from '../../lib/base/slices.js'
+import { inSlices, slicerIn } from '../../lib/base/turns.js'
 import type { Time } from '../../lib/base/time.js'
 
 /** A time whose turns the test runs one by one. */

@@ -63,7 +63,7 @@ const layers: readonly (readonly string[])[] = [
 const modules = layers.flat().sort((a, b) => b.length - a.length)
 
 /** The files of base that may use time. The protocol may not import their values. */
-const timed = /^lib\/base\/(time|slices|pump|emitter|wait)\.ts$/
+const timed = /^lib\/base\/(time|turns|pump|emitter|wait)\.ts$/
 
 /** Files above the protocol that only decide, so that simulations can repeat what they do. */
 const deciders =

@@ -4,7 +4,8 @@
 import { closedError } from '../../base/errors.js'
 import { promiseOf } from '../core/journal-closer.js'
 import type { BasicStore } from './basic-store.js'
-import { inSlices, type Work } from '../../base/slices.js'
+import type { Work } from '../../base/slices.js'
+import { inSlices } from '../../base/turns.js'
 import { dropSteps } from '../../protocol/replica/drop-queue.js'
 import { dropPast } from '../../protocol/replica/sweep.js'
 

@@ -3,7 +3,8 @@
  * the changes that protocol/replica/deletion.ts plans.
  */
 import { GossipError, isGossipError, misuse, shown } from '../../base/errors.js'
-import { inSlices, type Work } from '../../base/slices.js'
+import type { Work } from '../../base/slices.js'
+import { inSlices } from '../../base/turns.js'
 import { SetKind } from '../../protocol/kinds/set.js'
 import { isDeletable } from '../../protocol/log/marker-names.js'
 import { scanNames, scanSteps } from '../../protocol/log/name-scan.js'

@@ -6,7 +6,8 @@
  * store of a page has no index.
  */
 import { byName } from '../../base/query.js'
-import { atOnce, inSlices, turnOf, type Work } from '../../base/slices.js'
+import { atOnce, type Work } from '../../base/slices.js'
+import { inSlices, turnOf } from '../../base/turns.js'
 import { copyOf, scanNames, scanSteps } from '../../protocol/log/name-scan.js'
 import { isListed } from '../../protocol/replica/listing.js'
 import type { BasicStore } from './basic-store.js'

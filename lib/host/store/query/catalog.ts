@@ -2,7 +2,8 @@
  * Owns what the queries of one host share: the index of names, the rankings, and their slice of
  * each turn. A host that is never queried has no catalog.
  */
-import { slicerIn, type Slicer, type Work } from '../../../base/slices.js'
+import type { Slicer, Work } from '../../../base/slices.js'
+import { slicerIn } from '../../../base/turns.js'
 import { Subscribers } from '../../../base/subscribers.js'
 import { blockRows } from '../../../protocol/log/rows.js'
 import type { Core } from '../../core/core.js'

@@ -89,9 +89,10 @@ export class IndexSource implements RowSource {
   #page(): QueryRow[] | null {
     let expired = 0
     const walk = this.#walk(() => expired += 1)
-    while (expired <= expiredMax) {
+    for (;;) {
       const next = walk.next()
       if (next.done === true) return next.value
+      if (expired > expiredMax) break
     }
     this.#isPruning = true
     // The work may end during this call, and the reader must be woken after it has got null.
