@@ -134,6 +134,7 @@ export const spots = {
   'what a sender does when its host closes': method(Sender, (it) => it.finish),
   'whether the backlog is empty': getter(Backlog, (it) => it.drained),
   'whether a change is to be sent to the peer': method(Backlog, (it) => it.lacks),
+  'how the cursor passes a received change': method(Backlog, (it) => it.skipReceived),
   'which changes of an author a catch-up sends': method(Backlog, (it) => it['serveAuthor']),
   'where a full pass starts': method(Backlog, (it) => it.beginPass),
   'when held-back changes are sent': method(Backlog, (it) => it.release),

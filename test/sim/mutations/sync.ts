@@ -146,6 +146,14 @@ export const syncMutations: readonly Mutation[] = [
     patches: [replace('whether a change is to be sent to the peer', () => () => true)]
   },
   {
+    name: 'a received change moves the cursor past changes that were not sent',
+    seed: 77,
+    patches: [replace('how the cursor passes a received change', () =>
+      function({ arrival }) {
+        this.skipTo(arrival)
+      })]
+  },
+  {
     name: 'a full pass claims the vector of its end, not of its start',
     story: () => claimedByPass() > 9,
     patches: [replace('what a full pass claims', (real) =>
