@@ -164,9 +164,10 @@ export class Log {
   readonly complete = (): void => {
     if (this.#replacements === 0) return
     const { cells } = this.names
-    let arrival = this.end - this.#replacements
-    for (const row of this.#replaced.slice(0, this.#replacements)) {
-      arrival += 1
+    const first = this.end - this.#replacements + 1
+    for (let i = 0; i < this.#replacements; i += 1) {
+      const row = this.#replaced[i] as number
+      const arrival = first + i
       if (cells.rankIn(row, null) !== arrival) continue
       const { author, seq } = cells.at(row)
       this.arrivals.move(row, arrival)

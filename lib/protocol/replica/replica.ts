@@ -217,9 +217,10 @@ export class Replica {
     const { own, nextSeq } = this
     if (this.timelines?.isStartDue === true) this.timelines.beginStart()
     if (old !== undefined && this.unconfirmed?.author === own) this.unconfirmed.note(old)
-    const change = this.put(kind, own, nextSeq, name, part, latest(old?.expire ?? null, expire), body, 0, old)
-    this.note(own, change.seq)
-    this.lifetimes.extend(name, change.expire, change)
+    const until = old === undefined ? expire : latest(old.expire, expire)
+    const change = this.put(kind, own, nextSeq, name, part, until, body, 0, old)
+    this.note(own, nextSeq)
+    this.lifetimes.extend(name, until, change)
     if (kind.superseded !== undefined || name.markers !== undefined) this.dropSuperseded(kind, change)
     if (!this.dropQueue.isEmpty) this.dropQueue.makeRoom(change)
     return change

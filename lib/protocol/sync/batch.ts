@@ -123,10 +123,17 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
   const message: Changes = { s: introduce(author), k: kind.kind, q: [], n: [], c: [] }
   let [i, before] = [0, 0]
   for (const { seq, name: { text, expiry }, part, expire, body } of changes) {
-    message.q = grown(message.q, seq - before)
-    message.n = grown(message.n, text)
     const wire = kind.encodeCompact === undefined ? kind.encodeText?.(body) ?? kind.encode(body, part) : kind.encodeCompact(body)
-    message.c = grown(message.c, wire)
+    // Most messages have one change, and V8 would allocate 17 slots at the first `push`.
+    if (i === 0) {
+      message.q = [seq]
+      message.n = [text]
+      message.c = [wire]
+    } else {
+      message.q.push(seq - before)
+      message.n.push(text)
+      message.c.push(wire)
+    }
     // Send the latest known expiry too, so that the receiver does not expire the name too early.
     const known = expiry?.expire ?? null
     const end: Expire | [Expire, number] = known === null || known === expire ? expire : [expire, known]
@@ -138,13 +145,6 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
   }
   if (kind.encodeText !== undefined) message.c = unparsed(message.c as string[])
   return message
-}
-
-/** Appends an item. Most lists have one, and V8 would allocate 17 slots at the first `push`. */
-function grown<T>(list: T[], item: T): T[] {
-  if (list.length === 0) return [item]
-  list.push(item)
-  return list
 }
 
 /**
