@@ -127,10 +127,13 @@ export class Cells extends Rows<CellBlock, Cell> {
     super(CellBlock)
   }
 
-  /** The cell in a row. Consecutive calls for the same row return the same object. */
-  at(row: number): Cell {
+  /**
+   * The cell in a row. Pass its `name` if that is known, to save a lookup. Consecutive calls for the
+   * same row return the same object.
+   */
+  at(row: number, name: Name | null = null): Cell {
     if (this.#cached?.row === row) return this.#cached
-    return this.#cached = new Cell(this, this.blocks[row >> blockBits] as CellBlock, offsetOf(row))
+    return this.#cached = new Cell(this, this.blocks[row >> blockBits] as CellBlock, offsetOf(row), name)
   }
 
   /** Adds a cell to a name. In the name's linked list, it comes before the cell in row `next`. */

@@ -141,7 +141,7 @@ export class Name {
     const { index } = this
     if (index !== null) return index.find(author, part)
     for (let row = this.first; row >= 0;) {
-      const cell = this.names.cells.at(row)
+      const cell = this.names.cells.at(row, this)
       if (cell.author === author && cell.part === part) return cell
       row = cell.next
     }
@@ -279,9 +279,10 @@ export class Names extends Rows<NameBlock, Name> {
     const group = this.#group
     if (group === undefined) return undefined
     // V8 flattens a concatenated string when a character is read, which hashing needs anyway.
-    // Comparing the string before it is flattened takes ten times as long.
+    // Comparing the string before it is flattened takes ten times as long. Reading past the end of a
+    // string is slow too.
     const last = text.length - 1
-    if (text.charCodeAt(last) !== this.#text.charCodeAt(last) || text !== this.#text) {
+    if (text.length !== this.#text.length || text.charCodeAt(last) !== this.#text.charCodeAt(last) || text !== this.#text) {
       this.#text = text
       this.#hash = hashOf(text, this.key) ^ group.hash
       this.#row = this.hashTable.find(this.#hash, text, group)
