@@ -91,11 +91,12 @@ function byEnd<Value>(valueOf: (end: End) => Value): Record<End, Value> {
   return { writes: valueOf('writes'), relays: valueOf('relays'), reads: valueOf('reads') }
 }
 
-/** The file of an entry. It differs between versions. */
+/** The file of an entry that Node imports. It differs between versions. */
 function fileOf(folder: string, entry: string): string {
   const manifest = readFileSync(`${folder}/package.json`, 'utf8')
-  const { exports } = JSON.parse(manifest) as { exports: Record<string, { import: { default: string } }> }
-  return `${folder}/${exports[entry]?.import.default}`
+  const { exports } = JSON.parse(manifest) as { exports: Record<string, { import: { node?: string; default: string } }> }
+  const files = exports[entry]?.import
+  return `${folder}/${files?.node ?? files?.default}`
 }
 
 const lines: Line[] = []
