@@ -182,4 +182,6 @@ function begin(
   if (isRestored) replica.writer.keepTimeline(replica.own)
   replica.signing?.restored()
   tidy(replica)
+  // The writer did not exist while the changes were restored.
+  replica.wake()
 }

@@ -222,6 +222,11 @@ export class Log {
     }
   }
 
+  /** Whether `release` has rows to free. */
+  get hasRemovedRows(): boolean {
+    return this.names.cells.removedRows.length > 0 || this.names.removedRows.length > 0
+  }
+
   /** Frees the rows of dropped cells and removed names. */
   release(): void {
     this.watcher?.flush()

@@ -413,7 +413,8 @@ export class Replica {
 
   /** Wakes every session. Sessions send only after this turn, when all its changes are applied. */
   wake(): void {
-    if (!this.#ending) {
+    // A task costs a single change some microseconds, so it is scheduled only if it has work.
+    if (!this.#ending && (this.writer !== null || this.log.hasRemovedRows)) {
       this.#ending = true
       this.soon(this.endTurn)
     }
