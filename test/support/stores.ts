@@ -43,6 +43,8 @@ export class FakePeer {
   private readonly toSay: unknown[] = []
   private end: Abort = null
   private asking: SourceCallback<unknown> | null = null
+  /** The reads that wait for the end of `withoutReading`; null outside of it. */
+  private heldReads: (() => void)[] | null = null
 
   constructor(stream: Stream, { deaf = false }: { deaf?: boolean } = {}) {
     stream.sink(this.source)
@@ -67,6 +69,14 @@ export class FakePeer {
     return this
   }
 
+  /** Asks for no further frame while `run` runs. */
+  withoutReading(run: () => void): void {
+    const held: (() => void)[] = this.heldReads = []
+    run()
+    this.heldReads = null
+    for (const read of held) read()
+  }
+
   private readonly source: Source<unknown> = (abort, cb) => {
     if (abort) {
       this.aborted = abort
@@ -88,6 +98,7 @@ export class FakePeer {
   }
 
   private hear(source: Source<Frame>): void {
+    if (this.heldReads !== null) return void this.heldReads.push(() => this.hear(source))
     source(null, (end, frame) => {
       if (end) {
         this.ended = end

@@ -235,28 +235,26 @@ test('answers a flood of audit messages one at a time, and rate-limits full pass
   foe.say({ a: {}, u: 0, y: true })
   target.clock.run(500)
   foe.heard.length = 0
-  // So many messages fit into one turn. Each further turn may fill the queue of answers again.
-  for (let i = 0; i < 15; i += 1) {
-    const word = (more: object): object => ({ g: [0, i], ...more })
-    foe.say(
-      Array.from(
-        { length: 100 },
-        () => [
-          word({ n: [['', 'AAAAA'.repeat(64)]] }),
-          word({ x: 'all' }),
-          word({ x: 'ends' }),
-          word({ r: ['name 1', ['counter']] }),
-          word({ q: [['', 'AAAAA']] })
-        ]
-      ).flat()
-    )
-  }
+  // The flood takes several turns, so the foe reads only after it. It then gets what was queued.
+  foe.withoutReading(() => {
+    for (let i = 0; i < 50; i += 1) {
+      const words = [
+        { n: [['', 'AAAAA'.repeat(64)]] },
+        { x: 'all' },
+        { x: 'ends' },
+        { r: ['name 1', ['counter']] },
+        { q: [['', 'AAAAA']] }
+      ].map((more) => ({ g: [0, i], ...more }))
+      foe.say(Array.from({ length: 100 }, () => words).flat())
+    }
+    target.clock.settle()
+  })
   target.clock.settle()
   const said = foe.heard.flat()
   const served = said.reduce((sum, message) => sum + ('c' in message ? message.c.length : 0), 0)
   t.ok(
     said.filter((message) => 'g' in message && !('t' in message)).length <= 300,
-    `${said.filter((message) => 'g' in message).length} answers to 7,500 words`
+    `${said.filter((message) => 'g' in message).length} answers to 25,000 words`
   )
   t.ok(served <= 2 * 201, `${served} changes served of 200`)
   t.deepEqual(target.ends, [])
