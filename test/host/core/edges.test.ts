@@ -1046,8 +1046,8 @@ edge('rankingsMax', 'so many different queries by value are live at once', (t) =
   t.deepEqual(['a/', 'b/', 'c/'].map((prefix) => thrown(() => rank(prefix))), [null, null, 'ERR_FULL'])
 })
 
-/** These limits need signed stores. test/signed/limits.test.ts tests each at it and one above. */
-const ofSignedStores = ['livesMax', 'followsMax']
+/** These limits need signed stores. limits.test.ts and comparisons.test.ts of test/signed test them. */
+const ofSignedStores = ['livesMax', 'followsMax', 'comparisonsMax']
 
 for (const bound of Object.keys(limits).filter((one) => !ofSignedStores.includes(one))) {
   const known = edges.get(bound)

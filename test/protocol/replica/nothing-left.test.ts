@@ -170,7 +170,7 @@ test('audits cleanly with the first peer, and uses no memory, after names expire
   t.deepEqual(cellsOf(a), [1])
   const { byFeature } = a.core.replica.checksums as Checksums
   t.deepEqual(
-    [...byFeature.values()].map((sums) => (sums as unknown as { moved: Set<unknown> }).moved.size),
+    [...byFeature.values()].map((sums) => (sums as unknown as { moved: unknown[] }).moved.length),
     [...byFeature].map(() => 0)
   )
   link(a, b)
