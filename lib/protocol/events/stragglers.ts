@@ -13,6 +13,7 @@
 import { topicOf } from '../kinds/event.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
+import { momentOf } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Session } from '../sync/session.js'
 import type { Topic } from './topic.js'
@@ -38,9 +39,12 @@ export class Stragglers {
     const { author, seq } = event
     const wait = this.#waits.get(author)
     if (wait !== undefined && seq < wait.before) return this.#prolong(from.heartbeat.heardAt)
-    if (!this.skips(event, before, topic, from)) return
-    this.#waits.set(author, { after: before?.seq ?? 0, claims: new Map(), ...wait, before: seq })
-    if (wait === undefined) this.#prolong(from.heartbeat.heardAt)
+    if (this.skips(event, before, topic, from)) {
+      this.#waits.set(author, { after: before?.seq ?? 0, claims: new Map(), ...wait, before: seq })
+      if (wait === undefined) this.#prolong(from.heartbeat.heardAt)
+    }
+    // A waiting event must not expire. The other half of its time is for asking the peers.
+    if (this.precede(event)) this.#endBy(from.heartbeat.heardAt + (momentOf(event.expire) - from.replica.clock()) / 2)
   }
 
   /** Whether events before this one may still come. */
@@ -80,6 +84,11 @@ export class Stragglers {
   #prolong(now: number): void {
     this.#endsAtMax = Math.min(this.#endsAtMax, now + waitMsMax)
     this.endsAt = Math.min(this.#endsAtMax, now + quietMs)
+  }
+
+  #endBy(time: number): void {
+    this.#endsAtMax = Math.min(this.#endsAtMax, time)
+    this.endsAt = Math.min(this.endsAt, time)
   }
 
   /** Returns an author's wait, unless nothing is missing any more. */

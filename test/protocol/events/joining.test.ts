@@ -51,3 +51,22 @@ test('waits for a slow relay while it brings missing events, but only for ten se
   t.ok(gaps > 0 && doneAfterS < 20, `${gaps} gaps, and the last event after ${doneAfterS} s`)
   t.end()
 })
+
+test('delivers the events after a true gap when they would expire during the wait', (t) => {
+  const network = new Network({ hosts: { limits: { bufferMax: 2, bufferMs: 600 } }, links: { latencyMs: 5, redialMs: 20 } })
+  const [emitter, listener] = [network.add('emitter'), network.add('listener')]
+  network.add('bystander')
+  network.link('listener', 'bystander')
+  const link = network.link('emitter', 'listener')
+  const heard: unknown[] = []
+  listener.bus.on('tick', (number) => heard.push(number))
+  network.run(1_000)
+  link.cut()
+  network.run(100)
+  for (let number = 1; number <= 10; number += 1) emitter.bus.emit('tick', number)
+  network.run(10)
+  link.heal()
+  network.run(5_000)
+  t.deepEqual(heard, [9, 10])
+  t.end()
+})
