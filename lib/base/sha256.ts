@@ -10,21 +10,48 @@ const constants = /* @__PURE__ */ constantsOf()
 
 /** The hash as 64 hexadecimal digits. */
 export function sha256(bytes: Uint8Array): string {
-  return Array.from(sha256Bytes(bytes), (byte) => byte.toString(16).padStart(2, '0')).join('')
+  return hexOf(sha256Bytes(bytes))
 }
 
 /** The hash as 32 bytes. */
 export function sha256Bytes(bytes: Uint8Array): Uint8Array {
-  const hash = constants.start.slice()
-  const data = padded(bytes)
-  const words = new Uint32Array(64)
-  for (let at = 0; at < data.byteLength; at += 64) {
-    for (let i = 0; i < 16; i += 1) words[i] = data.getUint32(at + 4 * i)
-    compress(hash, words)
+  return new Sha256().add(bytes).end()
+}
+
+export function hexOf(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+}
+
+/** Hashes bytes that come in pieces. */
+export class Sha256 {
+  readonly #hash = constants.start.slice()
+  readonly #words = new Uint32Array(64)
+  /** The bytes after the last whole block. */
+  #rest = new Uint8Array(0)
+  #length = 0
+
+  add(bytes: Uint8Array): this {
+    const data = new Uint8Array(this.#rest.length + bytes.length)
+    data.set(this.#rest)
+    data.set(bytes, this.#rest.length)
+    const view = new DataView(data.buffer)
+    let at = 0
+    for (; at + 64 <= data.length; at += 64) {
+      for (let i = 0; i < 16; i += 1) this.#words[i] = view.getUint32(at + 4 * i)
+      compress(this.#hash, this.#words)
+    }
+    this.#rest = data.subarray(at)
+    this.#length += bytes.length
+    return this
   }
-  const view = new DataView(new ArrayBuffer(32))
-  hash.forEach((word, i) => view.setUint32(4 * i, word))
-  return new Uint8Array(view.buffer)
+
+  /** Returns the hash as 32 bytes. Call it once. */
+  end(): Uint8Array {
+    this.add(paddingFor(this.#length))
+    const view = new DataView(new ArrayBuffer(32))
+    this.#hash.forEach((word, i) => view.setUint32(4 * i, word))
+    return new Uint8Array(view.buffer)
+  }
 }
 
 function compress(hash: Uint32Array, w: Uint32Array): void {
@@ -59,14 +86,13 @@ function rotated(word: number, by: number): number {
   return (word >>> by) | (word << (32 - by))
 }
 
-function padded(bytes: Uint8Array): DataView {
-  const data = new Uint8Array((((bytes.length + 8) >> 6) + 1) << 6)
-  data.set(bytes)
-  data[bytes.length] = 0x80
-  const view = new DataView(data.buffer)
-  view.setUint32(data.length - 8, Math.floor(bytes.length / 0x20000000))
-  view.setUint32(data.length - 4, (bytes.length << 3) >>> 0)
-  return view
+function paddingFor(length: number): Uint8Array {
+  const padding = new Uint8Array(72 - (length + 8) % 64)
+  padding[0] = 0x80
+  const view = new DataView(padding.buffer)
+  view.setUint32(padding.length - 8, Math.floor(length / 0x20000000))
+  view.setUint32(padding.length - 4, (length << 3) >>> 0)
+  return padding
 }
 
 /** The initial hash value and the round constants. */

@@ -2,7 +2,7 @@
  * Asks peers whether they hold the same changes of one name, for `prove` and `read({ peers })`.
  */
 import { GossipError } from '../../base/errors.js'
-import { nameHash } from '../../protocol/audit/name-hash.js'
+import { NameHash } from '../../protocol/audit/name-hash.js'
 import { isDeletable, markerKindOf } from '../../protocol/log/marker-names.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { areEnough } from './coherence.js'
@@ -38,7 +38,7 @@ export class Proofs {
     const { replica, time } = this.home
     const proofs: Proof[] = []
     const answers = [...this.#auditors()].map(([host, { audit }]) => new Promise<void>((resolve) => {
-      audit.ask(text, kinds ?? audit.kinds, (equal) => {
+      audit.ask(new NameHash(replica, text, kinds ?? audit.kinds), (equal) => {
         if (equal !== null) proofs.push({ host, equal, at: replica.clock() })
         resolve()
       })
@@ -64,12 +64,12 @@ export class Proofs {
     const { home, home: { replica, time } } = this
     home.membership?.needPeers(peers)
     const until = timeoutMs === undefined ? Infinity : time.now() + timeoutMs
-    const kinds = isDeletable(kind) ? [kind, markerKindOf(kind)] : [kind]
+    const ours = new NameHash(replica, text, isDeletable(kind) ? [kind, markerKindOf(kind)] : [kind])
     const asked = new Set<Session>()
     /** For each host, the name's hash at the time when it matched. */
     const equal = new Map<string, string>()
     for (;;) {
-      const held = nameHash(replica, text, kinds)
+      const held = ours.known
       const hosts = new Set([...equal].filter(([, hash]) => hash === held).map(([host]) => host))
       if (areEnough(hosts, peers, home.everyone())) return [...hosts]
       home.checkOpen('too few peers confirmed what was read')
@@ -82,10 +82,10 @@ export class Proofs {
         for (const [host, session] of this.#auditors()) {
           if (asked.has(session) || hosts.has(host)) continue
           asked.add(session)
-          session.audit.ask(text, kinds, (isEqual) => {
+          session.audit.ask(ours, (isEqual) => {
             asked.delete(session)
             if (isEqual !== true) return
-            equal.set(host, nameHash(replica, text, kinds))
+            equal.set(host, ours.read())
             cancel()
             resolve()
           })

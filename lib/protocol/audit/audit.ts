@@ -25,12 +25,10 @@ import { endsAt } from '../replica/lifetime.js'
 import type { Session } from '../sync/session.js'
 import { Checksums } from './checksums.js'
 import { HashTree, type Item, type RootChecksum } from './hash-tree.js'
-import { nameHash, NameQuestions } from './name-hash.js'
+import type { NameHash } from './name-hash.js'
+import { NameAnswers, NameQuestions } from './name-questions.js'
 import { cut, opening, Reply, scanRestMs, type Kept } from './reply.js'
 import { ChecksumComparison } from './checksum-comparison.js'
-
-/** While this many messages are queued, further questions about names get no answer. */
-const messagesMax = 256
 
 export class Audit {
   /** Number of positions that are known to differ at the peer. */
@@ -46,6 +44,7 @@ export class Audit {
   /** State of the last reply, kept while the two hosts differ. */
   private kept: Kept | null = null
   private readonly questions: NameQuestions
+  private readonly answers: NameAnswers
   /** Queued messages. Each is built at the time when it is sent. */
   private readonly messages: ((now: number) => Message)[] = []
   /**
@@ -68,7 +67,8 @@ export class Audit {
   constructor(private readonly session: Session, private readonly checksums: Checksums) {
     this.features = checksums.features
     this.verdict = new ChecksumComparison(session)
-    this.questions = new NameQuestions(session.replica)
+    this.questions = new NameQuestions(session)
+    this.answers = new NameAnswers(session)
   }
 
   /** Handles the features in the peer's hello. Hosts audit only if changes flow both ways. */
@@ -165,9 +165,7 @@ export class Audit {
       resendItems(session, cut(positions, 5 - depthOf(address)).flatMap((rest) => this.kept?.listed.get(address + rest) ?? []))
     }
     if (serve !== null) this.sendAgain(serve, now)
-    if (asked !== null && this.messages.length < messagesMax) {
-      this.messages.push(() => ({ g: [0, salt], h: nameHash(session.replica, asked.name, asked.kinds) }))
-    }
+    if (asked !== null) this.answers.add(salt, asked.name, asked.kinds)
     if (held !== null) this.questions.answered(salt, held)
     if (nodes.length + lists.length === 0 && spans === null) {
       if (from > 0) this.#end(now)
@@ -180,7 +178,7 @@ export class Audit {
   /** Returns the next message, or null. The sender calls this only after all changes are sent. */
   next(now: number): Message | null {
     if (!this.active) return null
-    const waiting = this.messages.shift()?.(now) ?? this.questions.ready.shift()
+    const waiting = this.messages.shift()?.(now) ?? this.answers.next() ?? this.questions.ready.shift()
     if (waiting !== undefined) return waiting
     if (!this.checksums.count(now)) return null
     const step = this.#replying?.next()
@@ -201,7 +199,7 @@ export class Audit {
   get nextAt(): number {
     const { countAt } = this.checksums
     if (!this.active) return Infinity
-    if (this.messages.length + this.questions.ready.length > 0) return -Infinity
+    if (this.messages.length + this.questions.ready.length > 0 || this.answers.isDue) return -Infinity
     if (this.#replying !== null) return Math.max(countAt, this.#scanAt)
     return this.#isPingDue ? countAt : Infinity
   }
@@ -218,15 +216,15 @@ export class Audit {
    * Asks whether the peer holds the same content of a name. `done` receives the answer, or null if
    * the session ends first.
    */
-  ask(text: string, kinds: readonly string[], done: (isEqual: boolean | null) => void): void {
-    this.questions.ask(text, kinds, done)
-    this.session.wake()
+  ask(ours: NameHash, done: (isEqual: boolean | null) => void): void {
+    this.questions.ask(ours, done)
   }
 
   close(): void {
     this.checksums.leave(this.session)
     this.tree = null
     this.questions.close()
+    this.answers.close()
   }
 
   /** Asks the peer to resend all expiring names, at most once per session. */

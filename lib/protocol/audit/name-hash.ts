@@ -1,71 +1,122 @@
 /**
- * Compares single names with a peer. One host asks, and the other answers with a hash of the name's
- * content.
- */
-import { encoder } from '../../base/json.js'
-import { canonical } from '../kinds/content-hash.js'
-import { sha256 } from '../../base/sha256.js'
-import { byBytes } from '../../base/utf8.js'
-import type { Audit as Message } from '../wire/message.js'
-import type { Replica } from '../replica/replica.js'
-
-/**
- * Maximum number of unanswered questions. A peer drops questions beyond `messagesMax` (audit.ts).
- */
-const askedMax = 64
-
-export class NameQuestions {
-  /** Callbacks for the answers, by question number. */
-  private readonly open = new Map<number, (hash: string | null) => void>()
-  /** Questions that are not sent yet. */
-  private readonly waiting: Message[] = []
-  #asked = 0
-
-  constructor(private readonly replica: Replica) {}
-
-  /**
-   * Asks the peer for the hash of a name. `done` receives whether both hosts held the same content
-   * when the answer arrived. It receives null if the session ends first.
-   */
-  ask(text: string, kinds: readonly string[], done: (isEqual: boolean | null) => void): void {
-    this.#asked += 1
-    this.open.set(this.#asked, (hash) => done(hash === null ? null : hash === nameHash(this.replica, text, kinds)))
-    this.waiting.push({ g: [0, this.#asked], r: [text, [...kinds]] })
-  }
-
-  /** The questions that can be sent now. */
-  get ready(): Message[] {
-    return this.open.size - this.waiting.length < askedMax ? this.waiting : []
-  }
-
-  answered(number: number, hash: string): void {
-    this.open.get(number)?.(hash)
-    this.open.delete(number)
-  }
-
-  /** Fails all open questions, because the session has ended. */
-  close(): void {
-    for (const done of this.open.values()) done(null)
-    this.open.clear()
-  }
-}
-
-/**
- * Returns a hash of the names with this text and one of these kinds. Hosts with equal hashes hold
- * the same cells, values and expiries.
+ * Hashes the names with one text and one of some kinds. Hosts with equal hashes hold the same
+ * cells, values and expiries.
  *
  * Each cell and each expiry is one line of JSON. The lines are sorted by their bytes and joined by
  * newlines. The hash is the first 32 hexadecimal digits of their SHA-256.
+ *
+ * `prepare` computes the hash in slices, and `read` uses that result while the names are unchanged.
+ * Otherwise `read` hashes them at once: an older hash of a busy name would never match a peer's.
  */
-export function nameHash(replica: Replica, text: string, kinds: readonly string[]): string {
-  const lines: string[] = []
-  for (const kind of new Set(kinds)) {
-    const name = replica.log.names.find(kind, text)
-    if (name === undefined || name.isEmpty) continue
-    for (const { part, author, seq, expire, body } of name.cells()) {
-      lines.push(canonical([kind, part, author.id, seq, expire, replica.kind(kind).encode(body, part)]))
-    }
-    lines.push(JSON.stringify([kind, name.expiry?.expire ?? null]))
+import { encoder } from '../../base/json.js'
+import { hexOf, Sha256 } from '../../base/sha256.js'
+import type { Work } from '../../base/slices.js'
+import { sortInSteps } from '../../base/sort-in-steps.js'
+import { byBytes } from '../../base/utf8.js'
+import { canonical } from '../kinds/content-hash.js'
+import type { Name } from '../log/names.js'
+import type { Replica } from '../replica/replica.js'
+
+/** How often `prepare` begins, if the names change meanwhile. */
+const triesMax = 3
+
+/** The characters that one step (base/slices.ts) writes or hashes. */
+const stepLength = 32
+
+/** The characters to hash before other work has its turn. */
+const pieceLength = 16_384
+
+/** A state of the names: the log's latest arrival, and their ids, sizes and expiries. */
+type Version = { readonly end: number; readonly outline: string }
+
+export class NameHash {
+  #last: { hash: string; version: Version } | null = null
+  /** The callbacks of `prepare`. It is running while there are any. */
+  #waiting: (() => void)[] = []
+
+  constructor(private readonly replica: Replica, readonly text: string, readonly kinds: readonly string[]) {}
+
+  /** The present hash; null if it would have to be computed. */
+  get known(): string | null {
+    return this.#last !== null && this.#isPresent(this.#last.version) ? this.#last.hash : null
   }
-  return sha256(encoder.encode(lines.sort(byBytes).join('\n'))).slice(0, 32)
+
+  /** Returns the present hash. */
+  read(): string {
+    const { known } = this
+    if (known !== null) return known
+    let steps = 0
+    for (const some of this.#compute()) steps += some
+    this.replica.slicer.spend(steps, () => {})
+    return this.#last?.hash as string
+  }
+
+  /** Computes the hash in slices, and then calls `done`. For a small name, that is mostly during this call. */
+  prepare(done: () => void): void {
+    if (this.#waiting.push(done) === 1) void this.replica.slicer.run(this.#prepare())
+  }
+
+  /** Ends `prepare` for good, without its callbacks. */
+  cancel(): void {
+    this.#waiting = []
+  }
+
+  *#prepare(): Work {
+    for (let tries = 0; tries < triesMax && this.known === null; tries += 1) {
+      for (const steps of this.#compute()) {
+        yield steps
+        if (this.#waiting.length === 0) return
+      }
+    }
+    for (const done of this.#waiting.splice(0)) done()
+  }
+
+  /** Sets `#last`, unless it notices that the names have changed during a pause. */
+  *#compute(): Work {
+    const { replica, replica: { log } } = this
+    const version = { end: log.end, outline: this.#outline() }
+    const names = this.#names()
+    const lines = names.map(({ kind, expiry }) => JSON.stringify([kind, expiry?.expire ?? null]))
+    for (const name of names) {
+      const kind = replica.kind(name.kind)
+      for (const { part, author, seq, expire, body, arrival } of log.cellsOf(name)) {
+        if (arrival > version.end) return
+        const line = canonical([name.kind, part, author.id, seq, expire, kind.encode(body, part)])
+        lines.push(line)
+        yield 1 + Math.ceil(line.length / stepLength)
+      }
+    }
+    if (!this.#isPresent(version)) return
+    const hash = yield* hashOfLines(yield* sortInSteps(lines, byBytes))
+    this.#last = { hash, version }
+  }
+
+  /** Each write gets a new arrival, and a drop alone lowers the size. So writes need not report here. */
+  #isPresent({ end, outline }: Version): boolean {
+    if (outline !== this.#outline()) return false
+    return end === this.replica.log.end ||
+      this.#names().every((name) => name.someCells(1, ({ arrival }) => arrival > end).length === 0)
+  }
+
+  #outline(): string {
+    return JSON.stringify(this.#names().map(({ id, size, expiry }) => [id, size, expiry?.expire]))
+  }
+
+  #names(): Name[] {
+    const { names } = this.replica.log
+    return [...new Set(this.kinds)].flatMap((kind) => names.find(kind, this.text) ?? []).filter(({ isEmpty }) => !isEmpty)
+  }
+}
+
+function* hashOfLines(lines: readonly string[]): Work<string> {
+  const sha = new Sha256()
+  let piece = ''
+  for (const [i, line] of lines.entries()) {
+    piece += i === 0 ? line : `\n${line}`
+    if (piece.length < pieceLength && i < lines.length - 1) continue
+    sha.add(encoder.encode(piece))
+    yield Math.ceil(piece.length / stepLength)
+    piece = ''
+  }
+  return hexOf(sha.end()).slice(0, 32)
 }

@@ -58,6 +58,6 @@ export const noAudit: SessionAudit = {
   hear() {},
   take() {},
   next: () => null,
-  ask: (_text, _kinds, done) => done(null),
+  ask: (_ours, done) => done(null),
   close() {}
 }

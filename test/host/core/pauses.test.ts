@@ -216,3 +216,35 @@ test('passes a part of the expired names in each turn when a query comes before 
   t.deepEqual((await page).rows.map(({ name }) => name), ['c/last'])
   t.end()
 })
+
+for (const how of ['prove', 'read'] as const) {
+  test(`hashes a part of a large set in each turn when ${how} asks a peer`, async (t) => {
+    const clock = new MeteredClock()
+    const [a, b] = storesAt(clock, 'a', 'b')
+    link(a, b)
+    repeat(6_000, (i) => a.set('s').add(`e${i}`))
+    clock.run(100)
+    const meters = [a, b].map((store) => clock.calls(store.replica.kind('set'), 'encode'))
+    const asked: Promise<unknown> = how === 'prove' ? a.prove('s') : a.set('s').read({ peers: 1 })
+    a.counter('other').increment()
+    t.ok(await doneIn(clock, 100, asked))
+    for (const meter of meters) isSpread(t, meter, 6_000, 4_000)
+    if (how === 'prove') t.deepEqual((await asked as { equal: boolean }[]).map(({ equal }) => equal), [true])
+    t.end()
+  })
+}
+
+test('answers a part of the questions in each turn when a peer repeats them', (t) => {
+  const clock = new MeteredClock()
+  const store = storeAt(clock, 'a')
+  repeat(200, (i) => store.set('s').add(`e${i}`))
+  const peer = new FakePeer(store.createStream()).hello('hand', { f: ['g'] }).say({ a: {}, u: 0, y: true })
+  clock.run(100)
+  peer.heard.length = 0
+  const encoded = clock.calls(store.replica.kind('set'), 'encode')
+  repeat(60, (i) => peer.say({ g: [0, i + 1], r: ['s', ['set']] }))
+  clock.run(10)
+  isSpread(t, encoded, 12_000, 2_500)
+  t.equal(JSON.stringify(peer.heard).match(/"h":/g)?.length, 60)
+  t.end()
+})
