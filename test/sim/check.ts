@@ -1,7 +1,8 @@
 /**
  * Checks the hosts of a random history after they were all linked and given time.
  */
-import { addedOf, clearPart } from '../../lib/protocol/kinds/set.js'
+import { clearPart } from '../../lib/protocol/kinds/set.js'
+import { addedOf } from '../../lib/protocol/kinds/set-body.js'
 import { recount } from '../../lib/sim/checks/bounds.js'
 import type { Name } from '../../lib/protocol/log/names.js'
 import type { Cell, Host } from './host.js'

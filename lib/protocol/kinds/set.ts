@@ -14,10 +14,9 @@
  * changes. `seen` lists the seqs of later adds that this host held too, and also removes.
  */
 import { countBefore } from '../../base/binary-search.js'
-import { isObject } from '../../base/json.js'
 import type { Json } from '../../base/json.js'
 import { isCount, isWhole, spareFor, type Limits } from '../../base/limits.js'
-import { readAuthor, type Author } from '../log/author.js'
+import type { Author } from '../log/author.js'
 import { isSame, type Change } from '../log/change.js'
 import { latest } from '../log/expire-time.js'
 import { markerKindOf } from '../log/marker-names.js'
@@ -26,21 +25,7 @@ import type { Name } from '../log/names.js'
 import { byBytes, bytesOf } from '../../base/utf8.js'
 import { hashOf, hashOfNumber, hashOfPair } from './content-hash.js'
 import type { Kind, Redo } from './kind.js'
-
-/** An inclusive upper seq for each author id. */
-export type Upto = ReadonlyMap<string, Seq>
-
-/** The stored body of a cell that removes adds. A cell that only adds is stored as a plain seq. */
-export class Removal {
-  constructor(
-    readonly added: Seq,
-    readonly removed: Upto,
-    /** Only for a clear: by author, the seqs of single removed adds above the seq in `removed`. */
-    readonly seen: ReadonlyMap<string, readonly Seq[]>
-  ) {}
-}
-
-const nothing = new Map<string, never>()
+import { addedOf, keep, nothing, readEntries, readRising, Removal, removedOf, seenOf, type Upto } from './set-body.js'
 
 /** The hash of an empty `removed`. */
 const hashOfNone = /* @__PURE__ */ hashOf({})
@@ -229,9 +214,8 @@ export class SetKind implements Kind {
    * changes of an author.
    */
   clear(name: Name, have: (author: string) => Seq): unknown {
-    const cells = name.cells()
-    const adds = cells.filter(({ author, body }) => addedOf(body) > 0 && addedOf(body) > have(author.id))
-    return clearOf(cells, have, adds.map(({ author, body }): Seen => [author.id, addedOf(body)]))
+    const adds = name.someCells(Infinity, ({ author, body }) => addedOf(body) > 0 && addedOf(body) > have(author.id))
+    return clearOf(outlineOf(name), have, adds.map(({ author, body }): Seen => [author.id, addedOf(body)]))
   }
 
   /**
@@ -242,36 +226,53 @@ export class SetKind implements Kind {
    * With `cellsMax`, the clear ends at about so many of the oldest cells.
    */
   sweep(name: Name, have: (author: string) => Seq, cellsMax = Infinity): Sweep {
-    const cells = name.cells()
-    const lowest = new Map<string, Seq>()
-    for (const { author, body } of liveAddsIn(name, cells)) {
-      if (addedOf(body) < (lowest.get(author.id) ?? Infinity)) lowest.set(author.id, addedOf(body))
-    }
-    const whole = clearOf(cells, (author) => Math.min(have(author), (lowest.get(author) ?? Infinity) - 1), [])
-    const freed = cells.filter((cell) => includes(whole, cell))
-    if (freed.length <= cellsMax) return { body: whole, freed, isPartial: false }
-    const some = oldest(freed, cellsMax)
-    const upto = reachOf([...some, ...name.cells(clearPart)])
+    const outline = outlineOf(name)
+    const lowest = lowestAdds(name, liveAddTest(name, outline))
+    const whole = clearOf(outline, (author) => Math.min(have(author), (lowest.get(author) ?? Infinity) - 1), [])
+    const freed = cellsMax === Infinity ? [] : name.someCells(Infinity, (cell) => includes(whole, cell))
+    if (freed.length <= cellsMax) return { body: whole, isPartial: false }
+    const upto = reachOf([...oldest(freed, cellsMax), ...name.cells(clearPart)])
     const removed = new Map([...removedOf(whole)].filter(([id]) => upto.has(id)))
     for (const [id, seq] of removed) removed.set(id, Math.min(seq, upto.get(id) ?? 0))
     const seen = name.cells(clearPart).flatMap(({ body }) => singleAddsOf(body))
-    return { body: keep(0, removed, above(removed, seen)), freed: some, isPartial: true }
+    return { body: keep(0, removed, above(removed, seen)), isPartial: true }
   }
 
-  /** Whether a clear would replace more than one of these cells. It takes a cell itself. */
-  isWorthWriting(clear: Change, cells: readonly Change[]): boolean {
-    return cells.filter((cell) => covers(clear, cell)).length > 1
+  /** Whether a clear would replace more than one cell. It takes a cell itself. */
+  isWorthWriting(clear: Change): boolean {
+    return clear.name.someCells(2, (cell) => covers(clear, cell)).length > 1
   }
 }
 
-/** A compaction: its body, the cells that it includes, and whether another one can free more. */
-export type Sweep = { body: unknown; freed: Change[]; isPartial: boolean }
+/** A compaction: its body, and whether another one can free more. */
+export type Sweep = { body: unknown; isPartial: boolean }
 
 /** Creates the set kind for a host. */
 export const sets = { kind: 'set', create: (bounds: Limits): SetKind => new SetKind(bounds) }
 
 /** An add, identified by author id and seq. */
 type Seen = readonly [author: string, seq: Seq]
+
+/**
+ * The cells that remove adds, and at least one cell of each author. A clear is built from these.
+ *
+ * A list of all cells of a large set would keep the garbage collector busy.
+ */
+function outlineOf(name: Name): Change[] {
+  const authors = new Set<Author>()
+  return name.someCells(Infinity, ({ author, body }) => authors.size < authors.add(author).size || body instanceof Removal)
+}
+
+/** By author, the seq of its oldest live add. */
+function lowestAdds(name: Name, isLiveAdd: (cell: Change) => boolean): Upto {
+  const lowest = new Map<string, Seq>()
+  name.someCells(Infinity, (cell) => {
+    const { author: { id }, body } = cell
+    if (addedOf(body) < (lowest.get(id) ?? Infinity) && isLiveAdd(cell)) lowest.set(id, addedOf(body))
+    return false
+  })
+  return lowest
+}
 
 /**
  * The body for a clear. It covers each author's adds up to `upto`, everything that earlier clears
@@ -311,23 +312,6 @@ function above(removed: Upto, adds: readonly Seen[]): Map<string, Seq[]> {
   return new Map([...seen].map(([id, seqs]) => [id, [...seqs].sort((a, b) => a - b)]))
 }
 
-/** The seq of the add in a body; 0 if it has no add. Another author may have removed that add. */
-export function addedOf(kept: unknown): Seq {
-  return kept instanceof Removal ? kept.added : typeof kept === 'number' ? kept : 0
-}
-
-function removedOf(kept: unknown): Upto {
-  return kept instanceof Removal ? kept.removed : nothing
-}
-
-function seenOf(kept: unknown): Removal['seen'] {
-  return kept instanceof Removal ? kept.seen : nothing
-}
-
-function keep(added: Seq, removed: Upto, seen: Removal['seen']): unknown {
-  return removed.size === 0 && seen.size === 0 ? added : new Removal(added, removed, seen)
-}
-
 /** All that some cells remove, merged. So judging an add takes no longer if they are thousands. */
 type Removed = { readonly upto: Upto; hasSingle(author: string, seq: Seq): boolean }
 
@@ -364,14 +348,17 @@ function liveAddsOf(name: Name, cells: readonly Change[]): Change[] {
 
 /** Filters the cells of a whole set to those whose adds are live. */
 function liveAddsIn(name: Name, cells: readonly Change[]): Change[] {
+  return cells.filter(liveAddTest(name, cells))
+}
+
+/** Returns a test of whether a cell's add is live. `cells` must include all that remove adds. */
+function liveAddTest(name: Name, cells: readonly Change[]): (cell: Change) => boolean {
   const cleared = name.summary(removedBy)
   const contested = new Map<string, Removed>()
   for (const { part, body } of cells) {
     if (body instanceof Removal && part !== clearPart && !contested.has(part)) contested.set(part, removedBy(name.cells(part)))
   }
-  return cells.filter((cell) =>
-    survives(cell, cleared) && (contested.size === 0 || survives(cell, contested.get(cell.part) ?? noneRemoved))
-  )
+  return (cell) => survives(cell, cleared) && (contested.size === 0 || survives(cell, contested.get(cell.part) ?? noneRemoved))
 }
 
 /** The `count` cells that arrived first, in no order. Sorting the cells would take far longer. */
@@ -441,21 +428,4 @@ function lastsUntil(by: Change, expire: Change['expire']): boolean {
 
 function raise(upto: Map<string, Seq>, id: string, seq: Seq): void {
   if (seq > (upto.get(id) ?? 0)) upto.set(id, seq)
-}
-
-function readRising(seqs: unknown): readonly Seq[] | null {
-  const areRising = Array.isArray(seqs) && seqs.length > 0 &&
-    seqs.every((seq, i) => isWhole(seq) && (i === 0 || seq > (seqs[i - 1] as Seq)))
-  return areRising ? (seqs as Seq[]).slice() : null
-}
-
-function readEntries<Value>(value: unknown, read: (entry: unknown) => Value | null): Map<string, Value> | null {
-  if (!isObject(value) || Array.isArray(value)) return null
-  const entries = new Map<string, Value>()
-  for (const [id, entry] of Object.entries(value)) {
-    const known = readAuthor(id) === null ? null : read(entry)
-    if (known === null) return null
-    entries.set(id, known)
-  }
-  return entries
 }

@@ -4,6 +4,7 @@
 import test from 'tape'
 import type { Store } from '../../../index.js'
 import type { CellChecksums } from '../../../lib/protocol/audit/cell-checksums.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
 import type { Signing } from '../../../lib/protocol/signed/signing.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
@@ -246,5 +247,27 @@ test('answers a part of the questions in each turn when a peer repeats them', (t
   clock.run(10)
   isSpread(t, encoded, 12_000, 2_500)
   t.equal(JSON.stringify(peer.heard).match(/"h":/g)?.length, 60)
+  t.end()
+})
+
+test('lists few cells of a large set when it is compacted or deleted', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a')
+  repeat(3_000, (i) => store.set('s').add(`e${i}`))
+  t.equal(store.set('s').size, 3_000)
+  const names = Object.getPrototypeOf(store.replica.log.names.find('set', 's')) as Name
+  const { cells } = Object.getOwnPropertyDescriptors(names)
+  let most = 0
+  names.cells = function(this: Name, part) {
+    const found = cells.value?.call(this, part) ?? []
+    most = Math.max(most, found.length)
+    return found
+  }
+  t.teardown(() => void Object.defineProperty(names, 'cells', cells))
+  repeat(1_600, (i) => store.set('s').delete(`e${i}`))
+  clock.run(100)
+  t.ok(cellsOf(store) < 2_000, 'it was compacted')
+  store.delete({ kind: 'set', name: 's' })
+  t.ok(most <= 8, `at most ${most} in a list`)
   t.end()
 })

@@ -2,7 +2,8 @@
  * Defines planted bugs of counters, registers and sets.
  */
 import type { Written } from '../../../lib/protocol/kinds/register.js'
-import { clearPart, Removal } from '../../../lib/protocol/kinds/set.js'
+import { clearPart } from '../../../lib/protocol/kinds/set.js'
+import { Removal } from '../../../lib/protocol/kinds/set-body.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
 import { tooFarAhead } from '../stories.js'
 import type { Mutation } from '../mutations.js'

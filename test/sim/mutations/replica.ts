@@ -1,7 +1,8 @@
 /**
  * Defines planted bugs of the replica: in which changes it accepts, and in when names expire.
  */
-import { addedOf, clearPart, SetKind } from '../../../lib/protocol/kinds/set.js'
+import { clearPart, SetKind } from '../../../lib/protocol/kinds/set.js'
+import { addedOf } from '../../../lib/protocol/kinds/set-body.js'
 import { momentOf } from '../../../lib/protocol/log/expire-time.js'
 import { madeAnew } from '../../protocol/replica/ending.js'
 import type { Mutation } from '../mutations.js'

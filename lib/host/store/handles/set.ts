@@ -162,9 +162,9 @@ export class Elements extends Handle<SetKind, string[]> {
     const { replica } = this.store
     const have = haveIn(replica.log)
     const upto = (author: string): Seq => (this.believesVector || author === replica.own.id ? have(author) : 0)
-    const { body, freed, isPartial } = this.kind.sweep(name, upto, cellsMax)
+    const { body, isPartial } = this.kind.sweep(name, upto, cellsMax)
     const change = planned(replica.own, name, clearPart, name.expiry?.expire ?? null, body)
-    if (!this.kind.isWorthWriting(change, freed)) return false
+    if (!this.kind.isWorthWriting(change)) return false
     this.members.expect(body)
     this.attempt(clearPart, body)
     return isPartial

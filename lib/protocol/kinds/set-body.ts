@@ -1,0 +1,56 @@
+/**
+ * Defines the stored form of a set's bodies (set.ts), and reads their pieces from JSON.
+ */
+import { isObject } from '../../base/json.js'
+import { isWhole } from '../../base/limits.js'
+import { readAuthor } from '../log/author.js'
+import type { Seq } from '../log/seq-set.js'
+
+/** An inclusive upper seq for each author id. */
+export type Upto = ReadonlyMap<string, Seq>
+
+/** The stored body of a cell that removes adds. A cell that only adds is stored as a plain seq. */
+export class Removal {
+  constructor(
+    readonly added: Seq,
+    readonly removed: Upto,
+    /** Only for a clear: by author, the seqs of single removed adds above the seq in `removed`. */
+    readonly seen: ReadonlyMap<string, readonly Seq[]>
+  ) {}
+}
+
+export const nothing = new Map<string, never>()
+
+/** The seq of the add in a body; 0 if it has no add. Another author may have removed that add. */
+export function addedOf(kept: unknown): Seq {
+  return kept instanceof Removal ? kept.added : typeof kept === 'number' ? kept : 0
+}
+
+export function removedOf(kept: unknown): Upto {
+  return kept instanceof Removal ? kept.removed : nothing
+}
+
+export function seenOf(kept: unknown): Removal['seen'] {
+  return kept instanceof Removal ? kept.seen : nothing
+}
+
+export function keep(added: Seq, removed: Upto, seen: Removal['seen']): unknown {
+  return removed.size === 0 && seen.size === 0 ? added : new Removal(added, removed, seen)
+}
+
+export function readRising(seqs: unknown): readonly Seq[] | null {
+  const areRising = Array.isArray(seqs) && seqs.length > 0 &&
+    seqs.every((seq, i) => isWhole(seq) && (i === 0 || seq > (seqs[i - 1] as Seq)))
+  return areRising ? (seqs as Seq[]).slice() : null
+}
+
+export function readEntries<Value>(value: unknown, read: (entry: unknown) => Value | null): Map<string, Value> | null {
+  if (!isObject(value) || Array.isArray(value)) return null
+  const entries = new Map<string, Value>()
+  for (const [id, entry] of Object.entries(value)) {
+    const known = readAuthor(id) === null ? null : read(entry)
+    if (known === null) return null
+    entries.set(id, known)
+  }
+  return entries
+}
