@@ -107,6 +107,7 @@ function checkRoom(replica: Replica, name: Name, changes: readonly Planned[]): v
     }
     const old = (kind.kind === name.kind ? name : name.markers)?.find(own, part)
     const passed = quota.exceeded(kind, own, name.text, part, body, old, ahead)
+    if (passed !== null && replica.dropQueue.flush()) return checkRoom(replica, name, changes)
     if (passed !== null) throw full(`a deletion leaves markers, and this store would hold more than ${passed} ${limits[passed]}`)
     if (old === undefined) ahead.cells += 1
     ahead.bytes += growth(kind, name.text, part, old?.body, body)

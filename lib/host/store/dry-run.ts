@@ -2,6 +2,7 @@
  * Makes several writes all-or-nothing by a dry run. Each write is checked against the limits as if
  * the earlier ones had been made.
  */
+import { isGossipError } from '../../base/errors.js'
 import { growth, weightOf, type Ahead } from '../../protocol/replica/quota.js'
 import type { Kind } from '../../protocol/kinds/kind.js'
 import type { Author } from '../../protocol/log/author.js'
@@ -12,20 +13,29 @@ import type { BasicStore } from './basic-store.js'
 import { keyOf } from './listeners.js'
 
 /**
- * Makes all writes of a function, or none if one throws. The function runs twice, first as a dry
+ * Makes all writes of a function, or none if one throws. The function first runs as a dry
  * run. It must not write to one counter more than once.
  *
  * Close to a limit, writes that would fit may be refused: the dry run counts freed cells only when
  * a set is cleared.
  */
 export function together<T>(store: BasicStore, write: () => T): T {
+  try {
+    runDry(store, write)
+  } catch (error) {
+    if (!isGossipError(error) || error.code !== 'ERR_FULL' || !store.replica.dropQueue.flush()) throw error
+    runDry(store, write)
+  }
+  return write()
+}
+
+function runDry(store: BasicStore, write: () => unknown): void {
   store.trial = new Trial()
   try {
     write()
   } finally {
     store.trial = undefined
   }
-  return write()
 }
 
 export class Trial implements Ahead {

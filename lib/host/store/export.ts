@@ -150,7 +150,7 @@ export class Export {
     this.#head = ''
     replica.log.arrivals.after(exported.position - from, (change) => {
       exported.position = from + change.arrival
-      if (change.name.kind === eventKind) return true
+      if (change.name.kind === eventKind || replica.dropQueue.has(change)) return true
       for (const one of [change, ...this.#exportedBefore(change)]) {
         if (signing !== null) sealed.push(one)
         else text += `${lineOf(replica, one, this.#timelines.fieldsOf(one))}\n`
@@ -181,7 +181,7 @@ export class Export {
     const key = `${id} ${upTo}`
     if (this.#handled.has(key)) return []
     this.#handled.add(key)
-    const exported = name.cells().filter((change) => change.arrival <= upTo)
+    const exported = name.cells().filter((change) => change.arrival <= upTo && !this.replica.dropQueue.has(change))
     return exported.some(({ expire }) => expire === expiry.expire) ? [] : exported
   }
 }

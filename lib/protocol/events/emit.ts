@@ -34,7 +34,8 @@ export function emit(eventBuffer: EventBuffer, topic: Topic, kind: Kind, text: s
   const slotMs = Math.max(1, Math.min(slotMsMax, Math.floor(lifeMs / slotShare)))
   const until = Math.ceil((replica.clock() + lifeMs) / slotMs) * slotMs
   const [name, part] = [eventName(topic.name ?? '', until), String(topic.number + 1)]
-  const exceeded = quota.exceeded(kind, own, name, part, text, undefined)
+  let exceeded = quota.exceeded(kind, own, name, part, text, undefined)
+  if (exceeded !== null && replica.dropQueue.flush()) exceeded = quota.exceeded(kind, own, name, part, text, undefined)
   if (exceeded !== null) {
     throw new GossipError('ERR_FULL', `this host would hold more than ${exceeded} ${limits[exceeded]}; nothing was emitted.`)
   }

@@ -63,6 +63,9 @@ export function isDoubtful(refused: ReadonlyMap<string, number>, except?: string
   return false
 }
 
+/** Refusals that end when enough cells are dropped. */
+const lackOfRoom: ReadonlySet<RefusalCode> = new Set(['room', 'share', 'elements'])
+
 /** The refusal for each quota that a change can exceed. */
 const codeOf = {
   cellsMax: 'room',
@@ -120,7 +123,7 @@ export function accept(replica: Replica, change: Incoming): Outcome {
   // Refused as `body` if the kind cannot decode it, or if a required expiry is missing.
   const body = isEndless(kind, change.expire) ? undefined : kind.decode(change.body, part)
   const refusal = body === undefined ? 'body' : checkTemporary(replica, change, body, found, old)
-  if (refusal !== null) return refusal
+  if (refusal !== null) return lackOfRoom.has(refusal) && replica.dropQueue.flush() ? accept(replica, change) : refusal
 
   return store(replica, change, body, found, old, isHeld, replaces)
 }

@@ -2,10 +2,11 @@
  * Drops superseded changes in slices when one change supersedes very many, as the clear of a large
  * set does.
  *
- * A superseded change has no effect on any value, so it may wait. It still counts toward the limits.
- * So each new change first makes room for itself (`makeRoom`), and is not refused for the waiting ones.
+ * A superseded change has no effect on any value, so it may wait. It is neither sent nor exported.
+ * It still counts toward the limits, so each new change makes room for itself (`makeRoom`). If a limit
+ * would refuse a change all the same, the caller must `flush`, and check again.
  */
-import { sliceSteps, type Work } from '../../base/slices.js'
+import { atOnce, sliceSteps, type Work } from '../../base/slices.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import { weightOf } from './quota.js'
@@ -14,8 +15,8 @@ import type { Replica } from './replica.js'
 /** The steps (base/slices.ts) for each dropped change. */
 export const dropSteps = 5
 
-/** So many superseded changes are dropped at once. That leaves room for any single change. */
-export const droppedAtOnceMax = sliceSteps / dropSteps
+/** So many superseded changes are dropped at once. */
+const droppedAtOnceMax = sliceSteps / dropSteps
 
 /** The changes to drop before other work has its turn. */
 const portion = 100
@@ -23,23 +24,38 @@ const portion = 100
 export class DropQueue {
   /** A field, because it is read for each change. */
   isEmpty = true
-  /**
-   * By the id of their name, the row and the arrival of each waiting change. No list is empty. A row
-   * may hold a newer change by now, or none.
-   */
+  /** By the id of their name, the rows of the waiting changes. No list is empty. */
   readonly #waiting = new Map<number, number[]>()
+  /** By row, the arrival of each waiting change. The row may hold a newer change by now, or none. */
+  readonly #arrivals = new Map<number, number>()
 
   constructor(private readonly replica: Replica) {}
 
   /** At most so many cells of a name are waiting. */
   sizeOf({ id }: Name): number {
-    return (this.#waiting.get(id)?.length ?? 0) / 2
+    return this.#waiting.get(id)?.length ?? 0
+  }
+
+  has(change: Change): boolean {
+    return !this.isEmpty && this.#arrivals.get(change.row) === change.arrival
+  }
+
+  /**
+   * How many superseded changes of a name to drop at once. Each further clear visits the waiting ones
+   * again, so it must drop a share of them. Otherwise a loop of clears would take quadratic time.
+   */
+  atOnceMax(name: Name): number {
+    return droppedAtOnceMax + (this.sizeOf(name) >> 2)
   }
 
   /** Queues the changes that a change of `name` has superseded. There must be at least one. */
   add({ id }: Name, changes: readonly Change[]): void {
     const waiting = this.#waiting.get(id) ?? []
-    for (const { row, arrival } of changes) waiting.push(row, arrival)
+    for (const { row, arrival } of changes) {
+      if (this.#arrivals.get(row) === arrival) continue
+      this.#arrivals.set(row, arrival)
+      waiting.push(row)
+    }
     this.#waiting.set(id, waiting)
     if (!this.isEmpty) return
     this.isEmpty = false
@@ -55,6 +71,13 @@ export class DropQueue {
     while (!this.isEmpty && quota.bytes > bytesMax) this.#dropNext(change.name.id)
   }
 
+  /** Drops all waiting changes now. Returns whether there were any. */
+  flush(): boolean {
+    if (this.isEmpty) return false
+    atOnce(this.work())
+    return true
+  }
+
   /** Drops changes until none is waiting. */
   *work(): Work {
     while (!this.isEmpty) {
@@ -68,9 +91,11 @@ export class DropQueue {
     const { replica, replica: { log: { names: { cells } } } } = this
     const id = this.#waiting.has(preferredId) ? preferredId : this.#waiting.keys().next().value as number
     const waiting = this.#waiting.get(id) as number[]
-    const [row, arrival] = waiting.splice(-2) as [number, number]
+    const row = waiting.pop() as number
+    const arrival = this.#arrivals.get(row)
+    this.#arrivals.delete(row)
     if (waiting.length === 0) this.#waiting.delete(id)
     this.isEmpty = this.#waiting.size === 0
-    if (cells.rankIn(row, null) === arrival) replica.drop(cells.at(row))
+    if (arrival !== undefined && cells.rankIn(row, null) === arrival) replica.drop(cells.at(row))
   }
 }

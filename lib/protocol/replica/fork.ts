@@ -8,7 +8,6 @@
  * Peers may hold the new author already, from such a copy. So the moved writes are unconfirmed
  * again, and can fork again at a later start.
  */
-import { atOnce } from '../../base/slices.js'
 import type { Kind, Redo } from '../kinds/kind.js'
 import { isCancelled } from '../kinds/quote.js'
 import type { Author } from '../log/author.js'
@@ -52,7 +51,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   if (branch === null && !isOwn) return replica.confirm()
   const after = log.meet(`${before.host}~${branch?.life ?? replica.nextLife()}`) as Author
   // The undo below may take back the change that superseded these.
-  atOnce(replica.dropQueue.work())
+  replica.dropQueue.flush()
   const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut, after))
   const removals = isOwn ? [] : redirected(replica, unconfirmed, cut, after)
   replica.setUnconfirmed(null)

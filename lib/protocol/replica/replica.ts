@@ -35,7 +35,7 @@ import { accept, type Outcome } from './acceptance.js'
 import { beginNewLife, recoverDroppedNames } from './author-recovery.js'
 import { ClockSetback } from './clock-setback.js'
 import type { Planned } from './deletion.js'
-import { droppedAtOnceMax, DropQueue } from './drop-queue.js'
+import { DropQueue } from './drop-queue.js'
 import { DroppedCells } from './dropped-cells.js'
 import type { Incoming } from './incoming.js'
 import { Lifetimes } from './lifetime.js'
@@ -354,11 +354,12 @@ export class Replica {
     if (!isLive(change)) return
     const judge = kind.superseded === undefined && change.name.markers !== undefined ? kind.markers : kind
     const all = this.signing?.superseded(judge, change) ?? judge?.superseded?.(change) ?? []
+    const atOnceMax = this.dropQueue.atOnceMax(change.name)
     // A signed store counts its limits by identity. Unconfirmed writes must be rescued now.
-    const canWait = all.length > droppedAtOnceMax && this.signing === null &&
+    const canWait = all.length > atOnceMax && this.signing === null &&
       (this.unconfirmed === null || this.unconfirmed.author === change.author)
     // The last one may be `change` itself.
-    for (const superseded of canWait ? all.splice(-droppedAtOnceMax) : all) {
+    for (const superseded of canWait ? all.splice(-atOnceMax) : all) {
       const { author } = superseded
       if (author !== change.author && author === this.unconfirmed?.author) this.unconfirmed.rescue(superseded)
       this.drop(superseded)

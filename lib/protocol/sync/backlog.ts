@@ -178,7 +178,7 @@ export class Backlog {
 
   /** Whether a change is to be sent to the peer. */
   lacks(change: Change): boolean {
-    return whySkipped(this.session, change) === null
+    return !this.session.replica.dropQueue.has(change) && whySkipped(this.session, change) === null
   }
 
   /**
@@ -218,6 +218,7 @@ export class Backlog {
    */
   private canResend(change: Change): boolean {
     const { permit, signed, replica } = this.session
+    if (replica.dropQueue.has(change)) return false
     return (signed === null || change.seq <= replica.reportableUpto(change.author)) && permit?.canRead(change) !== false
   }
 

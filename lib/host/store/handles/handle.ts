@@ -167,10 +167,15 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
       ? usual
       : signing.names.expiryOf(kind, this.name, name, part, until && usual, this.store.expireDefault)
     const passed = replica.quota.exceeded(kind, own, this.name, part, body, mine, trial)
-    if (passed !== null)
-      throw this.full(`${signing?.shares.holder ?? 'this store would hold more than'} ${passed} ${limits[passed]}`)
     const isLimited = mine === undefined && signing === null
-    if (isLimited && kind.exceedsLimit?.((name?.size ?? 0) + (trial?.addedTo(this.key) ?? 0), part, body) === true) {
+    if (
+      passed !== null ||
+      isLimited && kind.exceedsLimit?.((name?.size ?? 0) + (trial?.addedTo(this.key) ?? 0), part, body) === true
+    ) {
+      // A dry run may have counted the waiting cells as freed, so `together` repeats it instead.
+      if (trial === undefined && replica.dropQueue.flush()) return this.putIn(name, part, body, until)
+      if (passed !== null)
+        throw this.full(`${signing?.shares.holder ?? 'this store would hold more than'} ${passed} ${limits[passed]}`)
       throw this.full(`it holds elementsMax ${limits.elementsMax} cells, including those of removed elements`)
     }
     if (trial === undefined) return replica.write(kind, this.name, part, expire, body, mine)

@@ -1,0 +1,77 @@
+/**
+ * Tests what a store does while the cells of a large, cleared set still wait to be dropped.
+ */
+import pull from 'pull-stream'
+import test from 'tape'
+import { link, type Store } from '../../../index.js'
+import { together } from '../../../lib/host/store/dry-run.js'
+import { Clock } from '../../support/clock.js'
+import { storeAt } from '../../support/stores.js'
+import { thrown } from '../../support/thrown.js'
+
+const size = 3_000
+
+function fill(store: Store, prefix: string, count = size): void {
+  for (let i = 0; i < count; i += 1) store.set('s').add(`${prefix}${i}`)
+}
+
+test('takes a write after a clear when the set had filled the share of its author', (t) => {
+  const clock = new Clock()
+  const [a, b] = [storeAt(clock, 'a', { limits: { authorBytesMax: 1_000_000 } }), storeAt(clock, 'b')]
+  t.equal(thrown(() => fill(a, 'a')), 'ERR_FULL')
+  link(a, b)
+  clock.run(100)
+  fill(b, 'b', 2_000)
+  clock.run(100)
+  a.set('s').clear()
+  a.set('s').add('new')
+  clock.run(100)
+  t.deepEqual([a.set('s').values(), b.set('s').values(), a.statistics().cells], [['new'], ['new'], 2])
+  t.end()
+})
+
+test('takes a batch after a clear when the set was full', (t) => {
+  const store = storeAt(new Clock(), 'a', { limits: { elementsMax: size } })
+  fill(store, 'old')
+  store.set('s').clear()
+  together(store, () => fill(store, 'new', 2_000))
+  t.equal(store.set('s').size, 2_000)
+  t.equal(thrown(() => together(store, () => fill(store, 'more', 1_000))), 'ERR_FULL')
+  t.equal(store.set('s').size, 2_000)
+  t.end()
+})
+
+test('sends no cleared element to a peer', (t) => {
+  const clock = new Clock()
+  const frames: unknown[] = []
+  const [a, b] = [storeAt(clock, 'a', { debug: (...parts: unknown[]) => void frames.push(parts) }), storeAt(clock, 'b')]
+  link(a, b)
+  clock.run(100)
+  fill(a, 'secret', 10_000)
+  a.set('s').clear()
+  a.set('s').add('kept')
+  clock.run(100)
+  t.deepEqual(['secret', 'kept'].map((text) => JSON.stringify(frames).includes(text)), [false, true])
+  t.deepEqual([b.set('s').values(), b.coherent], [['kept'], true])
+  t.end()
+})
+
+test('exports no element of a deleted set', async (t) => {
+  const store = storeAt(new Clock(), 'a')
+  fill(store, 'secret')
+  store.delete({ kind: 'set', name: 's' })
+  let text = ''
+  await store.exportTo(pull.drain((chunk: string) => void (text += chunk)))
+  t.deepEqual([text.includes('secret'), text.includes('"name":"s"')], [false, true])
+})
+
+test('drops a set within a few clears when it is cleared again and again in one turn', (t) => {
+  const store = storeAt(new Clock(), 'a')
+  fill(store, 'old', 20_000)
+  for (let i = 0; i < 10; i += 1) {
+    store.set('s').clear()
+    store.set('s').add('new')
+  }
+  t.deepEqual([store.set('s').values(), store.statistics().cells], [['new'], 2])
+  t.end()
+})
