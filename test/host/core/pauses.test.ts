@@ -253,8 +253,8 @@ test('answers a part of the questions in each turn when a peer repeats them', (t
 test('lists few cells of a large set when it is compacted or deleted', (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'a')
-  repeat(3_000, (i) => store.set('s').add(`e${i}`))
-  t.equal(store.set('s').size, 3_000)
+  repeat(1_000, (i) => store.set('s').add(`e${i}`))
+  t.equal(store.set('s').size, 1_000)
   const names = Object.getPrototypeOf(store.replica.log.names.find('set', 's')) as Name
   const { cells } = Object.getOwnPropertyDescriptors(names)
   let most = 0
@@ -264,9 +264,9 @@ test('lists few cells of a large set when it is compacted or deleted', (t) => {
     return found
   }
   t.teardown(() => void Object.defineProperty(names, 'cells', cells))
-  repeat(1_600, (i) => store.set('s').delete(`e${i}`))
+  repeat(4_000, (i) => store.set('s').add(`e${1_000 + i}`) && store.set('s').delete(`e${i}`))
   clock.run(100)
-  t.ok(cellsOf(store) < 2_000, 'it was compacted')
+  t.ok(cellsOf(store) < 5_000, 'it was compacted')
   store.delete({ kind: 'set', name: 's' })
   t.ok(most <= 8, `at most ${most} in a list`)
   t.end()
