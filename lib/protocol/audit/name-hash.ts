@@ -79,8 +79,14 @@ export class NameHash {
     const lines = names.map(({ kind, expiry }) => JSON.stringify([kind, expiry?.expire ?? null]))
     for (const name of names) {
       const kind = replica.kind(name.kind)
-      for (const { part, author, seq, expire, body, arrival } of log.cellsOf(name)) {
+      for (const cell of log.cellsOf(name)) {
+        const { part, author, seq, expire, body, arrival } = cell
         if (arrival > version.end) return
+        // The peer may have dropped it already.
+        if (replica.dropQueue.has(cell)) {
+          yield 1
+          continue
+        }
         const line = canonical([name.kind, part, author.id, seq, expire, kind.encode(body, part)])
         lines.push(line)
         yield 1 + Math.ceil(line.length / stepLength)

@@ -75,3 +75,18 @@ test('drops a set within a few clears when it is cleared again and again in one 
   t.deepEqual([store.set('s').values(), store.statistics().cells], [['new'], 2])
   t.end()
 })
+
+test('proves a cleared set equal when only one host has dropped its cells', async (t) => {
+  const clock = new Clock()
+  const [a, b] = [storeAt(clock, 'a'), storeAt(clock, 'b')]
+  link(a, b)
+  clock.run(100)
+  // The peer is never sent these elements. The cells of `first` are dropped first.
+  for (let i = 0; i < 19_000; i += 1) a.set('first').add(`${i}`)
+  fill(a, 'old', 1_010)
+  a.set('first').clear()
+  a.set('s').clear()
+  const proofs = a.prove('s')
+  clock.run(100)
+  t.deepEqual((await proofs).map(({ equal }) => equal), [true])
+})
