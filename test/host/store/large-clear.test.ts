@@ -3,8 +3,9 @@
  */
 import pull from 'pull-stream'
 import test from 'tape'
-import { link, type Store } from '../../../index.js'
+import { createBus, link, type Store } from '../../../index.js'
 import { together } from '../../../lib/host/store/dry-run.js'
+import { budget } from '../../../lib/host/store/handles/budget.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
@@ -15,18 +16,42 @@ function fill(store: Store, prefix: string, count = size): void {
   for (let i = 0; i < count; i += 1) store.set('s').add(`${prefix}${i}`)
 }
 
-test('takes a write after a clear when the set had filled the share of its author', (t) => {
-  const clock = new Clock()
-  const [a, b] = [storeAt(clock, 'a', { limits: { authorBytesMax: 1_000_000 } }), storeAt(clock, 'b')]
-  t.equal(thrown(() => fill(a, 'a')), 'ERR_FULL')
+/** Returns two stores just after `a` has cleared a set, whose waiting cells still fill its share. */
+function clearedAtShare(clock: Clock): [Store, Store] {
+  const a = storeAt(clock, 'a', { kinds: [budget], limits: { authorBytesMax: 1_000_000 } })
+  const b = storeAt(clock, 'b', { kinds: [budget] })
+  a.counter('calls').increment()
+  a.use(budget, 'credit').grant(100)
+  if (thrown(() => fill(a, 'a')) !== 'ERR_FULL') throw new Error('the set has not filled the share')
   link(a, b)
   clock.run(100)
   fill(b, 'b', 2_000)
   clock.run(100)
   a.set('s').clear()
+  return [a, b]
+}
+
+test('takes a write after a clear when the set had filled the share of its author', (t) => {
+  const clock = new Clock()
+  const [a, b] = clearedAtShare(clock)
   a.set('s').add('new')
   clock.run(100)
-  t.deepEqual([a.set('s').values(), b.set('s').values(), a.statistics().cells], [['new'], ['new'], 2])
+  t.deepEqual([a.set('s').values(), b.set('s').values(), a.statistics().cells], [['new'], ['new'], 4])
+  t.end()
+})
+
+test('takes an event after a clear when the set had filled the share of its author', (t) => {
+  const [a] = clearedAtShare(new Clock())
+  t.equal(thrown(() => createBus({ gossip: a.core }).emit('cleared', 'x'.repeat(2_000))), null)
+  t.end()
+})
+
+test('hands over a budget after a clear when the set had filled the share of its author', (t) => {
+  const clock = new Clock()
+  const [a, b] = clearedAtShare(clock)
+  void a.close({ leave: true })
+  clock.run(2_000)
+  t.equal(b.use(budget, 'credit').available, 100)
   t.end()
 })
 

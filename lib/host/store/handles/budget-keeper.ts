@@ -328,7 +328,8 @@ export class BudgetKeeper implements CoreSubscriber {
     if (!replica.isWritable) return false
     const isLive = replica.lifetimes.phase(name) === 'live'
     if (!isLive) return false
-    if (replica.quota.exceeded(this.kind, replica.own, name.text, part, body, name.find(replica.own, part)) !== null) return false
+    const exceeded = replica.quota.exceeded(this.kind, replica.own, name.text, part, body, name.find(replica.own, part))
+    if (exceeded !== null) return replica.dropQueue.flush() && this.put(name, part, body)
     replica.write(this.kind, name.text, part, null, body)
     return true
   }
