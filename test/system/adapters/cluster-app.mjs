@@ -19,6 +19,8 @@ if (cluster.isPrimary) {
   app.use(rateLimit({ windowMs: 3_600_000, limit: Number(process.env.LIMIT), store }))
   app.get('/', (_, response) => response.end())
   const server = createServer(app)
+  // Each user keeps one connection, however long a new worker takes to start.
+  server.keepAliveTimeout = 0
   const io = new Server(server, { adapter, transports: ['websocket'] })
   io.on('connection', (socket) => {
     socket.emit('worker', process.pid)
