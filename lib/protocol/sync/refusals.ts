@@ -58,6 +58,11 @@ export class Refusals {
   /** `quota.askMoves` at the last search for authors to request; -1 after a change of rights. */
   #askMoves = this.replica.quota.askMoves
   private list: Refusal[] = []
+  /**
+   * In a signed store: the authors that the entry without an author stands for, until they are
+   * requested. Thousands of lives of one honest identity can be delayed at once.
+   */
+  readonly #unlisted = new Set<string>()
 
   constructor(
     private readonly replica: Replica,
@@ -67,7 +72,7 @@ export class Refusals {
 
   /** Adds a refusal. Returns whether the list shows that the change was refused before. */
   add(refusal: Refusal): boolean {
-    const { list, replica: { limits: { refusalsMax } } } = this
+    const { list, replica: { limits: { refusalsMax, authorsMax } } } = this
     const { author, seq, code } = refusal
     let at = list.findIndex((other) => {
       return other.author === author && (other.seq === seq || (other.seq < seq && isOfSameCell(other, refusal)))
@@ -77,6 +82,7 @@ export class Refusals {
     if (at < 0 && list.length >= refusalsMax) {
       at = list.findIndex((other) => other.count !== undefined && other.author === author && other.code === code)
       if (at < 0 && list.length >= 2 * refusalsMax && author !== '') {
+        if (this.signed !== null && code === 'share' && this.#unlisted.size < authorsMax) this.#unlisted.add(author)
         this.add({ ...refusal, author: '', hides: true })
         return false
       }
@@ -107,7 +113,7 @@ export class Refusals {
 
   /** The authors of changes that were refused in this session and are still not held. */
   get authors(): Set<string> {
-    return new Set(this.#remembered().map(({ author }) => author))
+    return new Set([...this.#remembered().map(({ author }) => author), ...this.#unlisted])
   }
 
   /** Whether a refusal was added or removed since the last review. */
@@ -169,11 +175,15 @@ export class Refusals {
       for (const refusal of this.list) if (refusal.askedTo === Infinity) refusal.askedTo = pingedAt
       if (this.#askMoves === askMoves) return []
       const canPass = (code: RefusalCode): boolean => !permanentRefusals.has(code) || (this.#askMoves < 0 && code === 'right')
-      const asked = this.#remembered().filter(({ author, code }) => author !== '' && canPass(code))
+      const hasUnlisted = this.#unlisted.size > 0
+      const asked = this.#remembered().filter((
+        { author, code }
+      ) => (author === '' ? hasUnlisted && code === 'share' : canPass(code)))
       this.#askMoves = askMoves
       for (const refusal of asked) refusal.askedTo ??= Infinity
       if (asked.length === 0) return null
-      this.asking = [...new Set(asked.map(({ author }) => author))]
+      this.asking = [...new Set([...asked.map(({ author }) => author), ...this.#unlisted])].filter((id) => id !== '')
+      this.#unlisted.clear()
     }
     return this.asking
   }
