@@ -158,6 +158,7 @@ export class Scan {
   /** The current record's text, without its mark. */
   get text(): string {
     const end = this.at - this.from
+    // Without a name of an encoding, Node takes its shortest way to UTF-8.
     return this.decoded ??= this.piece.toString(undefined, end - this.length + 1, end)
   }
 
