@@ -9,6 +9,7 @@
 import { atOnce, sliceSteps, type Work } from '../../base/slices.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
+import { blockBits, blockRows, offsetOf } from '../log/rows.js'
 import { weightOf } from './quota.js'
 import type { Replica } from './replica.js'
 
@@ -26,8 +27,11 @@ export class DropQueue {
   isEmpty = true
   /** By the id of their name, the rows of the waiting changes. No list is empty. */
   readonly #waiting = new Map<number, number[]>()
-  /** By row, the arrival of each waiting change. The row may hold a newer change by now, or none. */
-  readonly #arrivals = new Map<number, number>()
+  /**
+   * By block and row, the arrival of each waiting change, or 0. The row may hold a newer change by
+   * now, or none. Filling a Map would take as long as the rest of a large clear.
+   */
+  #arrivals: (Float64Array | undefined)[] = []
 
   constructor(private readonly replica: Replica) {}
 
@@ -37,7 +41,7 @@ export class DropQueue {
   }
 
   has(change: Change): boolean {
-    return !this.isEmpty && this.#arrivals.get(change.row) === change.arrival
+    return !this.isEmpty && this.#arrivals[change.row >> blockBits]?.[offsetOf(change.row)] === change.arrival
   }
 
   /**
@@ -52,8 +56,9 @@ export class DropQueue {
   add({ id }: Name, changes: readonly Change[]): void {
     const waiting = this.#waiting.get(id) ?? []
     for (const { row, arrival } of changes) {
-      if (this.#arrivals.get(row) === arrival) continue
-      this.#arrivals.set(row, arrival)
+      const arrivals = this.#arrivals[row >> blockBits] ??= new Float64Array(blockRows)
+      if (arrivals[offsetOf(row)] === arrival) continue
+      arrivals[offsetOf(row)] = arrival
       waiting.push(row)
     }
     this.#waiting.set(id, waiting)
@@ -92,10 +97,12 @@ export class DropQueue {
     const id = this.#waiting.has(preferredId) ? preferredId : this.#waiting.keys().next().value as number
     const waiting = this.#waiting.get(id) as number[]
     const row = waiting.pop() as number
-    const arrival = this.#arrivals.get(row)
-    this.#arrivals.delete(row)
+    const arrivals = this.#arrivals[row >> blockBits] as Float64Array
+    const arrival = arrivals[offsetOf(row)]
+    arrivals[offsetOf(row)] = 0
     if (waiting.length === 0) this.#waiting.delete(id)
     this.isEmpty = this.#waiting.size === 0
-    if (arrival !== undefined && cells.rankIn(row, null) === arrival) replica.drop(cells.at(row))
+    if (this.isEmpty) this.#arrivals = []
+    if (arrival !== 0 && cells.rankIn(row, null) === arrival) replica.drop(cells.at(row))
   }
 }
