@@ -175,9 +175,12 @@ test(
   { skip },
   async (t) => {
     const { page } = await visited(t)
+    // The wait stands still after 700 ms, so that a busy machine cannot use it up.
+    const pausing = 'let passed = 0; return every(() => (passed += ms) <= 700 && step(), ms)'
+    await inPage(page, `{ globalThis.every = setInterval.bind(globalThis); setInterval = (step, ms) => { ${pausing} } }`)
     await inPage(page, "openJournal('clicks').then((first) => { setTimeout(() => first.close(), 700) }); open()")
     t.equal(await inPage(page, click), 'stored', 'close() needs no callback')
-    await inPage(page, '{ const every = setInterval; globalThis.setInterval = (step) => every(step, 5) }')
+    await inPage(page, '{ setInterval = (step) => every(step, 5) }')
     t.match(
       String(await inPage(page, "open().then(() => 'opened', String)")),
       /ERR_LOCKED: this page has already opened this journal/
