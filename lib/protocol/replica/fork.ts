@@ -44,7 +44,7 @@ export function split(kind: Kind, contents: readonly Content[], redo: Redo): { s
 export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq, cause: Incoming | null): void {
   const { log, sessions } = replica
   const { author: before, isOwn, from } = unconfirmed
-  const count = before.held.have - cut
+  const count = unconfirmed.lastSeq - cut
   const found = cause !== null && count > 0 ? branchOf(before.timeline, cut) : null
   const branch = found?.life === before.life ? null : found
   // Only this host's own writes may move to a random life. The original would move a copy's again.
@@ -54,6 +54,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   replica.dropQueue.flush()
   const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut, after))
   const removals = isOwn ? [] : redirected(replica, unconfirmed, cut, after)
+  const heldUpto = heldAfterMove(unconfirmed, moves, cut)
   replica.setUnconfirmed(null)
   const known = takeOut(replica, after)
   const moveAll = (): void => {
@@ -62,7 +63,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
     resetHeld(replica, before, from, from)
     before.setTimeline(cause === null ? cutAt(before.timeline, cut) : cause.timeline ?? null)
     after.setTimeline(branch?.timeline ?? (count > 0 ? { starts: [[after.life, 1]], isPartial: false } : null))
-    redo(replica, moves, after, count, branch === null ? null : unconfirmed)
+    redo(replica, moves, after, count, heldUpto, branch === null ? null : unconfirmed)
     holdBack(replica, after)
   }
   if (isOwn) changeLife(replica, after, cut, moveAll)
@@ -84,6 +85,17 @@ function moveOf(replica: Replica, unconfirmed: UnconfirmedWrites, { change, earl
   const marked = markedContents(unconfirmed, change).filter(({ seq }) => seq <= cut).at(-1)?.body
   const redo = { author: author.id, upto: cut, successor: after.id, part, marked }
   return { change, kind, text, part, until, ...split(kind, [...earlier, change], redo) }
+}
+
+/**
+ * Returns the seq up to which this host will hold all changes of the new author.
+ *
+ * A copy leaves events to the original, which numbers them anew. So the copy does not hold their
+ * seqs, nor those that an earlier move left out.
+ */
+function heldAfterMove({ author, isOwn }: UnconfirmedWrites, moves: readonly Move[], cut: Seq): Seq {
+  const firstLeft = moves.find(({ kind }) => kind.fleeting === true && !isOwn)?.change.seq ?? Infinity
+  return Math.max(0, Math.min(author.held.have, firstLeft - 1) - cut)
 }
 
 /**
@@ -146,13 +158,18 @@ function undo(replica: Replica, { change, kind, part, stays }: Move): void {
 }
 
 /**
- * Stores the moved contents as the first `count` seqs of the new author. With `earlier`, they
- * stay unconfirmed.
+ * Stores the moved contents as the first `count` seqs of the new author. Above `heldUpto`, only the
+ * stored ones count as held. With `earlier`, they stay unconfirmed.
  */
-function redo(replica: Replica, moves: readonly Move[], author: Author, count: Seq, earlier: UnconfirmedWrites | null): void {
+function redo(
+  replica: Replica,
+  moves: readonly Move[],
+  author: Author,
+  count: Seq,
+  heldUpto: Seq,
+  earlier: UnconfirmedWrites | null
+): void {
   const { eventBuffer, lifetimes, log, own } = replica
-  // A copy leaves events to the original, which numbers them anew. So it does not hold their seqs.
-  const [firstLeft] = moves.find(({ kind }) => kind.fleeting === true && author !== own)?.moved ?? []
   resetHeld(replica, author, count, count)
   const unconfirmed = earlier?.continuedBy(author) ?? null
   replica.setUnconfirmed(unconfirmed)
@@ -173,7 +190,7 @@ function redo(replica: Replica, moves: readonly Move[], author: Author, count: S
     if (move.kind.fleeting !== true) store(move, move.part)
     else if (author === own) eventBuffer?.rewrite(move.change, (number) => store(move, number))
   }
-  if (firstLeft !== undefined) resetHeld(replica, author, firstLeft.seq - 1)
+  if (heldUpto < count) resetHeld(replica, author, heldUpto)
   for (const [kind, change] of stored) replica.dropSuperseded(kind, change)
   // Listeners are called last, because they may write.
   for (const [, change] of stored) replica.listener.change(change)

@@ -71,9 +71,14 @@ export class UnconfirmedWrites {
     return this.author === this.replica.own
   }
 
+  /** The seq of the author's last write. A copy's `held` has gaps if a move left out events. */
+  get lastSeq(): Seq {
+    return Math.max(this.author.held.have, this.#loaded)
+  }
+
   /** Whether the author has changes that this host does not report to peers. */
   get hasWrites(): boolean {
-    return this.author.held.have > this.from
+    return this.lastSeq > this.from
   }
 
   /**
@@ -95,7 +100,7 @@ export class UnconfirmedWrites {
     const { author, replica } = this
     const { seq, timeline: theirs = null } = change
     const shared = sharedBy(author.timeline, theirs, this.since)
-    const upto = Math.min(shared?.upto ?? 0, author.held.have)
+    const upto = Math.min(shared?.upto ?? 0, this.lastSeq)
     if (shared?.hasOther === false && seq <= upto) {
       this.publishedTo = Math.max(this.publishedTo, upto)
       if (this.isCutOff(change)) return this.forkAt(this.publishedTo, change)

@@ -4,7 +4,7 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import test from 'tape'
-import { createStore, link, type Store, type StoreOptions } from '../../../index.js'
+import { createBus, createGossip, createStore, link, type Store, type StoreOptions } from '../../../index.js'
 import type { Entry } from '../../../lib/protocol/persistence/journal.js'
 import { startsMax } from '../../../lib/protocol/replica/timeline.js'
 import { interimMax } from '../../../lib/protocol/replica/unconfirmed-writes.js'
@@ -158,6 +158,33 @@ test('counts an imported write once when the peer has deleted all that the backu
   link(host, peer)
   clock.run(1_000)
   t.deepEqual([host, peer].map((store) => store.counter('n').value), [11, 11])
+})
+
+test('counts each write once when a copy with an event forks twice', (t) => {
+  const pair = new Pair()
+  const { clock, shelf, peer } = pair
+  pair.run(1, true)
+  const first = shelf.copy()
+  pair.run(10, true)
+  shelf.putBack(first, true)
+  pair.run(100, false)
+  const second = shelf.copy()
+  pair.run(1_000, true)
+  shelf.putBack(second, true)
+  const gossip = createGossip({ host: 'host', time: clock, now: clock.date, journal: shelf.open(clock) })
+  const host = createStore({ gossip })
+  createBus({ gossip }).emit('said', 'it')
+  host.counter('n').increment(10_000)
+  clock.run(300)
+  const copied = new Shelf(new Chance(3))
+  copied.putBack(shelf.copy(), false)
+  const unlink = link(storeAt(clock, 'host', { journal: copied.open(clock) }), peer)
+  clock.run(1_000)
+  unlink()
+  link(host, peer)
+  clock.run(1_000)
+  t.deepEqual([host, peer].map((store) => store.counter('n').value), [11_111, 11_111])
+  t.end()
 })
 
 /** Makes the peer hold a batch of which the journal keeps `kept` entries. Returns the batch's size. */

@@ -113,6 +113,15 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions; imports
       })]
   },
   {
+    name: 'the writes of a copy end at the first event that it left out',
+    seed: 1298,
+    restored: { deletes: true, copyDeletes: true },
+    patches: [replace('where unconfirmed writes end', () =>
+      function() {
+        return this.author.held.have
+      })]
+  },
+  {
     name: 'two hosts with unconfirmed writes wait for each other',
     seed: 15,
     imports: true,
