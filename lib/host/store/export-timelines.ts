@@ -96,7 +96,7 @@ export class ImportedTimelines {
     const shared = known === undefined || known === unconfirmed?.author ? null : sharedBy(timeline, known.timeline, since)
     const cut = Math.max(since, shared?.upto ?? Infinity)
     // The exporting host forks only at a change that it is sent, so dropped ones do not count.
-    const isForked = shared?.hasOther === true || (shared?.isCertain === true && (known?.told ?? 0) > cut)
+    const isForked = shared?.isCertain === true && (known?.told ?? 0) > (shared.hasOther ? since : cut)
     const branch = isForked && cut < Infinity ? branchOf(timeline, cut) : null
     if (known === undefined || branch === null || branch.life === known.life) return [{ id, timeline, cut: Infinity }]
     return [{ id, timeline: cutAt(timeline, cut), cut }, ...this.branchesOf(`${known.host}~${branch.life}`, branch.timeline, 0)]

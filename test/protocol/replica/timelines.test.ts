@@ -138,27 +138,30 @@ test('syncs two restarted hosts when each has imported unconfirmed writes of the
   t.deepEqual([host, other].map((store) => [store.counter('n').value, store.coherent]), [[222, true], [222, true]])
 })
 
-test('counts an imported write once when the peer has deleted all that the backup lacks', async (t) => {
-  const pair = new Pair()
-  const { clock, shelf, peer } = pair
-  const first = pair.start()
-  const unlink = link(first, peer)
-  first.counter('n').increment()
-  clock.run(300)
-  const backup = shelf.copy()
-  first.set('s').add('lost')
-  clock.run(300)
-  unlink()
-  peer.set('s').clear()
-  shelf.putBack(backup, true)
-  const host = pair.start()
-  host.counter('n').increment(10)
-  const imported = peer.importFrom(await pair.export(host))
-  while (await Promise.race([imported, setImmediate()]) === undefined) clock.run(1)
-  link(host, peer)
-  clock.run(1_000)
-  t.deepEqual([host, peer].map((store) => store.counter('n').value), [11, 11])
-})
+for (const start of ['that start', 'a later start']) {
+  test(`counts an imported write once when the peer has deleted all that the backup lacks of ${start}`, async (t) => {
+    const pair = new Pair()
+    const { clock, shelf, peer } = pair
+    let first = pair.start()
+    first.counter('n').increment()
+    clock.run(300)
+    const backup = shelf.copy()
+    if (start === 'a later start') first = pair.start()
+    const unlink = link(first, peer)
+    first.set('s').add('lost')
+    clock.run(300)
+    unlink()
+    peer.set('s').clear()
+    shelf.putBack(backup, true)
+    const host = pair.start()
+    host.counter('n').increment(10)
+    const imported = peer.importFrom(await pair.export(host))
+    while (await Promise.race([imported, setImmediate()]) === undefined) clock.run(1)
+    link(host, peer)
+    clock.run(1_000)
+    t.deepEqual([host, peer].map((store) => store.counter('n').value), [11, 11])
+  })
+}
 
 test('counts each write once when a copy with an event forks twice', (t) => {
   const pair = new Pair()
