@@ -31,6 +31,11 @@ test('agrees on all cells when a restored host has sent old changes before its f
   t.end()
 })
 
+test("keeps a peer's clear of single adds when the restored host has cleared too", slow, (t) => {
+  t.deepEqual(faultsIn(knownSeeds(619), histories['a copy deletes before it meets a peer']), [])
+  t.end()
+})
+
 for (const { needs = [], ...mutation } of deletionMutations) {
   if (needs.includes('old hosts')) continue
   testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {

@@ -71,7 +71,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   for (const [text, planned] of removals) replica.writeAll(text, [planned])
   replica.writer?.renew()
   // An echo above the cut matched the journal only by chance. It is a change of the old author.
-  for (const change of [...unconfirmed.echoes.values(), ...known]) replica.learn(change)
+  for (const change of [...unconfirmed.echoes.values(), ...known, ...unconfirmed.droppedRemovals]) replica.learn(change)
   const session = sessions.of(cause?.from ?? 0)
   if (session?.serving === true && !session.ahead) replica.confirm()
   if (isOwn) replica.listener.life({ author: after.id, before: before.id })
@@ -127,27 +127,28 @@ export function markedContents(unconfirmed: UnconfirmedWrites, change: Change): 
 function takeOut(replica: Replica, author: Author): Incoming[] {
   const held: Change[] = []
   author.series.after(0, (change) => held.push(change) > 0)
-  return held.map((change) => {
-    const { seq, name: { kind: kindName, text, expiry }, part, expire, body, from } = change
-    const kind = replica.kind(kindName)
-    const known = expiry?.expire ?? null
-    replica.drop(change)
-    const { timeline } = author
-    return {
-      author,
-      seq,
-      kind,
-      text,
-      part,
-      expire,
-      known,
-      body: kind.encode(body, part),
-      from,
-      timeline,
-      repairs: null,
-      permit: null
-    }
-  })
+  const incoming = held.map((change) => incomingOf(replica, change))
+  for (const change of held) replica.drop(change)
+  return incoming
+}
+
+/** Returns a stored change in the form in which it can be learned again. */
+export function incomingOf(replica: Replica, { author, seq, name, part, expire, body, from }: Change): Incoming {
+  const kind = replica.kind(name.kind)
+  return {
+    author,
+    seq,
+    kind,
+    text: name.text,
+    part,
+    expire,
+    known: name.expiry?.expire ?? null,
+    body: kind.encode(body, part),
+    from,
+    timeline: author.timeline,
+    repairs: null,
+    permit: null
+  }
 }
 
 /** Restores the content that a cell had at the cut, or drops the cell. */

@@ -326,7 +326,7 @@ export class Replica {
   /** Removes a change from its cell, because its name has expired or other changes supersede it. */
   drop(change: Change): void {
     this.writer?.drop(change)
-    if (change.author === this.unconfirmed?.author) this.unconfirmed.drop(change)
+    this.unconfirmed?.drop(change)
     const kind = this.kind(change.name.kind)
     if (kind.mentions !== undefined) this.mentions.count(kind.mentions(change.body), -1)
     this.log.drop(change)

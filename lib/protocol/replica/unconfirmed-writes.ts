@@ -12,7 +12,7 @@ import { compared } from '../kinds/content-hash.js'
 import type { Author } from '../log/author.js'
 import { copyOf, type Change } from '../log/change.js'
 import type { Seq } from '../log/seq-set.js'
-import { fork } from './fork.js'
+import { fork, incomingOf } from './fork.js'
 import type { Incoming } from './incoming.js'
 import type { Replica } from './replica.js'
 import { sharedBy } from './timeline.js'
@@ -47,6 +47,12 @@ export class UnconfirmedWrites {
    * move too: that author may have meant a lost change with the same seq.
    */
   readonly #rescued: Written[] = []
+  /**
+   * Dropped changes of other authors that remove elements of sets. They may mean lost adds, which an
+   * unconfirmed clear covers only until it moves. Beyond one frame's bytes, only an audit finds them.
+   */
+  readonly #removals: Incoming[] = []
+  #removalBytes = 0
   /** Unconfirmed changes of earlier starts that this start overwrote or dropped, by seq. */
   readonly #replaced = new Map<Seq, Change>()
 
@@ -162,8 +168,14 @@ export class UnconfirmedWrites {
     if (change.seq > this.since) this.#rescued.push({ change: copyOf(change), earlier: this.earlierOf(change) })
   }
 
-  /** Call before a change of the author is removed from its cell. */
+  /** The dropped removals that a fork must store again. Peers resend those of forgotten authors. */
+  get droppedRemovals(): Incoming[] {
+    return this.#removals.filter(({ author }) => this.replica.log.author(author.id) === author)
+  }
+
+  /** Call before a change is removed from its cell. */
   drop(change: Change): void {
+    if (change.author !== this.author) return this.keepRemoval(change)
     if (change.seq <= this.#loaded) this.#keepLoaded(copyOf(change))
     this.#forgetEarlier(change.row)
   }
@@ -214,6 +226,17 @@ export class UnconfirmedWrites {
     const written = this.#rescued.filter(({ change }) => change.seq > cut)
     this.author.series.after(cut, (change) => written.push({ change, earlier: this.earlierOf(change) }) > 0)
     return written.sort((a, b) => a.change.seq - b.change.seq)
+  }
+
+  private keepRemoval(change: Change): void {
+    const { replica } = this
+    const kind = replica.kind(change.name.kind)
+    // In a set, a body that is a number removes nothing.
+    if (kind.mentions === undefined || typeof change.body === 'number' || change.author === replica.own) return
+    if (this.#removalBytes >= replica.limits.frameBytesMax) return
+    this.#removalBytes += kind.bytes(change.body) + change.name.text.length + change.part.length
+    // Like an import, it then goes to peers whose vectors cover it, and shows no claim to be false.
+    this.#removals.push({ ...incomingOf(replica, change), from: 0 })
   }
 
   private forkAt(cut: Seq, cause: Incoming): false {

@@ -190,6 +190,34 @@ test('counts each write once when a copy with an event forks twice', (t) => {
   t.end()
 })
 
+test("passes on a peer's clear when a clear under reused seqs had superseded it", (t) => {
+  const pair = new Pair()
+  const { clock, shelf } = pair
+  const [peer, third] = [storeAt(clock, 'peer', { audit: false }), storeAt(clock, 'third', { audit: false })]
+  const first = pair.start()
+  const unlinks = [link(first, peer), link(first, third)]
+  first.set('s').add('old')
+  clock.run(300)
+  const backup = shelf.copy()
+  first.set('s').add('lost')
+  clock.run(300)
+  unlinks[1]?.()
+  first.counter('n').increment()
+  clock.run(300)
+  unlinks[0]?.()
+  peer.set('s').clear()
+  shelf.putBack(backup, true)
+  const host = pair.start()
+  for (const element of ['a', 'b', 'c']) host.set('s').add(element)
+  host.set('s').clear()
+  for (const other of [peer, third]) {
+    link(host, other)
+    clock.run(1_000)
+  }
+  t.deepEqual([host, peer, third].map((store) => store.set('s').values()), [[], [], []])
+  t.end()
+})
+
 /** Makes the peer hold a batch of which the journal keeps `kept` entries. Returns the batch's size. */
 function tearBatch({ clock, shelf, peer }: Pair, kept: number): number {
   const journal = shelf.open(clock)

@@ -122,6 +122,12 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions; imports
       })]
   },
   {
+    name: "a peer's clear stays dropped after the clear that superseded it has moved",
+    seed: 2241,
+    restored: { deletes: true, copyDeletes: true },
+    patches: [replace('which dropped removals a fork stores again', () => () => {})]
+  },
+  {
     name: 'two hosts with unconfirmed writes wait for each other',
     seed: 15,
     imports: true,
