@@ -36,6 +36,12 @@ test("keeps a peer's clear of single adds when the restored host has cleared too
   t.end()
 })
 
+test('is wrong only as documented when a peer has deleted all that a backup lacks', slow, (t) => {
+  t.deepEqual(faultsIn(knownSeeds(456, 673, 1895), histories['a copy deletes before it meets a peer']), [])
+  t.deepEqual(faultsIn(knownSeeds(5827), histories['journals are put back, copied and exported']), [])
+  t.end()
+})
+
 for (const { needs = [], ...mutation } of deletionMutations) {
   if (needs.includes('old hosts')) continue
   testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {

@@ -9,6 +9,8 @@ import { Export } from '../../lib/host/store/export.js'
 import { budget } from '../../lib/host/store/handles/index.js'
 import { Import } from '../../lib/host/store/import.js'
 import type { Source } from '../../lib/base/pull.js'
+import type { Replica } from '../../lib/protocol/replica/replica.js'
+import { branchOf, sharedBy, type Timeline } from '../../lib/protocol/replica/timeline.js'
 import type { Frame } from '../../lib/protocol/wire/message.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { cellsOf, replicaOf } from '../../lib/sim/checks/check.js'
@@ -35,6 +37,8 @@ type Write = {
   erased?: readonly Write[]
 }
 
+type Excused = 'elements' | 'moved writes'
+
 const limits = { pingMs: 500, timeoutMs: 4_000, haveMs: 20, askMs: 200 }
 
 class Restored {
@@ -55,6 +59,8 @@ class Restored {
   private readonly heard: string[] = []
   /** Events that a peer need not hear: exports have none, and a copy does not move them. */
   private readonly optional = new Set<Write>()
+  /** The values that a hidden restore may have made wrong (`hiddenBy`). */
+  private readonly excused = new Set<Excused>()
   private serial = 0
   readonly steps: string[] = []
 
@@ -161,7 +167,7 @@ class Restored {
   }
 
   private meet(): void {
-    this.cutHost ??= this.connect(this.host, this.peer(), this.options.older === true && this.chance.odds(0.5))
+    this.cutHost ??= this.connect(this.host, this.peerOf(this.host), this.options.older === true && this.chance.odds(0.5))
     this.clock.run(400)
     this.give()
   }
@@ -202,7 +208,7 @@ class Restored {
     this.clock.run(20)
     const copy = this.hostOf('host', shelfOf(this.host).copy(), 'copy')
     if (this.options.copyDeletes === true && this.chance.odds(0.5)) this.eraseIn(copy)
-    const cut = this.connect(copy, this.peer())
+    const cut = this.connect(copy, this.peerOf(copy))
     this.clock.run(400)
     cut()
     copy.crash()
@@ -219,7 +225,7 @@ class Restored {
     const lines: string[] = []
     exported['next']((text) => lines.push(...(text ?? '').split('\n')))
     if (isCopy) source.crash()
-    const imported = new Import(replicaOf(this.peer().store), {}, () => Promise.resolve())
+    const imported = new Import(replicaOf(this.peerOf(source).store), {}, () => Promise.resolve())
     const isOlder = this.options.older === true && this.chance.odds(0.5)
     for (const line of lines) void imported['line'](isOlder ? line.replace(/,"(starts|was)":.*/, '}') : line)
     this.clock.run(300)
@@ -228,6 +234,16 @@ class Restored {
 
   private peer(): SimHost {
     return this.chance.pick([this.near, this.far])
+  }
+
+  /** Picks the peer that gets the writes of a journal, and notes whether it hides a restore. */
+  private peerOf({ store }: SimHost): SimHost {
+    const peer = this.peer()
+    const { unconfirmed } = replicaOf(store)
+    if (unconfirmed === null) return peer
+    const { author: { life, timeline }, since } = unconfirmed
+    for (const what of hiddenBy(replicaOf(peer.store), life, timeline, since)) this.excused.add(what)
+    return peer
   }
 
   /** Records that the peers were given the journal's writes. */
@@ -251,17 +267,18 @@ class Restored {
         const sum = (type: Write['type']): number => due(type).filter((one) => one === name).length
         const [{ value }, { granted, left }] = [store.counter(name), store.use(budget, name)]
         const [held, right] = [[value, granted, left].join(), [sum('count'), sum('grant'), sum('grant') - sum('spend')].join()]
-        if (held !== right) faults.push(`${host} has the count, the grants and the rest ${held} of ${name}, not ${right}`)
+        if (held !== right && !this.excused.has('moved writes'))
+          faults.push(`${host} has the count, the grants and the rest ${held} of ${name}, not ${right}`)
       }
       const values = store.set('set').values().sort().join()
-      if (values !== elements) faults.push(`${host} has the elements ${values}, not ${elements}`)
+      if (values !== elements && !this.excused.has('elements')) faults.push(`${host} has the elements ${values}, not ${elements}`)
       if (cells(store) !== cells(this.far.store)) faults.push(`${host} and far hold different cells`)
       faults.push(...errors.map((error) => `${host} emitted ${String(error)}`))
     }
     for (const write of this.given) {
       const times = this.heard.filter((name) => name === write.name).length
-      if (write.type === 'event' && times !== 1 && !(times === 0 && this.optional.has(write)))
-        faults.push(`${write.name} was heard ${times} times`)
+      const isExcused = times === 0 ? this.optional.has(write) : this.excused.has('moved writes')
+      if (write.type === 'event' && times !== 1 && !isExcused) faults.push(`${write.name} was heard ${times} times`)
     }
     if (this.host.store.peers().some(({ synced }) => !synced)) faults.push('the host is not in sync')
     return faults.length === 0 ? [] : [...faults, `after ${this.steps.join(', ')}`]
@@ -302,6 +319,26 @@ class Restored {
       this.clock.run(20)
     }
   }
+}
+
+/**
+ * Returns what may go wrong if a peer has deleted all changes that a journal lacks. Such a peer hides
+ * the restore, which then needs `restored` (docs/journal.md).
+ *
+ * The deletion also removes new adds under the lost seqs. Counts and events are doubled only if the peer
+ * holds the journal's writes under a new author, from a move that it has revealed earlier.
+ */
+function hiddenBy(peer: Replica, life: string, timeline: Timeline | null, since: number): Excused[] {
+  const known = peer.log.author(`host~${life}`)
+  const shared = sharedBy(timeline, known?.timeline ?? null, since)
+  const cut = Math.max(since, shared?.upto ?? Infinity)
+  if (known === undefined || known.held.top <= cut) return []
+  const branch = branchOf(timeline, cut)
+  if (known.told > (shared?.hasOther === true ? since : cut)) {
+    return branch === null || branch.life === life ? [] : hiddenBy(peer, branch.life, branch.timeline, 0)
+  }
+  const hasMoved = branch !== null && peer.log.author(`host~${branch.life}`) !== undefined
+  return hasMoved ? ['elements', 'moved writes'] : ['elements']
 }
 
 /** The counts of a counter, or the adds of the set. */
