@@ -355,8 +355,8 @@ export class Replica {
     const judge = kind.superseded === undefined && change.name.markers !== undefined ? kind.markers : kind
     const all = this.signing?.superseded(judge, change) ?? judge?.superseded?.(change) ?? []
     const atOnceMax = this.dropQueue.atOnceMax(change.name)
-    // A signed store counts its limits by identity. Unconfirmed writes must be rescued now.
-    const canWait = all.length > atOnceMax && this.signing === null &&
+    // Unconfirmed writes must be rescued now.
+    const canWait = all.length > atOnceMax && this.signing?.canDropLater(change) !== false &&
       (this.unconfirmed === null || this.unconfirmed.author === change.author)
     // The last one may be `change` itself.
     for (const superseded of canWait ? all.splice(-atOnceMax) : all) {

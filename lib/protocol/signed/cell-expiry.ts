@@ -6,10 +6,11 @@
  */
 import type { Due } from '../../base/deadline-heap.js'
 import { misuse } from '../../base/errors.js'
-import type { Change } from '../log/change.js'
+import { isLive, type Change } from '../log/change.js'
 import { momentOf, type Expire } from '../log/expire-time.js'
 import type { Name } from '../log/names.js'
 import type { Replica } from '../replica/replica.js'
+import { finishClear } from './clears.js'
 import { expiresByName } from './rules.js'
 
 /** A name with more cells is not searched for expired ones. Doing all due work is cheaper. */
@@ -69,7 +70,8 @@ export class CellExpiry {
 /** Drops cells, and then tells the listeners of each of their names. */
 export function dropAndReport(replica: Replica, cells: readonly Change[]): void {
   const names = new Map(cells.map(({ name }) => [name.id, name]))
-  for (const cell of cells) replica.drop(cell)
+  for (const cell of cells) finishClear(replica, cell)
+  for (const cell of cells) if (isLive(cell)) replica.drop(cell)
   for (const name of names.values()) if (name.isHeld) replica.removeEmpty(name)
   for (const name of names.values()) {
     const { id, kind, text } = name

@@ -81,6 +81,13 @@ export class SignedNames {
     throw new GossipError('ERR_RIGHT', `"${text}" belongs to another identity; nothing was changed. ${remedy}`)
   }
 
+  /** Call before a write. It must not take over the expiry of cleared cells that still wait. */
+  dropCleared(name: Name | undefined, part: string): void {
+    const { replica, replica: { dropQueue } } = this
+    if (name === undefined || dropQueue.isEmpty) return
+    for (const cell of this.ours(name).cells(part)) if (dropQueue.has(cell)) replica.drop(cell)
+  }
+
   /**
    * Checks a write, and returns its expiry. `given` is its option `expire`, and `lifeMs` the store's
    * `expireDefault`.

@@ -17,6 +17,7 @@ import type { ParseOther } from '../wire/parse.js'
 import { Admission } from './admission.js'
 import { CellExpiry, dropAndReport } from './cell-expiry.js'
 import { Check } from './check.js'
+import { isClear } from './clears.js'
 import type { Cryptography } from './cryptography.js'
 import { Digests } from './digests.js'
 import { FollowExchange, type Follows } from './follows.js'
@@ -129,6 +130,11 @@ export class Signing {
     if (judge.kind !== name.kind && view.markers === undefined) return []
     const gone = judge.superseded({ author, seq, name: view, part, expire, body, arrival, from, row })
     return gone.map((cell) => this.replica.log.names.cells.at(cell.row))
+  }
+
+  /** Whether the cells that a change supersedes may wait in the `DropQueue`. */
+  canDropLater(change: Change): boolean {
+    return isClear(change)
   }
 
   /** Call once the journal is read and can be written. */

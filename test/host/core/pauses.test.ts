@@ -66,9 +66,7 @@ function repeat(count: number, deed: (i: number) => unknown): void {
 const cellsOf = (store: Store): number => store.statistics().cells
 
 for (const [how, cells] of [['cleared', 1], ['deleted', 2]] as const) {
-  test(`drops a part of a large set in each turn when it is ${how}`, (t) => {
-    const clock = new MeteredClock()
-    const [a, b] = storesAt(clock, 'a', 'b')
+  const dropsInSlices = (t: test.Test, clock: MeteredClock, a: Store, b: Store): void => {
     link(a, b)
     repeat(12_000, (i) => a.set('s').add(`e${i}`))
     clock.run(100)
@@ -80,6 +78,16 @@ for (const [how, cells] of [['cleared', 1], ['deleted', 2]] as const) {
     for (const meter of meters) isSpread(t, meter, 11_998, 2_000)
     t.deepEqual([cellsOf(a), cellsOf(b), b.set('s').size], [cells, cells, 0])
     t.end()
+  }
+
+  test(`drops a part of a large set in each turn when it is ${how}`, (t) => {
+    const clock = new MeteredClock()
+    dropsInSlices(t, clock, storeAt(clock, 'a'), storeAt(clock, 'b'))
+  })
+
+  test(`drops a part of a large set in each turn when it is ${how} in a signed store`, slow, (t) => {
+    const clock = new MeteredClock()
+    dropsInSlices(t, clock, hostOf(clock, ann), hostOf(clock, bob))
   })
 }
 

@@ -146,7 +146,9 @@ export abstract class Handle<K extends Kind = Kind, Value = unknown> extends Lis
   protected put(part: string, body: unknown, until: Expire): void {
     // If one call writes several times, a listener may have closed the store in between.
     this.store.checkOpen()
-    this.putIn(this.known(), part, body, until)
+    const name = this.known()
+    this.store.replica.signing?.names.dropCleared(name, part)
+    this.putIn(name, part, body, until)
   }
 
   /**

@@ -133,8 +133,7 @@ export class Elements extends Handle<SetKind, string[]> {
    * added again, with new seqs. A concurrent removal of such an element then has no effect.
    *
    * In a large set, old elements are added again in steps, each in another `delete`. They are not
-   * left to a timer, because a caller that never pauses would fill the set. A signed store does not
-   * use the `DropQueue`, so it also drops the cells in such steps.
+   * left to a timer, because a caller that never pauses would fill the set.
    */
   private sweep(name: Name): void {
     const { members, store: { replica, trial } } = this
@@ -143,7 +142,7 @@ export class Elements extends Handle<SetKind, string[]> {
     if (trial !== undefined || spare() < members.sweepAt(name)) return
     const ours = this.ours() ?? name
     const cellsMax = members.stepFor(name, elementsMax)
-    let isUnfinished = this.dropSpare(ours, replica.signing === null ? Infinity : cellsMax)
+    let isUnfinished = this.dropSpare(ours, Infinity)
     if (!isUnfinished && 2 * spare() >= elementsMax && this.renewOld(ours, cellsMax)) {
       isUnfinished = cellsMax < Infinity || this.dropSpare(ours, cellsMax)
     }
