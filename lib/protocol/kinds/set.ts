@@ -222,20 +222,11 @@ export class SetKind implements Kind {
    * The body for compacting a set: a clear that removes no present element. For each author, it
    * removes only the adds before that author's oldest live add. The cells of those removed adds can
    * then be dropped. `have` is as in `clear`.
-   *
-   * With `cellsMax`, the clear ends at about so many of the oldest cells.
    */
-  sweep(name: Name, have: (author: string) => Seq, cellsMax = Infinity): Sweep {
+  sweep(name: Name, have: (author: string) => Seq): unknown {
     const outline = outlineOf(name)
     const lowest = lowestAdds(name, liveAddTest(name, outline))
-    const whole = clearOf(outline, (author) => Math.min(have(author), (lowest.get(author) ?? Infinity) - 1), [])
-    const freed = cellsMax === Infinity ? [] : name.someCells(Infinity, (cell) => includes(whole, cell))
-    if (freed.length <= cellsMax) return { body: whole, isPartial: false }
-    const upto = reachOf([...oldest(freed, cellsMax), ...name.cells(clearPart)])
-    const removed = new Map([...removedOf(whole)].filter(([id]) => upto.has(id)))
-    for (const [id, seq] of removed) removed.set(id, Math.min(seq, upto.get(id) ?? 0))
-    const seen = name.cells(clearPart).flatMap(({ body }) => singleAddsOf(body))
-    return { body: keep(0, removed, above(removed, seen)), isPartial: true }
+    return clearOf(outline, (author) => Math.min(have(author), (lowest.get(author) ?? Infinity) - 1), [])
   }
 
   /** Whether a clear would replace more than one cell. It takes a cell itself. */
@@ -243,9 +234,6 @@ export class SetKind implements Kind {
     return clear.name.someCells(2, (cell) => covers(clear, cell)).length > 1
   }
 }
-
-/** A compaction: its body, and whether another one can free more. */
-export type Sweep = { body: unknown; isPartial: boolean }
 
 /** Creates the set kind for a host. */
 export const sets = { kind: 'set', create: (bounds: Limits): SetKind => new SetKind(bounds) }
@@ -289,16 +277,6 @@ function clearOf(cells: readonly Change[], upto: (author: string) => Seq, adds: 
     for (const add of singleAddsOf(body)) adds.push(add)
   }
   return keep(0, removed, above(removed, adds))
-}
-
-/** By author, the seq up to which a clear must remove adds to replace these cells. */
-function reachOf(cells: readonly Change[]): Upto {
-  const upto = new Map<string, Seq>()
-  for (const cell of cells) {
-    if (cell.part !== clearPart) raise(upto, cell.author.id, supersededUpto(cell))
-    for (const [id, seq] of removedOf(cell.body)) raise(upto, id, seq)
-  }
-  return upto
 }
 
 /** The adds that a clear removes one by one. */

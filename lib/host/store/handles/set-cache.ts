@@ -13,7 +13,7 @@ const none: ReadonlySet<string> = new Set()
 /** Even a small set may have this many cells of removed elements before it is compacted. */
 const removedMin = 32
 
-/** One step of a compaction drops or renews about this many cells. */
+/** One step of a compaction renews about this many cells. */
 const stepCells = 2_048
 
 export class Members {

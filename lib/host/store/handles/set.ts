@@ -142,10 +142,10 @@ export class Elements extends Handle<SetKind, string[]> {
     if (trial !== undefined || spare() < members.sweepAt(name)) return
     const ours = this.ours() ?? name
     const cellsMax = members.stepFor(name, elementsMax)
-    let isUnfinished = this.dropSpare(ours, Infinity)
-    if (!isUnfinished && 2 * spare() >= elementsMax && this.renewOld(ours, cellsMax)) {
-      isUnfinished = cellsMax < Infinity || this.dropSpare(ours, cellsMax)
-    }
+    this.dropSpare(ours)
+    const isRenewed = 2 * spare() >= elementsMax && this.renewOld(ours, cellsMax)
+    const isUnfinished = isRenewed && cellsMax < Infinity
+    if (isRenewed && !isUnfinished) this.dropSpare(ours)
     members.swept(name, spare(), elementsMax, isUnfinished)
   }
 
@@ -156,17 +156,16 @@ export class Elements extends Handle<SetKind, string[]> {
     return early.length > 0
   }
 
-  /** Writes the change that replaces about `cellsMax` spare cells. Returns whether more are left. */
-  private dropSpare(name: Name, cellsMax: number): boolean {
+  /** Writes the change that replaces spare cells. */
+  private dropSpare(name: Name): void {
     const { replica } = this.store
     const have = haveIn(replica.log)
     const upto = (author: string): Seq => (this.believesVector || author === replica.own.id ? have(author) : 0)
-    const { body, isPartial } = this.kind.sweep(name, upto, cellsMax)
+    const body = this.kind.sweep(name, upto)
     const change = planned(replica.own, name, clearPart, name.expiry?.expire ?? null, body)
-    if (!this.kind.isWorthWriting(change)) return false
+    if (!this.kind.isWorthWriting(change)) return
     this.members.expect(body)
     this.attempt(clearPart, body)
-    return isPartial
   }
 
   /** Writes a change for compaction, and ignores a refusal. */
