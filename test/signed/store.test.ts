@@ -243,6 +243,19 @@ test('lets no write expire before the cells that it replaces', (t) => {
   t.end()
 })
 
+test('reports each name when many expire at once, and the listener reads a large set', (t) => {
+  const clock = new Clock()
+  const a = hostOf(clock, ann)
+  for (let i = 0; i < 100; i += 1) a.set('s').add(String(i))
+  for (let i = 0; i < 3_000; i += 1) a.counter(`c${i}`).increment(1, { expire: a.now() + 1_000 })
+  const [sizes, errors] = [[] as number[], [] as unknown[]]
+  a.on('expire', () => sizes.push(a.set('s').size))
+  a.on('error', (error) => errors.push(error))
+  clock.run(2_000)
+  t.deepEqual([sizes.length, errors.length], [3_000, 0])
+  t.end()
+})
+
 test('counts from zero when its cell has expired and no timer has run yet', (t) => {
   let aheadMs = 0
   const clock = new Clock()

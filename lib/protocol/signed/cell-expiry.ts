@@ -13,8 +13,11 @@ import type { Replica } from '../replica/replica.js'
 import { finishClear } from './clears.js'
 import { expiresByName } from './rules.js'
 
-/** A name with more cells is not searched for expired ones. Doing all due work is cheaper. */
-const searchedMax = 64
+/** A name with at most this many cells is searched for expired ones at each read. */
+const smallMax = 64
+
+/** To search this many cells takes about as long as one sweep. */
+const cellsPerSweep = 10_000
 
 class CellDeadline implements Due {
   at = Infinity
@@ -25,6 +28,9 @@ class CellDeadline implements Due {
 
 export class CellExpiry {
   readonly #deadlines = new Map<number, CellDeadline>()
+  /** By the id of each large name that was searched: none of its cells expires before this time. */
+  readonly #earliest = new Map<number, number>()
+  #isSweeping = false
 
   constructor(private readonly replica: Replica) {}
 
@@ -35,10 +41,12 @@ export class CellExpiry {
     const deadline = this.#deadlines.get(change.row) ?? new CellDeadline(change.row)
     this.#deadlines.set(change.row, deadline)
     this.replica.lifetimes.schedule(deadline, at)
+    if (at < (this.#earliest.get(change.name.id) ?? 0)) this.#earliest.set(change.name.id, at)
   }
 
   /** Call after a change was dropped. */
-  drop({ row }: Change): void {
+  drop({ name, row }: Change): void {
+    if (name.isEmpty) this.#earliest.delete(name.id)
     const deadline = this.#deadlines.get(row)
     if (deadline === undefined) return
     this.#deadlines.delete(row)
@@ -56,14 +64,34 @@ export class CellExpiry {
     const { replica, replica: { lifetimes } } = this
     if (this.#deadlines.size === 0 || expiresByName(name.kind)) return false
     const now = replica.clock()
-    if (lifetimes.nextAt > now) return false
-    if (name.size > searchedMax) {
-      while (lifetimes.nextAt <= replica.clock()) replica.sweep()
-      return !name.isHeld
-    }
-    const due = name.cells().filter(({ expire }) => momentOf(expire) <= now)
+    if (lifetimes.nextAt > now || (this.#earliest.get(name.id) ?? 0) > now) return false
+    this.#sweepFor(name, now)
+    if (!name.isHeld || lifetimes.nextAt > now) return !name.isHeld
+    const due = this.#search(name, now)
     dropAndReport(replica, due)
     return due.length > 0
+  }
+
+  /** Sweeps for as long as the search of a large name would take. Mostly that saves the search. */
+  #sweepFor({ size }: Name, now: number): void {
+    const { replica } = this
+    // The sweep calls listeners. If each of their reads swept again, the stack would overflow.
+    if (this.#isSweeping) return
+    this.#isSweeping = true
+    for (let left = size - smallMax; left > 0 && replica.lifetimes.nextAt <= now; left -= cellsPerSweep) replica.sweep()
+    this.#isSweeping = false
+  }
+
+  /** Returns the expired cells of a name. */
+  #search(name: Name, now: number): Change[] {
+    let earliest = Infinity
+    const due = name.someCells(Infinity, ({ expire }) => {
+      const at = momentOf(expire)
+      if (at > now) earliest = Math.min(earliest, at)
+      return at <= now
+    })
+    if (name.size > smallMax) this.#earliest.set(name.id, earliest)
+    return due
   }
 }
 

@@ -279,3 +279,24 @@ test('lists few cells of a large set when it is compacted or deleted', (t) => {
   t.ok(most <= 8, `at most ${most} in a list`)
   t.end()
 })
+
+test('leaves the expired cells of other names to the sweep when a signed store reads a large name', (t) => {
+  const clock = new MeteredClock()
+  let aheadMs = 0
+  const store = hostOf(clock, ann, { now: () => clock.date() + aheadMs })
+  const set = store.set('s')
+  repeat(6_000, (i) => store.counter(`c${i}`).increment(1, { expire: store.now() + 60_000 }))
+  repeat(200, (i) => set.add(`e${i}`, { expire: store.now() + (i < 50 ? 61_000 : 70_000) }))
+  const dropped = clock.meter(() => -cellsOf(store))
+  aheadMs = 61_000
+  repeat(100, () => set.size)
+  t.equal(set.size, 150)
+  set.add('brief', { expire: store.now() + 1_000 })
+  aheadMs = 62_000
+  t.deepEqual([set.has('brief'), set.size], [false, 150], 'an element that was added meanwhile expires too')
+  aheadMs = 70_000
+  t.equal(set.size, 0)
+  clock.run(120_000)
+  isSpread(t, dropped, 6_200, 2_500)
+  t.end()
+})
