@@ -214,8 +214,9 @@ export class SetKind implements Kind {
    * changes of an author.
    */
   clear(name: Name, have: (author: string) => Seq): unknown {
-    const adds = name.someCells(Infinity, ({ author, body }) => addedOf(body) > 0 && addedOf(body) > have(author.id))
-    return clearOf(outlineOf(name), have, adds.map(({ author, body }): Seen => [author.id, addedOf(body)]))
+    const outline = outlineOf(name, have)
+    const adds = outline.filter(({ body }) => addedOf(body) > 0).map(({ author, body }): Seen => [author.id, addedOf(body)])
+    return clearOf(outline, have, adds)
   }
 
   /**
@@ -243,12 +244,17 @@ type Seen = readonly [author: string, seq: Seq]
 
 /**
  * The cells that remove adds, and at least one cell of each author. A clear is built from these.
+ * With `have`, the result also has the adds above it.
  *
  * A list of all cells of a large set would keep the garbage collector busy.
  */
-function outlineOf(name: Name): Change[] {
-  const authors = new Set<Author>()
-  return name.someCells(Infinity, ({ author, body }) => authors.size < authors.add(author).size || body instanceof Removal)
+function outlineOf(name: Name, have: (author: string) => Seq = () => Infinity): Change[] {
+  const uptos = new Map<Author, Seq>()
+  return name.someCells(Infinity, ({ author, body }) => {
+    const upto = uptos.get(author)
+    if (upto === undefined) uptos.set(author, have(author.id))
+    return upto === undefined || body instanceof Removal || addedOf(body) > upto
+  })
 }
 
 /** By author, the seq of its oldest live add. */

@@ -62,7 +62,15 @@ export class Shares {
   /** Shows a name with the cells of one identity. */
   viewOf(name: Name, identity: Identity): Name {
     const share = this.#shareOf(identity)
-    return viewOf(name, (one, part) => this.#cellsOf(share, one, part), (one, make) => {
+    const { log } = this.replica
+    // One deletion asks for all cells of a set many times.
+    let listed = { at: -1, cells: [] as Cell[] }
+    const cellsOf = (one: Name, part?: string): Cell[] => {
+      if (one !== name || part !== undefined) return this.#cellsOf(share, one, part)
+      if (listed.at !== log.end + log.drops) listed = { at: log.end + log.drops, cells: this.#cellsOf(share, one, part) }
+      return listed.cells.slice()
+    }
+    return viewOf(name, cellsOf, (one, make) => {
       if (share.summary?.id !== one.id) share.summary = { id: one.id, value: make(this.#cellsOf(share, one, '')) }
       return share.summary.value as ReturnType<typeof make>
     })

@@ -123,13 +123,14 @@ export class Signing {
   }
 
   /** Like `Kind.superseded`, among the cells of the change's identity. */
-  superseded(judge: Kind | undefined, { author, seq, name, part, expire, body, arrival, from, row }: Change): Change[] {
+  superseded(judge: Kind | undefined, change: Change): Change[] {
     if (judge?.superseded === undefined) return []
+    const { author, seq, name, part, expire, body, arrival, from, row } = change
     const view = this.shares.viewOf(name, identityIn(author.id))
     // The markers of another identity do not make this one's register a deleted one.
     if (judge.kind !== name.kind && view.markers === undefined) return []
-    const gone = judge.superseded({ author, seq, name: view, part, expire, body, arrival, from, row })
-    return gone.map((cell) => this.replica.log.names.cells.at(cell.row))
+    const viewed = { author, seq, name: view, part, expire, body, arrival, from, row }
+    return judge.superseded(viewed).map((cell) => (cell === viewed ? change : cell))
   }
 
   /** Whether the cells that a change supersedes may wait in the `DropQueue`. */

@@ -300,3 +300,15 @@ test('leaves the expired cells of other names to the sweep when a signed store r
   isSpread(t, dropped, 6_200, 2_500)
   t.end()
 })
+
+for (const sort of ['plain', 'signed']) {
+  test(`visits the cells of a set twice when a ${sort} store deletes it`, (t) => {
+    const clock = new Clock()
+    const store = sort === 'plain' ? storeAt(clock, 'a') : hostOf(clock, ann)
+    repeat(10_000, (i) => store.set('s').add(`e${i}`))
+    const visits = new MeteredClock().calls(store.replica.log.names.cells, 'at')
+    store.delete({ kind: 'set', name: 's' })
+    t.equal(Math.round(visits.read() / 10_000), 2)
+    t.end()
+  })
+}
