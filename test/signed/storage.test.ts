@@ -110,6 +110,28 @@ test('removes cells and seals from the journal when it blocks, or starts without
   t.end()
 })
 
+test("keeps the seal of a stranger's clear when a restored host blocks and follows before its fork", (t) => {
+  const clock = new Clock()
+  const [machine, b, witness] = [new Machine(clock, ann), hostOf(clock, bob), hostOf(clock, carl, { follow: [ann] })]
+  for (const element of ['x', 'y']) b.set('s').add(element)
+  b.set('s').clear()
+  machine.host.counter('n').increment()
+  meet(clock, machine.host, b)
+  const backup = machine.backup()
+  machine.host.counter('n').increment()
+  meet(clock, machine.host, witness)
+  const host = machine.restore(backup)
+  host.counter('n').increment()
+  host.me.block(bob.id)
+  host.me.follow(bob.id)
+  for (const peer of [witness, b]) meet(clock, host, peer)
+  const newcomer = hostOf(clock, carl)
+  const refused = refusalsOf(newcomer)
+  meet(clock, host, newcomer)
+  t.deepEqual([refused, newcomer.counter('n').value, newcomer.me.usage().has(bob.id)], [{}, 3, true])
+  t.end()
+})
+
 test('imports only genuine lines of identities that it follows', async (t) => {
   const clock = new Clock()
   const [a, c] = [hostOf(clock, ann), hostOf(clock, carl)]

@@ -55,6 +55,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   const moves = unconfirmed.writtenAfter(cut).map((written) => moveOf(replica, unconfirmed, written, cut, after))
   const removals = isOwn ? [] : redirected(replica, unconfirmed, cut, after)
   const heldUpto = heldAfterMove(unconfirmed, moves, cut)
+  const { droppedRemovals } = unconfirmed
   replica.setUnconfirmed(null)
   const known = takeOut(replica, after)
   const moveAll = (): void => {
@@ -71,7 +72,7 @@ export function fork(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq,
   for (const [text, planned] of removals) replica.writeAll(text, [planned])
   replica.writer?.renew()
   // An echo above the cut matched the journal only by chance. It is a change of the old author.
-  for (const change of [...unconfirmed.echoes.values(), ...known, ...unconfirmed.droppedRemovals]) replica.learn(change)
+  for (const change of [...unconfirmed.echoes.values(), ...known, ...droppedRemovals]) replica.learn(change)
   const session = sessions.of(cause?.from ?? 0)
   if (session?.serving === true && !session.ahead) replica.confirm()
   if (isOwn) replica.listener.life({ author: after.id, before: before.id })

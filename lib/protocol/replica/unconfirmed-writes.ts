@@ -9,6 +9,7 @@
  * The author is this host. In a copy of a journal it is the original, whose writes the copy holds.
  */
 import { compared } from '../kinds/content-hash.js'
+import { Removal } from '../kinds/set-body.js'
 import type { Author } from '../log/author.js'
 import { copyOf, type Change } from '../log/change.js'
 import type { Seq } from '../log/seq-set.js'
@@ -48,10 +49,10 @@ export class UnconfirmedWrites {
    */
   readonly #rescued: Written[] = []
   /**
-   * Dropped changes of other authors that remove elements of sets. They may mean lost adds, which an
-   * unconfirmed clear covers only until it moves. Beyond one frame's bytes, only an audit finds them.
+   * Dropped changes of other authors that may remove lost adds of sets. An unconfirmed clear covers
+   * those only until it moves. Beyond one frame's bytes, or after a restart, only an audit finds them.
    */
-  readonly #removals: Incoming[] = []
+  readonly #removals: { removal: Incoming; nameId: number }[] = []
   #removalBytes = 0
   /** Unconfirmed changes of earlier starts that this start overwrote or dropped, by seq. */
   readonly #replaced = new Map<Seq, Change>()
@@ -168,9 +169,20 @@ export class UnconfirmedWrites {
     if (change.seq > this.since) this.#rescued.push({ change: copyOf(change), earlier: this.earlierOf(change) })
   }
 
-  /** The dropped removals that a fork must store again. Peers resend those of forgotten authors. */
+  /**
+   * The dropped removals that a fork must store again. Read this before the move, which may give a
+   * name another id.
+   *
+   * Peers resend those of forgotten authors. Those of an expired set must stay away, because a
+   * removal may also add its element.
+   */
   get droppedRemovals(): Incoming[] {
-    return this.#removals.filter(({ author }) => this.replica.log.author(author.id) === author)
+    const { log } = this.replica
+    return this.#removals.flatMap(({ removal, nameId }) => {
+      const { author, kind, text } = removal
+      const name = log.names.find(kind.kind, text)
+      return name?.id === nameId && log.author(author.id) === author ? { ...removal, known: name.expiry?.expire ?? null } : []
+    })
   }
 
   /** Call before a change is removed from its cell. */
@@ -230,13 +242,24 @@ export class UnconfirmedWrites {
 
   private keepRemoval(change: Change): void {
     const { replica } = this
-    const kind = replica.kind(change.name.kind)
-    // In a set, a body that is a number removes nothing.
-    if (kind.mentions === undefined || typeof change.body === 'number' || change.author === replica.own) return
-    if (this.#removalBytes >= replica.limits.frameBytesMax) return
-    this.#removalBytes += kind.bytes(change.body) + change.name.text.length + change.part.length
+    const { author, name, part, body } = change
+    if (author === replica.own || this.#removalBytes >= replica.limits.frameBytesMax || !this.#mayRemoveLost(body)) return
+    this.#removalBytes += replica.kind(name.kind).bytes(body) + name.text.length + part.length
     // Like an import, it then goes to peers whose vectors cover it, and shows no claim to be false.
-    this.#removals.push({ ...incomingOf(replica, change), from: 0 })
+    this.#removals.push({ removal: { ...incomingOf(replica, change), from: 0 }, nameId: name.id })
+  }
+
+  /**
+   * Whether a body removes adds under the unconfirmed seqs, or of a life to which those may move.
+   *
+   * In a signed store, only this host's identity can write such a body. So this host can seal it again.
+   */
+  #mayRemoveLost(body: unknown): boolean {
+    if (!(body instanceof Removal)) return false
+    const { author, since } = this
+    const isAtRisk = (id: string, seq: Seq): boolean => (id === author.id ? seq > since : id.startsWith(`${author.host}~`))
+    return [...body.removed].some(([id, seq]) => isAtRisk(id, seq)) ||
+      [...body.seen].some(([id, seqs]) => isAtRisk(id, seqs.at(-1) ?? 0))
   }
 
   private forkAt(cut: Seq, cause: Incoming): false {

@@ -218,6 +218,47 @@ test("passes on a peer's clear when a clear under reused seqs had superseded it"
   t.end()
 })
 
+for (const isClearedFirst of [false, true]) {
+  const when = isClearedFirst ? 'was cleared and has expired' : 'has expired and is used again'
+  test(`brings no element back at a fork when its set ${when}`, (t) => {
+    const pair = new Pair()
+    const { clock, shelf } = pair
+    const limits = { graceMs: 100, skewMsMax: 100 }
+    const peer = storeAt(clock, 'peer', { limits })
+    const first = pair.start({ limits })
+    const unlink = link(first, peer)
+    first.counter('n').increment()
+    clock.run(300)
+    const backup = shelf.copy()
+    first.set('s').add('old')
+    first.counter('n').increment()
+    clock.run(300)
+    unlink()
+    peer.set('s').delete('old')
+    shelf.putBack(backup, true)
+    const host = pair.start({ limits })
+    host.set('s').add('new')
+    // This cell adds an element, and removes a lost add. It arrives before the changes of the host.
+    const [author, expire] = [replicaOf(host).own.id, clock.date() + 1_000]
+    const other = new FakePeer(host.createStream())
+    other.say(hello('other'))
+    other.say({ ...made([1, 'other~1'], [1], ['s'], [[1, { [author]: 2 }]], 'set'), p: ['=old'] })
+    other.say(made([1, 'other~1'], [2], ['keeps its author known']))
+    clock.run(10)
+    other.stop()
+    t.deepEqual(host.set('s').values(), ['new', 'old'])
+    if (isClearedFirst) host.set('s').clear()
+    for (const store of [host, peer]) store.set('s').extend(expire)
+    clock.run(5_000)
+    if (!isClearedFirst) host.set('s').add('again', { expire: clock.date() + 60_000 })
+    link(host, peer)
+    clock.run(1_000)
+    const values = isClearedFirst ? [] : ['again']
+    t.deepEqual([host, peer].map((store) => [store.set('s').values(), store.counter('n').value]), [[values, 2], [values, 2]])
+    t.end()
+  })
+}
+
 /** Makes the peer hold a batch of which the journal keeps `kept` entries. Returns the batch's size. */
 function tearBatch({ clock, shelf, peer }: Pair, kept: number): number {
   const journal = shelf.open(clock)
