@@ -59,7 +59,7 @@ class Restored {
   private readonly heard: string[] = []
   /** Events that a peer need not hear: exports have none, and a copy does not move them. */
   private readonly optional = new Set<Write>()
-  /** The values that a hidden restore may have made wrong (`hiddenBy`). */
+  /** What a hidden restore may have done (`hiddenBy`): removed elements, or repeated moved writes. */
   private readonly excused = new Set<Excused>()
   private serial = 0
   readonly steps: string[] = []
@@ -260,18 +260,20 @@ class Restored {
     const erased = new Set([...this.given].flatMap((one) => one.erased ?? []))
     const due = (type: Write['type']): string[] =>
       [...this.given].filter((one) => one.type === type && !erased.has(one)).map(({ name }) => name)
-    const elements = due('add').filter((name) => !due('delete').includes(name)).sort().join()
+    const elements = due('add').filter((name) => !due('delete').includes(name)).sort()
     const cells = (store: Store): string => JSON.stringify([...cellsOf(store)].filter(([, { kind }]) => kind !== 'event').sort())
     for (const { name: host, store, errors } of [this.host, this.near, this.far]) {
       for (const name of ['n0', 'n1']) {
         const sum = (type: Write['type']): number => due(type).filter((one) => one === name).length
         const [{ value }, { granted, left }] = [store.counter(name), store.use(budget, name)]
         const [held, right] = [[value, granted, left].join(), [sum('count'), sum('grant'), sum('grant') - sum('spend')].join()]
-        if (held !== right && !this.excused.has('moved writes'))
+        const hasLostNone = value >= sum('count') && granted >= sum('grant') && granted - left >= sum('spend')
+        if (held !== right && !(hasLostNone && this.excused.has('moved writes')))
           faults.push(`${host} has the count, the grants and the rest ${held} of ${name}, not ${right}`)
       }
-      const values = store.set('set').values().sort().join()
-      if (values !== elements && !this.excused.has('elements')) faults.push(`${host} has the elements ${values}, not ${elements}`)
+      const values = store.set('set').values().sort()
+      const isExcused = this.excused.has('elements') && values.every((one) => elements.includes(one))
+      if (values.join() !== elements.join() && !isExcused) faults.push(`${host} has the elements ${values}, not ${elements}`)
       if (cells(store) !== cells(this.far.store)) faults.push(`${host} and far hold different cells`)
       faults.push(...errors.map((error) => `${host} emitted ${String(error)}`))
     }
