@@ -36,6 +36,11 @@ test("keeps a peer's clear of single adds when the restored host has cleared too
   t.end()
 })
 
+test("keeps an add that a peer's clear covers between two forks", slow, (t) => {
+  t.deepEqual(faultsIn(knownSeeds(1001), histories['journals are put back, copied and exported']), [])
+  t.end()
+})
+
 test('is wrong only as documented when a peer has deleted all that a backup lacks', slow, (t) => {
   t.deepEqual(faultsIn(knownSeeds(456, 673, 1895), histories['a copy deletes before it meets a peer']), [])
   t.deepEqual(faultsIn(knownSeeds(5827), histories['journals are put back, copied and exported']), [])

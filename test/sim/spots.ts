@@ -190,6 +190,7 @@ export const spots = {
   'which earlier contents of a cell are kept': method(UnconfirmedWrites, (it) => it.remember),
   'where unconfirmed writes end': getter(UnconfirmedWrites, (it) => it.lastSeq),
   'which dropped removals a fork stores again': method(UnconfirmedWrites, (it) => it['keepRemoval']),
+  'which superseded writes a fork moves too': method(UnconfirmedWrites, (it) => it.rescue),
   'how exported writes are recorded': method(UnconfirmedWrites, (it) => it.publish),
   'how a start enters the timeline': method(Timelines, (it) => it.beginStart),
   'how a received timeline is kept': method(Timelines, (it) => it.take),

@@ -18,7 +18,7 @@ import { UnknownKind } from '../kinds/json-body.js'
 import type { Limits } from '../../base/limits.js'
 import { Slicer } from '../../base/slices.js'
 import type { Author } from '../log/author.js'
-import { isLive, type Change, type Origin } from '../log/change.js'
+import { isLive, isSame, type Change, type Origin } from '../log/change.js'
 import { latest, type Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import { Log } from '../log/log.js'
@@ -361,7 +361,9 @@ export class Replica {
     // The last one may be `change` itself.
     for (const superseded of canWait ? all.splice(-atOnceMax) : all) {
       const { author } = superseded
-      if (author !== change.author && author === this.unconfirmed?.author) this.unconfirmed.rescue(superseded)
+      // If `change` itself is superseded, that may be by another author too.
+      if (author === this.unconfirmed?.author && (author !== change.author || isSame(superseded, change)))
+        this.unconfirmed.rescue(superseded)
       this.drop(superseded)
     }
     if (canWait) this.dropQueue.add(change.name, all)

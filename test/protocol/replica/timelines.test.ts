@@ -218,6 +218,32 @@ test("passes on a peer's clear when a clear under reused seqs had superseded it"
   t.end()
 })
 
+test("keeps an add when a peer's clear of its reused seq arrived before it", (t) => {
+  const pair = new Pair()
+  const { clock, shelf, peer } = pair
+  pair.run(1, true)
+  const backup = shelf.copy()
+  const first = pair.start()
+  const unlink = link(first, peer)
+  first.set('s').add('lost')
+  first.counter('n').increment()
+  clock.run(300)
+  unlink()
+  shelf.putBack(backup, true)
+  const host = pair.start()
+  // This peer is lost before it sends the changes of the host.
+  const other = new FakePeer(host.createStream())
+  other.say(hello('other'))
+  other.say(made([1, 'other~1'], [1], ['s'], [[0, { [replicaOf(host).own.id]: 3 }, {}]], 'set'))
+  clock.run(10)
+  other.stop()
+  host.set('s').add('new')
+  link(host, peer)
+  clock.run(1_000)
+  t.deepEqual([host, peer].map((store) => store.set('s').values()), [['new'], ['new']])
+  t.end()
+})
+
 for (const isClearedFirst of [false, true]) {
   const when = isClearedFirst ? 'was cleared and has expired' : 'has expired and is used again'
   test(`brings no element back at a fork when its set ${when}`, (t) => {

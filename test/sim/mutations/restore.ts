@@ -128,6 +128,12 @@ export const restoreMutations: (Mutation & { restored?: RestoredOptions; imports
     patches: [replace('which dropped removals a fork stores again', () => () => {})]
   },
   {
+    name: "an add is lost because a peer's clear covers its reused seq",
+    seed: 1001,
+    restored: { deletes: true },
+    patches: [replace('which superseded writes a fork moves too', () => () => {})]
+  },
+  {
     name: 'two hosts with unconfirmed writes wait for each other',
     seed: 15,
     imports: true,
