@@ -8,7 +8,7 @@ import { closingBudgets } from './closing-budgets.js'
 import { budgetMutations, closingMutations } from './mutations/budget.js'
 import { budgets, type BudgetOptions } from './budgets.js'
 import { find } from './mutations.js'
-import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
+import { faultsIn, knownSeeds, seedsOf, testOnce, toldOf } from './seeds.js'
 import { slow } from '../support/slow.js'
 
 const sorts: [sort: string, histories: number, options: BudgetOptions][] = [
@@ -41,7 +41,7 @@ for (const mutation of budgetMutations) {
 
 test('the host that stays gets all rights when the others close together', (t) => {
   const seeds = seedsOf(600)
-  t.deepEqual(faultsIn(seeds, closingBudgets), [], toldOf(seeds))
+  t.deepEqual(faultsIn([...seeds, ...knownSeeds(181)], closingBudgets), [], toldOf(seeds))
   t.end()
 })
 

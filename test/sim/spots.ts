@@ -131,6 +131,7 @@ export const spots = {
   'how a sender begins a full pass': method(Sender, (it) => it['beginPass']),
   'whether a shared frame suits the peer': method(Sender, (it) => it['canReuse']),
   'when the peer is asked for an acknowledgement': method(Sender, (it) => it['askPeer']),
+  'when a peer first hears that a host closes': method(Sender, (it) => it['firstNotice']),
   'what a sender does when its host closes': method(Sender, (it) => it.finish),
   'whether the backlog is empty': getter(Backlog, (it) => it.drained),
   'whether a change is to be sent to the peer': method(Backlog, (it) => it.lacks),

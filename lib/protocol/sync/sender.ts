@@ -65,6 +65,7 @@ export class Sender {
   #catchUpPing = Infinity
   /** The notice that each question carries; null unless a host with budgets is closing. */
   #closing: Closing | null = null
+  #hasSentClosing = false
   #sendsUnparsed = false
 
   constructor(private readonly session: Session) {
@@ -91,7 +92,18 @@ export class Sender {
       return ping
     }
     if (this.askPeer(now) !== null) return this.#question(now)
-    return session.gapRequests?.next(now) ?? this.#nextInTurn(now)
+    return this.firstNotice() ?? session.gapRequests?.next(now) ?? this.#nextInTurn(now)
+  }
+
+  /**
+   * Returns the first notice of closing, if no question could carry it yet.
+   *
+   * It must precede the next claim. A closing peer would take that claim to mean that this host stays.
+   */
+  private firstNotice(): Ask | null {
+    if (this.#closing === null || this.#hasSentClosing) return null
+    this.#hasSentClosing = true
+    return { ...question, closing: this.#closing }
   }
 
   /**
@@ -241,6 +253,7 @@ export class Sender {
     const { ackSender, session } = this
     const ping = session.heartbeat.ping(now, true)
     ackSender.question.send(ping.t[0])
+    this.#hasSentClosing = this.#closing !== null
     return [this.#closing === null ? question : { ...question, closing: this.#closing }, ping]
   }
 

@@ -135,5 +135,10 @@ export const closingMutations: Mutation[] = [
   {
     name: 'a closing host does not wait for the closing peers behind it',
     patches: [replace('whether a closing peer needs this host', () => () => false)]
+  },
+  {
+    name: 'a closing host answers a peer before it has sent its own notice',
+    patches: [replace('when a peer first hears that a host closes', () => () => null)],
+    seed: 181
   }
 ]
