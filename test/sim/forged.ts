@@ -1,6 +1,7 @@
 /**
  * Histories made on purpose, in which a peer sends contradictory changes, or disconnects halfway.
  */
+import type { Store } from '../../index.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { foes } from '../../lib/sim/adversaries/foes.js'
 import { Network } from '../../lib/sim/network.js'
@@ -97,4 +98,75 @@ export function forgedUnder(seq: number): [before: number[], after: number[]] {
   host.store.counter('calls').increment()
   network.run(1_000)
   return [before, read()]
+}
+
+type Forgery = {
+  /** The writes before the forgery. */
+  prepare: (host: Store, neighbour: Store) => void
+  /** The messages that the neighbour gets. `id` is the host's author. */
+  forge: (id: string, seq: number, now: number) => object[]
+  read: (store: Store) => unknown
+}
+
+/** Forgeries in a cell where an empty body would be dropped at once, as superseded. */
+const forgeries = {
+  'a clear of a cleared set': {
+    prepare: (host, neighbour) => {
+      neighbour.set('tags').add('old')
+      neighbour.set('tags').clear()
+      host.set('tags').add('new')
+    },
+    forge: (id, seq) => [{ s: [1, id], k: 'set', q: [seq], n: ['tags'], p: [''], c: [[0, { [id]: 1 }, {}]] }],
+    read: (store) => store.set('tags').values()
+  },
+  'a value of a deleted register': {
+    prepare: (_, neighbour) => {
+      neighbour.register('motd').write('old')
+      neighbour.delete({ kind: 'register', name: 'motd' })
+    },
+    forge: (id, seq, now) => [{ s: [1, id], k: 'register', q: [seq], n: ['motd'], c: [[now * 1_024, 'forged']] }],
+    read: (store) => store.register('motd').value
+  },
+  'a removal beside a clear of future adds': {
+    prepare: (_, neighbour) => neighbour.set('tags').add('new'),
+    forge: (id, seq) => [
+      { s: [1, 'hand~1'], k: 'set', q: [1], n: ['tags'], p: [''], c: [[0, { [id]: 1_000_000 }, {}]] },
+      { s: [2, id], k: 'set', q: [seq], n: ['tags'], p: ['=other'], c: [[0, { 'gone~1': 1 }]] }
+    ],
+    read: (store) => store.set('tags').values()
+  }
+} satisfies Record<string, Forgery>
+
+/**
+ * Sends a forgery to the middle one of three hosts in a line, in the name of the first. That host
+ * has used seq 2 for a counter. Returns the state a minute later.
+ */
+export function afterForged(
+  what: keyof typeof forgeries,
+  seq: number
+): { values: unknown[]; doubts: number; hasNewLife: boolean } {
+  const { prepare, forge, read }: Forgery = forgeries[what]
+  const network = new Network({
+    seed: 1,
+    hosts: { limits: { pingMs: 500, timeoutMs: 4_000 } },
+    links: { streams: [{ expected: true }, { expected: true }] }
+  })
+  const [host, neighbour] = [network.add('host'), network.add('neighbour'), network.add('far')]
+  network.link('host', 'neighbour')
+  network.link('neighbour', 'far')
+  prepare(host.store, neighbour.store)
+  for (const name of ['a', 'b']) host.store.counter(name).increment()
+  network.run(1_000)
+  const { id } = replicaOf(host.store).own
+  const gang = foes(network, [])
+  const hand = gang.hand('neighbour')
+  for (const message of forge(id, seq, Math.floor(neighbour.now))) hand.say(message)
+  network.run(100)
+  gang.stop()
+  network.run(60_000)
+  return {
+    values: network.hosts.map(({ store }) => read(store)),
+    doubts: network.hosts.flatMap(({ store }) => store.doubts()).filter(({ why }) => why === 'differs').length,
+    hasNewLife: replicaOf(host.store).own.id !== id
+  }
 }

@@ -50,6 +50,12 @@ export interface Kind {
   /** A stored body without a value. An author writes it when it only extends a name's expiry. */
   readonly empty: unknown
   /**
+   * A body without a value, with which `author` overwrites a forged cell at `seq`. Default: `empty`.
+   *
+   * No other cell should supersede the body. A dropped change never reaches the peers.
+   */
+  blank?(name: Name, part: string, author: string, seq: number): unknown
+  /**
    * Converts a body from wire form to stored form; returns undefined if the body or the part is not
    * valid for this kind.
    */

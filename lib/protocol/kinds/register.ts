@@ -105,6 +105,13 @@ export class RegisterKind implements Kind {
     return !this.removes(before) && this.removes(after)
   }
 
+  /** A deletion drops the cells up to its stamp. This clear is just above, unless it would end a value. */
+  blank(name: Name): unknown {
+    if (name.markers === undefined) return this.empty
+    const stamp = highestStamp(name.markers.cells()) + 1
+    return this.isHidden(name) || highestStamp(name.cells()) > stamp ? new Written(stamp, null) : this.empty
+  }
+
   isHidden(name: Name): boolean {
     return this.latest(name) === null
   }

@@ -163,6 +163,11 @@ export class SetKind implements Kind {
     return isSuperseded ? [...superseded, change] : superseded
   }
 
+  /** Any other clear covers an empty one. So this clear removes its own seq, which is no add. */
+  blank(name: Name, part: string, author: string, seq: Seq): unknown {
+    return part === clearPart && name.cells(part).length > 0 ? keep(0, nothing, new Map([[author, [seq]]])) : this.empty
+  }
+
   isHidden(name: Name): boolean {
     const cleared = name.summary(removedBy)
     return name.someCells(1, (cell) => survives(cell, cleared) && survives(cell, removedBy(name.cells(cell.part)))).length === 0

@@ -44,19 +44,31 @@ export class Conflicts {
    * with a higher seq, which supersedes the forgery everywhere.
    *
    * A new life begins instead if the change may be real and lost from the journal, or if few seqs
-   * are left. Returns whether a new life began. The change then belongs to the previous life, which
-   * is another author, and can be accepted.
+   * are left. It also begins if the forgery can be neither overwritten nor accepted. Returns whether
+   * a new life began. The change then belongs to the previous life, which is another author, and
+   * can be accepted.
    */
   answerForged(change: Incoming): boolean {
-    const { kind, seq, text, part } = change
-    const { replica, replica: { own, log } } = this
+    const { kind, seq } = change
+    const { replica, replica: { own } } = this
     if (!replica.isWritable || !this.#compares(kind)) return false
     if (this.#mayBeReal(change) || seq >= seqsMax) replica.beginNewLife()
-    else {
-      own.held.raise(seq)
-      replica.write(kind, text, part, null, log.names.find(kind.kind, text)?.find(own, part)?.body ?? kind.empty)
-    }
+    // If the answer was dropped, the forgery next passes for a dropped change that came back. But
+    // under the seq of another cell it would be refused for ever.
+    else if (!this.#overwrite(change) && own.liveAt(seq)?.from === 0) replica.beginNewLife()
     return replica.own !== own
+  }
+
+  /**
+   * Writes the real content of a cell above a forged seq. Returns false if another cell supersedes
+   * that write, which then reaches no peer.
+   */
+  #overwrite({ kind, seq, text, part }: Incoming): boolean {
+    const { replica, replica: { own, log } } = this
+    own.held.raise(seq)
+    const name = log.names.find(kind.kind, text)
+    const body = name && (name.find(own, part)?.body ?? kind.blank?.(name, part, own.id, replica.nextSeq))
+    return replica.write(kind, text, part, null, body ?? kind.empty).find(own, part) !== undefined
   }
 
   /**

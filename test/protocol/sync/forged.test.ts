@@ -2,7 +2,7 @@
  * Tests that a forged change, which may stay until an audit, blocks no other change of its author.
  */
 import test from 'tape'
-import { forgedUnder } from '../../sim/forged.js'
+import { afterForged, forgedUnder } from '../../sim/forged.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { theftHistory } from '../../sim/theft.js'
 import { World, hello, made, together } from '../../sim/world.js'
@@ -106,5 +106,24 @@ test('takes the later expiry and drops nothing when a held change returns with a
 test('delivers new writes of every host after random histories with forgers', slow, (t) => {
   const seeds = seedsOf(400)
   t.deepEqual(faultsIn(seeds, theftHistory), [], toldOf(seeds))
+  t.end()
+})
+
+test('overwrites a forged clear when another host has cleared the set before', (t) => {
+  const state = { values: [['new'], ['new'], ['new']], doubts: 0, hasNewLife: false }
+  for (const seq of [2, 50]) t.deepEqual(afterForged('a clear of a cleared set', seq), state, `seq ${seq}`)
+  t.end()
+})
+
+test('overwrites a forged value when another host has deleted the register before', (t) => {
+  const state = { values: [undefined, undefined, undefined], doubts: 0, hasNewLife: false }
+  for (const seq of [2, 50]) t.deepEqual(afterForged('a value of a deleted register', seq), state, `seq ${seq}`)
+  t.end()
+})
+
+test('agrees with its peers when its answer to a forgery is superseded', (t) => {
+  const state = { values: [['new'], ['new'], ['new']], doubts: 0 }
+  t.deepEqual(afterForged('a removal beside a clear of future adds', 2), { ...state, hasNewLife: true }, 'a used seq')
+  t.deepEqual(afterForged('a removal beside a clear of future adds', 50), { ...state, hasNewLife: false }, 'an unused seq')
   t.end()
 })

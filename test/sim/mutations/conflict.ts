@@ -4,7 +4,7 @@
 import { servesTrueAfterForged } from '../frame-stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
-import { clearedTwice, forgedUnder } from '../forged.js'
+import { afterForged, clearedTwice, forgedUnder } from '../forged.js'
 
 export const conflictMutations: readonly Mutation[] = [
   {
@@ -62,6 +62,24 @@ export const conflictMutations: readonly Mutation[] = [
     name: 'a forged own change that peers hold is refused, but never overwritten',
     story: () => forgedUnder(100).some(([here, there]) => here !== there),
     patches: [replace('how a forged own change is answered', () => () => false)]
+  },
+  {
+    name: 'a forged clear is answered by an empty clear, which another clear supersedes',
+    story: () => afterForged('a clear of a cleared set', 50).values.flat().length < 3,
+    patches: [replace('what overwrites a forged cell of a set', () => () => undefined)]
+  },
+  {
+    name: 'a forged value of a deleted register is answered by a clear that the deletion supersedes',
+    story: () => afterForged('a value of a deleted register', 50).values.includes('forged'),
+    patches: [replace('what overwrites a forged cell of a register', () => () => undefined)]
+  },
+  {
+    name: 'a forgery under a used seq is refused for ever when its answer is superseded',
+    story: () => afterForged('a removal beside a clear of future adds', 2).doubts > 0,
+    patches: [replace('how a forged own change is answered', (real) =>
+      function(change) {
+        return change.kind.kind !== 'set' && real.call(this, change)
+      })]
   },
   {
     name: 'bodies are never compared while seqs differ',
