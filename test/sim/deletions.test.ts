@@ -26,6 +26,11 @@ for (const [when, history] of Object.entries(histories)) {
   })
 }
 
+testOnce('accepts a count that arrives twice when the peer that hides a restore has restarted', (t) => {
+  t.deepEqual(restoredHistory(6766, { deletes: true }), [])
+  t.end()
+})
+
 test('agrees on all cells when a restored host has sent old changes before its fork', slow, (t) => {
   t.deepEqual(faultsIn(knownSeeds(235, 406, 473), histories['journals are put back, copied and exported']), [])
   t.end()

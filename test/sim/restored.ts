@@ -9,7 +9,7 @@ import { Export } from '../../lib/host/store/export.js'
 import { budget } from '../../lib/host/store/handles/index.js'
 import { Import } from '../../lib/host/store/import.js'
 import type { Source } from '../../lib/base/pull.js'
-import type { Replica } from '../../lib/protocol/replica/replica.js'
+import type { Author } from '../../lib/protocol/log/author.js'
 import { branchOf, sharedBy, type Timeline } from '../../lib/protocol/replica/timeline.js'
 import type { Frame } from '../../lib/protocol/wire/message.js'
 import { Chance } from '../../lib/sim/chance.js'
@@ -61,6 +61,8 @@ class Restored {
   private readonly optional = new Set<Write>()
   /** What a hidden restore may have done (`hiddenBy`): removed elements, or repeated moved writes. */
   private readonly excused = new Set<Excused>()
+  /** The authors whose changes were all deleted when `near` restarted. A restart forgets them. */
+  private readonly forgotten = new Map<string, Author>()
   private serial = 0
   readonly steps: string[] = []
 
@@ -160,6 +162,8 @@ class Restored {
     this.leave()
     this.cutPeers()
     this.clock.run(20)
+    for (const author of replicaOf(this.near.store).log.everyAuthor())
+      if (author.told === 0 && author.held.top > 0) this.forgotten.set(author.id, author)
     this.near.crash()
     this.near.start()
     this.cutPeers = this.connect(this.near, this.far)
@@ -242,7 +246,10 @@ class Restored {
     const { unconfirmed } = replicaOf(store)
     if (unconfirmed === null) return peer
     const { author: { life, timeline }, since } = unconfirmed
-    for (const what of hiddenBy(replicaOf(peer.store), life, timeline, since)) this.excused.add(what)
+    const { log } = replicaOf(peer.store)
+    const authorOf = (id: string): Author | undefined =>
+      log.author(id) ?? (peer === this.near ? this.forgotten.get(id) : undefined)
+    for (const what of hiddenBy(authorOf, life, timeline, since)) this.excused.add(what)
     return peer
   }
 
@@ -329,17 +336,23 @@ class Restored {
  *
  * The deletion also removes new adds under the lost seqs. Counts and events are doubled only if the peer
  * holds the journal's writes under a new author, from a move that it has revealed earlier.
+ * `authorOf` returns what the peer knows of an author, or knew before a restart.
  */
-function hiddenBy(peer: Replica, life: string, timeline: Timeline | null, since: number): Excused[] {
-  const known = peer.log.author(`host~${life}`)
+function hiddenBy(
+  authorOf: (id: string) => Author | undefined,
+  life: string,
+  timeline: Timeline | null,
+  since: number
+): Excused[] {
+  const known = authorOf(`host~${life}`)
   const shared = sharedBy(timeline, known?.timeline ?? null, since)
   const cut = Math.max(since, shared?.upto ?? Infinity)
   if (known === undefined || known.held.top <= cut) return []
   const branch = branchOf(timeline, cut)
   if (known.told > (shared?.hasOther === true ? since : cut)) {
-    return branch === null || branch.life === life ? [] : hiddenBy(peer, branch.life, branch.timeline, 0)
+    return branch === null || branch.life === life ? [] : hiddenBy(authorOf, branch.life, branch.timeline, 0)
   }
-  const hasMoved = branch !== null && peer.log.author(`host~${branch.life}`) !== undefined
+  const hasMoved = branch !== null && authorOf(`host~${branch.life}`) !== undefined
   return hasMoved ? ['elements', 'moved writes'] : ['elements']
 }
 
