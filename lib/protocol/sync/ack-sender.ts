@@ -35,8 +35,8 @@ const rangesMax = 32
 const changesMany = 4
 
 /**
- * A host with events acknowledges at once after this many changes of any kind. Its peers must keep
- * held-back events until that acknowledgement.
+ * A host with events and several peers acknowledges at once after this many changes of any kind. Its
+ * peers must keep held-back events until that acknowledgement, and it cannot tell which hold some back.
  */
 const eventsMany = 500
 
@@ -141,7 +141,8 @@ export class AckSender {
   #collectUntil(alone: boolean): number {
     const { counts: { changesIn, changesOut }, sender: { backlog }, replica: { events, log, limits: { haveMs } } } = this.session
     const isHolding = backlog.heldBack.authors.size > 0
-    if (isHolding && events !== null && log.moves > this.#reportedMoves + eventsMany) return this.#reportedAt
+    const hasOtherRoute = isHolding || this.session.replica.sessions.size > 1
+    if (hasOtherRoute && events !== null && log.moves > this.#reportedMoves + eventsMany) return this.#reportedAt
     // On a busy link, a later `have` usually shares its system call with the next changes.
     if (changesOut > this.#sent + changesMany) return this.#reportedAt + (alone ? 2 : 1.5) * haveMs
     // Most links of a mesh carry no changes. Prompt acknowledgements there would cost as much as
