@@ -23,7 +23,7 @@ const languages = ['ts', 'sh', 'text']
 
 /** The further languages of each page, and the tests that check them. */
 const checkedElsewhere: Record<string, string[]> = {
-  'docs/browsers.md': ['js', 'html'], // test/system/page/browser-node.test.ts
+  'docs/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
   'docs/budgets.md': ['js'], // the same
   'docs/frameworks.md': ['js'], // test/system/runtimes, React only: the other frameworks take minutes to build
   'docs/http.md': ['html'], // test/system/page/reconnects.test.ts
@@ -33,7 +33,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/sharing.md': ['js'], // sharing.test.ts
   'docs/strangers.md': ['js'], // test/system/ssb
   'docs/streams.md': ['js'], // test/system/streams/manual.test.ts
-  'docs/whole-store.md': ['js'], // test/system/page/browser-node.test.ts
+  'docs/whole-store.md': ['js'], // test/system/crowded/browser-node.test.ts
   'docs/without-redis.md': ['js', 'jsx'] // test/system/adapters/without-redis.test.ts, test/system/runtimes
 }
 

@@ -18,7 +18,7 @@ const folderOf = (file) => file.split('/')[1]
 const textOf = (file) => readFileSync(join(root, file), 'utf8')
 
 export const isHeavy = (file) => heavyFolders.includes(folderOf(file))
-/** Such a file starts more processes than a small machine can serve beside other work. */
+/** Such a file starts more processes than a small machine can serve in time beside other work. */
 export const isCrowded = (file) => file.startsWith('test/system/crowded/')
 export const playsHistories = (file) => textOf(file).includes("/seeds.js'")
 const hasSlowTests = (file) => textOf(file).includes("/slow.js'")
