@@ -91,8 +91,8 @@ function moveOf(replica: Replica, unconfirmed: UnconfirmedWrites, { change, earl
 /**
  * Returns the seq up to which this host will hold all changes of the new author.
  *
- * A copy leaves events to the original, which numbers them anew. So the copy does not hold their
- * seqs, nor those that an earlier move left out.
+ * Only the original journal moves events, because a move gives them new numbers. So a copy lacks
+ * the seqs of the events in this move, and in earlier moves.
  */
 function heldAfterMove({ author, isOwn }: UnconfirmedWrites, moves: readonly Move[], cut: Seq): Seq {
   const firstLeft = moves.find(({ kind }) => kind.fleeting === true && !isOwn)?.change.seq ?? Infinity

@@ -35,8 +35,8 @@ const rangesMax = 32
 const changesMany = 4
 
 /**
- * A host with events and several peers acknowledges at once after this many changes of any kind. Its
- * peers must keep held-back events until that acknowledgement, and it cannot tell which hold some back.
+ * A host with events and several peers acknowledges at once after this many changes of any kind.
+ * Any of those peers may hold events back, and must keep them until that acknowledgement.
  */
 const eventsMany = 500
 
