@@ -137,7 +137,7 @@ export class Dialler {
     const target = this.#handshakes.get(link)
     if (target === undefined || !this.#isCrowded(target)) return false
     if (!target.isSeeker && (target.host ?? host) === host) return false
-    if (this.dial.members?.there().some((member) => member.host === host) !== true) return false
+    if (!this.#isThere(host)) return false
     this.#endHandshake(link)
     if (link.resolved !== null) this.#resolved.record(link.resolved, host, life)
     // The search for one host goes on at once if the next dial skips this address.
@@ -154,7 +154,9 @@ export class Dialler {
       target.schedule(now + this.dial.limits.backoffMsMax)
       return
     }
-    target.removeAddress(uri)
+    // DNS may list a new member late. Until then, it is dialled at the addresses that it tells.
+    const isUnlisted = this.#isCrowded(target) && this.#isThere(target.host) && target.addresses.length > target.uris.size
+    if (!isUnlisted) target.removeAddress(uri)
     this.#retryOrRemove(target, now)
   }
 
@@ -188,6 +190,11 @@ export class Dialler {
     // balancer. It also backs off if it found a new host, but `outboundMax` is reached.
     if (isSeeker && (this.dial.keeps(host) ? wasThere || isShared : this.isFull)) return this.backOff(target, null, now)
     const mayLeadToMore = resolved !== null && (resolved !== uri || isShared)
+    if (target.host !== null && target.host !== host && this.#isCrowded(target)) {
+      // A host that is no member yet has answered. The name may still lead to the sought one.
+      if (!this.isFull) this.targets.giveAddress(host, uri, now)
+      return wasThere || isShared ? this.backOff(target, null, now) : target.schedule(now)
+    }
     if (target.host !== null && target.host !== host) {
       if (target.uris.has(uri)) this.targets.giveAddress(host, uri, now)
       // Another host answered, so the target loses this address. Exception: the address leads to
@@ -277,6 +284,10 @@ export class Dialler {
     return this.dial.members !== null && target.resolvedCount > this.dial.limits.linkedAddressesMax
   }
 
+  #isThere(host: string | null): boolean {
+    return this.dial.members?.there().some((member) => member.host === host) === true
+  }
+
   /** Returns the wait before the next search, after a target has found a host. */
   #seekMsAfter(target: Target, wasSeeker: boolean): number {
     if (!this.#isCrowded(target)) return wasSeeker ? 0 : seekMs
@@ -284,13 +295,17 @@ export class Dialler {
     return Math.min(seekMs * this.targets.keptCount, this.dial.limits.backoffMsMax)
   }
 
-  /** Leaves out the addresses of other members that are there, once a crowded name has answered. */
+  /**
+   * Leaves out the addresses of other members that are there, once a crowded name has answered. The
+   * addresses that the sought host tells come first.
+   */
   #withoutMembers(target: Target, resolvedUris: readonly string[]): readonly string[] {
     if (!this.#isCrowded(target) || (target.host === null && !target.isSeeker)) return resolvedUris
     const others = this.dial.members?.there().filter(({ host }) => host !== target.host) ?? []
     const hosts = new Set<string | undefined>(others.map(({ host }) => host))
     const told = new Set(others.flatMap(({ uris }) => uris))
-    return resolvedUris.filter((resolved) => !told.has(resolved) && !hosts.has(this.#resolved.owner(resolved)))
+    const left = resolvedUris.filter((resolved) => !told.has(resolved) && !hosts.has(this.#resolved.owner(resolved)))
+    return [...new Set([...target.advertised.filter((uri) => left.includes(uri)), ...left])]
   }
 
   /**
