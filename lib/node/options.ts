@@ -93,7 +93,7 @@ export function nodeOptions(options: NodeOptions, platform: Platform): CheckedOp
   const { expireDefault, listen = [], connect = [], replay = false, transports: given = {}, ...rest } = options
   const { mesh = false, advertise, ...core } = rest
   if (mesh !== false && platform.mesh === undefined) throw misuse('a web page cannot be a member: leave out the option mesh')
-  const transports = new Transports(platform, given, options.signed?.host ?? options.host)
+  const transports = new Transports(platform, given, options.signed?.host ?? options.host, options.time)
   const hosts = entriesOf(connect).map((one) => transports.readAll(one, 'dial'))
   const limits = withLimits(core.limits)
   if (hosts.length > limits.outboundMax) throw tooManyKept(limits)

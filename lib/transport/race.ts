@@ -5,6 +5,7 @@
  * is cancelled until another succeeds, so a slow address is still reached.
  */
 import { isGossipError } from '../base/errors.js'
+import { realTime, type Time } from '../base/time.js'
 import { unreached, type Connection } from './connection.js'
 
 /** The "Connection Attempt Delay" that RFC 8305 recommends. */
@@ -16,17 +17,18 @@ const staggerMs = 250
 export function race(
   resolvedUris: readonly string[],
   connect: (resolved: string, signal: AbortSignal) => Promise<Connection>,
-  signal: AbortSignal
+  signal: AbortSignal,
+  time: Time = realTime
 ): Promise<{ connection: Connection; resolved: string }> {
   return new Promise((resolve, reject) => {
     const waiting = [...resolvedUris]
     const attempts = new Set<AbortController>()
     const failures: unknown[] = []
-    let timer: NodeJS.Timeout | undefined
+    let cancelTimer = (): void => {}
     let isOver = false
     const finish = (): void => {
       isOver = true
-      clearTimeout(timer)
+      cancelTimer()
       signal.removeEventListener('abort', stop)
       for (const attempt of attempts) attempt.abort(signal.reason)
     }
@@ -35,14 +37,14 @@ export function race(
       reject(unreached(signal.reason))
     }
     const begin = (): void => {
-      clearTimeout(timer)
+      cancelTimer()
       const resolved = waiting.shift()
       if (resolved === undefined) return
       const attempt = new AbortController()
       attempts.add(attempt)
-      if (waiting.length > 0) timer = setTimeout(begin, staggerMs)
+      if (waiting.length > 0) cancelTimer = time.after(staggerMs, begin)
       // A custom transport may throw instead of rejecting.
-      Promise.resolve().then(() => connect(resolved, attempt.signal)).then((connection) => {
+      new Promise<Connection>((connected) => connected(connect(resolved, attempt.signal))).then((connection) => {
         attempts.delete(attempt)
         if (isOver) return connection.destroy()
         finish()

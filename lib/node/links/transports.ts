@@ -3,6 +3,7 @@
  */
 import { hasCalls } from '../../base/option-rules.js'
 import { misuse, shown } from '../../base/errors.js'
+import type { Time } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
 import { race } from '../../transport/race.js'
 import type { OwnTransport, Transport } from '../../transport/transport.js'
@@ -13,7 +14,12 @@ export class Transports {
   private readonly byScheme: Map<string, Transport>
 
   /** @throws GossipError `ERR_OPTION` for an invalid transport, or another host's certificate. */
-  constructor(private readonly platform: Platform, given: Readonly<Record<string, OwnTransport>>, host: string) {
+  constructor(
+    private readonly platform: Platform,
+    given: Readonly<Record<string, OwnTransport>>,
+    host: string,
+    private readonly time: Time | undefined
+  ) {
     this.byScheme = new Map(Object.entries({ ...platform.transports(), ...given as Record<string, Transport> }))
     for (const [scheme, transport] of this.byScheme) {
       if (!hasCalls(transport, ['listen', 'connect'])) throw misuse(`the transport for "${scheme}" must have listen and connect`)
@@ -92,7 +98,7 @@ export class Transports {
     const all = await transport.places?.(uri, signal)
     if (all === undefined) return { connection: await connect(uri, signal), resolved: null }
     const resolvedUris = choose(all)
-    return resolvedUris.length === 0 ? null : race(resolvedUris, connect, signal)
+    return resolvedUris.length === 0 ? null : race(resolvedUris, connect, signal, this.time)
   }
 }
 

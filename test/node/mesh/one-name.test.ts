@@ -176,6 +176,18 @@ test('stays coherent when settled is called, and a member neither listens nor is
   t.deepEqual(store.doubts(), [])
 })
 
+test("tries the next address of a name after 250 ms of the node's own time", async (t) => {
+  const fleet = new Fleet(1)
+  for (const name of ['h1', 'h2']) fleet.start(name)
+  await fleet.run(100)
+  fleet.crash('h1', 'power')
+  fleet.names.set('tcp://all:4000', [uriOf(1), uriOf(2)])
+  fleet.start('h3', { connect: 'tcp://all:4000' })
+  await fleet.run(500)
+  const [first, second] = fleet.dials
+  t.deepEqual([first?.uri, second?.uri, (second?.at ?? 0) - (first?.at ?? 0)], [uriOf(1), uriOf(2), 250])
+})
+
 test('keeps every host when a name has at most 16 addresses', slow, async (t) => {
   const fleet = await behindName(16)
   t.equal(fleet.node('h1').peers().filter(({ kept }) => kept).length, 15)
