@@ -19,6 +19,12 @@ import { ResolvedAddresses } from './resolved-addresses.js'
 import type { DialAttempt, Target } from './target.js'
 import { Targets } from './targets.js'
 
+/**
+ * A host that has answered a dial of `uri`. `mayLeadToMore`: other hosts may be there, too. `isKnown`:
+ * the answer has shown nothing new about the resolved address.
+ */
+type Answer = { host: string; uri: string; mayLeadToMore: boolean; isKnown: boolean }
+
 /** After this many dials in a row reached this node, `coherent` stops waiting for the address. */
 const selfDialsMax = 4
 
@@ -190,17 +196,8 @@ export class Dialler {
     // balancer. It also backs off if it found a new host, but `outboundMax` is reached.
     if (isSeeker && (this.dial.keeps(host) ? wasThere || isShared : this.isFull)) return this.backOff(target, null, now)
     const mayLeadToMore = resolved !== null && (resolved !== uri || isShared)
-    if (target.host !== null && target.host !== host && this.#isCrowded(target)) {
-      // A host that is no member yet has answered. The name may still lead to the sought one.
-      if (!this.isFull) this.targets.giveAddress(host, uri, now)
-      return wasThere || isShared ? this.backOff(target, null, now) : target.schedule(now)
-    }
     if (target.host !== null && target.host !== host) {
-      if (target.uris.has(uri)) this.targets.giveAddress(host, uri, now)
-      // Another host answered, so the target loses this address. Exception: the address leads to
-      // several hosts, and the target's own host has connected during this dial.
-      if (!mayLeadToMore || this.dial.needsLink(target.host)) target.removeAddress(uri)
-      return this.#retryOrRemove(target, now)
+      return this.#otherAnswered(target, { host, uri, mayLeadToMore, isKnown: wasThere || isShared }, now)
     }
     if (target.host === null) this.targets.identify(target, host)
     if (mayLeadToMore) this.targets.addSeeker(uri, now + this.#seekMsAfter(target, isSeeker))
@@ -345,6 +342,20 @@ export class Dialler {
       this.dial.request({ type: 'close', link, reason: 'close' })
     }
     if (host !== null) this.dial.reportIfAway(host)
+  }
+
+  /** Handles the hello of another host than the target's. */
+  #otherAnswered(target: Target, { host, uri, mayLeadToMore, isKnown }: Answer, now: number): void {
+    if (this.#isCrowded(target)) {
+      // That host is no member yet. The name may still lead to the sought one.
+      if (!this.isFull) this.targets.giveAddress(host, uri, now)
+      return isKnown ? this.backOff(target, null, now) : target.schedule(now)
+    }
+    if (target.uris.has(uri)) this.targets.giveAddress(host, uri, now)
+    // The target loses this address. Exception: the address leads to several hosts, and the target's
+    // own host has connected during this dial.
+    if (!mayLeadToMore || this.dial.needsLink(target.name)) target.removeAddress(uri)
+    this.#retryOrRemove(target, now)
   }
 
   /**
