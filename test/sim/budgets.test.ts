@@ -4,6 +4,8 @@
  * planted bug.
  */
 import test from 'tape'
+import { budget } from '../../lib/host/store/handles/index.js'
+import { Network } from '../../lib/sim/index.js'
 import { closingBudgets } from './closing-budgets.js'
 import { budgetMutations, closingMutations } from './mutations/budget.js'
 import { budgets, type BudgetOptions } from './budgets.js'
@@ -42,6 +44,32 @@ for (const mutation of budgetMutations) {
 test('the host that stays gets all rights when the others close together', (t) => {
   const seeds = seedsOf(600)
   t.deepEqual(faultsIn([...seeds, ...knownSeeds(181)], closingBudgets), [], toldOf(seeds))
+  t.end()
+})
+
+testOnce('the host that stays gets all rights back when it has just answered the requests of hosts that leave', (t) => {
+  const network = new Network({ seed: 1, hosts: { kinds: [budget] } })
+  const account = network.add('stays').store.use(budget, 'budget')
+  const leaving = ['a', 'b', 'c', 'd'].map((name) => network.add(name))
+  for (const [i, { name }] of leaving.entries()) {
+    network.link(name, 'stays', { latencyMs: 20 })
+    for (const other of leaving.slice(0, i)) network.link(name, other.name, { latencyMs: 1 })
+  }
+  account.grant(1_000)
+  network.run(1_000)
+  for (const { store } of leaving) {
+    store.use(budget, 'budget').spend(1)
+    network.run(2)
+  }
+  for (const host of leaving) void host.stop(true)
+  // The requests arrive 2 ms apart. A grant after each keeps this host the richest, so it answers all at once.
+  network.run(13)
+  for (let i = 0; i < leaving.length; i += 1) {
+    account.grant(1_000)
+    network.run(2)
+  }
+  network.run(2_000)
+  t.equal(account.available, 5_000)
   t.end()
 })
 

@@ -39,9 +39,9 @@ const askMs = 1_000
 const requestMs = 10_000
 
 /**
- * A closing host gives no more rights to a peer that has returned or passed on rights this often.
- * Such a peer is closing too, but its version does not say so. A peer that stays may return rights once or twice, to answer an
- * earlier request.
+ * A closing host keeps rights for its next start, rather than give them to a peer that has returned
+ * or passed on rights this often. Such a peer is probably closing too, but its version does not say
+ * so. It may also be a peer that stays, and has answered requests that were withdrawn meanwhile.
  */
 const returnsMax = 3
 
@@ -375,7 +375,8 @@ export class BudgetKeeper implements CoreSubscriber {
    */
   private receiverOf({ kind, text }: Name, shares: ReadonlyMap<string, Share>, sessions: readonly Session[]): string | null {
     const { own } = this.core.replica
-    let [receiver, most]: [string | null, number] = [null, -returnsMax]
+    // A leaving host cannot keep rights, so any peer is better than none.
+    let [receiver, most]: [string | null, number] = [null, this.#isLeaving ? -Infinity : -returnsMax]
     for (const { peer, synced, permit, peerClosing } of sessions) {
       // A peer without write or relay permission could neither spend these rights nor pass them on.
       const isAllowed = permit === null || (permit.canWrite(own, kind, text) && permit.allows('write', kind, text))
