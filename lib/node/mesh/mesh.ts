@@ -60,6 +60,8 @@ export class Mesh implements MemberNode, NodeMesh {
     const status = list.statusOf(host)
     if (links.dial.keeps(host)) return true
     if (status === undefined || status.state === 'left' || !links.dial.canKeepMember) return false
+    // A bye can tell of a leave that the list lacks.
+    if (status.state !== 'there' && links.dial.hasLeft(host)) return false
     links.handle({ type: 'memberNeeded', host, uris: this.#dials?.dialable(status.uris) ?? [] })
     return true
   }
@@ -67,7 +69,7 @@ export class Mesh implements MemberNode, NodeMesh {
   onAllNeeded(): void {
     if (this.#needsAll || !this.context.links.dial.canKeepMember) return
     this.#needsAll = true
-    for (const { host, state } of this.context.membership.list.statuses()) if (state === 'there') this.keepMember(host)
+    for (const { host, state } of this.context.membership.list.statuses()) if (mayRun(state)) this.keepMember(host)
   }
 
   observe(input: DialInput<Connection>): void {
@@ -126,9 +128,10 @@ export class Mesh implements MemberNode, NodeMesh {
   onChanges(changes: readonly MemberChange[]): void {
     const { links, membership: { expectsAll } } = this.context
     this.#dials?.update(changes)
-    for (const { host, state, wasListed } of changes) {
+    for (const { host, state, uris, wasListed } of changes) {
+      if (state === 'there') links.handle({ type: 'memberThere', host, uris: this.#dials?.dialable(uris) ?? [] })
       // Without `expect: 'all'`, only a kept host can be a doubt.
-      if (state === 'there' ? this.#needsAll : state === 'missing' && wasListed && !expectsAll) this.keepMember(host)
+      if (this.#needsAll ? mayRun(state) : state === 'missing' && wasListed && !expectsAll) this.keepMember(host)
     }
     for (const change of changes) if (change.state !== 'left' || change.wasListed) links.node.emit('member', this.#viewOf(change))
   }
@@ -208,4 +211,9 @@ export class Mesh implements MemberNode, NodeMesh {
     const message = `The mesh of ${core.host}: ${what}`
     core.time.soon(() => (node.hasListeners('meshProblem') ? node.emit('meshProblem', problem, message) : warn(message)))
   }
+}
+
+/** A missing member may run on the other side of a partition. */
+function mayRun(state: MemberStatus['state']): boolean {
+  return state === 'there' || state === 'missing'
 }

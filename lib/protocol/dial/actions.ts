@@ -35,6 +35,8 @@ export type DialInput<Connection = unknown> =
   | { type: 'memberDialled'; host: string; uri: string; connection: Connection }
   /** Keep a member as if a crowded name had led to it (`dialler.ts`). It tells `uris`. */
   | { type: 'memberNeeded'; host: string; uris: readonly string[] }
+  /** The member list says that a host is new, is back, or tells other `uris` now. */
+  | { type: 'memberThere'; host: string; uris: readonly string[] }
   /** The member list says that a host without a link has left. It listened at `uris`. */
   | { type: 'memberLeft'; host: string; uris: readonly string[] }
   /** The peer's hello arrived. */

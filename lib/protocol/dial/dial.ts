@@ -99,6 +99,11 @@ export class Dial<Connection = unknown> {
     return this.dialler.targets.kept(host) !== undefined
   }
 
+  /** Whether a host was kept until it closed with `leave`. */
+  hasLeft(host: string): boolean {
+    return this.dialler.targets.of(host)?.hasLeft === true
+  }
+
   /** Whether a host is kept only because a name of several hosts has led to it. */
   keepsByService(host: string): boolean {
     return this.dialler.keepsByService(host)
@@ -210,6 +215,7 @@ export class Dial<Connection = unknown> {
   #applyOfMesh(input: Extract<DialInput<Connection>, { type: `member${string}` }>, now: number): void {
     if (input.type === 'memberDialled') this.#memberDialled(input)
     else if (input.type === 'memberNeeded') this.#memberNeeded(input.host, input.uris, now)
+    else if (input.type === 'memberThere') this.dialler.memberThere(input.host, input.uris, now)
     else this.#memberLeft(input.host, input.uris)
   }
 
@@ -266,9 +272,8 @@ export class Dial<Connection = unknown> {
   }
 
   #memberNeeded(host: string, uris: readonly string[], now: number): void {
-    const { targets, crowdedNames } = this.dialler
-    if (targets.of(host) !== undefined || !this.canKeepMember) return
-    targets.add(host, crowdedNames, now).setAdvertised(uris)
+    if (this.keeps(host) || !this.canKeepMember) return
+    this.dialler.keepMember(host, uris, now)
     this.pairs.get(host)?.resend()
   }
 

@@ -8,9 +8,12 @@
  * A "seeker" is an extra target that dials an address again after a host has answered there, to
  * find more hosts. `resolved-addresses.ts` remembers which host answered where.
  *
- * In a mesh, a name with more than `linkedAddressesMax` addresses is "crowded". It only serves to
- * find hosts that are no members yet. The mesh chooses the links among members; otherwise all pairs
- * would be linked. A member gets a target only when the user needs that very host (`memberNeeded`).
+ * In a mesh, a seeker skips the members at a name with more than `linkedAddressesMax` addresses. The
+ * mesh chooses the links among members; otherwise all pairs would be linked. The name is then
+ * "crowded": a member gets a target only when the user needs that very host (`keepMember`).
+ *
+ * Hosts see a name grow or shrink at different times. So it also counts as crowded once the mesh has
+ * that many members, and it stays crowded.
  */
 import { GossipError } from '../../base/errors.js'
 import type { Dial } from './dial.js'
@@ -46,7 +49,7 @@ export class Dialler {
   readonly #handshakes = new Map<Link, Target>()
   readonly #attempts = new Set<DialAttempt>()
   readonly #resolved: ResolvedAddresses
-  /** The user's addresses that were crowded at their last dial. */
+  /** The user's addresses that are crowded. */
   readonly #crowded = new Set<string>()
 
   constructor(private readonly dial: Dial) {
@@ -114,9 +117,10 @@ export class Dialler {
   /** See `Dial.resolvedToTry`. */
   resolvedToTry({ target, uri }: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
     target.noteResolved(resolvedUris.length)
-    if (target.uris.has(uri)) this.#crowded[this.#isCrowded(target) ? 'add' : 'delete'](uri)
-    this.#resolved.noteName(uri, resolvedUris, this.#isCrowded(target))
-    const free = this.#withoutMembers(target, resolvedUris).filter((resolved) => {
+    if (target.uris.has(uri) && this.#hasManyAddresses(target)) this.#crowded.add(uri)
+    this.#resolved.noteName(uri, resolvedUris, this.#hasManyAddresses(target))
+    const wanted = this.#skipsMembers(target, uri) ? this.#withoutMembers(target, resolvedUris) : resolvedUris
+    const free = wanted.filter((resolved) => {
       const owner = this.#resolved.owner(resolved)
       if (owner === undefined || owner === target.host) return true
       // Another host answered here before. Skip the address if that is this node, or is still
@@ -127,6 +131,25 @@ export class Dialler {
     // All lead to known hosts, so dial them again. A seeker does that only for a single address,
     // and only a few times. It may be a load balancer, where another host answers next time.
     return target.isSeeker && (resolvedUris.length > 1 || target.backoff.failures >= rechecksMax) ? free : resolvedUris
+  }
+
+  /** Keeps a member as if a crowded name had led to it. `uris` are the addresses that it tells. */
+  keepMember(host: string, uris: readonly string[], now: number): void {
+    const target = this.targets.of(host) ?? this.targets.add(host, this.crowdedNames, now)
+    this.targets.markBack(target)
+    target.setAdvertised(uris)
+    target.backoff.reset()
+    target.schedule(now)
+  }
+
+  /** Handles a member that is new, is back, or tells other addresses. */
+  memberThere(host: string, uris: readonly string[], now: number): void {
+    this.#reviewCrowd()
+    if (this.crowdedNames.length === 0) return
+    this.#resolved.forget(host)
+    // The member does not dial every host at a crowded name, so no hello may announce it here.
+    const target = this.targets.of(host)
+    if (target !== undefined && this.dial.needsLink(host) && !(target.hasLeft && this.isFull)) this.keepMember(host, uris, now)
   }
 
   /** See `Dial.keepsByService`. */
@@ -141,13 +164,12 @@ export class Dialler {
    */
   declines(link: Link, { host, life }: PeerIdentity, now: number): boolean {
     const target = this.#handshakes.get(link)
-    if (target === undefined || !this.#isCrowded(target)) return false
-    if (!target.isSeeker && (target.host ?? host) === host) return false
-    if (!this.#isThere(host)) return false
+    if (target === undefined || !this.#skipsMembers(target, link.uri ?? '')) return false
+    if (target.host === host || !this.#isThere(host)) return false
     this.#endHandshake(link)
     if (link.resolved !== null) this.#resolved.record(link.resolved, host, life)
     // The search for one host goes on at once if the next dial skips this address.
-    if (!target.isSeeker && this.#resolved.owner(link.resolved ?? '') === host) target.schedule(now)
+    if (!target.isSeeker && this.#resolved.owner(link.resolved ?? '') === host) target.repeat(now)
     else this.backOff(target, null, now)
     return true
   }
@@ -161,7 +183,7 @@ export class Dialler {
       return
     }
     // DNS may list a new member late. Until then, it is dialled at the addresses that it tells.
-    const isUnlisted = this.#isCrowded(target) && this.#isThere(target.host) && target.addresses.length > target.uris.size
+    const isUnlisted = this.#crowded.has(uri) && this.#isThere(target.host) && target.addresses.length > target.uris.size
     if (!isUnlisted) target.removeAddress(uri)
     this.#retryOrRemove(target, now)
   }
@@ -201,6 +223,7 @@ export class Dialler {
     }
     if (target.host === null) this.targets.identify(target, host)
     if (mayLeadToMore) this.targets.addSeeker(uri, now + this.#seekMsAfter(target, isSeeker))
+    this.#reviewCrowd()
   }
 
   /** Handles the end of a link. Only a dialled link that ends before its hello matters here. */
@@ -277,8 +300,19 @@ export class Dialler {
     }
   }
 
-  #isCrowded(target: Target): boolean {
+  #hasManyAddresses(target: Target): boolean {
     return this.dial.members !== null && target.resolvedCount > this.dial.limits.linkedAddressesMax
+  }
+
+  /** Marks the names of the seekers as crowded, if the mesh has many members. */
+  #reviewCrowd(): void {
+    if ((this.dial.members?.there().length ?? 0) <= this.dial.limits.linkedAddressesMax) return
+    for (const { isSeeker, name } of this.targets.all) if (isSeeker) this.#crowded.add(name)
+  }
+
+  /** Whether a target's dial of `uri` has no use for other members. The first dial takes any host. */
+  #skipsMembers(target: Target, uri: string): boolean {
+    return target.isSeeker ? this.#hasManyAddresses(target) : target.host !== null && this.#crowded.has(uri)
   }
 
   #isThere(host: string | null): boolean {
@@ -287,17 +321,13 @@ export class Dialler {
 
   /** Returns the wait before the next search, after a target has found a host. */
   #seekMsAfter(target: Target, wasSeeker: boolean): number {
-    if (!this.#isCrowded(target)) return wasSeeker ? 0 : seekMs
+    if (!this.#hasManyAddresses(target)) return wasSeeker ? 0 : seekMs
     // A member list comes only after a sync, which may take long. So each host found adds a wait.
     return Math.min(seekMs * this.targets.keptCount, this.dial.limits.backoffMsMax)
   }
 
-  /**
-   * Leaves out the addresses of other members that are there, once a crowded name has answered. The
-   * addresses that the sought host tells come first.
-   */
+  /** Leaves out the addresses of other members that are there. Those of the sought host come first. */
   #withoutMembers(target: Target, resolvedUris: readonly string[]): readonly string[] {
-    if (!this.#isCrowded(target) || (target.host === null && !target.isSeeker)) return resolvedUris
     const others = this.dial.members?.there().filter(({ host }) => host !== target.host) ?? []
     const hosts = new Set<string | undefined>(others.map(({ host }) => host))
     const told = new Set(others.flatMap(({ uris }) => uris))
@@ -346,10 +376,10 @@ export class Dialler {
 
   /** Handles the hello of another host than the target's. */
   #otherAnswered(target: Target, { host, uri, mayLeadToMore, isKnown }: Answer, now: number): void {
-    if (this.#isCrowded(target)) {
+    if (this.#crowded.has(uri)) {
       // That host is no member yet. The name may still lead to the sought one.
       if (!this.isFull) this.targets.giveAddress(host, uri, now)
-      return isKnown ? this.backOff(target, null, now) : target.schedule(now)
+      return isKnown ? this.backOff(target, null, now) : target.repeat(now)
     }
     if (target.uris.has(uri)) this.targets.giveAddress(host, uri, now)
     // The target loses this address. Exception: the address leads to several hosts, and the target's

@@ -31,6 +31,11 @@ export class ResolvedAddresses {
     this.#entries.set(uri, { host, life, isShared })
   }
 
+  /** Forgets where a host has answered, unless that process still has a link. */
+  forget(host: string): void {
+    for (const [uri, entry] of this.#entries) if (entry.host === host && !this.isOccupied(uri)) this.#entries.delete(uri)
+  }
+
   /** Records what a name resolves to. `isService` says that it is known to have several hosts. */
   noteName(name: string, resolvedUris: readonly string[], isService: boolean): void {
     const hosts = new Set(resolvedUris.filter((uri) => this.isOccupied(uri)).map((uri) => this.owner(uri)))

@@ -121,6 +121,12 @@ export class Target {
     this.dialAt = dialAt
   }
 
+  /** Schedules a further dial of the address that was dialled last. */
+  repeat(dialAt: number): void {
+    this.#addressIndex -= 1
+    this.dialAt = dialAt
+  }
+
   startAttempt(attempt: DialAttempt, now: number): void {
     this.attempt = attempt
     this.dialledAt = now

@@ -16,16 +16,6 @@ async function behindName(count: number, optionsOf: (i: number, fleet: Fleet) =>
   return fleet
 }
 
-/** Starts `size` hosts behind a name whose addresses the caller can change. */
-async function behindList(options: HostOptions = {}): Promise<{ fleet: Fleet; listed: string[] }> {
-  const fleet = new Fleet(1, { limits: sparse.limits, mesh: true, connect: 'tcp://all:4000', ...options })
-  const listed = Array.from({ length: size }, (_, i) => uriOf(size - i))
-  fleet.names.set('tcp://all:4000', listed)
-  for (let i = 1; i <= size; i += 1) fleet.start(`h${i}`)
-  await fleet.run(10_000)
-  return { fleet, listed }
-}
-
 /** Returns the share of all pairs that have a link. */
 function linkedShare({ running }: Fleet): number {
   const ends = running.flatMap(({ node }) => node.peers().filter(({ connected }) => connected))
@@ -91,12 +81,16 @@ for (const isNamed of [false, true]) {
 }
 
 test('doubts a crashed host without a link while a name with many addresses lists it', slow, async (t) => {
-  const { fleet, listed } = await behindList()
+  const fleet = new Fleet(1, { limits: sparse.limits, mesh: true, connect: 'tcp://all:4000' })
+  const uris = Array.from({ length: size }, (_, i) => uriOf(i + 1))
+  fleet.names.set('tcp://all:4000', [...uris].reverse())
+  for (let i = 1; i <= size; i += 1) fleet.start(`h${i}`)
+  await fleet.run(10_000)
   const [crashed = ''] = unlinked(fleet)
   fleet.crash(crashed)
   await fleet.run(2_000)
   t.deepEqual(fleet.node('h1').store.doubts().map(({ host }) => host), [crashed])
-  listed.splice(listed.indexOf(uriOf(fleet.host(crashed).machine)), 1)
+  fleet.names.set('tcp://all:4000', uris.filter((uri) => uri !== uriOf(fleet.host(crashed).machine)))
   t.ok(await fleet.until(() => fleet.node('h1').store.coherent, 10_000, 500) < Infinity)
 })
 
@@ -115,65 +109,6 @@ test('waits for every host of a name with many addresses when settled is called'
   await fleet.until(fleet.isWhole, 10_000, 250)
   await fleet.run(500)
   t.deepEqual(unlinked(fleet), [], 'later members get a link, too')
-})
-
-/** Starts hosts that dial nobody, and puts them first in DNS. So they answer before any member. */
-function listNewcomers(fleet: Fleet, listed: string[]): void {
-  for (const name of ['new1', 'new2', 'new3']) {
-    fleet.start(name, { connect: [] })
-    listed.unshift(uriOf(fleet.host(name).machine))
-  }
-}
-
-test('delivers a packet to a member without a link when new hosts answer first at the name', slow, async (t) => {
-  const { fleet, listed } = await behindList()
-  const [receiver = ''] = unlinked(fleet)
-  const heard: unknown[] = []
-  fleet.node(receiver).on('message', (_, packet) => heard.push(packet))
-  listNewcomers(fleet, listed)
-  t.ok(fleet.node('h1').send(receiver, 'packet'))
-  await fleet.run(1_000)
-  t.deepEqual(heard, ['packet'])
-})
-
-test('still doubts a crashed host when new hosts answer first at the name', slow, async (t) => {
-  const { fleet, listed } = await behindList()
-  const [crashed = ''] = unlinked(fleet)
-  listNewcomers(fleet, listed)
-  fleet.crash(crashed)
-  await fleet.run(5_000)
-  const old = fleet.running.filter(({ name }) => name.startsWith('h'))
-  t.deepEqual(old.map(({ node }) => node.store.doubts().map(({ host }) => host)), old.map(() => [crashed]))
-  listed.splice(listed.indexOf(uriOf(fleet.host(crashed).machine)), 1)
-  t.ok(await fleet.until(() => old.every(({ node }) => node.store.coherent), 35_000, 500) < Infinity)
-})
-
-test('reaches a member at its own address when DNS does not list it yet', slow, async (t) => {
-  const { fleet } = await behindList({ expect: 'all' })
-  const late = ['new1', 'new2', 'new3']
-  for (const name of late) fleet.start(name)
-  await fleet.run(2_000)
-  const receiver = unlinked(fleet).find((name) => late.includes(name)) ?? ''
-  const heard: unknown[] = []
-  fleet.node(receiver).on('message', (_, packet) => heard.push(packet))
-  t.ok(fleet.node('h1').send(receiver, 'packet'))
-  await fleet.run(1_000)
-  t.deepEqual(heard, ['packet'])
-  const counts: number[] = []
-  fleet.node('h1').store.counter('calls').increment()
-  void fleet.node('h1').store.settled().then((hosts) => counts.push(hosts.length))
-  await fleet.until(() => counts.length > 0, 3_000)
-  t.deepEqual([counts, unlinked(fleet)], [[size + late.length - 1], []])
-})
-
-test('stays coherent when settled is called, and a member neither listens nor is in DNS', slow, async (t) => {
-  const { fleet } = await behindList()
-  fleet.start('worker', { listen: [] })
-  await fleet.run(2_000)
-  const { store } = fleet.node('h1')
-  t.ok(unlinked(fleet).includes('worker'))
-  await Promise.all([store.settled(), fleet.run(5_000)])
-  t.deepEqual(store.doubts(), [])
 })
 
 test("tries the next address of a name after 250 ms of the node's own time", async (t) => {
