@@ -33,7 +33,7 @@ export type DialInput<Connection = unknown> =
   | { type: 'dialSkipped'; attempt: DialAttempt }
   /** The mesh has dialled a member. The result is `open`. Another host's hello closes the link. */
   | { type: 'memberDialled'; host: string; uri: string; connection: Connection }
-  /** Keep a member as if a crowded name had led to it (`dialler.ts`). It tells `uris`. */
+  /** Keep a member as if a crowded name had led to it (`crowd.ts`). It tells `uris`. */
   | { type: 'memberNeeded'; host: string; uris: readonly string[] }
   /** The member list says that a host is new, is back, or tells other `uris` now. */
   | { type: 'memberThere'; host: string; uris: readonly string[] }

@@ -111,7 +111,7 @@ export class Dial<Connection = unknown> {
 
   /** Whether the input `memberNeeded` can keep a further host. */
   get canKeepMember(): boolean {
-    return this.dialler.crowdedNames.length > 0 && !this.isFull
+    return this.dialler.crowd.names.length > 0 && !this.isFull
   }
 
   /** Whether one of these addresses is already kept. */

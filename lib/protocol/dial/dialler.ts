@@ -8,14 +8,10 @@
  * A "seeker" is an extra target that dials an address again after a host has answered there, to
  * find more hosts. `resolved-addresses.ts` remembers which host answered where.
  *
- * In a mesh, a seeker skips the members at a name with more than `linkedAddressesMax` addresses. The
- * mesh chooses the links among members; otherwise all pairs would be linked. The name is then
- * "crowded": a member gets a target only when the user needs that very host (`keepMember`).
- *
- * Hosts see a name grow or shrink at different times. So it also counts as crowded once the mesh has
- * that many members, and it stays crowded.
+ * A mesh does not keep every host at a name that is "crowded" (`crowd.ts`).
  */
 import { GossipError } from '../../base/errors.js'
+import { Crowd } from './crowd.js'
 import type { Dial } from './dial.js'
 import type { Link, LinkEnd, PeerIdentity } from './link.js'
 import { ResolvedAddresses } from './resolved-addresses.js'
@@ -45,16 +41,16 @@ const soonIntervalMs = 1_000
 
 export class Dialler {
   readonly targets: Targets
+  readonly crowd: Crowd
   /** The dialled links that wait for a hello. */
   readonly #handshakes = new Map<Link, Target>()
   readonly #attempts = new Set<DialAttempt>()
   readonly #resolved: ResolvedAddresses
-  /** The user's addresses that are crowded. */
-  readonly #crowded = new Set<string>()
 
   constructor(private readonly dial: Dial) {
     this.targets = new Targets(dial)
     this.#resolved = new ResolvedAddresses(dial)
+    this.crowd = new Crowd(dial, this.targets, this.#resolved)
   }
 
   /** Whether `outboundMax` targets are kept. */
@@ -68,11 +64,6 @@ export class Dialler {
       const hasInboundLink = host !== null && this.dial.link(host)?.uri === null
       return !isSeeker && !hasLeft && addresses.length > 0 && !hasInboundLink
     }).length
-  }
-
-  /** The crowded names that the user still wants. */
-  get crowdedNames(): string[] {
-    return [...this.#crowded].filter((name) => [...this.targets.all].some(({ uris }) => uris.has(name)))
   }
 
   /** When the next dial is due or times out. */
@@ -117,9 +108,9 @@ export class Dialler {
   /** See `Dial.resolvedToTry`. */
   resolvedToTry({ target, uri }: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
     target.noteResolved(resolvedUris.length)
-    if (target.uris.has(uri) && this.#hasManyAddresses(target)) this.#crowded.add(uri)
-    this.#resolved.noteName(uri, resolvedUris, this.#hasManyAddresses(target))
-    const wanted = this.#skipsMembers(target, uri) ? this.#withoutMembers(target, resolvedUris) : resolvedUris
+    this.crowd.reviewName(target, uri)
+    this.#resolved.noteName(uri, resolvedUris, this.crowd.hasManyAddresses(target))
+    const wanted = this.crowd.skipsMembers(target, uri) ? this.crowd.withoutMembers(target, resolvedUris) : resolvedUris
     const free = wanted.filter((resolved) => {
       const owner = this.#resolved.owner(resolved)
       if (owner === undefined || owner === target.host) return true
@@ -135,7 +126,7 @@ export class Dialler {
 
   /** Keeps a member as if a crowded name had led to it. `uris` are the addresses that it tells. */
   keepMember(host: string, uris: readonly string[], now: number): void {
-    const target = this.targets.of(host) ?? this.targets.add(host, this.crowdedNames, now)
+    const target = this.targets.of(host) ?? this.targets.add(host, this.crowd.names, now)
     this.targets.markBack(target)
     target.setAdvertised(uris)
     target.backoff.reset()
@@ -144,8 +135,8 @@ export class Dialler {
 
   /** Handles a member that is new, is back, or tells other addresses. */
   memberThere(host: string, uris: readonly string[], now: number): void {
-    this.#reviewCrowd()
-    if (this.crowdedNames.length === 0) return
+    this.crowd.reviewMembers()
+    if (this.crowd.names.length === 0) return
     this.#resolved.forget(host)
     // The member does not dial every host at a crowded name, so no hello may announce it here.
     const target = this.targets.of(host)
@@ -164,8 +155,8 @@ export class Dialler {
    */
   declines(link: Link, { host, life }: PeerIdentity, now: number): boolean {
     const target = this.#handshakes.get(link)
-    if (target === undefined || !this.#skipsMembers(target, link.uri ?? '')) return false
-    if (target.host === host || !this.#isThere(host)) return false
+    if (target === undefined || !this.crowd.skipsMembers(target, link.uri ?? '')) return false
+    if (target.host === host || !this.crowd.isThere(host)) return false
     this.#endHandshake(link)
     if (link.resolved !== null) this.#resolved.record(link.resolved, host, life)
     // The search for one host goes on at once if the next dial skips this address.
@@ -183,7 +174,7 @@ export class Dialler {
       return
     }
     // DNS may list a new member late. Until then, it is dialled at the addresses that it tells.
-    const isUnlisted = this.#crowded.has(uri) && this.#isThere(target.host) && target.addresses.length > target.uris.size
+    const isUnlisted = this.crowd.isCrowded(uri) && this.crowd.isThere(target.host) && target.addresses.length > target.uris.size
     if (!isUnlisted) target.removeAddress(uri)
     this.#retryOrRemove(target, now)
   }
@@ -223,7 +214,7 @@ export class Dialler {
     }
     if (target.host === null) this.targets.identify(target, host)
     if (mayLeadToMore) this.targets.addSeeker(uri, now + this.#seekMsAfter(target, isSeeker))
-    this.#reviewCrowd()
+    this.crowd.reviewMembers()
   }
 
   /** Handles the end of a link. Only a dialled link that ends before its hello matters here. */
@@ -300,39 +291,11 @@ export class Dialler {
     }
   }
 
-  #hasManyAddresses(target: Target): boolean {
-    return this.dial.members !== null && target.resolvedCount > this.dial.limits.linkedAddressesMax
-  }
-
-  /** Marks the names of the seekers as crowded, if the mesh has many members. */
-  #reviewCrowd(): void {
-    if ((this.dial.members?.there().length ?? 0) <= this.dial.limits.linkedAddressesMax) return
-    for (const { isSeeker, name } of this.targets.all) if (isSeeker) this.#crowded.add(name)
-  }
-
-  /** Whether a target's dial of `uri` has no use for other members. The first dial takes any host. */
-  #skipsMembers(target: Target, uri: string): boolean {
-    return target.isSeeker ? this.#hasManyAddresses(target) : target.host !== null && this.#crowded.has(uri)
-  }
-
-  #isThere(host: string | null): boolean {
-    return this.dial.members?.there().some((member) => member.host === host) === true
-  }
-
   /** Returns the wait before the next search, after a target has found a host. */
   #seekMsAfter(target: Target, wasSeeker: boolean): number {
-    if (!this.#hasManyAddresses(target)) return wasSeeker ? 0 : seekMs
+    if (!this.crowd.hasManyAddresses(target)) return wasSeeker ? 0 : seekMs
     // A member list comes only after a sync, which may take long. So each host found adds a wait.
     return Math.min(seekMs * this.targets.keptCount, this.dial.limits.backoffMsMax)
-  }
-
-  /** Leaves out the addresses of other members that are there. Those of the sought host come first. */
-  #withoutMembers(target: Target, resolvedUris: readonly string[]): readonly string[] {
-    const others = this.dial.members?.there().filter(({ host }) => host !== target.host) ?? []
-    const hosts = new Set<string | undefined>(others.map(({ host }) => host))
-    const told = new Set(others.flatMap(({ uris }) => uris))
-    const left = resolvedUris.filter((resolved) => !told.has(resolved) && !hosts.has(this.#resolved.owner(resolved)))
-    return [...new Set([...target.advertised.filter((uri) => left.includes(uri)), ...left])]
   }
 
   /**
@@ -376,7 +339,7 @@ export class Dialler {
 
   /** Handles the hello of another host than the target's. */
   #otherAnswered(target: Target, { host, uri, mayLeadToMore, isKnown }: Answer, now: number): void {
-    if (this.#crowded.has(uri)) {
+    if (this.crowd.isCrowded(uri)) {
       // That host is no member yet. The name may still lead to the sought one.
       if (!this.isFull) this.targets.giveAddress(host, uri, now)
       return isKnown ? this.backOff(target, null, now) : target.repeat(now)

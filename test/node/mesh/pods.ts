@@ -79,8 +79,7 @@ export class Pods extends Fleet {
     let result: number | string | undefined
     store.counter('calls').increment()
     store.settled({ timeoutMs: 2_000 }).then((hosts) => (result = hosts.length), ({ code }) => (result = code))
-    // Promises settle only between two runs.
-    for (let i = 0; i < 12 && result === undefined; i += 1) await this.run(250)
+    await this.until(() => result !== undefined, 3_000, 250)
     return result
   }
 }

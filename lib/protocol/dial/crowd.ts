@@ -1,0 +1,63 @@
+/**
+ * Knows which DNS names are "crowded", and which of their addresses are worth a dial.
+ *
+ * In a mesh, a seeker (`target.ts`) skips the members at a name with more than `linkedAddressesMax`
+ * addresses. The mesh chooses the links among members; otherwise all pairs would be linked. The name
+ * is then crowded: a member gets a target only when the user needs that very host.
+ *
+ * Hosts see a name grow or shrink at different times. So it also counts as crowded once the mesh has
+ * that many members, and it stays crowded.
+ */
+import type { Dial } from './dial.js'
+import type { ResolvedAddresses } from './resolved-addresses.js'
+import type { Target } from './target.js'
+import type { Targets } from './targets.js'
+
+export class Crowd {
+  readonly #names = new Set<string>()
+
+  constructor(private readonly dial: Dial, private readonly targets: Targets, private readonly resolved: ResolvedAddresses) {}
+
+  /** The crowded names that the user still wants. */
+  get names(): string[] {
+    return [...this.#names].filter((name) => [...this.targets.all].some(({ uris }) => uris.has(name)))
+  }
+
+  isCrowded(uri: string): boolean {
+    return this.#names.has(uri)
+  }
+
+  isThere(host: string | null): boolean {
+    return this.dial.members?.there().some((member) => member.host === host) === true
+  }
+
+  /** Whether the last dial of a target resolved to more than `linkedAddressesMax` addresses. */
+  hasManyAddresses(target: Target): boolean {
+    return this.dial.members !== null && target.resolvedCount > this.dial.limits.linkedAddressesMax
+  }
+
+  /** Call this after a target's dial of `uri` was resolved. */
+  reviewName(target: Target, uri: string): void {
+    if (target.uris.has(uri) && this.hasManyAddresses(target)) this.#names.add(uri)
+  }
+
+  /** Call this after a member or a seeker was added. */
+  reviewMembers(): void {
+    if ((this.dial.members?.there().length ?? 0) <= this.dial.limits.linkedAddressesMax) return
+    for (const { isSeeker, name } of this.targets.all) if (isSeeker) this.#names.add(name)
+  }
+
+  /** Whether a target's dial of `uri` has no use for other members. The first dial takes any host. */
+  skipsMembers(target: Target, uri: string): boolean {
+    return target.isSeeker ? this.hasManyAddresses(target) : target.host !== null && this.isCrowded(uri)
+  }
+
+  /** Leaves out the addresses of other members that are there. Those of the sought host come first. */
+  withoutMembers(target: Target, resolvedUris: readonly string[]): readonly string[] {
+    const others = this.dial.members?.there().filter(({ host }) => host !== target.host) ?? []
+    const hosts = new Set<string | undefined>(others.map(({ host }) => host))
+    const told = new Set(others.flatMap(({ uris }) => uris))
+    const left = resolvedUris.filter((uri) => !told.has(uri) && !hosts.has(this.resolved.owner(uri)))
+    return [...new Set([...target.advertised.filter((uri) => left.includes(uri)), ...left])]
+  }
+}
