@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { slow } from '../../support/slow.js'
+import { FakePeer } from '../../support/stores.js'
 import { Fleet, service, uriOf, type HostOptions } from './fleet.js'
 import { doubtsOf } from './stories.js'
 
@@ -149,4 +150,20 @@ test('links every pair behind a name, as 0.3.0 does, when linkedAddressesMax is 
   for (let i = 1; i <= 20; i += 1) fleet.start(`h${i}`, { connect: service })
   await fleet.run(10_000)
   t.deepEqual([linkedShare(fleet), keptMax(fleet)], [1, 19])
+})
+
+test('keeps no further member, as 0.3.0 does, when only membersMax is raised', async (t) => {
+  const fleet = new Fleet(1, { mesh: true, limits: { membersMax: 2_000 } })
+  fleet.names.set('tcp://hub:4000', [uriOf(1)])
+  fleet.start('hub')
+  const node = fleet.start('h1', { connect: 'tcp://hub:4000' })
+  await fleet.run(500)
+  const peer = new FakePeer(node.store.createStream())
+  peer.say({ v: 1, h: 'peer', i: '1', x: 'nothing', f: ['members'] })
+  peer.say({ a: {}, y: true })
+  for (let i = 0; i < 1_100; i += 100) {
+    peer.say({ members: Array.from({ length: 100 }, (_, j) => [`m${i + j}`, 1, 0, 'there', []]) })
+  }
+  await fleet.run(100)
+  t.deepEqual([fleet.named('h1').length, node.send('m7', 'packet')], [1_102, false])
 })
