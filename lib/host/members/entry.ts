@@ -32,7 +32,7 @@ export function isNewer(entry: MemberEntry, known: MemberEntry | undefined): boo
 }
 
 /** Whether the host stopped on purpose, or was removed. */
-export function hasEnded({ state }: MemberEntry): boolean {
+export function hasEnded({ state }: Pick<MemberEntry, 'state'>): boolean {
   return state === 'closed' || state === 'left'
 }
 

@@ -8,7 +8,7 @@ import { misuse } from '../../base/errors.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { urisMax } from '../../base/limits.js'
 import { byBytes } from '../../base/utf8.js'
-import { countMs, freshMs, isSameList } from '../../host/members/entry.js'
+import { countMs, freshMs, hasEnded, isSameList } from '../../host/members/entry.js'
 import type { MemberChange, MemberStatus } from '../../host/members/member-list.js'
 import type { Connection } from '../../transport/connection.js'
 import { isToken } from '../../protocol/wire/checks.js'
@@ -60,7 +60,7 @@ export class Mesh implements MemberNode, NodeMesh {
     const status = list.statusOf(host)
     if (links.dial.keeps(host)) return true
     if (status === undefined || status.state === 'left' || !links.dial.canKeepMember) return false
-    // A bye can tell of a leave that the list lacks.
+    // The host has said in its bye that it leaves. The member list may not have that news.
     if (status.state !== 'there' && links.dial.hasLeft(host)) return false
     links.handle({ type: 'memberNeeded', host, uris: this.#dials?.dialable(status.uris) ?? [] })
     return true
@@ -69,7 +69,8 @@ export class Mesh implements MemberNode, NodeMesh {
   onAllNeeded(): void {
     if (this.#needsAll || !this.context.links.dial.canKeepMember) return
     this.#needsAll = true
-    for (const { host, state } of this.context.membership.list.statuses()) if (mayRun(state)) this.keepMember(host)
+    // A missing member is needed too. It may run on the other side of a partition.
+    for (const status of this.context.membership.list.statuses()) if (!hasEnded(status)) this.keepMember(status.host)
   }
 
   observe(input: DialInput<Connection>): void {
@@ -131,7 +132,7 @@ export class Mesh implements MemberNode, NodeMesh {
     for (const { host, state, uris, wasListed } of changes) {
       if (state === 'there') links.handle({ type: 'memberThere', host, uris: this.#dials?.dialable(uris) ?? [] })
       // Without `expect: 'all'`, only a kept host can be a doubt.
-      if (this.#needsAll ? mayRun(state) : state === 'missing' && wasListed && !expectsAll) this.keepMember(host)
+      if (this.#needsAll ? !hasEnded({ state }) : state === 'missing' && wasListed && !expectsAll) this.keepMember(host)
     }
     for (const change of changes) if (change.state !== 'left' || change.wasListed) links.node.emit('member', this.#viewOf(change))
   }
@@ -211,9 +212,4 @@ export class Mesh implements MemberNode, NodeMesh {
     const message = `The mesh of ${core.host}: ${what}`
     core.time.soon(() => (node.hasListeners('meshProblem') ? node.emit('meshProblem', problem, message) : warn(message)))
   }
-}
-
-/** A missing member may run on the other side of a partition. */
-function mayRun(state: MemberStatus['state']): boolean {
-  return state === 'there' || state === 'missing'
 }

@@ -184,6 +184,12 @@ export class Fleet {
     return this.node(name).members().filter((member) => member.state === state).map(({ host }) => host)
   }
 
+  /** Returns the running hosts that have no link with the given one. */
+  unlinked(name: string): string[] {
+    const linked = this.node(name).peers().filter(({ connected }) => connected).map(({ host }) => host)
+    return this.running.map((host) => host.name).filter((other) => other !== name && !linked.includes(other))
+  }
+
   /** Whether each running host says that exactly the running hosts are there. */
   readonly isWhole = (): boolean => {
     const names = this.running.map(({ name }) => name).sort()

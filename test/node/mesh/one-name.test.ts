@@ -57,19 +57,13 @@ test('keeps few hosts when members tell other addresses than the name has', slow
   t.ok(fleet.isWhole() && keptMax(fleet) <= 3, `kept: ${keptMax(fleet)}`)
 })
 
-/** Returns the hosts that have no link with h1. */
-function unlinked(fleet: Fleet): string[] {
-  const linked = fleet.node('h1').peers().map(({ host }) => host)
-  return fleet.running.map(({ name }) => name).filter((name) => name !== 'h1' && !linked.includes(name))
-}
-
 for (const isNamed of [false, true]) {
   test(`sends and asks without a link when members tell ${isNamed ? 'other' : 'the'} addresses of a name`, slow, async (t) => {
     const fleet = await behindName(size, (i, { names }) => {
       names.set(`tcp://h${i}:4000`, [uriOf(i)])
       return isNamed ? { advertise: `tcp://h${i}:4000` } : {}
     })
-    const [h1, [first = '', second = '']] = [fleet.node('h1'), unlinked(fleet)]
+    const [h1, [first = '', second = '']] = [fleet.node('h1'), fleet.unlinked('h1')]
     const heard: unknown[] = []
     fleet.node(first).on('message', (_, packet) => heard.push(packet))
     fleet.node(second).answer(() => 'answer')
@@ -77,7 +71,7 @@ for (const isNamed of [false, true]) {
     void h1.ask(second, 'question').then((answer) => heard.push(answer), (error) => heard.push(error))
     await fleet.until(() => heard.length === 2, 3_000)
     t.deepEqual(heard.sort(), ['answer', 'packet'])
-    t.ok(unlinked(fleet).length > 0)
+    t.ok(fleet.unlinked('h1').length > 0)
   })
 }
 
@@ -87,7 +81,7 @@ test('doubts a crashed host without a link while a name with many addresses list
   fleet.names.set('tcp://all:4000', [...uris].reverse())
   for (let i = 1; i <= size; i += 1) fleet.start(`h${i}`)
   await fleet.run(10_000)
-  const [crashed = ''] = unlinked(fleet)
+  const [crashed = ''] = fleet.unlinked('h1')
   fleet.crash(crashed)
   await fleet.run(2_000)
   t.deepEqual(fleet.node('h1').store.doubts().map(({ host }) => host), [crashed])
@@ -102,14 +96,14 @@ test('waits for every host of a name with many addresses when settled is called'
   store.counter('calls').increment()
   void store.settled({ peers: 2 }).then(() => counts.push(2))
   await fleet.run(1_000)
-  t.ok(unlinked(fleet).length > 0, 'a few acknowledgements need no further link')
+  t.ok(fleet.unlinked('h1').length > 0, 'a few acknowledgements need no further link')
   void store.settled().then((hosts) => counts.push(hosts.length))
   await fleet.until(() => counts.length === 2, 3_000)
   t.deepEqual(counts, [2, size - 1])
   for (const name of ['new1', 'new2', 'new3']) fleet.start(name, { connect: service })
   await fleet.until(fleet.isWhole, 10_000, 250)
   await fleet.run(500)
-  t.deepEqual(unlinked(fleet), [], 'later members get a link, too')
+  t.deepEqual(fleet.unlinked('h1'), [], 'later members get a link, too')
 })
 
 test("tries the next address of a name after 250 ms of the node's own time", async (t) => {

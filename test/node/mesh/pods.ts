@@ -51,18 +51,12 @@ export class Pods extends Fleet {
     this.#listed.splice(this.#listed.indexOf(uriOf(machine)), 1)
   }
 
-  /** Returns the running hosts that have no link with a host. */
-  unlinked(name: string): string[] {
-    const linked = this.node(name).peers().filter(({ connected }) => connected).map(({ host }) => host)
-    return this.running.map((host) => host.name).filter((other) => other !== name && !linked.includes(other))
-  }
-
   /** Returns the running hosts that are not coherent. */
   doubting(): string[] {
     return this.running.filter(({ node }) => !node.store.coherent).map(({ name }) => name)
   }
 
-  /** Sends a packet from each sender to each receiver. Returns those that lack after two seconds. */
+  /** Sends a packet from each sender to each receiver. Returns the packets that have not arrived in 2 s. */
   async undelivered(senders: readonly string[], receivers: readonly string[]): Promise<string[]> {
     const packets = senders.flatMap((from) => receivers.filter((to) => to !== from).map((to) => {
       const packet = `${from} to ${to} at ${this.clock.now()}`
