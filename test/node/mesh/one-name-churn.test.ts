@@ -8,7 +8,7 @@ import { Pods } from './pods.js'
 const size = 24
 const namesOf = ({ running }: Pods): string[] => running.map(({ name }) => name)
 
-/** Starts hosts that dial nobody, and puts them first in DNS. So they answer before any member. */
+/** Starts three hosts without `connect`, which are no members yet. DNS lists them first. */
 function listNewcomers(pods: Pods): void {
   for (const name of ['new1', 'new2', 'new3']) pods.list(pods.add(name, { connect: [] }))
 }
@@ -24,14 +24,14 @@ for (const isNamed of [false, true]) {
   })
 
   test(`doubts a crashed host as long as DNS lists it when new hosts answer first, and ${telling}`, slow, async (t) => {
-    const pods = await Pods.of(size, { isNamed })
+    const pods = await Pods.of(size, { isNamed, limits: { linkedAddressesMax: 16, backoffMsMax: 2_000 } })
     const others = namesOf(pods).filter((name) => name !== 'h2')
     listNewcomers(pods)
     pods.crash('h2')
     await pods.run(5_000)
     t.deepEqual(others.filter((name) => !pods.doubting().includes(name)), [])
     pods.unlist(2)
-    t.ok(await pods.until(() => pods.doubting().length === 0, 12_000, 500) < Infinity)
+    t.ok(await pods.until(() => pods.doubting().length === 0, 5_000, 500) < Infinity)
   })
 }
 
