@@ -5,8 +5,8 @@
  * addresses. The mesh chooses the links among members; otherwise all pairs would be linked. The name
  * is then crowded: a member gets a target only when the user needs that very host.
  *
- * Hosts see a name grow or shrink at different times. So it also counts as crowded once the mesh has
- * that many members, and it stays crowded.
+ * Hosts see a name grow or shrink at different times. So a name is also crowded once the mesh has
+ * more than `linkedAddressesMax` members. A crowded name stays crowded.
  */
 import type { Dial } from './dial.js'
 import type { ResolvedAddresses } from './resolved-addresses.js'
@@ -47,7 +47,7 @@ export class Crowd {
     for (const { isSeeker, name } of this.targets.all) if (isSeeker) this.#names.add(name)
   }
 
-  /** Whether a target's dial of `uri` has no use for other members. The first dial takes any host. */
+  /** Whether a target skips other members at `uri`. Before any host has answered, it skips none. */
   skipsMembers(target: Target, uri: string): boolean {
     return target.isSeeker ? this.hasManyAddresses(target) : target.host !== null && this.isCrowded(uri)
   }

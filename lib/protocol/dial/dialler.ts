@@ -19,8 +19,8 @@ import type { DialAttempt, Target } from './target.js'
 import { Targets } from './targets.js'
 
 /**
- * A host that has answered a dial of `uri`. `mayLeadToMore`: other hosts may be there, too. `isKnown`:
- * the answer has shown nothing new about the resolved address.
+ * A host that has answered a dial of `uri`. `mayLeadToMore`: `uri` may lead to other hosts too.
+ * `isKnown`: this host has answered at that resolved address before, or the address is shared.
  */
 type Answer = { host: string; uri: string; mayLeadToMore: boolean; isKnown: boolean }
 
@@ -138,7 +138,7 @@ export class Dialler {
     this.crowd.reviewMembers()
     if (this.crowd.names.length === 0) return
     this.#resolved.forget(host)
-    // The member does not dial every host at a crowded name, so no hello may announce it here.
+    // A member that is back dials only a few hosts. So this host dials it, if it was kept.
     const target = this.targets.of(host)
     if (target !== undefined && this.dial.needsLink(host) && !(target.hasLeft && this.isFull)) this.keepMember(host, uris, now)
   }
@@ -173,7 +173,7 @@ export class Dialler {
       target.schedule(now + this.dial.limits.backoffMsMax)
       return
     }
-    // DNS may list a new member late. Until then, it is dialled at the addresses that it tells.
+    // DNS may list a new member late. Its target stays, and dials the member's own addresses.
     const isUnlisted = this.crowd.isCrowded(uri) && this.crowd.isThere(target.host) && target.addresses.length > target.uris.size
     if (!isUnlisted) target.removeAddress(uri)
     this.#retryOrRemove(target, now)
@@ -340,7 +340,7 @@ export class Dialler {
   /** Handles the hello of another host than the target's. */
   #otherAnswered(target: Target, { host, uri, mayLeadToMore, isKnown }: Answer, now: number): void {
     if (this.crowd.isCrowded(uri)) {
-      // That host is no member yet. The name may still lead to the sought one.
+      // The answering host is no member yet. Another address of the name may have the target's host.
       if (!this.isFull) this.targets.giveAddress(host, uri, now)
       return isKnown ? this.backOff(target, null, now) : target.repeat(now)
     }

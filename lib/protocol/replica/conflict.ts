@@ -52,10 +52,10 @@ export class Conflicts {
     const { kind, seq } = change
     const { replica, replica: { own } } = this
     if (!replica.isWritable || !this.#compares(kind)) return false
-    if (this.#mayBeReal(change) || seq >= seqsMax) replica.beginNewLife()
-    // If the answer was dropped, the forgery next passes for a dropped change that came back. But
-    // under the seq of another cell it would be refused for ever.
-    else if (!this.#overwrite(change) && own.liveAt(seq)?.from === 0) replica.beginNewLife()
+    const canOverwrite = !this.#mayBeReal(change) && seq < seqsMax
+    // A forgery that stays is accepted when it next arrives, as if this host had dropped it. But if
+    // another cell has its seq, this life would refuse the forgery for ever.
+    if (!canOverwrite || (!this.#overwrite(change) && own.liveAt(seq)?.from === 0)) replica.beginNewLife()
     return replica.own !== own
   }
 
