@@ -200,7 +200,7 @@ export interface Limits {
   inboundMax: number
   /**
    * The addresses of one DNS name up to which a node of a mesh keeps every host there. With more,
-   * the mesh chooses the links. The default rises with `membersMax`.
+   * the mesh chooses the links.
    */
   linkedAddressesMax: number
   /** Inbound links from one address. Several hosts may share an address. */
@@ -451,7 +451,5 @@ export function withLimits(overrides: GivenLimits = {}): Limits {
     if (!isWhole(value)) throw wrongOption(`limit ${name}`, 'a whole number above zero', value)
     all[name] = value
   }
-  // A larger mesh must not count as crowded, unless the user asks for that.
-  all.linkedAddressesMax = overrides.linkedAddressesMax ?? Math.max(limits.linkedAddressesMax, all.membersMax)
   return all
 }

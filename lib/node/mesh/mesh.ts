@@ -78,6 +78,7 @@ export class Mesh implements MemberNode, NodeMesh {
     if (input.type === 'hello' && isActive) {
       if (links.open.get(input.link)?.session.peer?.greeting.features.has('members') === true) input.link.markLasting()
     }
+    if (input.type === 'keep' && input.isKept) this.#tellAddresses(this.context.membership.list.statusOf(input.host))
     if (input.type === 'listening') this.#advertise()
     if (input.type === 'close') this.#cancelReview?.()
     this.#dials?.observe(input)
@@ -129,10 +130,11 @@ export class Mesh implements MemberNode, NodeMesh {
   onChanges(changes: readonly MemberChange[]): void {
     const { links, membership: { expectsAll } } = this.context
     this.#dials?.update(changes)
-    for (const { host, state, uris, wasListed } of changes) {
-      if (state === 'there') links.handle({ type: 'memberThere', host, uris: this.#dials?.dialable(uris) ?? [] })
+    for (const change of changes) {
+      const { host, state, wasListed } = change
+      this.#tellAddresses(change)
       // Without `expect: 'all'`, only a kept host can be a doubt.
-      if (this.#needsAll ? !hasEnded({ state }) : state === 'missing' && wasListed && !expectsAll) this.keepMember(host)
+      if (this.#needsAll ? !hasEnded(change) : state === 'missing' && wasListed && !expectsAll) this.keepMember(host)
     }
     for (const change of changes) if (change.state !== 'left' || change.wasListed) links.node.emit('member', this.#viewOf(change))
   }
@@ -145,6 +147,12 @@ export class Mesh implements MemberNode, NodeMesh {
   get #given(): readonly string[] {
     const { advertise, uris } = this.context.links.dial
     return advertise ?? uris
+  }
+
+  /** Gives the addresses of a member that is there to the node's `Dial`. */
+  #tellAddresses(member: MemberStatus | undefined): void {
+    if (member?.state !== 'there') return
+    this.context.links.handle({ type: 'memberThere', host: member.host, uris: this.#dials?.dialable(member.uris) ?? [] })
   }
 
   /** Returns the other members that tell an address. */

@@ -35,7 +35,7 @@ export type DialInput<Connection = unknown> =
   | { type: 'memberDialled'; host: string; uri: string; connection: Connection }
   /** Keep a member as if a crowded name had led to it (`crowd.ts`). It tells `uris`. */
   | { type: 'memberNeeded'; host: string; uris: readonly string[] }
-  /** The member list says that a host is new, is back, or tells other `uris` now. */
+  /** A member is there, at `uris`. It is new, is back, has moved, or was just kept by the user. */
   | { type: 'memberThere'; host: string; uris: readonly string[] }
   /** The member list says that a host without a link has left. It listened at `uris`. */
   | { type: 'memberLeft'; host: string; uris: readonly string[] }

@@ -5,8 +5,7 @@
  * addresses. The mesh chooses the links among members; otherwise all pairs would be linked. The name
  * is then crowded: a member gets a target only when the user needs that very host.
  *
- * Hosts see a name grow or shrink at different times. So a name is also crowded once the mesh has
- * more than `linkedAddressesMax` members. A crowded name stays crowded.
+ * A name stays crowded when it shrinks, because some pairs of hosts still have no link.
  */
 import type { Dial } from './dial.js'
 import type { ResolvedAddresses } from './resolved-addresses.js'
@@ -41,10 +40,9 @@ export class Crowd {
     if (target.uris.has(uri) && this.hasManyAddresses(target)) this.#names.add(uri)
   }
 
-  /** Call this after a member or a seeker was added. */
-  reviewMembers(): void {
-    if ((this.dial.members?.there().length ?? 0) <= this.dial.limits.linkedAddressesMax) return
-    for (const { isSeeker, name } of this.targets.all) if (isSeeker) this.#names.add(name)
+  /** Whether the mesh has more than `linkedAddressesMax` members that are there. */
+  get hasManyMembers(): boolean {
+    return (this.dial.members?.there().length ?? 0) > this.dial.limits.linkedAddressesMax
   }
 
   /** Whether a target skips other members at `uri`. Before any host has answered, it skips none. */

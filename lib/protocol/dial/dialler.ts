@@ -36,6 +36,9 @@ const seekMs = 1_000
  */
 const rechecksMax = 3
 
+/** A member that DNS does not list is dialled this often at each of its own addresses. */
+const unlistedRoundsMax = 2
+
 /** `dialSoon` leaves at least this time between two dials of one target. */
 const soonIntervalMs = 1_000
 
@@ -133,9 +136,9 @@ export class Dialler {
     target.schedule(now)
   }
 
-  /** Handles a member that is new, is back, or tells other addresses. */
+  /** Handles the input `memberThere`. */
   memberThere(host: string, uris: readonly string[], now: number): void {
-    this.crowd.reviewMembers()
+    if (this.crowd.hasManyMembers) this.#resolveSoon(now)
     if (this.crowd.names.length === 0) return
     this.#resolved.forget(host)
     // A member that is back dials only a few hosts. So this host dials it, if it was kept.
@@ -173,9 +176,7 @@ export class Dialler {
       target.schedule(now + this.dial.limits.backoffMsMax)
       return
     }
-    // DNS may list a new member late. Its target stays, and dials the member's own addresses.
-    const isUnlisted = this.crowd.isCrowded(uri) && this.crowd.isThere(target.host) && target.addresses.length > target.uris.size
-    if (!isUnlisted) target.removeAddress(uri)
+    if (!this.crowd.isCrowded(uri) || !this.#mayBeListedLate(target)) target.removeAddress(uri)
     this.#retryOrRemove(target, now)
   }
 
@@ -214,7 +215,6 @@ export class Dialler {
     }
     if (target.host === null) this.targets.identify(target, host)
     if (mayLeadToMore) this.targets.addSeeker(uri, now + this.#seekMsAfter(target, isSeeker))
-    this.crowd.reviewMembers()
   }
 
   /** Handles the end of a link. Only a dialled link that ends before its hello matters here. */
@@ -288,6 +288,19 @@ export class Dialler {
       target.startAttempt(attempt, now)
       this.#attempts.add(attempt)
       this.dial.request({ type: 'dial', attempt })
+    }
+  }
+
+  /** Whether a member that DNS does not list should still be dialled at its own addresses. */
+  #mayBeListedLate({ host, addresses, uris, backoff }: Target): boolean {
+    return this.crowd.isThere(host) && addresses.length > uris.size && backoff.failures < unlistedRoundsMax * addresses.length
+  }
+
+  /** Lets the seekers check soon whether their names have become crowded. */
+  #resolveSoon(now: number): void {
+    for (const target of this.targets.all) {
+      if (!target.isSeeker || this.crowd.isCrowded(target.name)) continue
+      target.schedule(Math.min(target.dialAt, Math.max(now, target.dialledAt + seekMs)))
     }
   }
 

@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { slow } from '../../support/slow.js'
+import { uriOf } from './fleet.js'
 import { Pods } from './pods.js'
 
 const size = 24
@@ -117,4 +118,47 @@ test('doubts a crashed host at an IP address that another member has had before'
   pods.crash('new')
   await pods.run(5_000)
   t.deepEqual(pods.doubting(), namesOf(pods))
+})
+
+test('is soon coherent when a crashed host is not in DNS, and members tell names', slow, async (t) => {
+  const pods = await Pods.of(size, { isNamed: true })
+  pods.unlist(2)
+  pods.crash('h2')
+  await pods.run(2_000)
+  t.deepEqual(pods.doubting(), [])
+})
+
+test('dials only the receiver when DNS lists the address that it tells', slow, async (t) => {
+  const pods = await Pods.of(size)
+  const [receiver = ''] = pods.unlinked('h1')
+  listNewcomers(pods)
+  pods.dials.length = 0
+  pods.node('h1').send(receiver, 'packet')
+  await pods.run(200)
+  t.deepEqual(pods.dials.filter(({ host }) => host === 'h1').map(({ uri }) => uri), [uriOf(pods.host(receiver).machine)])
+})
+
+test('doubts no other member when a name of three seeds lists a dead address', slow, async (t) => {
+  const pods = await Pods.of(3)
+  for (let i = 1; i <= 18; i += 1) pods.add(`worker${i}`)
+  await pods.run(5_000)
+  await pods.close('h3', true)
+  pods.crash('worker5')
+  await pods.run(5_000)
+  t.deepEqual(pods.doubting(), [])
+})
+
+test('stops waiting for a member that is not in DNS when its own address is wrong', slow, async (t) => {
+  const pods = await Pods.of(size)
+  pods.add('hidden', { advertise: uriOf(200) })
+  await pods.run(2_000)
+  const [writer = ''] = pods.unlinked('hidden')
+  t.deepEqual([await pods.settledAt(writer), pods.doubting()], [size - 1, []])
+})
+
+test('dials a member without a link when keep is called', slow, async (t) => {
+  const pods = await Pods.of(size)
+  const [member = ''] = pods.unlinked('h1')
+  pods.node('h1').keep(member)
+  t.deepEqual([await pods.undelivered(['h1'], [member]), pods.doubting()], [[], []])
 })
