@@ -108,9 +108,9 @@ export interface Kind {
   reissue?(kept: unknown, was: unknown, seq: number, before: Redo): unknown
   /**
    * For the body of another author that removes changes which move: a body that removes them where
-   * they are now. Undefined if the body removes none of them.
+   * they are now. Undefined if the body removes none of them. `count` seqs move.
    */
-  redirect?(kept: unknown, move: Redo): unknown
+  redirect?(kept: unknown, move: Redo, count: number): unknown
   /**
    * The changes to drop after `change` is stored, because other changes contain all their
    * information. The result may include `change` itself. If a kind lacks this method, the kind of

@@ -102,10 +102,11 @@ export class SetKind implements Kind {
    * old author. If the write had replaced that add, the new body removes it explicitly.
    *
    * A clear goes on removing the adds that move too. A peer may hold them from a copy or an export.
+   * It removes no later add, although it may repeat a peer's clear of more lost seqs.
    */
   reissue(kept: unknown, was: unknown, seq: Seq, { author, upto, successor }: Redo): unknown {
     const removed = new Map(removedOf(kept))
-    raise(removed, successor, (removed.get(author) ?? 0) - upto)
+    raise(removed, successor, Math.min(seq - 1, (removed.get(author) ?? 0) - upto))
     removed.set(author, Math.min(upto, Math.max(removed.get(author) ?? 0, addedOf(kept) === addedOf(was) ? 0 : addedOf(was))))
     if (removed.get(author) === 0) removed.delete(author)
     const seen = new Map([...seenOf(kept)].map(([id, seqs]): [string, readonly Seq[]] => {
@@ -115,8 +116,8 @@ export class SetKind implements Kind {
     return keep(addedOf(kept) > upto ? seq : 0, removed, seen)
   }
 
-  redirect(kept: unknown, { author, upto, successor }: Redo): unknown {
-    const moved = (removedOf(kept).get(author) ?? 0) - upto
+  redirect(kept: unknown, { author, upto, successor }: Redo, count: number): unknown {
+    const moved = Math.min(count, (removedOf(kept).get(author) ?? 0) - upto)
     if (moved <= 0) return undefined
     const removed = new Map([...removedOf(kept)].filter(([id]) => id !== author))
     raise(removed, author, upto)

@@ -109,7 +109,8 @@ function redirected(replica: Replica, unconfirmed: UnconfirmedWrites, cut: Seq, 
     const { name, part, expire } = change
     const kind = replica.kind(name.kind)
     const marked = markedContents(unconfirmed, change).filter(({ seq }) => seq <= cut).at(-1)?.body
-    const body = kind.redirect?.(change.body, { author: unconfirmed.author.id, upto: cut, successor: after.id, part, marked })
+    const move = { author: unconfirmed.author.id, upto: cut, successor: after.id, part, marked }
+    const body = kind.redirect?.(change.body, move, unconfirmed.lastSeq - cut)
     const isVoid = name.kind.startsWith('-counter') && isCancelled(name, change)
     if (body !== undefined && !isVoid) planned.push([name.text, { kind, part, expire, body }])
     return true

@@ -244,6 +244,45 @@ test("keeps an add when a peer's clear of its reused seq arrived before it", (t)
   t.end()
 })
 
+for (const who of ['the host', 'a copy']) {
+  test(`keeps adds after a fork when ${who} has repeated a peer's clear of many lost adds`, (t) => {
+    const pair = new Pair()
+    const { clock, shelf, peer } = pair
+    pair.run(1, true)
+    const backup = shelf.copy()
+    const first = pair.start()
+    const unlink = link(first, peer)
+    for (let i = 0; i < 20; i += 1) first.set('s').add(`lost${i}`)
+    first.counter('n').increment()
+    clock.run(300)
+    unlink()
+    shelf.putBack(backup, true)
+    const host = pair.start()
+    host.counter('n').increment()
+    clock.run(300)
+    const copied = new Shelf(new Chance(3))
+    copied.putBack(shelf.copy(), false)
+    const clearer = who === 'a copy' ? storeAt(clock, 'host', { journal: copied.open(clock) }) : host
+    // This peer is lost before it sends the changes of the host.
+    const other = new FakePeer(clearer.createStream())
+    other.say(hello('other'))
+    other.say(made([1, 'other~1'], [1], ['s'], [[0, { [replicaOf(host).own.id]: 21 }, {}]], 'set'))
+    clock.run(10)
+    other.stop()
+    clearer.set('s').clear()
+    for (const store of new Set([clearer, host])) {
+      const end = link(store, peer)
+      clock.run(1_000)
+      end()
+    }
+    link(host, peer)
+    for (const element of ['a', 'b', 'c']) host.set('s').add(element)
+    clock.run(1_000)
+    t.deepEqual([host, peer].map((store) => store.set('s').values()), [['a', 'b', 'c'], ['a', 'b', 'c']])
+    t.end()
+  })
+}
+
 for (const isClearedFirst of [false, true]) {
   const when = isClearedFirst ? 'was cleared and has expired' : 'has expired and is used again'
   test(`brings no element back at a fork when its set ${when}`, (t) => {
