@@ -39,11 +39,18 @@ import { bytes, figure, plain, table } from '../common/text.js'
 type SignedFlags = { identityFile?: string; net?: string }
 
 /** The options of a store that say whose journal it opens. */
-type Owner = { host: string; audit: false } | { signed: Signed; net: string }
+type Owner = { host: string; generation: string | undefined; audit: false } | { signed: Signed; net: string }
 
 export type ExportFlags = SignedFlags & { output?: string; limit?: string[] }
 
-export type ImportFlags = SignedFlags & { host?: string; durable?: Durable; after?: number; limit?: string[]; json?: boolean }
+export type ImportFlags = SignedFlags & {
+  host?: string
+  generation?: string
+  durable?: Durable
+  after?: number
+  limit?: string[]
+  json?: boolean
+}
 
 /** Prints the state of a journal. Sets exit code 1 if it is damaged. */
 export async function checkJournal(folder: string, { json = false }: { json?: boolean }): Promise<void> {
@@ -54,7 +61,7 @@ export async function checkJournal(folder: string, { json = false }: { json?: bo
 }
 
 function rows(found: Checked): string[][] {
-  const { state, bytes: all, wholeBytes, records, entries, host, life, kinds, durable, closed, pid, aside } = found
+  const { state, bytes: all, wholeBytes, records, entries, host, life, generation, kinds, durable, closed, pid, aside } = found
   const states = {
     none: '',
     whole: 'whole',
@@ -67,6 +74,7 @@ function rows(found: Checked): string[][] {
     ['state', states[state]],
     ['host', host === null ? 'unknown' : plain(host.replace('~', ', '))],
     ['life', life === null ? 'unknown' : plain(life)],
+    ...(generation === null ? [] : [['generation', generation]]),
     ['size', `${bytes(all)}, ${figure(entries)} entries in ${figure(records)} records`],
     ['cells', cells === '' ? 'none' : cells],
     ['written', `${durable === 'sync' ? 'to the disk (sync)' : 'in batches'}${pid === null ? closing : ''}`],
@@ -78,12 +86,12 @@ function rows(found: Checked): string[][] {
 /** Writes the changes in a journal as lines of JSON. */
 export async function exportJournal(folder: string, flags: ExportFlags): Promise<void> {
   const { output, limit } = flags
-  const { state, host, wholeBytes } = await check(folder)
+  const { state, host, generation, wholeBytes } = await check(folder)
   if (state === 'none') throw noJournalError(folder)
   if (output !== undefined && existsSync(output) && realpathSync(output) === realpathSync(join(folder, 'journal'))) {
     throw new Failure(`${output} is the journal itself; choose another file for --output.`, exits.usage)
   }
-  const owner = await ownerOf(host, flags)
+  const owner = await ownerOf(host, generation, flags)
   const journal = snapshotOf(folder)
   if (owner === null) throw new Failure(`the journal in ${folder} has no host name; there is nothing to export.`)
   const terminal = new Terminal(false)
@@ -104,9 +112,15 @@ export async function exportJournal(folder: string, flags: ExportFlags): Promise
 }
 
 /** Returns null if neither the journal nor a flag names an owner. */
-async function ownerOf(host: string | null, { identityFile, net }: SignedFlags): Promise<Owner | null> {
+async function ownerOf(
+  host: string | null,
+  generation: string | null,
+  { identityFile, net }: SignedFlags
+): Promise<Owner | null> {
   // Only a signed journal has a `~` in the place of the host.
-  if (identityFile === undefined && host?.includes('~') !== true) return host === null ? null : { host, audit: false }
+  if (identityFile === undefined && host?.includes('~') !== true) {
+    return host === null ? null : { host, generation: generation ?? undefined, audit: false }
+  }
   if (identityFile === undefined || net === undefined) {
     throw new Failure('a signed journal needs the --identity-file and the --net of its host.', exits.usage)
   }
@@ -189,7 +203,8 @@ async function write(store: Store, path: string, onProgress: OnProgress): Promis
 /** Imports the lines of an export into a journal. */
 export async function importJournal(folder: string, file: string | undefined, flags: ImportFlags): Promise<void> {
   const { durable, after, limit, json = false } = flags
-  const owner = await ownerOf(flags.host ?? (await check(folder)).host, flags)
+  const found = await check(folder)
+  const owner = await ownerOf(flags.host ?? found.host, flags.generation ?? found.generation, flags)
   if (owner === null) throw new Failure(`the journal in ${folder} has no host name; pass --host NAME.`, exits.usage)
   const terminal = new Terminal(json)
   const input = file === undefined || file === '-' ? process.stdin : openInput(file)

@@ -6,6 +6,7 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { distance } from 'fastest-levenshtein'
 import { withLimits, type Limits } from '../../lib/base/limits.js'
+import { isGeneration } from '../../lib/protocol/wire/generation.js'
 import { exits, Failure } from './failure.js'
 import { ending } from './parse-time.js'
 
@@ -42,6 +43,15 @@ export function durableFlag(): Option {
     '--durable <when>',
     'when a write counts as done: once the operating system has it (batch, the default), or once it is on disk (sync)'
   ).choices(['batch', 'sync'])
+}
+
+/** `--generation`. It is copied by hand, so spaces and capitals make no difference. */
+export function generationFlag(): Option {
+  return flag('--generation <name>', 'after a renewal: the generation that `journal renew` has printed').argParser((text) => {
+    const generation = text.trim().toLowerCase()
+    if (isGeneration(generation)) return generation
+    throw new InvalidArgumentError('It is mistyped: `pull-gossip journal check` shows the generation of a renewed journal.')
+  })
 }
 
 /** `--expire`: the expiry of a name. */

@@ -4,6 +4,7 @@
 import { GossipError, shown } from '../../base/errors.js'
 import { lifeKey } from '../../protocol/persistence/entries.js'
 import type { Durable } from '../../protocol/persistence/journal.js'
+import { splitGeneration } from '../../protocol/wire/generation.js'
 import { withHome } from '../home.js'
 import { Folder } from './folder.js'
 import { holderOf } from './lock.js'
@@ -24,6 +25,8 @@ export type Checked = {
   /** The journal's host and that host's life; null if the journal has none. */
   host: string | null
   life: string | null
+  /** The option `generation` of the journal's host; null if the network was never renewed. */
+  generation: string | null
   /** Number of cells of each kind. */
   kinds: Map<string, number>
   /** The last writer's `durable`, and whether that writer closed the journal. */
@@ -62,6 +65,7 @@ export async function check(given: string): Promise<Checked> {
         entries: contents.keys.size,
         host: contents.host,
         life: contents.life,
+        generation: contents.generation,
         kinds: contents.kinds(),
         durable: start?.durable ?? null,
         closed: clean,
@@ -82,11 +86,17 @@ class Contents {
   readonly keys = new Set<string>()
   host: string | null = null
   life: string | null = null
+  generation: string | null = null
 
   take(key: string, value: string | null): void {
     if (value === null) this.keys.delete(key)
     else this.keys.add(key)
-    if (key === lifeKey && value !== null) [this.host, this.life] = JSON.parse(value) as [string, string]
+    if (key !== lifeKey || value === null) return
+    const [owner, life] = JSON.parse(value) as [string, string]
+    const [host, generation] = splitGeneration(owner)
+    this.host = host
+    this.life = life
+    this.generation = generation
   }
 
   /** Counts the cells of each kind. */
