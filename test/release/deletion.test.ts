@@ -14,7 +14,7 @@ import { find } from '../sim/mutations.js'
 import { deletionMutations } from '../sim/mutations/deletion.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
 import { Clock } from '../support/clock.js'
-import { forEachRelease, versions } from '../support/released.js'
+import { forEachRelease } from '../support/released.js'
 import { storeAt } from '../support/stores.js'
 
 forEachRelease('deletion beside hosts', (project, version) => {
@@ -60,7 +60,7 @@ forEachRelease('deletion beside hosts', (project, version) => {
     t.notOk(JSON.stringify([...shelf.copy()]).includes('a secret'))
   })
 
-  if (version !== versions.at(-1)) return
+  if (version !== '0.3.0') return
 
   testOnce(`goes on auditing other kinds with ${version} when a register is deleted`, async (t) => {
     const old = await project.load<typeof Main>('.')
