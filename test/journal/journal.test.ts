@@ -690,6 +690,7 @@ test('check reports the state of a journal and changes nothing, also while the j
       entries: 0,
       host: null,
       life: null,
+      generation: null,
       durable: null,
       closed: false,
       pid: null,
