@@ -35,6 +35,7 @@ import { VirtualClock } from '../../lib/sim/clock.js'
 import { FaultyDisk } from '../../lib/sim/disk.js'
 import { holds } from '../support/property.js'
 import { slow } from '../support/slow.js'
+import { smallDisk } from '../support/small-disk.js'
 
 const small = { journalBytesMin: 2_000 }
 const firstBoot = 'first boot'
@@ -845,10 +846,8 @@ test(
 )
 
 test('refuses writes but serves reads while a real file system is full, and recovers afterwards', async (t) => {
-  const path = folder()
-  const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=256k', 'tmpfs', path], { encoding: 'utf8' })
-  if (mounted.status !== 0)
-    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  const path = smallDisk(t, '256k')
+  if (path === null) return
   // The retry timer does not keep the process alive.
   const awake = setInterval(() => {}, 1_000)
   try {
@@ -884,7 +883,6 @@ test('refuses writes but serves reads while a real file system is full, and reco
     await again.close()
   } finally {
     clearInterval(awake)
-    spawnSync('umount', [path])
   }
 })
 
@@ -968,14 +966,8 @@ test('uses 13 bytes for a record in addition to its key and value', async (t) =>
 })
 
 test('does not refill the disk at each retry when a copied journal has no room, and recovers afterwards', async (t) => {
-  const [from, to] = [mkdtempSync(join(tmpdir(), 'pull-gossip-copied-')), mkdtempSync(join(tmpdir(), 'pull-gossip-small-'))]
-  t.teardown(() => {
-    spawnSync('umount', ['-l', to])
-    for (const path of [from, to]) rmSync(path, { recursive: true, force: true })
-  })
-  const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'tmpfs', to], { encoding: 'utf8' })
-  if (mounted.status !== 0)
-    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  const [from, to] = [folder(), smallDisk(t, '8m')]
+  if (to === null) return
   const original = createStore({ host: 'alpha', journal: await openJournal(from) })
   for (let i = 0; i < 500; i += 1) original.register(`r${i}`).write('x'.repeat(10_000))
   await original.settled({ disk: true })
@@ -1012,14 +1004,8 @@ test('does not refill the disk at each retry when a copied journal has no room, 
 })
 
 test('keeps accepting writes when the disk has no room for a compaction', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-tight-'))
-  t.teardown(() => {
-    spawnSync('umount', ['-l', folder])
-    rmSync(folder, { recursive: true, force: true })
-  })
-  const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=8m', 'tmpfs', folder], { encoding: 'utf8' })
-  if (mounted.status !== 0)
-    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  const folder = smallDisk(t, '8m')
+  if (folder === null) return
   // A store does not keep the process alive.
   const going = setInterval(() => {}, 1_000)
   t.teardown(() => clearInterval(going))

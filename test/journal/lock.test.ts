@@ -18,6 +18,7 @@ import { replicaOf } from '../../lib/sim/checks/check.js'
 import { close, rejected, write } from './places.js'
 import { thrown } from '../support/thrown.js'
 import { slow } from '../support/slow.js'
+import { smallDisk } from '../support/small-disk.js'
 
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-lock-'))
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))
@@ -256,14 +257,8 @@ test('keeps its folder when it was opened by a relative path and the working dir
 })
 
 test('takes over a stale lock when the disk is full, and says to make room when there is none', async (t) => {
-  const path = folder()
-  // Unmount before the folder is removed.
-  t.teardown(() => {
-    spawnSync('umount', ['-l', path])
-  })
-  const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', path], { encoding: 'utf8' })
-  if (mounted.status !== 0)
-    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  const path = smallDisk(t, '64k')
+  if (path === null) return
   const dead = nameOwner().replace(/^\d+/, String(spawnSync(process.execPath, ['-e', '']).pid))
   writeFileSync(join(path, 'lock'), dead)
   t.throws(() => writeFileSync(join(path, 'filler'), new Uint8Array(1 << 17)), /ENOSPC/)

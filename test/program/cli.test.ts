@@ -250,7 +250,7 @@ test('hosts are found by socket, by name and by address, and a command says so w
   t.match(named?.err ?? '', /no host "nobody is called so" runs here .* start it with `pull-gossip host --host NAME`/)
   // Commands find a host that this user runs without an environment of its own, too.
   const others = await Promise.all(socketsOf(null, env)[1].map(({ path }) => isListening(path)))
-  if (others.includes(true)) t.pass('SKIP: this user runs a host, so that no command finds none')
+  if (others.includes(true)) t.skip('this user runs a host, so that no command finds none')
   else {
     t.equal(none?.code, 4)
     t.match(none?.err ?? '', /no host runs here .* start one with `pull-gossip host`/)

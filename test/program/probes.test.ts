@@ -1,14 +1,14 @@
 /**
  * `/alive`, `/ready` and `/health`, as a supervisor asks them: by address, without a token, and before any peer was met.
  */
-import { spawnSync } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
 import { Host } from '../../program/host/endpoints.js'
 import { createNode } from '../../lib/node/index.js'
-import { folderOf, run } from '../support/built.js'
+import { run } from '../support/built.js'
 import { ask, post, raw, read, served, type Asked } from '../support/requests.js'
+import { smallDisk } from '../support/small-disk.js'
 
 /** The status of an answer, and its JSON. */
 async function told(port: number, path: string, asked?: Asked): Promise<[number, unknown]> {
@@ -46,15 +46,8 @@ test('answers a health check that has no Host header, and still asks it for the 
 })
 
 test('a host whose disk is full is alive and not ready, until there is room', async (t) => {
-  let data = ''
-  // Before the folder is taken away.
-  t.teardown(() => {
-    spawnSync('umount', ['-l', data])
-  })
-  data = folderOf(t)
-  const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=128k', 'tmpfs', data], { encoding: 'utf8' })
-  if (mounted.status !== 0)
-    return t.pass(`SKIP: no file system can be mounted here: ${(mounted.error?.message ?? mounted.stderr).trim()}`)
+  const data = smallDisk(t, '128k')
+  if (data === null) return
   const { host, port } = await served(t, 'full', '--journal', data, '--http-write', '--limit', 'diskRetryMs=100')
   t.deepEqual(await told(port, '/ready'), [200, { ready: true }])
   const writable = async (): Promise<string | undefined> =>

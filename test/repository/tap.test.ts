@@ -23,6 +23,13 @@ test('a file passes and names the missing requirement when all its tests were sk
   t.end()
 })
 
+test('counts no skipped or left-out test as passed, and names the reason of a skip inside a test', (t) => {
+  const all = `TAP version 13\n# left out\n# a disk fills\nok 1 one\nok 2 nothing can be mounted # SKIP\n${summary(2)}`
+  const [result] = readAlone(['test/a.test.ts'], { ...ended, all })
+  t.deepEqual([result?.passed, result?.skipped, result?.leftOut, result?.lacks], [1, 1, 1, ['nothing can be mounted']])
+  t.end()
+})
+
 test('a file fails when it ran no test, stopped early, or exited with an error code', (t) => {
   const why = (all: string, end = {}): unknown[] =>
     readAlone(['test/a.test.ts'], { ...ended, ...end, all }).map(({ failed, why }) => [failed, why])

@@ -6,6 +6,7 @@ export type Result = {
   passed: number
   failed: number
   skipped: number
+  leftOut?: number
   lacks?: string[]
   why: string
 }
