@@ -116,8 +116,8 @@ const sorts: readonly Sort[] = [
   {
     name: 'sieges by every kind of foe',
     share: 2,
-    faults: (seed) => file('test/sim/foe.test.ts', { SEED: String(seed) }),
-    replay: (seed) => `SEED=${seed} node --import tsx test/sim/foe.test.ts`
+    faults: (seed) => file('test/sim/adversaries.test.ts', { SEED: String(seed) }),
+    replay: (seed) => `SEED=${seed} node --import tsx test/sim/adversaries.test.ts`
   },
   {
     name: 'sessions gone wrong over sockets, five thousand each',

@@ -1,5 +1,5 @@
 /**
- * Tests each limit for clients at its value and one above. test/host/core/edges.test.ts runs these.
+ * Tests each limit for clients at its value and one above. test/host/core/each-limit.test.ts runs these.
  */
 import type { Test } from 'tape'
 import { told } from '../support/nodes.js'

@@ -1,7 +1,7 @@
 /**
  * Tests sessions as pure state machines in virtual time: hello, catch-up, claims, one-way streams.
  *
- * refused.test.ts tests refusals, serving.test.ts the order of sending, and ends.test.ts the end of
+ * refusals.test.ts tests refusals, sending.test.ts the order of sending, and session-end.test.ts the end of
  * a session.
  */
 import test from 'tape'

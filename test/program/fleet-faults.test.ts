@@ -2,7 +2,7 @@
  * A day of three replicas behind one address, as a fleet has it: rolling updates, kills of one host and of all, lost and silent links, and a log whose
  * reader is restarted. All come to the exact count of what was written, also just before a host was killed. One of them is in a container.
  *
- *     ROUNDS=96 SEED=1 node --import tsx test/program/day.test.ts        something every quarter of an hour
+ *     ROUNDS=96 SEED=1 node --import tsx test/program/fleet-faults.test.ts        something every quarter of an hour
  */
 import { chmodSync, chownSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1053,7 +1053,7 @@ for (const bound of Object.keys(limits).filter((one) => !ofSignedStores.includes
   const known = edges.get(bound)
   test(known === undefined ? `${bound} has an entry` : `${bound}: ${known.sentence}`, async (t) => {
     if (known === undefined)
-      t.fail(`nothing tests ${bound} at it and one above: write an entry for it in test/host/core/edges.test.ts`)
+      t.fail(`nothing tests ${bound} at it and one above: write an entry for it in test/host/core/each-limit.test.ts`)
     else await known.run(t)
   })
 }
@@ -1063,7 +1063,9 @@ test('has entries only for limits that exist', (t) => {
   t.deepEqual(
     others,
     [],
-    others.length === 0 ? 'there is no other' : `${others.join(', ')}: an entry in test/host/core/edges.test.ts, and no bound`
+    others.length === 0
+      ? 'there is no other'
+      : `${others.join(', ')}: an entry in test/host/core/each-limit.test.ts, and no bound`
   )
   t.end()
 })
