@@ -55,6 +55,10 @@ export class BudgetKind implements Kind {
     return new EscrowCell(granted + 0, spent + 0, needed + 0)
   }
 
+  isBookkeeping(part: string): boolean {
+    return part !== ''
+  }
+
   encode(kept: unknown): Json {
     return kept instanceof EscrowCell ? [kept.granted, kept.spent, kept.needed] : (kept as number)
   }
