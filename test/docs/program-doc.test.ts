@@ -61,6 +61,7 @@ for (const path of [
   'docs/http.md',
   'docs/budgets.md',
   'docs/strangers.md',
+  'docs/years.md',
   'README.md'
 ]) {
   test(`the commands of ${path} print what they say`, { skip: path === 'docs/http.md' && skip }, async (t) => {

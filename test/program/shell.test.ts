@@ -51,7 +51,7 @@ test('fish completes them as well', { skip: lack(has('fish') ? null : 'there is 
     'count\tcount lines into replicated counters',
     'counter\tcount'
   ])
-  t.deepEqual(complete('journal ').map((line) => line.split('\t')[0]), ['check', 'export', 'import'])
+  t.deepEqual(complete('journal ').map((line) => line.split('\t')[0]), ['check', 'export', 'import', 'renew'])
   t.deepEqual(complete('completion ').map((line) => line.split('\t')[0]), ['bash', 'fish', 'zsh'])
   t.equal(complete('counter incr set --bi').length, 1, 'a name is no command')
   t.notOk(complete('counter incr set ').some((line) => line.startsWith('add\t')))

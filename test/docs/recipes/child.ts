@@ -2,7 +2,7 @@
  * Runs one recipe in a child process, which kills itself at the worst moment.
  */
 import { appendFileSync, readFileSync } from 'node:fs'
-import { journalIn } from '../../../lib/journal/index.js'
+import { journalIn } from '../../../lib/journal/open.js'
 import { createNode } from '../../../lib/node/index.js'
 import { budget, slidingWindow } from '../../../lib/host/store/handles/index.js'
 import { addUp, admit, assign, charge, openDay, report, topUp, work } from './recipes.js'

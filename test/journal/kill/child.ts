@@ -10,7 +10,7 @@
  *     gap H       a gap in the events of H
  *     end A       all values and cells, after all hosts are in sync
  */
-import { journalIn } from '../../../lib/journal/index.js'
+import { journalIn } from '../../../lib/journal/open.js'
 import { createNode } from '../../../lib/node/index.js'
 
 const [host = '', port = '', folder = '', durable = 'batch', ...others] = process.argv.slice(2)

@@ -1,0 +1,40 @@
+/**
+ * Implements `journal renew`, which writes the values of stopped hosts to a new journal.
+ */
+import { renew, type Renewed, type RenewProgress } from '../../lib/journal/index.js'
+import { limitsOf } from '../common/flags.js'
+import { Terminal } from '../common/terminal.js'
+import { figure, plain } from '../common/text.js'
+
+export type RenewFlags = { to: string; host?: string; limit?: string[]; json?: boolean }
+
+/** Without a terminal, the progress is a line this often. */
+const noteMs = 5_000
+
+const verbs = { read: 'reading', merge: 'merging', build: 'building', write: 'writing' }
+
+/** Prints the generation on stdout, and all else on stderr, so that a script can keep it. */
+export async function renewJournals(from: string[], { to, host, limit, json = false }: RenewFlags): Promise<void> {
+  const terminal = new Terminal(json)
+  let notedAt = performance.now()
+  const onProgress = ({ step, folder, done, total }: RenewProgress): void => {
+    const text = `${verbs[step]} ${folder}: ${figure(done)} of ${figure(total)}`
+    if (process.stderr.isTTY) return terminal.progress(text)
+    if (performance.now() < notedAt + noteMs) return
+    notedAt = performance.now()
+    terminal.note(text)
+  }
+  const renewed = await renew({ from, to, host, limits: limitsOf(limit), onProgress }).finally(() => terminal.clear())
+  if (!json) { for (const line of notesOn(renewed, to)) terminal.note(line) }
+  terminal.answer(renewed, () => renewed.generation)
+}
+
+function notesOn({ generation, host, cells, cellsBefore, copied }: Renewed, to: string): string[] {
+  return [
+    `renewed: ${figure(cellsBefore)} cells are now ${figure(cells)}`,
+    ...(copied === 0
+      ? []
+      : [`${figure(copied)} of them keep their history, because this program does not know their kind or numbers`]),
+    `start ${plain(host)} on the journal ${to}, the other hosts on empty folders, and all with --generation ${generation}`
+  ]
+}
