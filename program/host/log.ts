@@ -13,6 +13,7 @@ import type { GossipNode } from '../../lib/node/node.js'
 import { expiryMs, reasonsMax, steadyMs } from '../common/limits.js'
 import type { Expiry } from './certificates.js'
 import { EventLosses, type Loss } from './event-losses.js'
+import { ObstacleLog } from './obstacle-log.js'
 import { callersOf } from '../common/failure.js'
 import { hintOn, reasonOf } from '../common/link-failure.js'
 import { refusalsOf } from '../common/refusal-advice.js'
@@ -45,6 +46,7 @@ export class HostLog {
     if (quiet) return
     this.logLinks()
     this.logMembers()
+    new ObstacleLog(node, (...line) => this.ending || this.say(...line)).start()
   }
 
   /** Writes one line: as JSON with its fields, or as text. */

@@ -4,12 +4,34 @@
 import type { JSX } from 'preact'
 import type { Member } from '../../lib/node/mesh/members.js'
 import type { NodePeer } from '../../lib/node/node.js'
+import type { Obstacle } from '../../lib/protocol/sync/obstacle.js'
 import type { TailLine, View } from '../http/routes/view.js'
 import { Foreign } from './foreign.js'
 import { clock, short } from './rates.js'
 
-function stateOf({ connected, silent, synced }: NodePeer): string {
-  return !connected ? 'away' : silent ? 'silent' : synced ? 'in sync' : 'catching up'
+/** Why a peer does not get this host's writes. */
+const obstacles: Readonly<Record<Obstacle, string>> = {
+  sendOff: 'is sent nothing',
+  receiveOff: 'accepts nothing',
+  unfollowed: 'does not follow this host',
+  disk: 'waits for the journal here',
+  ahead: 'knows more than the journal here',
+  refused: 'refuses changes',
+  expired: 'takes writes for expired',
+  forbidden: 'reads only some names'
+}
+
+/** The obstacles that no setting and no user has chosen. */
+const faults: ReadonlySet<Obstacle | undefined> = new Set(['disk', 'ahead', 'refused', 'expired'])
+
+function stateOf({ connected, silent, synced, obstacle }: NodePeer): string {
+  const state = !connected ? 'away' : silent ? 'silent' : synced ? 'in sync' : 'catching up'
+  if (obstacle === undefined) return state
+  return faults.has(obstacle) && state === 'in sync' ? obstacles[obstacle] : `${state}, ${obstacles[obstacle]}`
+}
+
+function isWell({ connected, silent, synced, obstacle }: NodePeer): boolean {
+  return connected && synced && !silent && !faults.has(obstacle)
 }
 
 /** The columns after a peer's name. The narrow layout omits cells with "–". */
@@ -43,7 +65,7 @@ export function Peers({ view }: { view: View }): JSX.Element {
           </thead>
           <tbody role="rowgroup">
             {view.peers.map((peer) => (
-              <tr key={peer.host} role="row" class={peer.connected && peer.synced && !peer.silent ? '' : 'wrong'}>
+              <tr key={peer.host} role="row" class={isWell(peer) ? '' : 'wrong'}>
                 <th role="rowheader" scope="row">
                   <Foreign text={peer.host} />
                 </th>

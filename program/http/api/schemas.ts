@@ -69,7 +69,7 @@ export const statistics: Record<keyof Statistics, Schema> = {
 
 const byCode: Schema = { type: 'object', additionalProperties: whole() }
 
-const peer: Record<keyof PeerView, Schema> = {
+const peer: Record<Exclude<keyof PeerView, 'obstacle'>, Schema> = {
   host: text(),
   id: textOrNull('The label of its stream.'),
   connected: truth(),
@@ -116,7 +116,10 @@ export const components: Record<Parameters<typeof ref>[0], Schema> = {
       expire: instant('When the name or its value ends')
     }
   ),
-  Peer: objectOf({ ...peer, uri: textOrNull(), kept: truth(), keptThere: { type: ['boolean', 'null'] }, packets: whole() }),
+  Peer: objectOf(
+    { ...peer, uri: textOrNull(), kept: truth(), keptThere: { type: ['boolean', 'null'] }, packets: whole() },
+    { obstacle: text('Why the peer does not get all writes of this host. See docs/explain.md.') }
+  ),
   Member: objectOf({
     host: text(),
     state: oneOf(['there', 'missing', 'closed'], 'See docs/mesh.md.'),

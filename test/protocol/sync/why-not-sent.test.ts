@@ -289,6 +289,14 @@ reason('otherRoute', 'the peer asked to hold back the changes of the author', (t
   t.deepEqual([pending(store), wasSent(peer.heard)], [['β unacknowledged'], true])
 })
 
+reason('expired', 'the clock of the peer is ahead', (t, clock) => {
+  const [a, b] = [storeAt(clock, 'α'), storeAt(clock, 'β', { now: () => clock.date() + 86_400_000 })]
+  a.counter('x').increment(1, { expire: clock.date() + 60_000 })
+  link(a, b)
+  clock.run(500)
+  t.deepEqual([pending(a), b.statistics().cells], [['β expired'], 0])
+})
+
 reason('refused', 'the peer has no room for the change', (t, clock) => {
   const [a, b] = [storeAt(clock, 'α'), storeAt(clock, 'β', { limits: { cellsMax: 1 } })]
   b.counter('y').increment()

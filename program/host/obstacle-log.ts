@@ -1,0 +1,72 @@
+/**
+ * Logs whose writes do not arrive although the hosts are connected: this host's at a peer, or a
+ * peer's here because this host does not follow it.
+ */
+import { BoundedMap } from '../../lib/base/bounded-map.js'
+import { authorsOf, unfollowedPeers } from '../../lib/host/core/inspect.js'
+import type { PeerView } from '../../lib/host/core/peer-view.js'
+import type { GossipNode } from '../../lib/node/node.js'
+import { identityIn } from '../../lib/protocol/signed/identity.js'
+import { reasonsMax, steadyMs } from '../common/limits.js'
+
+/** Keys are free, so strangers could fill the log. It gets at most this many lines in `spanMs`. */
+export const obstacleLinesMax = 100
+const spanMs = 3_600_000
+
+type Say = (event: string, more: object, text: string) => void
+
+export class ObstacleLog {
+  /** The lines that were logged, by event and subject. */
+  readonly #logged = new BoundedMap<string, true>(reasonsMax)
+  #lines = 0
+  #spanEndsAt = 0
+  #timer: NodeJS.Timeout | null = null
+
+  constructor(private readonly node: GossipNode, private readonly say: Say) {}
+
+  start(): void {
+    for (const event of ['connect', 'obstacle'] as const) this.node.store.on(event, () => this.#review())
+  }
+
+  /** Logs what is new, after a delay that hides short-lived states. */
+  #review(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null
+      for (const host of unfollowedPeers(this.node.core)) this.#logWaiting(host)
+      for (const peer of this.node.store.peers()) this.#logObstacle(peer)
+    }, steadyMs).unref()
+  }
+
+  #logWaiting(host: string): void {
+    const identity = identityIn(host)
+    const text =
+      `${identity} is connected but not followed, so its writes are not kept. To keep them, follow it in the follow file`
+    this.#once('unfollowed', identity, { host, identity }, text)
+  }
+
+  /** Other lines report refusals and a failing journal. The other obstacles are configured. */
+  #logObstacle({ host, obstacle }: PeerView): void {
+    const say = (why: string): void => this.#once('obstacle', `${host} ${obstacle}`, { host, obstacle }, `${host} ${why}`)
+    // Most members do not follow their pub, which matters only if the pub writes.
+    if (obstacle === 'unfollowed' && hasWritten(this.node))
+      say('does not follow this host, so it does not get what is written here')
+    if (obstacle === 'expired') say('takes writes of this host for expired: set the clocks of both hosts right')
+  }
+
+  #once(event: string, subject: string, more: object, text: string): void {
+    if (this.#logged.has(`${event} ${subject}`)) return
+    const now = performance.now()
+    if (now >= this.#spanEndsAt) [this.#lines, this.#spanEndsAt] = [0, now + spanMs]
+    this.#lines += 1
+    if (this.#lines <= obstacleLinesMax) {
+      this.#logged.set(`${event} ${subject}`, true)
+      this.say(event, more, text)
+    } else if (this.#lines === obstacleLinesMax + 1) {
+      this.say('obstacles', {}, 'more writes do not arrive; for up to an hour, only the status page shows whose')
+    }
+  }
+}
+
+function hasWritten({ core }: GossipNode): boolean {
+  return authorsOf(core).own.told > 0
+}
