@@ -1,5 +1,6 @@
 /**
- * Tracks whether this host has caught up with a peer after a silence, or after a pause of its own.
+ * Tracks whether this host has caught up with a peer after a silence, a pause of its own, or a new
+ * follow.
  *
  * The frames that end a silence are old, and so are the claims among them. So this host asks for a
  * new claim, with a ping in the same frame. Only a claim after the echo of that ping counts.
