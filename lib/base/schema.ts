@@ -20,7 +20,8 @@ type RegistersIn<S> = S extends { register: infer Registers } ? Registers : unkn
 /** The names of registers; `never` if the schema has no registers. */
 export type RegisterName<S> = keyof RegistersIn<S> & string
 
-export type RegisterValue<S, Name> = RegistersIn<S>[Name & keyof RegistersIn<S>]
+/** `unknown` if the schema has no registers, so that any typed store passes for an untyped one. */
+export type RegisterValue<S, Name> = S extends { register: infer Registers } ? Registers[Name & keyof Registers] : unknown
 
 /** `T` if the schema has no registers, and else `never`. It selects the signatures without types. */
 export type IfUntyped<S, T> = S extends { register: object } ? never : T

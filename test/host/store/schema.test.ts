@@ -5,6 +5,7 @@
 import test from 'tape'
 import { bigint, createStore, link, type Json, type Register, type Store } from '../../../index.js'
 import { createClient, type Client } from '../../../lib/client/index.js'
+import { register } from '../../../lib/host/store/handles/index.js'
 import * as browser from '../../../lib/node/browser/index.js'
 import { createNode, type GossipNode } from '../../../lib/node/index.js'
 
@@ -43,6 +44,31 @@ export function typedStore(id: string, store = createNode<App>({ host: 'a' }).st
   link(store, browser.createStore<App>())
   return store
 }
+
+export function typedPage(id: string, store = browser.createNode<App>().store): browser.BasicStore {
+  is<Idea | undefined>()(store.register(`ideas/${id}`).value, true)
+  is<Idea[]>()(browser.query(store, { kind: 'register', prefix: 'ideas/' }).value.rows.map(({ value }) => value), true)
+  for (const { name } of browser.query(store, { kind: 'counter' }).value.rows) store.counter(name).increment()
+  const untyped: browser.BasicStore = createStore<App>({ host: 'a' })
+  is<Idea[]>()(browser.query<Idea>(untyped, { kind: 'register' }).value.rows.map(({ value }) => value), true)
+  is<unknown[]>()(browser.query(untyped, { kind: 'register' }).value.rows.map(({ value }) => value), true)
+  // @ts-expect-error a misspelt register
+  store.register('modt')
+  // @ts-expect-error a wrong value
+  store.register('motd').write(1)
+  // @ts-expect-error a misspelt set
+  browser.createStore<{ set: 'tags' }>().set('tag')
+  return store
+}
+
+test('gives the store of a page registers and sets when it has their kinds', (t) => {
+  const store = browser.createStore<App>({ kinds: [register] })
+  t.teardown(() => store.close())
+  store.register('motd').write('hello')
+  t.equal(store.use(register, 'motd').value, 'hello')
+  t.throws(() => store.set('tags'), /ERR_OPTION: this host was not given the kind "set"/)
+  t.end()
+})
 
 export function typedClient(id: string, client = createClient<App>()): Client {
   client.counter(`votes/${id}`).increment()
