@@ -111,6 +111,7 @@ export class Worker {
     const [todo, files] = [this.store.set('todo'), this.store.set('files')]
     const last = this.store.register('last')
     for (let rounds = forever ? Infinity : 1; rounds > 0; rounds -= 1) {
+      const { words } = this.counted
       for (const path of paths) todo.add(elementOf(folder, path))
       for (const path of paths) {
         if (this.isPausing) return
@@ -121,6 +122,8 @@ export class Worker {
         todo.delete(file)
         this.counted.files += 1
       }
+      // A round without words never waits. Repeating it would keep this host from the network.
+      if (this.counted.words === words) break
     }
     this.counted.done = true
     this.sendProgress()

@@ -22,8 +22,9 @@ import {
   type Expected
 } from '../../program/demo/words.js'
 import { limits } from '../../index.js'
-import { program } from '../support/built.js'
+import { folderOf, program } from '../support/built.js'
 import { lives, Program } from '../support/program.js'
+import { read, until } from '../support/requests.js'
 import { thrown } from '../support/thrown.js'
 
 const once = ['demo', '--once']
@@ -157,6 +158,22 @@ test('reports a folder without text instead of counting it', async (t) => {
   const missing = new Program(t, program, ...once, '--corpus', '/nowhere')
   t.deepEqual(await missing.end, { code: 1, signal: null })
   t.match(missing.out, /FAILED: there is no folder \/nowhere with text; name another one by --corpus\.$/m)
+})
+
+test('joins all hosts of the live demo when some have no word to count', async (t) => {
+  const folder = folderOf(t)
+  writeFileSync(join(folder, 'LICENSE'), '...')
+  writeFileSync(join(folder, 'README'), 'one two')
+  const demo = new Program(t, program, 'demo', '--corpus', folder, '--http', '0')
+  const [, url = ''] = await demo.says(/the page is (\S+)/)
+  for (const host of ['α', 'β', 'γ', 'δ', 'ε']) {
+    const count = async (): Promise<number> =>
+      (await read<{ value: number }>(Number(new URL(url).port), `/hosts/${encodeURIComponent(host)}/counters/two`)).value
+    await until(async () => await count() > 0)
+    t.ok(await count() > 0, host)
+  }
+  demo.signal('SIGTERM')
+  await demo.end
 })
 
 test('where another program has the port of the page, the demo says how to take a free one', async (t) => {
