@@ -3,6 +3,7 @@
  */
 import { existsSync } from 'node:fs'
 import type { Command, Option } from 'commander'
+import { isIdentity } from '../../lib/protocol/signed/identity.js'
 import { Failure } from '../common/failure.js'
 import { flag } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
@@ -16,7 +17,8 @@ export const byIdentityFlag = (): Option => flag('--by-identity', 'of a signed h
 export function identityCommand(program: Command): void {
   program.command('identity <file>').summary('create or show the identity of a signed host')
     .description(
-      'Prints the public identity of a secret file in the format of ssb-keys. Creates the file if it is missing, and never replaces one.'
+      'Prints the public identity of a secret file in the format of ssb-keys. Creates the file if it is missing, and never replaces one. ' +
+        'An identity in place of the file is printed as it is.'
     )
     .addOption(flag('--json', 'print JSON'))
     .addHelpText(
@@ -27,6 +29,7 @@ export function identityCommand(program: Command): void {
       const { createIdentity, readIdentity } = await import('../host/identity-file.js')
       const [path = file] = command.processedArgs as string[]
       const terminal = new Terminal(command.opts<{ json?: boolean }>().json === true)
+      if (isIdentity(file.trim())) return terminal.answer({ identity: file.trim(), created: false }, () => file.trim())
       const created = !existsSync(path) && await createIdentity(path)
       const { identity } = await readIdentity(path)
       if (created && !terminal.json) terminal.note(`created ${plain(path)}: keep it secret, and keep a backup`)

@@ -42,10 +42,31 @@ export function messageOf(error: unknown): string {
   return error.message || (error as NodeJS.ErrnoException).code || error.name
 }
 
+/** An id of ssb-keys, its short form and its URI; a key in base64 or hex; a whole secret; PEM. */
+const keyForms = [
+  /^@[A-Za-z\d+/]{30}/,
+  /^@[A-Za-z\d+/]+…/,
+  /^ssb:/,
+  /^([\w+/-]{43}=|[\w+/-]{86}==)(\.ed25519)?["'\s]*$/,
+  /^[\da-f]{64,}$/i,
+  /^\{\s*"/,
+  /^BEGIN [A-Z ]+-----/
+]
+
+/** Whether a text is an identity or a key, perhaps cut off or with more after it, and so no path. */
+export function isKeyLike(text: string): boolean {
+  const bare = text.replace(/^[\s"'-]+/, '')
+  return keyForms.some((form) => form.test(bare))
+}
+
+/** Does not quote the text, which may be a secret. */
+export const noPath = 'the path of a file is needed, and this looks like an identity or a key itself. Put ./ before such a path.'
+
 /** Explains why a file cannot be read. The system's EISDIR message lacks the path. */
 export function unreadable(path: string, error: unknown): string {
-  const isFolder = (error as NodeJS.ErrnoException).code === 'EISDIR'
-  return isFolder
+  const { code } = error as NodeJS.ErrnoException
+  if ((code === 'ENOENT' || code === 'ENAMETOOLONG') && isKeyLike(path)) return noPath
+  return code === 'EISDIR'
     ? `${path} is a folder, and a file is needed. Docker makes a folder where the file of a mount is missing.`
     : `${messageOf(error)}.`
 }

@@ -7,7 +7,7 @@ import { signed, type Identity, type Signed } from '../../lib/signed/index.js'
 import { exits, Failure } from '../common/failure.js'
 import { limitsOf } from '../common/flags.js'
 import { limits } from '../../lib/base/limits.js'
-import { readFollows } from './follow-file.js'
+import { readFollows, type FollowFile } from './follow-file.js'
 import { readIdentity } from './identity-file.js'
 
 /** The flags of `host` that concern a signed host. */
@@ -33,7 +33,8 @@ export class Pub {
   private constructor(
     readonly signed: Signed,
     private readonly path: string,
-    private list: Follows,
+    /** The follow file as it was last applied. */
+    public file: FollowFile,
     private readonly followsMax: number
   ) {}
 
@@ -53,7 +54,8 @@ export class Pub {
     if (net === undefined) throw usage('--identity-file needs --net: the name that the application gives its store.')
     if (followFile === undefined) throw usage('--identity-file needs --follow-file: the identities whose changes the host keeps.')
     const { keys, identity } = await readIdentity(identityFile)
-    const list = readFollows(followFile)
+    const file = readFollows(followFile)
+    const { follows: list } = file
     if ((expectAll === true || advertise !== undefined) && !(list.isAll && keyFile !== undefined)) {
       throw usage(
         'with --identity-file, --expect-all and --advertise need --key-file, and * in the follow file: members are trusted.'
@@ -61,7 +63,16 @@ export class Pub {
     }
     const me = await signed({ keys, device, follow: list.isAll ? 'all' : list.exceptions })
     if (list.isAll) { for (const other of list.exceptions) if (other !== identity) me.block(other) }
-    return new Pub(me, followFile, list, limitsOf(limit).followsMax ?? limits.followsMax)
+    return new Pub(me, followFile, file, limitsOf(limit).followsMax ?? limits.followsMax)
+  }
+
+  private get list(): Follows {
+    return this.file.follows
+  }
+
+  /** The warning about the follow file, or null. */
+  get doubt(): string | null {
+    return this.file.doubt
   }
 
   get isFollowingAll(): boolean {
@@ -96,7 +107,8 @@ export class Pub {
     return this.apply(readFollows(this.path))
   }
 
-  private apply(list: Follows): Refollowed | null {
+  private apply(file: FollowFile): Refollowed | null {
+    const { follows: list } = file
     const { list: before, signed: me, path, followsMax } = this
     if (list.isAll !== before.isAll) throw new Failure(`adding or removing * in ${path} needs a restart.`)
     if (list.exceptions.size > followsMax) throw new Failure(`${path} lists more identities than followsMax ${followsMax}.`)
@@ -108,7 +120,7 @@ export class Pub {
       if (list.has(identity)) me.follow(identity)
       else me.block(identity)
     }
-    this.list = list
+    this.file = file
     const followed = changed.filter((identity) => list.has(identity)).length
     return changed.length === 0 ? null : { followed, dropped: changed.length - followed }
   }

@@ -1,7 +1,7 @@
 /**
  * Tests the command `identity`, the identity and follow files, and a host that serves as a pub.
  */
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { createNode, type GossipNode } from '../../lib/node/index.js'
@@ -49,15 +49,40 @@ test('creates a private secret once, and then shows its identity', async (t) => 
   t.equal(readFileSync(path, 'utf8'), secret)
 })
 
+test('creates no secret when it gets an identity or a key in place of a path', async (t) => {
+  const keys = await createKeys()
+  t.equal((await run(['identity', ann.id])).out, `${ann.id}\n`)
+  for (const text of [`${ann.id}/phone`, ann.id.slice(0, 40), ann.id.slice(1), String(keys.private)]) {
+    const { code, out, err } = await run(['identity', text])
+    t.deepEqual(
+      [code, out, /looks like an identity or a key/.test(err), err.includes(text), existsSync(text)],
+      [2, '', true, false, false],
+      err
+    )
+  }
+  t.throws(() => readFollows(ann.id), /looks like an identity/)
+})
+
+test('names the line when an entry was appended to a comment', (t) => {
+  const file = filesIn(t)
+  const doubt = (text: string): string | null => readFollows(file('follows', text)).doubt
+  for (const last of [`${ann.id} # Ann`, `${ann.id} # Ann `, `${ann.id} #`, '# members', `# ${eve.id}`]) {
+    t.match(doubt(`${ann.id}\n${last}${bob.id}\n`) ?? '', /comment of line 2,/, last)
+  }
+  t.match(doubt(`${bob.id}\n${ann.id} # Ann-${bob.id}`) ?? '', /line 2/, 'a block')
+  t.equal(doubt(`${ann.id}\n${bob.id} # invited by ${ann.id}\n# ${eve.id} # Eve\n#-${ann.id}`), null)
+  t.end()
+})
+
 test('reads the same identity and follows however their files were saved', async (t) => {
   const [file, keys] = [filesIn(t), await createKeys()]
   for (const save of savedAs) {
     for (const text of [`# mine\n${JSON.stringify(keys, null, 2)}\n# ${keys.id}`, `${keys.private}\n`]) {
       t.equal((await readIdentity(file('secret', save(text)))).identity, keys.id)
     }
-    const some = readFollows(file('follows', save(`-${eve.id}\n${ann.id} # Ann\n"${bob.id}"\n${eve.id}\n`)))
+    const some = readFollows(file('follows', save(`-${eve.id}\n${ann.id} # Ann\n"${bob.id}"\n${eve.id}\n`))).follows
     t.deepEqual([some.isAll, [...some.exceptions]], [false, [ann.id, bob.id]])
-    const all = readFollows(file('follows', save(`${ann.id}\n-${eve.id}\n*`)))
+    const all = readFollows(file('follows', save(`${ann.id}\n-${eve.id}\n*`))).follows
     t.deepEqual([all.isAll, [...all.exceptions]], [true, [eve.id]])
   }
 })
