@@ -8,7 +8,7 @@ import { deletableKinds } from '../common/kinds.js'
 import { asks, begin, printAnswer, printRepeated, repeats, type AskFlags, type Coherent } from './shared.js'
 
 type DeleteFlags = AskFlags & { kind?: string; prefix?: string; once?: string }
-type Deleted = Coherent & { deleted: number; repeated?: boolean }
+type Deleted = Coherent & { deleted: number; kept?: number; repeated?: boolean }
 
 /** How much longer than for other writes the command waits. A prefix may have millions of names. */
 const deleteAllMs = 600_000
@@ -17,7 +17,7 @@ export function deleteCommand(program: Command): void {
   repeats(asks(program.command('delete [name]'))).summary('delete names')
     .description(
       'Deletes the counter, register and set of a name, or of all names with a prefix. Prints how many were deleted. ' +
-        'Writes that this host has not seen yet survive.'
+        'Writes that this host has not seen yet survive. A signed host deletes only what its own identity wrote.'
     )
     .addOption(textFlag('--prefix <text>', 'delete all names that begin with it; only on the command line'))
     .addOption(textFlag('--kind <kind>', `delete only this kind: ${deletableKinds.join(', ')}`))
@@ -38,7 +38,7 @@ async function remove(name: string | undefined, flags: DeleteFlags, command: Com
   const answer = await client.post(`/names?${query}`, { once }, prefix === undefined ? 0 : deleteAllMs, 'DELETE') as Deleted
   printAnswer(terminal, flags, answer, ({ deleted }) => String(deleted))
   printRepeated(terminal, answer)
-  if (answer.deleted > 0 || answer.repeated === true || terminal.json) return
+  if (answer.deleted > 0 || answer.kept !== undefined || answer.repeated === true || terminal.json) return
   const hint = /[*?]/.test(name ?? prefix ?? '') ? '; delete takes a name or a --prefix, not a pattern' : ''
   terminal.note(`no ${kind ?? 'counter, register or set'} has that ${prefix === undefined ? 'name' : 'prefix'}${hint}`)
 }

@@ -47,14 +47,15 @@ export async function begin(flags: AskFlags): Promise<{ client: Client; terminal
 }
 
 /** The part of an answer that says whether it is complete. */
-export type Coherent = { coherent: boolean; doubts?: readonly Doubt[] }
+export type Coherent = { coherent: boolean; doubts?: readonly Doubt[]; warning?: string }
 
 /** Formats an answer for people. */
 type Format<A> = (answer: A, terminal: Terminal) => string
 
-/** Prints an answer, and the hosts whose changes it may lack. */
+/** Prints an answer, its warning, and the hosts whose changes it may lack. */
 export function printAnswer<A extends Coherent>(terminal: Terminal, flags: AskFlags, answer: A, text: Format<A>): void {
   terminal.answer(answer, () => text(answer, terminal))
+  if (answer.warning !== undefined && !terminal.json) terminal.note(plain(answer.warning))
   printDoubts(terminal, flags, answer)
 }
 

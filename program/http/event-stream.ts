@@ -2,8 +2,9 @@
  * Writes server-sent events to one response, with backpressure, heartbeats and ids for resuming.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { heartbeatMs } from '../common/limits.js'
+import { heartbeatMs, patternMax } from '../common/limits.js'
 import { shownJson } from '../common/text.js'
+import { Refusal, type Request } from './answer.js'
 import type { Query } from './query.js'
 
 /**
@@ -12,6 +13,14 @@ import type { Query } from './query.js'
 export function lastIdOf({ headers }: IncomingMessage, query: Query): string | null {
   const [last = query.text('lastEventId')] = [headers['last-event-id']].flat()
   return last || null
+}
+
+/** Returns the pattern in the parameter `names`, or null for all names. */
+export function patternIn(query: Query, request: Request): string | null {
+  const pattern = query.text('names')
+  if (pattern !== null && pattern.length > patternMax) throw new Refusal(400, `a pattern has at most ${patternMax} characters.`)
+  if (pattern === '') request.warn(['names is empty, and so matches no name; leave it out to get all.'])
+  return pattern
 }
 
 /**

@@ -1,6 +1,8 @@
 /**
  * Defines the error for a refused request, with the status, message and headers of its answer.
  */
+import { shown } from '../../lib/base/errors.js'
+
 export class Refusal extends Error {
   constructor(
     readonly status: number,
@@ -10,6 +12,13 @@ export class Refusal extends Error {
   ) {
     super(message)
   }
+}
+
+/** Creates the refusal of a field that is missing, or has a wrong value. */
+export function wrongField(name: string, must: string, given: unknown, code?: string): Refusal {
+  const value = `${typeof given === 'string' ? 'the string ' : ''}${shown(given)}`
+  const problem = given === undefined ? `this write needs ${name}, ${must}` : `${name} is ${must}, not ${value}`
+  return new Refusal(400, `${problem}; nothing was changed.`, code)
 }
 
 /** Creates the 405 refusal, which lists the allowed methods. */

@@ -61,8 +61,10 @@ function parametersIn({ query = {}, body = {} }: Operation): object[] {
 
 /** `naming` has the parameter that carries the name, if the route has one. */
 function described(operation: Operation, naming: readonly object[]): object {
-  const { id, summary, body, required = [], answer, unless, isPublic } = operation
-  const content = typeof answer === 'string' ? { [answer]: { schema: text() } } : json(answer)
+  const { id, summary, body, required = [], answer, events, unless, isPublic } = operation
+  const content = typeof answer === 'string'
+    ? { [answer]: { schema: events === undefined ? text() : dataOf(events) } }
+    : json(answer)
   const failed = typeof answer === 'string' || unless === undefined
     ? {}
     : { 503: { description: `${unless}, or overloaded`, content: json({ anyOf: [answer, ref('Error')] }) } }
@@ -85,6 +87,11 @@ function described(operation: Operation, naming: readonly object[]): object {
       default: { description: 'Refused or failed', content: json(ref('Error')) }
     }
   }
+}
+
+/** Generators take the schema of a stream for that of each event's data. */
+function dataOf(events: Fields): Schema {
+  return { anyOf: Object.entries(events).map(([names, data]) => ({ description: `The data of the event ${names}.`, ...data })) }
 }
 
 function json(schema: Schema): object {

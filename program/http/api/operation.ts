@@ -12,6 +12,8 @@ export type Operation = {
   required?: string[]
   /** The schema of a JSON answer, or the media type of any other. */
   answer: Schema | string
+  /** The data of each event of a stream, by the event's name. */
+  events?: Fields
   /** Means that a check failed if the status is 503 and the answer has its usual form. */
   unless?: string
   /** Whether it needs no token. */
@@ -25,9 +27,10 @@ export const once = {
   onceMs: whole('How long the record lasts.')
 }
 export const repeated = { repeated: truth('The write was made before, by a request with the same once.') }
+export const kept = { kept: whole('Of a signed host: how many stay, because other identities wrote them.') }
 const expire = instant('When it ends')
 
 /** The answer about one name. */
 export function valued(value: Schema, required: Fields = {}, optional: Fields = {}): Schema {
-  return answerOf({ name: text(), value, ...required }, { expire, warning: text('A GET had the field of a write.'), ...optional })
+  return answerOf({ name: text(), value, ...required }, { expire, ...optional })
 }

@@ -14,12 +14,16 @@ const typed = (type: string | string[]) => (description?: string): Schema => (
 )
 
 export const text = typed('string')
-export const whole = typed('integer')
+/** Without a format, generators choose numbers of 32 bits. */
+export const whole = (description?: string): Schema => ({ ...typed('integer')(description), format: 'int64' })
+export const real = (description?: string): Schema => ({ ...typed('number')(description), format: 'double' })
 export const truth = typed('boolean')
 export const textOrNull = typed(['string', 'null'])
 
 export const anyJson = (description: string): Schema => ({ description })
 export const oneOf = (words: readonly string[], description: string): Schema => ({ ...text(description), enum: [...words] })
+export const yes: Schema = { type: 'boolean', const: true }
+export const mapOf = (values: Schema): Schema => ({ type: 'object', additionalProperties: values })
 export const arrayOf = (items: Schema): Schema => ({ type: 'array', items })
 
 /** Later versions may add fields, so the schema allows others. */
@@ -31,18 +35,20 @@ export const ref = (name: 'Doubt' | 'Error' | 'Row' | 'Peer' | 'Member' | 'Expla
   $ref: `#/components/schemas/${name}`
 })
 
-export const instant = (what: string): Schema => ({ type: 'number', description: `${what}, in milliseconds since 1970.` })
+export const instant = (what: string): Schema => real(`${what}, in milliseconds since 1970.`)
 
 export const until: Schema = {
-  anyOf: [{ type: 'number' }, { const: 'never' }, { type: 'null' }],
+  anyOf: [real(), { type: 'string', const: 'never' }, { type: 'null' }],
   description: 'When the name expires, in milliseconds since 1970, or "never".'
 }
+
+export const warning = { warning: text('Names what the query had to no effect, or what a removal has left.') }
 
 /** An answer that says whether the host is coherent. */
 export function answerOf(required: Fields, optional: Fields = {}): Schema {
   return objectOf(
     { ...required, coherent: truth('Whether the host has heard from every expected host.') },
-    { doubts: arrayOf(ref('Doubt')), warning: text('A field in the query was ignored.'), ...optional }
+    { doubts: arrayOf(ref('Doubt')), ...warning, ...optional }
   )
 }
 
@@ -67,7 +73,7 @@ export const statistics: Record<keyof Statistics, Schema> = {
   peers: whole('Open streams.')
 }
 
-const byCode: Schema = { type: 'object', additionalProperties: whole() }
+const byCode = mapOf(whole())
 
 const peer: Record<Exclude<keyof PeerView, 'obstacle'>, Schema> = {
   host: text(),
@@ -76,12 +82,12 @@ const peer: Record<Exclude<keyof PeerView, 'obstacle'>, Schema> = {
   silent: truth(),
   synced: truth(),
   lag: whole('Changes that the peer has not acknowledged.'),
-  rttMs: { type: ['number', 'null'] },
+  rttMs: { ...real(), type: ['number', 'null'] },
   changesIn: whole(),
   changesOut: whole(),
   bytesIn: whole(),
   bytesOut: whole(),
-  differs: { type: 'number' },
+  differs: real(),
   duplicates: whole(),
   paced: whole(),
   refused: byCode,
@@ -105,7 +111,7 @@ export const components: Record<Parameters<typeof ref>[0], Schema> = {
       why: text(`For example ${reasons.join(', ')}.`),
       since: instant('When the reason began')
     },
-    { count: { type: 'number' }, cause: text() }
+    { count: real(), cause: text() }
   ),
   Row: objectOf(
     { kind: text(), name: text(), value: text('The value as text, cut at 120 characters.') },

@@ -1,18 +1,38 @@
 /**
  * Lists the routes that read and write one value, for each kind. They are a part of `table.ts`.
  */
-import { once, repeated, valued, type Operation, type Operations } from './operation.js'
-import { answerOf, anyJson, arrayOf, objectOf, oneOf, text, truth, until, whole, type Fields } from './schemas.js'
+import { kept, once, repeated, valued, type Operation, type Operations } from './operation.js'
+import {
+  answerOf,
+  anyJson,
+  arrayOf,
+  mapOf,
+  objectOf,
+  oneOf,
+  real,
+  text,
+  truth,
+  until,
+  whole,
+  yes,
+  type Fields,
+  type Schema
+} from './schemas.js'
 
-const clear = { const: true }
 const ttlMs = whole('The time to live. Required, except with clear.')
 const numbers = { numbers: oneOf(['integer', 'bigint'], 'Selects the bigint counter, whose numbers are strings.') }
 const amount = { anyOf: [whole(), text('Digits, for a bigint counter.')] }
 const spanMs = { spanMs: { ...whole('The length of the window.'), default: 60_000 } }
 const byIdentity = { byIdentity: truth("Of a signed host: also answer each identity's own value.") }
-const identities = { byIdentity: { type: 'object', description: 'The value of each identity that has one.' } }
-const counter = valued(amount, {}, { ...repeated, ...identities })
-const register = valued(anyJson('Null if it is empty.'), { written: truth('False if it is empty.') }, identities)
+const identities = (value: Schema): Fields => ({
+  byIdentity: { ...mapOf(value), description: 'The value of each identity that has one.' }
+})
+const counter = valued(amount, {}, { ...repeated, ...identities(amount) })
+const register = valued(
+  anyJson('Null if it is empty.'),
+  { written: truth('False if it is empty.') },
+  { ...identities(anyJson('Any JSON.')), ...kept }
+)
 const budget = valued(
   objectOf({ available: whole('What this host can spend now.'), left: whole() }),
   { granted: whole() },
@@ -24,7 +44,10 @@ function deletion(kind: string, query: Fields = {}): Operation {
     id: `delete${kind}`,
     summary: `Deletes what this host has seen of a ${kind.toLowerCase()}`,
     query: { ...query, ...once },
-    answer: answerOf({ name: text(), deleted: truth('Whether the name was listed.') }, repeated)
+    answer: answerOf(
+      { name: text(), deleted: truth('Whether the name was listed; at a signed host, with a part of its own identity.') },
+      { ...repeated, ...kept }
+    )
   }
 }
 
@@ -45,7 +68,7 @@ export const valueTable = {
     post: {
       id: 'writeRegister',
       summary: 'Writes or clears a register',
-      body: { value: anyJson('Any JSON.'), clear, expire: until },
+      body: { value: anyJson('Any JSON.'), clear: yes, expire: until },
       answer: register
     },
     delete: deletion('Register')
@@ -55,13 +78,13 @@ export const valueTable = {
       id: 'getSet',
       summary: 'Lists the elements of a set, or tests one',
       query: { has: text('The element to test. The value is then a boolean.'), ...byIdentity },
-      answer: valued({ anyOf: [arrayOf(text()), truth()] }, {}, identities)
+      answer: valued({ anyOf: [arrayOf(text()), truth()] }, {}, identities(arrayOf(text())))
     },
     post: {
       id: 'writeSet',
       summary: 'Clears a set, then removes elements, then adds elements',
       body: { add: arrayOf(text()), delete: arrayOf(text()), clear: truth(), expire: until },
-      answer: valued(whole('The size of the set.'), { changed: whole('The elements that were added or removed.') })
+      answer: valued(whole('The size of the set.'), { changed: whole('The elements that were added or removed.') }, kept)
     },
     delete: deletion('Set')
   },
@@ -73,8 +96,8 @@ export const valueTable = {
       body: {
         grant: whole(),
         spend: whole(),
-        reclaim: { const: true },
-        waitMs: { type: 'number', description: 'How long spend waits for rights of other hosts.' },
+        reclaim: yes,
+        waitMs: real('How long spend waits for rights of other hosts.'),
         expire: until,
         peers: whole('Answer only when this many other hosts have the write.'),
         ...once
@@ -107,7 +130,7 @@ export const valueTable = {
     post: {
       id: 'writeExpiringCounter',
       summary: 'Increments, decrements or clears an expiring counter',
-      body: { increment: whole(), decrement: whole(), clear, ttlMs, ...once },
+      body: { increment: whole(), decrement: whole(), clear: yes, ttlMs, ...once },
       answer: valued(whole(), {}, repeated)
     }
   },
@@ -116,7 +139,7 @@ export const valueTable = {
     post: {
       id: 'writeExpiringRegister',
       summary: 'Writes or clears an expiring register',
-      body: { value: anyJson('Any JSON.'), clear, ttlMs },
+      body: { value: anyJson('Any JSON.'), clear: yes, ttlMs },
       answer: register
     }
   }

@@ -4,12 +4,13 @@
  * A position is a register that records how far an input was read. A repeated batch changes nothing
  * and gets the same answer, so a client can retry safely.
  */
+import { shown } from '../../../lib/base/errors.js'
 import type { Json } from '../../../lib/base/json.js'
 import { readOwn } from '../../../lib/host/core/inspect.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import { batchNamesMax } from '../../common/limits.js'
-import { checkName, checkWriter, fields, Refusal, type Request, type Route } from '../answer.js'
+import { checkName, checkWriter, fields, Refusal, wrongField, type Request, type Route } from '../answer.js'
 import { bodyFieldsOf } from '../api/table.js'
 
 /** How far an input was read. */
@@ -49,15 +50,16 @@ async function answer(store: Store, request: Request): Promise<{ json: unknown }
 
 /** Returns the sum for each counter, so that a repeated name is written once. */
 function countsOf(given: unknown): Map<string, number> {
-  if (!Array.isArray(given) || given.length > batchNamesMax) {
+  if (!Array.isArray(given)) throw wrongField('counts', 'an array of pairs like ["calls", 1]', given)
+  if (given.length > batchNamesMax) {
     throw new Refusal(400, `counts are an array of at most ${batchNamesMax} pairs; nothing was counted.`)
   }
   const counts = new Map<string, number>()
   for (const pair of given as unknown[]) {
-    const [name, by] = Array.isArray(pair) ? (pair as unknown[]) : []
-    if (typeof name !== 'string' || !Number.isSafeInteger(by)) {
-      throw new Refusal(400, 'a count is a pair of a name and a whole number; nothing was counted.')
-    }
+    if (!Array.isArray(pair)) throw wrongField('a count', 'a pair of a name and a whole number', pair)
+    const [name, by] = pair as unknown[]
+    if (typeof name !== 'string') throw wrongField('the name of a count', 'a string', name)
+    if (!Number.isSafeInteger(by)) throw wrongField(`the count of ${shown(name)}`, 'a whole number', by)
     const sum = (counts.get(name) ?? 0) + (by as number)
     if (!Number.isSafeInteger(sum)) {
       throw new Refusal(
@@ -72,10 +74,12 @@ function countsOf(given: unknown): Map<string, number> {
 
 function positionOf(given: unknown): Position | null {
   if (given === undefined || given === null) return null
+  if (typeof given !== 'object' || Array.isArray(given)) throw wrongField('position', 'an object', given)
   const { name, before, after } = given as Partial<Position>
-  if (typeof name !== 'string' || before === undefined || after === undefined) {
+  if (name === undefined || before === undefined || after === undefined) {
     throw new Refusal(400, 'a position needs name, before and after.')
   }
+  if (typeof name !== 'string') throw wrongField('the name of a position', 'a string', name)
   return { name, before, after }
 }
 

@@ -9,7 +9,7 @@ import { isWhole } from '../../../lib/base/limits.js'
 import { budget, type Budget } from '../../../lib/host/store/handles/index.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { realTime } from '../../../lib/base/time.js'
-import { fields, Refusal, unlessAborted, writing, type Answer, type Request } from '../answer.js'
+import { fields, Refusal, unlessAborted, writing, wrongField, type Answer, type Request } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { Note, noteFields, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
@@ -65,10 +65,10 @@ function actionOf(given: ReadonlyMap<string, unknown>): Action {
     throw new Refusal(400, `${field} goes with ${others.join(' and ')}; nothing was changed.`)
   }
   const [waitMs, peers] = [given.get('waitMs'), given.get('peers')]
-  if (action === 'reclaim' && given.get(action) !== true) throw new Refusal(400, 'reclaim takes true; nothing was changed.')
-  if (peers !== undefined && !isWhole(peers)) throw new Refusal(400, 'peers is a whole number above zero; nothing was changed.')
+  if (action === 'reclaim' && given.get(action) !== true) throw wrongField('reclaim', 'true', given.get(action))
+  if (peers !== undefined && !isWhole(peers)) throw wrongField('peers', 'a whole number above zero', peers)
   if (waitMs !== undefined && !(typeof waitMs === 'number' && waitMs >= 0)) {
-    throw new Refusal(400, 'waitMs is a number of milliseconds; nothing was changed.', 'ERR_OPTION')
+    throw wrongField('waitMs', 'a number of milliseconds', waitMs, 'ERR_OPTION')
   }
   return action
 }

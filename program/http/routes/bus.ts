@@ -10,10 +10,21 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { isGossipError } from '../../../lib/base/errors.js'
 import type { Doubt } from '../../../lib/host/core/coherence.js'
 import type { Json } from '../../../lib/base/json.js'
-import { argsMax, drainMs, patternMax, settleMsMax } from '../../common/limits.js'
-import { checkWriter, fields, nameIn, Refusal, wrongMethod, type Answer, type Request, type Route } from '../answer.js'
+import { argsMax, drainMs, settleMsMax } from '../../common/limits.js'
+import {
+  checkWriter,
+  fields,
+  nameIn,
+  Refusal,
+  wrongField,
+  wrongMethod,
+  type Answer,
+  type Request,
+  type Route,
+  type Warned
+} from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
-import { EventStream, lastIdOf } from '../event-stream.js'
+import { EventStream, lastIdOf, patternIn } from '../event-stream.js'
 import type { Heard } from '../state/bus-buffer.js'
 import { matches } from '../../../lib/base/glob.js'
 import { Note, writeOnce, type Repeated } from './once.js'
@@ -31,15 +42,15 @@ export function busRoutes(watch: Watch, enter: () => () => void): Route[] {
   ]
 }
 
-function listen({ heard }: Watch, { method, query: given, raw }: Request, enter: () => () => void): Answer {
+function listen({ heard }: Watch, request: Request, enter: () => () => void): Answer {
+  const { method, raw } = request
   if (method !== 'GET') throw wrongMethod(method, ['GET'], '; events are posted to /bus/EVENT')
-  const query = new Query(given, parametersOf('/bus'))
-  const pattern = query.text('names')
-  if (pattern !== null && pattern.length > patternMax) throw new Refusal(400, `a pattern has at most ${patternMax} characters.`)
+  const query = new Query(request.query, parametersOf('/bus'))
+  const pattern = patternIn(query, request)
   const last = lastIdOf(raw, query)
   const old = query.flag('old')
   const leave = enter()
-  return { stream: (response) => void new BusReader(heard, pattern, last, old, response, leave) }
+  return { stream: (response, warned) => void new BusReader(heard, pattern, last, old, response, warned, leave) }
 }
 
 /** One reader of `/bus`. */
@@ -55,6 +66,7 @@ class BusReader {
     last: string | null,
     old: boolean,
     response: ServerResponse,
+    warned: Warned,
     leave: () => void
   ) {
     const next = last === null ? null : this.nextAfter(last)
@@ -64,7 +76,7 @@ class BusReader {
       part()
       leave()
     }, () => `${heard.run}-${this.at}`)
-    this.stream.tell('host', { host: heard.bus.host })
+    this.stream.tell('host', { host: heard.bus.host, ...warned })
     if (last !== null && next === null) this.stream.tell('skipped', { events: null })
     // The names of dropped events are unknown, so with a pattern the count is an upper bound.
     else if (next !== null && next < heard.start)
@@ -125,7 +137,8 @@ async function emit({ heard, node }: Watch, name: string, request: Request): Pro
   if (name === '') throw new Refusal(400, 'an event needs a name.')
   const given = await fields(request, bodyFieldsOf('/bus/{name}'))
   const args = given.get('args') ?? []
-  if (!Array.isArray(args) || args.length > argsMax) throw new Refusal(400, `args are an array of at most ${argsMax}.`)
+  if (!Array.isArray(args)) throw wrongField('args', 'an array', args)
+  if (args.length > argsMax) throw new Refusal(400, `args are an array of at most ${argsMax}.`)
   const settleMs = settleOf(given.get('settleMs'))
   const note = Note.of(node.store, given, given.has('once') ? noted(name, args as Json[]) : null)
   let more = false
@@ -164,7 +177,7 @@ function noted(event: string, args: readonly Json[]): Json {
 function settleOf(given: unknown): number | null {
   if (given === undefined || given === null) return null
   if (Number.isSafeInteger(given) && (given as number) > 0 && (given as number) <= settleMsMax) return given as number
-  throw new Refusal(400, `settleMs must be a whole number from 1 to ${settleMsMax}.`)
+  throw wrongField('settleMs', `a whole number from 1 to ${settleMsMax}`, given)
 }
 
 /**

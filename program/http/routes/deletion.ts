@@ -1,16 +1,19 @@
 /**
  * Serves `DELETE` on a counter, register or set, and on `/names`.
  *
- * Other requests ignore unrelated parameters. A deletion refuses them: `DELETE /sets/online?has=bob`
+ * Other requests only warn of unrelated parameters. A deletion refuses them: `DELETE /sets/online?has=bob`
  * was meant to delete less than the set.
  */
-import { isGossipError } from '../../../lib/base/errors.js'
+import { GossipError, isGossipError } from '../../../lib/base/errors.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import type { Store } from '../../../lib/host/store/store.js'
+import { isServerName } from '../../../lib/protocol/log/server-names.js'
 import { deletableKinds, type KindName } from '../../common/kinds.js'
 import { checkName, checkWriteAccess, fields, Refusal, type Answer, type Request, type Route } from '../answer.js'
 import { parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
+import type { Watch } from '../state/host-state.js'
+import { isKept, kept } from './kept.js'
 import { doubted } from './reading.js'
 import { Note, noteFields } from './once.js'
 
@@ -39,43 +42,45 @@ export async function deleteOne(
   // The note comes first: a second deletion would remove what was written since the first.
   if (note === null) remove()
   else note.writeBefore(remove)
-  return { json: { name, deleted, ...doubted(store) } }
+  return { json: { name, deleted, ...kept(store, request, Number(isKept(store, kind, name)), 'name'), ...doubted(store) } }
 }
 
 /** Serves `DELETE /names`: one `name` in all kinds, or all names with a `prefix`. */
-export function deleteNamesRoute(store: Store): Route {
+export function deleteNamesRoute(watch: Watch): Route {
   const running: Running = new Map()
   return (request) => {
     const { method, path } = request
-    return method === 'DELETE' && path.length === 1 && path[0] === 'names' ? deleteNames(store, request, running) : null
+    return method === 'DELETE' && path.length === 1 && path[0] === 'names' ? deleteNames(watch, request, running) : null
   }
 }
 
-async function deleteNames(store: Store, request: Request, running: Running): Promise<Answer> {
+async function deleteNames(watch: Watch, request: Request, running: Running): Promise<Answer> {
+  const { store } = watch.node
   const parameters = parametersOf('/names', 'delete')
   const given = await fieldsOfDeletion(request, parameters)
   const selection = selectionIn(new Query(request.query, parameters))
   const { name, text, kind } = selection
   checkName(request, text)
   const note = Note.of(store, given, { [name === null ? 'deleteAll' : 'delete']: text, kind })
-  if (note === null) return deleteSelected(store, selection, null)
+  if (note === null) return deleteSelected(watch, request, selection, null)
   if ((kind ?? 'register') === 'register' && (name === null ? note.name.startsWith(text) : note.name === text))
     throw deletesNote()
   // A retry after a timeout may arrive before the first request has written its note.
   while (running.has(note.name)) await Promise.allSettled([running.get(note.name)])
-  const answer = deleteSelected(store, selection, note).finally(() => running.delete(note.name))
+  const answer = deleteSelected(watch, request, selection, note).finally(() => running.delete(note.name))
   running.set(note.name, answer)
   return answer
 }
 
-async function deleteSelected(store: Store, { name, text, kind }: Selection, note: Note | null): Promise<Answer> {
-  const kinds = kind === null ? deletableKinds : [kind]
+async function deleteSelected(watch: Watch, request: Request, selection: Selection, note: Note | null): Promise<Answer> {
+  const { store } = watch.node
+  const { name, text, kind } = selection
   if (note?.isWritten === true) return { json: { deleted: 0, ...doubted(store), repeated: true } }
   // The dry run refuses a note without room before anything is deleted.
   together(store, () => (store.trial === undefined ? undefined : note?.write()))
   const deleted = name === null
     ? await store.deleteAll({ prefix: text, kind: kind ?? undefined })
-    : kinds.filter((one) => store.delete({ kind: one, name })).length
+    : deleteInKinds(store, name, kindsOf(selection))
   try {
     // The note comes last, so that a retry completes a deletion that was interrupted.
     note?.write()
@@ -84,7 +89,36 @@ async function deleteSelected(store: Store, { name, text, kind }: Selection, not
     const message = `${deleted} names were deleted, but once could not be recorded (${error.code}): do not repeat it.`
     return { status: error.code === 'ERR_FULL' ? 507 : 503, json: { code: error.code, message, written: true } }
   }
-  return { json: { deleted, ...doubted(store) } }
+  const left = watch.pub === null ? 0 : await countListed(watch, selection)
+  return { json: { deleted, ...kept(store, request, left, 'name'), ...doubted(store) } }
+}
+
+function kindsOf({ kind }: Selection): readonly KindName[] {
+  return kind === null ? deletableKinds : [kind]
+}
+
+/** Returns how many of the kinds had the name. An error says which were deleted before it. */
+function deleteInKinds(store: Store, name: string, kinds: readonly KindName[]): number {
+  const deleted: KindName[] = []
+  try {
+    for (const kind of kinds) if (store.delete({ kind, name })) deleted.push(kind)
+  } catch (error) {
+    if (deleted.length === 0 || !isGossipError(error)) throw error
+    throw new GossipError(error.code, `the ${deleted.join(' and the ')} of that name was deleted, and then: ${error.message}`)
+  }
+  return deleted.length
+}
+
+/** Counts the selected names that a signed host lists. */
+async function countListed(watch: Watch, selection: Selection): Promise<number> {
+  const { name, text: prefix } = selection
+  if (name !== null) return kindsOf(selection).filter((kind) => isKept(watch.node.store, kind, name)).length
+  let count = 0
+  for (const kind of kindsOf(selection)) {
+    count +=
+      (await watch.directory.list({ text: '', kind, isServer: isServerName(prefix) }, { prefix, offset: 0, limit: 0 })).found
+  }
+  return count
 }
 
 function selectionIn(query: Query): Selection {

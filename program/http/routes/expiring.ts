@@ -5,7 +5,7 @@ import type { Json } from '../../../lib/base/json.js'
 import { isWhole } from '../../../lib/base/limits.js'
 import { expiringCounter, expiringRegister } from '../../../lib/host/store/handles/index.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { fields, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
+import { fields, Refusal, writing, wrongField, type Answer, type Request, type Route } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
 import { Note, writeOnce, type Repeated } from './once.js'
@@ -49,14 +49,13 @@ async function register(store: Store, name: string, request: Request): Promise<A
 function actionOf<Action extends string>(given: ReadonlyMap<string, unknown>, actions: readonly Action[]): Action {
   const [action, ...more] = actions.filter((one) => given.has(one))
   if (action === undefined || more.length > 0) throw new Refusal(400, `give one of ${actions.join(', ')}; nothing was changed.`)
-  if (action === 'clear' && (given.get('clear') !== true || given.has('ttlMs'))) {
-    throw new Refusal(400, 'clear takes true, and no ttlMs; nothing was changed.')
-  }
+  if (action === 'clear' && given.get('clear') !== true) throw wrongField('clear', 'true, or left out', given.get('clear'))
+  if (action === 'clear' && given.has('ttlMs')) throw new Refusal(400, 'clear takes no ttlMs; nothing was changed.')
   return action
 }
 
 function ttlOf(given: ReadonlyMap<string, unknown>): { ttlMs: number } {
   const ttlMs = given.get('ttlMs')
   if (isWhole(ttlMs)) return { ttlMs }
-  throw new Refusal(400, 'this write needs ttlMs, a whole number of milliseconds above zero; nothing was changed.')
+  throw wrongField('ttlMs', 'a whole number of milliseconds above zero', ttlMs)
 }

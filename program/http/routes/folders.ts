@@ -9,6 +9,7 @@ import type { Named } from '../../../lib/host/store/names.js'
 import { ownerOf } from '../../../lib/protocol/signed/identity.js'
 import { rowsMax } from '../../common/limits.js'
 import { atPath, type Request, type Route } from '../answer.js'
+import { internalParameters } from '../api/table.js'
 import { Query } from '../query.js'
 import type { Directory } from '../state/directory.js'
 import type { Watch } from '../state/host-state.js'
@@ -24,7 +25,7 @@ const keptMax = 64
 export function foldersRoute(watch: Watch): Route {
   const kept = new BoundedMap<string, { version: number; json: Folders }>(keptMax)
   return atPath('folders', async (request) => {
-    const query = new Query(request.query, ['prefix', 'after'])
+    const query = new Query(request.query, internalParameters.get('folders') ?? [])
     const [prefix, after] = [query.text('prefix') ?? '', query.text('after')]
     const { directory } = watch
     await directory.whole

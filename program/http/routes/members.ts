@@ -2,7 +2,7 @@
  * Serves `/members`: GET lists the members of the network, and POST removes a dead one.
  */
 import type { GossipNode } from '../../../lib/node/node.js'
-import { fields, Refusal, writing, type Route } from '../answer.js'
+import { fields, Refusal, writing, wrongField, type Route } from '../answer.js'
 import { bodyFieldsOf } from '../api/table.js'
 import { reading } from './reading.js'
 import { membersOf } from '../state/members.js'
@@ -16,7 +16,7 @@ export function membersRoute(node: GossipNode): Route {
 }
 
 function remove(node: GossipNode, host: unknown): void {
-  if (typeof host !== 'string') throw new Refusal(400, 'remove must be the name of a member.')
+  if (typeof host !== 'string') throw wrongField('remove', 'the name of a member', host)
   const member = membersOf(node).find((one) => one.host === host)
   const name = JSON.stringify(host)
   if (member === undefined) throw new Refusal(404, `${name} is not a member; nothing was removed.`)

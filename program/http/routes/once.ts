@@ -10,7 +10,7 @@ import { readOwn } from '../../../lib/host/core/inspect.js'
 import type { Register } from '../../../lib/host/store/handles/register.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
-import { Refusal } from '../refusal.js'
+import { Refusal, wrongField } from '../refusal.js'
 
 /** The fields of a request that ask for a note. */
 export const noteFields = ['once', 'onceMs'] as const
@@ -38,9 +38,9 @@ export class Note {
     const [name, ms = given.has('grant') ? defaultMs.grant : defaultMs.other] = [given.get('once'), given.get('onceMs')]
     if (name === undefined && given.has('onceMs')) throw new Refusal(400, 'onceMs goes with once; nothing was changed.')
     if (name === undefined) return null
-    if (typeof name !== 'string') throw new Refusal(400, 'once is the name of a register, a string; nothing was changed.')
+    if (typeof name !== 'string') throw wrongField('once', 'a string, the name of a register', name)
     if (!Number.isSafeInteger(ms) || (ms as number) <= 0) {
-      throw new Refusal(400, 'onceMs is a whole number of milliseconds above zero; nothing was changed.')
+      throw wrongField('onceMs', 'a whole number of milliseconds above zero', ms)
     }
     return new Note(store, store.register(name), written, ms as number)
   }

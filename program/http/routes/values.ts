@@ -5,17 +5,18 @@
  * Every answer says whether the host is coherent, and lists the hosts in doubt.
  */
 import type { Json } from '../../../lib/base/json.js'
+import { readOwn } from '../../../lib/host/core/inspect.js'
 import { bigint } from '../../../lib/protocol/kinds/bigint.js'
 import type { Until } from '../../../lib/host/store/handles/handle.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import type { KindPath } from '../../common/kinds.js'
-import { fields, nameIn, Refusal, writing, type Answer, type Request, type Route } from '../answer.js'
+import { fields, nameIn, Refusal, writing, wrongField, type Answer, type Request, type Route } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { deleteOne } from './deletion.js'
+import { kept } from './kept.js'
 import { Note, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
-import { unwrittenIn } from '../query-fields.js'
 import { expiryOf, reading } from './reading.js'
 
 export function valueRoutes(store: Store): Route[] {
@@ -30,9 +31,7 @@ export function valueRoutes(store: Store): Route[] {
 export function named(path: KindPath, answer: (name: string, request: Request) => Promise<Answer>): Route {
   return (request) => {
     const name = nameIn(request, path)
-    if (name === null) return null
-    if (request.method === 'GET') request.warn(unwrittenIn(request.query))
-    return answer(name, request)
+    return name === null ? null : answer(name, request)
   }
 }
 
@@ -70,17 +69,19 @@ async function register(store: Store, name: string, request: Request): Promise<A
   const register = store.register(name)
   if (request.method === 'DELETE')
     return deleteOne(store, { kind: 'register', name }, request, parametersOf('/registers/{name}', 'delete'))
+  let isCleared = false
   if (writing(request, ['DELETE'])) {
     const given = await fields(request, bodyFieldsOf('/registers/{name}'))
     if (given.has('value') === given.has('clear')) throw new Refusal(400, 'give either value or clear.')
-    if (given.has('clear') && given.get('clear') !== true) {
-      throw new Refusal(400, 'clear is true, or left out; nothing was changed.')
-    }
-    if (given.has('value')) register.write(given.get('value') as Json, ending(given))
-    else register.clear(ending(given))
+    isCleared = given.has('clear')
+    if (isCleared && given.get('clear') !== true) throw wrongField('clear', 'true, or left out', given.get('clear'))
+    if (isCleared) register.clear(ending(given))
+    else register.write(given.get('value') as Json, ending(given))
   }
   const { value } = register
-  return { json: { ...reading(store, name, value ?? null), written: value !== undefined, ...expiryOf(register) } }
+  const written = value !== undefined
+  const left = kept(store, request, Number(isCleared && written), 'value')
+  return { json: { ...reading(store, name, value ?? null), written, ...expiryOf(register), ...left } }
 }
 
 async function set(store: Store, name: string, request: Request): Promise<Answer> {
@@ -89,21 +90,24 @@ async function set(store: Store, name: string, request: Request): Promise<Answer
   const query = new Query(request.query, parametersOf('/sets/{name}'))
   if (writing(request, ['DELETE'])) {
     const given = await fields(request, bodyFieldsOf('/sets/{name}'))
-    const [removed, added] = [listOf(given.get('delete')), listOf(given.get('add'))]
+    const [removed, added] = [listOf(given, 'delete'), listOf(given, 'add')]
     const options = ending(given)
     const clear = given.get('clear') ?? false
-    if (typeof clear !== 'boolean') throw new Refusal(400, 'clear is true or false; nothing was changed.')
+    if (typeof clear !== 'boolean') throw wrongField('clear', 'true or false', clear)
+    const ownSize = (): number => readOwn(store.core, () => set.size)
     const changed = together(store, () => {
       let count = 0
       if (clear) {
-        count += set.size
+        count += ownSize()
         set.clear(options)
       }
       for (const element of removed) if (set.delete(element, options)) count += 1
       for (const element of added) if (set.add(element, options)) count += 1
       return count
     })
-    return { json: { ...reading(store, name, set.size), changed, ...expiryOf(set) } }
+    // The elements that the request has added again are meant to stay.
+    const stay = clear ? set.size - added.size : [...removed].filter((one) => !added.has(one) && set.has(one)).length
+    return { json: { ...reading(store, name, set.size), changed, ...expiryOf(set), ...kept(store, request, stay, 'element') } }
   }
   const element = query.text('has')
   return { json: { ...reading(store, name, element === null ? set.values() : set.has(element)), ...expiryOf(set) } }
@@ -130,14 +134,15 @@ export function ending(given: ReadonlyMap<string, unknown>): { expire?: Until } 
   return expire === undefined || expire === null ? {} : { expire: expire as Until }
 }
 
-function listOf(given: unknown): Set<string> {
-  if (given === undefined) return new Set()
-  if (Array.isArray(given)) return new Set(given as string[])
-  throw new Refusal(400, 'elements must be an array.')
+/** The set checks the elements. */
+function listOf(given: ReadonlyMap<string, unknown>, field: string): Set<string> {
+  const value = given.has(field) ? given.get(field) : []
+  if (Array.isArray(value)) return new Set(value as string[])
+  throw wrongField(field, 'an array of strings', value)
 }
 
 function bigOf(given: unknown): bigint {
   if (typeof given === 'string' && /^-?\d{1,1000}$/.test(given)) return BigInt(given)
   if (Number.isSafeInteger(given)) return BigInt(given as number)
-  throw new Refusal(400, 'a number of a bigint counter is a string of digits.')
+  throw wrongField('a number of a bigint counter', 'a string of digits', given)
 }

@@ -11,6 +11,7 @@ import { hostsMax, viewMs } from '../../common/limits.js'
 import { atPath, type Route } from '../answer.js'
 import { EventStream } from '../event-stream.js'
 import { shownName } from './added-kinds.js'
+import { isKept } from './kept.js'
 import { cut, rowOf } from './status.js'
 import type { HeardItem } from '../state/bus-buffer.js'
 import { peersOf } from '../state/traffic.js'
@@ -87,7 +88,16 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
 
 /** Formats a change with the current value of its name. */
 function changeLine(store: Store, { number, at, change: { host, kind, name: given, part }, from }: Noted): TailLine {
-  if (isMarkerKind(kind)) return { number, at, host, from, kind: unmarked(kind), name: given, text: '(deleted)' }
+  if (isMarkerKind(kind))
+    return {
+      number,
+      at,
+      host,
+      from,
+      kind: unmarked(kind),
+      name: given,
+      text: isKept(store, unmarked(kind), given) ? '(deleted its part)' : '(deleted)'
+    }
   const name = shownName(kind, given)
   const { value, elements } = rowOf(store, kind, name, () => [Number(part)])
   return { number, at, host, from, kind, name, text: elements === undefined ? value : `${elements}: ${value}` }
