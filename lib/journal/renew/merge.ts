@@ -1,24 +1,28 @@
 /**
- * Merges journals into one replica, by exporting each and importing it. One journal at a time is in
- * memory beside the result.
+ * Merges journals into one replica. One journal at a time is in memory beside the result.
  *
  * A journal may be from a backup, and have *unconfirmed* writes under seqs that its host had used
  * before (protocol/lives). An import moves those to a new author, but only if it already holds the
- * changes that the backup lacks. So the authors of unconfirmed writes are imported last.
+ * changes that the backup lacks. So the authors of unconfirmed writes come last, as an export. All
+ * other changes are handed over directly, which is much faster.
  */
 import type { Source } from '../../base/pull.js'
 import { realTime } from '../../base/time.js'
 import { turnOf } from '../../base/turns.js'
 import { Export } from '../../host/store/export.js'
 import { Import } from '../../host/store/import.js'
+import { eventKind } from '../../protocol/kinds/event.js'
+import type { Author } from '../../protocol/log/author.js'
+import type { Change } from '../../protocol/log/change.js'
+import { isRefusal } from '../../protocol/replica/acceptance.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { dropPast } from '../../protocol/replica/sweep.js'
 import { lifted, offlineReplica, vast, type OfflineOptions } from './offline.js'
 import { refusal, type OldJournal } from './old-journal.js'
 import { Progress, type RenewOptions } from './options.js'
 
-/** Chooses the lines of an export to import. */
-type Filter = (line: string) => boolean
+/** The changes between two turns of the event loop. The target's lock is renewed by a timer. */
+const changesMax = 5_000
 
 export class Merge {
   readonly #merged: Replica
@@ -30,28 +34,20 @@ export class Merge {
   }
 
   async of(journals: readonly OldJournal[]): Promise<Replica> {
-    const later: [OldJournal, Filter][] = []
+    const later: OldJournal[] = []
     for (const journal of journals) {
-      await this.#take(journal, (source) => {
-        const isLate = journal === journals.at(-1) ? null : this.unconfirmedLines(source)
-        if (isLate !== null) later.push([journal, isLate])
-        return isLate && ((line) => !isLate(line))
-      })
+      const source = this.#read(journal)
+      await this.#takeConfirmed(source, journal.folder)
+      if (unconfirmedIn(source).length === 0) continue
+      if (journal === journals.at(-1)) await this.#takeUnconfirmed(source, journal.folder)
+      else later.push(journal)
     }
-    for (const [journal, isLate] of later)
-      await this.#take(journal, () => (line) => isLate(line) || !line.startsWith('{"author":'))
+    for (const journal of later) await this.#takeUnconfirmed(this.#read(journal), journal.folder)
     this.#merged.dropQueue.flush()
     return this.#merged
   }
 
-  /** Chooses the lines of the authors that have unconfirmed writes; null if there are none. */
-  private unconfirmedLines({ unconfirmed }: Replica): Filter | null {
-    const starts = (unconfirmed === null ? [] : [unconfirmed]).filter(({ hasWrites }) => hasWrites)
-      .map(({ author }) => `{"author":${JSON.stringify(author.id)},`)
-    return starts.length === 0 ? null : (line) => starts.some((start) => line.startsWith(start))
-  }
-
-  async #take(old: OldJournal, filterOf: (source: Replica) => Filter | null): Promise<void> {
+  #read(old: OldJournal): Replica {
     const { folder, host, entries } = old
     const progress = new Progress(this.onProgress, { step: 'read', folder, total: entries })
     const journal = old.open(() => progress.add())
@@ -59,32 +55,68 @@ export class Merge {
       const source = offlineReplica({ ...this.options, host, journal, limits: { ...this.options.limits, ...lifted } })
       // Another journal may have a new use of such a name, to which the old cells must not be added.
       for (const name of source.log.names) dropPast(source, name)
-      await this.#import(source, folder, filterOf(source))
+      return source
     } finally {
       journal.close(() => {})
     }
   }
 
-  async #import(source: Replica, folder: string, filter: Filter | null): Promise<void> {
+  async #takeConfirmed(source: Replica, folder: string): Promise<void> {
     const progress = new Progress(this.onProgress, { step: 'merge', folder, total: source.log.size })
-    let [exported, changes] = [Promise.resolve<unknown>(null), 0]
-    const onProgress = (now: { changes: number }): void => {
-      progress.add(now.changes - changes)
-      changes = now.changes
+    const unconfirmed = unconfirmedIn(source)
+    for (let [position, isDone] = [0, false]; !isDone; await turnOf(realTime)) {
+      let count = 0
+      isDone = source.log.arrivals.after(position, (change) => {
+        position = change.arrival
+        if (change.name.kind !== eventKind && !unconfirmed.includes(change.author)) this.#learn(change, folder)
+        return (count += 1) < changesMax
+      })
+      progress.add(count)
     }
-    const read = await new Promise<Source<string>>((resolve, reject) => {
-      exported = new Export(source, { onProgress }).to(resolve).catch(reject)
+  }
+
+  #learn({ author: { id, timeline }, seq, name, part, expire, body }: Change, folder: string): void {
+    const merged = this.#merged
+    const kind = merged.kind(name.kind)
+    const outcome = merged.learn({
+      author: merged.log.meet(id) as Author,
+      seq,
+      kind,
+      text: name.text,
+      part,
+      expire,
+      known: name.expiry?.expire ?? null,
+      body: kind.encode(body, part),
+      from: 0,
+      timeline,
+      repairs: null,
+      permit: null
     })
-    const chosen: Source<string> = filter === null ? read : (abort, cb) => read(abort, (end, text = '') => {
-      cb(end, text.split('\n').filter(filter).map((line) => `${line}\n`).join(''))
+    if (isRefusal(outcome)) throw refusedChange(folder, outcome)
+  }
+
+  async #takeUnconfirmed(source: Replica, folder: string): Promise<void> {
+    const progress = new Progress(this.onProgress, { step: 'merge', folder, total: source.log.size })
+    const starts = ['{"pullGossip":', ...unconfirmedIn(source).map(({ id }) => `{"author":${JSON.stringify(id)},`)]
+    const read = await new Promise<Source<string>>((resolve, reject) => {
+      new Export(source, {}).to(resolve).catch(reject)
+    })
+    const chosen: Source<string> = (abort, cb) => read(abort, (end, text = '') => {
+      const lines = text.split(/(?<=\n)/)
+      progress.add(lines.length)
+      cb(end, lines.filter((line) => starts.some((start) => line.startsWith(start))).join(''))
     })
     const { refused } = await new Import(this.#merged, {}, () => turnOf(realTime)).from(chosen)
-    await exported
-    if (Object.keys(refused).length === 0) return
-    const counts = Object.entries(refused).map(([code, count]) => `${count} as ${code}`).join(', ')
-    throw refusal(
-      `changes in ${folder} were refused (${counts})`,
-      'Use the version and the numbers with which they were written.'
-    )
+    const [code] = Object.keys(refused)
+    if (code !== undefined) throw refusedChange(folder, code)
   }
+}
+
+/** The authors of a journal that have unconfirmed writes. */
+function unconfirmedIn({ unconfirmed }: Replica): Author[] {
+  return (unconfirmed === null ? [] : [unconfirmed]).filter(({ hasWrites }) => hasWrites).map(({ author }) => author)
+}
+
+function refusedChange(folder: string, code: string): Error {
+  return refusal(`a change in ${folder} was refused as ${code}`, 'Use the version and the numbers with which it was written.')
 }

@@ -19,7 +19,7 @@ export type RenewOptions = {
   numbers?: readonly Numbers<unknown>[] | undefined
   /** The hosts' option `limits`. Needed only if they raise `graceMs` or `skewMsMax`, or lower a limit. */
   limits?: GivenLimits | undefined
-  /** Called about every ten thousand cells. */
+  /** Called about every five thousand cells. */
   onProgress?: ((progress: RenewProgress) => void) | undefined
   /** The system's clock, in milliseconds since 1970. It decides which names have expired. */
   now?: (() => number) | undefined
@@ -76,7 +76,7 @@ export class Progress {
     const { about, about: { total } } = this
     this.#done += count
     if (this.#done < this.#reportAt) return
-    this.#reportAt = this.#done + 10_000
+    this.#reportAt = this.#done + 5_000
     this.onProgress?.({ ...about, done: Math.min(this.#done, total) })
   }
 }
