@@ -281,6 +281,41 @@ export const stories = {
     ok(differences > 0 && differences <= 8, `${differences} requests`)
   },
 
+  'finds each hidden change as quickly when the relay hides one after the other'(clock = new Clock()): void {
+    const [a, b] = [hostOf(clock, ann, quick), hostOf(clock, bob, quick)]
+    const liar = new Hand(clock, b, eve)
+    join(a.createStream({ delayMs: 90 }), b.createStream())
+    for (let i = 1; i <= 7; i += 1) {
+      for (const name of ['hidden', 'top']) a.counter(name).increment()
+      liar.send(...only(record(clock, a), 'top')).claim({ [authorOf(a)]: 2 * i })
+      clock.run(800)
+      same(b.counter('hidden').value, i)
+    }
+    ok(b.statistics().differences >= 7)
+  },
+
+  'never asks when the cells of an author go one after the other'(clock = new Clock()): void {
+    const [a, other, b] = [hostOf(clock, ann, quick), hostOf(clock, ann, quick), hostOf(clock, bob, quick)]
+    for (let i = 0; i < 40; i += 1) a.register(`n${i}`).write(1)
+    meet(clock, a, other)
+    clock.run(30)
+    join(other.createStream({ delayMs: 50 }), b.createStream())
+    clock.run(1_000)
+    for (let i = 0; i < 40; i += 1) {
+      other.register(`n${i}`).write(2)
+      clock.run(30)
+    }
+    same([other.statistics().differences, b.statistics().differences], [0, 0])
+  },
+
+  'never asks when a cell expires earlier by the clock of the peer'(clock = new Clock()): void {
+    const options = { limits: { ...quick.limits, skewMsMax: 1_000 } }
+    const [a, b] = [hostOf(clock, ann, options), hostOf(clock, bob, { ...options, now: () => clock.date() + 900 })]
+    for (const ms of [3_000, 6_000, 60_000]) a.counter(`n${ms}`).increment(1, { expire: a.now() + ms })
+    meet(clock, a, b, 8_000)
+    same([a.statistics().differences, b.statistics().differences, b.statistics().cells], [0, 0, 1])
+  },
+
   'never asks when all hosts are honest'(clock = new Clock()): void {
     const [a, b] = [hostOf(clock, ann, quick), hostOf(clock, bob, quick)]
     const [busA] = [a, b].map((host, i) => createBus({ gossip: host.core, bufferMax: i === 0 ? 100 : 1 }))

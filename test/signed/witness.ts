@@ -4,6 +4,8 @@
 import { ok } from 'node:assert'
 import { Written } from '../../lib/protocol/kinds/register.js'
 import type { Change } from '../../lib/protocol/log/change.js'
+import { weightOf } from '../../lib/protocol/replica/quota.js'
+import { isRemoval } from '../../lib/protocol/signed/footprints.js'
 import { sentBodyOf } from '../../lib/protocol/signed/seals.js'
 import { hashOf, type Host } from './hosts.js'
 import { crooks } from './liar.js'
@@ -87,7 +89,12 @@ export class Witness {
     for (const { id, held } of log.everyAuthor())
       ok(!isHonest(id) || held.top <= (this.#tops.get(id) ?? 0), 'notes no unsigned seq')
     for (const [identity, bytes] of host.me.usage()) {
-      ok(identity === host.me.identity || bytes <= 9 / 8 * limits.authorBytesMax, 'keeps to the share')
+      const valueBytes = [...log.cells()].filter(({ author }) => author.id.startsWith(identity)).reduce((sum, cell) => {
+        const kind = host.replica.kind(cell.name.kind)
+        return isRemoval(kind, cell.body) ? sum : sum + weightOf(kind, cell)
+      }, 0)
+      const isWithin = valueBytes <= limits.authorBytesMax && bytes <= 4 * limits.authorBytesMax
+      ok(identity === host.me.identity || isWithin, 'keeps to the share')
     }
     this.#checkMemory(host)
   }
@@ -131,5 +138,7 @@ export class Witness {
     const seals = [...host.replica.signing?.seals ?? []]
     const blocked = [...host.replica.log.names].filter(({ isEmpty }) => isEmpty).length
     ok(seals.length <= cells && bytes - shares <= 1_024 * seals.length + 500 * blocked, 'bounded memory')
+    const sealBytes = [...host.me.shares().values()].reduce((sum, one) => sum + one.sealBytes, 0)
+    ok(sealBytes === seals.reduce((sum, { size }) => sum + 300 + 22 * size, 0), 'counts each seal for its identity')
   }
 }

@@ -8,19 +8,24 @@ import type { Slicer, Work } from '../../base/slices.js'
 import { eventKind } from '../kinds/event.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
+import { momentOf } from '../log/expire-time.js'
 import type { Cryptography } from './cryptography.js'
 import type { Seals } from './seals.js'
 
 /** The cells to read before other work has its turn. */
 const portion = 500
 
-/** A digest is null while it is computed: in slices, or by WebCrypto. */
-type Result = { digest: string | null }
+export type Digested = {
+  /** Null while it is computed: in slices, or by WebCrypto. */
+  digest: string | null
+  /** When the first of the cells expires. */
+  expiresAt: number
+}
 
 export class Digests {
   /** The authors whose cells changed since `takeChanged`. */
   #changed = new Set<Author>()
-  readonly #known = new WeakMap<Author, Result>()
+  readonly #known = new WeakMap<Author, Digested>()
 
   constructor(private readonly cryptography: Cryptography, private readonly seals: Seals, private readonly slicer: Slicer) {}
 
@@ -41,20 +46,23 @@ export class Digests {
     return changed
   }
 
-  /** Returns an author's digest; null if it is not ready. Call `takeChanged` first. */
-  of(author: Author): string | null {
-    return (this.#known.get(author) ?? this.#compute(author)).digest
+  /** Returns an author's digest. Call `takeChanged` first. */
+  of(author: Author): Readonly<Digested> {
+    return this.#known.get(author) ?? this.#compute(author)
   }
 
-  #compute(author: Author): Result {
+  #compute(author: Author): Digested {
     const { cryptography, seals } = this
-    const result: Result = { digest: null }
+    const result: Digested = { digest: null, expiresAt: Infinity }
     this.#known.set(author, result)
     const isCurrent = (): boolean => !this.#changed.has(author) && this.#known.get(author) === result
     const visit = (each: (cells: Change[]) => void, done: () => void): void =>
       void this.slicer.run(this.#visit(author, isCurrent, each, done))
     const hashSeals = (cells: Change[]): void => {
-      for (const cell of cells) if (seals.of(cell).unhashed.length > 0) seals.hash(seals.of(cell))
+      for (const cell of cells) {
+        if (seals.of(cell).unhashed.length > 0) seals.hash(seals.of(cell))
+        result.expiresAt = Math.min(result.expiresAt, momentOf(cell.expire))
+      }
     }
     const texts: string[] = []
     const hashAll = (): void =>

@@ -1,0 +1,54 @@
+/**
+ * Bounds the verifications that store nothing, across all sessions of a host.
+ *
+ * A session's own limit, `changesPerSecondMax`, begins anew at each connect. So the host remembers
+ * the waste of each followed identity. Keys cost nothing, so all other peers count as one.
+ */
+import { BoundedMap } from '../../base/bounded-map.js'
+import type { Replica } from '../replica/replica.js'
+import type { Identity } from './identity.js'
+
+/** A verification that stores nothing counts as this many changes: of a followed peer, and of another. */
+const followedChanges = 1_000
+const strangerChanges = 10_000
+
+/**
+ * The host bears this many wrong signatures at once, and forgets as many in a second. An honest
+ * relay sends one only if its journal is damaged.
+ */
+export const wrongSignaturesMax = 100
+
+const identitiesMax = 1_000
+
+/** A leaky bucket: its level at a time. */
+type Bucket = { level: number; at: number }
+
+export class Waste {
+  readonly #followed = new BoundedMap<Identity, Bucket>(identitiesMax)
+  readonly #strangers: Bucket = { level: 0, at: 0 }
+  readonly #wrong: Bucket = { level: 0, at: 0 }
+
+  constructor(private readonly replica: Replica) {}
+
+  /** Adds verifications of a peer, which is null unless followed. Returns its recent waste, in changes. */
+  add(peer: Identity | null, count: number): number {
+    const { changesPerSecondMax, changesBurstMax, pingMs } = this.replica.limits
+    const bucket = peer === null ? this.#strangers : this.#followed.get(peer) ?? { level: 0, at: 0 }
+    if (peer !== null && count > 0) this.#followed.set(peer, bucket)
+    const changes = count * (peer === null ? strangerChanges : followedChanges)
+    // A session waits for `pingMs` at most. A higher level would only outlast the attack.
+    return this.#fill(bucket, changes, changesPerSecondMax, changesBurstMax + changesPerSecondMax * pingMs / 1_000)
+  }
+
+  /** Counts a wrong signature. Returns false if the host has seen too many, and the session must end. */
+  bearsWrong(): boolean {
+    return this.#fill(this.#wrong, 1, wrongSignaturesMax, wrongSignaturesMax + 1) <= wrongSignaturesMax
+  }
+
+  #fill(bucket: Bucket, amount: number, perSecond: number, max: number): number {
+    const now = this.replica.clock()
+    const left = Math.max(0, bucket.level - Math.max(0, now - bucket.at) * perSecond / 1_000)
+    bucket.at = now
+    return bucket.level = Math.min(max, left + amount)
+  }
+}
