@@ -140,7 +140,7 @@ export class Membership implements MemberDoubts {
     // After a pause, the counts are still fresh, but all links may have changes to bring.
     const hasLinkInSync = [...this.#links].some(({ isInSync }) => isInSync)
     for (const link of this.#links) {
-      const isBehind = !hasLinkInSync && link.exchange !== null && link.session.recovery.isOpen
+      const isBehind = !hasLinkInSync && link.exchange !== null && link.session.afterSilence.isOpen
       const why = isBehind ? 'unclaimed' : this.#doubtOfList(link)
       if (why !== null) add(link.session.name, { why, count: 0 })
     }

@@ -66,7 +66,7 @@ export class Admission implements Repairs {
   answerForged(): boolean {
     this.replica.beginNewLife()
     // What peers have said about the previous life was true.
-    this.replica.sessions.confirmed()
+    this.replica.sessions.serveAhead()
     return true
   }
 

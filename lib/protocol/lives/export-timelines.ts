@@ -1,5 +1,5 @@
 /**
- * Carries timelines and unconfirmed writes through an export (protocol/replica/timeline.ts).
+ * Carries timelines and unconfirmed writes through an export (timeline.ts).
  *
  * They are further fields of the lines, which older versions ignore:
  * - `starts`: the author's timeline, on its first line and when it has changed.
@@ -8,18 +8,18 @@
  * - `marked`, on an unconfirmed quote: the contents of its author's cell in the counter, like `was`.
  *
  * The importing host may hold other changes under the unconfirmed seqs. It then makes the move that
- * the exporting host will make when it meets a peer (protocol/replica/fork.ts).
+ * the exporting host will make when it meets a peer (fork.ts).
  */
 import { isCount, isWhole } from '../../base/limits.js'
-import type { Kind } from '../../protocol/kinds/kind.js'
-import { readAuthor, type Author } from '../../protocol/log/author.js'
-import type { Change } from '../../protocol/log/change.js'
-import { unmarked } from '../../protocol/log/marker-names.js'
-import type { Seq } from '../../protocol/log/seq-set.js'
-import { markedContents, split, type Content } from '../../protocol/lives/fork.js'
-import type { Replica } from '../../protocol/replica/replica.js'
-import { branchOf, cutAt, jsonOf, readTimeline, sharedBy, type Timeline } from '../../protocol/lives/timeline.js'
-import { isExpire, type Fields } from '../../protocol/wire/checks.js'
+import type { Kind } from '../kinds/kind.js'
+import { readAuthor, type Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import { unmarked } from '../log/marker-names.js'
+import type { Seq } from '../log/seq-set.js'
+import { markedContents, split, type Content } from './fork.js'
+import type { Replica } from '../replica/replica.js'
+import { branchOf, cutAt, jsonOf, readTimeline, sharedBy, type Timeline } from './timeline.js'
+import { isExpire, type Fields } from '../wire/checks.js'
 
 export class ExportedTimelines {
   readonly #written = new WeakMap<Author, Timeline>()

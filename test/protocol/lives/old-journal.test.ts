@@ -152,7 +152,7 @@ test('finds the planted bugs of recovery', (t) => {
   found(t, 'the changes of a truncated batch are reissued', [
     replace('how unconfirmed writes move to a new author', (real) =>
       function(_, cause) {
-        return real.call(this, this.from, cause)
+        return real.call(this, this['writes'].from, cause)
       })
   ], true)
   t.end()

@@ -8,7 +8,7 @@
 import type { Frame } from '../wire/message.js'
 import type { Heartbeat } from './heartbeat.js'
 
-export class Recovery {
+export class AfterSilence {
   /** Whether the peer may hold changes from the time of the silence that have not arrived. */
   isOpen = false
   /** The timestamp of the ping behind the request; `Infinity` while the request is to be sent. */
@@ -32,7 +32,7 @@ export class Recovery {
   }
 
   /**
-   * Handles a claim, and returns whether it ends the recovery. `isFull` is false for the claim of a
+   * Handles a claim, and returns whether it ends the doubt. `isFull` is false for the claim of a
    * full pass (backlog.ts).
    *
    * A peer that writes faster than the link sends makes no full claim. Its first pass may have

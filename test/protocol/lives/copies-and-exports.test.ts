@@ -1,0 +1,97 @@
+/**
+ * Tests unconfirmed writes that reach peers through a copy of the journal, or an export.
+ */
+import { setImmediate } from 'node:timers/promises'
+import test from 'tape'
+import { createBus, createGossip, createStore, link, type Store } from '../../../index.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { Shelf } from '../../../lib/sim/journal.js'
+import { storeAt } from '../../support/stores.js'
+import { Pair } from './pair.js'
+
+test('sends new writes over a one-way stream to a peer that imported the export', async (t) => {
+  const pair = new Pair()
+  pair.run(1, false)
+  const host = pair.start()
+  host.counter('n').increment(10)
+  const text = await pair.export(host)
+  t.deepEqual([text.trim().split('\n').length, (await pair.peer.importFrom(text)).kept], [2, 1], 'one line for one cell')
+  host.counter('n').increment(100)
+  const [near, far] = [host.createStream({ receive: false }), pair.peer.createStream()]
+  near.sink(far.source)
+  far.sink(near.source)
+  pair.clock.run(300)
+  t.deepEqual([pair.peer.counter('n').value, pair.peer.names().length, pair.peer.statistics().cells], [111, 1, 1])
+})
+
+test('syncs two restarted hosts when each has imported unconfirmed writes of the other', async (t) => {
+  const pair = new Pair()
+  const { clock, chance } = pair
+  const shelf = new Shelf(new Chance(3), { writeMs: 0.01 })
+  const startOther = (): Store => storeAt(clock, 'other', { journal: shelf.open(clock), random: () => chance.next() })
+  startOther().counter('n').increment(100)
+  pair.run(100, false)
+  shelf.crash()
+  const [host, other] = [pair.start(), startOther()]
+  for (const store of [host, other]) store.counter('n').increment()
+  for (const [from, to] of [[host, other], [other, host]] as const) {
+    const imported = to.importFrom(await pair.export(from))
+    while (await Promise.race([imported, setImmediate()]) === undefined) clock.run(1)
+  }
+  for (const store of [host, other]) store.counter('n').increment(10)
+  link(host, other)
+  clock.run(1_000)
+  t.deepEqual([host, other].map((store) => [store.counter('n').value, store.coherent]), [[222, true], [222, true]])
+})
+
+for (const start of ['that start', 'a later start']) {
+  test(`counts an imported write once when the peer has deleted all that the backup lacks of ${start}`, async (t) => {
+    const pair = new Pair()
+    const { clock, shelf, peer } = pair
+    let first = pair.start()
+    first.counter('n').increment()
+    clock.run(300)
+    const backup = shelf.copy()
+    if (start === 'a later start') first = pair.start()
+    const unlink = link(first, peer)
+    first.set('s').add('lost')
+    clock.run(300)
+    unlink()
+    peer.set('s').clear()
+    shelf.putBack(backup, true)
+    const host = pair.start()
+    host.counter('n').increment(10)
+    const imported = peer.importFrom(await pair.export(host))
+    while (await Promise.race([imported, setImmediate()]) === undefined) clock.run(1)
+    link(host, peer)
+    clock.run(1_000)
+    t.deepEqual([host, peer].map((store) => store.counter('n').value), [11, 11])
+  })
+}
+
+test('counts each write once when a copy with an event forks twice', (t) => {
+  const pair = new Pair()
+  const { clock, shelf, peer } = pair
+  pair.run(1, true)
+  const first = shelf.copy()
+  pair.run(10, true)
+  shelf.putBack(first, true)
+  pair.run(100, false)
+  const second = shelf.copy()
+  pair.run(1_000, true)
+  shelf.putBack(second, true)
+  const gossip = createGossip({ host: 'host', time: clock, now: clock.date, journal: shelf.open(clock) })
+  const host = createStore({ gossip })
+  createBus({ gossip }).emit('said', 'it')
+  host.counter('n').increment(10_000)
+  clock.run(300)
+  const copied = new Shelf(new Chance(3))
+  copied.putBack(shelf.copy(), false)
+  const unlink = link(storeAt(clock, 'host', { journal: copied.open(clock) }), peer)
+  clock.run(1_000)
+  unlink()
+  link(host, peer)
+  clock.run(1_000)
+  t.deepEqual([host, peer].map((store) => store.counter('n').value), [11_111, 11_111])
+  t.end()
+})
