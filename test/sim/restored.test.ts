@@ -12,7 +12,8 @@ import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
 const sorts = {
   'journals are put back, copied and exported': {},
   'exports and changes pass through hosts without timelines': { older: true },
-  'a host that is told of its restore first meets a peer that knows nothing': { told: true }
+  'a host that is told of its restore first meets a peer that knows nothing': { told: true },
+  'journals move to other disks, and restart there before they meet a peer': { moves: true }
 }
 
 for (const [when, options] of Object.entries(sorts)) {

@@ -42,7 +42,7 @@ export class Echoes {
     } else if (shared?.isCertain === true) return this.forkAt(Math.max(since, upto), change)
     else if (!writes.isOwn) {
       // Without timelines, a copy cannot know what the original will decide.
-      this.replica.trustJournal()
+      writes.trust(change)
       return false
     } else if (!this.#isEchoByContent(change)) return this.forkAt(Math.max(writes.publishedTo, upto), change)
     this.#bySeq.set(seq, change)

@@ -31,7 +31,7 @@ export class ExportedTimelines {
     const { author, author: { timeline }, name, part } = change
     if (timeline === null) return null
     const { replica } = this
-    const unconfirmed = replica.unconfirmed?.author === author ? replica.unconfirmed : null
+    const unconfirmed = replica.unconfirmed?.of(author) ?? null
     const earlier = unconfirmed?.earlierOf(change) ?? []
     const isDue = this.#written.get(author) !== timeline
     const counts = unconfirmed === null || change.seq <= unconfirmed.since ? [] : markedContents(unconfirmed, change)
@@ -93,7 +93,7 @@ export class ImportedTimelines {
     const { log, unconfirmed } = this.replica
     const known = log.author(id)
     // If this host has unconfirmed writes of the author, those move instead.
-    const shared = known === undefined || known === unconfirmed?.author ? null : sharedBy(timeline, known.timeline, since)
+    const shared = known === undefined || unconfirmed?.of(known) !== undefined ? null : sharedBy(timeline, known.timeline, since)
     const cut = Math.max(since, shared?.upto ?? Infinity)
     // The exporting host forks only at a change that it is sent, so dropped ones do not count.
     const isForked = shared?.isCertain === true && (known?.told ?? 0) > (shared.hasOther ? since : cut)
