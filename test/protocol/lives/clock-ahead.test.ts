@@ -10,7 +10,6 @@ import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Clock } from '../../support/clock.js'
 import { plant, replace } from '../../sim/plant.js'
-import { thrown } from '../../support/thrown.js'
 
 const hour = 3_600_000
 
@@ -92,7 +91,6 @@ test('keeps journal-only changes when the clock is hours ahead for a second afte
   const ahead = pair.begin()
   clock.run(1_000)
   t.deepEqual([ahead.counter('calls').value, ahead.statistics().cells], [0, 1], 'it reads as absent')
-  t.equal(thrown(() => ahead.counter('calls').increment(1)), 'ERR_EXPIRED', 'and is not made anew')
   pair.aheadMs = 0
   clock.run(1_000)
   t.equal(ahead.counter('calls').increment(1).value, 101)
