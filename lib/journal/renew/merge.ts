@@ -114,7 +114,7 @@ export class Merge {
 
 /** The authors of a journal that have unconfirmed writes. */
 function unconfirmedIn({ unconfirmed }: Replica): Author[] {
-  return (unconfirmed === null ? [] : [unconfirmed]).filter(({ hasWrites }) => hasWrites).map(({ author }) => author)
+  return (unconfirmed?.records ?? []).filter(({ hasWrites }) => hasWrites).map(({ author }) => author)
 }
 
 function refusedChange(folder: string, code: string): Error {

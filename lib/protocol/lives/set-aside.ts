@@ -59,7 +59,19 @@ export class SetAside {
       if (!replica.clockSetback.isEarly(replica.clock(), overAt)) continue
       const [kind, text, part, id, seq] = JSON.parse(key.slice(1)) as Place
       const author = replica.log.meet(id) as Author
-      this.#store({ author, seq, kind: replica.kind(kind), text, part, expire, known, body, from: 0, repairs: null, permit: null })
+      this.#store({
+        author,
+        seq,
+        kind: replica.kind(kind),
+        text,
+        part,
+        expire,
+        known,
+        body,
+        from: 0,
+        repairs: null,
+        permit: null
+      })
       this.#remove(key)
     }
   }
