@@ -15,7 +15,9 @@ import {
   type SmallNode
 } from '../../lib/node/browser/index.js'
 import { register } from '../../lib/host/store/handles/index.js'
+import { createKeys, signed } from '../../lib/signed/index.js'
 import { until } from '../support/nodes.js'
+import { codeOf } from '../support/thrown.js'
 
 const quick: BrowserStoreOptions = {
   parts: { bounds },
@@ -191,4 +193,21 @@ test('transfers data intact when it needs many messages', async (t) => {
   names.forEach((name, i) => tab.store.counter(name).increment(i))
   await until('the worker had all', () => names.every((name, i) => worker.store.counter(name).value === i))
   t.pass('600 kB')
+})
+
+test('says why a tab is not ready when only one of tab and worker is signed', async (t) => {
+  const options = { net: 'club', signed: await signed({ keys: await createKeys(), follow: 'all' }) }
+  for (const isWorkerSigned of [true, false]) {
+    const worker = new Worker(t)
+    if (isWorkerSigned) {
+      await worker.store.close()
+      worker.store = createStore({ ...options, signed: await signed({ keys: await createKeys(), follow: 'all' }) })
+    }
+    const tab = createTab(worker.connect, isWorkerSigned ? {} : options)
+    await new Promise((resolve) => tab.once('backoff', resolve))
+    const error = await tab.ready({ timeoutMs: 1 }).catch((thrown: unknown) => thrown) as Error
+    t.deepEqual([codeOf(error), codeOf(error.cause)], ['ERR_TIMEOUT', 'ERR_NET'])
+    t.match(error.message, /the option signed/)
+    await tab.close()
+  }
 })

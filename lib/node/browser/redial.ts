@@ -25,6 +25,7 @@ export class Redial {
   whom: string
   /** The session of the link; null while there is none. */
   session: Session | null = null
+  #lastError: Error | null = null
   readonly #backoff: Backoff
   /** Cancels the timer for the next dial or the next check of the link. */
   #cancelTimer = (): void => {}
@@ -40,6 +41,11 @@ export class Redial {
   ) {
     this.whom = uri
     this.#backoff = new Backoff(core.limits, Math.random)
+  }
+
+  /** Why the last dial or link failed; null while a link is in sync, or if nothing has failed. */
+  get failure(): Error | null {
+    return this.session?.synced === true ? null : this.#lastError
   }
 
   /** Dials, unless a dial is in progress. A successful dial replaces a silent link. */
@@ -105,6 +111,7 @@ export class Redial {
 
   #backOff(error: Error | null): void {
     if (this.#isStopped) return
+    this.#lastError = error
     const waitMs = this.#backoff.next(1)
     this.#checkAfter(waitMs)
     this.callbacks.wait({ waitMs, failures: this.#backoff.failures, error })
