@@ -6,7 +6,7 @@
  * never closes cannot hold the carrier: it is destroyed `closeMs` after both directions have ended
  * here, or after the source is aborted with an error.
  */
-import { secondRead, secondSource } from '../../base/errors.js'
+import { secondRead, secondSource, type GossipError } from '../../base/errors.js'
 import { limits } from '../../base/limits.js'
 import { ignore, type Abort, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump, type End } from '../../base/pump.js'
@@ -33,7 +33,9 @@ export interface Events {
   endInput(): void
   /** The carrier has closed cleanly, in both directions. */
   close(): void
+  /** Ends the connection with `ERR_RESET`. */
   fail(cause: unknown): void
+  failWith(error: GossipError): void
 }
 
 export function bridge(drive: (events: Events) => Driver): Connection {
@@ -106,8 +108,12 @@ class Bridge implements Events {
   }
 
   readonly fail = (cause: unknown): void => {
+    if (this.#closed === null) this.failWith(broken(cause))
+  }
+
+  failWith(error: GossipError): void {
     if (this.#closed !== null) return
-    const error = this.#closed = broken(cause)
+    this.#closed = error
     this.#inputEnd ??= error
     this.#attempt(() => this.#driver.destroy(error))
     this.#deliver()

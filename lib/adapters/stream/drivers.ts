@@ -13,7 +13,7 @@ function report({ done, value }: Result, events: Events): void {
 }
 
 /** Lets one caller wait until a condition holds. `wake` makes it look again. */
-class Signal {
+export class Signal {
   wake = ignore
 
   async until(isMet: () => boolean): Promise<void> {
@@ -137,37 +137,6 @@ export function libp2p(stream: Libp2pStream, events: Events): Driver {
   }
 }
 
-type Port = Target & { postMessage(message: Uint8Array | null): void; start(): void; close(): void }
-
-/** Drives a `MessagePort`, which has no backpressure. The message `null` ends a direction. */
-export function messagePort(port: Port, events: Events): Driver {
-  let openDirections = 2
-  const endDirection = (): void => {
-    openDirections -= 1
-    if (openDirections === 0) port.close()
-  }
-  port.addEventListener('message', ({ data }) => {
-    // Node's events turn a message of `null` into `undefined` in some versions.
-    if (data !== null && data !== undefined) return events.put(data)
-    endDirection()
-    events.endInput()
-  })
-  port.addEventListener('close', () => events.fail(new Error('the port was closed')))
-  port.start()
-  return {
-    write: (bytes) => port.postMessage(bytes),
-    end() {
-      port.postMessage(null)
-      endDirection()
-    },
-    destroy() {
-      // Browsers do not tell the other end that a port was closed.
-      port.postMessage(null)
-      port.close()
-    }
-  }
-}
-
 type DataChannel = Target & {
   readonly readyState: string
   readonly bufferedAmount: number
@@ -180,6 +149,9 @@ type DataChannel = Target & {
 /** Sending pauses above this `bufferedAmount`. Chromium refuses messages above 16 MiB. */
 const bufferedBytesMax = 1 << 18
 
+/** A full channel is also checked at this interval, because @roamhq/wrtc emits no `bufferedamountlow`. */
+const pollMs = 20
+
 /** Drives an `RTCDataChannel`. It has no half close, and its input cannot be paused. */
 export function dataChannel(channel: DataChannel, events: Events): Driver {
   const writable = new Signal()
@@ -191,9 +163,50 @@ export function dataChannel(channel: DataChannel, events: Events): Driver {
   channel.addEventListener('error', ({ error }) => events.fail(error))
   channel.addEventListener('close', () => events.close())
   if (channel.readyState === 'closed') queueMicrotask(() => events.fail(undefined))
+  async function sendLater(bytes: Uint8Array): Promise<void> {
+    const poll = setInterval(() => writable.wake(), pollMs)
+    await writable.until(() => canSend() || channel.readyState.startsWith('clos'))
+    clearInterval(poll)
+    if (canSend()) channel.send(bytes)
+  }
   return {
-    write: (bytes) => (canSend() ? channel.send(bytes) : writable.until(canSend).then(() => channel.send(bytes))),
+    write: (bytes) => (canSend() ? channel.send(bytes) : sendLater(bytes)),
     end: () => channel.close(),
     destroy: () => channel.close()
+  }
+}
+
+type EngineSocket = {
+  readonly readyState: string
+  readonly writeBuffer: readonly unknown[]
+  send(bytes: Uint8Array): void
+  close(): void
+  on(type: string, listener: (value: unknown) => void): void
+}
+
+/** The reasons with which engine.io reports a close that one end has asked for. */
+const cleanReasons = ['forced close', 'transport close']
+
+/** Sending pauses at this many messages in `writeBuffer`. */
+const queuedMax = 4
+
+/** Drives a socket of engine.io, of the server or the client. It has no half close, and its input cannot be paused. */
+export function engineSocket(socket: EngineSocket, events: Events): Driver {
+  const drained = new Signal()
+  const canSend = (): boolean => socket.writeBuffer.length < queuedMax
+  socket.on('drain', () => drained.wake())
+  socket.on('message', (data) => events.put(data))
+  socket.on(
+    'close',
+    (reason) => (cleanReasons.includes(String(reason)) ? events.close() : events.fail(new Error(String(reason))))
+  )
+  if (socket.readyState === 'closed') queueMicrotask(() => events.fail(undefined))
+  return {
+    write(bytes) {
+      socket.send(bytes)
+      return canSend() ? undefined : drained.until(canSend)
+    },
+    end: () => void socket.close(),
+    destroy: () => void socket.close()
   }
 }

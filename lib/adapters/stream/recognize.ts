@@ -3,12 +3,17 @@
  */
 import { misuse, shown } from '../../base/errors.js'
 import { isObject } from '../../base/json.js'
+import { limits } from '../../base/limits.js'
 import { ignore, type Abort, type Source } from '../../base/pull.js'
 import { broken, type Carrier, type Connection } from '../../transport/connection.js'
 import { duplexOf as ofSocket, type Stream } from '../../transport/socket.js'
 import { duplexOf as ofWebSocket, type WebSocketLike } from '../../transport/websocket.js'
 import { bridge, type Driver, type Events } from './bridge.js'
-import { dataChannel, iterables, libp2p, messagePort, webStreams } from './drivers.js'
+import { dataChannel, engineSocket, iterables, libp2p, webStreams } from './drivers.js'
+import { Line } from './line.js'
+import { portWire } from './port.js'
+import { canGetMux, muxBytesMax, muxOf, prepareChannel, refuseLaterMux } from './protomux.js'
+import { has } from './shapes.js'
 
 type Method = (...args: never[]) => unknown
 
@@ -20,74 +25,123 @@ export type AnyStream =
   | { readable: { getReader: Method }; writable: { getWriter: Method } }
   /** A WebSocket, a WebRTC data channel, or a stream of libp2p 3. */
   | { send: Method; addEventListener: Method }
-  /** A `MessagePort`. */
+  /** A socket of engine.io. */
+  | { send: Method; on: Method; transport: unknown }
+  /** A `MessagePort`, also of Electron's main process. */
   | { postMessage: Method; start: Method }
   /** A duplex of Node or streamx. */
   | { read: Method; write: Method; on: Method }
+  /** A Protomux. Only `replicate` takes it. */
+  | { createChannel: Method; pair: Method }
 
-/** `open` takes the carrier over. The source of its result may yield any kind of chunk. */
-type Recognized = { open: () => Connection; messageBytesMax?: number }
+/** `take` takes the carrier over. The source of a connection may yield any kind of chunk. */
+export type Recognized = {
+  take: () => Connection | Line
+  messageBytesMax?: number
+  /** Whether the option `messageBytesMax` can only lower that default. */
+  isCapped?: boolean
+}
 
 /** The largest message that all browsers carry over a data channel. */
 const channelBytesMax = 16_384
 
-/** @throws GossipError `ERR_OPTION` if the carrier is of no known kind, or cannot be used. */
-export function recognize(carrier: unknown): Recognized {
-  if (!isObject(carrier)) throw unknownKind(carrier)
+/** The duplexes of Node that were taken over. Two readers would each get a part of the bytes. */
+const taken = /* @__PURE__ */ new WeakSet<object>()
+
+/**
+ * `channel` names the channel if the carrier is shared through Protomux; null refuses such a carrier.
+ *
+ * @throws GossipError `ERR_OPTION` if the carrier is of no known kind, or cannot be used.
+ */
+export function recognize(carrier: unknown, channel: string | null): Recognized {
+  const recognized = match(carrier, channel)
+  if (recognized === null) throw unknownKind(carrier, channel)
+  return recognized
+}
+
+function match(carrier: unknown, channel: string | null): Recognized | null {
+  if (!isObject(carrier)) return null
   // Each driver declares the part of the carrier that it uses.
   const driven = (driver: (carrier: never, events: Events) => Driver) => () =>
     bridge((events) => driver(carrier as never, events))
-  const { source, readable, writable } = carrier
-  if (has(carrier, 'source', 'sink')) return { open: () => ofPullStream(carrier as unknown as Carrier) }
+  const { source, readable, writable, readyState } = carrier
+  const mux = muxOf(carrier)
+  if (mux !== null) {
+    if (channel === null) throw misuse('a socket that is shared through Protomux is no single connection: pass it to replicate')
+    return { take: prepareChannel(mux, channel), messageBytesMax: muxBytesMax, isCapped: true }
+  }
+  if (has(carrier, 'source', 'sink')) return { take: () => ofPullStream(carrier as unknown as Carrier) }
   if (has(carrier, 'sink') && has(source, Symbol.asyncIterator)) {
     checkUnlocked(source)
-    return { open: driven(iterables) }
+    return { take: driven(iterables) }
   }
   if (has(readable, 'getReader') && has(writable, 'getWriter')) {
     checkUnlocked(readable, writable)
-    return { open: driven(webStreams) }
+    return { take: driven(webStreams) }
   }
-  if (has(carrier, 'read', 'write', 'on', 'destroy', 'cork')) {
-    return { open: () => (carrier['destroyed'] === true ? closed() : ofSocket(carrier as unknown as Stream)) }
+  if (has(carrier, 'read', 'write', 'on', 'destroy', 'cork')) return { take: prepareDuplex(carrier as unknown as Stream) }
+  if (isPort(carrier)) return { take: () => new Line((line) => portWire(carrier as never, line)) }
+  if (has(carrier, 'send', 'close', 'on') && Array.isArray(carrier['writeBuffer'])) {
+    return { take: driven(engineSocket), messageBytesMax: limits.batchBytes }
   }
-  if (has(carrier, 'postMessage', 'start', 'addEventListener')) return { open: driven(messagePort) }
-  if (!has(carrier, 'send', 'close', 'addEventListener')) throw unknownKind(carrier)
-  if ('writableNeedsDrain' in carrier) return { open: driven(libp2p) }
-  const { readyState, ordered, maxRetransmits, maxPacketLifeTime } = carrier
+  if (!has(carrier, 'send', 'close', 'addEventListener')) return null
+  if ('writableNeedsDrain' in carrier) return { take: driven(libp2p) }
   if (typeof readyState === 'number') {
-    return { open: () => (readyState > 1 ? closed() : ofWebSocket(carrier as unknown as WebSocketLike)) }
+    return { take: () => (readyState > 1 ? closed() : ofWebSocket(carrier as unknown as WebSocketLike)) }
   }
-  if (typeof readyState !== 'string') throw unknownKind(carrier)
-  if (ordered === false || typeof (maxRetransmits ?? maxPacketLifeTime) === 'number') {
+  if (typeof readyState !== 'string') return null
+  if (carrier['ordered'] === false || isLimit(carrier['maxRetransmits']) || isLimit(carrier['maxPacketLifeTime'])) {
     throw misuse('the data channel may lose or reorder messages: create it without ordered, maxRetransmits and maxPacketLifeTime')
   }
-  return { open: driven(dataChannel), messageBytesMax: channelBytesMax }
+  return { take: driven(dataChannel), messageBytesMax: channelBytesMax }
 }
 
-/** Whether a value is an object with all these methods. */
-export function has(value: unknown, ...methods: (string | symbol)[]): value is Record<string | symbol, unknown> {
-  return isObject(value) && methods.every((name) => typeof (value as Record<string | symbol, unknown>)[name] === 'function')
+function prepareDuplex(duplex: Stream): () => Connection {
+  if (taken.has(duplex)) {
+    throw misuse('the stream carries a session already: open another, or let the stores share a core (the option gossip)')
+  }
+  return () => {
+    taken.add(duplex)
+    if (canGetMux(duplex)) refuseLaterMux(duplex)
+    return ofSocket(duplex)
+  }
+}
+
+function isPort(carrier: unknown): boolean {
+  return has(carrier, 'postMessage', 'start', 'close') && (has(carrier, 'addEventListener') || has(carrier, 'on'))
+}
+
+/** Whether a data channel's limit is set. @roamhq/wrtc reports an unset one as 65535, react-native-webrtc as -1. */
+function isLimit(value: unknown): boolean {
+  return typeof value === 'number' && value >= 0 && value < 65_535
 }
 
 function checkUnlocked(...streams: Record<string, unknown>[]): void {
   if (streams.some(({ locked }) => locked === true)) throw misuse('a Web Stream is locked: release its reader or writer first')
 }
 
-function unknownKind(given: unknown): Error {
+function unknownKind(given: unknown, channel: string | null): Error {
   const known = 'a duplex of pull-streams, Node, streamx, libp2p or async iterables, ' +
-    '{ readable, writable } of Web Streams, a WebSocket, a data channel or a MessagePort'
-  return misuse(`the stream must be ${known}, not ${describe(given)}`)
+    '{ readable, writable } of Web Streams, a WebSocket, a socket of engine.io, a data channel, a MessagePort or a Protomux'
+  return misuse(`the stream must be ${known}, not ${describe(given, channel)}`)
 }
 
 /** Names what people pass by mistake, and the remedy. */
-function describe(given: unknown): string {
+function describe(given: unknown, channel: string | null): string {
+  if (!isObject(given)) return shown(given)
   if (has(given, 'then')) return 'a promise: await it'
   if (has(given, 'postMessage')) return 'a worker, window or BroadcastChannel: pass a port of a MessageChannel'
   if (has(given, 'createDataChannel')) return 'an RTCPeerConnection: pass one of its data channels'
   if (has(given, 'newStream')) return 'a connection of libp2p: pass one of its streams'
-  const isHalf = has(given, 'getReader') || has(given, 'getWriter') || has(given, 'pipe') || has(given, Symbol.asyncIterator)
-  if (isHalf) return 'one direction alone'
-  const field = ['stream', 'channel', 'port1'].find((name) => isObject(given) && isObject(given[name]))
+  if (has(given, 'kill')) {
+    return "a process: start the child with a further 'pipe' in stdio, such as stdio[4], and pass that. " +
+      'The child passes new net.Socket({ fd: 4 })'
+  }
+  if (has(given['readable'], 'pipe') && has(given['writable'], 'write')) {
+    return 'two streams of Node: pass Duplex.from({ readable, writable })'
+  }
+  if (['getReader', 'getWriter', 'pipe', Symbol.asyncIterator].some((method) => has(given, method))) return 'one direction alone'
+  const field = ['stream', 'channel', 'port', 'port1'].find((name) => match(given[name], channel) !== null)
   return field === undefined ? shown(given) : `an object around it: pass its field ${field}`
 }
 

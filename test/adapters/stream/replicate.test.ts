@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import type { AddressInfo } from 'node:net'
-import { Duplex as NodeDuplex, PassThrough } from 'node:stream'
+import { Duplex as NodeDuplex } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
@@ -21,8 +21,7 @@ import { carries, sideOf } from '../../support/carried.js'
 import { ask, closed, connected, deferred, pair, readAll, soon } from '../../support/loopback.js'
 import { slow } from '../../support/slow.js'
 import { codeOf, refuses } from '../../support/thrown.js'
-
-type Ends = [AnyStream, AnyStream]
+import { dataChannels, electronPorts, engineSockets, Mux, type Ends } from './stand-ins.js'
 
 function webStreams(): [ReadableWritablePair, ReadableWritablePair] {
   const [there, back] = [new TransformStream(), new TransformStream()]
@@ -44,6 +43,11 @@ const kinds: Record<string, Make> = {
     const { port1, port2 } = new MessageChannel()
     return [port1, port2]
   },
+  "a port of Electron's main process": electronPorts,
+  'sockets of engine.io': engineSockets,
+  'data channels of @roamhq/wrtc': () => dataChannels(65_535),
+  'data channels of react-native-webrtc': () => dataChannels(-1),
+  'a Protomux': () => Mux.pair(),
   sockets: (t) => pair(t).then(({ peer, socket }) => [peer, socket]),
   async WebSockets(t) {
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
@@ -68,6 +72,20 @@ for (const [kind, make] of Object.entries(kinds)) {
     await alpha.store.settled({ peers: 1 })
     stop()
     t.deepEqual(await soon(Promise.all([alpha.end, beta.end])), [null, null])
+  })
+
+  // A Protomux gets another session instead: lasting.test.ts.
+  if (kind === 'a Protomux') continue
+  test(`closes the carrier when its session fails, over ${kind}`, async (t) => {
+    const [ends, alpha] = [await make(t), sideOf(t, 'alpha')]
+    replicate(alpha.store, ends[0], { onEnd: alpha.onEnd })
+    const far = connectionOf(ends[1])
+    const frames = ['{"t":[1,0,0]}\n\n']
+    far.sink((abort, cb) => (abort || frames.length > 0 ? cb(abort, frames.pop()) : undefined))
+    const reading = readAll(far.source)
+    t.equal(await soon(alpha.end), 'ERR_HELLO')
+    t.ok((await reading).end, 'the peer sees the end, although it has ended nothing')
+    far.destroy()
   })
 }
 
@@ -201,21 +219,14 @@ test("reports the peer's address when a pull-stream learns it later", (t) => {
   t.end()
 })
 
-test('ends with ERR_RESET when the carrier has closed before', async (t) => {
-  const { store, onEnd, end } = sideOf(t, 'alpha')
-  const stream = new PassThrough().destroy()
-  await turn()
-  replicate(store, stream, { onEnd })
-  t.equal(await soon(end), 'ERR_RESET')
-})
-
 test('throws ERR_OPTION for what it cannot use, and leaves the carrier alone', (t) => {
   const { store } = sideOf(t, 'alpha')
   const [free, locked] = webStreams()
   locked.readable.getReader()
   const lossy = { send() {}, close() {}, addEventListener() {}, readyState: 'open', ordered: true, maxRetransmits: 0 }
   const carriers = [undefined, 'tcp://a', {}, Promise.resolve(free), free.readable, new MessageChannel(), locked, lossy]
-  for (const [i, carrier] of [...carriers, iterable(locked)].entries())
+  const timed = { ...lossy, maxRetransmits: 65_535, maxPacketLifeTime: 100 }
+  for (const [i, carrier] of [...carriers, timed, iterable(locked)].entries())
     refuses(t, () => replicate(store, carrier as never), 'ERR_OPTION', `carrier ${i}`)
   for (const options of [null, { messageBytesMax: 0 }, { onEnd: 1 }, { idd: 'a' }]) {
     refuses(t, () => replicate(store, free, options as never), 'ERR_OPTION', JSON.stringify(options))

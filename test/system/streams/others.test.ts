@@ -39,7 +39,19 @@ for (const codec of ['cbor-x', '@msgpack/msgpack', 'bipf', 'pull-ndjson']) {
   })
 }
 
-for (const network of ['secretHandshake', 'streamx', 'itPipe', 'libp2p2', 'libp2p3', 'hyperswarm'] as const) {
+const networks = [
+  'secretHandshake',
+  'streamx',
+  'greetedSecretStream',
+  'duplexify',
+  'engineIo',
+  'itPipe',
+  'libp2p2',
+  'libp2p3',
+  'hyperswarm'
+] as const
+
+for (const network of networks) {
   const isExample = network === 'libp2p3' || network === 'hyperswarm'
   const lacking = isExample && !existsSync(new URL('../../../example/networks/node_modules/libp2p', folder))
     ? 'the packages of example/networks are not installed: npm ci --prefix example/networks'
@@ -55,8 +67,8 @@ for (const network of ['secretHandshake', 'streamx', 'itPipe', 'libp2p2', 'libp2
     })
   })
 
-  // The others have no buffer that fills.
-  if (network === 'itPipe' || network === 'streamx') continue
+  // These have no buffer that fills, or cannot pause their input.
+  if (['itPipe', 'streamx', 'greetedSecretStream', 'engineIo'].includes(network)) continue
   test(`loses nothing while the reader pauses, and holds the writer back if it can, over ${network}`, options, async (t) => {
     const ends = await endsOf(t, network)
     const [chunks, chunk] = [800, Buffer.alloc(50_000, 'x')]
@@ -80,7 +92,7 @@ for (const network of ['secretHandshake', 'streamx', 'itPipe', 'libp2p2', 'libp2
     for (const end of ends) end.destroy()
   })
 
-  if (network === 'secretHandshake') continue
+  if (network === 'secretHandshake' || network === 'duplexify') continue
   test(`ends with ERR_RESET when the other end is destroyed, over ${network}`, options, async (t) => {
     const ends = await endsOf(t, network)
     ends[0].destroy(new Error('gone'))

@@ -2,7 +2,10 @@
  * Sets up the codecs and networks of other packages. All listen on loopback, and discover nothing.
  */
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { createServer as createHttpServer } from 'node:http'
 import { createRequire } from 'node:module'
+import { connect, createServer } from 'node:net'
 import pull from 'pull-stream'
 
 const require = createRequire(import.meta.url)
@@ -52,6 +55,43 @@ export async function streamx(use) {
   )
   ends.forEach((end, side) => use(side, end))
   return async () => {}
+}
+
+async function sockets() {
+  const server = createServer({ allowHalfOpen: true })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const near = connect({ port: server.address().port, host: '127.0.0.1', allowHalfOpen: true })
+  const [far] = await once(server, 'connection')
+  server.close()
+  return [near, far]
+}
+
+export async function duplexify(use) {
+  const ends = (await sockets()).map((socket) => require('duplexify')(socket, socket))
+  ends.forEach((end, side) => use(side, end))
+  return async () => ends.forEach((end) => end.destroy())
+}
+
+/** The ends greet each other first, which leaves a stream of streamx flowing. */
+export async function greetedSecretStream(use) {
+  const SecretStream = require('@hyperswarm/secret-stream')
+  const ends = (await sockets()).map((socket, side) => new SecretStream(side === 0, socket))
+  for (const end of ends) end.write(Buffer.from('hello'))
+  await Promise.all(ends.map((end) => once(end, 'data')))
+  ends.forEach((end, side) => use(side, end))
+  return async () => ends.forEach((end) => end.destroy())
+}
+
+/** The client begins with polling, and upgrades to a WebSocket meanwhile. */
+export async function engineIo(use) {
+  const http = createHttpServer()
+  const server = require('engine.io').attach(http).once('connection', (socket) => use(0, socket))
+  await once(http.listen(0, '127.0.0.1'), 'listening')
+  use(1, new (require('engine.io-client').Socket)(`ws://127.0.0.1:${http.address().port}`))
+  return async () => {
+    server.close()
+    http.close().closeAllConnections()
+  }
 }
 
 export async function itPipe(use) {

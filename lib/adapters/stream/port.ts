@@ -1,0 +1,34 @@
+/**
+ * Carries a line over a `MessagePort`, which has no backpressure. The mark is the message `null`.
+ */
+import type { Line, Wire } from './line.js'
+
+type Listen = (type: string, listener: (event: { data?: unknown }) => void) => void
+
+/** Node's ports have both ways to listen. Those of Electron's main process have only `on`. */
+type Port = {
+  postMessage(message: Uint8Array | null): void
+  start(): void
+  close(): void
+  addEventListener?: Listen
+  on?: Listen
+}
+
+export function portWire(port: Port, line: Line): Wire {
+  const listen = (port.addEventListener ?? port.on as Listen).bind(port)
+  // Node's events turn a message of `null` into `undefined` in some versions.
+  listen('message', ({ data }) => (data === null || data === undefined ? line.endInput() : line.put(data)))
+  listen('close', () => line.close(new Error('the port was closed')))
+  return {
+    isShared: false,
+    canVanish: port.on === undefined,
+    begin: () => port.start(),
+    send: (bytes) => port.postMessage(bytes),
+    sendEnd: () => port.postMessage(null),
+    close() {
+      // Browsers do not tell the other end that a port was closed.
+      port.postMessage(null)
+      port.close()
+    }
+  }
+}

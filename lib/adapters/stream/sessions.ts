@@ -1,0 +1,143 @@
+/**
+ * Runs the sessions of one call of `replicate`.
+ *
+ * No carrier stays open without a session for good. A connection is closed with its session. A line
+ * gets another session, because nobody would dial again. Only a port is closed after an error that
+ * is no timeout: both its ends belong to one program, so the error would come again.
+ */
+import { isGossipError, type GossipError, type SessionError } from '../../base/errors.js'
+import type { Limits } from '../../base/limits.js'
+import { ignore, type Duplex } from '../../base/pull.js'
+import { realTime, type Time } from '../../base/time.js'
+import type { Core } from '../../host/core/core.js'
+import { limitsOfStream } from '../../host/core/inspect.js'
+import type { Linkable } from '../../host/core/link-in-memory.js'
+import type { StreamOptions } from '../../host/core/options.js'
+import { Backoff } from '../../protocol/dial/backoff.js'
+import type { Frame } from '../../protocol/wire/message.js'
+import { pipeFrames } from '../../protocol/wire/pipe.js'
+import type { Connection } from '../../transport/connection.js'
+import { Line, type Keeper } from './line.js'
+import { has } from './shapes.js'
+
+/** One session. It has no stream if the store refused to make one. */
+type Attempt = { stream: Duplex<Frame, unknown> | null; connection: Connection | null; beganAt: number; isOver: boolean }
+
+/** Returns the core of a store, flood or bus; null for a user's own object with `createStream`. */
+export function coreOf(store: Linkable): Core | null {
+  return [store, (store as { core?: unknown }).core].find((one) => has(one, 'attach', 'open')) as Core | undefined ?? null
+}
+
+export class Sessions implements Keeper {
+  readonly #core: Core | null
+  readonly #time: Time
+  readonly #limits: Limits
+  readonly #backoff: Backoff
+  #attempt: Attempt
+  #line: Line | null = null
+  #wrap = (inner: Connection): Connection => inner
+  #isStopped = false
+  /** If the peer may have ended the last session, it gets this time to close the line too. */
+  #graceMs = 0
+  /** Cancels the wait before the next session; null if there is none. */
+  #cancelWait: (() => void) | null = null
+  /** Between two sessions, the store's close is watched, because no session would tell of it. */
+  #unwatch: (() => void) | null = null
+
+  /** @throws GossipError `ERR_OPTION` */
+  constructor(
+    private readonly store: Linkable,
+    private readonly options: StreamOptions,
+    private readonly onEnd: (error: SessionError | null) => void
+  ) {
+    this.#core = coreOf(store)
+    this.#time = this.#core?.time ?? realTime
+    this.#attempt = this.#create()
+    this.#limits = this.#core?.limits ?? limitsOfStream(this.#attempt.stream ?? {})
+    this.#backoff = new Backoff(this.#limits, Math.random)
+  }
+
+  /** Pipes the first session. `wrap` is applied to each connection. */
+  start(carrier: Connection | Line, wrap: (inner: Connection) => Connection): void {
+    this.#wrap = wrap
+    if (!(carrier instanceof Line)) return this.#pipe(carrier)
+    this.#line = carrier
+    carrier.keep(this)
+    this.#pipe(carrier.open())
+    this.review()
+  }
+
+  /** Ends the session, and begins no other. */
+  stop(error?: GossipError): void {
+    this.#isStopped = true
+    this.review()
+    this.#attempt.stream?.source(error ?? true, ignore)
+  }
+
+  review(): void {
+    const line = this.#line
+    if (line === null) return
+    if (this.#isStopped || line.isClosed) {
+      this.#stopWaiting()
+      if (line.isKept) line.release()
+    } else if (this.#attempt.isOver) {
+      // The store would otherwise hold every port whose page was closed.
+      if (!line.wire.canVanish) this.#unwatch ??= this.#core?.attach({ close: () => this.stop() }) ?? null
+      if (line.canOpen) this.#cancelWait ??= this.#time.after(this.#graceMs + this.#backoff.next(1), () => this.answer())
+    }
+  }
+
+  answer(): void {
+    const before = this.#attempt
+    this.#stopWaiting()
+    this.#attempt = this.#create()
+    this.#pipe((this.#line as Line).open())
+    // The earlier session may still read what was queued. The new one is sent that again.
+    if (!before.isOver) before.stream?.source(true, ignore)
+  }
+
+  #stopWaiting(): void {
+    this.#cancelWait?.()
+    this.#unwatch?.()
+    this.#cancelWait = this.#unwatch = null
+  }
+
+  #create(): Attempt {
+    const attempt: Attempt = { stream: null, connection: null, beganAt: this.#time.now(), isOver: false }
+    try {
+      attempt.stream = this.store.createStream({ ...this.options, onEnd: (error) => this.#end(attempt, error) })
+    } catch (error) {
+      if (!isGossipError(error) || error.code === 'ERR_OPTION') throw error
+      queueMicrotask(() => this.#end(attempt, error))
+    }
+    return attempt
+  }
+
+  #pipe(inner: Connection): void {
+    const attempt = this.#attempt
+    const connection = attempt.connection = this.#wrap(inner)
+    if (attempt.stream === null) return connection.destroy()
+    if (attempt.isOver) this.#releaseLater(connection)
+    pipeFrames(attempt.stream, connection, this.#limits)
+  }
+
+  #end(attempt: Attempt, error: SessionError | null): void {
+    attempt.isOver = true
+    if (attempt.stream !== null && attempt.connection !== null) this.#releaseLater(attempt.connection)
+    const lastedMs = this.#time.now() - attempt.beganAt
+    if (lastedMs >= this.#limits.stableMs) this.#backoff.reset()
+    const isOwn = error !== null && error.code !== 'ERR_BYE'
+    const isTimeout = error?.code === 'ERR_TIMEOUT' || (error?.code === 'ERR_HELLO' && lastedMs >= this.#limits.helloMs)
+    const isClosed = this.#core?.isClosed === true || error?.code === 'ERR_CLOSED'
+    if (isClosed || (this.#line?.wire.isShared === false && isOwn && !isTimeout)) this.#isStopped = true
+    this.#graceMs = isOwn ? 0 : this.#limits.closeMs
+    this.review()
+    this.onEnd(error)
+  }
+
+  /** A peer that has stopped reading would otherwise hold the connection for good. */
+  #releaseLater(connection: Connection): void {
+    const timer: { unref?: () => unknown } = setTimeout(() => connection.destroy(), 2 * this.#limits.closeMs)
+    timer.unref?.()
+  }
+}

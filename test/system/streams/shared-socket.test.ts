@@ -1,0 +1,38 @@
+/**
+ * Tests a store beside the real Protomux and corestore. shared-socket.mjs plays the scenarios.
+ */
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import test from 'tape'
+import { root } from '../../docs/pages.js'
+import { lack } from '../../support/lack.js'
+import { node22 } from './newer-node.js'
+
+const folder = join(root, 'test/system/streams')
+const skip = lack(
+  !existsSync(join(folder, 'node_modules/corestore'))
+    ? 'corestore is not installed: npm ci --prefix test/system/streams'
+    : node22 === null
+    ? 'corestore needs Node 22: set PULL_GOSSIP_NEWER_NODE'
+    : null
+)
+
+const expected = {
+  'corestore first': [2, 2],
+  'the store first': [2, 2],
+  'corestore much later': [4, 4],
+  'a peer that has no store at first': [[2, 2], ['ERR_HELLO', null], [null]],
+  'three stores': [[4, 4], [2, 2]],
+  'a session that times out': [4, 4],
+  'stops and starts in quick succession': [2, 2],
+  'a slow reader of 4 MB': [true, [2, 2]]
+}
+
+test('replicates beside corestore, which keeps its socket whatever the sessions do', { skip }, (t) => {
+  const options = { cwd: root, encoding: 'utf8', timeout: 120_000 } as const
+  const output = execFileSync(node22 ?? '', ['--import', 'tsx', join(folder, 'shared-socket.mjs')], options)
+  const seen = JSON.parse(output) as Record<string, unknown>
+  for (const [name, result] of Object.entries(expected)) t.deepEqual(seen[name], { result, block: name }, name)
+  t.end()
+})
