@@ -81,6 +81,13 @@ test('refuses journals when their generations differ', async (t) => {
     await refuses(t, { from: [at('one'), at(other)], to: at('new') }, /^ERR_JOURNAL.*generation/)
 })
 
+test('refuses journals when their nets differ', async (t) => {
+  const at = placeOf(t)
+  for (const net of ['shop', 'staging', undefined]) await counted(at(String(net)), { net })
+  for (const other of ['staging', 'undefined'])
+    await refuses(t, { from: [at('shop'), at(other)], to: at('new') }, /^ERR_JOURNAL.*net "shop"/)
+})
+
 test('refuses a target when it is not empty, or lies in a given folder', async (t) => {
   const at = placeOf(t)
   await counted(at('old'))
