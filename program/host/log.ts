@@ -183,6 +183,7 @@ export class HostLog {
     store.on('unwritable', ({ message }) => (
       this.say('unwritable', { why: message }, `nothing more is taken in: ${message}${remedyOf(message)}`)
     ))
+    store.on('filling', ({ message, ...figures }) => this.say('filling', { ...figures, why: message }, message))
     store.on('writable', () => this.say('writable', {}, 'the journal can be written again'))
     store.on('life', ({ author, before }) => {
       const why = hasEndedByClock(node.core, before)

@@ -68,6 +68,8 @@ export const statistics: Record<keyof Statistics, Schema> = {
   differences: whole('About how many names or cells differed.'),
   mended: whole('Changes that repaired differences.'),
   cells: whole('Stored changes.'),
+  historyCells: whole('About how many of the cells are history.'),
+  historyBytes: whole('About how many of the bytes are history.'),
   bytes: whole('Bytes that count against bytesMax.'),
   authors: whole(),
   peers: whole('Open streams.')

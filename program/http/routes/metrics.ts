@@ -2,6 +2,7 @@
  * Serves `/metrics` in the text format of Prometheus. Each scrape reads the store and `Watch`.
  */
 import type { Registry } from 'prom-client'
+import { fillingOf } from '../../../lib/host/core/inspect.js'
 import type { NodePeer } from '../../../lib/node/node.js'
 import { version } from '../../common/version.js'
 import { atPath, type Route } from '../answer.js'
@@ -99,6 +100,11 @@ function storeMetrics(add: Add, watch: Watch): void {
   add('max_cells', 'Cells that the store may hold: its limit cellsMax.', [], () => one(limits.cellsMax))
   add('held_bytes', 'Bytes of memory that all cells use.', [], () => one(store.statistics().bytes))
   add('held_max_bytes', 'Bytes of memory that all cells may take: the limit bytesMax.', [], () => one(limits.bytesMax))
+  add('history_cells', 'About how many of the cells are history.', [], () => one(store.statistics().historyCells))
+  add('history_bytes', 'About how many of the held bytes are history.', [], () => one(store.statistics().historyBytes))
+  add('filling', '1 while the history is larger than the space that a limit has left.', [], () => {
+    return one(fillingOf(watch.node.core) === null ? 0 : 1)
+  })
   add(
     'authors',
     'Authors that are remembered: each start of a host without a journal is one.',

@@ -1,0 +1,80 @@
+/**
+ * Measures a store's history for `statistics()`, and raises the alarm `filling` while there is time.
+ *
+ * The alarm is due once the history is larger than the space that a limit has left. A store that
+ * grows steadily has then at least as long to go as it has run. So the alarm needs no clock, and
+ * no state that a restart would lose.
+ */
+import { historyShareOf, type HistoryShare } from '../../protocol/replica/history.js'
+import { cellBytes } from '../../protocol/replica/quota.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+
+/** The alarm that history is filling a store. */
+export type Filling = {
+  /** The limit that history will reach, and its value. */
+  limit: 'cellsMax' | 'bytesMax' | 'authorBytesMax' | 'authorsMax'
+  max: number
+  /** How much of `max` is used, and about how much of that is history. */
+  used: number
+  history: number
+  /** A sentence for the log, with the remedies. */
+  message: string
+}
+
+/** The alarm repeats whenever another twentieth of the limit is used. */
+const steps = 20
+
+export class HistoryWatch {
+  #share: HistoryShare = { cells: 0, bytes: 0 }
+  /** How many changes the log had stored or dropped when `#share` was estimated. */
+  #changes = 0
+  #reportedStep = 0
+
+  constructor(private readonly replica: Replica, private readonly onFilling: (filling: Filling) => void) {
+    const { cellsMax, bytesMax, authorBytesMax, authorsMax } = replica.limits
+    const leastBytes = Math.min(bytesMax, authorBytesMax, cellBytes * Math.min(cellsMax, authorsMax))
+    replica.quota.watchGrowth(leastBytes / steps / 4, () => replica.soon(() => this.#review()))
+  }
+
+  statistics(): { historyCells: number; historyBytes: number } {
+    const { log, quota } = this.replica
+    // A few changes hardly move the share, so a caller that polls a large store pays little.
+    if (log.end + log.drops - this.#changes > log.size >> 8) {
+      this.#share = historyShareOf(this.replica, log.arrivals)
+      this.#changes = log.end + log.drops
+    }
+    return { historyCells: Math.round(this.#share.cells * log.size), historyBytes: Math.round(this.#share.bytes * quota.bytes) }
+  }
+
+  /** The alarm of the fullest limit that has one now; else null. */
+  get filling(): Filling | null {
+    const { replica, replica: { log, quota, own } } = this
+    const [fullest = null] = [
+      this.#alarmOf('cellsMax', log.size, () => this.statistics().historyCells),
+      this.#alarmOf('bytesMax', quota.bytes, () => this.statistics().historyBytes),
+      this.#alarmOf('authorBytesMax', own.bytes, () => Math.round(own.bytes * historyShareOf(replica, own.series).bytes)),
+      this.#alarmOf('authorsMax', log.authorsSize, () => log.authorsSize - 1 - replica.sessions.size)
+    ].filter((one) => one !== null).sort((a, b) => b.used / b.max - a.used / a.max)
+    return fullest
+  }
+
+  #review(): void {
+    const { filling } = this
+    const step = filling === null ? 0 : Math.floor(steps * filling.used / filling.max)
+    if (filling === null || step <= this.#reportedStep) return
+    this.#reportedStep = step
+    this.onFilling(filling)
+  }
+
+  #alarmOf(limit: Filling['limit'], used: number, estimate: () => number): Filling | null {
+    const { limits, nameRules, own } = this.replica
+    const max = limits[limit]
+    const history = used < max / 2 ? 0 : estimate()
+    if (history <= Math.max(0, max - used)) return null
+    const percent = (part: number, whole: number): string => `${Math.round(100 * part / whole)} %`
+    const problem = `"${own.host}" uses ${percent(used, max)} of ${limit} ${max}, and ${
+      percent(history, used)
+    } of that is history`
+    return { limit, max, used, history, message: `${problem}. At the limit, writes are refused. ${nameRules.remedies}` }
+  }
+}
