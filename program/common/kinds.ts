@@ -23,4 +23,7 @@ export const kinds = Object.keys(paths) as readonly KindName[]
 
 export const deletableKinds: readonly KindName[] = ['counter', 'counter:bigint', 'register', 'set']
 
+/** The kinds of a signed host. */
+export const signedKinds: readonly KindName[] = [...deletableKinds, 'window']
+
 export const kindPaths: readonly string[] = [...new Set(Object.values(paths))]

@@ -26,6 +26,8 @@ export type PubFlags = {
 export type Refollowed = { followed: number; dropped: number }
 
 export class Pub {
+  /** When the follow file was last applied. */
+  readAt = Date.now()
   /** The file's stamp at the last call of `renew`, and when it was last read. */
   #seen = ''
   #read = ''
@@ -121,6 +123,7 @@ export class Pub {
       else me.block(identity)
     }
     this.file = file
+    this.readAt = Date.now()
     const followed = changed.filter((identity) => list.has(identity)).length
     return changed.length === 0 ? null : { followed, dropped: changed.length - followed }
   }

@@ -45,7 +45,10 @@ export function post<T>(path: string, body: object | string): Promise<T> {
   return answerOf(path, { method: 'POST', headers: { 'content-type': 'application/json' }, body: text })
 }
 
-export function remove<T>(path: string): Promise<T> {
+/** The answer to a removal. `kept` counts what other identities keep there, as `warning` explains. */
+export type Removed = { deleted?: boolean | number; changed?: number; kept?: number; warning?: string }
+
+export function remove(path: string): Promise<Removed> {
   return answerOf(path, { method: 'DELETE' })
 }
 

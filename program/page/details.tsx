@@ -3,46 +3,63 @@
  * access, the dialog edits and deletes it.
  */
 import type { JSX } from 'preact'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { deletableKinds, paths, type KindName } from '../common/kinds.js'
 import type { Row } from '../http/routes/status.js'
-import { post, remove } from './api.js'
+import { post, remove, type Removed } from './api.js'
 import { Confirm } from './confirm.js'
 import { Editor, type Held } from './editors.js'
 import { Holders } from './explain.js'
-import { Foreign, jsonOf, plain } from './foreign.js'
+import { Foreign, jsonOf, plain, Whole } from './foreign.js'
 import { Identities } from './identities.js'
+import { isOthers, PeopleContext, piecesOf } from './people.js'
 import { usePolled } from './polled.js'
 import { clock, fromNow } from './rates.js'
 
 /** The elements of a set that are added to the list at a time. */
 const elementsStep = 200
 
+export const ownersOnly =
+  'Only the owner can change or delete this. To drop all data of the owner here, block it in the follow file.'
+
 export type Title = Pick<Row, 'kind' | 'name' | 'spans'>
 
-type DetailsProps = { base: string; title: Title; writable: boolean; onClose: (isDeleted: boolean) => void }
+/** `removal` says how the name has gone; null if it has not. */
+type DetailsProps = { base: string; title: Title; writable: boolean; onClose: (removal: string | null) => void }
 
 /** The browser moves the focus into a modal dialog, closes it on Escape, and restores the focus. */
 export function Details({ base, title, writable, onClose }: DetailsProps): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null)
-  const isDeleted = useRef(false)
+  const removal = useRef<string | null>(null)
+  const people = useContext(PeopleContext)
   useLayoutEffect(() => dialog.current?.showModal(), [])
-  const onDeleted = (): void => {
-    isDeleted.current = true
+  const onDeleted = (answer: Removed): Removed => {
+    if (answer.kept !== undefined) return answer
+    removal.current = answer.deleted === false ? 'was not there' : answer.deleted === true ? 'deleted' : 'cleared'
     dialog.current?.close()
+    return answer
   }
+  const isWritable = writable && !isOthers(title.name, people)
   const identities = <Identities path={pathOf(base, title, { byIdentity: '1' })} />
   return (
-    <dialog class="details" ref={dialog} aria-labelledby="detailed" onClose={() => onClose(isDeleted.current)}>
+    <dialog class="details" ref={dialog} aria-labelledby="detailed" onClose={() => onClose(removal.current)}>
       <form method="dialog" class="title">
         <h2 id="detailed">
           <span class="kind">{title.kind}</span> <Foreign text={title.name} />
         </h2>
         <button type="submit">Close</button>
       </form>
+      {piecesOf(title.name, people).length > 1 && (
+        <p class="about">
+          <code class="line">
+            <Whole text={title.name} />
+          </code>
+        </p>
+      )}
       {Object.hasOwn(paths, title.kind)
-        ? <Value base={base} title={title} writable={writable} onDeleted={onDeleted} />
+        ? <Value base={base} title={title} writable={isWritable} onDeleted={onDeleted} />
         : <p class="empty">This host replicates that kind, but cannot read it.</p>}
+      {writable && !isWritable && <p class="empty">{ownersOnly}</p>}
       {/* `store.explain` knows no windows. */}
       {title.kind !== 'window' && <Holders base={base} kind={title.kind} name={title.name} ifSigned={identities} />}
     </dialog>
@@ -55,12 +72,18 @@ function pathOf(base: string, { kind, name }: Title, more: Record<string, string
   return `${base}/${paths[kind as KindName]}?${query}`
 }
 
-function Value({ base, title, writable, onDeleted }: Omit<DetailsProps, 'onClose'> & { onDeleted: () => void }): JSX.Element {
+function Value(
+  { base, title, writable, onDeleted }: Omit<DetailsProps, 'onClose'> & { onDeleted: (answer: Removed) => Removed }
+): JSX.Element {
   const { kind, name, spans = [{ spanMs: 60_000 }] } = title
   const path = pathOf(base, title)
   const [writes, setWrites] = useState(0)
   const { answer, fault } = usePolled<Held>(path, writes)
-  const write = (body: object | string): Promise<void> => post(path, body).then(() => setWrites((n) => n + 1))
+  const write = async (body: object | string): Promise<Removed> => {
+    const written = await post<Removed>(path, body)
+    setWrites((n) => n + 1)
+    return written
+  }
   if (answer === null) return <p class={fault === '' ? 'empty' : 'fault'}>{fault || 'Asking the host…'}</p>
   const isExpiring = kind.startsWith('expiring-')
   return (
@@ -113,7 +136,7 @@ function Span({ path, spanMs }: { path: string; spanMs: number }): JSX.Element {
 }
 
 function Elements(
-  { elements, onRemove }: { elements: string[]; onRemove: ((element: string) => Promise<void>) | null }
+  { elements, onRemove }: { elements: string[]; onRemove: ((element: string) => Promise<Removed>) | null }
 ): JSX.Element {
   const [shown, setShown] = useState(elementsStep)
   return (

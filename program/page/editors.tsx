@@ -8,7 +8,7 @@ import { jsonOf } from './foreign.js'
 /** The host's answer about one name. */
 export type Held = { value: unknown; written?: boolean; granted?: number; expire?: number }
 
-type EditorProps = { kind: string; held: Held; onWrite: (body: object | string) => Promise<void> }
+type EditorProps = { kind: string; held: Held; onWrite: (body: object | string) => Promise<unknown> }
 
 /** Budgets, windows and distinct counts have no form. */
 export function Editor(props: EditorProps): JSX.Element | null {
@@ -24,7 +24,7 @@ export function Editor(props: EditorProps): JSX.Element | null {
     )
   }
   if (!kind.includes('counter')) return null
-  const add = (field: Field): Promise<void> => (
+  const add = (field: Field): Promise<unknown> => (
     onWrite({ increment: kind === 'counter:bigint' ? field('amount').trim() : Number(field('amount')), ...ttlOf(field) })
   )
   return (
@@ -87,7 +87,7 @@ function ttlOf(field: Field): { ttlMs?: number } {
 
 /** Sends one write at a time, and shows its result. */
 function Form(
-  { button, onSubmit, children }: { button: string; onSubmit: (field: Field) => Promise<void>; children: ComponentChildren }
+  { button, onSubmit, children }: { button: string; onSubmit: (field: Field) => Promise<unknown>; children: ComponentChildren }
 ): JSX.Element {
   const [state, setState] = useState<'' | 'Writing…' | 'Written.' | Error>('')
   const submit = (event: JSX.TargetedSubmitEvent<HTMLFormElement>): void => {

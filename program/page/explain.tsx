@@ -8,6 +8,9 @@ import { groupPending } from '../common/pending.js'
 import { Foreign } from './foreign.js'
 import { usePolled } from './polled.js'
 
+/** At a pub, most peers do not follow a given identity. More than this many share one line. */
+const unfollowedMax = 3
+
 type HoldersProps = { base: string; kind: string; name: string; ifSigned: JSX.Element }
 
 /** `ifSigned` is shown above the holders if identities wrote the name. */
@@ -30,7 +33,10 @@ export function Holders({ base, kind, name, ifSigned }: HoldersProps): JSX.Eleme
 }
 
 function Peers({ explanation: { cells, refused } }: { explanation: Explanation }): JSX.Element {
-  const groups = groupPending(cells)
+  const all = groupPending(cells)
+  const unfollowed = all.filter(({ why }) => why === 'unfollowed')
+  const isFolded = unfollowed.length > unfollowedMax
+  const groups = isFolded ? all.filter(({ why }) => why !== 'unfollowed') : all
   const holders = (cells[0]?.heldBy ?? []).filter((host) => cells.every(({ heldBy }) => heldBy.includes(host))).sort()
   const codes = [...new Set(refused.map(({ code }) => code))]
   return (
@@ -54,7 +60,19 @@ function Peers({ explanation: { cells, refused } }: { explanation: Explanation }
           holds every change.
         </li>
       ))}
-      {groups.length + holders.length === 0 && <li class="empty">No peer is connected, and no expected peer lacks a change.</li>}
+      {isFolded && (
+        <li>
+          <details>
+            <summary>{unfollowed.length} peers do not follow an identity that wrote it, and so lack that part.</summary>
+            {unfollowed.map(({ host }) => (
+              <p key={host}>
+                <Foreign text={host} />
+              </p>
+            ))}
+          </details>
+        </li>
+      )}
+      {all.length + holders.length === 0 && <li class="empty">No peer is connected, and no expected peer lacks a change.</li>}
       {codes.length > 0 && <li class="fault">This host refused changes of the name ({codes.join(', ')}).</li>}
     </ul>
   )

@@ -2,11 +2,12 @@
  * Shows names and values in a virtual list. The host searches and sorts, and the page loads only
  * the rows near the visible ones.
  */
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useContext, useEffect, useRef, useState } from 'preact/hooks'
 import type { JSX, RefObject } from 'preact'
 import type { Row } from '../http/routes/status.js'
 import { get } from './api.js'
 import { Foreign, plain } from './foreign.js'
+import { isOthers, PeopleContext, piecesOf, shortened, type People } from './people.js'
 import { clock, fromNow } from './rates.js'
 import { isByValue, queryOf, type Search } from './search.js'
 
@@ -132,22 +133,31 @@ function topOf(box: HTMLElement, offset: number): number {
 /** Shows one name, without the folder that all rows share. */
 function Line({ row, at, found, onCount, onOpen }: { row: Row; at: number; found: Found } & Actions): JSX.Element {
   const { kind, name, value, elements, expire } = row
+  const people = useContext(PeopleContext)
+  const spoken = plain(shortened(name, people))
   return (
     <div class="row" role="listitem" aria-posinset={at + 1} aria-setsize={found.found}>
       <span class="kind">{kind}</span>
-      <button type="button" class="name" aria-label={`${kind} ${plain(name)}`} aria-haspopup="dialog" onClick={() => onOpen(row)}>
+      <button type="button" class="name" aria-label={`${kind} ${spoken}`} aria-haspopup="dialog" onClick={() => onOpen(row)}>
         <Foreign text={name.slice(found.prefix.length) || name} />
       </button>
       {expire !== undefined && <small class="expiry" title={clock(expire)}>expires {fromNow(expire)}</small>}
       <span class="value">
         {elements !== undefined && <small>{elements.toLocaleString('en')} {elements === 1 ? 'element' : 'elements'} </small>}
-        <Foreign text={value.length <= previewMax ? value : `${value.slice(0, previewMax).replace(/[\ud800-\udbff]$/, '')}…`} />
+        <Foreign text={previewOf(value, people)} />
       </span>
-      {onCount !== undefined && kind === 'counter' && (
-        <button type="button" onClick={() => onCount(name)} aria-label={`+1 to ${plain(name)}`}>+1</button>
+      {onCount !== undefined && kind === 'counter' && !isOthers(name, people) && (
+        <button type="button" onClick={() => onCount(name)} aria-label={`+1 to ${spoken}`}>+1</button>
       )}
     </div>
   )
+}
+
+/** Cuts a value, but never inside an identity, which is shown short. */
+function previewOf(value: string, people: People | null): string {
+  const [before = '', identity = ''] = piecesOf(value, people)
+  const end = before.length < previewMax ? Math.max(previewMax, before.length + identity.length + 1) : previewMax
+  return value.length <= end ? value : `${value.slice(0, end).replace(/[\ud800-\udbff]$/, '')}…`
 }
 
 /** Throttles a value: it changes at most once in `ms` milliseconds. */

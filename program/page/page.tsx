@@ -10,9 +10,11 @@ import type { DemoView } from '../demo/shapes.js'
 import type { TailLine, View } from '../http/routes/view.js'
 import { get, post, unlock, whenLocked } from './api.js'
 import { Controls } from './controls.js'
+import { Follows } from './follows.js'
 import { Foreign, plain } from './foreign.js'
 import { demoPicture, pictureOf, type Line } from './model.js'
 import { Members, Peers, Tail } from './peers.js'
+import { PeopleContext, usePeople } from './people.js'
 import { clock, forgetRates, Rate, short } from './rates.js'
 import { follow } from './stream.js'
 import { Topology } from './topology.js'
@@ -88,9 +90,11 @@ function Host(
   const { value: network } = useStream<DemoView>(demo ? '/demo/view' : null)
   // Behind a proxy, another host may answer at the same address later.
   const answering = view?.host ?? name
+  const people = usePeople(base, view?.pub ?? null)
+  const title = people === null ? answering : people.names.get(people.own) ?? 'Pub'
   useEffect(() => {
-    document.title = `${plain(answering)} – pull-gossip`
-  }, [answering])
+    document.title = `${plain(title)} – pull-gossip`
+  }, [title])
   const picture = network !== null ? demoPicture(network, name) : view !== null ? pictureOf(view) : null
   const turn = (line: Line): void => (
     void post(`/demo/${line.state === 'cut' ? 'heal' : 'cut'}`, { a: line.a, b: line.b }).catch(() => {})
@@ -103,13 +107,14 @@ function Host(
     </section>
   )
   return (
-    <>
-      <Head name={answering} view={view} goneAt={goneAt} />
+    <PeopleContext.Provider value={people}>
+      <Head name={title} view={view} goneAt={goneAt} />
       <div class={demo ? 'panels demo' : goneAt === null ? 'panels' : 'panels old'}>
         {demo && drawing}
         {network !== null && <Controls view={network} seenFrom={name} onHost={onHost} />}
         {network !== null && <Words base={base} host={name} />}
         {view !== null && <Rates view={view} />}
+        {people !== null && <Follows base={base} />}
         {view !== null && (
           <Values
             base={base}
@@ -124,7 +129,7 @@ function Host(
         {view !== null && <Peers view={view} />}
         {view !== null && view.members.length > 1 && <Members members={view.members} />}
       </div>
-    </>
+    </PeopleContext.Provider>
   )
 }
 
@@ -143,6 +148,11 @@ function Head({ name, view, goneAt }: { name: string; view: View | null; goneAt:
         </b>
         {since !== undefined && ` since ${clock(since)}`}
       </p>
+      {view !== null && view.pub !== null && (
+        <p class="about own">
+          Its identity is <code class="line">{view.pub.identity}</code>
+        </p>
+      )}
       {view !== null && goneAt !== null && (
         <p class="doubts">
           This page tries again by itself. Until then it shows the last known state.

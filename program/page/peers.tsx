@@ -24,18 +24,22 @@ const obstacles: Readonly<Record<Obstacle, string>> = {
 /** The obstacles that no setting and no user has chosen. */
 const faults: ReadonlySet<Obstacle | undefined> = new Set(['disk', 'ahead', 'refused', 'expired'])
 
-function stateOf({ connected, silent, synced, obstacle }: NodePeer): string {
+/** `isUnfollowed` means that this pub does not follow the peer. */
+type Peer = NodePeer & { isUnfollowed: boolean }
+
+function stateOf({ connected, silent, synced, obstacle, isUnfollowed }: Peer): string {
+  if (isUnfollowed) return 'not followed: its writes are not kept'
   const state = !connected ? 'away' : silent ? 'silent' : synced ? 'in sync' : 'catching up'
   if (obstacle === undefined) return state
   return faults.has(obstacle) && state === 'in sync' ? obstacles[obstacle] : `${state}, ${obstacles[obstacle]}`
 }
 
-function isWell({ connected, silent, synced, obstacle }: NodePeer): boolean {
-  return connected && synced && !silent && !faults.has(obstacle)
+function isWell({ connected, silent, synced, obstacle, isUnfollowed }: Peer): boolean {
+  return !isUnfollowed && connected && synced && !silent && !faults.has(obstacle)
 }
 
 /** The columns after a peer's name. The narrow layout omits cells with "–". */
-const columns: [string, (peer: NodePeer) => string][] = [
+const columns: [string, (peer: Peer) => string][] = [
   ['state', stateOf],
   ['lag', ({ lag }) => short(lag)],
   ['round trip', ({ rttMs }) => (rttMs === null ? '–' : `${rttMs.toFixed(1)} ms`)],
@@ -48,6 +52,7 @@ const columns: [string, (peer: NodePeer) => string][] = [
 
 /** The roles are explicit, because screen readers ignore a table that CSS displays as blocks. */
 export function Peers({ view }: { view: View }): JSX.Element {
+  const peers = view.peers.map((peer) => ({ ...peer, isUnfollowed: view.pub?.unfollowed.includes(peer.host) === true }))
   const more = view.peersCount - view.peers.length
   return (
     <section class="panel peers" aria-label="Peers">
@@ -64,7 +69,7 @@ export function Peers({ view }: { view: View }): JSX.Element {
             </tr>
           </thead>
           <tbody role="rowgroup">
-            {view.peers.map((peer) => (
+            {peers.map((peer) => (
               <tr key={peer.host} role="row" class={isWell(peer) ? '' : 'wrong'}>
                 <th role="rowheader" scope="row">
                   <Foreign text={peer.host} />

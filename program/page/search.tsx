@@ -2,9 +2,10 @@
  * Keeps the folder, the search and the order in the page's URL, so that a bookmark or a reload
  * restores them.
  */
-import { useEffect, useState } from 'preact/hooks'
+import { useContext, useEffect, useState } from 'preact/hooks'
 import type { JSX } from 'preact'
-import { kinds } from '../common/kinds.js'
+import { kinds, signedKinds } from '../common/kinds.js'
+import { PeopleContext } from './people.js'
 
 /** A folder, a substring, a kind and a key of `orders`. An empty one is the default. */
 export type Search = { prefix: string; search: string; kind: string; order: string }
@@ -50,6 +51,7 @@ export function useSearch(): [Search, (search: Search) => void] {
 }
 
 export function SearchFields({ search, onSearch }: { search: Search; onSearch: (search: Search) => void }): JSX.Element {
+  const offered = useContext(PeopleContext) === null ? kinds : signedKinds
   const setter = (key: keyof Search) => (event: JSX.TargetedEvent<HTMLInputElement | HTMLSelectElement>): void => (
     onSearch({ ...search, [key]: event.currentTarget.value })
   )
@@ -64,7 +66,7 @@ export function SearchFields({ search, onSearch }: { search: Search; onSearch: (
       />
       <select aria-label="Kind" value={queryOf(search)['kind']} disabled={isByValue(search)} onChange={setter('kind')}>
         <option value="">all kinds</option>
-        {kinds.map((one) => <option key={one}>{one}</option>)}
+        {offered.map((one) => <option key={one}>{one}</option>)}
       </select>
       <select aria-label="Order" value={search.order} onChange={setter('order')}>
         {Object.entries(orders).map(([order, text]) => <option key={order} value={order}>{text}</option>)}

@@ -1,15 +1,17 @@
 /**
  * Draws the network: hosts on a ring, and links coloured by state and as thick as their traffic.
  */
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { JSX } from 'preact'
 import { ownerOf } from '../../lib/protocol/signed/identity.js'
 import { Foreign, plain } from './foreign.js'
 import { labelled, pointsOf, type Line, type LinkState, type Picture, type Point } from './model.js'
+import { PeopleContext, shortened, type People } from './people.js'
 import { perSecond } from './rates.js'
 import { Travel } from './travel.js'
 
 const linePx = 18
+const personCharsMax = 10
 
 const stateTexts: Record<LinkState, string> = {
   live: 'in sync',
@@ -27,7 +29,8 @@ type Actions = {
 
 export function Topology({ picture, onHost, onLine }: { picture: Picture } & Actions): JSX.Element {
   const frame = useRef<HTMLDivElement>(null)
-  const { area, radius, points, labels } = useLayout(picture, useWidth(frame))
+  const people = useContext(PeopleContext)
+  const { area, radius, points, labels } = useLayout(picture, useWidth(frame), people)
   const layer = useRef<SVGGElement>(null)
   const travel = useRef<Travel | null>(null)
   useEffect(() => {
@@ -48,7 +51,7 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
         <g ref={layer} />
         {picture.dots.map(({ name, state, note }) => {
           const { x, y } = points.get(name) ?? { x: 0, y: 0 }
-          const text = `${plain(name)}${note === '' ? '' : `: ${note}`}`
+          const text = `${plain(shortened(name, people))}${note === '' ? '' : `: ${note}`}`
           return (
             <g
               key={name}
@@ -70,7 +73,7 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
           aria-hidden="true"
           style={{ left: `${box.x}px`, top: `${box.y}px`, width: `${box.width}px` }}
         >
-          <Foreign text={labelOf(name)} />
+          <Foreign text={labelOf(name, people)} />
         </span>
       ))}
     </div>
@@ -80,18 +83,19 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
 type Layout = { area: Point; radius: number; points: ReturnType<typeof pointsOf>; labels: ReturnType<typeof labelled> }
 
 /** Places the hosts and their labels. They move only when the names or the width change. */
-function useLayout(picture: Picture, width: number): Layout {
+function useLayout(picture: Picture, width: number, people: People | null): Layout {
   const names = picture.dots.map(({ name }) => name).join('\n')
   const { length } = picture.dots
   const area = { x: width, y: length <= 2 ? 130 : length <= 12 ? 270 : 340 }
   const radius = Math.max(6, Math.min(18, 200 / length))
   const [points, labels] = useMemo(() => {
     const all = picture.dots.map(({ name }) => name)
-    const sizeOf = (name: string): { width: number; height: number } => sizeIn(plain(name), Math.max(110, width / 5))
+    const sizeOf = (name: string): { width: number; height: number } =>
+      sizeIn(plain(labelOf(name, people)), Math.max(110, width / 5))
     const beside = Math.max(...all.map((name) => sizeOf(name).width)) + 4
     const found = pointsOf(all, area, { x: radius + (beside + radius < width / 4 ? beside : 8), y: radius + linePx + 8 })
     return [found, labelled(found, radius, area, sizeOf)]
-  }, [names, width])
+  }, [names, width, people])
   return { area, radius, points, labels }
 }
 
@@ -108,10 +112,11 @@ function useWidth(element: { current: HTMLElement | null }): number {
   return width
 }
 
-/** Shortens the identity of a signed host. The dot's title and the list of peers have all of it. */
-function labelOf(name: string): string {
-  const identity = ownerOf(name)
-  return identity === null ? name : `${identity.slice(0, 9)}…${name.slice(identity.length)}`
+/** At a pub, a label has only the start of the person's name. The list of peers has the rest. */
+function labelOf(host: string, people: People | null): string {
+  if (people === null) return host
+  const chars = [...shortened(ownerOf(host) ?? host, people)]
+  return chars.length <= personCharsMax ? chars.join('') : `${chars.slice(0, personCharsMax - 1).join('')}…`
 }
 
 const measure = document.createElement('canvas').getContext('2d')
@@ -121,7 +126,7 @@ function sizeIn(name: string, widthMax: number): { width: number; height: number
   const { fontSize, fontFamily } = getComputedStyle(document.body)
   // The computed `font` is empty in forced-colours mode.
   if (measure !== null) measure.font = `${fontSize} ${fontFamily}`
-  const whole = Math.ceil(measure?.measureText(labelOf(name)).width ?? 0) + 2
+  const whole = Math.ceil(measure?.measureText(name).width ?? 0) + 2
   const lines = Math.ceil(whole / (widthMax - 12))
   return { width: lines === 1 ? whole : widthMax, height: lines * linePx }
 }

@@ -1,15 +1,17 @@
 /**
  * Shows the data of a host: the tree of folders, the names of one folder, and one name's dialog.
  */
-import { useRef, useState } from 'preact/hooks'
+import { useContext, useRef, useState } from 'preact/hooks'
 import type { JSX } from 'preact'
+import { ownerOf } from '../../lib/protocol/signed/identity.js'
 import { deletableKinds, type KindName } from '../common/kinds.js'
-import { remove } from './api.js'
+import { remove, type Removed } from './api.js'
 import { Confirm } from './confirm.js'
-import { Details, type Title } from './details.js'
+import { Details, ownersOnly, type Title } from './details.js'
 import { Folders } from './folders.js'
 import { Foreign } from './foreign.js'
 import { NameList, useNames } from './name-list.js'
+import { isOthers, PeopleContext } from './people.js'
 import { isByValue, queryOf, SearchFields, useSearch, type Search } from './search.js'
 import { useCount, Writer } from './writer.js'
 
@@ -21,8 +23,10 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
   const [outcome, count, setOutcome] = useCount(base)
   const box = useRef<HTMLDivElement>(null)
   const list = useNames(base, search, box, { changes, gone, outcome })
+  const people = useContext(PeopleContext)
   const { found, fault } = list
   const { prefix, search: text, kind } = search
+  const owner = people === null ? null : ownerOf(prefix)
   const isFiltered = found !== null && !isByValue(search) && `${prefix}${text}${kind}` !== ''
   /** The focused button is about to vanish with its name. */
   const afterDeletion = (name: string, value: string): void => {
@@ -42,14 +46,25 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
             <b>
               <Foreign text={prefix} />
             </b>
-            {writable && (
+            {writable && !isOthers(prefix, people) && (
               <FolderDeletion
                 base={base}
                 search={search}
-                onDeleted={(n) => setOutcome({ name: prefix, value: `${n.toLocaleString('en')} deleted` })}
+                onDeleted={(answer) => setOutcome({ name: prefix, value: countsOf(answer) })}
               />
             )}
           </div>
+        )}
+        {owner !== null && (
+          <p class="about">
+            <code class="line">{owner}</code>
+            {writable && isOthers(prefix, people) && (
+              <>
+                <br />
+                {ownersOnly}
+              </>
+            )}
+          </p>
         )}
         <NameList list={list} box={box} onOpen={setOpened} onCount={writable ? count : undefined} />
         {fault !== '' && !gone && <p class="fault" role="alert">{fault}</p>}
@@ -60,9 +75,9 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
           base={base}
           title={opened}
           writable={writable}
-          onClose={(isDeleted) => {
+          onClose={(removal) => {
             setOpened(null)
-            if (isDeleted) afterDeletion(opened.name, 'deleted')
+            if (removal !== null) afterDeletion(opened.name, removal)
           }}
         />
       )}
@@ -70,9 +85,13 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
   )
 }
 
+function countsOf({ deleted, kept }: Removed): string {
+  return `${Number(deleted).toLocaleString('en')} deleted${kept === undefined ? '' : `, ${kept.toLocaleString('en')} kept`}`
+}
+
 /** Deletes what the list shows. So a search hides the button: a deletion cannot follow one. */
 function FolderDeletion(
-  { base, search, onDeleted }: { base: string; search: Search; onDeleted: (count: number) => void }
+  { base, search, onDeleted }: { base: string; search: Search; onDeleted: (answer: Removed) => void }
 ): JSX.Element | null {
   const { prefix } = search
   const { kind = '' } = queryOf(search)
@@ -81,7 +100,11 @@ function FolderDeletion(
   return (
     <Confirm
       text="Delete folder…"
-      onConfirm={() => remove<{ deleted: number }>(`${base}/names?${query}`).then(({ deleted }) => onDeleted(deleted))}
+      onConfirm={async () => {
+        const answer = await remove(`${base}/names?${query}`)
+        onDeleted(answer)
+        return answer
+      }}
     >
       Delete every {kind === '' ? 'counter, register and set' : kind} whose name begins with{' '}
       <b>

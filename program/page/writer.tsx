@@ -1,16 +1,18 @@
 /**
  * Creates names from the page, increments counters, and shows the result of the last write.
  */
-import { useState } from 'preact/hooks'
+import { useContext, useState } from 'preact/hooks'
 import type { JSX } from 'preact'
+import { signedKinds, type KindName } from '../common/kinds.js'
 import { post } from './api.js'
 import type { Title } from './details.js'
 import { Foreign } from './foreign.js'
+import { PeopleContext } from './people.js'
 
 /** The result of the last write: the name with its value, or an error message. */
 export type Outcome = { name: string; value: string } | { fault: string }
 
-const creatable = ['counter', 'register', 'set', 'expiring-counter', 'expiring-register']
+const creatable: readonly KindName[] = ['counter', 'register', 'set', 'expiring-counter', 'expiring-register']
 
 /** Returns the last result, a function that increments a counter, and one that sets the result. */
 export function useCount(base: string): [Outcome | null, (name: string) => void, (outcome: Outcome) => void] {
@@ -30,6 +32,7 @@ type WriterProps = { outcome: Outcome | null; onCount: (name: string) => void; o
 export function Writer({ outcome, onCount, onOpen }: WriterProps): JSX.Element {
   const [name, setName] = useState('')
   const [kind, setKind] = useState('counter')
+  const offered = useContext(PeopleContext) === null ? creatable : creatable.filter((one) => signedKinds.includes(one))
   const label = `Name of ${kind.startsWith('e') ? 'an' : 'a'} ${kind.replace('-', ' ')}`
   return (
     <>
@@ -49,7 +52,7 @@ export function Writer({ outcome, onCount, onOpen }: WriterProps): JSX.Element {
           onInput={(event) => setName((event.target as HTMLInputElement).value)}
         />
         <select aria-label="Kind to write" value={kind} onChange={(event) => setKind(event.currentTarget.value)}>
-          {creatable.map((one) => <option key={one}>{one}</option>)}
+          {offered.map((one) => <option key={one}>{one}</option>)}
         </select>
         <button type="submit" disabled={name === ''}>{kind === 'counter' ? 'Count it up' : 'Write…'}</button>
       </form>

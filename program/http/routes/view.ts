@@ -2,11 +2,13 @@
  * Serves `/view`: snapshots of a host for the page, as server-sent events. Slow readers skip some.
  */
 import type { Doubt } from '../../../lib/host/core/coherence.js'
+import { unfollowedPeers } from '../../../lib/host/core/inspect.js'
 import type { Member } from '../../../lib/node/mesh/members.js'
 import type { NodePeer } from '../../../lib/node/node.js'
 import type { Statistics } from '../../../lib/host/core/peer-view.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { isMarkerKind, unmarked } from '../../../lib/protocol/log/marker-names.js'
+import type { Identity } from '../../../lib/protocol/signed/identity.js'
 import { hostsMax, viewMs } from '../../common/limits.js'
 import { atPath, type Route } from '../answer.js'
 import { EventStream } from '../event-stream.js'
@@ -35,7 +37,7 @@ export type View = {
   peersCount: number
   /** All members of the network, sorted by name. */
   members: Member[]
-  /** Hosts that wrote stored changes, but have no link to this host. */
+  /** Hosts that wrote stored changes, but have no link to this host. A pub lists none. */
   others: string[]
   /** Links between other members, as far as this host's peers have told them. */
   farLinks: [string, string][]
@@ -47,6 +49,8 @@ export type View = {
   changes: number
   tail: TailLine[]
   writable: boolean
+  /** Null unless the host is signed. `readAt` changes when it has read its follow file. `unfollowed` names some of `peers`. */
+  pub: { identity: Identity; readAt: number; unfollowed: string[] } | null
 }
 
 /** A page's position: the numbers of changes and events that it has seen or skipped. */
@@ -54,7 +58,7 @@ type Above = { changes: number; events: number }
 
 /** Returns a snapshot, with the changes and events after the position `above`. */
 function viewOf(watch: Watch, above: Above, writable: boolean): View {
-  const { node, directory } = watch
+  const { node, directory, pub } = watch
   const { store } = node
   const doubts = store.doubts()
   const doubted = new Set(doubts.map(({ host }) => host))
@@ -63,6 +67,7 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
   const peers = all.length <= hostsMax
     ? all
     : [...all].sort((a, b) => Number(doubted.has(b.host)) - Number(doubted.has(a.host))).slice(0, hostsMax)
+  const shown = new Set(peers.map(({ host }) => host))
   return {
     host: node.host,
     at: Date.now(),
@@ -72,13 +77,21 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
     peers,
     peersCount: all.length,
     members: membersOf(node),
-    others: [...watch.hosts].filter((host) => host !== node.host && !there.has(host)),
+    // The writers of a pub are its members' devices, of which most are offline.
+    others: pub !== null ? [] : [...watch.hosts].filter((host) => host !== node.host && !there.has(host)),
     farLinks: watch.farLinks.pairs(),
     statistics: store.statistics(),
     names: directory.size,
     namesVersion: directory.version,
     changes: watch.count,
     writable,
+    pub: pub === null
+      ? null
+      : {
+        identity: pub.signed.identity,
+        readAt: pub.readAt,
+        unfollowed: unfollowedPeers(node.core).filter((host) => shown.has(host))
+      },
     tail: [
       ...watch.tail(above.changes).map((noted) => changeLine(store, noted)),
       ...watch.heard.tail(above.events).map(eventLine)

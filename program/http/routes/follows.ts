@@ -1,0 +1,73 @@
+/**
+ * Serves what the page of a pub shows about people: `/follows` lists identities with their use of
+ * the share, and `/follows/names` has their names from the follow file.
+ */
+import { byText } from '../../../lib/base/query.js'
+import { identityIn, type Identity } from '../../../lib/protocol/signed/identity.js'
+import { rowsMax } from '../../common/limits.js'
+import type { Pub } from '../../host/pub.js'
+import { checkReading, type Route } from '../answer.js'
+import { internalParameters } from '../api/table.js'
+import { Query } from '../query.js'
+import type { Watch } from '../state/host-state.js'
+
+/** `bytes` counts toward the identity's share. */
+export type Followed = { identity: Identity; bytes: number; isConnected: boolean }
+
+export type FollowsAnswer = {
+  /** Whether the follow file has `*`. The list then has the identities that have written. */
+  isAll: boolean
+  shareBytes: number
+  total: number
+  blocked: number
+  /** The identities that match the search. `rows` has those that use the most. */
+  found: number
+  rows: Followed[]
+  /** The first connected identities that the pub does not follow. Blocked ones come last. */
+  unfollowed: { identity: Identity; isBlocked: boolean }[]
+  unfollowedCount: number
+}
+
+export type NamesOfFollows = { names: Record<string, string> }
+
+/** Anybody may connect, with any number of identities. */
+const unfollowedMax = 50
+
+export function followsRoute(watch: Watch): Route {
+  return ({ path: [first, ...rest], method, query }) => {
+    const { pub } = watch
+    const page = rest.join('/')
+    if (pub === null || first !== 'follows' || (page !== '' && page !== 'names')) return null
+    checkReading(method)
+    if (page === 'names') return { json: { names: Object.fromEntries(pub.file.names) } satisfies NamesOfFollows }
+    return { json: followsOf(watch, pub, new Query(query, internalParameters.get('follows') ?? [])) }
+  }
+}
+
+function followsOf({ node }: Watch, pub: Pub, query: Query): FollowsAnswer {
+  const { follows, names, blocked } = pub.file
+  const search = (query.text('search') ?? '').trim().toLowerCase()
+  const usage = pub.signed.usage()
+  const connected = new Set(node.store.peers().filter((peer) => peer.connected).map(({ host }) => identityIn(host)))
+  const listed = new Set([pub.signed.identity, ...follows.isAll ? [...names.keys(), ...connected] : follows.exceptions])
+  const followed = [...new Set([...listed, ...usage.keys()])].filter((identity) => pub.follows(identity))
+  // The sort is stable, so identities that use equally much stay in the order of the file.
+  const rows = followed
+    .filter((identity) => search === '' || `${names.get(identity) ?? ''} ${identity}`.toLowerCase().includes(search))
+    .map((identity) => ({ identity, bytes: usage.get(identity) ?? 0, isConnected: connected.has(identity) }))
+    .sort((a, b) => b.bytes - a.bytes)
+  const unfollowed = [...connected].filter((identity) => !pub.follows(identity))
+    .map((identity) => ({ identity, isBlocked: blocked.has(identity) }))
+    .filter(({ identity }) => `${names.get(identity) ?? ''} ${identity}`.toLowerCase().includes(search))
+    .sort((a, b) => Number(a.isBlocked) - Number(b.isBlocked) || byText(a.identity, b.identity))
+  return {
+    isAll: follows.isAll,
+    shareBytes: node.core.limits.authorBytesMax,
+    total: followed.length,
+    blocked: blocked.size,
+    found: rows.length,
+    rows: rows.slice(0, query.whole('limit', 100, rowsMax)),
+    unfollowed: unfollowed.slice(0, unfollowedMax),
+    unfollowedCount: unfollowed.length
+  }
+}
