@@ -14,7 +14,7 @@ import { Follows } from './follows.js'
 import { Foreign, plain } from './foreign.js'
 import { demoPicture, pictureOf, type Line } from './model.js'
 import { Members, Peers, Tail } from './peers.js'
-import { PeopleContext, usePeople } from './people.js'
+import { PeopleContext, usePeople, type People } from './people.js'
 import { clock, forgetRates, Rate, short } from './rates.js'
 import { follow } from './stream.js'
 import { Topology } from './topology.js'
@@ -90,8 +90,8 @@ function Host(
   const { value: network } = useStream<DemoView>(demo ? '/demo/view' : null)
   // Behind a proxy, another host may answer at the same address later.
   const answering = view?.host ?? name
-  const people = usePeople(base, view?.pub ?? null)
-  const title = people === null ? answering : people.names.get(people.own) ?? 'Pub'
+  const people = usePeople(base, view)
+  const title = titleOf(answering, people)
   useEffect(() => {
     document.title = `${plain(title)} – pull-gossip`
   }, [title])
@@ -111,8 +111,12 @@ function Host(
       <Head name={title} view={view} goneAt={goneAt} />
       <div class={demo ? 'panels demo' : goneAt === null ? 'panels' : 'panels old'}>
         {demo && drawing}
-        {network !== null && <Controls view={network} seenFrom={name} onHost={onHost} />}
-        {network !== null && <Words base={base} host={name} />}
+        {network !== null && (
+          <>
+            <Controls view={network} seenFrom={name} onHost={onHost} />
+            <Words base={base} host={name} />
+          </>
+        )}
         {view !== null && <Rates view={view} />}
         {people !== null && <Follows base={base} />}
         {view !== null && (
@@ -131,6 +135,11 @@ function Host(
       </div>
     </PeopleContext.Provider>
   )
+}
+
+/** A pub's name in the network is a key, so its title comes from the follow file. */
+function titleOf(host: string, people: People | null): string {
+  return people === null ? host : people.names.get(people.own) ?? 'Pub'
 }
 
 /** Shows the host's name, its state, and since when it has that state. */

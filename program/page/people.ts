@@ -19,7 +19,8 @@ const shortChars = 9
 const retryMs = 2_000
 
 /** Loads the names, and again whenever the pub has read its follow file. */
-export function usePeople(base: string, pub: View['pub']): People | null {
+export function usePeople(base: string, view: View | null): People | null {
+  const pub = view?.pub ?? null
   const [names, setNames] = useState<People['names']>(new Map())
   const [failures, setFailures] = useState(0)
   useEffect(() => {

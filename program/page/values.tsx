@@ -23,10 +23,8 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
   const [outcome, count, setOutcome] = useCount(base)
   const box = useRef<HTMLDivElement>(null)
   const list = useNames(base, search, box, { changes, gone, outcome })
-  const people = useContext(PeopleContext)
   const { found, fault } = list
   const { prefix, search: text, kind } = search
-  const owner = people === null ? null : ownerOf(prefix)
   const isFiltered = found !== null && !isByValue(search) && `${prefix}${text}${kind}` !== ''
   /** The focused button is about to vanish with its name. */
   const afterDeletion = (name: string, value: string): void => {
@@ -42,29 +40,12 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
       <div class="names">
         <SearchFields search={search} onSearch={setSearch} />
         {prefix !== '' && (
-          <div class="folder">
-            <b>
-              <Foreign text={prefix} />
-            </b>
-            {writable && !isOthers(prefix, people) && (
-              <FolderDeletion
-                base={base}
-                search={search}
-                onDeleted={(answer) => setOutcome({ name: prefix, value: countsOf(answer) })}
-              />
-            )}
-          </div>
-        )}
-        {owner !== null && (
-          <p class="about">
-            <code class="line">{owner}</code>
-            {writable && isOthers(prefix, people) && (
-              <>
-                <br />
-                {ownersOnly}
-              </>
-            )}
-          </p>
+          <FolderHead
+            base={base}
+            search={search}
+            writable={writable}
+            onDeleted={(answer) => setOutcome({ name: prefix, value: countsOf(answer) })}
+          />
         )}
         <NameList list={list} box={box} onOpen={setOpened} onCount={writable ? count : undefined} />
         {fault !== '' && !gone && <p class="fault" role="alert">{fault}</p>}
@@ -85,13 +66,38 @@ export function Values({ base, changes, names, writable, gone }: ValuesProps): J
   )
 }
 
+type FolderProps = { base: string; search: Search; onDeleted: (answer: Removed) => void }
+
+/** Shows the chosen folder, and at a pub the whole identity of its owner. */
+function FolderHead({ writable, ...folder }: FolderProps & { writable: boolean }): JSX.Element {
+  const { prefix } = folder.search
+  const people = useContext(PeopleContext)
+  const owner = people === null ? null : ownerOf(prefix)
+  return (
+    <>
+      <div class="folder">
+        <b>
+          <Foreign text={prefix} />
+        </b>
+        {writable && !isOthers(prefix, people) && <FolderDeletion {...folder} />}
+      </div>
+      {owner !== null && (
+        <p class="about">
+          <code class="line">{owner}</code>
+        </p>
+      )}
+      {writable && isOthers(prefix, people) && <p class="about">{ownersOnly}</p>}
+    </>
+  )
+}
+
 function countsOf({ deleted, kept }: Removed): string {
   return `${Number(deleted).toLocaleString('en')} deleted${kept === undefined ? '' : `, ${kept.toLocaleString('en')} kept`}`
 }
 
 /** Deletes what the list shows. So a search hides the button: a deletion cannot follow one. */
 function FolderDeletion(
-  { base, search, onDeleted }: { base: string; search: Search; onDeleted: (answer: Removed) => void }
+  { base, search, onDeleted }: FolderProps
 ): JSX.Element | null {
   const { prefix } = search
   const { kind = '' } = queryOf(search)
