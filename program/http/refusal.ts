@@ -1,7 +1,7 @@
 /**
  * Defines the error for a refused request, with the status, message and headers of its answer.
  */
-import { shown } from '../../lib/base/errors.js'
+import { shownWrong } from '../../lib/base/errors.js'
 
 export class Refusal extends Error {
   constructor(
@@ -16,8 +16,7 @@ export class Refusal extends Error {
 
 /** Creates the refusal of a field that is missing, or has a wrong value. */
 export function wrongField(name: string, must: string, given: unknown, code?: string): Refusal {
-  const value = `${typeof given === 'string' ? 'the string ' : ''}${shown(given)}`
-  const problem = given === undefined ? `this write needs ${name}, ${must}` : `${name} is ${must}, not ${value}`
+  const problem = given === undefined ? `this write needs ${name}, ${must}` : `${name} is ${must}, not ${shownWrong(given)}`
   return new Refusal(400, `${problem}; nothing was changed.`, code)
 }
 
