@@ -4,6 +4,8 @@
  */
 import { deepStrictEqual as same, doesNotMatch, ok } from 'node:assert'
 import { createBus } from '../../index.js'
+import { sessionOptions } from '../../lib/host/core/options.js'
+import type { Frame } from '../../lib/protocol/wire/message.js'
 import { slidingWindow } from '../../lib/host/store/handles/index.js'
 import { Clock } from '../support/clock.js'
 import { join } from '../support/stores.js'
@@ -30,6 +32,15 @@ function only(messages: Sealed[], name: string): Sealed[] {
   })
 }
 
+/** Connects two hosts. The first hides Bob from the second. Frames that are put into the result reach the first. */
+function linkHidingBob(pub: Host, other: Host): Frame[] {
+  const more: Frame[] = []
+  const { source, sink } = other.createStream()
+  const { stream } = pub.core.open({ ...sessionOptions({}), hidden: new Set([bob.id]) }, {})
+  join(stream, { source: (abort, done) => (more.length > 0 ? done(null, more.shift()) : source(abort, done)), sink })
+  return more
+}
+
 export const stories = {
   'refuses a change when a relay has altered it'(clock = new Clock()): void {
     const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
@@ -51,6 +62,35 @@ export const stories = {
     const longer = hashes + hashOf(JSON.stringify([real.author, 2, 'counter', 'n', '', null, 9]))
     hand.send({ ...real, q: [2], c: [9], z: [sig, longer] })
     same(b.counter('n').value, 1)
+  },
+
+  'sends nothing of a hidden identity, even on request'(clock = new Clock()): void {
+    const [pub, b, e] = [hostOf(clock, carl), hostOf(clock, bob), hostOf(clock, eve)]
+    link(pub, b)
+    b.counter('b').increment()
+    pub.counter('c').increment()
+    clock.run(500)
+    const more = linkHidingBob(pub, e)
+    clock.run(500)
+    e.me.block(bob.id)
+    clock.run(500)
+    e.me.follow(bob.id)
+    b.counter('b').increment()
+    clock.run(500)
+    more.push({ w: { [authorOf(b)]: 0 } })
+    clock.run(30_000)
+    same([counts(e, 'bc'), pub.explain('b')[0]?.cells[0]?.pending.map(({ why }) => why)], [[0, 1], ['forbidden']])
+  },
+
+  'leaves no peer waiting for the acknowledgement of a hidden identity'(clock = new Clock()): void {
+    for (const options of [{}, { follow: [bob, eve] }]) {
+      const [pub, b, e] = [hostOf(clock, carl, options), hostOf(clock, bob), hostOf(clock, eve)]
+      b.counter('b').increment()
+      meet(clock, b, e)
+      linkHidingBob(pub, e)
+      clock.run(1_000)
+      same([pub, e].map((host) => host.peers().map(({ synced, lag }) => [synced, lag])), [[[true, 0]], [[true, 0]]])
+    }
   },
 
   'keeps the expiry that the author signed when a relay knows a later one'(clock = new Clock()): void {
