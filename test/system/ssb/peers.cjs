@@ -1,5 +1,5 @@
 /**
- * Starts peers of secret-stack on the loopback. ssb-db2 and ssb-friends need its version 6.
+ * Starts peers of secret-stack on the loopback, without discovery. ssb-db2 needs its version 6.
  */
 'use strict'
 const { once } = require('node:events')
@@ -16,15 +16,24 @@ async function listening(peer) {
   return peer
 }
 
-function database() {
-  return require('secret-stack-6')({ caps, connections }).use(require('ssb-db2')).use(require('ssb-db2/compat'))
+/** The plugin comes first, because the order of the plugins must not matter. */
+function app(plugin, config) {
+  const others = ['ssb-db2', 'ssb-db2/compat', 'ssb-friends', 'ssb-ebt', 'ssb-replication-scheduler', 'ssb-conn']
+  const stack = require('secret-stack-6')({ caps, connections }).use([plugin, ...others.map((name) => require(name))])
+  return stack({ conn: { autostart: false }, timers: {}, db2: { flushDebounce: 20 }, ...config })
+}
+
+function bare(plugins, { version = 8, ...config }) {
+  const all = { caps, connections, ...config }
+  return listening(
+    version === 8 ? require('secret-stack')({}).use(plugins)({ global: all }) : require('secret-stack-6')({}).use(plugins)(all)
+  )
 }
 
 module.exports = {
   generate,
   loadOrCreateSync,
-  bare: (plugins, config) => listening(require('secret-stack')({}).use(plugins)({ global: { caps, connections, ...config } })),
-  stack: () => database().use(require('ssb-friends')),
-  // The order of the plugins must not matter.
-  scuttlebutt: (plugin, config) => listening(database().use(plugin).use(require('ssb-friends'))(config))
+  app,
+  bare,
+  scuttlebutt: (plugin, config) => listening(app(plugin, config))
 }

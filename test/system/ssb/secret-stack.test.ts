@@ -1,59 +1,42 @@
 /**
- * Tests the plugin in the real secret-stack, also with ssb-db2 and ssb-friends.
+ * Tests the plugin in the real secret-stack, also beside the plugin of 0.4.0.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { tmpdir } from 'node:os'
+import { once } from 'node:events'
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { runInThisContext } from 'node:vm'
 import test, { type Test } from 'tape'
 import { createStore } from '../../../index.js'
-import { gossip, type Plugin, type PluginApi } from '../../../lib/adapters/secret-stack.js'
-import type { Duplex } from '../../../lib/base/pull.js'
-import { signed, type Identity, type SsbKeys } from '../../../lib/signed/index.js'
+import { gossip, type Plugin } from '../../../lib/adapters/secret-stack/index.js'
+import { signed, type SsbKeys } from '../../../lib/signed/index.js'
 import { createIdentity, readIdentity } from '../../../program/host/identity-file.js'
-import { pageOf } from '../../docs/pages.js'
 import { lack } from '../../support/lack.js'
 import { until } from '../../support/nodes.js'
+import { openRelease, type Project } from '../../support/released.js'
+import { bare, dial, folder, net, skip, ssb, started, statusAt, tell } from './support.js'
 
-type Done<Result = void> = (error: Error | null, result: Result) => void
-type Rpc = { closed: boolean; pullGossip: { replicate(onEnd: () => void): Duplex<never, unknown> } }
-type Peer = {
-  id: Identity
-  pullGossip: PluginApi
-  db: { create(message: { keys: SsbKeys; content: object }, done: Done): void }
-  getAddress(scope: string): string
-  connect(address: string, done: Done<Rpc>): void
-  close(all: boolean, done: Done): void
-}
-type Peers = {
-  generate(): SsbKeys
-  loadOrCreateSync(path: string): SsbKeys
-  stack(): unknown
-  bare(plugins: Plugin[], config: object): Promise<Peer>
-  scuttlebutt(plugin: Plugin, config: object): Promise<Peer>
+const { project, why } = openRelease('0.4.0')
+const skipOld = skip || lack(why)
+
+async function oldGossip(): Promise<typeof gossip> {
+  return (await (project as Project).load<{ gossip: typeof gossip }>('./secret-stack')).gossip
 }
 
-const isInstalled = existsSync(new URL('node_modules', import.meta.url))
-const skip = lack(isInstalled ? null : 'the packages of test/system/ssb are not installed: npm ci --prefix test/system/ssb')
-const ssb = (isInstalled ? createRequire(import.meta.url)('./peers.cjs') : null) as Peers
-const net = 'lunch'
-const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-ssb-'))
-test.onFinish(() => rmSync(folder, { recursive: true, force: true }))
-
-const dial = (from: Peer, to: Peer): Promise<Rpc> => promisify(from.connect)(to.getAddress('device'))
-
-async function started(t: Test, starting: Promise<Peer>): Promise<Peer & { stop(): Promise<void> }> {
-  const peer = await starting
-  let stopped: Promise<void> | null = null
-  const stop = (): Promise<void> => (stopped ??= new Promise((resolve) => peer.close(true, () => resolve())))
-  t.teardown(stop)
-  return Object.assign(peer, { stop })
-}
-
-function bare(t: Test, keys = ssb.generate(), more: object = {}): ReturnType<typeof started> {
-  return started(t, ssb.bare([gossip({ net, follow: 'all' })], { keys, ...more }))
+/** Forwards connections to a peer's address. A test can cork the sockets. */
+async function relayTo(t: Test, address: string): Promise<{ address: string; sockets: Socket[] }> {
+  const [, port = ''] = /:(\d+)~/.exec(address) ?? []
+  const sockets: Socket[] = []
+  const server = createServer((near) => {
+    const far = connect(Number(port), '127.0.0.1')
+    sockets.push(near, far)
+    near.on('error', () => {}).pipe(far.on('error', () => {})).pipe(near)
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => {
+    for (const socket of sockets) socket.destroy()
+    server.close()
+  })
+  return { address: address.replace(`:${port}~`, `:${(server.address() as AddressInfo).port}~`), sockets }
 }
 
 test('carries a last write through a pub when its author closes at once', { skip }, async (t) => {
@@ -70,39 +53,9 @@ test('carries a last write through a pub when its author closes at once', { skip
   t.throws(() => atBob.write('Mallory'), /ERR_RIGHT/)
 })
 
-test('follows friends of friends by ssb-friends, drops a blocked one, and keeps the rest at a restart', { skip }, async (t) => {
-  const [ann, bob, carl, dave] = [0, 1, 2, 3].map(() => ssb.generate()) as [SsbKeys, SsbKeys, SsbKeys, SsbKeys]
-  const pub = await bare(t)
-  for (const keys of [bob, carl, dave]) {
-    const peer = await bare(t, keys)
-    const { store } = await peer.pullGossip.open()
-    store.register('likes/7').write(true)
-    await dial(peer, pub)
-    await store.settled({ peers: 1 })
-  }
-  const start = async () => {
-    const plugin = gossip({ net, follow: { hops: 2 }, journal: join(folder, 'ann/gossip') })
-    const peer = await started(t, ssb.scuttlebutt(plugin, { keys: ann, path: join(folder, 'ann') }))
-    const { store, me } = await peer.pullGossip.open()
-    const publish = (keys: SsbKeys, { id }: SsbKeys, what: object): Promise<void> =>
-      promisify(peer.db.create)({ keys, content: { type: 'contact', contact: id, ...what } })
-    const hasLikes = (...all: SsbKeys[]): boolean =>
-      [...me.by(store.register('likes/7')).value.keys()].join() === all.map(({ id }) => id).sort().join()
-    return { peer, publish, hasLikes }
-  }
-  const { peer, publish, hasLikes } = await start()
-  await dial(peer, pub)
-  for (const [from, to] of [[carl, dave], [bob, carl], [ann, bob]] as const) await publish(from, to, { following: true })
-  await until('Ann had the likes of Bob and Carl', () => hasLikes(bob, carl))
-  await publish(ann, carl, { blocking: true })
-  await until("Carl's like was gone", () => hasLikes(bob))
-  await peer.stop()
-  t.ok((await start()).hasLikes(bob), 'the journal kept the like of Bob')
-})
-
 test('keeps a connection to a peer without the plugin, and one that is idle', { skip }, async (t) => {
   const timers = { inactivity: 1_500 }
-  const [ann, bob] = await Promise.all([bare(t, undefined, { timers }), bare(t, undefined, { timers })])
+  const [ann, bob] = await Promise.all([bare(t, { timers }), bare(t, { timers })])
   const [plain, other] = await Promise.all([started(t, ssb.bare([], { keys: ssb.generate() })), bare(t)])
   const [idle, without] = await Promise.all([dial(ann, bob), dial(other, plain)])
   await new Promise((resolve) => setTimeout(resolve, 3_200))
@@ -143,19 +96,52 @@ test('says what is missing when the plugin cannot open its store', { skip }, asy
   }
 })
 
-/** The JavaScript under a heading of the manual, without its imports. */
-function codeUnder(heading: string): string {
-  const block = pageOf('docs/strangers.md').blocks.find((one) => one.heading === heading)
-  return block?.text.replace(/^import .*\n/gm, '').trim() ?? 'missing'
+for (const old of ['neither', 'the dialler', 'the other']) {
+  const title = `replicates again on the same connection after a long pause when ${old} has the plugin of 0.4.0`
+  test(title, { skip: skipOld }, async (t) => {
+    const make = await oldGossip()
+    const config = { timers: {}, version: old === 'neither' ? 8 : 6 }
+    const options = { limits: { pingMs: 100, timeoutMs: 600 } }
+    const ann = await bare(t, config, options, old === 'the dialler' ? make : gossip)
+    const bob = await bare(t, config, options, old === 'the other' ? make : gossip)
+    const { address, sockets } = await relayTo(t, bob.getAddress('device'))
+    const rpc = await promisify(ann.connect)(address)
+    await tell(ann, 'before', bob)
+    for (const socket of sockets) socket.cork()
+    const current = old === 'the dialler' ? bob : ann
+    await until('the session had ended', () => !current.store.coherent)
+    for (const socket of sockets) socket.uncork()
+    await Promise.all([tell(ann, 'after', bob), tell(bob, 'after', ann)])
+    await until('it was coherent', () => current.store.coherent)
+    t.equal(rpc.closed, false)
+  })
 }
 
-test('runs the code of the manual', { skip }, async (t) => {
-  const code = `async (gossip, stack, config) => {\n${codeUnder('In secret-stack')}\nreturn peer\n}`
-  const run = runInThisContext(code) as (...args: unknown[]) => Promise<Peer>
-  const peer = await started(t, run(gossip, ssb.stack(), { keys: ssb.generate(), path: join(folder, 'manual') }))
-  t.equal((await peer.pullGossip.open()).store.register(`${peer.id}/name`).value, 'Ann')
-  const example = readFileSync(new URL('../../../example/networks/hyperswarm-signed.cjs', import.meta.url), 'utf8')
-  t.ok(example.includes(codeUnder('In a hyperswarm')), 'test/docs/networks.test.ts runs that for hyperswarm')
+test('keeps a folder of 0.4.0 for its identity, and starts with a replaced secret', { skip: skipOld }, async (t) => {
+  const [first, restored] = [ssb.generate(), ssb.generate()]
+  const journal = join(folder, 'replaced')
+  const friend = await bare(t)
+  await tell(friend, 'friend')
+  const visit = async (keys: SsbKeys, status: string, make = gossip): Promise<unknown[]> => {
+    const peer = await bare(t, { keys }, { journal }, make)
+    const found = [first, restored, friend].map((one) => statusAt(peer, one))
+    await tell(peer, status)
+    if (status === 'one') await Promise.all([dial(peer, friend), tell(friend, 'friend', peer)])
+    await peer.stop()
+    return found
+  }
+  await visit(first, 'one', await oldGossip())
+  t.deepEqual(await visit(restored, 'two'), [undefined, undefined, undefined])
+  t.deepEqual(await visit(first, 'three'), ['one', undefined, 'friend'])
+  t.deepEqual(await visit(restored, 'four'), [undefined, 'two', undefined])
+  t.deepEqual(await visit(first, 'five', await oldGossip()), ['three', undefined, 'friend'])
+})
+
+test('signs with keys that ssb-keys made for another format of feeds', { skip }, async (t) => {
+  const [ann, bob] = await Promise.all([bare(t, { keys: ssb.generate('ed25519', undefined, 'buttwoo-v1') }), bare(t)])
+  await dial(ann, bob)
+  await tell(ann, 'Soup?', bob)
+  t.equal(ann.me.identity, ann.id)
 })
 
 test('shares its secret files with ssb-keys', { skip }, async (t) => {

@@ -1,0 +1,135 @@
+/**
+ * Runs the plugin in one peer: opens its store, applies its follow graph, and closes both.
+ */
+import { GossipError, misuse, wrongOption } from '../../base/errors.js'
+import { isObject } from '../../base/json.js'
+import { limits } from '../../base/limits.js'
+import { ignore } from '../../base/pull.js'
+import { realTime } from '../../base/time.js'
+import { warn } from '../../base/warn.js'
+import type { Store } from '../../host/store/store.js'
+import type { Identity } from '../../protocol/signed/identity.js'
+import { readKeys } from '../../signed/keys.js'
+import { signed, type Signed } from '../../signed/signed.js'
+import { Connections } from './connections.js'
+import { FollowGraph } from './follow-graph.js'
+import { Followed } from './followed.js'
+import { openStore } from './open-store.js'
+import type { PluginOptions } from './options.js'
+import type { Config, Friends, Peer } from './peer.js'
+
+type Options = PluginOptions & { name: string; delayMs: number }
+
+/** A start that waits this long for the follow graph is reported. */
+const slowStartMs = 60_000
+
+const nobody: ReadonlySet<string> = /* @__PURE__ */ new Set()
+
+export class Instance {
+  readonly connections = new Connections()
+  readonly opening: Promise<{ store: Store; me: Signed }>
+  /** Null unless `close` was called. */
+  closing: Promise<void> | null = null
+  #store: Store | null = null
+  /** Null without ssb-friends. */
+  #graph: FollowGraph | null = null
+  /** Ends the wait for the first reading of the graph. */
+  #stopWaiting: (error: Error) => void = ignore
+  /** The codes of the errors that a warning has shown. */
+  readonly #shown = new Set<string>()
+
+  constructor(private readonly peer: Peer, private readonly config: Config, private readonly options: Options) {
+    this.opening = this.#open().catch((error: unknown) => {
+      this.#stop()
+      throw error
+    })
+  }
+
+  /** Closes the store, or ends its start. */
+  close(): Promise<void> {
+    this.#stopWaiting(closedEarly())
+    return this.closing ??= this.opening.then(({ store }) => store.close(), ignore)
+  }
+
+  async #open(): Promise<{ store: Store; me: Signed }> {
+    const { peer, config, config: { keys }, options: { name, delayMs, follow, device, ...more } } = this
+    if (keys === undefined) throw misuse('the plugin signs with the keys of the peer: give secret-stack the option keys')
+    // Plugins that come later are added meanwhile.
+    const { identity } = await readKeys(keys)
+    const followed = isObject(follow) && 'hops' in follow ? this.#followedBy(identity, follow.hops) : null
+    const loading = peer.friends === undefined ? null : this.#load(peer.friends, followed)
+    loading?.catch(ignore)
+    // The store must start with the whole list, because it drops all other identities from its journal.
+    if (followed !== null) await loading
+    const first = followed?.list
+    const me = await signed({ keys, device, follow: first ?? follow as Iterable<Identity> | 'all' })
+    const store = this.#store = await openStore(me, config, more)
+    const { core } = store
+    core.attach({ close: () => this.#stop() })
+    if (first !== undefined) followed?.attach(me, first)
+    const hiddenFrom = (id: string): ReadonlySet<string> => this.#graph?.blockersOf(id) ?? nobody
+    const show = (error: GossipError): void => this.#show(error)
+    const replicate = (): void =>
+      this.connections.open({ core, name, delayMs, random: more.random ?? Math.random, hiddenFrom, warn: show })
+    // No session may begin before the blocks are known.
+    if (loading === null) replicate()
+    else void loading.then(replicate, (error: Error) => this.#giveUp(error))
+    return { store, me }
+  }
+
+  #followedBy(own: Identity, hops: unknown): Followed {
+    if (typeof hops !== 'number' || !(hops >= 0)) throw wrongOption('follow.hops', 'a number from 0 on', hops)
+    if (this.peer.friends === undefined) throw misuse('follow: { hops } needs the plugin ssb-friends')
+    return new Followed(own, hops, this.options.limits?.followsMax ?? limits.followsMax, (error) => this.#report(error))
+  }
+
+  /** Resolves after the first complete reading of the follow graph. */
+  async #load(friends: Friends, followed: Followed | null): Promise<void> {
+    if (this.closing !== null) throw closedEarly()
+    const { time = realTime } = this.options
+    const problem = `ssb-friends has not loaded the follow graph in ${slowStartMs} ms`
+    const slow = new GossipError('ERR_TIMEOUT', `${problem}; nothing is replicated until it has.`)
+    const cancelReport = time.after(slowStartMs, () => this.#report(slow), true)
+    let isLoaded = false
+    await new Promise<void>((resolve, reject) => {
+      this.#stopWaiting = reject
+      this.#graph = new FollowGraph(friends, this.peer, time, {
+        read: (distances, isComplete) => {
+          if (isComplete || isLoaded) followed?.take(distances, isComplete)
+          if (isComplete) resolve()
+        },
+        reblock: (blocked) => this.connections.rehide(blocked),
+        fail: (error) => (isLoaded ? this.#report(error) : reject(error))
+      })
+      this.#graph.open()
+    }).finally(cancelReport)
+    isLoaded = true
+  }
+
+  #giveUp(error: Error): void {
+    if (this.closing === null && this.#store?.isClosed === false) this.#report(error)
+    this.#stop()
+  }
+
+  #stop(): void {
+    this.#stopWaiting(closedEarly())
+    this.#graph?.close()
+    this.connections.close()
+  }
+
+  #report(error: Error): void {
+    this.#store?.core.emitError(error)
+    this.#show(error)
+  }
+
+  /** Warns of the first error of each code, unless the store has a listener for errors. */
+  #show({ code = '', message }: Error & { code?: string }): void {
+    if (this.#store?.hasListeners('error') === true || this.#shown.has(code)) return
+    this.#shown.add(code)
+    warn(message.replace(/\p{Cc}/gu, ' '))
+  }
+}
+
+function closedEarly(): GossipError {
+  return new GossipError('ERR_CLOSED', 'the peer was closed before its follow graph had loaded; no store was opened.')
+}

@@ -1,0 +1,22 @@
+/**
+ * Defines the options of the plugin.
+ */
+import type { StoreOptions } from '../../host/store/options.js'
+import type { Journal } from '../../protocol/persistence/journal.js'
+import type { Identity } from '../../protocol/signed/identity.js'
+
+/** The options of `gossip`: those of a store, and these. */
+export type PluginOptions = Omit<StoreOptions, 'host' | 'signed' | 'net' | 'journal'> & {
+  /** A name that only this store of your application has. */
+  net: string
+  /** Whose changes the peer keeps. `{ hops: 2 }` asks ssb-friends for friends and their friends. */
+  follow: Iterable<Identity> | 'all' | { hops: number }
+  /** Tells the hosts of one identity apart. Default: the journal's, or a random one. */
+  device?: string | undefined
+  /** A folder, or an open journal. Default: the store is in memory only. */
+  journal?: string | Journal | undefined
+  /** The plugin's name in camel case, equal at all peers. Default: `pullGossip`. */
+  name?: string | undefined
+  /** How long changes wait. muxrpc has no backpressure, so this bounds a busy name's rate. Default 100. */
+  delayMs?: number | undefined
+}

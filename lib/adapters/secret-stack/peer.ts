@@ -1,0 +1,44 @@
+/**
+ * Defines what the plugin uses of secret-stack, muxrpc, ssb-friends and ssb-db2.
+ */
+import type { Duplex, Source } from '../../base/pull.js'
+import type { Keys } from '../../signed/keys.js'
+
+export type Frames = Duplex<unknown, unknown>
+
+/** One connection. It has the remote calls of each plugin under the plugin's name. */
+export type Rpc = {
+  id: string
+  closed?: boolean
+  on(event: 'closed' | symbol, listener: (value: never) => void): void
+} & Record<string, unknown>
+
+/** The `this` of a remote call. In muxrpc 8 it is the `Rpc`. In muxrpc 6 it can only emit events there. */
+export type Caller = { id: string; _emit?(event: symbol, value: unknown): void }
+
+/** Distances in the follow graph. They are negative for blocked and unfollowed identities. */
+export type Hops = Record<string, number>
+
+/** What each identity has said about others: 1 is a follow, -1 a block, and -2 neither. */
+export type Graph = Record<string, Record<string, number> | undefined>
+
+type Done<Result> = (error: Error | null, result: Result) => void
+type Live<Item> = (options: { old: boolean; live: boolean }) => Source<Item>
+
+/** Its calls wait until the index has read the whole log. Its streams also report each step of a rebuild. */
+export type Friends = {
+  hops(done: Done<Hops>): void
+  hopStream: Live<Hops>
+  graph?: ((done: Done<Graph>) => void) | undefined
+  graphStream?: Live<Graph> | undefined
+}
+
+export type Peer = {
+  on(event: 'rpc:connect', listener: (rpc: Rpc, isClient: boolean) => void): void
+  close: { hook(around: (this: unknown, close: (...args: unknown[]) => void, args: unknown[]) => void): void }
+  friends?: Friends | undefined
+  db?: { getIndexingActive?(): { value: number } } | undefined
+}
+
+/** In secret-stack 8, these fields are under `global`. */
+export type Config = { keys?: Keys; timers?: { inactivity?: number }; global?: Config }

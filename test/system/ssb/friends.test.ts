@@ -1,0 +1,128 @@
+/**
+ * Tests the plugin in an app with the real ssb-db2, ssb-friends, ssb-ebt and ssb-conn.
+ */
+import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import test, { type Test } from 'tape'
+import { gossip } from '../../../lib/adapters/secret-stack/index.js'
+import { identityOf, type SsbKeys } from '../../../lib/signed/index.js'
+import { until } from '../../support/nodes.js'
+import { app, bare, contact, dial, folder, net, skip, ssb, started, statusAt, tell, type Opened } from './support.js'
+
+const following = { following: true }
+
+/** A pub that holds a status of four people, who are offline. */
+async function pubWithPeople(t: Test): Promise<{ pub: Opened; people: [SsbKeys, SsbKeys, SsbKeys, SsbKeys] }> {
+  const pub = await bare(t)
+  const people: [SsbKeys, SsbKeys, SsbKeys, SsbKeys] = [ssb.generate(), ssb.generate(), ssb.generate(), ssb.generate()]
+  await Promise.all(people.map(async (keys) => {
+    const peer = await bare(t, { keys })
+    await dial(peer, pub)
+    await tell(peer, 'here', pub)
+    await peer.stop()
+  }))
+  return { pub, people }
+}
+
+/** For each person, 1 if the peer holds the status, else 0. */
+function held(peer: Opened, people: SsbKeys[]): string {
+  return people.map((one) => Number(statusAt(peer, one) !== undefined)).join('')
+}
+
+test('follows friends of friends, drops whom a blocked one brought in, and keeps the rest at a restart', { skip }, async (t) => {
+  const { pub, people, people: [bob, carl, dave, eve] } = await pubWithPeople(t)
+  const keys = ssb.generate()
+  const ann = await app(t, keys)
+  await dial(ann, pub)
+  for (const [from, to] of [[carl, dave], [bob, carl], [keys, bob], [keys, eve]] as const) await contact(ann, to, following, from)
+  await until('Ann had all within two hops', () => held(ann, people) === '1101')
+  await contact(ann, bob, { blocking: true })
+  await until('Bob and Carl were gone', () => held(ann, people) === '0001')
+  await contact(ann, bob, following)
+  await until('they were back', () => held(ann, people) === '1101')
+  await ann.stop()
+  t.equal(held(await app(t, keys), people), '1101')
+})
+
+test('drops nothing when ssb-db2 compacts its log, or rebuilds its indexes', { skip }, async (t) => {
+  const { pub, people, people: [bob, carl, dave, eve] } = await pubWithPeople(t)
+  const ann = await app(t)
+  const { key } = await promisify(ann.db.create)({ keys: ssb.generate(), content: { type: 'post' } })
+  for (const state of [true, false, true]) await contact(ann, bob, { following: state })
+  await contact(ann, carl, following, bob)
+  for (const one of [dave, eve]) await contact(ann, one, following)
+  await dial(ann, pub)
+  await until('Ann had all', () => held(ann, people) === '1111')
+  await pub.stop()
+  await promisify(ann.db.del)(key)
+  for (const [rebuild, unfollowed, left] of [[ann.db.compact, dave, '1101'], [ann.db.reset, eve, '1100']] as const) {
+    await promisify(rebuild)()
+    // This unfollow shows when the plugin has read the new index.
+    await contact(ann, unfollowed, { following: false })
+    await until('the unfollow had worked', () => statusAt(ann, unfollowed) === undefined)
+    t.equal(held(ann, people), left)
+  }
+})
+
+test('withholds an author at the pub from whom the author blocks, until the unblock', { skip }, async (t) => {
+  const [pub, bob, eve] = await Promise.all([app(t), app(t), app(t)])
+  for (const [from, to] of [[pub, bob], [pub, eve], [bob, pub], [eve, pub], [eve, bob]] as const)
+    await contact(from, to, following)
+  const rpcs = await Promise.all([bob, eve].map((peer) => promisify(peer.conn.connect)(pub.getAddress('device'))))
+  await tell(bob, 'before', eve)
+  // ssb-ebt carries the block to the pub.
+  await contact(bob, eve, { blocking: true })
+  while (!await promisify(pub.friends.isBlocking)({ source: bob.id, dest: eve.id })) await tell(pub, String(Math.random()), bob)
+  await tell(bob, 'after', pub)
+  await tell(pub, 'later', eve)
+  await tell(eve, 'still heard', pub)
+  t.equal(statusAt(eve, bob), 'before')
+  await contact(bob, eve, { blocking: false })
+  await until('Eve had caught up', () => statusAt(eve, bob) === 'after')
+  t.deepEqual(rpcs.map(({ closed }) => closed), [false, false])
+})
+
+test('sends its last write before ssb-conn closes the connections', { skip }, async (t) => {
+  const [ann, pub] = await Promise.all([app(t), bare(t)])
+  await promisify(ann.conn.connect)(pub.getAddress('device'))
+  await tell(ann, 'first', pub)
+  ann.store.register(`${ann.id}/status`).write('last')
+  await ann.stop()
+  t.equal(statusAt(pub, ann), 'last')
+})
+
+test('closes during its start', { skip }, async (t) => {
+  const path = join(folder, 'brief')
+  const plugin = gossip({ net, follow: { hops: 2 }, journal: join(path, net) })
+  const ann = await started(t, ssb.app(plugin, { keys: ssb.generate(), path }))
+  const failure = ann.pullGossip.open().then(() => '', String)
+  await ann.stop()
+  t.match(await failure, /ERR_CLOSED/)
+})
+
+test('keeps its nearest friend when a graph of 60,000 has more than followsMax in reach', { skip }, async (t) => {
+  const { pub, people: [bob] } = await pubWithPeople(t)
+  const keys = ssb.generate()
+  const crowd = Object.fromEntries(Array.from({ length: 60_000 }, () => [identityOf(randomBytes(32)), 2]))
+  // Signing so many contact messages would take minutes.
+  const plugin = gossip({ net, follow: { hops: 2 } })
+  const init: typeof plugin.init = (peer, config) => {
+    void Promise.resolve().then(() => addDistances(peer as Hooked, crowd))
+    return plugin.init(peer, config)
+  }
+  const warnings = t.capture(process as never, 'emitWarning')
+  const peer = await started(t, ssb.scuttlebutt({ ...plugin, init }, { keys, path: join(folder, 'crowd') }))
+  const ann = Object.assign(peer, await peer.pullGossip.open())
+  t.match(String(warnings()[0]?.args[0]), /ERR_FULL: 60001 identities/)
+  await dial(ann, pub)
+  await contact(ann, bob, following)
+  await until("Ann had Bob's status", () => statusAt(ann, bob) === 'here')
+})
+
+type Hops = (done: (error: Error | null, distances: object) => void) => void
+type Hooked = { friends: { hops: { hook(around: (hops: Hops, args: Parameters<Hops>) => void): void } } }
+
+function addDistances({ friends }: Hooked, more: object): void {
+  friends.hops.hook((hops, [done]) => hops((error, distances) => done(error, { ...more, ...distances })))
+}

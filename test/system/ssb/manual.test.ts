@@ -1,0 +1,40 @@
+/**
+ * Runs the program of docs/secret-stack.md as it is printed, with the built package and the versions that the page names.
+ */
+import { execFile } from 'node:child_process'
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import test from 'tape'
+import { pageOf, root } from '../../docs/pages.js'
+import { deadlineMs } from '../../support/deadline.js'
+import { openToday } from '../../support/released.js'
+import { folder, skip } from './support.js'
+
+function codeOf(path: string, heading: string, language: string): string {
+  return pageOf(path).blocks.find((block) => block.heading === heading && block.language === language)?.text ?? 'missing'
+}
+
+test('prints what the manual says at a first and a second start, and ends by itself', { skip }, async (t) => {
+  const project = join(folder, 'manual')
+  mkdirSync(join(project, 'node_modules'), { recursive: true })
+  symlinkSync(openToday().path(''), join(project, 'node_modules/pull-gossip'), 'junction')
+  for (const [, name = '', version] of codeOf('docs/secret-stack.md', 'A whole program', 'sh').matchAll(/(\S+)@(\S+)/g)) {
+    const installed = `${root}test/system/ssb/node_modules/${name === 'secret-stack' ? 'secret-stack-6' : name}`
+    t.equal((JSON.parse(readFileSync(`${installed}/package.json`, 'utf8')) as { version: string }).version, version, name)
+    symlinkSync(installed, join(project, 'node_modules', name), 'junction')
+  }
+  const code = codeOf('docs/secret-stack.md', 'A whole program', 'js')
+  writeFileSync(join(project, 'app.cjs'), code)
+  for (const start of ['first', 'second']) {
+    const ran = await promisify(execFile)(process.execPath, ['app.cjs'], { cwd: project, timeout: deadlineMs })
+    t.equal(ran.stdout, /\/\/ prints: (.*\n)/.exec(code)?.[1], `the ${start} start`)
+    t.doesNotMatch(ran.stderr, /pull-gossip/)
+  }
+})
+
+test('shows the code for hyperswarm that test/docs/networks.test.ts runs', (t) => {
+  const code = codeOf('docs/strangers.md', 'In a hyperswarm', 'js').replace(/^import .*\n/gm, '').trim()
+  t.ok(readFileSync(`${root}example/networks/hyperswarm-signed.cjs`, 'utf8').includes(code))
+  t.end()
+})

@@ -1,0 +1,89 @@
+/**
+ * Types and starts the peers of peers.cjs, and closes them after each test.
+ */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import test, { type Test } from 'tape'
+import { gossip, type Plugin, type PluginApi, type PluginOptions } from '../../../lib/adapters/secret-stack/index.js'
+import type { Duplex } from '../../../lib/base/pull.js'
+import type { Identity, SsbKeys } from '../../../lib/signed/index.js'
+import { lack } from '../../support/lack.js'
+import { until } from '../../support/nodes.js'
+
+type Done<Result = void> = (error: Error | null, result: Result) => void
+type Rpc = { closed: boolean; pullGossip: { replicate(onEnd: () => void): Duplex<never, unknown> } }
+export type Peer = {
+  id: Identity
+  pullGossip: PluginApi
+  db: {
+    create(message: { keys?: SsbKeys; content: object }, done: Done<{ key: string }>): void
+    del(key: string, done: Done): void
+    compact(done: Done): void
+    reset(done: Done): void
+  }
+  friends: { isBlocking(edge: { source: string; dest: string }, done: Done<boolean>): void }
+  conn: { connect(address: string, done: Done<Rpc>): void }
+  getAddress(scope: string): string
+  connect(address: string, done: Done<Rpc>): void
+  close(all: boolean, done: Done): void
+}
+type Peers = {
+  generate(curve?: string, seed?: undefined, format?: string): SsbKeys
+  loadOrCreateSync(path: string): SsbKeys
+  app(plugin: Plugin, config: object): Peer
+  bare(plugins: Plugin[], config: object): Promise<Peer>
+  scuttlebutt(plugin: Plugin, config: object): Promise<Peer>
+}
+export type Started = Peer & { stop(): Promise<void> }
+export type Opened = Started & Awaited<ReturnType<PluginApi['open']>>
+
+const isInstalled = existsSync(new URL('node_modules/ssb-conn', import.meta.url))
+export const skip = lack(
+  isInstalled ? null : 'the packages of test/system/ssb are not installed: npm ci --prefix test/system/ssb'
+)
+export const ssb = (isInstalled ? createRequire(import.meta.url)('./peers.cjs') : null) as Peers
+export const net = 'lunch'
+export const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-ssb-'))
+test.onFinish(() => rmSync(folder, { recursive: true, force: true }))
+
+export const dial = (from: Peer, to: Peer): Promise<Rpc> => promisify(from.connect)(to.getAddress('device'))
+
+export async function started(t: Test, starting: Peer | Promise<Peer>): Promise<Started> {
+  const peer = await starting
+  let stopped: Promise<void> | null = null
+  const stop = (): Promise<void> => (stopped ??= new Promise((resolve) => peer.close(true, () => resolve())))
+  t.teardown(stop)
+  return Object.assign(peer, { stop })
+}
+
+async function opened(t: Test, starting: Promise<Peer>): Promise<Opened> {
+  const peer = await started(t, starting)
+  return Object.assign(peer, await peer.pullGossip.open())
+}
+
+/** A peer with only the plugin, in secret-stack 8 or `config.version`. `make` may be the `gossip` of a release. */
+export function bare(t: Test, config: object = {}, options: Partial<PluginOptions> = {}, make = gossip): Promise<Opened> {
+  return opened(t, ssb.bare([make({ net, follow: 'all', ...options })], { keys: ssb.generate(), ...config }))
+}
+
+/** A peer with ssb-db2, ssb-friends, ssb-ebt and ssb-conn, in the folder of its keys. */
+export function app(t: Test, keys = ssb.generate(), options: Partial<PluginOptions> = {}): Promise<Opened> {
+  const path = join(folder, Buffer.from(keys.id).toString('hex').slice(0, 20))
+  return opened(t, ssb.scuttlebutt(gossip({ net, follow: { hops: 2 }, journal: join(path, net), ...options }), { keys, path }))
+}
+
+/** Adds a contact message to a peer's database: its own, or with `keys` that of another author. */
+export function contact(peer: Peer, { id }: { id: string }, fields: object, keys?: SsbKeys): Promise<{ key: string }> {
+  return promisify(peer.db.create)({ ...keys && { keys }, content: { type: 'contact', contact: id, ...fields } })
+}
+
+export const statusAt = (reader: Opened, { id }: { id: string }): unknown => reader.store.register(`${id}/status`).value
+
+/** Writes a status, and waits until the readers have it. */
+export async function tell(writer: Opened, status: string, ...readers: Opened[]): Promise<void> {
+  writer.store.register(`${writer.id}/status`).write(status)
+  await until(`"${status}" arrived`, () => readers.every((reader) => statusAt(reader, writer) === status))
+}
