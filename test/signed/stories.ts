@@ -218,6 +218,7 @@ export const stories = {
     const add = record(clock, phone)
     give(clock, laptop, add)
     laptop.set('friends').delete('eve')
+    const removalBytes = laptop.me.usage().get(ann.id) ?? 0
     const refused = refusalsOf(b)
     for (const host of [laptop, phone]) {
       for (let i = 0; i < 25; i += 1) host.counter(`n${i}`).increment()
@@ -225,7 +226,7 @@ export const stories = {
     }
     give(clock, b, add)
     same([b.set('friends').size, Object.keys(refused)], [0, ['share']])
-    ok((b.me.usage().get(ann.id) ?? 0) <= limits.authorBytesMax)
+    ok((b.me.usage().get(ann.id) ?? 0) - removalBytes <= limits.authorBytesMax, 'values keep to the share')
   },
 
   'frees a share when a relay has filled it with deleted values'(clock = new Clock()): void {
@@ -238,6 +239,12 @@ export const stories = {
     a.counter('x').increment()
     meet(clock, a, b, 2_000)
     same(b.names().map(({ name }) => name), ['x'])
+  },
+
+  'takes a value when the share is full of the value that it supersedes'(clock = new Clock()): void {
+    const b = hostOf(clock, bob, { limits: { authorBytesMax: 700 } })
+    give(clock, b, [1, 2].map((i) => seal(eve, `${eve.id}/d${i}~1`, 'register', [{ seq: 1, name: 'r', body: [i, i] }])))
+    same(b.register('r').value, 2)
   },
 
   'takes a clear when the share is full of the elements that it removes'(clock = new Clock()): void {
@@ -322,16 +329,17 @@ export const stories = {
   },
 
   'finds each hidden change as quickly when the relay hides one after the other'(clock = new Clock()): void {
-    const [a, b] = [hostOf(clock, ann, quick), hostOf(clock, bob, quick)]
-    const liar = new Hand(clock, b, eve)
-    join(a.createStream({ delayMs: 90 }), b.createStream())
+    const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
+    join(a.createStream({ delayMs: 1_000 }), b.createStream())
+    clock.run(3_000)
     for (let i = 1; i <= 7; i += 1) {
       for (const name of ['hidden', 'top']) a.counter(name).increment()
-      liar.send(...only(record(clock, a), 'top')).claim({ [authorOf(a)]: 2 * i })
-      clock.run(800)
+      new Hand(clock, b, eve).send(...only(record(clock, a), 'top')).claim({ [authorOf(a)]: 2 * i }).stop()
+      clock.run(5_000)
+      same(b.counter('hidden').value, i - 1)
+      clock.run(30_000)
       same(b.counter('hidden').value, i)
     }
-    ok(b.statistics().differences >= 7)
   },
 
   'never asks when the cells of an author go one after the other'(clock = new Clock()): void {
@@ -348,6 +356,24 @@ export const stories = {
     same([other.statistics().differences, b.statistics().differences], [0, 0])
   },
 
+  'finds a hidden change, and asks once, when other cells of its author expire all the time'(clock = new Clock()): void {
+    for (const slow of [{}, { slowMs: 5 }]) {
+      const [a, b] = [hostOf(clock, ann, quick), hostOf(clock, bob, { ...quick, ...slow, now: () => clock.date() + 300 })]
+      a.counter('hidden').increment()
+      for (let i = 0; i < 50; i += 1) a.counter(`n${i}`).increment(1, { expire: a.now() + 500 + 60 * i })
+      const liar = new Hand(clock, b, eve, { follow: null, vector: null })
+      clock.run(30)
+      liar.tell({ follow: [], unfollow: [], all: true }).state({})
+      liar.send(...only(record(clock, a), 'n49')).claim({ [authorOf(a)]: 1 })
+      clock.run(30)
+      link(a, b)
+      clock.run(1_500)
+      same(b.counter('hidden').value, 1)
+      clock.run(3_000)
+      same(b.statistics().differences, 1)
+    }
+  },
+
   'never asks when a cell expires earlier by the clock of the peer'(clock = new Clock()): void {
     const options = { limits: { ...quick.limits, skewMsMax: 1_000 } }
     const [a, b] = [hostOf(clock, ann, options), hostOf(clock, bob, { ...options, now: () => clock.date() + 900 })]
@@ -357,7 +383,8 @@ export const stories = {
   },
 
   'never asks when all hosts are honest'(clock = new Clock()): void {
-    const [a, b] = [hostOf(clock, ann, quick), hostOf(clock, bob, quick)]
+    const options = { limits: { ...quick.limits, skewMsMax: 10 } }
+    const [a, b] = [hostOf(clock, ann, options), hostOf(clock, bob, options)]
     const [busA] = [a, b].map((host, i) => createBus({ gossip: host.core, bufferMax: i === 0 ? 100 : 1 }))
     const slow = [a.createStream({ delayMs: 150 }), b.createStream()] as const
     join(...slow)

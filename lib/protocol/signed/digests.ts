@@ -18,6 +18,8 @@ const portion = 500
 export type Digested = {
   /** Null while it is computed: in slices, or by WebCrypto. */
   digest: string | null
+  /** The number of its cells. */
+  size: number
   /** When the first of the cells expires. */
   expiresAt: number
 }
@@ -26,12 +28,15 @@ export class Digests {
   /** The authors whose cells changed since `takeChanged`. */
   #changed = new Set<Author>()
   readonly #known = new WeakMap<Author, Digested>()
+  /** The digests of the cells that never expire. */
+  readonly #lasting = new WeakMap<Author, Digested>()
 
   constructor(private readonly cryptography: Cryptography, private readonly seals: Seals, private readonly slicer: Slicer) {}
 
-  /** Call after a cell of the author was stored or dropped. */
-  note(author: Author): void {
+  /** Call after a cell of the author was stored or dropped. `isLastingSame` if that cell expires, and was dropped. */
+  note(author: Author, isLastingSame = false): void {
     this.#changed.add(author)
+    if (!isLastingSame) this.#lasting.delete(author)
   }
 
   forget(author: Author): void {
@@ -48,19 +53,27 @@ export class Digests {
 
   /** Returns an author's digest. Call `takeChanged` first. */
   of(author: Author): Readonly<Digested> {
-    return this.#known.get(author) ?? this.#compute(author)
+    return this.#known.get(author) ?? this.#compute(author, false)
   }
 
-  #compute(author: Author): Digested {
+  /** Returns the digest of an author's cells that never expire. */
+  lastingOf(author: Author): Readonly<Digested> {
+    return this.#lasting.get(author) ?? this.#compute(author, true)
+  }
+
+  #compute(author: Author, isLasting: boolean): Digested {
     const { cryptography, seals } = this
-    const result: Digested = { digest: null, expiresAt: Infinity }
-    this.#known.set(author, result)
-    const isCurrent = (): boolean => !this.#changed.has(author) && this.#known.get(author) === result
+    const result: Digested = { digest: null, size: 0, expiresAt: Infinity }
+    const known = isLasting ? this.#lasting : this.#known
+    known.set(author, result)
+    const isCurrent = (): boolean => (isLasting || !this.#changed.has(author)) && known.get(author) === result
+    const isCovered = (cell: Change): boolean => this.covers(cell) && (!isLasting || momentOf(cell.expire) === Infinity)
     const visit = (each: (cells: Change[]) => void, done: () => void): void =>
-      void this.slicer.run(this.#visit(author, isCurrent, each, done))
+      void this.slicer.run(this.#visit(author, isCurrent, (cells) => each(cells.filter(isCovered)), done))
     const hashSeals = (cells: Change[]): void => {
       for (const cell of cells) {
         if (seals.of(cell).unhashed.length > 0) seals.hash(seals.of(cell))
+        result.size += 1
         result.expiresAt = Math.min(result.expiresAt, momentOf(cell.expire))
       }
     }
@@ -83,7 +96,7 @@ export class Digests {
         after = cell.seq
         return cells.push(cell) > 0
       })
-      each(cells.filter((cell) => this.covers(cell)))
+      each(cells)
       if (isLast) done()
       yield cells.length
       if (isLast) return
