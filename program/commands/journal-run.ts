@@ -39,7 +39,7 @@ import { bytes, figure, plain, table } from '../common/text.js'
 type SignedFlags = { identityFile?: string; net?: string }
 
 /** The options of a store that say whose journal it opens. */
-type Owner = { host: string; generation: string | undefined; audit: false } | { signed: Signed; net: string }
+type Owner = ({ host: string; audit: false } | { signed: Signed; net: string }) & { generation: string | undefined }
 
 export type ExportFlags = SignedFlags & { output?: string; limit?: string[] }
 
@@ -124,7 +124,11 @@ async function ownerOf(
   if (identityFile === undefined || net === undefined) {
     throw new Failure('a signed journal needs the --identity-file and the --net of its host.', exits.usage)
   }
-  return { signed: await signed({ keys: (await readIdentity(identityFile)).keys, follow: 'all' }), net }
+  return {
+    signed: await signed({ keys: (await readIdentity(identityFile)).keys, follow: 'all' }),
+    net,
+    generation: generation ?? undefined
+  }
 }
 
 function snapshotOf(folder: string): Snapshot {

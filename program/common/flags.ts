@@ -50,6 +50,7 @@ export function generationFlag(): Option {
   return flag('--generation <name>', 'after a renewal: the generation that `journal renew` has printed').argParser((text) => {
     const generation = text.trim().toLowerCase()
     if (isGeneration(generation)) return generation
+    if (generation === '') throw new InvalidArgumentError('Give it a value, or leave it out.')
     throw new InvalidArgumentError('It is mistyped: `pull-gossip journal check` shows the generation of a renewed journal.')
   })
 }

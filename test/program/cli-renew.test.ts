@@ -46,7 +46,8 @@ test('does not start, and says why, when the generation is mistyped or does not 
     const [folder, given, message] of [
       ['new', undefined, `the journal has the generation ${generation}`],
       ['old', generation, 'the journal has no generation'],
-      ['new', generation.slice(0, -1), 'mistyped']
+      ['new', generation.slice(0, -1), 'mistyped'],
+      ['new', '', 'Give it a value']
     ] as const
   ) {
     const { code, err } = await run(['host', '--host', 'alpha', '--journal', at(folder)], {
