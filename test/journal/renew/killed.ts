@@ -9,6 +9,6 @@ await renew({
   from,
   to,
   onProgress({ step, done }) {
-    if (step === last && done > 10_000) process.kill(process.pid, 'SIGKILL')
+    if (step === last && done > 6_000) process.kill(process.pid, 'SIGKILL')
   }
 })
