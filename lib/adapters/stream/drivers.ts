@@ -168,6 +168,8 @@ export function dataChannel(channel: DataChannel, events: Events): Driver {
     await writable.until(() => canSend() || channel.readyState.startsWith('clos'))
     clearInterval(poll)
     if (canSend()) channel.send(bytes)
+    // Closing an `RTCPeerConnection` closes its channels without an event.
+    else if (channel.readyState === 'closed') events.close()
   }
   return {
     write: (bytes) => (canSend() ? channel.send(bytes) : sendLater(bytes)),

@@ -9,6 +9,7 @@ import { isGossipError, type GossipError, type SessionError } from '../../base/e
 import type { Limits } from '../../base/limits.js'
 import { ignore, type Duplex } from '../../base/pull.js'
 import { realTime, type Time } from '../../base/time.js'
+import { warn } from '../../base/warn.js'
 import type { Core } from '../../host/core/core.js'
 import { limitsOfStream } from '../../host/core/inspect.js'
 import type { Linkable } from '../../host/core/link-in-memory.js'
@@ -26,6 +27,10 @@ type Attempt = { stream: Duplex<Frame, unknown> | null; connection: Connection |
 /** Returns the core of a store, flood or bus; null for a user's own object with `createStream`. */
 export function coreOf(store: Linkable): Core | null {
   return [store, (store as { core?: unknown }).core].find((one) => has(one, 'attach', 'open')) as Core | undefined ?? null
+}
+
+function isMisuse(error: unknown): boolean {
+  return isGossipError(error) && error.code === 'ERR_OPTION'
 }
 
 export class Sessions implements Keeper {
@@ -48,7 +53,7 @@ export class Sessions implements Keeper {
   constructor(
     private readonly store: Linkable,
     private readonly options: StreamOptions,
-    private readonly onEnd: (error: SessionError | null) => void
+    private readonly onEnd: StreamOptions['onEnd']
   ) {
     this.#core = coreOf(store)
     this.#time = this.#core?.time ?? realTime
@@ -126,13 +131,28 @@ export class Sessions implements Keeper {
     if (attempt.stream !== null && attempt.connection !== null) this.#releaseLater(attempt.connection)
     const lastedMs = this.#time.now() - attempt.beganAt
     if (lastedMs >= this.#limits.stableMs) this.#backoff.reset()
-    const isOwn = error !== null && error.code !== 'ERR_BYE'
-    const isTimeout = error?.code === 'ERR_TIMEOUT' || (error?.code === 'ERR_HELLO' && lastedMs >= this.#limits.helloMs)
-    const isClosed = this.#core?.isClosed === true || error?.code === 'ERR_CLOSED'
-    if (isClosed || (this.#line?.wire.isShared === false && isOwn && !isTimeout)) this.#isStopped = true
-    this.#graceMs = isOwn ? 0 : this.#limits.closeMs
+    const own = error?.code === 'ERR_BYE' ? null : error
+    const isClosed = this.#core?.isClosed === true || own?.code === 'ERR_CLOSED'
+    const isPortLost = own !== null && this.#losesPort(own, lastedMs)
+    if (isClosed || isPortLost) this.#isStopped = true
+    this.#graceMs = own === null ? this.#limits.closeMs : 0
     this.review()
-    this.onEnd(error)
+    if (this.onEnd !== undefined) this.onEnd(error)
+    else if (own !== null && !isClosed) this.#warnOf(own, isPortLost)
+  }
+
+  #losesPort({ code }: SessionError, lastedMs: number): boolean {
+    const isTimeout = code === 'ERR_TIMEOUT' || (code === 'ERR_HELLO' && lastedMs >= this.#limits.helloMs)
+    return this.#line?.wire.isShared === false && !isTimeout
+  }
+
+  /**
+   * Warns only of the program's own faults. A stranger can cause other errors at will, and the end
+   * of a worker resets its port.
+   */
+  #warnOf(error: SessionError, isPortLost: boolean): void {
+    const isOwnFault = isMisuse(error) || isMisuse(error.cause) || (isPortLost && error.code !== 'ERR_RESET')
+    if (isOwnFault) warn(`replicate has stopped for "${this.store.host}": ${error.message}`)
   }
 
   /** A peer that has stopped reading would otherwise hold the connection for good. */

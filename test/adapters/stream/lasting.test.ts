@@ -6,7 +6,7 @@ import { PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import test, { type Test } from 'tape'
-import { createStore, type CoreOptions, type Store } from '../../../index.js'
+import { createStore, type CoreOptions, type Duplex, type Linkable, type Store, type StreamOptions } from '../../../index.js'
 import { connectionOf, replicate, type AnyStream, type ReplicateOptions } from '../../../lib/adapters/stream/index.js'
 import { Clock } from '../../support/clock.js'
 import { soon } from '../../support/loopback.js'
@@ -86,6 +86,20 @@ for (const [kind, make] of Object.entries(lasting)) {
   })
 }
 
+test('replicates over a port again when a store ends its sessions, and stays open', async (t) => {
+  const [alpha, beta, ends] = [new Host(t, 'alpha'), new Host(t, 'beta'), ports(t)]
+  // A store does that when its journal can be written again.
+  const streams: Duplex<unknown, unknown>[] = []
+  const createStream = (options: StreamOptions) => (streams[0] = alpha.store.createStream(options))
+  replicate({ host: 'alpha', core: alpha.store.core, createStream } as Linkable, ends[0])
+  beta.join(ends[1])
+  await pass(1_000, alpha, beta)
+  streams[0]?.source(true, () => {})
+  alpha.call()
+  await pass(4_000, alpha, beta)
+  t.deepEqual([beta.ends, beta.calls], [[null], 1])
+})
+
 test('closes a port that waits for a busy peer when the store closes, or the replication is stopped', async (t) => {
   for (const isStopped of [false, true]) {
     const [alpha, [near, far]] = [new Host(t, 'alpha'), ports(t)]
@@ -109,6 +123,14 @@ test('closes a port when the hosts do not fit', async (t) => {
     await soon(closed)
     t.deepEqual(alpha.ends, [code])
   }
+})
+
+test('warns when a port is lost to an error, and the caller has no onEnd', async (t) => {
+  const [alpha, beta, ends] = [new Host(t, 'alpha'), new Host(t, 'beta', { net: 'other' }), ports(t)]
+  const warning = once(process, 'warning')
+  replicate(alpha.store, ends[0])
+  beta.join(ends[1])
+  t.match(String(await soon(warning)), /"alpha".*ERR_NET/)
 })
 
 test('tries again with backoff while the peer refuses, over a Protomux', async (t) => {
