@@ -21,6 +21,15 @@ export class Deadlines<D extends Due> {
     return this.#heap[0]
   }
 
+  /** Returns the entries whose deadline is at or before a time, in no order. */
+  dueAt(now: number): D[] {
+    const due = this.#heap.slice(0, 1).filter(({ at }) => at <= now)
+    for (const { heapIndex } of due) {
+      for (const child of this.#heap.slice(2 * heapIndex + 1, 2 * heapIndex + 3)) if (child.at <= now) due.push(child)
+    }
+    return due
+  }
+
   /** Sets the deadline of an entry, and adds the entry if it is not in the heap. */
   set(due: D, at: number): void {
     due.at = at

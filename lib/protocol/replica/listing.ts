@@ -11,6 +11,6 @@ import type { Replica } from './replica.js'
  * are never listed.
  */
 export function isListed(replica: Replica, name: Name | undefined): name is Name {
-  if (!replica.lifetimes.isLive(name) || name.kind === eventKind || isMarkerKind(name.kind)) return false
+  if (!replica.nameRules.isLive(name) || name.kind === eventKind || isMarkerKind(name.kind)) return false
   return name.markers === undefined || replica.kind(name.kind).isHidden?.(name) !== true
 }

@@ -28,7 +28,7 @@ export function foldersRoute(watch: Watch): Route {
     const query = new Query(request.query, internalParameters.get('folders') ?? [])
     const [prefix, after] = [query.text('prefix') ?? '', query.text('after')]
     const { directory } = watch
-    await directory.whole
+    await directory.current()
     const [key, { version }] = [JSON.stringify([prefix, after, request.isServer]), directory]
     const known = kept.get(key)
     const json = known?.version === version ? known.json : await foldersOf(directory, prefix, after, request)

@@ -93,7 +93,7 @@ function healthMetrics(add: Add, watch: Watch): void {
 function storeMetrics(add: Add, watch: Watch): void {
   const { store, core: { limits } } = watch.node
   add('names', 'Names in the store.', ['kind'], async () => {
-    await watch.directory.whole
+    await watch.directory.current()
     return watch.directory.sizes().map(([kind, value]) => ({ labels: { kind }, value }))
   })
   add('cells', 'Cells that the store holds.', [], () => one(store.statistics().cells))

@@ -30,17 +30,24 @@ export type Listed = { found: number; offset: number; names: Found[]; next: stri
 
 export class Directory {
   /** Resolves once all names are indexed. */
-  readonly whole: Promise<void>
+  readonly #whole: Promise<void>
   readonly #index: NameIndex
   /** The least recently used comes first. */
   readonly #searches = new Map<string, { subset: Subset; readers: number }>()
 
   constructor(private readonly store: Store) {
     this.#index = catalogOf(store).index
-    this.whole = this.#index.covered('')
+    this.#whole = this.#index.covered('')
+  }
+
+  /** Resolves once all names are indexed, and the expired ones have left. */
+  async current(): Promise<void> {
+    await this.#whole
+    await catalogOf(this.store).removeExpired()
   }
 
   get size(): number {
+    void catalogOf(this.store).removeExpired()
     return this.#index.all.size
   }
 
@@ -56,7 +63,7 @@ export class Directory {
 
   /** Returns a part of the matching names. Use them in this turn. */
   async list(search: Search, part: Part): Promise<Listed> {
-    await this.whole
+    await this.current()
     const { text, kind, isServer } = search
     if (text === '' && kind === null && (isServer || !this.#hasServerName())) return this.#cut(this.#index.all, part)
     const key = JSON.stringify([text, kind, isServer])

@@ -6,9 +6,10 @@
  * after the turn, or earlier if a reader calls `flush`.
  */
 import type { Time } from '../../../base/time.js'
-import type { Log, LogWatcher } from '../../../protocol/log/log.js'
+import type { LogWatcher } from '../../../protocol/log/log.js'
 import { isMarkerKind } from '../../../protocol/log/marker-names.js'
 import type { Name } from '../../../protocol/log/names.js'
+import type { Replica } from '../../../protocol/replica/replica.js'
 
 /** The names that are collected at most. They are then still in the processor's cache. */
 const touchedMax = 128
@@ -26,18 +27,18 @@ export class NameFeed implements LogWatcher {
   #touched: Name[] = []
   #isDue = false
 
-  constructor(private readonly log: Log, private readonly time: Time) {}
+  constructor(private readonly replica: Replica, private readonly time: Time) {}
 
   add(reader: NameReader): void {
     this.#readers = [...this.#readers, reader]
-    this.log.watcher = this
+    this.replica.log.watcher = this
   }
 
   /** Without readers, a write costs nothing again. */
   remove(reader: NameReader): void {
     this.#readers = this.#readers.filter((one) => one !== reader)
     if (this.#readers.length > 0) return
-    this.log.watcher = null
+    this.replica.log.watcher = null
     this.#touched = []
   }
 
@@ -50,6 +51,17 @@ export class NameFeed implements LogWatcher {
     if (this.#isDue) return
     this.#isDue = true
     this.time.soon(this.#endTurn)
+  }
+
+  /**
+   * Returns whether names may have expired that were not touched yet, and then wakes the sweep. Its
+   * timer is up to a minute late after the clock has jumped.
+   */
+  checkExpiry(): boolean {
+    const { lifetimes, clock } = this.replica
+    if (lifetimes.nextAt === Infinity || lifetimes.nextAt > clock()) return false
+    lifetimes.onSooner?.()
+    return true
   }
 
   /** Brings all readers up to date. A marker is passed on as its deleted name. */
