@@ -6,11 +6,13 @@ import { link } from '../../../index.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { Shelf } from '../../../lib/sim/journal.js'
+import { plant, replace } from '../../sim/plant.js'
 import { hello, made } from '../../sim/world.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
 import { Pair } from './pair.js'
 
-test("passes on a peer's clear when a clear under reused seqs had superseded it", (t) => {
+/** Returns the elements at three hosts, after a peer and a restored host have each cleared the set. */
+function clearTwice(): unknown[][] {
   const pair = new Pair()
   const { clock, shelf } = pair
   const [peer, third] = [storeAt(clock, 'peer', { audit: false }), storeAt(clock, 'third', { audit: false })]
@@ -34,7 +36,17 @@ test("passes on a peer's clear when a clear under reused seqs had superseded it"
     link(host, other)
     clock.run(1_000)
   }
-  t.deepEqual([host, peer, third].map((store) => store.set('s').values()), [[], [], []])
+  return [host, peer, third].map((store) => store.set('s').values())
+}
+
+test("passes on a peer's clear when a clear under reused seqs had superseded it", (t) => {
+  t.deepEqual(clearTwice(), [[], [], []])
+  t.end()
+})
+
+test("finds the planted bug: a peer's clear stays dropped after the clear that superseded it has moved", (t) => {
+  t.teardown(plant([replace('which dropped removals a fork stores again', () => () => {})]))
+  t.notDeepEqual(clearTwice(), [[], [], []])
   t.end()
 })
 
