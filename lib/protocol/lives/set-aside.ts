@@ -5,9 +5,10 @@
  * But the clock may be ahead. So the old changes stay in the journal, and return if the clock is set
  * back (clock-setback.ts). They are removed once it is trusted.
  */
+import { CounterKind } from '../kinds/counter.js'
 import type { Author } from '../log/author.js'
-import type { Change } from '../log/change.js'
 import type { Expire } from '../log/expire-time.js'
+import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
 import type { JournalWriter, JournalWriterOptions } from '../persistence/writer.js'
 import type { Incoming } from '../replica/incoming.js'
@@ -15,8 +16,11 @@ import type { Replica } from '../replica/replica.js'
 
 type Place = [kind: string, text: string, part: string, author: string, seq: Seq]
 
-/** `known` is the expiry of the change's name, which was over at `overAt`. */
-type Content = [overAt: number, known: Expire, expire: Expire, body: unknown]
+/**
+ * `known` is the expiry of the change's name, which was over at `overAt`. `rest` is the part of a
+ * count that was not deleted.
+ */
+type Content = [overAt: number, known: Expire, expire: Expire, body: unknown, rest?: unknown]
 
 export class SetAside {
   /** The journal's entries of the letter `d`. */
@@ -36,13 +40,19 @@ export class SetAside {
     this.#review()
   }
 
-  /** Call before changes of a name are dropped, because it is over at `overAt`. */
-  keep(changes: readonly Change[], overAt: number): void {
+  /** Call before a name that is over is dropped, with its markers. */
+  keep(name: Name): void {
     const { replica } = this
-    if (this.#isTrusted(overAt)) return
-    for (const { name, part, author, seq, expire, body } of changes) {
+    const kind = replica.kind(name.kind)
+    const known = name.expiry?.expire ?? null
+    const overAt = replica.lifetimes.overAt(name.kind, known)
+    if (kind.fleeting === true || this.#isTrusted(overAt)) return
+    if (name.markers !== undefined && replica.lifetimes.isOver(name.markers)) this.keep(name.markers)
+    const quotes = kind instanceof CounterKind ? kind.markers.highest(name) : null
+    for (const { part, author, seq, expire, body } of name.cells()) {
       const place: Place = [name.kind, name.text, part, author.id, seq]
-      const content: Content = [overAt, name.expiry?.expire ?? null, expire, replica.kind(name.kind).encode(body, part)]
+      const content: Content = [overAt, known, expire, kind.encode(body, part)]
+      if (kind instanceof CounterKind && quotes !== null) content.push(kind.encode(kind.above(body, quotes.get(author.id))))
       const [key, value] = [`d${JSON.stringify(place)}`, JSON.stringify(content)]
       this.entries.set(key, value)
       this.writer.note(key, () => value)
@@ -55,7 +65,7 @@ export class SetAside {
     const { replica } = this
     if (!replica.isWritable) return
     for (const [key, value] of [...this.entries]) {
-      const [overAt, known, expire, body] = JSON.parse(value) as Content
+      const [overAt, known, expire, body, rest = body] = JSON.parse(value) as Content
       if (!replica.clockSetback.isEarly(replica.clock(), overAt)) continue
       const [kind, text, part, id, seq] = JSON.parse(key.slice(1)) as Place
       const author = replica.log.meet(id) as Author
@@ -71,7 +81,7 @@ export class SetAside {
         from: 0,
         repairs: null,
         permit: null
-      })
+      }, rest)
       this.#remove(key)
     }
   }
@@ -89,13 +99,13 @@ export class SetAside {
    * This host may have written the same cell anew, and peers may hold that write. The old content
    * then becomes a write of the new life. An element of a set needs none: the new write decides.
    */
-  #store(change: Incoming): void {
+  #store(change: Incoming, rest: unknown): void {
     const { replica } = this
     const { author, seq, kind, text, part, known } = change
     const name = replica.log.names.find(kind.kind, text)
     const isReplaced = author.host === replica.own.host && (name?.find(author, part)?.seq ?? seq) !== seq
     if (!isReplaced || kind.mentions !== undefined) return void replica.learn(change)
-    const body = kind.decode(change.body, part)
+    const body = kind.decode(rest, part)
     if (body === undefined) return
     if (name?.find(replica.own, part) !== undefined) replica.beginNewLife()
     replica.write(kind, text, part, known, body)
