@@ -17,10 +17,11 @@
 import type { Json } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
 import { readAuthor } from '../log/author.js'
+import type { Tracker } from '../log/cell-index.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Kind } from './kind.js'
-import { integer } from './numbers.js'
+import { ExactSum, integer } from './numbers.js'
 
 /** An author's totals: granted, spent, and requested from others (0 if it lacks no rights). */
 export class EscrowCell {
@@ -31,18 +32,18 @@ export class EscrowCell {
   ) {}
 }
 
-/**
- * `rights` is the amount that an author may spend. It is negative if the same rights were spent
- * twice, for example after a start from an old copy of a journal. `lacks` is the amount that the
- * author still wants to receive.
- */
-export type Share = { rights: number; lacks: number }
-
-/**
- * The amounts that `shares` collects for one author. `rights` lists its gains and losses, `given`
- * lists the transfers to it, and `needed` is the total that it requested.
- */
-type Sums = { readonly rights: number[]; readonly given: number[]; needed: number }
+/** What the cells of a budget mean for one author. */
+export type Share = {
+  /**
+   * The amount that the author may spend. It is negative if the same rights were spent twice, for
+   * example after a start from an old copy of a journal.
+   */
+  readonly rights: number
+  /** The total that other authors transferred to it. */
+  readonly received: number
+  /** The amount that it still wants to receive. */
+  readonly lacks: number
+}
 
 export class BudgetKind implements Kind {
   readonly kind = 'budget'
@@ -88,47 +89,114 @@ export class BudgetKind implements Kind {
 
   /** The total of all grants. */
   granted(name: Name): number {
-    return total(name.cells('').map(({ body }) => (body as EscrowCell).granted))
+    return capped(keptLedger(name)?.granted.value ?? integer.sum(escrowsOf(name).map(({ granted }) => granted)))
   }
 
   /** The total granted minus the total spent. */
   left(name: Name): number {
-    return total(name.cells('').flatMap(({ body }) => [(body as EscrowCell).granted, -(body as EscrowCell).spent]))
+    return capped(keptLedger(name)?.left.value ?? integer.sum(escrowsOf(name).map(({ granted, spent }) => granted - spent)))
   }
 
   /** The total that other authors transferred to an author. */
   received(name: Name, id: string): number {
-    return total(name.cells(givenTo(id)).map(({ body }) => body as number))
+    if (name.isCrowded) return this.shares(name).get(id)?.received ?? 0
+    return capped(integer.sum(name.cells(givenTo(id)).map(({ body }) => body as number)))
   }
 
-  /**
-   * The share of each author, by id. It needs only one pass over the cells, because hundreds of
-   * hosts may share a budget.
-   */
-  shares(name: Name): Map<string, Share> {
-    const sums = new Map<string, Sums>()
-    const of = (id: string): Sums => {
-      let one = sums.get(id)
-      if (one === undefined) sums.set(id, one = { rights: [], given: [], needed: 0 })
-      return one
-    }
-    for (const change of name.cells()) {
-      const { author, part, body } = change
-      const own = of(author.id)
-      own.rights.push(ownSum(change))
-      if (part === '') {
-        own.needed = (body as EscrowCell).needed
-        continue
-      }
-      const [id, isTransfer, sum] = [part.slice(1), part.startsWith('>'), body as number]
-      const other = of(id)
-      if (isTransfer) other.given.push(sum)
-      if (id !== author.id) other.rights.push(isTransfer ? sum : hostOf(id) === author.host ? -sum : 0)
-    }
-    return new Map([...sums].map(([id, { rights, given, needed }]) => {
-      return [id, { rights: total(rights), lacks: needed === 0 ? 0 : Math.max(0, needed - total(given)) }]
-    }))
+  /** The share of each author, by id. Call it again after a write. */
+  shares(name: Name): ReadonlyMap<string, Share> {
+    return (keptLedger(name) ?? new Ledger(name)).accounts
   }
+
+  /** The ids of a host's lives that have a share. */
+  livesOf(name: Name, host: string): readonly string[] {
+    return (keptLedger(name) ?? new Ledger(name)).livesOf(host)
+  }
+}
+
+class Account implements Share {
+  readonly balance = new ExactSum()
+  readonly transfers = new ExactSum()
+  readonly needed = new ExactSum()
+  /** How many cells name the author. */
+  mentions = 0
+
+  get rights(): number {
+    return capped(this.balance.value)
+  }
+
+  get received(): number {
+    return capped(this.transfers.value)
+  }
+
+  get lacks(): number {
+    return Math.max(0, this.needed.value - this.received)
+  }
+}
+
+/** Adds up the cells of a budget for each author. */
+class Ledger implements Tracker {
+  readonly accounts = new Map<string, Account>()
+  readonly granted = new ExactSum()
+  readonly left = new ExactSum()
+  /** The results of `livesOf`; null once an account has come or gone. */
+  #lives: Map<string, string[]> | null = null
+
+  constructor(name: Name) {
+    for (const cell of name.cells()) this.#book(cell, cell.body, 1)
+  }
+
+  change(cell: Change, before: unknown, after: unknown): void {
+    // The new body comes first, so that the cell's accounts stay open.
+    if (after !== undefined) this.#book(cell, after, 1)
+    if (before !== undefined) this.#book(cell, before, -1)
+  }
+
+  livesOf(host: string): string[] {
+    const lives = this.#lives?.get(host) ?? [...this.accounts.keys()].filter((id) => isLifeOf(host, id))
+    ;(this.#lives ??= new Map()).set(host, lives)
+    return lives
+  }
+
+  /** Adds a cell's body to the sums, or takes it back. */
+  #book({ author, part }: Change, body: unknown, sign: 1 | -1): void {
+    const own = this.#mention(author.id, sign)
+    if (body instanceof EscrowCell) {
+      own.balance.add(sign * (body.granted - body.spent))
+      own.needed.add(sign * body.needed)
+      this.left.add(sign * (body.granted - body.spent))
+      this.granted.add(sign * body.granted)
+      return
+    }
+    const [id, isTransfer, amount] = [part.slice(1), part.startsWith('>'), sign * (body as number)]
+    const other = this.#mention(id, sign)
+    const given = isTransfer ? amount : isLifeOf(author.host, id) ? -amount : 0
+    own.balance.add(-given)
+    if (isTransfer) other.transfers.add(amount)
+    if (other !== own) other.balance.add(given)
+  }
+
+  #mention(id: string, sign: 1 | -1): Account {
+    let account = this.accounts.get(id)
+    if (account === undefined) this.accounts.set(id, account = new Account())
+    if (account.mentions === 0 || account.mentions + sign === 0) this.#lives = null
+    account.mentions += sign
+    if (account.mentions === 0) this.accounts.delete(id)
+    return account
+  }
+}
+
+/** The ledger that a budget with many cells keeps up to date; null for other budgets. */
+function keptLedger(name: Name): Ledger | null {
+  return name.tracker('ledger', newLedger)
+}
+
+function newLedger(name: Name): Ledger {
+  return new Ledger(name)
+}
+
+function escrowsOf(name: Name): EscrowCell[] {
+  return name.cells('').map(({ body }) => body as EscrowCell)
 }
 
 /** The part that holds the total transferred to an author. */
@@ -141,20 +209,13 @@ export function takenFrom(id: string): string {
   return `<${id}`
 }
 
-/** The effect of a cell on the rights of its own author. */
-function ownSum({ author, part, body }: Change): number {
-  if (part === '') return (body as EscrowCell).granted - (body as EscrowCell).spent
-  if (part.startsWith('>')) return -(body as number)
-  return hostOf(part.slice(1)) === author.host ? (body as number) : 0
+/** Caps a sum at the greatest safe integer. The cap can only reduce spending. */
+function capped(sum: number): number {
+  return Math.min(sum, Number.MAX_SAFE_INTEGER)
 }
 
-/** The exact sum, capped at the greatest safe integer. The cap can only reduce spending. */
-function total(sums: readonly number[]): number {
-  return Math.min(integer.sum(sums), Number.MAX_SAFE_INTEGER)
-}
-
-function hostOf(id: string): string | undefined {
-  return readAuthor(id)?.host
+function isLifeOf(host: string, id: string): boolean {
+  return id[host.length] === '~' && id.startsWith(host)
 }
 
 function isAuthorPart(part: string): boolean {

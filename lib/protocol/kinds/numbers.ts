@@ -70,19 +70,43 @@ export const integer: Whole<number> = {
 }
 
 /**
- * Adds safe integers exactly. A partial sum that leaves the safe range is carried in a bigint, and
- * the result is rounded only once.
+ * A running sum of safe integers. A partial sum that leaves the safe range is carried in a bigint,
+ * and the result is rounded only once.
  */
-function sumSafely(differences: Iterable<number>): number {
-  let sum = 0
-  let carried = 0n
-  for (const difference of differences) {
-    const next = sum + difference
-    if (Number.isSafeInteger(next)) sum = next
+export class ExactSum {
+  #sum = 0
+  #carried = 0n
+
+  add(n: number): void {
+    const next = this.#sum + n
+    if (Number.isSafeInteger(next)) this.#sum = next
     else {
-      carried += BigInt(sum)
-      sum = difference
+      this.#carried += BigInt(this.#sum)
+      this.#sum = n
     }
   }
-  return carried === 0n ? sum : Number(carried + BigInt(sum))
+
+  get value(): number {
+    return this.#carried === 0n ? this.#sum : Number(this.#carried + BigInt(this.#sum))
+  }
+}
+
+function sumSafely(differences: Iterable<number>): number {
+  const sum = new ExactSum()
+  for (const difference of differences) sum.add(difference)
+  return sum.value
+}
+
+/** Fewer terms with the same sum, usually one. Terms stay apart if adding them would round. */
+export function condensed<N>(numbers: Numbers<N>, terms: readonly N[]): N[] {
+  const sums: N[] = []
+  for (const term of terms) {
+    const last = sums.at(-1) ?? numbers.zero
+    const sum = numbers.add(last, term)
+    const isExact = numbers.compare(numbers.subtract(sum, last), term) === 0 &&
+      numbers.compare(numbers.subtract(sum, term), last) === 0
+    if (isExact && sums.length > 0) sums[sums.length - 1] = sum
+    else sums.push(term)
+  }
+  return sums
 }

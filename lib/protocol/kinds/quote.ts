@@ -10,6 +10,7 @@
  */
 import { isObject, type Json } from '../../base/json.js'
 import { readAuthor, type Author } from '../log/author.js'
+import type { Tracker } from '../log/cell-index.js'
 import type { Change } from '../log/change.js'
 import { markerKindOf } from '../log/marker-names.js'
 import type { Name } from '../log/names.js'
@@ -103,6 +104,13 @@ export class QuoteKind<N> implements Kind {
     return part === author ? { totals: stays, more: split } : { totals, more: split.set(author, stays) }
   }
 
+  /** Like `highest`. For a crowded counter, it is the same object until the result may differ. */
+  holding(counter: Name): Totals | null {
+    if (counter.markers === undefined) return null
+    const kept = counter.tracker('quotes', (name) => new KeptQuotes(name, this))
+    return kept === null ? this.highest(counter) : kept.highest
+  }
+
   /** The highest quote of each author in a counter; null if no quote holds. */
   highest(counter: Name): Totals | null {
     const { markers } = counter
@@ -116,6 +124,27 @@ export class QuoteKind<N> implements Kind {
       for (const [id, totals] of (body as Quote).more) raise(id === writerKey ? author.id : id, totals)
     }
     return highest.size === 0 ? null : highest
+  }
+}
+
+/** Keeps a counter's highest quotes until a marker changes, or its writer's cell comes or goes. */
+class KeptQuotes<N> implements Tracker {
+  #kept: { highest: Totals | null; writers: Set<Author> } | null = null
+
+  constructor(private readonly counter: Name, private readonly kind: QuoteKind<N>) {}
+
+  get highest(): Totals | null {
+    const { counter, kind } = this
+    this.#kept ??= { highest: kind.highest(counter), writers: new Set(counter.markers?.cells().map(({ author }) => author)) }
+    return this.#kept.highest
+  }
+
+  change({ author }: Change, before: unknown, after: unknown): void {
+    if ((before === undefined || after === undefined) && this.#kept?.writers.has(author) === true) this.#kept = null
+  }
+
+  changeMarkers(): void {
+    this.#kept = null
   }
 }
 

@@ -14,6 +14,8 @@
  */
 import type { Json } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
+import type { Change } from '../log/change.js'
+import type { Name } from '../log/names.js'
 import type { Kind } from './kind.js'
 
 /** The number of steps (buckets) in a span. */
@@ -63,6 +65,22 @@ export class WindowKind implements Kind {
     const added = [...(kept as Counts)].map(([at, count]): [number, number] => [at, count - (before.get(at) ?? 0)])
     return new Map(added.filter(([, count]) => count > 0))
   }
+
+  /** The counts of all authors for the span in `part`. Those of many authors are added up. */
+  counts(name: Name | undefined, part: string): Counts[] {
+    if (name?.isCrowded !== true) return bodiesOf(name?.cells(part) ?? [])
+    return [name.fold({ key: part, of: (cells) => addUp(bodiesOf(cells.filter((cell) => cell.part === part))), join: addUp })]
+  }
+}
+
+function bodiesOf(cells: readonly Change[]): Counts[] {
+  return cells.map(({ body }) => body as Counts)
+}
+
+function addUp(all: readonly Counts[]): Counts {
+  const sums = new Map<number, number>()
+  for (const counts of all) for (const [at, count] of counts) sums.set(at, (sums.get(at) ?? 0) + count)
+  return sums
 }
 
 /** Whether `ms` is a valid span: within the limits, and a multiple of `steps`. */

@@ -4,11 +4,22 @@
  */
 import type { Author } from './author.js'
 import type { Cell, Cells } from './cells.js'
+import type { Change } from './change.js'
+
+/** Keeps something up to date that follows from the cells of one name. See `Name.tracker`. */
+export interface Tracker {
+  /** Called after a cell's body has changed. Undefined means that the cell is new, or was dropped. */
+  change(cell: Change, before: unknown, after: unknown): void
+  /** Called after one of the name's markers has changed. */
+  changeMarkers?(): void
+}
 
 export class CellIndex {
   size = 0
   /** The result of `Name.summary`; undefined once a cell at the empty part has changed. */
   #summary: unknown = undefined
+  /** The trackers by key; null until a read needs one. */
+  #trackers: Map<string, Tracker> | null = null
   /**
    * For each part: the row of its cell, or a map from author to row if several authors wrote it.
    */
@@ -34,14 +45,26 @@ export class CellIndex {
   remove({ author, part }: Cell): void {
     const entry = this.#parts.get(part)
     this.size -= 1
-    this.touch(part)
+    if (this.size === 0) this.#trackers = null
     if (typeof entry === 'object' && entry.size > 1) entry.delete(author)
     else this.#parts.delete(part)
   }
 
-  /** Call when a cell at `part` has changed. */
-  touch(part: string): void {
-    if (part === '') this.#summary = undefined
+  /** See `Tracker.change`. */
+  change(cell: Change, before: unknown, after: unknown): void {
+    if (cell.part === '') this.#summary = undefined
+    if (this.#trackers !== null) { for (const tracker of this.#trackers.values()) tracker.change(cell, before, after) }
+  }
+
+  changeMarkers(): void {
+    for (const tracker of this.#trackers?.values() ?? []) tracker.changeMarkers?.()
+  }
+
+  /** The tracker with that key, which `make` creates at the first call. */
+  tracker(key: string, make: () => Tracker): Tracker {
+    let tracker = this.#trackers?.get(key)
+    if (tracker === undefined) (this.#trackers ??= new Map()).set(key, tracker = make())
+    return tracker
   }
 
   summarize(make: () => unknown): unknown {

@@ -6,6 +6,7 @@ import type { Cell } from '../log/cells.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import { latest, type Expire } from '../log/expire-time.js'
+import type { Folding } from '../log/fold.js'
 import type { Name } from '../log/names.js'
 import { identityIn, type Identity } from './identity.js'
 
@@ -26,6 +27,7 @@ class IdentityView implements Readable {
   readonly id = 0
   readonly isHeld = true
   readonly sole = null
+  readonly isCrowded = false
 
   constructor(private readonly name: Name, private readonly cellsOf: CellsOf, private readonly summarize?: Summarize) {}
 
@@ -59,6 +61,14 @@ class IdentityView implements Readable {
   /** This may include other identities. That is harmless, because their bodies name only their own lives. */
   summary<Summary>(make: (cells: readonly Cell[]) => Summary): Summary {
     return this.summarize?.(this.name, make) ?? this.name.summary(make)
+  }
+
+  fold<Summary extends object>(folding: Folding<Summary>): Summary {
+    return folding.of(this.cells())
+  }
+
+  tracker(): null {
+    return null
   }
 
   /** Callers ask only for authors of the identity. */

@@ -134,8 +134,8 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
     if (name === undefined) return 0
     const { own } = this.store.replica
     let sum = 0
-    for (const id of this.kind.shares(name).keys()) {
-      if (id === own.id || !id.startsWith(`${own.host}~`)) continue
+    for (const id of this.kind.livesOf(name, own.host)) {
+      if (id === own.id) continue
       // Read the rights only now, because a listener may have called `reclaim` too.
       const rights = this.kind.rights(name, id)
       if (rights <= 0) continue
@@ -195,7 +195,7 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
    * runs out.
    */
   private isLow(name: Name, available: number, left: number): boolean {
-    const hosts = name.cells('').length
+    const hosts = name.sizeAt('')
     return hosts > 1 && 4 * hosts * available < left
   }
 
