@@ -1,5 +1,5 @@
 /**
- * Names the kinds of markers. A *marker* is a change that a deletion leaves for good.
+ * Names the kinds of markers. A *marker* is a change that a deletion leaves until the name expires.
  *
  * A marker has the deleted name, and the deleted kind after a `-`. So hosts that cannot delete
  * forward markers as an unknown kind.
