@@ -82,6 +82,10 @@ export class QuoteKind<N> implements Kind {
     return this.counter.isZero((kept as Quote).totals)
   }
 
+  reduces(): boolean {
+    return true
+  }
+
   /** Splits a quote of the old author's own cell, as that cell is split. */
   reissue(kept: unknown, _was: unknown, _seq: number, { author, part, marked }: Redo): Quote {
     const { totals, more } = kept as Quote

@@ -4,8 +4,9 @@
  * A session's memory may grow with the number of authors, but not with the number of updates. The
  * check inspects every chunk that arrives, and all sessions periodically.
  */
+import { CounterKind, Tally } from '../../protocol/kinds/counter.js'
 import { Replica } from '../../protocol/replica/replica.js'
-import { blockedBytesOf, weightOf } from '../../protocol/replica/quota.js'
+import { deletionFactor, blockedBytesOf, weightOf } from '../../protocol/replica/quota.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { spareFor } from '../../base/limits.js'
 import { Author } from '../../protocol/log/author.js'
@@ -60,6 +61,15 @@ export function bounds(network: Network, { windowBytes = 1 << 18, authorsMax }: 
   }
 }
 
+/** Whether a store holds a marker, a removal, a clear, or a decrement that may be a reset. */
+function holdsDeletion(replica: Replica): boolean {
+  return [...replica.log.cells()].some(({ name, part, body }) => {
+    const kind = replica.kind(name.kind)
+    if (kind instanceof CounterKind) return body instanceof Tally
+    return kind.reduces?.(name, { part, body, before: undefined, isReceived: true }) ?? kind.removes?.(body) === true
+  })
+}
+
 function excesses({ name, store }: SimHost, authorsMax: number | undefined): string[] {
   const replica = replicaOf(store)
   const { limits, log, sessions } = replica
@@ -67,15 +77,19 @@ function excesses({ name, store }: SimHost, authorsMax: number | undefined): str
   const look = (what: string, count: number, max: number): void => {
     if (count > max) faults.push(`${name} holds more than ${max} ${what}`)
   }
-  look('cells', log.size, limits.cellsMax + spareFor(limits.cellsMax))
+  /** Looks at a quota, which is `deletedMax` in a store that has deleted something. */
+  const lookAtQuota = (what: string, count: number, max: number, deletedMax: number): void =>
+    look(what, count, count > max && holdsDeletion(replica) ? Math.max(max, deletedMax) : max)
+  const [cellsMax, bytesMax] = [deletionFactor * limits.cellsMax, deletionFactor * limits.bytesMax]
+  lookAtQuota('cells', log.size, limits.cellsMax + spareFor(limits.cellsMax), cellsMax)
   const { quota } = replica
-  look('bytes', quota.bytes, limits.bytesMax + spareFor(limits.bytesMax))
+  lookAtQuota('bytes', quota.bytes, limits.bytesMax + spareFor(limits.bytesMax), bytesMax)
   for (const author of log.everyAuthor()) {
-    look(`bytes of ${author.id}`, author.bytes, limits.authorBytesMax + spareFor(limits.authorBytesMax))
+    lookAtQuota(`bytes of ${author.id}`, author.bytes, limits.authorBytesMax + spareFor(limits.authorBytesMax), bytesMax)
   }
   const { counted, held } = recount(replica)
   if (counted !== held) faults.push(`${name} counts ${counted} bytes and holds ${held}`)
-  look('authors', log.authorsSize, limits.authorsMax)
+  lookAtQuota('authors', log.authorsSize, limits.authorsMax, limits.authorsMax + spareFor(limits.authorsMax))
   const rangesOf = (held: SeqSet, more = 0): void => look('ranges of an author', held.ranges().length, limits.rangesMax + more)
   for (const { held } of log.everyAuthor()) rangesOf(held)
   for (const session of sessions) {

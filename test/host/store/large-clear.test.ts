@@ -61,7 +61,7 @@ test('takes a batch after a clear when the set was full', (t) => {
   store.set('s').clear()
   together(store, () => fill(store, 'new', 2_000))
   t.equal(store.set('s').size, 2_000)
-  t.equal(thrown(() => together(store, () => fill(store, 'more', 1_000))), 'ERR_FULL')
+  t.equal(thrown(() => together(store, () => fill(store, 'more', 1_001))), 'ERR_FULL')
   t.equal(store.set('s').size, 2_000)
   t.end()
 })

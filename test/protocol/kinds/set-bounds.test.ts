@@ -10,7 +10,7 @@ import type { Name } from '../../../lib/protocol/log/names.js'
 import { Members } from '../../../lib/host/store/handles/set-cache.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt, storesAt } from '../../support/stores.js'
-import { refuses } from '../../support/thrown.js'
+import { refuses, thrown } from '../../support/thrown.js'
 import { cellsOf, fakePeer, kept, kind, refusals, said, values } from './sets.js'
 
 /** A store with a small limit for sets. */
@@ -18,7 +18,7 @@ function small(clock: Clock, hostName: string, elementsMax: number, more: Partia
   return storeAt(clock, hostName, { limits: { elementsMax, ...more } })
 }
 
-test('accepts elementsMax local cells, and no more until there is room', (t) => {
+test('accepts elementsMax local elements, and no more until there is room', (t) => {
   const store = small(new Clock(), 'α', 3)
   const set = store.set('s')
   const changes = kept(store)
@@ -28,11 +28,12 @@ test('accepts elementsMax local cells, and no more until there is room', (t) => 
   t.equal(set.add('a'), false, 'what is in may be added')
   t.ok(store.set('other').add('d'), 'another set has room')
   t.ok(set.delete('a') && set.delete('b'), 'deletes work')
-  refuses(t, () => set.add('d'), 'ERR_FULL', 'and what is remembered of them counts')
+  t.ok(set.add('d'), 'and what is remembered of them does not count')
   t.ok(set.add('b'), 'what was in may come back')
+  refuses(t, () => set.add('a'), 'ERR_FULL', 'but only if there is room')
   set.clear()
-  for (const element of ['d', 'e']) t.ok(set.add(element), `${element} after a clear`)
-  refuses(t, () => set.add('f'), 'ERR_FULL', 'that is remembered, too')
+  for (const element of ['d', 'e', 'f']) t.ok(set.add(element), `${element} after a clear`)
+  refuses(t, () => set.add('g'), 'ERR_FULL', 'one above')
   t.end()
 })
 
@@ -66,7 +67,7 @@ test('accepts local and remote deletes when the set is full', (t) => {
   c.set('s').delete('b')
   clock.run(500)
   t.deepEqual([[a, b, c].map((store) => values(store)), told, cellsOf(a)], [[['c'], ['c'], ['c']], [], [3]])
-  refuses(t, () => a.set('s').add('d'), 'ERR_FULL', 'it is full all the same')
+  t.ok(a.set('s').add('d') && a.set('s').delete('d'), 'there is room again')
   t.ok(a.set('s').delete('c'), 'the last one')
   clock.run(500)
   t.deepEqual([[a, b, c].map((store) => values(store)), cellsOf(a, b, c)], [[[], [], []], [1, 1, 1]])
@@ -108,15 +109,17 @@ test('leaves no host in doubt after two concurrent deletes of one element, even 
   t.end()
 })
 
-test('lets the removes of peers exceed elementsMax by an eighth at most', (t) => {
+test('accepts a refused element when a removal has made room without freeing a cell', (t) => {
   const clock = new Clock()
-  const store = small(clock, 'α', 160)
-  for (let i = 0; i < 160; i += 1) store.set('s').add(`${i}`, { expire: clock.date() + 60_000 })
-  const own = store.explain('s')[0]?.cells[0]?.author ?? ''
-  const peer = fakePeer(store)
-  for (let i = 1; i <= 50; i += 1) peer.say(said(`z${i}~1`, i, [1, `=${i % 3}`, [0, { [own]: 999 }]]))
-  clock.run(500)
-  t.deepEqual([store.set('s').size, cellsOf(store)], [157, [180]])
+  const [a, b] = [small(clock, 'α', 40), storeAt(clock, 'β')]
+  for (let i = 0; i < 40; i += 1) a.set('s').add(`${i}`)
+  link(a, b)
+  b.set('s').add('waits')
+  clock.run(10_000)
+  t.notOk(a.set('s').has('waits'))
+  a.set('s').delete('7')
+  clock.run(10_000)
+  t.deepEqual([a.set('s').has('waits'), a.doubts(), thrown(() => a.set('s').add('7'))], [true, [], 'ERR_FULL'])
   t.end()
 })
 

@@ -64,8 +64,8 @@ export const kindMutations: readonly Mutation[] = [
     seed: 1,
     options: { kinds: true },
     patches: [replace('what a clear of a set covers', (real) =>
-      function(name, have) {
-        return real.call(this, name, (author) => have(author) + 3)
+      function(name, have, own) {
+        return real.call(this, name, (author) => have(author) + 3, own)
       })]
   },
   {
@@ -87,8 +87,8 @@ export const kindMutations: readonly Mutation[] = [
     seed: 5,
     options: { kinds: true, sweeps: true },
     patches: [replace('what a sweep of a set covers', () =>
-      function(name, have) {
-        return this.clear(name, have)
+      function(name, have, own) {
+        return this.clear(name, have, own)
       })]
   },
   {
@@ -96,8 +96,8 @@ export const kindMutations: readonly Mutation[] = [
     seed: 5,
     options: { kinds: true, sweeps: true },
     patches: [replace('what a sweep of a set covers', (real) =>
-      function(name, have) {
-        return real.call(this, name, (author) => have(author) + 3)
+      function(name, have, own) {
+        return real.call(this, name, (author) => have(author) + 3, own)
       })]
   }
 ]
