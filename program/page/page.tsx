@@ -179,6 +179,7 @@ function Head({ name, view, goneAt }: { name: string; view: View | null; goneAt:
           ))}
         </ul>
       )}
+      {goneAt === null && view?.filling != null && <p class="doubts" role="alert">{plain(view.filling)}</p>}
     </header>
   )
 }
@@ -197,6 +198,10 @@ function Rates({ view: { statistics, names, host } }: { view: View }): JSX.Eleme
       <div class="rate">
         <span class="label">cells in the log</span>
         <b>{statistics.cells.toLocaleString('en')}</b>
+      </div>
+      <div class="rate" title="Cells of deleted names, removals and other authors, which hold no value of their own">
+        <span class="label">history</span>
+        <b>{Math.round(100 * statistics.historyCells / Math.max(1, statistics.cells))} %</b>
       </div>
     </section>
   )

@@ -1,6 +1,7 @@
 /**
  * Serves `/view`: snapshots of a host for the page, as server-sent events. Slow readers skip some.
  */
+import { fillingOf } from '../../../lib/host/core/inspect.js'
 import type { Doubt } from '../../../lib/host/core/coherence.js'
 import { unfollowedPeers } from '../../../lib/host/core/inspect.js'
 import type { Member } from '../../../lib/node/mesh/members.js'
@@ -42,6 +43,8 @@ export type View = {
   /** Links between other members, as far as this host's peers have told them. */
   farLinks: [string, string][]
   statistics: Statistics
+  /** The message of the alarm that history fills the store; else null. */
+  filling: string | null
   names: number
   /** Rises whenever a name is added or removed. */
   namesVersion: number
@@ -81,6 +84,7 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
     others: pub !== null ? [] : [...watch.hosts].filter((host) => host !== node.host && !there.has(host)),
     farLinks: watch.farLinks.pairs(),
     statistics: store.statistics(),
+    filling: fillingOf(node.core)?.message ?? null,
     names: directory.size,
     namesVersion: directory.version,
     changes: watch.count,
