@@ -3,11 +3,11 @@
  * peer's here because this host does not follow it.
  */
 import { BoundedMap } from '../../lib/base/bounded-map.js'
-import { authorsOf, unfollowedPeers } from '../../lib/host/core/inspect.js'
+import { authorsOf, isSigned, unfollowedPeers } from '../../lib/host/core/inspect.js'
 import type { PeerView } from '../../lib/host/core/peer-view.js'
 import type { GossipNode } from '../../lib/node/node.js'
 import { identityIn } from '../../lib/protocol/signed/identity.js'
-import { reasonsMax, steadyMs } from '../common/limits.js'
+import { followFileMs, reasonsMax, steadyMs } from '../common/limits.js'
 
 /** Keys are free, so strangers could fill the log. It gets at most this many lines in `spanMs`. */
 export const obstacleLinesMax = 100
@@ -26,6 +26,8 @@ export class ObstacleLog {
 
   start(): void {
     for (const event of ['connect', 'obstacle'] as const) this.node.store.on(event, () => this.#review())
+    // These events miss this host's first write, and the block of a connected identity.
+    if (isSigned(this.node.core)) setInterval(() => this.#review(), followFileMs).unref()
   }
 
   /** Logs what is new, after a delay that hides short-lived states. */
