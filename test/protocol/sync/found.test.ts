@@ -127,7 +127,7 @@ test('requests authors beyond refusalsMax too when there is room again', (t) => 
   const relay = world.host('relay')
   const full = world.host('full', { limits: { cellsMax: 1, refusalsMax: 1, askMs: 10 } })
   full.increment('own')
-  for (const name of ['x', 'y']) {
+  for (const name of 'uvwxyz') {
     const writer = world.host(name)
     writer.increment(name)
     world.link(relay, writer)
@@ -137,8 +137,8 @@ test('requests authors beyond refusalsMax too when there is room again', (t) => 
   world.run(500)
   full.replica.limits.cellsMax = 100
   full.replica.askAgain()
-  world.run(5_000)
-  t.equal(full.replica.log.size, 3)
+  world.run(15_000)
+  t.deepEqual([full.replica.log.size, [...full.replica.sessions].map(({ refusals }) => refusals.empty)], [7, [true]])
   t.end()
 })
 
