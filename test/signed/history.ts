@@ -11,6 +11,7 @@ import type { Identity } from '../../lib/signed/index.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
+import { crowdOf } from './follow-stories.js'
 import { ann, bob, carl, changesIn, Machine, type Host, type HostOptions, type Person } from './hosts.js'
 import { crooks, Liar } from './liar.js'
 import { contentOf, Witness } from './witness.js'
@@ -19,10 +20,14 @@ const honest = [ann, bob, carl]
 const everyone = [...honest, ...crooks]
 const pingMs = 200
 
+/** A host that also follows these has the longer list, and so answers its peer's. */
+const crowd = crowdOf(64)
+
 type Player = {
   machine: Machine
   bus: Bus
   follows: Set<Identity>
+  crowd: Person[]
   backup: ReadonlyMap<string, string> | null
   /** Whether a quota has refused a change here. */
   isFull: boolean
@@ -64,9 +69,16 @@ class History {
     this.players = Array.from({ length: chance.whole(3, 5) }, (_, i) => {
       const owner = honest[i % 3] as Person
       const follow = everyone.filter((one) => one === owner || chance.odds(0.8))
-      const options: HostOptions = { limits, follow, device: `d${i}`, kinds: [slidingWindow], random: () => chance.next() }
+      const more = (seed + i) % 3 === 0 ? crowd : []
+      const options: HostOptions = {
+        limits,
+        follow: [...follow, ...more],
+        device: `d${i}`,
+        kinds: [slidingWindow],
+        random: () => chance.next()
+      }
       const machine = new Machine(this.clock, owner, chance.odds(0.3) ? { ...options, slowMs: 1 } : options, chance)
-      return this.started({ machine, follows: new Set(follow.map(({ id }) => id)), backup: null, isFull: false })
+      return this.started({ machine, follows: new Set(follow.map(({ id }) => id)), crowd: more, backup: null, isFull: false })
     })
   }
 
@@ -79,7 +91,12 @@ class History {
     this.comeToRest()
     for (const player of this.players) this.checkHost(player)
     for (const { ends } of this.pipes) this.compare(...ends)
+    for (const { ends: [a, b] } of this.pipes) {
+      this.checkObstacle(a, b)
+      this.checkObstacle(b, a)
+    }
     for (const player of this.players) this.checkTotals(player)
+    this.refollowAtRest()
     ok(this.errors.length === 0, `no honest session fails: ${this.errors.join()}`)
   }
 
@@ -176,7 +193,7 @@ class History {
     const { machine, machine: { shelf, person: { id } }, backup, follows } = player
     const how = chance.pick(['clean', 'clean', 'crash', 'seals', 'backup', 'backup', 'empty'])
     this.cut(({ ends }) => ends.includes(player))
-    machine.options = { ...machine.options, follow: everyone.filter((one) => follows.has(one.id)) }
+    machine.options = { ...machine.options, follow: [...everyone.filter((one) => follows.has(one.id)), ...player.crowd] }
     if (how !== 'crash') machine.backup()
     const [before, at] = [contentOf(machine.host, '@'), machine.host.now()]
     if (how === 'backup' && backup !== null) this.witness.forked.add(id)
@@ -231,6 +248,35 @@ class History {
     for (const { machine: { host } } of [a, b]) {
       const peers = host.peers().filter((peer) => !peer.host.endsWith('/hand'))
       ok(this.players.some(({ isFull }) => isFull) || peers.every(({ lag }) => lag === 0), 'acknowledges all that it follows')
+    }
+  }
+
+  /** The peer holds each write, and has acknowledged it, or the writer sees why not. */
+  private checkObstacle({ machine: { host } }: Player, peer: Player): void {
+    const { host: name, replica: { log } } = peer.machine.host
+    const { own } = host.replica
+    const obstacle = host.peers().find((one) => one.host === name)?.obstacle
+    ok((obstacle === 'unfollowed') !== peer.follows.has(host.me.identity), 'knows whether the peer follows it')
+    own.series.after(0, ({ seq, name: { kind, text } }) => {
+      const cells = host.explain(text).flatMap((one) => (one.kind === kind ? one.cells : []))
+      const isAcknowledged = cells.some((cell) => cell.author === own.id && cell.seq === seq && cell.heldBy.includes(name))
+      const isHeld = isAcknowledged && log.author(own.id)?.held.covers(seq) === true
+      ok(isHeld || obstacle !== undefined, `sees why ${name} lacks the ${kind} ${text}`)
+      return true
+    })
+  }
+
+  /** Follows change on the open links. */
+  private refollowAtRest(): void {
+    const { chance, clock, players } = this
+    for (let steps = 6; steps > 0; steps -= 1) {
+      this.refollow(chance.pick(players), chance.pick(honest), chance.odds(0.6))
+      clock.run(chance.pick([0, 5, 100]))
+    }
+    clock.run(3 * pingMs)
+    for (const { ends: [a, b] } of this.pipes) {
+      this.checkObstacle(a, b)
+      this.checkObstacle(b, a)
     }
   }
 

@@ -21,6 +21,7 @@ import { merge } from './merge.js'
 import { newest } from './newest.js'
 import { rising } from './rising.js'
 import { sessions } from './sessions.js'
+import { stalls } from './stalls.js'
 import { stamps } from './stamps.js'
 import { sums } from './sums.js'
 import type { Network } from '../network.js'
@@ -52,7 +53,8 @@ export function checks(network: Network, { spares = none, ...most }: ChecksOptio
     stamps: stamps(network),
     newest: newest(network),
     events: events(network, most),
-    alarms: alarms(network)
+    alarms: alarms(network),
+    stalls: stalls(network, spares)
   }
 }
 
