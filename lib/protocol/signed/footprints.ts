@@ -46,11 +46,10 @@ export class Footprints {
   /** Call after a cell was stored or dropped, and has grown by `more` bytes. */
   countCell(footprint: Footprint, cell: Change, more: number, isStored: boolean): void {
     const kind = this.replica.kind(cell.name.kind)
-    const weight = (): number => (isStored ? weightOf(kind, cell) : 0)
-    if (this.#removals.delete(cell.row)) footprint.removalBytes -= weight() - more
+    if (this.#removals.delete(cell.row)) footprint.removalBytes -= (isStored ? weightOf(kind, cell) : 0) - more
     if (isStored && isRemoval(kind, cell.body)) {
       this.#removals.add(cell.row)
-      footprint.removalBytes += weight()
+      footprint.removalBytes += weightOf(kind, cell)
     }
     footprint.bytes += more
     this.#grown(footprint, more)
