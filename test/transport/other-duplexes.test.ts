@@ -39,7 +39,8 @@ test('pauses a duplex that flows although it has a readable listener, as one of 
     return inner
   }
   const { source } = duplexOf(duplex)
-  inner.write('hello')
+  inner.end('hello')
+  await turn()
   t.equal((await ask(source)).text, 'hello')
 })
 

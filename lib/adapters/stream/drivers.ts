@@ -106,10 +106,15 @@ type Libp2pStream = Target & {
   abort(error: Error): void
 }
 
-/** The largest window of yamux. A paused stream may receive that much, and aborts if its buffer is smaller. */
+/**
+ * The largest window of yamux. A paused stream may receive that much, and aborts if its buffer is
+ * smaller.
+ */
 const windowBytesMax = 16 << 20
 
-/** Drives a stream of libp2p 3. Its async iterator is not used, because that queues without a bound. */
+/**
+ * Drives a stream of libp2p 3. Its async iterator is not used, because that queues without a bound.
+ */
 export function libp2p(stream: Libp2pStream, events: Events): Driver {
   const drained = new Signal()
   // The stream reports its end while it still holds data, and may have ended before this call.
@@ -149,7 +154,10 @@ type DataChannel = Target & {
 /** Sending pauses above this `bufferedAmount`. Chromium refuses messages above 16 MiB. */
 const bufferedBytesMax = 1 << 18
 
-/** A full channel is also checked at this interval, because @roamhq/wrtc emits no `bufferedamountlow`. */
+/**
+ * A full channel is also checked at this interval, because @roamhq/wrtc emits no
+ * `bufferedamountlow`.
+ */
 const pollMs = 20
 
 /** Drives an `RTCDataChannel`. It has no half close, and its input cannot be paused. */
@@ -192,7 +200,10 @@ const cleanReasons = ['forced close', 'transport close']
 /** Sending pauses at this many messages in `writeBuffer`. */
 const queuedMax = 4
 
-/** Drives a socket of engine.io, of the server or the client. It has no half close, and its input cannot be paused. */
+/**
+ * Drives a socket of engine.io, of the server or the client. It has no half close, and its input
+ * cannot be paused.
+ */
 export function engineSocket(socket: EngineSocket, events: Events): Driver {
   const drained = new Signal()
   const canSend = (): boolean => socket.writeBuffer.length < queuedMax

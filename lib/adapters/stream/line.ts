@@ -110,7 +110,9 @@ export class Line {
     events?.endInput()
   }
 
-  /** Call when the peer has left, but may come back. Fails the connection unless its input is whole. */
+  /**
+   * Call when the peer has left, but may come back. Fails the connection unless its input is whole.
+   */
   interrupt(error: GossipError): void {
     const events = this.#isReceiving ? this.#events : null
     this.#events = null
@@ -120,7 +122,10 @@ export class Line {
     this.#review()
   }
 
-  /** Closes the line for good. A connection that is still open fails with `cause`, or else ends cleanly. */
+  /**
+   * Closes the line for good. A connection that is still open fails with `cause`, or else ends
+   * cleanly.
+   */
   close(cause?: Error): void {
     if (this.isClosed) return
     const [events, keeper] = [this.#isSending || this.#isReceiving ? this.#events : null, this.#keeper]

@@ -55,7 +55,10 @@ export function canGetMux(carrier: unknown): boolean {
   return isObject(carrier) && carrier['userData'] === null
 }
 
-/** Closes a socket that a session has for itself when a Protomux begins to read it. Neither could work. */
+/**
+ * Closes a socket that a session has for itself when a Protomux begins to read it. Neither could
+ * work.
+ */
 export function refuseLaterMux(socket: Stream): void {
   socket.on('newListener', (event) => {
     if (event !== 'data' || muxOf(socket as never) === null) return

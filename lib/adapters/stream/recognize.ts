@@ -111,7 +111,10 @@ function isPort(carrier: unknown): boolean {
   return has(carrier, 'postMessage', 'start', 'close') && (has(carrier, 'addEventListener') || has(carrier, 'on'))
 }
 
-/** Whether a data channel's limit is set. @roamhq/wrtc reports an unset one as 65535, react-native-webrtc as -1. */
+/**
+ * Whether a data channel's limit is set. @roamhq/wrtc reports an unset one as 65535, react-native-
+ * webrtc as -1.
+ */
 function isLimit(value: unknown): boolean {
   return typeof value === 'number' && value >= 0 && value < 65_535
 }
