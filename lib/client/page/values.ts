@@ -2,7 +2,7 @@
  * Implements the handles of a client. A handle shows the server's last value, with the client's
  * unanswered writes on top.
  */
-import { misuse, shown, wrongOption, type GossipError } from '../../base/errors.js'
+import { misuse, shownWrong, wrongOption, type GossipError } from '../../base/errors.js'
 import { isObject, textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
 import { checkKeys, checkName } from './checks.js'
@@ -225,7 +225,7 @@ export class Counter extends Value<number> {
   }
 
   private add(n: number, sign: number, options: WriteOptions | undefined): Reading<number> {
-    if (!Number.isSafeInteger(n)) throw misuse(`counter "${this.name}" cannot count ${shown(n)}: use a safe integer`)
+    if (!Number.isSafeInteger(n)) throw misuse(`counter "${this.name}" cannot count ${shownWrong(n)}: use a safe integer`)
     const expiry = expiryIn(options)
     if (n !== 0 || expiry) this.context.write({ kind: 'counter', name: this.name, amount: sign * n, ...expiry }, 0)
     return this.read()

@@ -3,7 +3,7 @@
  * disconnected.
  */
 import { checkOptions, span } from '../../../base/option-rules.js'
-import { GossipError, shown } from '../../../base/errors.js'
+import { GossipError, shown, shownWrong } from '../../../base/errors.js'
 import { BudgetKind, EscrowCell, takenFrom } from '../../../protocol/kinds/budget.js'
 import { isWhole } from '../../../base/limits.js'
 import { latest, momentOf, type Expire } from '../../../protocol/log/expire-time.js'
@@ -210,7 +210,7 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
 
   private checked(n: number | undefined): number {
     if (isWhole(n)) return n
-    throw this.misuse(`takes whole numbers from 1 to 2^53 - 1, not ${shown(n)}`)
+    throw this.misuse(`takes whole numbers from 1 to 2^53 - 1, not ${shownWrong(n)}`)
   }
 }
 
