@@ -11,6 +11,7 @@ import type { Store } from '../../host/store/store.js'
 import type { Identity } from '../../protocol/signed/identity.js'
 import { readKeys } from '../../signed/keys.js'
 import { signed, type Signed } from '../../signed/signed.js'
+import type { Problem } from './connection.js'
 import { Connections } from './connections.js'
 import { FollowGraph } from './follow-graph.js'
 import { Followed } from './followed.js'
@@ -68,7 +69,7 @@ export class Instance {
     core.attach({ close: () => this.#stop() })
     if (first !== undefined) followed?.attach(me, first)
     const hiddenFrom = (id: string): ReadonlySet<string> => this.#graph?.blockersOf(id) ?? nobody
-    const show = (error: GossipError): void => this.#show(error)
+    const show = (problem: Problem): void => this.#show(problem)
     const replicate = (): void =>
       this.connections.open({ core, name, delayMs, random: more.random ?? Math.random, hiddenFrom, warn: show })
     // No session may begin before the blocks are known.
@@ -123,7 +124,7 @@ export class Instance {
   }
 
   /** Warns of the first error of each code, unless the store has a listener for errors. */
-  #show({ code = '', message }: Error & { code?: string }): void {
+  #show({ code = '', message }: Problem): void {
     if (this.#store?.hasListeners('error') === true || this.#shown.has(code)) return
     this.#shown.add(code)
     warn(message.replace(/\p{Cc}/gu, ' '))
