@@ -19,14 +19,15 @@ const includedMax = 64
 const bytesPerIncluded = 256
 
 /**
- * The cells that remove adds, and at least one cell of each author. A clear is built from these.
- * With `have`, the result also has the adds above it.
+ * The clears, the cells that remove adds, and at least one element's cell of each author that has
+ * one. A clear is built from these. With `have`, the result also has the adds above it.
  *
  * A list of all cells of a large set would keep the garbage collector busy.
  */
 export function outlineOf(name: Name, have: (author: string) => Seq = () => Infinity): Change[] {
   const uptos = new Map<Author, Seq>()
-  return name.someCells(Infinity, ({ author, body }) => {
+  return name.someCells(Infinity, ({ author, part, body }) => {
+    if (part === clearPart) return true
     const upto = uptos.get(author)
     if (upto === undefined) uptos.set(author, have(author.id))
     return upto === undefined || body instanceof Removal || addedOf(body) > upto
