@@ -1,6 +1,6 @@
 /**
  * Logs whose writes do not arrive although the hosts are connected: this host's at a peer, or a
- * peer's here because this host does not follow it.
+ * peer's here, because this host refuses them or does not follow the peer.
  */
 import { BoundedMap } from '../../lib/base/bounded-map.js'
 import { authorsOf, isSigned, unfollowedPeers } from '../../lib/host/core/inspect.js'
@@ -8,6 +8,7 @@ import type { PeerView } from '../../lib/host/core/peer-view.js'
 import type { GossipNode } from '../../lib/node/node.js'
 import { identityIn } from '../../lib/protocol/signed/identity.js'
 import { followFileMs, reasonsMax, steadyMs } from '../common/limits.js'
+import { refusalsOf } from '../common/refusal-advice.js'
 
 /** Keys are free, so strangers could fill the log. It gets at most this many lines in `spanMs`. */
 export const obstacleLinesMax = 100
@@ -18,6 +19,8 @@ type Say = (event: string, more: object, text: string) => void
 export class ObstacleLog {
   /** The lines that were logged, by event and subject. */
   readonly #logged = new BoundedMap<string, true>(reasonsMax)
+  /** The hosts with a refusal since the last review. */
+  readonly #refusing = new Set<string>()
   #lines = 0
   #spanEndsAt = 0
   #timer: NodeJS.Timeout | null = null
@@ -26,6 +29,10 @@ export class ObstacleLog {
 
   start(): void {
     for (const event of ['connect', 'obstacle'] as const) this.node.store.on(event, () => this.#review())
+    this.node.store.on('refused', ({ peer }) => {
+      this.#refusing.add(peer.host)
+      this.#review()
+    })
     // These events miss this host's first write, and the block of a connected identity.
     if (isSigned(this.node.core)) setInterval(() => this.#review(), followFileMs).unref()
   }
@@ -35,7 +42,10 @@ export class ObstacleLog {
     this.#timer ??= setTimeout(() => {
       this.#timer = null
       for (const host of unfollowedPeers(this.node.core)) this.#logWaiting(host)
+      // `HostLog` reports the refusals that keep this host incoherent.
+      for (const { host } of this.node.store.doubts()) this.#refusing.delete(host)
       for (const peer of this.node.store.peers()) this.#logObstacle(peer)
+      this.#refusing.clear()
     }, steadyMs).unref()
   }
 
@@ -46,8 +56,11 @@ export class ObstacleLog {
     this.#once('unfollowed', identity, { host, identity }, text)
   }
 
-  /** Other lines report refusals and a failing journal. The other obstacles are configured. */
-  #logObstacle({ host, obstacle }: PeerView): void {
+  /** Other lines report a failing or restored journal. The other obstacles are configured. */
+  #logObstacle(peer: PeerView): void {
+    const { host, obstacle } = peer
+    for (const why of this.#refusing.has(host) ? refusalsOf(this.node.host, peer) : [])
+      this.#once('refusal', why, { host, why }, why)
     const say = (why: string): void => this.#once('obstacle', `${host} ${obstacle}`, { host, obstacle }, `${host} ${why}`)
     // Most members do not follow their pub, which matters only if the pub writes.
     if (obstacle === 'unfollowed' && hasWritten(this.node))
