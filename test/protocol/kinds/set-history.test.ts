@@ -22,6 +22,7 @@ function runProcesses(
     link(store, lasting)
     clock.run(100)
     work(store, i)
+    clock.run(1)
     void store.close({ leave: true })
     clock.run(200)
   }
@@ -33,7 +34,7 @@ test('stays small when each new process adds the same elements', (t) => {
   const tags = Array.from({ length: 20 }, (_, i) => `tag ${i}`)
   runProcesses(clock, lasting, 40, limits, (store) => tags.forEach((tag) => store.set('s').add(tag)))
   t.deepEqual(values(lasting), tags.sort())
-  t.ok(lasting.statistics().cells < 220, `${lasting.statistics().cells} cells`)
+  t.ok(lasting.statistics().cells < 180, `${lasting.statistics().cells} cells`)
   t.deepEqual(['21st', '22nd'].map((element) => thrown(() => lasting.set('s').add(element))), [null, 'ERR_FULL'])
   t.end()
 })
