@@ -1,10 +1,10 @@
 /**
- * A store behind a TCP port: every connection becomes a stream of the store, and all clients share its counters.
+ * A store behind a TCP port: every connection becomes a stream of the store, and all peers share its counters.
  *
  *     node --import tsx example/server.ts [port]     a free port unless told
- *     node --import tsx example/client.ts <port>     in another terminal
+ *     node --import tsx example/peer.ts <port>       in another terminal
  *
- * Ends when its last client left, or when none came for ten seconds.
+ * Ends when its last peer left, or when none came for ten seconds.
  */
 import { createStore } from '../index.js'
 import { createServer } from '../lib/transport/tcp.js'
@@ -34,7 +34,7 @@ visits.increment()
 server.listen(Number(process.argv[2] ?? 0), '127.0.0.1', (error) => {
   if (error !== null) throw error
   console.log(`listening on port ${server.address()?.port}`)
-  // For client.ts, when it started us.
+  // For peer.ts, when it started us.
   process.send?.(server.address()?.port)
 })
 

@@ -21,20 +21,20 @@ test('two in-memory stores agree on the sum, report a disconnection, and reconne
   t.equal(lines[2], 'again: { coherent: true, value: 6 } { coherent: true, value: 6 }')
 })
 
-test('the client starts its own server when none is specified, and both exit', async (t) => {
-  const out = await output(t, new Program(t, 'example/client.ts'))
+test('the peer starts its own server when none is specified, and both exit', async (t) => {
+  const out = await output(t, new Program(t, 'example/peer.ts'))
   t.match(out, /^before: \{ coherent: false, value: 1 \}$/m)
-  t.match(out, /^2 visits, says client \d+$/m)
+  t.match(out, /^2 visits, says peer \d+$/m)
   t.match(out, /^after: \{ coherent: true, value: 2 \} known to server$/m)
   t.match(out, /^closed after 2 visits$/m)
 })
 
-test('the client records its visit at the specified server', async (t) => {
+test('the peer records its visit at the specified server', async (t) => {
   const server = new Program(t, 'example/server.ts')
   const [, port = ''] = await server.says(/^listening on port (\d+)$/m)
-  const client = new Program(t, 'example/client.ts', port)
-  t.match(await output(t, client), /^after: \{ coherent: true, value: 2 \} known to server$/m)
-  t.match(await output(t, server), /^client \d+ left\nclosed after 2 visits$/m)
+  const peer = new Program(t, 'example/peer.ts', port)
+  t.match(await output(t, peer), /^after: \{ coherent: true, value: 2 \} known to server$/m)
+  t.match(await output(t, server), /^peer \d+ left\nclosed after 2 visits$/m)
 })
 
 test('the pipeline of pull-flood users works with the stream of a flood', async (t) => {

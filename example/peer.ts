@@ -1,7 +1,7 @@
 /**
- * A client of server.ts: counts a visit, waits until the server has it, and leaves.
+ * A peer of server.ts: counts a visit, waits until the server has it, and leaves.
  *
- *     node --import tsx example/client.ts [port]     starts the server itself unless told where one listens
+ *     node --import tsx example/peer.ts [port]     starts the server itself unless told where one listens
  */
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,7 +11,7 @@ import { createStore } from '../index.js'
 import { connect } from '../lib/transport/tcp.js'
 import { doubleline } from '../lib/protocol/wire/codec.js'
 
-const store = createStore({ host: `client ${process.pid}`, expect: ['server'] })
+const store = createStore({ host: `peer ${process.pid}`, expect: ['server'] })
 const visits = store.counter('visits')
 visits.increment()
 console.log('before:', visits.read())
