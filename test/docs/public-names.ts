@@ -11,6 +11,9 @@ import { entries, root } from './pages.js'
 /** The simulator's many options are documented in its types. */
 const skipped = 'pull-gossip/sim'
 
+/** The exported types whose members users call, pass or listen to. */
+const types = /^(Store|GossipNode|Bus|Flood|Client|Counter|Register|Elements|Budget|Rights)$|(Options|Events)$/
+
 function caught(pattern: RegExp, text: string): string[] {
   return [...text.matchAll(pattern)].map(([, name = '']) => name)
 }
@@ -31,8 +34,8 @@ function isPublic(symbol: ts.Symbol): boolean {
   return /^[a-z]/.test(symbol.name) && !isInternal && symbol.declarations?.some(isHidden) !== true
 }
 
-/** Returns the exported functions, and the members of exported types. */
-function exported(): Record<'calls' | 'options' | 'events', string[]> {
+/** Returns the exported functions, and the members of each exported type. */
+function exported(): [owner: string, names: string[]][] {
   const files = Object.entries(entries()).flatMap(([entry, paths]) => (entry === skipped ? [] : paths))
   const program = ts.createProgram(files, {
     strict: true,
@@ -42,33 +45,34 @@ function exported(): Record<'calls' | 'options' | 'events', string[]> {
     moduleResolution: ts.ModuleResolutionKind.Bundler
   })
   const checker = program.getTypeChecker()
-  const symbols = files
-    .flatMap((file) =>
-      checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file) as ts.SourceFile) as ts.Symbol)
-    )
-    .map((symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol))
-  const membersOf = (types: RegExp): ts.Symbol[] => symbols.filter(({ name }) => types.test(name)).flatMap((symbol) => {
+  const namesOf = (some: ts.Symbol[]): string[] => some.filter(isPublic).map(({ name }) => name)
+  const membersOf = (symbol: ts.Symbol): ts.Symbol[] => {
     const type = checker.getDeclaredTypeOfSymbol(symbol)
     return (type.isUnion() ? type.types : [type]).flatMap((one) => one.getProperties())
-  })
-  const namesOf = (some: ts.Symbol[]): string[] => some.filter(isPublic).map(({ name }) => name)
-  const functions = symbols.filter(({ flags }) => flags & ts.SymbolFlags.Function)
-  return {
-    calls: namesOf([...functions, ...membersOf(/^(Store|GossipNode|Bus|Flood|Client|Counter|Register|Elements|Budget)$/)]),
-    options: namesOf(membersOf(/(Options|^Rights)$/)),
-    events: namesOf(membersOf(/Events$/))
   }
+  return files.flatMap((path): [string, string[]][] => {
+    const symbols = checker.getExportsOfModule(
+      checker.getSymbolAtLocation(program.getSourceFile(path) as ts.SourceFile) as ts.Symbol
+    )
+      .map((symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol))
+    return [
+      ['functions', namesOf(symbols.filter(({ flags }) => flags & ts.SymbolFlags.Function))],
+      ...symbols.filter(({ name }) => types.test(name)).map((type): [string, string[]] => [type.name, namesOf(membersOf(type))])
+    ]
+  })
 }
 
-/** Returns the public names by their sort, each name once. */
-export async function publicNames(): Promise<Record<string, string[]>> {
-  const names = {
+/** Returns the public names by their owner: an exported type, or a sort such as `flags`. */
+export async function publicNames(): Promise<Map<string, Set<string>>> {
+  const lists: [string, string[]][] = [
     ...exported(),
-    routes: routes(),
-    flags: flagsOf(programOf().commands).flatMap(({ usage }) => usage.match(/--[\w-]+/) ?? []),
-    limits: Object.keys(limits),
-    errors: caught(/\| '(ERR_\w+)'/g, readFileSync(`${root}lib/base/errors.ts`, 'utf8')),
-    metrics: (await metrics()).map(({ name }) => name)
-  }
-  return Object.fromEntries(Object.entries(names).map(([sort, all]) => [sort, [...new Set(all)]]))
+    ['routes', routes()],
+    ['flags', flagsOf(programOf().commands).flatMap(({ usage }) => usage.match(/--[\w-]+/) ?? [])],
+    ['limits', Object.keys(limits)],
+    ['errors', caught(/\| '(ERR_\w+)'/g, readFileSync(`${root}lib/base/errors.ts`, 'utf8'))],
+    ['metrics', (await metrics()).map(({ name }) => name)]
+  ]
+  const byOwner = new Map<string, Set<string>>()
+  for (const [owner, names] of lists) byOwner.set(owner, new Set([...byOwner.get(owner) ?? [], ...names]))
+  return byOwner
 }
