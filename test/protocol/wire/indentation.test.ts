@@ -49,6 +49,13 @@ test('takes an indented frame exactly when its compact form fits, however it is 
   t.end()
 })
 
+test('refuses an indented frame that would be JSON only without its spaces', (t) => {
+  for (const items of ['1 2', '1\n2', 'tr ue', '- 1', '1 .5']) {
+    for (const chunkBytes of [1, 7, 100]) t.equal(parse(`[\n${' '.repeat(30)}${items}]\n\n`, chunkBytes, 20), 'ERR_FRAME')
+  }
+  t.end()
+})
+
 test('replicates deep values when the sender pipes through pull-json-doubleline', async (t) => {
   const [alpha, beta] = [createStore({ host: 'alpha' }), createStore({ host: 'beta' })]
   t.teardown(async () => void await Promise.all([alpha.close(), beta.close()]))
