@@ -44,6 +44,13 @@ test('pauses a duplex that flows although it has a readable listener, as one of 
   t.equal((await ask(source)).text, 'hello')
 })
 
+test('ends with the error of a duplex that emits no close, as one of readable-stream 2', async (t) => {
+  const duplex = new PassThrough({ emitClose: false })
+  const read = ask(duplexOf(duplex).source)
+  duplex.destroy(new Error('the cable was cut'))
+  t.match(String((await soon(read)).end), /the cable was cut/)
+})
+
 test('does not reset a peer that still writes after both directions have ended here', async (t) => {
   const { peer, socket, ours } = await connected(t)
   pull(pull.values(['last words']), ours.sink)
