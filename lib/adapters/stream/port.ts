@@ -12,19 +12,29 @@ type Port = {
   close(): void
   addEventListener?: Listen
   on?: Listen
+  unref?(): void
 }
 
 export function portWire(port: Port, line: Line): Wire {
   const listen = (port.addEventListener ?? port.on as Listen).bind(port)
-  // Node's events turn a message of `null` into `undefined` in some versions.
-  listen('message', ({ data }) => (data === null || data === undefined ? line.endInput() : line.put(data)))
+  let hasPeer = false
+  listen('message', ({ data }) => {
+    hasPeer = true
+    // Node's events turn a message of `null` into `undefined` in some versions.
+    if (data === null || data === undefined) line.endInput()
+    else line.put(data)
+  })
   listen('close', () => line.close(new Error('the port was closed')))
   return {
     isShared: false,
     canVanish: port.on === undefined,
     begin: () => port.start(),
     send: (bytes) => port.postMessage(bytes),
-    sendEnd: () => port.postMessage(null),
+    sendEnd() {
+      port.postMessage(null)
+      // The other end may never be used, and the process must still be able to end.
+      if (!hasPeer) port.unref?.()
+    },
     close() {
       // Browsers do not tell the other end that a port was closed.
       port.postMessage(null)

@@ -15,10 +15,9 @@
  * Protomux rejects a channel that the other side has not asked for yet. The side that comes second
  * then opens the channel, and `pair` tells the first.
  */
-import { GossipError, misuse, sessionError, shown } from '../../base/errors.js'
-import { encoder, isObject } from '../../base/json.js'
+import { misuse, sessionError, shown } from '../../base/errors.js'
+import { encoder } from '../../base/json.js'
 import { broken } from '../../transport/connection.js'
-import type { Stream } from '../../transport/socket.js'
 import { Signal } from './drivers.js'
 import { Line, type Wire } from './line.js'
 import { has } from './shapes.js'
@@ -48,24 +47,6 @@ const linesByMux = /* @__PURE__ */ new WeakMap<Mux, Map<string, Line>>()
 /** Returns the carrier if it is a Protomux, or else the Protomux that reads it, or null. */
 export function muxOf(carrier: Record<string, unknown>): Mux | null {
   return [carrier, carrier['userData']].find((one) => has(one, 'createChannel', 'pair')) as Mux | undefined ?? null
-}
-
-/** Whether the carrier is a socket of hyperswarm that no Protomux reads yet. */
-export function canGetMux(carrier: unknown): boolean {
-  return isObject(carrier) && carrier['userData'] === null
-}
-
-/**
- * Closes a socket that a session has for itself when a Protomux begins to read it. Neither could
- * work.
- */
-export function refuseLaterMux(socket: Stream): void {
-  socket.on('newListener', (event) => {
-    if (event !== 'data' || muxOf(socket as never) === null) return
-    socket.destroy(
-      new GossipError('ERR_OPTION', 'a Protomux began to read the socket of a session: pass Protomux.from(socket) to replicate')
-    )
-  })
 }
 
 /**

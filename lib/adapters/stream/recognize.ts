@@ -12,8 +12,9 @@ import { bridge, type Driver, type Events } from './bridge.js'
 import { dataChannel, engineSocket, iterables, libp2p, webStreams } from './drivers.js'
 import { Line } from './line.js'
 import { portWire } from './port.js'
-import { canGetMux, muxBytesMax, muxOf, prepareChannel, refuseLaterMux } from './protomux.js'
+import { muxBytesMax, muxOf, prepareChannel } from './protomux.js'
 import { has } from './shapes.js'
+import { canGetMux, untilMux, type Handover } from './swarm-socket.js'
 
 type Method = (...args: never[]) => unknown
 
@@ -36,7 +37,7 @@ export type AnyStream =
 
 /** `take` takes the carrier over. The source of a connection may yield any kind of chunk. */
 export type Recognized = {
-  take: () => Connection | Line
+  take: (handover?: Handover) => Connection | Line
   messageBytesMax?: number
   /** Whether the option `messageBytesMax` can only lower that default. */
   isCapped?: boolean
@@ -45,7 +46,7 @@ export type Recognized = {
 /** The largest message that all browsers carry over a data channel. */
 const channelBytesMax = 16_384
 
-/** The duplexes of Node that were taken over. Two readers would each get a part of the bytes. */
+/** The duplexes of Node that are in use. Two readers would each get a part of the bytes. */
 const taken = /* @__PURE__ */ new WeakSet<object>()
 
 /**
@@ -79,7 +80,7 @@ function match(carrier: unknown, channel: string | null): Recognized | null {
     checkUnlocked(readable, writable)
     return { take: driven(webStreams) }
   }
-  if (has(carrier, 'read', 'write', 'on', 'destroy', 'cork')) return { take: prepareDuplex(carrier as unknown as Stream) }
+  if (has(carrier, 'read', 'write', 'on', 'destroy', 'cork')) return prepareDuplex(carrier as unknown as Stream)
   if (isPort(carrier)) return { take: () => new Line((line) => portWire(carrier as never, line)) }
   if (has(carrier, 'send', 'close', 'on') && Array.isArray(carrier['writeBuffer'])) {
     return { take: driven(engineSocket), messageBytesMax: limits.batchBytes }
@@ -96,15 +97,18 @@ function match(carrier: unknown, channel: string | null): Recognized | null {
   return { take: driven(dataChannel), messageBytesMax: channelBytesMax }
 }
 
-function prepareDuplex(duplex: Stream): () => Connection {
-  if (taken.has(duplex)) {
+function prepareDuplex(duplex: Stream): Recognized {
+  if (taken.has(duplex) && !duplex.destroyed) {
     throw misuse('the stream carries a session already: open another, or let the stores share a core (the option gossip)')
   }
-  return () => {
+  const take = (handover?: Handover): Connection => {
     taken.add(duplex)
-    if (canGetMux(duplex)) refuseLaterMux(duplex)
-    return ofSocket(duplex)
+    // The caller's own listener may connect the socket again, and pass it once more.
+    duplex.prependOnceListener('close', () => taken.delete(duplex))
+    return canGetMux(duplex) ? untilMux(duplex, handover) : ofSocket(duplex)
   }
+  // simple-peer hands each write to its data channel as one message.
+  return has(duplex, 'signal', 'send') ? { take, messageBytesMax: channelBytesMax } : { take }
 }
 
 function isPort(carrier: unknown): boolean {
@@ -142,6 +146,9 @@ function describe(given: unknown, channel: string | null): string {
   }
   if (has(given['readable'], 'pipe') && has(given['writable'], 'write')) {
     return 'two streams of Node: pass Duplex.from({ readable, writable })'
+  }
+  if (has(given, 'pipe', 'write') && given['readable'] === true) {
+    return 'a duplex of the old kind: pass toPull.duplex(stream) of stream-to-pull-stream'
   }
   if (['getReader', 'getWriter', 'pipe', Symbol.asyncIterator].some((method) => has(given, method))) return 'one direction alone'
   const field = ['stream', 'channel', 'port', 'port1'].find((name) => match(given[name], channel) !== null)

@@ -3,9 +3,10 @@
  *
  * No carrier stays open without a session for good. A connection is closed with its session. A line
  * gets another session, because nobody would dial again. Only a port is closed after an error that
- * is no timeout: both its ends belong to one program, so the error would come again.
+ * is no timeout: both its ends belong to one program, so the error would come again. A caller with
+ * `onEnd` may replace a port itself, so that port is closed after any session.
  */
-import { isGossipError, type GossipError, type SessionError } from '../../base/errors.js'
+import { isGossipError, sessionError, type GossipError, type SessionError } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
 import { ignore, type Duplex } from '../../base/pull.js'
 import { realTime, type Time } from '../../base/time.js'
@@ -22,15 +23,36 @@ import { Line, type Keeper } from './line.js'
 import { has } from './shapes.js'
 
 /** One session. It has no stream if the store refused to make one. */
-type Attempt = { stream: Duplex<Frame, unknown> | null; connection: Connection | null; beganAt: number; isOver: boolean }
+type Attempt = {
+  stream: Duplex<Frame, unknown> | null
+  connection: Connection | null
+  beganAt: number
+  isOver: boolean
+  /** Whether the session has made way for one over a Protomux. Its end is not reported. */
+  isReplaced?: boolean
+}
 
 /** Returns the core of a store, flood or bus; null for a user's own object with `createStream`. */
 export function coreOf(store: Linkable): Core | null {
   return [store, (store as { core?: unknown }).core].find((one) => has(one, 'attach', 'open')) as Core | undefined ?? null
 }
 
-function isMisuse(error: unknown): boolean {
-  return isGossipError(error) && error.code === 'ERR_OPTION'
+/** The codes of a lost connection. Peers come and go, so these bring no warning. */
+const lostCodes: unknown[] = ['ERR_RESET', 'ERR_CUT', 'ERR_TIMEOUT']
+
+/** The codes that each store has warned of. A stranger can cause errors at will. */
+const warnedCodes = /* @__PURE__ */ new WeakMap<Linkable, Set<unknown>>()
+
+function warnOnce(store: Linkable, { code, cause, message }: SessionError): void {
+  const kind = isGossipError(cause) ? cause.code : code
+  const warned = warnedCodes.get(store) ?? new Set(lostCodes)
+  if (warned.has(kind)) return
+  warnedCodes.set(store, warned.add(kind))
+  warn(`a session of "${store.host}" failed: ${message} Pass onEnd to replicate, to hear of each failure.`)
+}
+
+function lackOfMux(): GossipError {
+  return sessionError('ERR_HELLO', 'only the peer has a Protomux on this socket: pass Protomux.from(socket) to replicate')
 }
 
 export class Sessions implements Keeper {
@@ -48,12 +70,15 @@ export class Sessions implements Keeper {
   #cancelWait: (() => void) | null = null
   /** Between two sessions, the store's close is watched, because no session would tell of it. */
   #unwatch: (() => void) | null = null
+  /** Closes a socket that waits for its Protomux; null if none waits. */
+  #giveUp: (() => void) | null = null
 
   /** @throws GossipError `ERR_OPTION` */
   constructor(
     private readonly store: Linkable,
     private readonly options: StreamOptions,
-    private readonly onEnd: StreamOptions['onEnd']
+    private readonly onEnd: StreamOptions['onEnd'],
+    private readonly reopen: boolean | undefined
   ) {
     this.#core = coreOf(store)
     this.#time = this.#core?.time ?? realTime
@@ -65,11 +90,22 @@ export class Sessions implements Keeper {
   /** Pipes the first session. `wrap` is applied to each connection. */
   start(carrier: Connection | Line, wrap: (inner: Connection) => Connection): void {
     this.#wrap = wrap
+    this.#giveUp = null
     if (!(carrier instanceof Line)) return this.#pipe(carrier)
     this.#line = carrier
     carrier.keep(this)
     this.#pipe(carrier.open())
     this.review()
+  }
+
+  /** Replaces the session by one that waits for `start`, at most for `helloMs`. See `Handover`. */
+  suspend(letGo: () => void, giveUp: () => void): boolean {
+    if (this.#attempt.isOver) return false
+    this.#attempt.isReplaced = true
+    letGo()
+    this.#giveUp = giveUp
+    this.#attempt = this.#create()
+    return true
   }
 
   /** Ends the session, and begins no other. */
@@ -126,33 +162,28 @@ export class Sessions implements Keeper {
     pipeFrames(attempt.stream, connection, this.#limits)
   }
 
-  #end(attempt: Attempt, error: SessionError | null): void {
+  #end(attempt: Attempt, reason: SessionError | null): void {
+    if (attempt.isReplaced === true) return
+    const error = this.#giveUp !== null && reason?.code === 'ERR_HELLO' ? lackOfMux() : reason
+    this.#giveUp?.()
     attempt.isOver = true
     if (attempt.stream !== null && attempt.connection !== null) this.#releaseLater(attempt.connection)
     const lastedMs = this.#time.now() - attempt.beganAt
     if (lastedMs >= this.#limits.stableMs) this.#backoff.reset()
     const own = error?.code === 'ERR_BYE' ? null : error
     const isClosed = this.#core?.isClosed === true || own?.code === 'ERR_CLOSED'
-    const isPortLost = own !== null && this.#losesPort(own, lastedMs)
-    if (isClosed || isPortLost) this.#isStopped = true
+    if (isClosed || !this.#canReopen(own, lastedMs)) this.#isStopped = true
     this.#graceMs = own === null ? this.#limits.closeMs : 0
     this.review()
     if (this.onEnd !== undefined) this.onEnd(error)
-    else if (own !== null && !isClosed) this.#warnOf(own, isPortLost)
+    else if (error !== null && !isClosed) warnOnce(this.store, error)
   }
 
-  #losesPort({ code }: SessionError, lastedMs: number): boolean {
-    const isTimeout = code === 'ERR_TIMEOUT' || (code === 'ERR_HELLO' && lastedMs >= this.#limits.helloMs)
-    return this.#line?.wire.isShared === false && !isTimeout
-  }
-
-  /**
-   * Warns only of the program's own faults. A stranger can cause other errors at will, and the end
-   * of a worker resets its port.
-   */
-  #warnOf(error: SessionError, isPortLost: boolean): void {
-    const isOwnFault = isMisuse(error) || isMisuse(error.cause) || (isPortLost && error.code !== 'ERR_RESET')
-    if (isOwnFault) warn(`replicate has stopped for "${this.store.host}": ${error.message}`)
+  /** `error` is this host's own reason for the end. */
+  #canReopen(error: SessionError | null, lastedMs: number): boolean {
+    if (this.#line?.wire.isShared !== false) return this.reopen ?? true
+    const isTimeout = error?.code === 'ERR_TIMEOUT' || (error?.code === 'ERR_HELLO' && lastedMs >= this.#limits.helloMs)
+    return (this.reopen ?? this.onEnd === undefined) && (error === null || isTimeout)
   }
 
   /** A peer that has stopped reading would otherwise hold the connection for good. */

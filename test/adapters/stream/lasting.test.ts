@@ -2,7 +2,7 @@
  * Tests the carriers that outlive a session: a port, and a Protomux.
  */
 import { once } from 'node:events'
-import { PassThrough } from 'node:stream'
+import { Duplex as NodeDuplex } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import test, { type Test } from 'tape'
@@ -37,7 +37,8 @@ class Host {
   }
 
   join(carrier: AnyStream, options: ReplicateOptions = {}): () => void {
-    return replicate(this.store, carrier, { ...options, onEnd: (error) => this.ends.push(error === null ? null : codeOf(error)) })
+    const onEnd = (error: Error | null): unknown => this.ends.push(error === null ? null : codeOf(error))
+    return replicate(this.store, carrier, { reopen: true, ...options, onEnd })
   }
 }
 
@@ -55,6 +56,10 @@ function ports(t: Test): [MessagePort, MessagePort] {
   t.teardown(() => port1.close())
   return [port1, port2]
 }
+
+/** A socket of hyperswarm, whose writes go nowhere. */
+const socketOf = (userData: Mux | null) =>
+  Object.assign(new NodeDuplex({ read() {}, write: (_bytes, _encoding, done) => done() }), { userData })
 
 const lasting: Record<string, (t: Test) => [AnyStream, AnyStream]> = { 'a port': ports, 'a Protomux': () => Mux.pair() }
 
@@ -98,6 +103,55 @@ test('replicates over a port again when a store ends its sessions, and stays ope
   alpha.call()
   await pass(4_000, alpha, beta)
   t.deepEqual([beta.ends, beta.calls], [[null], 1])
+})
+
+test('closes a port after a timeout, and calls onEnd once, when the caller has onEnd', async (t) => {
+  const [alpha, beta, ends] = [new Host(t, 'alpha'), new Host(t, 'beta'), ports(t)]
+  const [closed, warning] = [once(ends[0], 'close'), once(process, 'warning')]
+  alpha.join(ends[0], { reopen: undefined })
+  replicate(beta.store, ends[1])
+  await pass(1_000, alpha, beta)
+  await pass(200_000, alpha)
+  await pass(40_000, alpha, beta)
+  await soon(closed)
+  t.deepEqual(alpha.ends, ['ERR_TIMEOUT'])
+  t.match(String(await soon(warning)), /"beta".*ERR_BYE/, 'the end without onEnd warns')
+})
+
+test('lets a port keep the process alive after a timeout only if the peer has ever answered', async (t) => {
+  for (const hasPeer of [false, true]) {
+    const [alpha, beta, ends] = [new Host(t, 'alpha'), new Host(t, 'beta'), ports(t)]
+    alpha.join(ends[0])
+    if (hasPeer) beta.join(ends[1])
+    await pass(1_000, alpha, beta)
+    await pass(200_000, alpha)
+    t.equal((ends[0] as MessagePort & { hasRef(): boolean }).hasRef(), hasPeer)
+  }
+})
+
+test('warns once for each store and code when sessions fail again and again without onEnd', async (t) => {
+  const warnings: string[] = []
+  const note = ({ message }: Error): unknown => warnings.push(message)
+  process.on('warning', note)
+  t.teardown(() => void process.off('warning', note))
+  const [alpha, beta, ends] = [new Host(t, 'alpha'), new Host(t, 'beta', { authorize: () => false }), Mux.pair()]
+  replicate(alpha.store, ends[0])
+  beta.join(ends[1])
+  await pass(40_000, alpha, beta)
+  t.ok(beta.ends.length > 1)
+  for (const socket of [socketOf(null), socketOf(null)]) {
+    replicate(alpha.store, socket)
+    socket.push('no JSON\n\n')
+  }
+  await pass(1_000, alpha)
+  t.deepEqual(warnings.map((text) => /ERR_\w+/.exec(text)?.[0]), ['ERR_BYE', 'ERR_FRAME'])
+})
+
+test("leaves a stranger's control characters out of the warning", async (t) => {
+  const [socket, warning] = [socketOf(null), once(process, 'warning')]
+  replicate(new Host(t, 'alpha').store, socket)
+  socket.push(`${JSON.stringify([{ b: 'red\u001b[31m\nline' }])}\n\n`)
+  t.match(String(await soon(warning)), /red \[31m line/)
 })
 
 test('closes a port that waits for a busy peer when the store closes, or the replication is stopped', async (t) => {
@@ -191,6 +245,14 @@ test('closes only its channel when stopped, and answers when the peer joins agai
   t.equal(beta.calls, 1)
 })
 
+test('closes its channel after one session when reopen is false', async (t) => {
+  const [alpha, beta, ends] = [new Host(t, 'alpha'), new Host(t, 'beta', { authorize: () => false }), Mux.pair()]
+  alpha.join(ends[0], { reopen: false })
+  beta.join(ends[1])
+  await pass(40_000, alpha, beta)
+  t.deepEqual([alpha.ends, ends[0].channels], [['ERR_BYE'], 0])
+})
+
 test('frees the channel when a store closes while it waits for the peer', async (t) => {
   const [alpha, [mux]] = [new Host(t, 'alpha'), Mux.pair()]
   alpha.join(mux)
@@ -237,9 +299,8 @@ test('closes the channel, and not the socket, when the peer sends without credit
   t.deepEqual([alpha.ends, ends[0].stream.destroyed], [['ERR_RESET'], false])
 })
 
-test('uses the Protomux of a socket that gets one just before or after the call, and refuses a later one', async (t) => {
+test('uses the Protomux of a socket that gets one before or after the call', async (t) => {
   const [alpha, beta, muxes] = [new Host(t, 'alpha'), new Host(t, 'beta'), Mux.pair()]
-  const socketOf = (userData: Mux | null) => Object.assign(new PassThrough(), { userData })
   const second = socketOf(null)
   alpha.join(socketOf(muxes[0]))
   beta.join(second)
@@ -248,10 +309,29 @@ test('uses the Protomux of a socket that gets one just before or after the call,
   await pass(1_000, alpha, beta)
   t.equal(beta.calls, 1)
 
-  const late = socketOf(null)
-  const failure = once(late, 'error')
-  new Host(t, 'gamma').join(late)
-  await Promise.resolve()
-  Object.assign(late, { userData: new Mux() }).on('data', () => {})
+  const [gamma, late] = [new Host(t, 'gamma'), socketOf(null)]
+  alpha.join(muxes[0], { channel: 'late' })
+  gamma.join(late, { channel: 'late' })
+  await pass(1_000, alpha, gamma)
+  Object.assign(late, { userData: muxes[1] }).on('data', () => {})
+  await pass(5_000, alpha, gamma)
+  t.deepEqual([gamma.calls, gamma.ends, late.destroyed], [1, [], false])
+})
+
+test('closes a socket, and says why, when only the peer has a Protomux', async (t) => {
+  const [alpha, socket] = [new Host(t, 'alpha'), socketOf(null)]
+  const ends: string[] = []
+  replicate(alpha.store, socket, { onEnd: (error) => ends.push(`${error?.code} ${error?.message}`) })
+  socket.push(Uint8Array.of(0, 1, 1))
+  await pass(20_000, alpha)
+  t.match(ends.join(), /^ERR_HELLO .*Protomux\.from\(socket\)[^,]*$/)
+  t.ok(socket.destroyed)
+})
+
+test('closes the socket of connectionOf when a Protomux begins to read it', async (t) => {
+  const socket = socketOf(null)
+  const failure = once(socket, 'error')
+  connectionOf(socket)
+  Object.assign(socket, { userData: new Mux() }).on('data', () => {})
   t.equal(codeOf((await soon(failure))[0]), 'ERR_OPTION')
 })

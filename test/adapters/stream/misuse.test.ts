@@ -3,8 +3,9 @@
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import type { AddressInfo } from 'node:net'
-import { Duplex, PassThrough } from 'node:stream'
+import { createRequire } from 'node:module'
+import { createServer, Socket, type AddressInfo } from 'node:net'
+import { Duplex, PassThrough, Stream, Writable } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import test, { type Test } from 'tape'
 import { WebSocket, WebSocketServer } from 'ws'
@@ -55,6 +56,26 @@ test('refuses a socket that carries a session already', async (t) => {
   socket.destroy()
 })
 
+test('replicates over a socket that is connected again after its session', async (t) => {
+  const [alpha, beta] = [sideOf(t, 'alpha').store, sideOf(t, 'beta').store]
+  const server = createServer((far) => replicate(beta, far))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void server.close())
+  const socket = new Socket()
+  let stop = (): void => {}
+  const dial = (): void => {
+    stop = replicate(alpha, socket.connect((server.address() as AddressInfo).port, '127.0.0.1'))
+  }
+  socket.once('close', dial)
+  dial()
+  await soon(alpha.settled({ peers: 1 }))
+  stop()
+  await soon(once(socket, 'connect'))
+  alpha.counter('calls').increment()
+  await soon(alpha.settled({ peers: 1 }))
+  t.equal(beta.counter('calls').value, 1)
+})
+
 const holds: Record<string, (socket: WebSocket) => AnyStream> = {
   'wraps its socket': connectionOf,
   'pauses its socket'(socket) {
@@ -96,6 +117,21 @@ test('gives advice that works for a child process', async (t) => {
   t.teardown(() => void child.kill())
   for (const given of [child, process]) t.match(adviceFor(t, given), /stdio\[4\].*new net\.Socket\(\{ fd: 4 \}\)/)
   await carriesOver(t, ...child.stdio.slice(4) as [Duplex, Duplex])
+})
+
+test('carries over a duplex without read, by the advice of its error', async (t) => {
+  const toPull = createRequire(import.meta.url)('stream-to-pull-stream') as { duplex(stream: unknown): AnyStream }
+  const { peer, socket } = await pair(t)
+  const old = Object.assign(new Stream(), {
+    readable: true,
+    writable: true,
+    write: socket.write.bind(socket),
+    end: () => socket.end()
+  })
+  for (const event of ['data', 'end', 'drain', 'close']) socket.on(event, (data: unknown) => old.emit(event, data))
+  t.match(adviceFor(t, old), /toPull\.duplex/)
+  t.match(adviceFor(t, new Writable()), /one direction/)
+  await carriesOver(t, toPull.duplex(old), peer)
 })
 
 test('names a field only if that field is a carrier', (t) => {

@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import type { AddressInfo } from 'node:net'
-import { Duplex as NodeDuplex } from 'node:stream'
+import { Duplex as NodeDuplex, PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
@@ -163,6 +163,18 @@ test('splits frames at messageBytesMax', async (t) => {
   t.equal(Math.max(...sizes), 1_000)
 })
 
+test('splits frames for simple-peer as for a data channel', (t) => {
+  const sizes: number[] = []
+  const peer = Object.assign(new PassThrough(), {
+    signal() {},
+    send() {},
+    write: ({ length }: Uint8Array) => sizes.push(length) > 0
+  })
+  pull(pull.values([new Uint8Array(20_000)]), connectionOf(peer).sink)
+  t.deepEqual(sizes, [16_384, 3_616])
+  t.end()
+})
+
 test('applies the frame limit of the store, and refuses what is not bytes', async (t) => {
   for (const [message, code] of [['x'.repeat(200_000), 'ERR_SIZE'], [{ hello: 1 }, 'ERR_FRAME']] as const) {
     const { port1, port2 } = new MessageChannel()
@@ -228,7 +240,7 @@ test('throws ERR_OPTION for what it cannot use, and leaves the carrier alone', (
   const timed = { ...lossy, maxRetransmits: 65_535, maxPacketLifeTime: 100 }
   for (const [i, carrier] of [...carriers, timed, iterable(locked)].entries())
     refuses(t, () => replicate(store, carrier as never), 'ERR_OPTION', `carrier ${i}`)
-  for (const options of [null, { messageBytesMax: 0 }, { onEnd: 1 }, { idd: 'a' }]) {
+  for (const options of [null, { messageBytesMax: 0 }, { onEnd: 1 }, { reopen: 1 }, { idd: 'a' }]) {
     refuses(t, () => replicate(store, free, options as never), 'ERR_OPTION', JSON.stringify(options))
   }
   refuses(t, () => replicate(free as never, store as never), 'ERR_OPTION', 'swapped arguments')

@@ -63,6 +63,24 @@ const scenarios = {
     return exchange().finally(close)
   },
 
+  async 'corestore after an await, at one host and then at the other'(sockets) {
+    const { stores, attach, ends, exchange, close } = hosts()
+    sockets.forEach((socket, side) => attach(side, socket))
+    await exchange()
+    for (let i = 0; i < 100; i += 1) stores[i % 2].register(`r${i}`).write('x'.repeat(10_000))
+    for (const side of [1, 0]) await delay(20).then(() => corestores[side].replicate(sockets[side]))
+    return exchange().then((counts) => [counts, ends.flat()]).finally(close)
+  },
+
+  async 'corestore at once at one host, and after an await at the other'(sockets) {
+    const { attach, ends, exchange, close } = hosts()
+    corestores[0].replicate(sockets[0])
+    sockets.forEach((socket, side) => attach(side, socket))
+    await delay(50)
+    corestores[1].replicate(sockets[1])
+    return exchange().then((counts) => [counts, ends.flat()]).finally(close)
+  },
+
   async 'a peer that has no store at first'(sockets) {
     const { attach, ends, exchange, close } = hosts()
     share(sockets)

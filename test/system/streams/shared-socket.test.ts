@@ -22,6 +22,8 @@ const expected = {
   'corestore first': [2, 2],
   'the store first': [2, 2],
   'corestore much later': [4, 4],
+  'corestore after an await, at one host and then at the other': [[4, 4], []],
+  'corestore at once at one host, and after an await at the other': [[2, 2], []],
   'a peer that has no store at first': [[2, 2], ['ERR_HELLO', null], [null]],
   'three stores': [[4, 4], [2, 2]],
   'a session that times out': [4, 4],
