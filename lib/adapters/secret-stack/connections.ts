@@ -54,6 +54,11 @@ export class Connections {
     for (const connection of [...this.#all.values()]) connection.open(host)
   }
 
+  /** Opens the sessions that have waited for the blocks. */
+  call(): void {
+    for (const connection of [...this.#all.values()]) connection.call()
+  }
+
   /** Call when `hiddenFrom` has a new result for an identity. */
   rehide(identity: string): void {
     for (const connection of this.#with(identity)) connection.rehide()

@@ -13,16 +13,13 @@ import { readKeys } from '../../signed/keys.js'
 import { signed, type Signed } from '../../signed/signed.js'
 import type { Problem } from './connection.js'
 import { Connections } from './connections.js'
-import { FollowGraph } from './follow-graph.js'
+import { FollowGraph, stallMs } from './follow-graph.js'
 import { Followed } from './followed.js'
 import { openStore } from './open-store.js'
 import type { PluginOptions } from './options.js'
 import type { Config, Friends, Peer } from './peer.js'
 
 type Options = PluginOptions & { name: string; delayMs: number }
-
-/** A start that waits this long for the follow graph is reported. */
-const slowStartMs = 60_000
 
 const nobody: ReadonlySet<string> = /* @__PURE__ */ new Set()
 
@@ -34,6 +31,8 @@ export class Instance {
   #store: Store | null = null
   /** Null without ssb-friends. */
   #graph: FollowGraph | null = null
+  /** Whether a reading of the graph has been complete. */
+  #isLoaded = false
   /** Ends the wait for the first reading of the graph. */
   #stopWaiting: (error: Error) => void = ignore
   /** The codes of the errors that a warning has shown. */
@@ -58,7 +57,9 @@ export class Instance {
     // Plugins that come later are added meanwhile.
     const { identity } = await readKeys(keys)
     const followed = isObject(follow) && 'hops' in follow ? this.#followedBy(identity, follow.hops) : null
-    const loading = peer.friends === undefined ? null : this.#load(peer.friends, followed)
+    const { friends } = peer
+    const needsGraph = friends !== undefined && (followed !== null || friends.graphStream !== undefined)
+    const loading = needsGraph ? this.#load(friends, followed) : null
     loading?.catch(ignore)
     // The store must start with the whole list, because it drops all other identities from its journal.
     if (followed !== null) await loading
@@ -68,13 +69,11 @@ export class Instance {
     const { core } = store
     core.attach({ close: () => this.#stop() })
     if (first !== undefined) followed?.attach(me, first)
-    const hiddenFrom = (id: string): ReadonlySet<string> => this.#graph?.blockersOf(id) ?? nobody
+    const hiddenFrom = (id: string): ReadonlySet<string> | null =>
+      this.#graph === null ? nobody : this.#isLoaded ? this.#graph.blockersOf(id) : null
     const show = (problem: Problem): void => this.#show(problem)
-    const replicate = (): void =>
-      this.connections.open({ core, name, delayMs, random: more.random ?? Math.random, hiddenFrom, warn: show })
-    // No session may begin before the blocks are known.
-    if (loading === null) replicate()
-    else void loading.then(replicate, (error: Error) => this.#giveUp(error))
+    this.connections.open({ core, name, delayMs, random: more.random ?? Math.random, hiddenFrom, warn: show })
+    void loading?.then(() => this.connections.call(), (error: Error) => this.#giveUp(error))
     return { store, me }
   }
 
@@ -88,23 +87,20 @@ export class Instance {
   async #load(friends: Friends, followed: Followed | null): Promise<void> {
     if (this.closing !== null) throw closedEarly()
     const { time = realTime } = this.options
-    const problem = `ssb-friends has not loaded the follow graph in ${slowStartMs} ms`
-    const slow = new GossipError('ERR_TIMEOUT', `${problem}; nothing is replicated until it has.`)
-    const cancelReport = time.after(slowStartMs, () => this.#report(slow), true)
-    let isLoaded = false
     await new Promise<void>((resolve, reject) => {
       this.#stopWaiting = reject
       this.#graph = new FollowGraph(friends, this.peer, time, {
         read: (distances, isComplete) => {
-          if (isComplete || isLoaded) followed?.take(distances, isComplete)
+          if (isComplete || this.#isLoaded) followed?.take(distances, isComplete)
           if (isComplete) resolve()
         },
         reblock: (blocked) => this.connections.rehide(blocked),
-        fail: (error) => (isLoaded ? this.#report(error) : reject(error))
+        stall: () => this.#report(stalled(this.#isLoaded)),
+        fail: (error) => (this.#isLoaded ? this.#report(error) : reject(error))
       })
       this.#graph.open()
-    }).finally(cancelReport)
-    isLoaded = true
+    })
+    this.#isLoaded = true
   }
 
   #giveUp(error: Error): void {
@@ -129,6 +125,11 @@ export class Instance {
     this.#shown.add(code)
     warn(message.replace(/\p{Cc}/gu, ' '))
   }
+}
+
+function stalled(isLoaded: boolean): GossipError {
+  const effect = isLoaded ? 'the follows stay as they are' : 'nothing is replicated'
+  return new GossipError('ERR_TIMEOUT', `ssb-friends has not loaded the follow graph in ${stallMs} ms; ${effect} until it has.`)
 }
 
 function closedEarly(): GossipError {

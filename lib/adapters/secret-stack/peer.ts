@@ -25,7 +25,7 @@ export type Graph = Record<string, Record<string, number> | undefined>
 type Done<Result> = (error: Error | null, result: Result) => void
 type Live<Item> = (options: { old: boolean; live: boolean }) => Source<Item>
 
-/** Its calls wait until the index has read the whole log. Its streams also report each step of a rebuild. */
+/** Its calls wait until the index has read the whole log. `hopStream` does not, and both streams report each step of a rebuild. */
 export type Friends = {
   hops(done: Done<Hops>): void
   hopStream: Live<Hops>
@@ -34,6 +34,7 @@ export type Friends = {
 }
 
 export type Peer = {
+  id: string
   on(event: 'rpc:connect', listener: (rpc: Rpc, isClient: boolean) => void): void
   close: { hook(around: (this: unknown, close: (...args: unknown[]) => void, args: unknown[]) => void): void }
   friends?: Friends | undefined

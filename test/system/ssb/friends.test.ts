@@ -65,6 +65,25 @@ test('drops nothing when ssb-db2 compacts its log, or rebuilds its indexes', { s
   }
 })
 
+test('applies a follow and a block while the index stays behind a busy log', { skip }, async (t) => {
+  const { pub, people, people: [bob, carl, dave] } = await pubWithPeople(t)
+  // The log is written after each message, and the index only after a silence of 250 ms.
+  const ann = await app(t, ssb.generate(), {}, { db2: { writeTimeout: 5 } })
+  await dial(ann, pub)
+  const heldWhileBusy = async (expected: string): Promise<string> => {
+    for (let i = 0; i < 500 && held(ann, people) !== expected; i += 1) {
+      await promisify(ann.db.create)({ keys: dave, content: { type: 'post' } })
+      await new Promise((resolve) => setTimeout(resolve, 20))
+    }
+    return held(ann, people)
+  }
+  await contact(ann, carl, following, bob)
+  await contact(ann, bob, following)
+  t.equal(await heldWhileBusy('1100'), '1100')
+  await contact(ann, bob, { blocking: true })
+  t.equal(await heldWhileBusy('0000'), '0000')
+})
+
 test('withholds an author at the pub from whom the author blocks, until the unblock', { skip }, async (t) => {
   const [pub, bob, eve] = await Promise.all([app(t), app(t), app(t)])
   for (const [from, to] of [[pub, bob], [pub, eve], [bob, pub], [eve, pub], [eve, bob]] as const)

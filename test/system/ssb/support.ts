@@ -70,9 +70,12 @@ export function bare(t: Test, config: object = {}, options: Partial<PluginOption
 }
 
 /** A peer with ssb-db2, ssb-friends, ssb-ebt and ssb-conn, in the folder of its keys. */
-export function app(t: Test, keys = ssb.generate(), options: Partial<PluginOptions> = {}): Promise<Opened> {
+export function app(t: Test, keys = ssb.generate(), options: Partial<PluginOptions> = {}, config: object = {}): Promise<Opened> {
   const path = join(folder, Buffer.from(keys.id).toString('hex').slice(0, 20))
-  return opened(t, ssb.scuttlebutt(gossip({ net, follow: { hops: 2 }, journal: join(path, net), ...options }), { keys, path }))
+  return opened(
+    t,
+    ssb.scuttlebutt(gossip({ net, follow: { hops: 2 }, journal: join(path, net), ...options }), { keys, path, ...config })
+  )
 }
 
 /** Adds a contact message to a peer's database: its own, or with `keys` that of another author. */
