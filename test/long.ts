@@ -11,10 +11,10 @@ import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { simulate, VirtualClock } from '../lib/sim/index.js'
 import { behaviours, siegeOf, type Behaviour } from './host/attack/sybils.js'
-import { checkedNetwork } from './sim/checked.js'
-import { mortalHistory } from './sim/mortal.js'
+import { checkedNetwork } from './sim/checked-networks.js'
+import { mortalHistory } from './sim/expiring-names.js'
 import { runSchedule } from './sim/schedule.js'
-import { theftHistory } from './sim/theft.js'
+import { theftHistory } from './sim/forged-authors.js'
 
 const { values } = parseArgs({ options: { minutes: { type: 'string', default: '60' }, from: { type: 'string' } } })
 const minutes = positive('minutes', values.minutes)

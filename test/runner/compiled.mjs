@@ -17,7 +17,7 @@ const started = [
   'test/system/network/leaks.ts',
   'test/system/network/host.ts',
   'test/system/network/listed-host.ts',
-  'test/system/network/lost.ts',
+  'test/system/network/killed-parent.ts',
   'test/system/network/member.ts',
   'test/system/network/node.ts',
   'test/system/network/wire.ts',

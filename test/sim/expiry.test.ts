@@ -3,7 +3,7 @@
  * seed.
  */
 import test from 'tape'
-import { mortalHistory, type MortalOptions } from './mortal.js'
+import { mortalHistory, type MortalOptions } from './expiring-names.js'
 import { faultsIn, knownSeeds, seedsOf, testOnce } from './seeds.js'
 import { slow } from '../support/slow.js'
 

@@ -7,7 +7,7 @@ import { createBus as createNodeBus, createNode } from '../../../lib/node/index.
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Clock, doneIn } from '../../support/clock.js'
-import { leavingHost } from '../../sim/leaving.js'
+import { leavingHost } from '../../sim/close-after-write.js'
 import { codeOf, FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
 import { slow } from '../../support/slow.js'
 

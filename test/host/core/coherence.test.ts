@@ -4,7 +4,7 @@
 import test from 'tape'
 import { createStore, link, type StreamOptions } from '../../../index.js'
 import type { Time } from '../../../lib/base/time.js'
-import { resumingHost } from '../../sim/resuming.js'
+import { resumingHost } from '../../sim/resume-after-stall.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { heldByPeerAtSync } from '../../sim/stories.js'

@@ -22,9 +22,9 @@ import type { SimHost } from '../../../lib/sim/index.js'
 import { foes } from '../../../lib/sim/adversaries/foes.js'
 import { cellsOf, replicaOf } from '../../../lib/sim/checks/check.js'
 import { holds } from '../../support/property.js'
-import { doubleHistory } from '../../sim/doubles.js'
+import { doubleHistory } from '../../sim/reused-seqs.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from '../../sim/seeds.js'
-import { flip } from '../../support/flip.js'
+import { flip } from '../../support/corrupt-cell.js'
 import { slow } from '../../support/slow.js'
 
 const brisk = { pingMs: 500, timeoutMs: 4_000, helloMs: 2_000, graceMs: 4_000, skewMsMax: 400 }

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { Network } from '../../../lib/sim/index.js'
-import { gapAfterMs, joiningBehindRelays, joiningHost } from '../../sim/joining.js'
+import { gapAfterMs, joiningBehindRelays, joiningHost } from '../../sim/join-during-events.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 
 test('delivers every event over a sound link when another host joins', (t) => {

@@ -2,9 +2,9 @@
  * Tests that a forged change, which may stay until an audit, blocks no other change of its author.
  */
 import test from 'tape'
-import { afterForged, forgedUnder } from '../../sim/forged.js'
+import { afterForged, forgedUnder } from '../../sim/forgery-stories.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
-import { theftHistory } from '../../sim/theft.js'
+import { theftHistory } from '../../sim/forged-authors.js'
 import { World, hello, made, together } from '../../sim/world.js'
 import { slow } from '../../support/slow.js'
 

@@ -4,6 +4,10 @@
  */
 import test, { type Test } from 'tape'
 import { hello, met, one, World } from '../../sim/world.js'
+import { createStore, isGossipError } from '../../../index.js'
+import { connect, createServer } from '../../../lib/transport/tcp.js'
+import { doubleline } from '../../../lib/protocol/wire/codec.js'
+import { Clock } from '../../support/clock.js'
 
 const greeting = hello('a')
 
@@ -182,5 +186,59 @@ test('applies a vector entry of an unknown author only once a change of that aut
   t.equal(b.have('stranger5~1'), 0, 'the claim is believed as far as was seen, which was nothing')
   probe.say({ a: {}, u: 1, y: true })
   t.equal(b.have('stranger5~1'), 7, 'the next one confirms what was stated before')
+  t.end()
+})
+
+test('ends at most its own session on any malformed hello', (t) => {
+  const deep: unknown[] = []
+  for (let i = 0, at = deep; i < 100_000; i += 1) at.push(at = [])
+  for (const v of [{ toString: 0, valueOf: 0 }, deep, '1', null]) {
+    const world = new World()
+    const a = world.host('a')
+    const probe = world.probe(a)
+    probe.session.receive({ ...hello('b'), v }, world.now)
+    t.deepEqual(a.ends, ['ERR_VERSION'])
+  }
+  t.end()
+})
+
+test('sends a bye before closing when a frame exceeds the codec’s limit', async (t) => {
+  const store = createStore({ host: 'α' })
+  const server = createServer((tcp) => {
+    const stream = store.createStream()
+    stream.sink(doubleline.parse({ frameBytesMax: 1_000 })(tcp.source))
+    tcp.sink(doubleline.stringify()(stream.source))
+  })
+  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const tcp = connect(server.address()?.port ?? 0, '127.0.0.1')
+  tcp.sink((abort, cb) => (abort ? cb(abort) : cb(null, 'x'.repeat(2_000))))
+  const heard: unknown[] = []
+  await new Promise((resolve) => {
+    const read = doubleline.parse()(tcp.source)
+    const next = (): void => read(null, (end, frame) => {
+      if (end) return resolve(end)
+      heard.push(frame)
+      next()
+    })
+    next()
+  })
+  t.deepEqual(heard.at(-1), { b: 'size' })
+  tcp.destroy()
+  await store.close()
+  await new Promise((resolve) => server.close(resolve))
+})
+
+test('emits an error to listeners when a stream fails before the peer’s hello', (t) => {
+  const clock = new Clock()
+  const [a, b] = [createStore({ host: 'α', net: 'one', time: clock }), createStore({ host: 'β', net: 'two', time: clock })]
+  const told: unknown[] = []
+  a.on('error', (error) => {
+    told.push(isGossipError(error) && error.code)
+  })
+  const [left, right] = [a.createStream(), b.createStream()]
+  left.sink(right.source)
+  right.sink(left.source)
+  clock.run(2_000)
+  t.deepEqual(told, ['ERR_NET'])
   t.end()
 })

@@ -174,3 +174,18 @@ test('sends a change together with its expiry and part', (t) => {
   t.equal(name?.expiry?.expire, 1_800_000_000_000, 'the name ends when the latest of them says')
   t.end()
 })
+
+test('applies the next claim to vector entries sent during a full pass', (t) => {
+  for (let stop = 1_200; stop < 6_000; stop += 230) {
+    const world = new World()
+    const [left, right] = [world.host('left', { limits: { batchBytes: 400 } }), world.host('right')]
+    world.link(left, right, { latencyMs: 5, bytesPerMs: 2 })
+    for (let ms = 0; ms < stop; ms += 1) {
+      for (let i = 0; i < 2; i += 1) left.increment(`n${(2 * ms + i) % 100}`, 1)
+      world.run(1)
+    }
+    world.run(60_000)
+    t.equal(right.have(left.id), left.have(left.id), `stopped at ${stop} ms`)
+  }
+  t.end()
+})

@@ -9,7 +9,7 @@ import { checkAll } from './checks.js'
 import { isDeed, type Deed, type History, type Step } from './history.js'
 import { Host, type Api, type Clock } from './host.js'
 import { Model } from './model.js'
-import { copy, fill, jump, lie, tear } from './trouble.js'
+import { copy, fill, jump, lie, tear } from './faults.js'
 
 /** `wholeSince` is when it was last made, cut or stalled: a link that stood still for a moment is healthy. */
 type Link = { ends: [Host, Host]; starts: [number, number]; stalled: boolean; cut: () => void; cable: Cable<unknown> | null }

@@ -4,7 +4,7 @@
 import { servesTrueAfterForged } from '../frame-stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
-import { afterForged, clearedTwice, forgedUnder } from '../forged.js'
+import { afterForged, clearedTwice, forgedUnder } from '../forgery-stories.js'
 
 export const conflictMutations: readonly Mutation[] = [
   {

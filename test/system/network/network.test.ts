@@ -87,7 +87,7 @@ test('makes five hosts on a bad network agree within 15 s after a partition heal
 test('leaves no process behind when the program that built the network is killed', { skip }, async (t) => {
   if ('missing' in machine) return t.fail(machine.missing)
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGKILL'] as const) {
-    const program = new Program(t, 'test/system/network/lost.ts', machine.shaping)
+    const program = new Program(t, 'test/system/network/killed-parent.ts', machine.shaping)
     const [, pids = ''] = await program.says(/^processes: (.+)$/m)
     program.signal(signal)
     const endAt = Date.now() + goneMs

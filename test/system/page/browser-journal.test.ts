@@ -8,11 +8,11 @@ import { createStore, openJournal } from '../../../lib/node/browser/index.js'
 import { args, executablePath, host, inPage, pageOf, pageOfCode, served, skip } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 
-/** Opens `kept.ts` in a new browser. */
+/** Opens `indexed-db-page.ts` in a new browser. */
 async function visited(t: Test): Promise<{ page: Page; at: string }> {
   const browser = await chromium.launch({ executablePath, args, headless: true, timeout: deadlineMs })
   t.teardown(() => browser.close())
-  const at = `http://${host}:${await served(t, await pageOfCode('test/system/page/kept.ts'))}`
+  const at = `http://${host}:${await served(t, await pageOfCode('test/system/page/indexed-db-page.ts'))}`
   const page = await pageOf(t, await browser.newContext())
   await page.goto(at, { timeout: deadlineMs })
   return { page, at }

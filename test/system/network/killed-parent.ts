@@ -1,7 +1,7 @@
 /**
  * Builds the network, starts a host in it, prints all process ids, and waits to be killed.
  *
- *     node --import tsx test/system/network/lost.ts <netem|wire|none>
+ *     node --import tsx test/system/network/killed-parent.ts <netem|wire|none>
  */
 import { once } from 'node:events'
 import { Network, type Shaping } from './network.js'

@@ -14,7 +14,7 @@ import { uncapped } from './mutations/sync.js'
 import { runSchedule } from './schedule.js'
 import type { ScheduleOptions } from './schedule.js'
 import { faultsIn, from, seedsOf, testOnce, toldOf } from './seeds.js'
-import { sent } from './sent.js'
+import { sent } from './json-copy.js'
 import { claimsAllAfterPass, cutShort, lateArrival, overload, overstated } from './stories.js'
 import { slow } from '../support/slow.js'
 

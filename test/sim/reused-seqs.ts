@@ -14,7 +14,7 @@ import type { Session } from '../../lib/protocol/sync/session.js'
 import { keyOf, type Host } from './host.js'
 import { History } from './history.js'
 import { hello } from './world.js'
-import { flip } from '../support/flip.js'
+import { flip } from '../support/corrupt-cell.js'
 
 const pingMs = 400
 const graceMs = 4_000
