@@ -10,7 +10,7 @@ import type { Topic } from '../../protocol/events/topic.js'
 import { flawIn, textOf } from '../../base/json.js'
 import { eventKind } from '../../protocol/kinds/event.js'
 import type { Core } from '../core/core.js'
-import { missingPart } from '../core/parts.js'
+import { missingPart } from '../core/from-parts.js'
 
 export type ChannelOptions = DeliveryOptions & {
   /** How many events are kept for disconnected hosts. */

@@ -17,7 +17,7 @@ export function newest(network: Network): Check {
     const { log, sessions } = replicaOf(host.store)
     const held = log.author(author)?.held
     // A host that detects a false claim about an author resets that author's ranges.
-    if (sessions.misled > 0 || held === undefined || held.covers(held.seen)) return
+    if (sessions.falseClaims.misled > 0 || held === undefined || held.covers(held.seen)) return
     faults.add(`${host.name} forgot that it received seq ${held.seen}, the newest of ${author}`)
   }
   network.watch({ change: look })

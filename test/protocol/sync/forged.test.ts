@@ -85,7 +85,7 @@ test('forwards a new change that was claimed as held, and rebuilds its author’
   world.link(a, b)
   a.increment('x')
   world.run(200)
-  t.deepEqual([b, c].map((host) => [host.read('x'), host.replica.sessions.misled]), [[1, 1], [1, 1]])
+  t.deepEqual([b, c].map((host) => [host.read('x'), host.replica.sessions.falseClaims.misled]), [[1, 1], [1, 1]])
   t.deepEqual([b.have('a~1'), b.replica.log.author('a~1')?.held.seen], [1, 50], 'what a itself claims is believed')
   t.equal(probes.every(({ session }) => session.state === 'open'), true)
   t.end()

@@ -1,0 +1,118 @@
+/**
+ * Implements `journal export`.
+ */
+import { once } from 'node:events'
+import { closeSync, createWriteStream, existsSync, fsyncSync, lstatSync, openSync, readlinkSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { isGossipError } from '../../lib/base/errors.js'
+import { check } from '../../lib/journal/index.js'
+import { Snapshot } from '../../lib/journal/file/snapshot.js'
+import { createStore, type Store } from '../../lib/host/store/store.js'
+import { exits, Failure, messageOf } from '../common/failure.js'
+import { limitsOf } from '../common/flags.js'
+import { Terminal } from '../common/terminal.js'
+import { figure } from '../common/text.js'
+import { type SignedFlags, ownerOf, noJournalError } from './journal-store.js'
+
+export type ExportFlags = SignedFlags & { output?: string; limit?: string[] }
+
+/** Writes the changes in a journal as lines of JSON. */
+export async function exportJournal(folder: string, flags: ExportFlags): Promise<void> {
+  const { output, limit } = flags
+  const { state, host, generation, wholeBytes } = await check(folder)
+  if (state === 'none') throw noJournalError(folder)
+  if (output !== undefined && existsSync(output) && realpathSync(output) === realpathSync(join(folder, 'journal'))) {
+    throw new Failure(`${output} is the journal itself; choose another file for --output.`, exits.usage)
+  }
+  const owner = await ownerOf(host, generation, flags)
+  const journal = snapshotOf(folder)
+  if (owner === null) throw new Failure(`the journal in ${folder} has no host name; there is nothing to export.`)
+  const terminal = new Terminal(false)
+  const store = createStore({ ...owner, journal, limits: limitsOf(limit) })
+  try {
+    const onProgress = ({ changes }: { changes: number }): void => terminal.progress(`${figure(changes)} changes`)
+    const { changes } = output === undefined
+      ? await store.exportTo(keptOpen(process.stdout), { onProgress })
+      : await toFile(store, output, onProgress)
+    if (output !== undefined) terminal.note(`${figure(changes)} changes`)
+  } finally {
+    terminal.clear()
+    await store.close()
+  }
+  if (journal.damaged) {
+    throw new Failure(`the journal in ${folder} is damaged at byte ${wholeBytes}: only the data before it was exported.`)
+  }
+}
+
+function snapshotOf(folder: string): Snapshot {
+  try {
+    return new Snapshot(folder)
+  } catch (error) {
+    if (!isGossipError(error) || error.code !== 'ERR_LOCKED') throw error
+    throw new Failure(
+      `${error.message} Stop its host first. ` +
+        'Or run a second host with a journal until it is coherent with this one, then stop it and export its journal.'
+    )
+  }
+}
+
+type Sink = { write(text: string, cb: (error?: Error | null) => void): unknown; end(cb: () => void): unknown }
+
+/** Wraps stdout so that the export does not close it. A write error ends the program (main.ts). */
+function keptOpen(out: NodeJS.WriteStream): Sink {
+  return {
+    write: (text, cb) =>
+      out.write(text, (error) => {
+        if (error == null) cb()
+      }),
+    end: (cb) => cb()
+  }
+}
+
+type OnProgress = (exported: { changes: number }) => void
+
+/**
+ * Exports to a path. A regular file is replaced atomically; a device or pipe is written directly.
+ */
+async function toFile(store: Store, path: string, onProgress: OnProgress): Promise<{ changes: number }> {
+  try {
+    const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() ?? true
+    return await (isFile ? replace(store, followLinks(path), onProgress) : write(store, path, onProgress))
+  } catch (error) {
+    throw new Failure(`cannot write ${path}: ${messageOf(error)}.`)
+  }
+}
+
+/** Returns the target of a chain of symbolic links, even if the target does not exist yet. */
+function followLinks(path: string): string {
+  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
+  return isLink ? followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path))) : path
+}
+
+/** Writes a temporary file, flushes it to the disk, and then renames it to `path`. */
+async function replace(store: Store, path: string, onProgress: OnProgress): Promise<{ changes: number }> {
+  const part = `${path}.part`
+  try {
+    const exported = await write(store, part, onProgress)
+    const fd = openSync(part, 'r')
+    fsyncSync(fd)
+    closeSync(fd)
+    renameSync(part, path)
+    return exported
+  } catch (error) {
+    rmSync(part, { force: true })
+    throw error
+  }
+}
+
+async function write(store: Store, path: string, onProgress: OnProgress): Promise<{ changes: number }> {
+  const file = createWriteStream(path)
+  try {
+    await once(file, 'open')
+    return await store.exportTo(file, { onProgress })
+  } catch (error) {
+    // Pending writes fail after this; their errors add no information.
+    file.on('error', () => {}).destroy()
+    throw error
+  }
+}
