@@ -15,7 +15,7 @@ export type Schema = { counter?: string; set?: string; register?: object }
 export type NameIn<S extends Schema, Kind extends 'counter' | 'set'> = S extends Record<Kind, infer Name extends string> ? Name
   : string
 
-type RegistersIn<S> = S extends { register: infer Registers } ? Registers : unknown
+export type RegistersIn<S> = S extends { register: infer Registers } ? Registers : unknown
 
 /** The names of registers; `never` if the schema has no registers. */
 export type RegisterName<S> = keyof RegistersIn<S> & string
@@ -36,7 +36,7 @@ export type NameUnder<S, Prefix extends string> = [KeysUnder<RegisterName<S>, Pr
 /** The values of the registers under a prefix. */
 export type ValueUnder<S, Prefix extends string> = RegisterValue<S, NameUnder<S, Prefix>>
 
-type KeysUnder<Key, Prefix extends string> = Key extends `${Prefix}${string}` ? Key : `${Prefix}_` extends Key ? Key : never
+export type KeysUnder<Key, Prefix extends string> = Key extends `${Prefix}${string}` ? Key : `${Prefix}_` extends Key ? Key : never
 
 /** No arguments if `T` is a schema, and an impossible one for anything else, such as a bus's events. */
 export type OnlySchema<T> = [T] extends [never] ? [never]

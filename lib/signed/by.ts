@@ -13,9 +13,9 @@ import type { SignedNames } from '../protocol/signed/signed-names.js'
 export type AnyHandle<Value> = Listenable<Kind, Value>
 
 /** The value of an identity that has one. */
-export type Own<Value> = Exclude<Value, undefined>
+export type OwnValue<Value> = Exclude<Value, undefined>
 
-export class ByIdentity<Value> extends Listenable<Kind, Map<Identity, Own<Value>>> {
+export class ByIdentity<Value> extends Listenable<Kind, Map<Identity, OwnValue<Value>>> {
   /** Reads like the given handle, but keeps no last value for subscribers. */
   private readonly reader: AnyHandle<Value> & { exists?: boolean }
 
@@ -25,12 +25,12 @@ export class ByIdentity<Value> extends Listenable<Kind, Map<Identity, Own<Value>
     this.reader = Object.create(handle, { watched: { value: undefined } }) as AnyHandle<Value>
   }
 
-  get initial(): Map<Identity, Own<Value>> {
+  get initial(): Map<Identity, OwnValue<Value>> {
     return new Map()
   }
 
   /** The value of each identity that has one, sorted by identity. */
-  get value(): Map<Identity, Own<Value>> {
+  get value(): Map<Identity, OwnValue<Value>> {
     const { names, reader } = this
     const groups = new Map<number, Map<Identity, Cell[]>>()
     const groupsOf = (name: Name): Map<Identity, Cell[]> => {
@@ -40,13 +40,13 @@ export class ByIdentity<Value> extends Listenable<Kind, Map<Identity, Own<Value>
     }
     // A first read finds the names behind the handle, of which a window has several.
     names.within((name) => viewOf(name, () => (groupsOf(name), [])), () => reader.value)
-    const values = new Map<Identity, Own<Value>>()
+    const values = new Map<Identity, OwnValue<Value>>()
     for (const identity of [...new Set([...groups.values()].flatMap((group) => [...group.keys()]))].sort()) {
       const cellsOf = (name: Name, part?: string): Cell[] =>
         (groupsOf(name).get(identity) ?? []).filter((cell) => part === undefined || cell.part === part)
       names.within((name) => viewOf(name, cellsOf), () => {
         const { value } = reader
-        if (reader.exists ?? !reader['isEqual'](value, reader.initial)) values.set(identity, value as Own<Value>)
+        if (reader.exists ?? !reader['isEqual'](value, reader.initial)) values.set(identity, value as OwnValue<Value>)
       })
     }
     return this.stable(values)
@@ -56,7 +56,7 @@ export class ByIdentity<Value> extends Listenable<Kind, Map<Identity, Own<Value>
     return this.handle.subscribe(listener)
   }
 
-  protected override isEqual(a: Map<Identity, Own<Value>>, b: Map<Identity, Own<Value>>): boolean {
+  protected override isEqual(a: Map<Identity, OwnValue<Value>>, b: Map<Identity, OwnValue<Value>>): boolean {
     return a.size === b.size && [...a].every(([id, value]) => b.has(id) && this.reader['isEqual'](value, b.get(id) as Value))
   }
 }

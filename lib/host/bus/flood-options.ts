@@ -13,7 +13,7 @@ import type { Json } from '../../base/json.js'
  * Prevents inference of `Message` from a listener's parameter, like `NoInfer`. Only
  * `createFlood<Message>` sets the type.
  */
-type NotInferred<Message> = [Message][Message extends unknown ? 0 : never]
+export type NotInferred<Message> = [Message][Message extends unknown ? 0 : never]
 
 /** The callbacks of a flood. If one throws, the flood emits the error as `error`. */
 export type FloodListeners<Message = Json> = {
