@@ -1,7 +1,7 @@
 /**
  * Builds and parses the frames of blue-rings, for tests of the migration script.
  */
-import { Merged, type Named } from '../../example/blue-rings/merged.js'
+import type { Merged, Named } from '../../example/blue-rings/merged.js'
 import { Frames, readMessage, type Counting, type Message } from '../../example/blue-rings/wire.js'
 
 export const ping = Buffer.from([0x11, 0, 0, 0, 2, 0x73, 0x3a])

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import type { Entry, Journal } from '../../lib/protocol/persistence/journal.js'
-import { all, Place, rejected, write } from './places.js'
+import { all, type Place, rejected, write } from './places.js'
 
 export const firstBoot = 'first boot'
 

@@ -2,7 +2,7 @@
  * Creates buses in virtual time that record their events, gaps and drops.
  */
 import { createBus, type Bus, type BusOptions, type Gap, type Json } from '../../../index.js'
-import { Clock } from '../../support/clock.js'
+import type { Clock } from '../../support/clock.js'
 
 /** A bus on a virtual clock, with a record of its received events and gaps. */
 export function busAt(
