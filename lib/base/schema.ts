@@ -36,7 +36,9 @@ export type NameUnder<S, Prefix extends string> = [KeysUnder<RegisterName<S>, Pr
 /** The values of the registers under a prefix. */
 export type ValueUnder<S, Prefix extends string> = RegisterValue<S, NameUnder<S, Prefix>>
 
-export type KeysUnder<Key, Prefix extends string> = Key extends `${Prefix}${string}` ? Key : `${Prefix}_` extends Key ? Key : never
+export type KeysUnder<Key, Prefix extends string> = Key extends `${Prefix}${string}` ? Key
+  : `${Prefix}_` extends Key ? Key
+  : never
 
 /** No arguments if `T` is a schema, and an impossible one for anything else, such as a bus's events. */
 export type OnlySchema<T> = [T] extends [never] ? [never]

@@ -2,7 +2,19 @@
  * Implements `journal export`.
  */
 import { once } from 'node:events'
-import { closeSync, createWriteStream, existsSync, fsyncSync, lstatSync, openSync, readlinkSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs'
+import {
+  closeSync,
+  createWriteStream,
+  existsSync,
+  fsyncSync,
+  lstatSync,
+  openSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync
+} from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isGossipError } from '../../lib/base/errors.js'
 import { check } from '../../lib/journal/index.js'
