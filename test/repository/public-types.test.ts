@@ -25,7 +25,7 @@ test('exports each type that a public signature names', slow, (t) => {
   t.end()
 })
 
-test('reports a type when a signature names it and no entry exports it', (t) => {
+test('reports a type when a signature names it and no entry exports it', slow, (t) => {
   const names = hiddenTypes([`${root}lib/base/pump.ts`], `${root}lib/`).map(({ name }) => name)
   t.ok(names.includes('Source') && !names.includes('End'), names.join(', '))
   t.end()

@@ -16,24 +16,25 @@ import { muxBytesMax, muxOf, prepareChannel } from './protomux.js'
 import { has } from './shapes.js'
 import { canGetMux, untilMux, type Handover } from './swarm-socket.js'
 
-type Method = (...args: never[]) => unknown
+/** Any method. `AnyStream` asks only that a stream has it. */
+export type StreamMethod = (...args: never[]) => unknown
 
 /** A stream that `replicate` and `connectionOf` accept. It must keep the order, and lose nothing. */
 export type AnyStream =
   /** A duplex pull-stream, a duplex of async iterables (it-pipe), or a stream of libp2p 2. */
-  | { source: Method | AsyncIterable<unknown>; sink: Method }
+  | { source: StreamMethod | AsyncIterable<unknown>; sink: StreamMethod }
   /** A pair of Web Streams. */
-  | { readable: { getReader: Method }; writable: { getWriter: Method } }
+  | { readable: { getReader: StreamMethod }; writable: { getWriter: StreamMethod } }
   /** A WebSocket, a WebRTC data channel, or a stream of libp2p 3. */
-  | { send: Method; addEventListener: Method }
+  | { send: StreamMethod; addEventListener: StreamMethod }
   /** A socket of engine.io. */
-  | { send: Method; on: Method; transport: unknown }
+  | { send: StreamMethod; on: StreamMethod; transport: unknown }
   /** A `MessagePort`, also of Electron's main process. */
-  | { postMessage: Method; start: Method }
+  | { postMessage: StreamMethod; start: StreamMethod }
   /** A duplex of Node or streamx. */
-  | { read: Method; write: Method; on: Method }
+  | { read: StreamMethod; write: StreamMethod; on: StreamMethod }
   /** A Protomux. Only `replicate` takes it. */
-  | { createChannel: Method; pair: Method }
+  | { createChannel: StreamMethod; pair: StreamMethod }
 
 /** `take` takes the carrier over. The source of a connection may yield any kind of chunk. */
 export type Recognized = {

@@ -10,7 +10,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import test, { type Test } from 'tape'
 import { WebSocket, WebSocketServer } from 'ws'
 import { connectionOf, replicate, type AnyStream } from '../../../lib/adapters/stream/index.js'
-import { carries, sideOf } from '../../support/carried.js'
+import { carries, sideOf } from '../../support/carrier-check.js'
 import { closed, deferred, pair, soon } from '../../support/loopback.js'
 import { refuses } from '../../support/thrown.js'
 
