@@ -1,5 +1,5 @@
 /**
- * Deletes names beside hosts of the released versions, which forward markers without knowing them.
+ * Deletes names beside hosts of the versions before 0.4.0, which forward markers without knowing them.
  */
 import test from 'tape'
 import type * as Main from '../../index.js'
@@ -18,6 +18,9 @@ import { forEachRelease } from '../support/released.js'
 import { storeAt } from '../support/stores.js'
 
 forEachRelease('deletion beside hosts', (project, version) => {
+  // That version deletes too: see expiring-markers.test.ts.
+  if (version === '0.4.0') return
+
   test(`deletes exactly, and all hosts go on replicating, when some run ${version}`, async (t) => {
     const { createStore: createOld } = await project.load<typeof Main>('.')
     const seeds = seedsOf(40, 2)
