@@ -33,7 +33,7 @@ export function testFiles() {
 /**
  * Returns one job for each process. `scope` is `quick`, `rest` (what `quick` leaves out) or `all`.
  *
- * The rest includes the files of random histories whole, because `quick` plays only a few of those.
+ * The rest includes the quick tests of random histories, because `quick` plays only a few of those.
  */
 export function jobsOf(files, scope) {
   const light = files.filter((file) => !isHeavy(file))
@@ -46,7 +46,7 @@ export function jobsOf(files, scope) {
     ...heavy.map((file) => ({ files: [file], part: 'all' })),
     ...long.map((file) => ({
       files: [file],
-      part: scope === 'all' || playsHistories(file) ? 'all' : 'slow',
+      part: scope === 'all' ? 'all' : playsHistories(file) ? 'histories' : 'slow',
       isComputing: computingFolders.includes(folderOf(file))
     }))
   ]

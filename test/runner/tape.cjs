@@ -1,6 +1,7 @@
 /**
  * Replaces tape in compiled tests. `PART=quick` leaves out the tests that are marked slow, and
- * `PART=slow` all others. tap.mjs reads the lines that this file writes.
+ * `PART=slow` all others. `PART=histories` leaves out the quick tests that play no random histories
+ * (`testOnce` in test/sim/seeds.ts). tap.mjs reads the lines that this file writes.
  */
 const tape = require('tape')
 
@@ -10,7 +11,8 @@ const quickMsMax = 3_000
 
 function test(...args) {
   const isSlow = args.some((arg) => arg?.isSlow === true)
-  if (part === (isSlow ? 'quick' : 'slow')) return tape('left out', (t) => t.end())
+  const isOnce = args.some((arg) => arg?.isOnce === true)
+  if (isSlow ? part === 'quick' : part === 'slow' || (part === 'histories' && isOnce)) return tape('left out', (t) => t.end())
   const one = tape(...args)
   let startedAt = 0
   one.once('prerun', () => (startedAt = performance.now()))

@@ -19,8 +19,14 @@ export const root = fileURLToPath(new URL('../..', import.meta.url))
 /** The only address that pages are to reach. */
 export const host = '127.0.0.1'
 
-export const executablePath = process.env['PULL_GOSSIP_CHROMIUM'] ??
-  ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'].find((path) => existsSync(path)) ?? ''
+const browsers = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
+
+function firstOf(paths: readonly string[]): string {
+  return process.env['PULL_GOSSIP_CHROMIUM'] ?? paths.find((path) => existsSync(path)) ?? ''
+}
+
+/** The headless shell comes first, because it draws no windows, and so takes half the CPU. */
+export const executablePath = firstOf(['/usr/bin/chromium-headless-shell', ...browsers])
 
 export const skip = lack(executablePath === '' ? 'there is no Chromium; PULL_GOSSIP_CHROMIUM may name one' : null)
 

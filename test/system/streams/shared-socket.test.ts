@@ -14,7 +14,7 @@ const skip = lack(
   !existsSync(join(folder, 'node_modules/corestore'))
     ? 'corestore is not installed: npm ci --prefix test/system/streams'
     : node22 === null
-    ? 'corestore needs Node 22: set PULL_GOSSIP_NEWER_NODE'
+    ? 'corestore needs Node 22: set NEWER_NODE'
     : null
 )
 
