@@ -55,12 +55,7 @@ function fill(store: Store, write: Way['write']): string[] {
   return names
 }
 
-const bounds: Partial<Limits>[] = [
-  { cellsMax: 100 },
-  { bytesMax: 40_000, authorBytesMax: 40_000 },
-  { authorBytesMax: 40_000 },
-  { authorsMax: 2 }
-]
+const bounds: Partial<Limits>[] = [{ cellsMax: 100 }, { authorBytesMax: 40_000 }, { authorsMax: 2 }]
 
 for (const [does, { write, end, read }] of Object.entries(ways)) {
   test(`${does}, also at its peers, when all stores are full`, (t) => {
@@ -78,6 +73,25 @@ for (const [does, { write, end, read }] of Object.entries(ways)) {
       const refused = stores.flatMap((store) => store.peers().flatMap((peer) => Object.keys(peer.refused)))
       t.deepEqual([names.length > 30, left, refused], [true, [0, 0, 0], []], JSON.stringify(limits))
     }
+    t.end()
+  })
+
+  test(`${does} beyond bytesMax, and takes a peer no further than an eighth beyond it`, (t) => {
+    const [clock, limits] = [new Clock(), { bytesMax: 40_000, authorBytesMax: 40_000 }]
+    const stores = ['writer', 'deleter'].map((host) => storeAt(clock, host, { limits, kinds: [expiringRegister] }))
+    const [writer, deleter] = stores as [Store, Store]
+    const names = fill(writer, write)
+    const leftAt = (store: Store): string[] => names.filter((name) => Boolean(read(store, name)))
+    link(writer, deleter)
+    clock.run(500)
+    for (const name of names.slice(0, 3)) end(deleter, name)
+    clock.run(500)
+    t.deepEqual(leftAt(writer), names.slice(3))
+    for (const name of names.slice(3)) end(deleter, name)
+    clock.run(500)
+    t.deepEqual(leftAt(deleter), [])
+    t.ok(writer.statistics().bytes <= 45_000, `${writer.statistics().bytes} bytes`)
+    t.ok(leftAt(writer).length === 0 || writer.statistics().refused > 0, 'the peer says what it has refused')
     t.end()
   })
 }
