@@ -11,6 +11,8 @@ import { createStore, type Store } from '../../index.js'
 import { expiringRegister } from '../../lib/host/store/handles/index.js'
 import { openJournal, type Journal } from '../../lib/journal/index.js'
 import { openLevel } from '../../lib/journal/level/index.js'
+import { until } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 
 const root = mkdtempSync(join(tmpdir(), 'pull-gossip-remains-'))
 test.onFinish(() => rmSync(root, { recursive: true, force: true }))
@@ -40,6 +42,16 @@ async function exportOf(store: Store): Promise<string> {
 
 const valuesIn = (text: string): string[] => [...new Set(text.match(/value-\w+-\d/g))].sort()
 
+function valuesOnDisk(folder: string): string[] {
+  try {
+    return valuesIn(readdirSync(folder).map((name) => readFileSync(join(folder, name), 'latin1')).join())
+  } catch (error) {
+    // A compaction has removed a file meanwhile.
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return valuesOnDisk(folder)
+    throw error
+  }
+}
+
 function writeAll(store: Store, run: number): void {
   for (const name of ['overwritten', 'cleared', 'deleted']) store.register(name).write(`value-${name}-${run}`)
   store.use(expiringRegister, 'expiring').write(`value-expiring-${run}`, { ttlMs: 3_600_000 })
@@ -66,9 +78,29 @@ for (const [where, open] of Object.entries(places)) {
         await store.close()
         await close?.()
       }
-      t.deepEqual(valuesIn(readdirSync(folder).map((name) => readFileSync(join(folder, name), 'latin1')).join()), current)
+      t.deepEqual(valuesOnDisk(folder), current)
     })
   }
+}
+
+for (const [where, open] of Object.entries(places)) {
+  test(`removes a deleted value from ${where} when the host has stopped before it was due`, slow, async (t) => {
+    const folder = mkdtempSync(join(root, 'host-'))
+    const runs = [
+      (store: Store) => ['kept', 'deleted'].map((name) => store.register(name).write(`value-${name}-1`)),
+      (store: Store) => store.delete({ kind: 'register', name: 'deleted' }),
+      (store: Store) => store.counter('calls').increment(),
+      () => until('the value is gone', () => !valuesOnDisk(folder).includes('value-deleted-1'))
+    ]
+    for (const work of runs) {
+      const { journal, close } = await open(folder)
+      const store = createStore({ host: 'a', journal })
+      await work(store)
+      await store.close()
+      await close?.()
+    }
+    t.deepEqual(valuesOnDisk(folder), ['value-kept-1'])
+  })
 }
 
 test('removes what interrupted rewrites have left in a database', async (t) => {
