@@ -16,7 +16,7 @@
  */
 import type { Json } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
-import { readAuthor } from '../log/author.js'
+import { readAuthor, type Author } from '../log/author.js'
 import type { Tracker } from '../log/cell-index.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
@@ -80,6 +80,12 @@ export class BudgetKind implements Kind {
     if (!(kept instanceof EscrowCell)) return (kept as number) - ((was as number | undefined) ?? 0)
     const before = (was as EscrowCell | undefined) ?? this.empty
     return new EscrowCell(kept.granted - before.granted, kept.spent - before.spent, 0)
+  }
+
+  /** The earlier life may have handed on a grant that `own` now holds. `own` must not spend that too. */
+  repayment(name: Name, own: Author, before: Author): { part: string; body: number } | undefined {
+    const [debt, part] = [-this.rights(name, before.id), givenTo(before.id)]
+    return debt > 0 ? { part, body: capped(((name.find(own, part)?.body as number | undefined) ?? 0) + debt) } : undefined
   }
 
   /** The amount that an author may spend now. */

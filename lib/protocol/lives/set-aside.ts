@@ -10,6 +10,7 @@ import type { Author } from '../log/author.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
+import { cellKey, nameKey } from '../persistence/entries.js'
 import type { JournalWriter, JournalWriterOptions } from '../persistence/writer.js'
 import type { Incoming } from '../replica/incoming.js'
 import type { Replica } from '../replica/replica.js'
@@ -22,9 +23,14 @@ type Place = [kind: string, text: string, part: string, author: string, seq: Seq
  */
 type Content = [overAt: number, known: Expire, expire: Expire, body: unknown, rest?: unknown]
 
+/** A change that was set aside, and the JSON of its `rest`. */
+type Dropped = { change: Incoming; rest: unknown }
+
 export class SetAside {
   /** The journal's entries of the letter `d`. */
   readonly entries = new Map<string, string>()
+  /** The keys of the names that have had entries since there were none. */
+  readonly #names = new Set<string>()
   #cancel: (() => void) | null = null
 
   constructor(
@@ -35,7 +41,11 @@ export class SetAside {
 
   /** Takes the entries that the journal had at the start. */
   restore(entries: Iterable<readonly [key: string, value: string]>): void {
-    for (const [key, value] of entries) this.entries.set(key, value)
+    for (const [key, value] of entries) {
+      const [kind, text] = JSON.parse(key.slice(1)) as Place
+      this.entries.set(key, value)
+      this.#names.add(nameKey({ kind, text }))
+    }
     this.putBack()
     this.#review()
   }
@@ -48,6 +58,7 @@ export class SetAside {
     const overAt = replica.lifetimes.overAt(name.kind, known)
     if (kind.fleeting === true || this.#isTrusted(overAt)) return
     if (name.markers !== undefined && replica.lifetimes.isOver(name.markers)) this.keep(name.markers)
+    this.#names.add(nameKey(name))
     const quotes = kind instanceof CounterKind ? kind.markers.highest(name) : null
     for (const { part, author, seq, expire, body } of name.cells()) {
       const place: Place = [name.kind, name.text, part, author.id, seq]
@@ -60,29 +71,30 @@ export class SetAside {
     this.#reviewLater()
   }
 
+  /** Whether changes of a name may be set aside. */
+  has(name: Name): boolean {
+    return this.#names.size > 0 && this.#names.has(nameKey(name))
+  }
+
   /** Stores the changes again that were dropped too early. Call it after the new life has begun. */
   putBack(): void {
     const { replica } = this
     if (!replica.isWritable) return
-    for (const [key, value] of [...this.entries]) {
-      const [overAt, known, expire, body, rest = body] = JSON.parse(value) as Content
-      if (!replica.clockSetback.isEarly(replica.clock(), overAt)) continue
-      const [kind, text, part, id, seq] = JSON.parse(key.slice(1)) as Place
-      const author = replica.log.meet(id) as Author
-      this.#store({
-        author,
-        seq,
-        kind: replica.kind(kind),
-        text,
-        part,
-        expire,
-        known,
-        body,
-        from: 0,
-        repairs: null,
-        permit: null
-      }, rest)
-      this.#remove(key)
+    const due = [...this.entries].flatMap(([key, value]) => this.#takeIfEarly(key, value))
+    const counted = new Map(due.map(({ change }) => [cellKeyOf(change), this.#counted(change)]))
+    const replaced: Dropped[] = []
+    for (const one of due) {
+      if (this.#isReplaced(one.change)) replaced.push(one)
+      else replica.learn(one.change)
+    }
+    for (const { change, rest } of replaced) {
+      this.#writeAgain(change, rest, counted.get(cellKeyOf(change)))
+      counted.delete(cellKeyOf(change))
+    }
+    for (const { change: { kind, text, author } } of replaced) {
+      const name = replica.log.names.find(kind.kind, text)
+      const repayment = name && kind.repayment?.(name, replica.own, author)
+      if (repayment !== undefined) replica.write(kind, text, repayment.part, null, repayment.body)
     }
   }
 
@@ -95,20 +107,46 @@ export class SetAside {
     this.#cancel?.()
   }
 
-  /**
-   * This host may have written the same cell anew, and peers may hold that write. The old content
-   * then becomes a write of the new life. An element of a set needs none: the new write decides.
-   */
-  #store(change: Incoming, rest: unknown): void {
+  #takeIfEarly(key: string, value: string): Dropped[] {
     const { replica } = this
-    const { author, seq, kind, text, part, known } = change
-    const name = replica.log.names.find(kind.kind, text)
-    const isReplaced = author.host === replica.own.host && (name?.find(author, part)?.seq ?? seq) !== seq
-    if (!isReplaced || kind.mentions !== undefined) return void replica.learn(change)
-    const body = kind.decode(rest, part)
-    if (body === undefined) return
-    if (name?.find(replica.own, part) !== undefined) replica.beginNewLife()
+    const [overAt, known, expire, body, rest = body] = JSON.parse(value) as Content
+    if (!replica.clockSetback.isEarly(replica.clock(), overAt)) return []
+    const [kindName, text, part, id, seq] = JSON.parse(key.slice(1)) as Place
+    const [kind, author] = [replica.kind(kindName), replica.log.meet(id) as Author]
+    this.#remove(key)
+    return [{ change: { author, seq, kind, text, part, expire, known, body, from: 0, repairs: null, permit: null }, rest }]
+  }
+
+  /**
+   * Whether this host has written the same cell anew. Peers may hold that write, so the old content
+   * must become a write of the new life. An element of a set needs none: the new write decides.
+   */
+  #isReplaced({ author, seq, kind, text, part }: Incoming): boolean {
+    const { log, own } = this.replica
+    const held = log.names.find(kind.kind, text)?.find(author, part)
+    return author.host === own.host && kind.mentions === undefined && held !== undefined && held.seq !== seq
+  }
+
+  /**
+   * `counted` is what the cell counted before the old quotes came back. These now hide some of its
+   * new counts, so the new life counts those too.
+   */
+  #writeAgain(change: Incoming, rest: unknown, counted: unknown): void {
+    const { replica } = this
+    const { kind, text, part, known } = change
+    const old = kind.decode(rest, part)
+    if (old === undefined) return
+    const hasHidden = kind instanceof CounterKind && counted !== undefined
+    const body = hasHidden ? kind.added(old, kind.above(counted, this.#counted(change))) : old
+    if (replica.log.names.find(kind.kind, text)?.find(replica.own, part) !== undefined) replica.beginNewLife()
     replica.write(kind, text, part, known, body)
+  }
+
+  /** The undeleted totals that a change's cell holds now; undefined unless it is a held cell of a counter. */
+  #counted({ kind, text, author, part }: Incoming): unknown {
+    const held = this.replica.log.names.find(kind.kind, text)?.find(author, part)
+    if (held === undefined || !(kind instanceof CounterKind)) return undefined
+    return kind.above(held.body, kind.markers.holding(held.name)?.get(author.id))
   }
 
   #isTrusted(overAt: number): boolean {
@@ -130,7 +168,12 @@ export class SetAside {
 
   #remove(key: string): void {
     this.entries.delete(key)
+    if (this.entries.size === 0) this.#names.clear()
     this.replica.noteErasure()
     this.writer.removeLast(key)
   }
+}
+
+function cellKeyOf({ author, part, kind: { kind }, text }: Incoming): string {
+  return cellKey({ author, part, name: { kind, text } })
 }

@@ -54,6 +54,21 @@ test('keeps an element when the add that replaces earlier ones is concurrent wit
   t.end()
 })
 
+test('brings no element back when a removal compacts a set that several hosts have filled alike', (t) => {
+  const [clock, limits] = [new Clock(), { elementsMax: 200 }]
+  const [lasting, away] = [storeAt(clock, 'lasting', { limits }), storeAt(clock, 'away', { limits })]
+  const cut = link(lasting, away)
+  const tags = Array.from({ length: 40 }, (_, i) => `tag ${i}`)
+  runProcesses(clock, lasting, 4, limits, (store) => tags.forEach((tag) => store.set('s').add(tag)))
+  cut()
+  away.set('s').delete('tag 0')
+  lasting.set('s').delete('tag 1')
+  link(lasting, away)
+  clock.run(500)
+  t.deepEqual([values(lasting), values(away)], [tags.slice(2).sort(), tags.slice(2).sort()])
+  t.end()
+})
+
 test('names few authors in each change when processes replace each other', slow, (t) => {
   const [clock, limits] = [new Clock(), { removedBytesMax: 2_000 }]
   const lasting = storeAt(clock, 'lasting', { limits })
