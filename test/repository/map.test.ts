@@ -9,7 +9,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const map = readFileSync(`${root}ARCHITECTURE.md`, 'utf8')
 
 function foldersIn(folder: string): string[] {
-  return readdirSync(root + folder, { withFileTypes: true }).filter((one) => one.isDirectory()).map(({ name }) => `${folder}/${name}`)
+  return readdirSync(root + folder, { withFileTypes: true }).filter((one) => one.isDirectory()).map(({ name }) =>
+    `${folder}/${name}`
+  )
 }
 
 test('names each file by its full path, and only files that exist', (t) => {
