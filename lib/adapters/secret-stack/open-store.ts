@@ -1,13 +1,13 @@
 /**
  * Creates the store of a peer, on the journal of its identity.
  */
-import { isGossipError } from '../../base/errors.js'
 import { limits } from '../../base/limits.js'
 import type { Authorize } from '../../host/core/authority.js'
 import { createStore, type Store } from '../../host/store/store.js'
 import { openJournal } from '../../journal/index.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
 import { isIdentity, ownerOf, type Identity } from '../../protocol/signed/identity.js'
+import { ForeignJournalError } from '../../protocol/signed/seal-journal.js'
 import { publicKeyOf } from '../../signed/keys.js'
 import type { Signed } from '../../signed/signed.js'
 import type { PluginOptions } from './options.js'
@@ -43,7 +43,7 @@ export async function openStore(me: Signed, { timers }: Config, { journal: place
     }
   }
   return createIn(place).catch((error: unknown) => {
-    if (!isGossipError(error) || error.code !== 'ERR_JOURNAL' || !error.message.includes('belongs to the identity')) throw error
+    if (!(error instanceof ForeignJournalError)) throw error
     return createIn(`${place}/${folderOf(me.identity)}`)
   })
 }
