@@ -91,7 +91,7 @@ function useLayout(picture: Picture, width: number, people: People | null): Layo
   const [points, labels] = useMemo(() => {
     const all = picture.dots.map(({ name }) => name)
     const sizeOf = (name: string): { width: number; height: number } =>
-      sizeIn(plain(labelOf(name, people)), Math.max(110, width / 5))
+      sizeIn(plain(labelOf(name, people)), people === null ? Math.max(110, width / 5) : Infinity)
     const beside = Math.max(...all.map((name) => sizeOf(name).width)) + 4
     const found = pointsOf(all, area, { x: radius + (beside + radius < width / 4 ? beside : 8), y: radius + linePx + 8 })
     return [found, labelled(found, radius, area, sizeOf)]
@@ -127,7 +127,7 @@ function sizeIn(name: string, widthMax: number): { width: number; height: number
   // The computed `font` is empty in forced-colours mode.
   if (measure !== null) measure.font = `${fontSize} ${fontFamily}`
   const whole = Math.ceil(measure?.measureText(name).width ?? 0) + 2
-  const lines = Math.ceil(whole / (widthMax - 12))
+  const lines = Math.max(1, Math.ceil(whole / (widthMax - 12)))
   return { width: lines === 1 ? whole : widthMax, height: lines * linePx }
 }
 

@@ -74,6 +74,7 @@ test('lists the followed by name and use, and who waits, when a phone shows 10,0
   const line = await page.locator('.unfollowed code').innerText()
   t.equal(line, bob.id)
   t.equal(await page.evaluate('document.documentElement.scrollWidth'), 360)
+  t.equal(await page.locator('.topology .label').count(), 4, 'each host has a label')
   t.doesNotMatch((await page.locator('option').allTextContents()).join(), /budget|distinct|expiring/)
   await picture(page, 'pub-phone')
 
