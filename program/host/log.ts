@@ -13,6 +13,7 @@ import type { GossipNode } from '../../lib/node/node.js'
 import { expiryMs, reasonsMax, steadyMs } from '../common/limits.js'
 import type { Expiry } from './certificates.js'
 import { EventLosses, type Loss } from './event-losses.js'
+import type { Identity } from '../../lib/protocol/signed/identity.js'
 import { ObstacleLog } from './obstacle-log.js'
 import { callersOf } from '../common/failure.js'
 import { hintOn, reasonOf } from '../common/link-failure.js'
@@ -38,7 +39,9 @@ export class HostLog {
     private readonly node: GossipNode,
     private readonly terminal: Terminal,
     /** Suppresses lines about links. */
-    private readonly quiet: boolean
+    private readonly quiet: boolean,
+    /** Whether the follow file blocks an identity. */
+    isBlocked: (identity: Identity) => boolean = () => false
   ) {
     this.coherent = node.store.coherent
     this.logNewAuthor()
@@ -46,7 +49,7 @@ export class HostLog {
     if (quiet) return
     this.logLinks()
     this.logMembers()
-    new ObstacleLog(node, (...line) => this.ending || this.say(...line)).start()
+    new ObstacleLog(node, isBlocked, (...line) => this.ending || this.say(...line)).start()
   }
 
   /** Writes one line: as JSON with its fields, or as text. */

@@ -6,7 +6,7 @@ import { BoundedMap } from '../../lib/base/bounded-map.js'
 import { authorsOf, isSigned, unfollowedPeers } from '../../lib/host/core/inspect.js'
 import type { PeerView } from '../../lib/host/core/peer-view.js'
 import type { GossipNode } from '../../lib/node/node.js'
-import { identityIn } from '../../lib/protocol/signed/identity.js'
+import { identityIn, type Identity } from '../../lib/protocol/signed/identity.js'
 import { followFileMs, reasonsMax, steadyMs } from '../common/limits.js'
 import { refusalsOf } from '../common/refusal-advice.js'
 
@@ -25,7 +25,11 @@ export class ObstacleLog {
   #spanEndsAt = 0
   #timer: NodeJS.Timeout | null = null
 
-  constructor(private readonly node: GossipNode, private readonly say: Say) {}
+  constructor(
+    private readonly node: GossipNode,
+    private readonly isBlocked: (identity: Identity) => boolean,
+    private readonly say: Say
+  ) {}
 
   start(): void {
     for (const event of ['connect', 'obstacle'] as const) this.node.store.on(event, () => this.#review())
@@ -51,8 +55,9 @@ export class ObstacleLog {
 
   #logWaiting(host: string): void {
     const identity = identityIn(host)
-    const text =
-      `${identity} is connected but not followed, so its writes are not kept. To keep them, follow it in the follow file`
+    const text = this.isBlocked(identity)
+      ? `${identity} is connected but blocked, so its writes are not kept`
+      : `${identity} is connected but not followed, so its writes are not kept. To keep them, follow it in the follow file`
     this.#once('unfollowed', identity, { host, identity }, text)
   }
 

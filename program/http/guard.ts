@@ -5,6 +5,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
+import { isLoopback } from '../../lib/transport/ip.js'
 import { Refusal } from './answer.js'
 
 export type GuardOptions = {
@@ -17,6 +18,9 @@ export type GuardOptions = {
 
 /** `same-site` is foreign too: another port of this machine is another origin. */
 const foreign: ReadonlySet<string> = new Set(['cross-site', 'same-site'])
+
+/** Headers that proxies add. */
+const proxyHeaders = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'x-real-ip']
 
 export class Guard {
   private readonly names: ReadonlySet<string>
@@ -62,11 +66,27 @@ export class Guard {
     )
   }
 
+  /**
+   * Whether a request that has passed `check` is the operator's: it has the token, or comes from this
+   * machine with no sign of a proxy. Such signs are a public name, and the HTTP/1.0 of nginx.
+   */
+  isOperator({ headers, httpVersion, socket }: IncomingMessage): boolean {
+    if (this.token !== null) return true
+    const isProxied = this.names.size > 1 || httpVersion === '1.0' || proxyHeaders.some((name) => name in headers)
+    return !isProxied && isLoopback(socket.remoteAddress ?? '') && isLoopback(nameIn(headers.host ?? ''))
+  }
+
   /** DNS rebinding needs a name, so every IP address is allowed. A name must be in the list. */
   private knows(host: string): boolean {
-    const [, bracketed, name = ''] = /^(?:\[([^\]]+)\]|([^:]+))(?::\d{1,5})?$/.exec(host) ?? []
-    return isIP(bracketed ?? name) !== 0 || this.names.has(name.toLowerCase())
+    const name = nameIn(host)
+    return isIP(name) !== 0 || (!host.startsWith('[') && this.names.has(name.toLowerCase()))
   }
+}
+
+/** Returns the header `Host` without its port and brackets. */
+function nameIn(host: string): string {
+  const [, bracketed, name = ''] = /^(?:\[([^\]]+)\]|([^:]+))(?::\d{1,5})?$/.exec(host) ?? []
+  return bracketed ?? name
 }
 
 /**

@@ -39,6 +39,8 @@ export function Follows({ base }: { base: string }): JSX.Element {
           <p class="about">
             The largest come first. Each has a share of{' '}
             {size(answer.shareBytes)}. Members with the same limit can write up to 75 % of it.
+            {answer.hidesNames &&
+              ' Names from the follow file are hidden, because this page may be public. To see them, set --http-token.'}
           </p>
           <ul class="people" aria-label="Followed identities">
             {answer.rows.map((row) => <Line key={row.identity} row={row} shareBytes={answer.shareBytes} />)}

@@ -7,13 +7,14 @@ import test, { type Test } from 'tape'
 import { createNode, type GossipNode } from '../../lib/node/index.js'
 import { createKeys, signed, type Identity } from '../../lib/signed/index.js'
 import { table } from '../../program/http/api/table.js'
+import type { FollowsAnswer } from '../../program/http/routes/follows.js'
 import { readFollows } from '../../program/host/follow-file.js'
 import { readIdentity } from '../../program/host/identity-file.js'
 import { Pub } from '../../program/host/pub.js'
 import { ann, bob, eve, net, type Person } from '../signed/hosts.js'
 import { freePort } from '../support/loopback.js'
 import { folderOf, listening, run, says } from '../support/built.js'
-import { ask as request, events, post, served, until } from '../support/requests.js'
+import { ask as request, events, post, raw, served, until } from '../support/requests.js'
 
 const savedAs: ((text: string) => string | Buffer)[] = [
   (text) => text,
@@ -70,6 +71,8 @@ test('names the line when an entry was appended to a comment', (t) => {
     t.match(doubt(`${ann.id}\n${last}${bob.id}\n`) ?? '', /comment of line 2,/, last)
   }
   t.match(doubt(`${bob.id}\n${ann.id} # Ann-${bob.id}`) ?? '', /line 2/, 'a block')
+  for (const last of [`${ann.id} # Ann`, '# members ']) t.match(doubt(`${ann.id}\n${last}*\n`) ?? '', /line 2/, 'a star')
+  for (const text of ['# *** members ***', '# *', '# * means all', '*\n# Ann*']) t.equal(doubt(`${ann.id}\n${text}`), null, text)
   t.equal(doubt(`${ann.id}\n${bob.id} # invited by ${ann.id}\n# ${eve.id} # Eve\n#-${ann.id}`), null)
   t.end()
 })
@@ -234,6 +237,44 @@ test('counts each line and batch once when another identity writes their positio
   t.equal(await count(), '0 lines\n')
   t.deepEqual([await batch(), await batch()], [200, 200])
   t.match((await request(port, '/counters/n')).body, /"value":1\b/)
+})
+
+test('does not advise following an identity that the follow file blocks', async (t) => {
+  const file = filesIn(t)
+  const files = [
+    '--identity-file',
+    file('secret', JSON.stringify(await createKeys())),
+    '--follow-file',
+    file('follows', `-${eve.id}`)
+  ]
+  const { host, uri } = await listening(t, 'pub', '--net', net, ...files)
+  await nodeOf(t, eve, [], uri)
+  t.equal((await host.says(/is connected but (\w+)/))[1], 'blocked')
+})
+
+test('shows the comments of the follow file only with the token, or on its own machine', async (t) => {
+  const file = filesIn(t)
+  const [secret, follows] = [file('secret', JSON.stringify(await createKeys())), file('follows', `${ann.id} # owes me money`)]
+  const start = async (name: string, ...flags: string[]): Promise<number> =>
+    (await served(t, name, '--net', net, '--identity-file', secret, '--follow-file', follows, ...flags)).port
+  const [local, named, guarded] = await Promise.all([
+    start('local'),
+    start('named', '--http-name', 'pub.example'),
+    start('guarded', '--http-name', 'pub.example', '--http-token', 'sesame-sesame-sesame')
+  ])
+  const cases: [port: number, headers: Record<string, string>, isShown: boolean][] = [
+    [local, {}, true],
+    [local, { 'x-forwarded-for': '192.0.2.1' }, false],
+    [local, { host: '192.0.2.2' }, false],
+    [named, {}, false],
+    [guarded, { host: 'pub.example', authorization: 'Bearer sesame-sesame-sesame' }, true]
+  ]
+  for (const [port, headers, isShown] of cases) {
+    const bodyOf = async (path: string): Promise<string> => (await request(port, path, { headers })).body
+    const { found, hidesNames } = JSON.parse(await bodyOf('/follows?search=owes+me')) as FollowsAnswer
+    t.deepEqual([(await bodyOf('/follows/names')).includes('money'), found === 1, !hidesNames], [isShown, isShown, isShown])
+  }
+  t.match(await raw(local, `GET /follows/names HTTP/1.0\r\nHost: 127.0.0.1:${local}\r\n\r\n`), /"names":\{\}/, 'as nginx asks')
 })
 
 test('names the missing flag of a signed host', async (t) => {

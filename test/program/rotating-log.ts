@@ -392,6 +392,7 @@ export class History {
             query: new URLSearchParams(),
             writer: true,
             isServer: true,
+            isOperator: () => true,
             body: async () => JSON.parse(JSON.stringify(body)) as unknown,
             raw: {} as IncomingMessage,
             warn: () => {},

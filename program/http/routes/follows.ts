@@ -1,6 +1,8 @@
 /**
  * Serves what the page of a pub shows about people: `/follows` lists identities with their use of
  * the share, and `/follows/names` has their names from the follow file.
+ *
+ * The names are comments, which may be private notes. So only the operator reads and searches them.
  */
 import { byText } from '../../../lib/base/query.js'
 import { identityIn, type Identity } from '../../../lib/protocol/signed/identity.js'
@@ -17,6 +19,8 @@ export type Followed = { identity: Identity; bytes: number; isConnected: boolean
 export type FollowsAnswer = {
   /** Whether the follow file has `*`. The list then has the identities that have written. */
   isAll: boolean
+  /** Whether the follow file has names that this reader does not get. */
+  hidesNames: boolean
   shareBytes: number
   total: number
   blocked: number
@@ -34,18 +38,19 @@ export type NamesOfFollows = { names: Record<string, string> }
 const unfollowedMax = 50
 
 export function followsRoute(watch: Watch): Route {
-  return ({ path: [first, ...rest], method, query }) => {
+  return ({ path: [first, ...rest], method, query, isOperator }) => {
     const { pub } = watch
     const page = rest.join('/')
     if (pub === null || first !== 'follows' || (page !== '' && page !== 'names')) return null
     checkReading(method)
-    if (page === 'names') return { json: { names: Object.fromEntries(pub.file.names) } satisfies NamesOfFollows }
-    return { json: followsOf(watch, pub, new Query(query, internalParameters.get('follows') ?? [])) }
+    const names = isOperator() ? pub.file.names : new Map<Identity, string>()
+    if (page === 'names') return { json: { names: Object.fromEntries(names) } satisfies NamesOfFollows }
+    return { json: followsOf(watch, pub, names, new Query(query, internalParameters.get('follows') ?? [])) }
   }
 }
 
-function followsOf({ node }: Watch, pub: Pub, query: Query): FollowsAnswer {
-  const { follows, names, blocked } = pub.file
+function followsOf({ node }: Watch, pub: Pub, names: ReadonlyMap<Identity, string>, query: Query): FollowsAnswer {
+  const { follows, blocked } = pub.file
   const search = (query.text('search') ?? '').trim().toLowerCase()
   const usage = pub.signed.usage()
   const connected = new Set(node.store.peers().filter((peer) => peer.connected).map(({ host }) => identityIn(host)))
@@ -62,6 +67,7 @@ function followsOf({ node }: Watch, pub: Pub, query: Query): FollowsAnswer {
     .sort((a, b) => Number(a.isBlocked) - Number(b.isBlocked) || byText(a.identity, b.identity))
   return {
     isAll: follows.isAll,
+    hidesNames: names.size < pub.file.names.size,
     shareBytes: node.core.limits.authorBytesMax,
     total: followed.length,
     blocked: blocked.size,
