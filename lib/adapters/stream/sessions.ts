@@ -103,6 +103,8 @@ export class Sessions implements Keeper {
     if (this.#attempt.isOver) return false
     this.#attempt.isReplaced = true
     letGo()
+    // Frees the stream's place under `peersMax`, also if its output is not piped yet.
+    this.#attempt.stream?.source(true, ignore)
     this.#giveUp = giveUp
     this.#attempt = this.#create()
     return true

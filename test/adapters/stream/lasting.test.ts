@@ -319,7 +319,7 @@ test('uses the Protomux of a socket that gets one before or after the call', asy
 })
 
 test('closes a socket, and says why, when only the peer has a Protomux', async (t) => {
-  const [alpha, socket] = [new Host(t, 'alpha'), socketOf(null)]
+  const [alpha, socket] = [new Host(t, 'alpha', { limits: { peersMax: 1 } }), socketOf(null)]
   const ends: string[] = []
   replicate(alpha.store, socket, { onEnd: (error) => ends.push(`${error?.code} ${error?.message}`) })
   socket.push(Uint8Array.of(0, 1, 1))
