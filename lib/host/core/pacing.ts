@@ -41,7 +41,7 @@ export class ReadPacer {
   /** Calls `next` when the stream may read again, after `count` messages and changes that cost `steps`. */
   read(count: number, steps: number, now: number, next: () => void): void {
     const waitMs = this.#waitMs(count, now)
-    if (waitMs !== 0) return this.#delay(waitMs, next)
+    if (waitMs !== 0) return this.delay(waitMs, next)
     const sum = this.#steps + steps
     this.#steps = sum < portionSteps ? sum : 0
     if (sum < portionSteps) next()
@@ -65,11 +65,12 @@ export class ReadPacer {
     this.#bucket = Math.max(0, this.#bucket - (now - this.#bucketAt) * changesPerSecondMax / 1_000) + count
     this.#bucketAt = now
     if (this.#bucket <= changesBurstMax) return 0
-    this.paced += 1
     return Math.min(pingMs, Math.ceil((this.#bucket - changesBurstMax) * 1_000 / changesPerSecondMax))
   }
 
-  #delay(waitMs: number, next: () => void): void {
+  /** Calls `next` after `waitMs`, or at `resume`. */
+  readonly delay = (waitMs: number, next: () => void): void => {
+    this.paced += 1
     const go = (): void => {
       this.#resume = null
       next()

@@ -8,7 +8,10 @@ import { BoundedMap } from '../../base/bounded-map.js'
 import type { Replica } from '../replica/replica.js'
 import type { Identity } from './identity.js'
 
-/** A verification that stores nothing counts as this many changes: of a followed peer, and of another. */
+/**
+ * A verification that stores nothing counts as this many changes: of a followed peer, and of another.
+ * Changes that do not fit count as those of a followed peer, because honest relays send them.
+ */
 const followedChanges = 1_000
 const strangerChanges = 10_000
 
@@ -30,19 +33,32 @@ export class Waste {
 
   constructor(private readonly replica: Replica) {}
 
-  /** Adds verifications of a peer, which is null unless followed. Returns its recent waste, in changes. */
-  add(peer: Identity | null, count: number): number {
-    const { changesPerSecondMax, changesBurstMax, pingMs } = this.replica.limits
-    const bucket = peer === null ? this.#strangers : this.#followed.get(peer) ?? { level: 0, at: 0 }
-    if (peer !== null && count > 0) this.#followed.set(peer, bucket)
-    const changes = count * (peer === null ? strangerChanges : followedChanges)
-    // A session waits for `pingMs` at most. A higher level would only outlast the attack.
-    return this.#fill(bucket, changes, changesPerSecondMax, changesBurstMax + changesPerSecondMax * pingMs / 1_000)
+  /** Adds verifications of a peer, which is null unless followed. `unfit` of them brought changes that did not fit. */
+  add(peer: Identity | null, count: number, unfit: number): void {
+    const bucket = this.#bucketOf(peer)
+    if (peer !== null) this.#followed.set(peer, bucket)
+    this.#fillWith(bucket, unfit * followedChanges + (count - unfit) * (peer === null ? strangerChanges : followedChanges))
   }
 
-  /** Counts a wrong signature. Returns false if the host has seen too many, and the session must end. */
+  /** How long it takes until a peer's recent waste is within the burst. */
+  waitMsOf(peer: Identity | null): number {
+    const { changesPerSecondMax, changesBurstMax } = this.replica.limits
+    return Math.ceil(Math.max(0, this.#fillWith(this.#bucketOf(peer), 0) - changesBurstMax) * 1_000 / changesPerSecondMax)
+  }
+
+  /** Counts a wrong signature. Returns false if the host has seen too many. */
   bearsWrong(): boolean {
     return this.#fill(this.#wrong, 1, wrongSignaturesMax, wrongSignaturesMax + 1) <= wrongSignaturesMax
+  }
+
+  #bucketOf(peer: Identity | null): Bucket {
+    return peer === null ? this.#strangers : this.#followed.get(peer) ?? { level: 0, at: 0 }
+  }
+
+  #fillWith(bucket: Bucket, changes: number): number {
+    const { changesPerSecondMax, changesBurstMax, pingMs } = this.replica.limits
+    // A session waits for `pingMs` at most. A higher level would only outlast the attack.
+    return this.#fill(bucket, changes, changesPerSecondMax, changesBurstMax + changesPerSecondMax * pingMs / 1_000)
   }
 
   #fill(bucket: Bucket, amount: number, perSecond: number, max: number): number {

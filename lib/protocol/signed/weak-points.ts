@@ -26,18 +26,19 @@ const smallYs = [
 export function isWeak(identity: Identity, signature: string): boolean {
   const bytes = atob(signature)
   return isWeakPoint(atob(identity.slice(1, identity.indexOf('.')))) || isWeakPoint(bytes) ||
-    hexOf(bytes.slice(32), 0xff) >= order
+    compare(bytes.slice(32), 0xff, order) >= 0
 }
 
 /** The highest bit is the sign of x, and does not change the order. */
 function isWeakPoint(bytes: string): boolean {
-  const y = hexOf(bytes, 0x7f)
-  return y >= prime || smallYs.includes(y)
+  return compare(bytes, 0x7f, prime) >= 0 || smallYs.some((y) => compare(bytes, 0x7f, y) === 0)
 }
 
-/** The first 32 bytes as a little-endian number, in 64 digits. `topMask` applies to the highest byte. */
-function hexOf(bytes: string, topMask: number): string {
-  let digits = ''
-  for (let i = 31; i >= 0; i -= 1) digits += (bytes.charCodeAt(i) & (i === 31 ? topMask : 0xff)).toString(16).padStart(2, '0')
-  return digits
+/** Compares the first 32 bytes, as a little-endian number, with 64 digits. `topMask` applies to the highest byte. */
+function compare(bytes: string, topMask: number, digits: string): number {
+  for (let i = 0; i < 32; i += 1) {
+    const difference = (bytes.charCodeAt(31 - i) & (i === 0 ? topMask : 0xff)) - parseInt(digits.slice(2 * i, 2 * i + 2), 16)
+    if (difference !== 0) return difference
+  }
+  return 0
 }
