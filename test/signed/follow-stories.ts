@@ -100,6 +100,13 @@ export const followStories = {
     const clock = new Clock()
     refollow(clock, hostOf(clock, bob, { follow: [] }), hostOf(clock, carl, { follow: [ann, bob, ...crowdOf(100)] }))
   },
+  'exchanges what both follow when both lists are long'(): void {
+    for (const [phoneSize, pubSize] of [[100, 100], [100, 300], [300, 100]] as const) {
+      const clock = new Clock()
+      const phone = hostOf(clock, bob, { follow: [eve, ...crowdOf(phoneSize)] })
+      refollow(clock, phone, hostOf(clock, carl, { follow: [ann, bob, ...crowdOf(pubSize)] }))
+    }
+  },
   'exchanges what both follow when a pub lists whom it blocks'(): void {
     const clock = new Clock()
     const pub = hostOf(clock, carl)
