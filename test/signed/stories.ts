@@ -374,6 +374,22 @@ export const stories = {
     }
   },
 
+  'finds a hidden cell that expires within 40 s when other cells of its author go all the time'(): void {
+    for (const [aheadMs, startMs] of [[0, 0], [20_000, 10_000], [-20_000, 20_000]] as const) {
+      const clock = new Clock()
+      clock.run(startMs)
+      const [a, b] = [hostOf(clock, ann), hostOf(clock, bob, { now: () => clock.date() + aheadMs })]
+      a.counter('hidden').increment(1, { expire: a.now() + 3_600_000 })
+      for (let i = 0; i < 50; i += 1) a.counter(`n${i}`).increment(1, { expire: a.now() + 1_000 + 3_000 * i })
+      new Hand(clock, b, eve).send(...only(record(clock, a), 'n49')).claim({ [authorOf(a)]: 1 }).stop()
+      link(a, b)
+      clock.run(40_000)
+      same(b.counter('hidden').value, 1, `with a clock that is ${aheadMs} ms ahead`)
+      clock.run(200_000)
+      same(b.statistics().differences, 1)
+    }
+  },
+
   'never asks when a cell expires earlier by the clock of the peer'(clock = new Clock()): void {
     const options = { limits: { ...quick.limits, skewMsMax: 1_000 } }
     const [a, b] = [hostOf(clock, ann, options), hostOf(clock, bob, { ...options, now: () => clock.date() + 900 })]

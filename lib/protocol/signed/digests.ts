@@ -24,19 +24,25 @@ export type Digested = {
   expiresAt: number
 }
 
+const newDigested = (): Digested => ({ digest: null, size: 0, expiresAt: Infinity })
+
+const outlasts = (expiresAt: number, horizon: number): boolean => expiresAt > horizon || expiresAt === Infinity
+
 export class Digests {
   /** The authors whose cells changed since `takeChanged`. */
   #changed = new Set<Author>()
   readonly #known = new WeakMap<Author, Digested>()
-  /** The digests of the cells that never expire. */
-  readonly #lasting = new WeakMap<Author, Digested>()
+  /** The digests of the cells that expire after a horizon, by that horizon. */
+  readonly #lasting = new WeakMap<Author, Map<number, Digested>>()
 
   constructor(private readonly cryptography: Cryptography, private readonly seals: Seals, private readonly slicer: Slicer) {}
 
-  /** Call after a cell of the author was stored or dropped. `isLastingSame` if that cell expires, and was dropped. */
-  note(author: Author, isLastingSame = false): void {
+  /** Call after a cell of the author was stored or dropped. `expiresAt` is the expiry of a dropped cell. */
+  note(author: Author, expiresAt = Infinity): void {
     this.#changed.add(author)
-    if (!isLastingSame) this.#lasting.delete(author)
+    const lasting = this.#lasting.get(author)
+    if (lasting === undefined) return
+    for (const horizon of lasting.keys()) if (outlasts(expiresAt, horizon)) lasting.delete(horizon)
   }
 
   forget(author: Author): void {
@@ -53,21 +59,28 @@ export class Digests {
 
   /** Returns an author's digest. Call `takeChanged` first. */
   of(author: Author): Readonly<Digested> {
-    return this.#known.get(author) ?? this.#compute(author, false)
+    const known = this.#known.get(author)
+    if (known !== undefined) return known
+    const result = newDigested()
+    this.#known.set(author, result)
+    return this.#compute(author, result, -Infinity, () => !this.#changed.has(author) && this.#known.get(author) === result)
   }
 
-  /** Returns the digest of an author's cells that never expire. */
-  lastingOf(author: Author): Readonly<Digested> {
-    return this.#lasting.get(author) ?? this.#compute(author, true)
+  /** Returns the digest of an author's cells that expire after `horizon`, or never. `clock` is this host's time. */
+  lastingOf(author: Author, horizon: number, clock: number): Readonly<Digested> {
+    const lasting = this.#lasting.get(author) ?? new Map<number, Digested>()
+    for (const passed of lasting.keys()) if (passed <= clock) lasting.delete(passed)
+    const known = lasting.get(horizon)
+    if (known !== undefined) return known
+    const result = newDigested()
+    this.#lasting.set(author, lasting.set(horizon, result))
+    return this.#compute(author, result, horizon, () => lasting.get(horizon) === result)
   }
 
-  #compute(author: Author, isLasting: boolean): Digested {
+  /** Fills in `result`, for as long as it is current. */
+  #compute(author: Author, result: Digested, horizon: number, isCurrent: () => boolean): Digested {
     const { cryptography, seals } = this
-    const result: Digested = { digest: null, size: 0, expiresAt: Infinity }
-    const known = isLasting ? this.#lasting : this.#known
-    known.set(author, result)
-    const isCurrent = (): boolean => (isLasting || !this.#changed.has(author)) && known.get(author) === result
-    const isCovered = (cell: Change): boolean => this.covers(cell) && (!isLasting || momentOf(cell.expire) === Infinity)
+    const isCovered = (cell: Change): boolean => this.covers(cell) && outlasts(momentOf(cell.expire), horizon)
     const visit = (each: (cells: Change[]) => void, done: () => void): void =>
       void this.slicer.run(this.#visit(author, isCurrent, (cells) => each(cells.filter(isCovered)), done))
     const hashSeals = (cells: Change[]): void => {
