@@ -374,7 +374,7 @@ export const stories = {
     }
   },
 
-  'finds a hidden cell that expires within 40 s when other cells of its author go all the time'(): void {
+  'finds a hidden cell with an expiry when other cells of its author go all the time'(): void {
     for (const [aheadMs, startMs] of [[0, 0], [20_000, 10_000], [-20_000, 20_000]] as const) {
       const clock = new Clock()
       clock.run(startMs)

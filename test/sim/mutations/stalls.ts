@@ -58,6 +58,11 @@ export const stallMutations: readonly Mutation[] = [
     patches: [replace('what follows when a follow is sent', () => () => {})]
   },
   {
+    name: 'the digits of an answer mean nothing',
+    story: fails('exchanges what both follow when both lists are long'),
+    patches: [replace('which follows the digits of an answer mean', () => () => [])]
+  },
+  {
     name: 'the longer list ignores what the peer follows later',
     story: fails('exchanges what both follow when a pub lists whom it follows'),
     patches: [replace('what the longer list answers to later follows', () => () => {})]
