@@ -16,7 +16,7 @@ export class Refusal extends Error {
 
 /** Creates the refusal of a field that is missing, or has a wrong value. */
 export function wrongField(name: string, must: string, given: unknown, code?: string): Refusal {
-  const problem = given === undefined ? `this write needs ${name}, ${must}` : `${name} is ${must}, not ${shownWrong(given)}`
+  const problem = given === undefined ? `this write needs ${name}, ${must}` : `${name} must be ${must}, not ${shownWrong(given)}`
   return new Refusal(400, `${problem}; nothing was changed.`, code)
 }
 
