@@ -21,14 +21,15 @@ export type Filling = {
   message: string
 }
 
-/** The alarm repeats whenever another twentieth of the limit is used. */
+/** The alarm repeats whenever the history has grown by another twentieth of the limit. */
 const steps = 20
 
 export class HistoryWatch {
   #share: HistoryShare = { cells: 0, bytes: 0 }
   /** How many changes the log had stored or dropped when `#share` was estimated. */
   #changes = 0
-  #reportedStep = 0
+  /** The twentieths of its limit that the history took at the last alarm. */
+  #reportedSteps = -Infinity
 
   constructor(private readonly replica: Replica, private readonly onFilling: (filling: Filling) => void) {
     const { cellsMax, bytesMax, authorBytesMax, authorsMax } = replica.limits
@@ -60,9 +61,11 @@ export class HistoryWatch {
 
   #review(): void {
     const { filling } = this
-    const step = filling === null ? 0 : Math.floor(steps * filling.used / filling.max)
-    if (filling === null || step <= this.#reportedStep) return
-    this.#reportedStep = step
+    if (filling === null) return
+    const grown = steps * filling.history / filling.max - this.#reportedSteps
+    // Far less history than at the last alarm means that the store has shrunk, and now fills again.
+    if (grown < 1 && grown > -2) return
+    this.#reportedSteps = steps * filling.history / filling.max
     this.onFilling(filling)
   }
 

@@ -2,7 +2,7 @@
  * Estimates how much of a store is history: cells that stay, but hold no value of their own.
  *
  * These are markers, deleted names, removals, and all but one of the cells that authors have in the
- * same name or element. Data that will expire is no history.
+ * same name or element. Data that expires within a month is no history.
  *
  * An exact count would slow down every write, so this reads a sample of the cells instead.
  */
@@ -15,6 +15,9 @@ import type { Replica } from './replica.js'
 
 /** The size of the sample. The result is exact up to this many cells, and else within about 3 % of all. */
 const sampleMax = 1_000
+
+/** A name that ends later than this can fill the store before it ends. */
+const soonMs = 31 * 86_400_000
 
 /** The history's share of the cells and of their bytes, from 0 to 1. */
 export type HistoryShare = { readonly cells: number; readonly bytes: number }
@@ -30,9 +33,10 @@ export function historyShareOf(replica: Replica, cells: RankIndex<Change>): Hist
     const kind = replica.kind(name.kind)
     const bytes = weightOf(kind, cell)
     sum.allBytes += bytes
+    if (kind.fleeting === true) continue
     // A cell outlives its own expiry if later writes extend the name.
     const endsAt = momentOf(cell.expire ?? name.expiry?.expire ?? null)
-    if (endsAt < Infinity && (endsAt > now || !replica.lifetimes.isLive(name))) continue
+    if (endsAt <= now + soonMs && (endsAt > now || !replica.lifetimes.isLive(name))) continue
     if (!listed.has(name.row)) listed.set(name.row, isListed(replica, name))
     const hasValue = listed.get(name.row) === true && kind.removes?.(body) !== true && kind.isBookkeeping?.(part) !== true
     const share = !hasValue ? 1 : replica.nameRules.mergesAuthors ? 1 - 1 / name.sizeAt(part) : 0

@@ -115,6 +115,33 @@ for (const [limit, max, play] of days) {
   })
 }
 
+test('raises the alarm when the names expire only in a year, and not when they expire in a month', (t) => {
+  const alarmsAt = (days: number): number => {
+    const clock = new Clock()
+    const store = storeAt(clock, 'a', { limits: { cellsMax: 100 } })
+    const expire = clock.date() + days * 86_400_000
+    let alarms = 0
+    store.on('filling', () => (alarms += 1))
+    for (let i = 0; i < 6; i += 1) visit(clock, store, (guest) => countIn(guest, 10, { expire }))
+    return alarms
+  }
+  t.deepEqual([alarmsAt(365), alarmsAt(31)], [1, 0])
+  t.end()
+})
+
+test('raises the alarm again when a burst has caused an earlier one, and has expired', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { limits: { cellsMax: 200, graceMs: 1_000, skewMsMax: 1_000 } })
+  const used: number[] = []
+  store.on('filling', (alarm) => used.push(alarm.used))
+  for (let i = 0; i < 2; i += 1) visit(clock, store, (guest) => countIn(guest, 10))
+  for (let i = 0; i < 175; i += 1) store.register(`session/${i}`).write(i, { expire: clock.date() + 1_000 })
+  clock.run(120_000)
+  for (let i = 0; i < 9; i += 1) visit(clock, store, (guest) => countIn(guest, 10))
+  t.deepEqual(used, [195, 110])
+  t.end()
+})
+
 test('raises no alarm when live data fills a store', (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'a', { limits: { cellsMax: 200 } })
