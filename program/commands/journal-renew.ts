@@ -11,6 +11,9 @@ export type RenewFlags = { to: string; host?: string; limit?: string[]; json?: b
 /** Without a terminal, the progress is a line this often. */
 const noteMs = 5_000
 
+/** A fleet without disks leaves thousands of hosts. A note names this many. */
+const hostsMax = 10
+
 const verbs = { read: 'reading', merge: 'merging', build: 'building', write: 'writing' }
 
 /** Prints the generation on stdout, and all else on stderr, so that a script can keep it. */
@@ -29,12 +32,20 @@ export async function renewJournals(from: string[], { to, host, limit, json = fa
   terminal.answer(renewed, () => renewed.generation)
 }
 
-function notesOn({ generation, host, cells, cellsBefore, copied }: Renewed, to: string): string[] {
+function listOf(hosts: string[]): string {
+  const rest = hosts.length > hostsMax ? ` and ${figure(hosts.length - hostsMax)} more` : ''
+  return `${hosts.slice(0, hostsMax).map((host) => plain(host)).join(', ')}${rest}`
+}
+
+function notesOn({ generation, host, cells, cellsBefore, copied, otherHosts }: Renewed, to: string): string[] {
   return [
     `renewed: ${figure(cellsBefore)} cells are now ${figure(cells)}`,
     ...(copied === 0
       ? []
       : [`${figure(copied)} of them keep their history, because this program does not know their kind or numbers`]),
+    ...(otherHosts.length === 0
+      ? []
+      : [`no journal was given for ${listOf(otherHosts)}: writes that only these hosts hold are lost`]),
     `start ${plain(host)} on the journal ${to}, the other hosts on empty folders, and all with --generation ${generation}`
   ]
 }

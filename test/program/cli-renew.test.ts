@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import test, { type Test } from 'tape'
 import { check, renew, type Renewed } from '../../lib/journal/index.js'
-import { filesOf, placeOf, withHost } from '../journal/renew/folders.js'
+import { exportOf, filesOf, placeOf, withHost } from '../journal/renew/folders.js'
 import { hosted, listening, run, says } from '../support/built.js'
 
 const killed = fileURLToPath(new URL('../journal/renew/killed.ts', import.meta.url))
@@ -39,13 +39,27 @@ test('names the generation in the logs of both hosts when one has forgotten it',
   t.deepEqual([code, /ERR_LOCKED.*Stop all hosts/.test(err)], [1, true], err)
 })
 
+test('names a host when it has written, and its journal is not given', async (t) => {
+  const at = placeOf(t)
+  const text = await withHost(at('beta'), { host: 'beta' }, (store) => {
+    store.counter('calls').increment()
+    return exportOf(store)
+  })
+  await withHost(at('alpha'), {}, (store) => store.importFrom(text))
+  const notesOn = async (...from: string[]): Promise<string> => {
+    return (await run(['journal', 'renew', ...from.map(at), '--to', at(`of-${from.length}`)])).err
+  }
+  t.match(await notesOn('alpha'), /no journal was given for beta:/)
+  t.doesNotMatch(await notesOn('alpha', 'beta'), /no journal was given/)
+})
+
 test('does not start, and says why, when the generation is mistyped or does not fit the journal', async (t) => {
   const { at, generation } = await renewed(t)
   const before = [at('old'), at('new')].map(filesOf)
   for (
     const [folder, given, message] of [
       ['new', undefined, `the journal has the generation ${generation}`],
-      ['old', generation, 'the journal has no generation'],
+      ['old', generation, 'one host on the renewed journal'],
       ['new', generation.slice(0, -1), 'mistyped'],
       ['new', '', 'Give it a value']
     ] as const

@@ -39,6 +39,8 @@ export type Renewed = {
   cellsBefore: number
   /** The cells among `cells` that were copied with their history, because their kind is unknown. */
   copied: number
+  /** The hosts that have written, and whose journals were not given. Writes that only they hold are lost. */
+  otherHosts: string[]
 }
 
 const folder: Rule = ['the path of a folder', (value) => typeof value === 'string' && value !== '']

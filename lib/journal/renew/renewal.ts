@@ -4,6 +4,7 @@
  */
 import { GossipError, isGossipError } from '../../base/errors.js'
 import { hexOf } from '../../host/core/random-ids.js'
+import type { Log } from '../../protocol/log/log.js'
 import { entriesOf } from '../../protocol/persistence/entries.js'
 import type { Source } from '../../protocol/persistence/journal.js'
 import type { Replica } from '../../protocol/replica/replica.js'
@@ -50,7 +51,8 @@ export class Renewal {
     const { log } = await merge.of(journals)
     store.fill(log, new Progress(onProgress, { step: 'build', folder, total: log.size }))
     await target.write(this.#sourceOf(store.replica, folder, journals))
-    return { generation, host, cells: store.replica.log.size, cellsBefore: log.size, copied: store.copied }
+    const { copied, replica: { log: { size: cells } } } = store
+    return { generation, host, cells, cellsBefore: log.size, copied, otherHosts: otherHostsIn(log, journals) }
   }
 
   /** The generation is random: two renewals of the same journals would otherwise meet, and double all counts. */
@@ -74,6 +76,13 @@ export class Renewal {
       }
     }
   }
+}
+
+/** The hosts that have cells in the log, but none of the journals; sorted. */
+function otherHostsIn(log: Log, journals: readonly OldJournal[]): string[] {
+  const hosts = new Set([...log.everyAuthor()].filter(({ series }) => series.size > 0).map(({ host }) => host))
+  for (const { host } of journals) hosts.delete(host)
+  return [...hosts].sort()
 }
 
 /** Words a system error for a renewal. A journal's own `ERR_DISK` would promise a retry. */

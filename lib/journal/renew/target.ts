@@ -4,7 +4,7 @@
  * The file gets the name `journal` only when it is complete and on the disk. So a renewal that is
  * killed leaves no journal, and can be run again.
  */
-import { existsSync, readdirSync, realpathSync, rmdirSync, rmSync } from 'node:fs'
+import { existsSync, lstatSync, readdirSync, realpathSync, rmdirSync, rmSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { isGossipError } from '../../base/errors.js'
 import { promiseOf } from '../../host/core/journal-closer.js'
@@ -26,7 +26,10 @@ export class Target {
     if (around !== undefined) {
       throw refusal(`the target ${folder} is in the journal's folder ${around}`, 'Choose a new folder beside it.')
     }
-    const isNew = !existsSync(folder)
+    const isNew = lstatSync(folder, { throwIfNoEntry: false }) === undefined
+    if (!isNew && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
+      throw refusal(`the target ${folder} is a file, or a link that leads to no folder`, 'Choose a new folder.')
+    }
     if (!isNew) checkEmpty(folder)
     const target = new Target(folder, await openJournal(folder, { durable: 'sync', waitMs: 0 }), isNew)
     try {

@@ -31,7 +31,7 @@ test('changes no given folder when it renews, even if a journal is torn and has 
   const from = [at('alpha'), at('beta')]
   const before = from.map(filesOf)
   const { generation, ...renewed } = await renew({ from, to: at('deep/new'), host: 'gamma' })
-  t.deepEqual(renewed, { host: 'gamma', cells: 1, cellsBefore: 2, copied: 0 })
+  t.deepEqual(renewed, { host: 'gamma', cells: 1, cellsBefore: 2, copied: 0, otherHosts: [] })
   t.deepEqual([from.map(filesOf), readdirSync(at('deep/new'))], [before, ['journal']])
   const found = await check(at('deep/new'))
   t.deepEqual([found.state, found.closed, found.host, found.generation], ['whole', true, 'gamma', generation])
@@ -63,7 +63,7 @@ test('refuses a journal when it is missing, damaged or signed', async (t) => {
   await store.close()
   mkdirSync(at('empty'))
   for (const [name, message] of Object.entries({
-    missing: 'no journal',
+    missing: 'does not exist',
     empty: 'no journal',
     damaged: 'is damaged',
     signed: 'is signed'
@@ -97,6 +97,9 @@ test('refuses a target when it is not empty, or lies in a given folder', async (
   symlinkSync(at('old'), at('link'))
   for (const to of ['done', 'home']) await refuses(t, { from: at('old'), to: at(to) }, /^ERR_JOURNAL.*not empty/)
   for (const to of ['old', 'old/new', 'link/deep/new']) await refuses(t, { from: at('old'), to: at(to) }, /^ERR_JOURNAL.*beside/)
+  symlinkSync(at('old/new'), at('dangling'))
+  for (const to of ['dangling', 'home/notes.txt'])
+    t.match(await renew({ from: at('old'), to: at(to) }).then(String, String), /ERR_JOURNAL.*is a file, or a link/)
   mkdirSync(at('volume/lost+found'), { recursive: true })
   t.equal((await renew({ from: at('old'), to: at('volume') })).cells, 1, 'a new volume counts as empty')
 })
