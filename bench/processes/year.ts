@@ -34,11 +34,11 @@ class Network {
 
   /** Links two hosts, and waits until both are in sync. Returns a function that cuts the link. */
   connect(one: Main.Store, other: Main.Store): () => void {
-    let synced = 0
-    for (const store of [one, other]) store.once('sync', () => (synced += 1))
+    const waiting = new Set([one, other])
+    for (const store of waiting) store.once('sync', () => waiting.delete(store))
     const cut = link(one, other)
     this.clock.settle()
-    while (synced < 2) this.clock.run(10)
+    while (waiting.size > 0) this.clock.run(10)
     return cut
   }
 
