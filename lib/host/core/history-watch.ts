@@ -73,7 +73,7 @@ export class HistoryWatch {
     const { limits, nameRules, own } = this.replica
     const max = limits[limit]
     const history = used < max / 2 ? 0 : estimate()
-    if (history <= Math.max(0, max - used)) return null
+    if (history <= max - used) return null
     const percent = (part: number, whole: number): string => `${Math.round(100 * part / whole)} %`
     const problem = `"${own.host}" uses ${percent(used, max)} of ${limit} ${max}, and ${
       percent(history, used)

@@ -153,6 +153,19 @@ test('raises no alarm when live data fills a store', (t) => {
   t.end()
 })
 
+test('raises the alarm when deletions take a store of expiring names beyond its limit', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { limits: { cellsMax: 100 } })
+  const used: number[] = []
+  store.on('filling', (alarm) => used.push(alarm.used))
+  countIn(store, 100, { expire: clock.date() + 60_000 })
+  clock.run(100)
+  for (const { name } of store.names()) store.delete({ kind: 'counter', name })
+  clock.run(100)
+  t.deepEqual(used, [200])
+  t.end()
+})
+
 test('emits a process warning when the alarm has no listener', async (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'unwatched', { limits: { cellsMax: 100 } })
