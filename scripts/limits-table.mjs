@@ -12,15 +12,15 @@ import { renewed } from './page.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** The comment above each bound of the interface, on one line. */
+/** The first paragraph of the comment above each bound of the interface, on one line. Further ones are for maintainers. */
 function reasons() {
   const source = readFileSync(`${root}lib/base/limits.ts`, 'utf8')
   const body = /export interface Limits \{\n(.*?)\n\}/s.exec(source)?.[1] ?? ''
-  return new Map([...body.matchAll(/\/\*\*(.*?)\*\/\s*(\w+): number/gs)].map(([, text, name]) => [name, oneLine(text)]))
+  return new Map([...body.matchAll(/\/\*\*(.*?)\*\/\s*(\w+): number/gs)].map(([, text, name]) => [name, firstParagraph(text)]))
 }
 
-function oneLine(comment) {
-  return comment.replace(/\n\s*\*/g, ' ').replace(/\s+/g, ' ').trim()
+function firstParagraph(comment) {
+  return comment.split(/\n\s*\*\n/)[0].replace(/\n\s*\*/g, ' ').replace(/\s+/g, ' ').trim()
 }
 
 function table() {
