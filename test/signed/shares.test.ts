@@ -155,3 +155,18 @@ for (const how of ['is blocked', 'is left out at a start'] as const) {
     t.end()
   })
 }
+
+test('raises the alarm before writes are refused when short lives fill the share with markers', (t) => {
+  const clock = new Clock()
+  const keeper = hostOf(clock, ann, { limits: { authorBytesMax: 40_000 } })
+  const alarms: string[] = []
+  keeper.on('filling', ({ limit, used, max }) => alarms.push(`${limit} ${used < 3 / 4 * max ? 'in time' : 'late'}`))
+  for (let i = 0; alarms.length === 0 && i < 60; i += 1) {
+    const life = hostOf(clock, ann, { device: `d${i}` })
+    life.counter(nameOf(i)).increment()
+    life.delete({ kind: 'counter', name: nameOf(i) })
+    meet(clock, life, keeper, 10)
+  }
+  t.deepEqual(alarms, ['authorBytesMax in time'])
+  t.end()
+})

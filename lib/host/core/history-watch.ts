@@ -49,11 +49,11 @@ export class HistoryWatch {
 
   /** The alarm of the fullest limit that has one now; else null. */
   get filling(): Filling | null {
-    const { replica, replica: { log, quota, own } } = this
+    const { replica, replica: { log, quota } } = this
     const [fullest = null] = [
       this.#alarmOf('cellsMax', log.size, () => this.statistics().historyCells),
       this.#alarmOf('bytesMax', quota.bytes, () => this.statistics().historyBytes),
-      this.#alarmOf('authorBytesMax', own.bytes, () => Math.round(own.bytes * historyShareOf(replica, own.series).bytes)),
+      this.#alarmOfShare(),
       this.#alarmOf('authorsMax', log.authorsSize, () => log.authorsSize - 1 - replica.sessions.size)
     ].filter((one) => one !== null).sort((a, b) => b.used / b.max - a.used / a.max)
     return fullest
@@ -69,15 +69,26 @@ export class HistoryWatch {
     this.onFilling(filling)
   }
 
-  #alarmOf(limit: Filling['limit'], used: number, estimate: () => number): Filling | null {
+  #alarmOfShare(): Filling | null {
+    const { replica } = this
+    const { authors, part } = replica.nameRules.ownShare()
+    const used = authors.reduce((sum, { bytes }) => sum + bytes, 0)
+    const estimate = (): number =>
+      authors.reduce((sum, { bytes, series }) => sum + bytes * historyShareOf(replica, series).bytes, 0)
+    return this.#alarmOf('authorBytesMax', used, () => Math.round(estimate()), part)
+  }
+
+  /** Writes are refused at `part` of the limit. */
+  #alarmOf(limit: Filling['limit'], used: number, estimate: () => number, part = 1): Filling | null {
     const { limits, nameRules, own } = this.replica
     const max = limits[limit]
-    const history = used < max / 2 ? 0 : estimate()
-    if (history <= max - used) return null
+    const history = used < part * max / 2 ? 0 : estimate()
+    if (history <= part * max - used) return null
     const percent = (part: number, whole: number): string => `${Math.round(100 * part / whole)} %`
     const problem = `"${own.host}" uses ${percent(used, max)} of ${limit} ${max}, and ${
       percent(history, used)
     } of that is history`
-    return { limit, max, used, history, message: `${problem}. At the limit, writes are refused. ${nameRules.remedies}` }
+    const end = part === 1 ? 'the limit' : percent(part, 1)
+    return { limit, max, used, history, message: `${problem}. At ${end}, writes are refused. ${nameRules.remedies}` }
   }
 }
