@@ -16,11 +16,10 @@ import {
 } from '../../lib/node/index.js'
 import { Authority, skip } from '../support/certificates.js'
 import { until } from '../support/nodes.js'
-import { slow } from '../support/slow.js'
 
 const authority = new Authority()
 
-test('calls each callback of listen for its own port, and not when the port is taken', slow, async (t) => {
+test('calls each callback of listen for its own port, and not when the port is taken', async (t) => {
   const transport = memory()
   const [alpha, beta] = [createBus({ transport }), createBus({ transport })]
   t.teardown(() => Promise.all([alpha.end(), beta.end()]))
@@ -40,7 +39,7 @@ test('calls each callback of listen for its own port, and not when the port is t
 const transports: Record<string, (host: string) => Transport> = { tcp: () => tcp(), tls: (host) => tls(authority.of(host)) }
 
 for (const [name, transportOf] of Object.entries(transports)) {
-  test(`accepts the built-in transport ${name}()`, { ...slow, skip }, async (t) => {
+  test(`accepts the built-in transport ${name}()`, { skip }, async (t) => {
     const [alpha, beta] = ['alpha', 'beta'].map((host) => createBus({ host, transport: transportOf(host) })) as [NodeBus, NodeBus]
     t.teardown(() => Promise.all([alpha.end(), beta.end()]))
     const uri = await new Promise<string>((resolve) => {
@@ -56,7 +55,7 @@ for (const [name, transportOf] of Object.entries(transports)) {
   })
 }
 
-test('keeps a host that is dialled at two addresses until both peers are ended', slow, async (t) => {
+test('keeps a host that is dialled at two addresses until both peers are ended', async (t) => {
   const transport = memory()
   const [alpha, beta] = [createBus({ host: 'alpha', transport }), createBus({ host: 'beta', transport })]
   t.teardown(() => Promise.all([alpha.end(), beta.end()]))
@@ -75,14 +74,14 @@ test('keeps a host that is dialled at two addresses until both peers are ended',
   await until('alpha is kept no longer', () => beta.peers().length === 0)
 })
 
-test('refuses a transport whose addresses have no port, and names the alternative', slow, (t) => {
+test('refuses a transport whose addresses have no port, and names the alternative', (t) => {
   for (const transport of [ws(), unix()]) {
     t.throws(() => createBus({ transport }), /Unix sockets, use createNode\(\{ … \}\)\.bus; no bus was made/)
   }
   t.end()
 })
 
-test('types the events of node.bus by the type argument of createNode', slow, async (t) => {
+test('types the events of node.bus by the type argument of createNode', async (t) => {
   const transports = { memory: memory() }
   interface Order {
     id: number
@@ -102,7 +101,7 @@ test('types the events of node.bus by the type argument of createNode', slow, as
   t.deepEqual([ids, any.host], [[7], 'alpha'])
 })
 
-test('delivers earlier events to the bus of a node only with replay', slow, async (t) => {
+test('delivers earlier events to the bus of a node only with replay', async (t) => {
   const transport = memory()
   const node = (host: string, options = {}): GossipNode => createNode({ host, transports: { own: transport }, ...options })
   const old = node('old', { listen: 'own://old:1' })

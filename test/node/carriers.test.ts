@@ -100,7 +100,7 @@ test(
   }
 )
 
-test('sends no data when the dialled host has a certificate of another authority', { ...slow, skip }, async (t) => {
+test('sends no data when the dialled host has a certificate of another authority', { skip }, async (t) => {
   const alpha = nodeOf(t, 'alpha', {
     listen: 'tls://127.0.0.1:0',
     ...secured({ ...new Authority().of('alpha'), ca: authority.of('beta').ca })
@@ -112,7 +112,7 @@ test('sends no data when the dialled host has a certificate of another authority
   t.match(String(there), /signed by another authority/)
 })
 
-test('distinguishes a client without TLS from one with a wrong certificate', { ...slow, skip }, async (t) => {
+test('distinguishes a client without TLS from one with a wrong certificate', { skip }, async (t) => {
   const alpha = nodeOf(t, 'alpha', { listen: 'tls://127.0.0.1:0', ...secured(authority.of('alpha')) })
   const [uri] = await next(alpha, 'listening')
   nodeOf(t, 'beta', { connect: uri.replace('tls:', 'tcp:') })
@@ -145,7 +145,7 @@ test('presents a renewed TLS certificate, and keeps its links', { ...slow, skip 
   t.throws(() => transport.renew(authority.of('beta')), /ERR_OPTION: the new certificate is for "beta", but this host is "alpha"/)
 })
 
-test('presents a renewed certificate at wss://', { ...slow, skip }, async (t) => {
+test('presents a renewed certificate at wss://', { skip }, async (t) => {
   const { cert, key } = authority.of('alpha')
   const transport = ws({ cert, key })
   const [uri] = await next(nodeOf(t, 'alpha', { listen: 'wss://127.0.0.1:0', transports: { wss: transport } }), 'listening')
@@ -158,7 +158,7 @@ test('presents a renewed certificate at wss://', { ...slow, skip }, async (t) =>
   t.notEqual(await shownAt(uri), before)
 })
 
-test('rereads certificate files, and keeps the old ones while the new ones do not match', { ...slow, skip }, (t) => {
+test('rereads certificate files, and keeps the old ones while the new ones do not match', { skip }, (t) => {
   const folder = folderOf(t)
   const put = (pem: TlsOptions, ...names: ('cert' | 'key' | 'ca')[]): void => {
     for (const name of names) writeFileSync(join(folder, name), pem[name] as Buffer)
@@ -175,7 +175,7 @@ test('rereads certificate files, and keeps the old ones while the new ones do no
   t.end()
 })
 
-test('refuses unusable certificates and keys immediately', { ...slow, skip }, (t) => {
+test('refuses unusable certificates and keys immediately', { skip }, (t) => {
   const [alpha, beta] = [authority.of('alpha'), authority.of('beta')]
   t.throws(() => tls({ ...alpha, key: beta.key }), /ERR_OPTION.*key must match cert/)
   t.throws(() => tls({ ...alpha, cert: 'alpha.pem' }), /ERR_OPTION.*in PEM/)
@@ -183,7 +183,7 @@ test('refuses unusable certificates and keys immediately', { ...slow, skip }, (t
   t.end()
 })
 
-test('replaces the Unix socket of a dead host, but neither a live socket nor another file', slow, async (t) => {
+test('replaces the Unix socket of a dead host, but neither a live socket nor another file', async (t) => {
   const folder = folderOf(t)
   const [path, file] = [join(folder, 'a.sock'), join(folder, 'file')]
   const { signal } = new AbortController()
@@ -213,7 +213,7 @@ async function pageFrom(uri: string, origin: string, host = ''): Promise<string>
   return how
 }
 
-test('accepts pages from the same address or a listed origin, and refuses all others', slow, async (t) => {
+test('accepts pages from the same address or a listed origin, and refuses all others', async (t) => {
   const node = nodeOf(t, 'node', { listen: 'ws://127.0.0.1:0', transports: { ws: ws({ origins: ['https://example.org'] }) } })
   const [uri] = await next(node, 'listening')
   t.equal(await pageFrom(uri, 'http://127.0.0.1:5173'), 'let in')
@@ -232,7 +232,7 @@ test('accepts pages from the same address or a listed origin, and refuses all ot
   t.match(await pageFrom(uri, 'null'), /^4403/)
 })
 
-test('sends a refused page the reason immediately', slow, async (t) => {
+test('sends a refused page the reason immediately', async (t) => {
   const node = nodeOf(t, 'node', {
     listen: 'ws://127.0.0.1:0',
     transports: {
@@ -250,7 +250,7 @@ test('sends a refused page the reason immediately', slow, async (t) => {
   t.equal(error?.message, 'ERR_RIGHT: Log in first; the session ended, nothing was told.')
 })
 
-test('emits a process warning for the first refused page when refused has no listener', slow, async (t) => {
+test('emits a process warning for the first refused page when refused has no listener', async (t) => {
   const node = nodeOf(t, 'node', { listen: 'ws://127.0.0.1:0' })
   const [uri] = await next(node, 'listening')
   const warned = once(process, 'warning') as Promise<[Error]>
@@ -261,7 +261,7 @@ test('emits a process warning for the first refused page when refused has no lis
   )
 })
 
-test('grants rights by the user from admit, whatever the host name is', slow, async (t) => {
+test('grants rights by the user from admit, whatever the host name is', async (t) => {
   const admit = ({ headers }: IncomingMessage): string => {
     const user = /user=(\w+)/.exec(headers.cookie ?? '')?.[1]
     if (user === undefined) throw new Error('log in first')
@@ -291,7 +291,7 @@ test('grants rights by the user from admit, whatever the host name is', slow, as
   )
 })
 
-test('waits for an asynchronous admit before it starts a session', slow, async (t) => {
+test('waits for an asynchronous admit before it starts a session', async (t) => {
   const answers: Record<string, () => unknown> = {
     ann: () => 'ann',
     bob: () => false,
@@ -322,7 +322,7 @@ test('waits for an asynchronous admit before it starts a session', slow, async (
   ])
 })
 
-test('closes promptly when a refused client has already sent data', slow, async (t) => {
+test('closes promptly when a refused client has already sent data', async (t) => {
   const admit = async (): Promise<never> => {
     await ms(50)
     throw new Error('nobody knows you')
@@ -341,7 +341,7 @@ test('closes promptly when a refused client has already sent data', slow, async 
   )
 })
 
-test('reports what a custom transport lacks, without a crash', slow, async (t) => {
+test('reports what a custom transport lacks, without a crash', async (t) => {
   const bare = memory()
   const duplex = async (uri: string, signal: AbortSignal): Promise<Connection> => {
     const { source, sink } = await bare.connect(uri, signal)
@@ -370,7 +370,7 @@ test('reports what a custom transport lacks, without a crash', slow, async (t) =
   )
 })
 
-test('limits each client of a local proxy by its own address', slow, async (t) => {
+test('limits each client of a local proxy by its own address', async (t) => {
   const node = nodeOf(t, 'node', { listen: 'ws://127.0.0.1:0', limits: { inboundAddressMax: 1 } })
   const [uri] = await next(node, 'listening')
   const join = async (client: string): Promise<unknown> => {
@@ -389,7 +389,7 @@ test('limits each client of a local proxy by its own address', slow, async (t) =
   t.deepEqual(await join(''), ['inboundAddressMax', '127.0.0.1'])
 })
 
-test("accepts WebSockets at one path of the user's server, which still serves other requests", slow, async (t) => {
+test("accepts WebSockets at one path of the user's server, which still serves other requests", async (t) => {
   const server = createServer((_, response) => response.end('mine')).listen(0, '127.0.0.1')
   t.teardown(() => server.close())
   await once(server, 'listening')
@@ -404,7 +404,7 @@ test("accepts WebSockets at one path of the user's server, which still serves ot
   t.equal(server.listenerCount('upgrade'), 0)
 })
 
-test('refuses an invalid WebSocket address, and wss:// without a certificate', slow, async (t) => {
+test('refuses an invalid WebSocket address, and wss:// without a certificate', async (t) => {
   t.throws(() => nodeOf(t, 'a', { connect: 'ws://' }), /ERR_OPTION.*wss:\/\/example\.org\/gossip/)
   t.match(
     String(await ws().listen('wss://127.0.0.1:0', () => {}).catch((error: unknown) => error)),
@@ -451,7 +451,7 @@ for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
   })
 }
 
-test('applies backpressure when a WebSocket is not read', slow, async (t) => {
+test('applies backpressure when a WebSocket is not read', async (t) => {
   const accepted = deferred<WebSocket>()
   const near = duplexOf(new WebSocket(`ws://127.0.0.1:${await served(t, {}, accepted.resolve)}`))
   const far = duplexOf(await accepted.promise)

@@ -14,7 +14,6 @@ import { duplexOf, connect } from '../../lib/transport/tcp.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
 import { frozen, hasIPv6, listening, loopback, memberOf, next, nodeOf, peerOf, told, until } from '../support/nodes.js'
 import { codeOf } from '../support/stores.js'
-import { slow } from '../support/slow.js'
 
 test('links two nodes, replicates and becomes coherent when one has the address of the other', async (t) => {
   const left = nodeOf(t, 'left', { listen: loopback })
@@ -197,7 +196,7 @@ test('reports each attempt and never links when another host has the same name',
   t.equal(two.peers().length, 0)
 })
 
-test('is unharmed when a peer lies about links, choices and confirmations', slow, async (t) => {
+test('is unharmed when a peer lies about links, choices and confirmations', async (t) => {
   const hub = nodeOf(t, 'hub', { listen: loopback })
   await listening(hub)
   const heard = told(hub, 'message', 'error')

@@ -6,7 +6,6 @@ import test, { type Test } from 'tape'
 import { memory, tcp, type GossipNode, type Lookup, type Transport } from '../../lib/node/index.js'
 import { codeOf } from '../support/stores.js'
 import { next, nodeOf, until } from '../support/nodes.js'
-import { slow } from '../support/slow.js'
 
 /** Creates a network in memory in which `memory://service` resolves to the current `hosts`. */
 function service(): Transport & { hosts: string[] } {
@@ -32,7 +31,7 @@ function replica(t: Test, network: Transport & { hosts: string[] }, host: string
 const hostsOf = (node: GossipNode): string =>
   node.peers().filter(({ connected }) => connected).map(({ host }) => host).sort().join()
 
-test('connects and keeps all replicas behind a service name, whichever starts first', slow, async (t) => {
+test('connects and keeps all replicas behind a service name, whichever starts first', async (t) => {
   const network = service()
   const first = replica(t, network, 'a')
   const [whom, { error }] = await next(first, 'backoff')

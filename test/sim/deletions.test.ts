@@ -31,22 +31,22 @@ testOnce('accepts a count that arrives twice when the peer that hides a restore 
   t.end()
 })
 
-test('agrees on all cells when a restored host has sent old changes before its fork', slow, (t) => {
+test('agrees on all cells when a restored host has sent old changes before its fork', (t) => {
   t.deepEqual(faultsIn(knownSeeds(235, 406, 473), histories['journals are put back, copied and exported']), [])
   t.end()
 })
 
-test("keeps a peer's clear of single adds when the restored host has cleared too", slow, (t) => {
+test("keeps a peer's clear of single adds when the restored host has cleared too", (t) => {
   t.deepEqual(faultsIn(knownSeeds(619), histories['a copy deletes before it meets a peer']), [])
   t.end()
 })
 
-test("keeps an add that a peer's clear covers between two forks", slow, (t) => {
+test("keeps an add that a peer's clear covers between two forks", (t) => {
   t.deepEqual(faultsIn(knownSeeds(1001), histories['journals are put back, copied and exported']), [])
   t.end()
 })
 
-test('is wrong only as documented when a peer has deleted all that a backup lacks', slow, (t) => {
+test('is wrong only as documented when a peer has deleted all that a backup lacks', (t) => {
   t.deepEqual(faultsIn(knownSeeds(456, 673, 1895), histories['a copy deletes before it meets a peer']), [])
   t.deepEqual(faultsIn(knownSeeds(5827), histories['journals are put back, copied and exported']), [])
   t.end()

@@ -24,7 +24,7 @@ for (const [when, options] of Object.entries(sorts)) {
   })
 }
 
-test('syncs restarted hosts when they have imported unconfirmed writes of each other', slow, (t) => {
+test('syncs restarted hosts when they have imported unconfirmed writes of each other', (t) => {
   const seeds = seedsOf(300)
   t.deepEqual(faultsIn(seeds, importersHistory), [], toldOf(seeds))
   t.end()

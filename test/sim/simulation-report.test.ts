@@ -39,7 +39,7 @@ function rested({ network, reporter }: { network: Network; reporter: Reporter })
   return reporter.report()
 }
 
-test('reports one and two hops and no duplicates for a line of three hosts', slow, (t) => {
+test('reports one and two hops and no duplicates for a line of three hosts', (t) => {
   const world = networkOf('abc', ['a-b', 'b-c'])
   const before = rested(world)
   t.deepEqual(
@@ -58,7 +58,7 @@ test('reports one and two hops and no duplicates for a line of three hosts', slo
   t.end()
 })
 
-test('reports a redundancy of 1 for a ring of three hosts', slow, (t) => {
+test('reports a redundancy of 1 for a ring of three hosts', (t) => {
   const world = networkOf('abc', ['a-b', 'b-c', 'c-a'])
   world.network.host('a').store.counter('calls').increment()
   const { hops, received, kept, redundancy, running, lives, links } = rested(world)
@@ -70,7 +70,7 @@ test('reports a redundancy of 1 for a ring of three hosts', slow, (t) => {
   t.end()
 })
 
-test('reports the frames and bytes that links delivered', slow, (t) => {
+test('reports the frames and bytes that links delivered', (t) => {
   const network = new Network({ seed: 1 })
   for (const name of 'abc') network.add(name)
   for (const [a, b] of [['a', 'b'], ['b', 'c'], ['c', 'a']] as const) network.link(a, b)
@@ -98,7 +98,7 @@ test('reports the frames and bytes that links delivered', slow, (t) => {
   t.end()
 })
 
-test('measures the time until agreement from the last heal or restart', slow, (t) => {
+test('measures the time until agreement from the last heal or restart', (t) => {
   const world = networkOf('ab', ['a-b'], { latencyMs: 100 })
   const { network, reporter } = world
   network.part(['a'], ['b'])
@@ -117,7 +117,7 @@ test('measures the time until agreement from the last heal or restart', slow, (t
   t.end()
 })
 
-test('counts received changes of crashed lives too', slow, (t) => {
+test('counts received changes of crashed lives too', (t) => {
   const world = networkOf('ab', ['a-b'])
   const { network } = world
   network.host('a').store.counter('calls').increment()
@@ -141,7 +141,7 @@ function dropping({ store }: SimHost): void {
   }
 }
 
-test('reports missed changes, also downstream, when a host drops every third change', slow, (t) => {
+test('reports missed changes, also downstream, when a host drops every third change', (t) => {
   const world = networkOf('abc', ['a-b', 'b-c'], {}, false)
   dropping(world.network.host('b'))
   for (let i = 1; i <= 9; i += 1) {
@@ -162,7 +162,7 @@ test('reports missed changes, also downstream, when a host drops every third cha
   t.end()
 })
 
-test('reports a miscount when an increment is unplanned or lost', slow, (t) => {
+test('reports a miscount when an increment is unplanned or lost', (t) => {
   const { network, work } = new Simulation({ hosts: 3, topology: 'mesh', seed: 1 })
   work.start()
   network.run(3_000)
@@ -182,7 +182,7 @@ test('reports a miscount when an increment is unplanned or lost', slow, (t) => {
   t.end()
 })
 
-test('formats a report as JSON, and as text that ends with the number of missed cells', slow, (t) => {
+test('formats a report as JSON, and as text that ends with the number of missed cells', (t) => {
   const report = simulate({ hosts: 3, topology: 'line', seconds: 2, seed: 4 })
   t.deepEqual(JSON.parse(JSON.stringify(report)), report)
   const lines = text(report).split('\n')
@@ -210,7 +210,7 @@ function isWellFormed(xml: string): boolean {
   return open.length === 0
 }
 
-test('draws a well-formed SVG with the hops of each host when names contain special characters', slow, (t) => {
+test('draws a well-formed SVG with the hops of each host when names contain special characters', (t) => {
   t.notOk(
     isWellFormed('<a><b></a></b>') || isWellFormed('<a>&</a>') || isWellFormed('<a b="<"/>') || isWellFormed('<a>'),
     'the check can fail'

@@ -56,13 +56,13 @@ async function site(t: Test, ...paths: string[]): Promise<{ server: Server; uri:
   return { server, uri }
 }
 
-test('answers 404 when the target of a handshake is malformed or unknown, also with two nodes on one server', slow, async (t) => {
+test('answers 404 when the target of a handshake is malformed or unknown, also with two nodes on one server', async (t) => {
   const { uri } = await site(t, '/one', '/two')
   for (const target of ['//', '//[', 'http://:0/', '*', '/other']) t.equal(await statusOf(t, uri, target), '404', target)
   for (const target of ['/one', '/two?token=1', 'http://127.0.0.1/one']) t.equal(await statusOf(t, uri, target), '101', target)
 })
 
-test('leaves other paths and protocols to the upgrade listener of the user', slow, async (t) => {
+test('leaves other paths and protocols to the upgrade listener of the user', async (t) => {
   const { server, uri } = await site(t, '/gossip')
   server.on('upgrade', ({ url }, socket) => {
     if (url === '/chat') socket.end('HTTP/1.1 418 Teapot\r\n\r\n')
@@ -73,7 +73,7 @@ test('leaves other paths and protocols to the upgrade listener of the user', slo
   t.match(String(await once(socket, 'data')), / 418 /)
 })
 
-test('serves a request as usual when it offers an upgrade to HTTP/2, with or without a body', slow, async (t) => {
+test('serves a request as usual when it offers an upgrade to HTTP/2, with or without a body', async (t) => {
   const { server, uri } = await site(t, '/gossip')
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
   t.teardown(() => agent.destroy())
@@ -94,7 +94,7 @@ test('serves a request as usual when it offers an upgrade to HTTP/2, with or wit
 for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
   test(
     `keeps listening at ${scheme}:// when clients drop their connections, whether accepted or refused`,
-    { ...slow, skip },
+    { skip },
     async (t) => {
       const address = listen(t).replace(/^ws:.*/, '$&/gossip')
       const node = nodeOf(t, 'left', { listen: address, limits: { pendingMax: 2 }, transports: { [scheme]: of('left') } })
@@ -146,7 +146,7 @@ test('lets the process exit after close() when clients stay silent or never clos
   t.deepEqual(await once(child, 'exit', { signal: AbortSignal.timeout(0.8 * limits.helloMs) }), [0, null])
 })
 
-test('closes the connection when a client ends its TLS handshake early', { ...slow, skip }, async (t) => {
+test('closes the connection when a client ends its TLS handshake early', { skip }, async (t) => {
   for (const scheme of ['tls', 'wss']) {
     const { listen, of } = carriers[scheme] ?? t.fail(scheme) as never
     const listener = await of('left').listen(listen(t), () => {})
@@ -157,7 +157,7 @@ test('closes the connection when a client ends its TLS handshake early', { ...sl
   }
 })
 
-test('closes the connection when a TLS handshake times out', slow, async (t) => {
+test('closes the connection when a TLS handshake times out', async (t) => {
   const server = boundHandshakes(createTlsServer({ handshakeTimeout: 20 })).listen(0, '127.0.0.1')
   t.teardown(() => server.close())
   await once(server, 'listening')
@@ -166,7 +166,7 @@ test('closes the connection when a TLS handshake times out', slow, async (t) => 
   t.pass('closed')
 })
 
-test('keeps the Unix socket of a newer host when an older listener closes', slow, async (t) => {
+test('keeps the Unix socket of a newer host when an older listener closes', async (t) => {
   const path = `${folderOf(t)}/a.sock`
   const older = await unix().listen(`unix://${path}`, () => {})
   rmSync(path)

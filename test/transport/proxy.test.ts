@@ -13,7 +13,6 @@ import { inTime } from '../support/chromium.js'
 import { deadlineMs } from '../support/deadline.js'
 import { deferred } from '../support/loopback.js'
 import { next, nodeOf } from '../support/nodes.js'
-import { slow } from '../support/slow.js'
 
 /** Starts a proxy, and names it in the environment until the test ends. */
 async function useProxy(t: Test, onConnect: (request: IncomingMessage, socket: Duplex) => void): Promise<void> {
@@ -35,7 +34,7 @@ function forward({ url = '' }: IncomingMessage, socket: Duplex): void {
 }
 
 for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers).filter(([name]) => name.startsWith('ws'))) {
-  test(`dials ${scheme}:// through the proxy, with its password`, { ...slow, skip }, async (t) => {
+  test(`dials ${scheme}:// through the proxy, with its password`, { skip }, async (t) => {
     const asked: unknown[] = []
     await useProxy(t, (request, socket) => {
       asked.push([request.url, request.headers['proxy-authorization']])
@@ -50,13 +49,13 @@ for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers).fi
   })
 }
 
-test('names the proxy, without its password, when the proxy refuses', slow, async (t) => {
+test('names the proxy, without its password, when the proxy refuses', async (t) => {
   await useProxy(t, (_, socket) => socket.end('HTTP/1.1 407 Proxy Authentication Required\r\n\r\n'))
   const error = await ws().connect('wss://127.0.0.1:1', AbortSignal.timeout(deadlineMs)).catch(String)
   t.match(String(error), /ERR_RESET.*\(the proxy 127\.0\.0\.1:\d+ answered with status 407\)/)
 })
 
-test('closes the connection to a silent proxy when the dial is aborted', slow, async (t) => {
+test('closes the connection to a silent proxy when the dial is aborted', async (t) => {
   const [dial, ended] = [new AbortController(), deferred<void>()]
   await useProxy(t, (_, socket) => {
     socket.on('end', () => socket.destroy()).on('close', ended.resolve).resume()
@@ -66,7 +65,7 @@ test('closes the connection to a silent proxy when the dial is aborted', slow, a
   await inTime('the connection was closed', ended.promise)
 })
 
-test('uses a proxy only when it is switched on and NO_PROXY does not cover the address', slow, (t) => {
+test('uses a proxy only when it is switched on and NO_PROXY does not cover the address', (t) => {
   const env = { NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: 'http://proxy.test:3128' }
   const isProxied = (uri: string, more = {}): boolean => proxyFor(new URL(uri), { ...env, ...more }) !== null
   t.deepEqual([isProxied('wss://a.test'), isProxied('ws://a.test')], [true, false])

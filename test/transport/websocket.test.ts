@@ -30,7 +30,7 @@ function read({ source }: Connection): ReturnType<typeof ask> {
   return ask(source)
 }
 
-test("resolves a path against the page's address, also in a worker created from a string", slow, (t) => {
+test("resolves a path against the page's address, also in a worker created from a string", (t) => {
   t.teardown(() => {
     Reflect.deleteProperty(globalThis, 'location')
   })
@@ -44,7 +44,7 @@ test("resolves a path against the page's address, also in a worker created from 
   t.end()
 })
 
-test('parses addresses without URL.canParse, as in Safari 16', slow, (t) => {
+test('parses addresses without URL.canParse, as in Safari 16', (t) => {
   const { canParse } = URL
   t.teardown(() => {
     Object.assign(URL, { canParse })
@@ -55,12 +55,12 @@ test('parses addresses without URL.canParse, as in Safari 16', slow, (t) => {
   t.end()
 })
 
-test('refuses a bare path outside a page, and says where it works', slow, (t) => {
+test('refuses a bare path outside a page, and says where it works', (t) => {
   t.throws(() => pageAddress('/gossip'), /ERR_OPTION.*in pages "\/gossip", not "\/gossip"/)
   t.end()
 })
 
-test('carries bytes and text both ways, and ends both directions together', slow, async (t) => {
+test('carries bytes and text both ways, and ends both directions together', async (t) => {
   const { near, far } = await pair(t)
   const [left, right] = [duplexOf(near), duplexOf(far)]
   const upstream = new Manual()
@@ -71,7 +71,7 @@ test('carries bytes and text both ways, and ends both directions together', slow
   t.equal((await read(right)).end, true)
 })
 
-test('ends with ERR_RESET at both ends when a WebSocket breaks or closes with an error', slow, async (t) => {
+test('ends with ERR_RESET at both ends when a WebSocket breaks or closes with an error', async (t) => {
   const acts: Record<string, (socket: WebSocket, upstream: Manual) => void> = {
     broken: (socket) => socket.terminate(),
     failed: (_, upstream) => upstream.open(new Error('enough'))
@@ -107,7 +107,7 @@ test('lets the sink send last data after the source is aborted, and then closes'
   }
 })
 
-test('pauses sending while bufferedAmount is high', slow, async (t) => {
+test('pauses sending while bufferedAmount is high', async (t) => {
   type Listener = (event: { code: number; reason: string; data: unknown; error?: unknown }) => void
   const listeners = new Map<string, Listener>()
   const socket = {
@@ -143,13 +143,13 @@ test('pauses sending while bufferedAmount is high', slow, async (t) => {
   t.equal(await inTime('upstream was aborted', aborted.promise), true)
 })
 
-test('refuses a package ws older than version 8', slow, async (t) => {
+test('refuses a package ws older than version 8', async (t) => {
   const ws = await import('ws')
   t.equal(checkWs(ws), ws)
   t.throws(() => checkWs({ WebSocket: ws.WebSocket } as unknown as typeof ws), /^Error: it is older than version 8$/)
 })
 
-test('names the remedy when a bundler has replaced bufferutil with an empty module', slow, (t) => {
+test('names the remedy when a bundler has replaced bufferutil with an empty module', (t) => {
   const Sender = {
     frame: () => {
       throw new TypeError('b.mask is not a function')
@@ -159,7 +159,7 @@ test('names the remedy when a bundler has replaced bufferutil with an empty modu
   t.end()
 })
 
-test('distinguishes a missing package ws from one that a bundler has broken', slow, (t) => {
+test('distinguishes a missing package ws from one that a bundler has broken', (t) => {
   const remedies = [
     "Cannot find package 'ws' imported from /app/node_modules/pull-gossip/dist/node/node.js",
     "Cannot find module 'ws'\nRequire stack:\n- /app/main.js",
