@@ -138,7 +138,8 @@ test('changes that a full host refuses are explained in both logs, once, and by 
   const { host: small, uri } = await listening(t, 'small', '--expect', 'large', '--limit', 'cellsMax=3')
   const large = await hosted(t, 'large', '--connect', uri)
   for (let i = 0; i < 8; i += 1) await run(['counter', 'incr', `name${i}`, '--host', 'large'])
-  const why = 'small refuses changes that came from large (room): small is full: raise cellsMax or bytesMax there, let names expire, or renew the network'
+  const why =
+    'small refuses changes that came from large (room): small is full: raise cellsMax or bytesMax there, let names expire, or renew the network'
   for (const host of [small, large]) {
     await host.says(/small refuses changes/)
     t.deepEqual(host.out.split('\n').filter((line) => line.includes('refuses')).map((line) => line.slice(26)), [why])

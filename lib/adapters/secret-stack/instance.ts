@@ -123,7 +123,7 @@ export class Instance {
   #show({ code = '', message }: Problem): void {
     if (this.#store?.hasListeners('error') === true || this.#shown.has(code)) return
     this.#shown.add(code)
-    warn(message.replace(/\p{Cc}/gu, ' '))
+    warn(message)
   }
 }
 

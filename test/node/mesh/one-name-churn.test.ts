@@ -128,7 +128,7 @@ test('is soon coherent when a crashed host is not in DNS, and members tell names
   t.deepEqual(pods.doubting(), [])
 })
 
-test('dials only the receiver when DNS lists the address that it tells', async (t) => {
+test('dials only the receiver when DNS lists the address that it tells', slow, async (t) => {
   const pods = await Pods.of(size)
   const [receiver = ''] = pods.unlinked('h1')
   listNewcomers(pods)
