@@ -166,6 +166,14 @@ test('closes the connection when a TLS handshake times out', async (t) => {
   t.pass('closed')
 })
 
+test('refuses to listen when another listener has the Unix socket', async (t) => {
+  const uri = `unix://${folderOf(t)}/a.sock`
+  const first = await unix().listen(uri, (connection) => connection.destroy())
+  t.teardown(() => first.close())
+  const second = await unix().listen(uri, () => {}).then((listener) => listener.close(), String)
+  t.match(second ?? 'it listens', /in use/)
+})
+
 test('keeps the Unix socket of a newer host when an older listener closes', async (t) => {
   const path = `${folderOf(t)}/a.sock`
   const older = await unix().listen(`unix://${path}`, () => {})
