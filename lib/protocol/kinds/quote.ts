@@ -110,6 +110,7 @@ export class QuoteKind<N> implements Kind {
 
   /** Like `highest`. For a crowded counter, it is the same object until the result may differ. */
   holding(counter: Name): Totals | null {
+    if (!counter.isCrowded) return this.highest(counter)
     if (counter.markers === undefined) return null
     const kept = counter.tracker('quotes', (name) => new KeptQuotes(name, this))
     return kept === null ? this.highest(counter) : kept.highest
