@@ -6,6 +6,8 @@
  */
 import type { Author } from '../log/author.js'
 
+type Mentioned = ReadonlyMap<string, unknown>
+
 export class Mentions {
   /** How many bodies mention an author, by its id. */
   private readonly counts = new Map<string, number>()
@@ -14,9 +16,16 @@ export class Mentions {
     return this.counts.has(author.id)
   }
 
+  /** Counts a stored body instead of the cell's earlier one, if there was one. */
+  replace(before: Mentioned | undefined, after: Mentioned): void {
+    if (before === after) return
+    this.count(after, 1)
+    if (before !== undefined) this.count(before, -1)
+  }
+
   /** Counts the authors in a body. `more` is 1 for a stored body, -1 for a removed one. */
-  count(ids: Iterable<string>, more: 1 | -1): void {
-    for (const id of ids) {
+  count(authors: Mentioned, more: 1 | -1): void {
+    for (const id of authors.keys()) {
       const count = (this.counts.get(id) ?? 0) + more
       if (count > 0) this.counts.set(id, count)
       else this.counts.delete(id)

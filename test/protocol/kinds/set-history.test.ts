@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { link, type Limits, type Store } from '../../../index.js'
+import { SetKind } from '../../../lib/protocol/kinds/set.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
@@ -39,6 +40,19 @@ test('stays small when each new process adds the same elements', (t) => {
   t.end()
 })
 
+test('stays small when each new process adds the same elements and closes in that turn', (t) => {
+  const clock = new Clock()
+  const lasting = storeAt(clock, 'lasting')
+  const tags = Array.from({ length: 10 }, (_, i) => `tag ${i}`)
+  runProcesses(clock, lasting, 48, {}, (store) => {
+    for (const tag of tags) store.set('s').add(tag)
+    void store.close({ leave: true })
+  })
+  t.deepEqual(values(lasting), tags)
+  t.ok(lasting.statistics().cells < 90, `${lasting.statistics().cells} cells`)
+  t.end()
+})
+
 test('keeps an element when the add that replaces earlier ones is concurrent with a removal', (t) => {
   const clock = new Clock()
   const [lasting, away] = [storeAt(clock, 'lasting'), storeAt(clock, 'away')]
@@ -66,6 +80,17 @@ test('brings no element back when a removal compacts a set that several hosts ha
   link(lasting, away)
   clock.run(500)
   t.deepEqual([values(lasting), values(away)], [tags.slice(2).sort(), tags.slice(2).sort()])
+  t.end()
+})
+
+test('refuses a removal one byte above removedBytesMax, however many authors it names', (t) => {
+  for (const count of [1, 16, 17, 100]) {
+    const removed = Object.fromEntries(Array.from({ length: count }, (_, i) => [`pöd${i}~1`, i + 1]))
+    const bytes = Buffer.byteLength(JSON.stringify([12, removed, {}]))
+    const fits = (removedBytesMax: number): boolean =>
+      new SetKind({ elementsMax: 1, removedBytesMax }).decode([12, removed], '=x') !== undefined
+    t.deepEqual([fits(bytes), fits(bytes - 1)], [true, false], `${count} authors`)
+  }
   t.end()
 })
 
