@@ -29,7 +29,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/http.md': ['html'], // test/system/page/reconnects.test.ts
   'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
   'docs/recipes.md': ['python'], // python.test.ts
-  'docs/leaderboard.md': ['js', 'jsx', 'html'], // test/system/page/leaderboard.test.ts
+  'docs/leaderboard.md': ['js', 'jsx', 'html'], // test/system/runtimes/leaderboard.test.ts
   'docs/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
   'docs/sharing.md': ['js'], // sharing.test.ts
   'docs/strangers.md': ['js'], // test/system/ssb
