@@ -390,6 +390,26 @@ export const stories = {
     }
   },
 
+  'finds a hidden cell when pings are rare, WebCrypto hashes, and other cells go all the time'(): void {
+    const every = (pingMs: number) => ({ limits: { pingMs, timeoutMs: 300_000 } })
+    for (const [herPingMs, pingMs] of [[5_000, 10_000], [60_000, 60_000]] as const) {
+      const clock = new Clock()
+      clock.run(6_000)
+      const [a, b] = [hostOf(clock, ann, every(herPingMs)), hostOf(clock, bob, { ...every(pingMs), slowMs: 5 })]
+      a.counter('hidden').increment(1, { expire: a.now() + 3_600_000 })
+      for (let i = 0; i < 50; i += 1) a.counter(`n${i}`).increment(1, { expire: a.now() + 1_000 + pingMs / 2 * i })
+      const liar = new Hand(clock, b, eve)
+      clock.run(50)
+      liar.send(...only(record(clock, a), 'n49')).claim({ [authorOf(a)]: 1 }).stop()
+      clock.run(50)
+      link(a, b)
+      clock.run(pingMs)
+      same(b.counter('hidden').value, 0)
+      clock.run(11 * pingMs)
+      same(b.counter('hidden').value, 1, `with pingMs ${pingMs}`)
+    }
+  },
+
   'never asks when a cell expires earlier by the clock of the peer'(clock = new Clock()): void {
     const options = { limits: { ...quick.limits, skewMsMax: 1_000 } }
     const [a, b] = [hostOf(clock, ann, options), hostOf(clock, bob, { ...options, now: () => clock.date() + 900 })]
