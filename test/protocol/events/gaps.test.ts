@@ -18,7 +18,7 @@ import {
 import { eventName } from '../../../lib/protocol/kinds/event.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer } from '../../support/stores.js'
-import { busAt } from './buses.js'
+import { busAt } from '../../host/bus/buses.js'
 
 test('delivers the newest 1,000 of 5,000 events emitted during a partition, and reports the rest as gap and drops', (t) => {
   const clock = new Clock()

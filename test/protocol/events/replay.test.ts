@@ -4,7 +4,7 @@
 import test from 'tape'
 import { createBus, createGossip, createStore, link, type Core, type Gap, type Json } from '../../../index.js'
 import { Clock } from '../../support/clock.js'
-import { busAt } from './buses.js'
+import { busAt } from '../../host/bus/buses.js'
 
 test('delivers earlier events to a new host only with replay', (t) => {
   const clock = new Clock()
