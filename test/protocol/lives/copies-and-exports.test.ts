@@ -5,8 +5,9 @@ import { setImmediate } from 'node:timers/promises'
 import test from 'tape'
 import { createBus, createGossip, createStore, link, type Store } from '../../../index.js'
 import { Chance } from '../../../lib/sim/chance.js'
+import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { Shelf } from '../../../lib/sim/journal.js'
-import { storeAt } from '../../support/stores.js'
+import { FakePeer, storeAt } from '../../support/stores.js'
 import { Pair } from './pair.js'
 
 test('sends new writes over a one-way stream to a peer that imported the export', async (t) => {
@@ -66,6 +67,45 @@ for (const start of ['that start', 'a later start']) {
     link(host, peer)
     clock.run(1_000)
     t.deepEqual([host, peer].map((store) => store.counter('n').value), [11, 11])
+  })
+}
+
+for (const [action, expected] of [['counts', 111], ['deletes', 1_010]] as const) {
+  test(`keeps lost counts when a restored host ${action}, and its export reaches the peer first`, async (t) => {
+    const pair = new Pair()
+    const { clock, shelf, peer } = pair
+    pair.run(1, true)
+    const backup = shelf.copy()
+    pair.run(10, true)
+    shelf.putBack(backup, true)
+    const host = pair.start()
+    host.counter('n').increment(100)
+    if (action === 'deletes') {
+      host.delete({ kind: 'counter', name: 'n' })
+      host.counter('n').increment(1_000)
+    }
+    const imported = peer.importFrom(await pair.export(host))
+    while (await Promise.race([imported, setImmediate()]) === undefined) clock.run(1)
+    t.equal(peer.counter('n').value, expected, 'after the import')
+    link(host, peer)
+    clock.run(1_000)
+    t.deepEqual([host, peer].map((store) => store.counter('n').value), [expected, expected])
+  })
+}
+
+for (const isOld of [false, true]) {
+  test(`${isOld ? 'begins a new' : 'keeps its'} life when a peer without timelines has ${isOld ? 'another' : 'the same'} change under a seq`, (t) => {
+    const pair = new Pair()
+    pair.run(1, true)
+    pair.run(10, false)
+    const host = pair.start()
+    const { id } = replicaOf(host).own
+    const lives: string[] = []
+    host.on('life', ({ before }) => lives.push(before))
+    new FakePeer(host.createStream()).hello().say({ s: [0, id], k: 'counter', q: [2], n: ['n'], c: [isOld ? 101 : 11] })
+    pair.clock.run(300)
+    t.deepEqual([host.counter('n').value, lives], isOld ? [111, [id]] : [11, []])
+    t.end()
   })
 }
 

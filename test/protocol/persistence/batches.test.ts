@@ -1,0 +1,98 @@
+/**
+ * Tests what a host restores when a crash keeps only the first entries that it wrote.
+ */
+import test from 'tape'
+import type { Store } from '../../../index.js'
+import { sliceSteps } from '../../../lib/base/slices.js'
+import type { Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
+import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { Clock } from '../../support/clock.js'
+import { storeAt } from '../../support/stores.js'
+import { thrown } from '../../support/thrown.js'
+
+/** Starts a host on these entries. Its journal appends to them. */
+function start(entries: Entry[]) {
+  const clock = new Clock()
+  const finishing: (() => void)[] = []
+  const journal: Journal = {
+    durable: 'sync',
+    doubt: null,
+    damaged: false,
+    source: null,
+    onFault: null,
+    load: (each) => {
+      for (const [key, value] of entries) each(key, value)
+    },
+    write: (batch, done) => {
+      entries.push(...batch)
+      finishing.push(() => done(null))
+    },
+    rewrite: (done) => {
+      entries.splice(0, entries.length, ...journal.source?.entries() ?? [])
+      finishing.push(() => done(null))
+    },
+    close: (done) => done(null)
+  }
+  const flush = (): void => {
+    for (clock.run(100); finishing.length > 0; clock.run(100)) finishing.shift()?.()
+  }
+  const store = storeAt(clock, 'host', { journal })
+  flush()
+  return { store, journal, flush }
+}
+
+/** Records a client's write as a server does, so that it is not applied again. */
+function commit(store: Store, key: string, value: string, name: { kind: string; text: string } | null): void {
+  const { writer } = replicaOf(store)
+  writer?.visits.set(key, value)
+  writer?.commit(key, name)
+}
+
+test("restores a client's writes together with their record, wherever a crash cuts the batches", (t) => {
+  const entries: Entry[] = []
+  const { store, flush } = start(entries)
+  const first = entries.length
+  const writes = [
+    () => store.counter('n').increment(1),
+    () => store.counter('n').increment(10),
+    () => store.delete({ kind: 'counter', name: 'n' }),
+    () => store.counter('n').increment(100)
+  ]
+  for (const [i, write] of writes.entries()) {
+    write()
+    commit(store, 'vclient', String(i + 1), { kind: 'counter', text: 'n' })
+    flush()
+  }
+  const states = new Set<string>()
+  for (let kept = first; kept <= entries.length; kept += 1) {
+    const { store: restored } = start(entries.slice(0, kept))
+    states.add(`${replicaOf(restored).writer?.visits.get('vclient') ?? 0} writes: ${restored.counter('n').value}`)
+  }
+  t.deepEqual([...states], ['0 writes: 0', '1 writes: 1', '2 writes: 11', '3 writes: 0', '4 writes: 100'])
+  t.deepEqual([...new Map(entries)].filter(([key, value]) => key.startsWith('x') && value !== null), [], 'no redo record stays')
+  t.end()
+})
+
+test('restores all cells and records when they are more than one batch holds', (t) => {
+  const entries: Entry[] = []
+  const { store, flush } = start(entries)
+  const [cells, records] = [sliceSteps / 2, sliceSteps + 1]
+  for (let i = 0; i < cells; i += 1) store.counter(`n${i}`).increment()
+  for (let i = 0; i < records; i += 1) commit(store, `v${i}`, '1', null)
+  flush()
+  const { store: restored } = start(entries)
+  t.deepEqual([restored.statistics().cells, replicaOf(restored).writer?.visits.size], [cells, records])
+  t.end()
+})
+
+test('refuses writes until the journal is repaired when it reports a fault outside a call', (t) => {
+  const { store, journal, flush } = start([])
+  const events: string[] = []
+  store.on('unwritable', () => events.push('unwritable'))
+  store.on('writable', () => events.push('writable'))
+  journal.onFault?.(new Error('the sync failed'))
+  t.equal(thrown(() => store.counter('n').increment()), 'ERR_DISK')
+  for (let i = 0; i < 20; i += 1) flush()
+  t.deepEqual([events, store.counter('n').increment().value], [['unwritable', 'writable'], 1])
+  t.end()
+})
