@@ -28,7 +28,12 @@ function firstOf(paths: readonly string[]): string {
 /** The headless shell comes first, because it draws no windows, and so takes half the CPU. */
 export const executablePath = firstOf(['/usr/bin/chromium-headless-shell', ...browsers])
 
+/** The whole browser, for tests of the back/forward cache, which the headless shell lacks. */
+export const browserPath = firstOf(browsers)
+
 export const skip = lack(executablePath === '' ? 'there is no Chromium; PULL_GOSSIP_CHROMIUM may name one' : null)
+
+export const skipBrowser = lack(browserPath === '' ? 'there is no whole Chromium; PULL_GOSSIP_CHROMIUM may name one' : null)
 
 export const args = [
   '--no-sandbox',
