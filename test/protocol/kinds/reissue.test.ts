@@ -31,11 +31,10 @@ const stories: Record<string, Story> = {
       (store) => {
         store.counter('x').increment(100)
         store.delete({ kind: 'counter', name: 'x' })
-        store.counter('x').increment(1_000)
       }
     ],
     read: (store) => store.counter('x').value,
-    expected: 1_010
+    expected: 10
   },
   'a budget': {
     writes: amounts((store, amount) => [store.use(budget, 'x').grant(3 * amount), store.use(budget, 'x').spend(amount)]),

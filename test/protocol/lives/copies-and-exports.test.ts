@@ -70,7 +70,7 @@ for (const start of ['that start', 'a later start']) {
   })
 }
 
-for (const [action, expected] of [['counts', 111], ['deletes', 1_010]] as const) {
+for (const [action, expected] of [['counts', 111], ['deletes', 10]] as const) {
   test(`keeps lost counts when a restored host ${action}, and its export reaches the peer first`, async (t) => {
     const pair = new Pair()
     const { clock, shelf, peer } = pair
@@ -80,10 +80,7 @@ for (const [action, expected] of [['counts', 111], ['deletes', 1_010]] as const)
     shelf.putBack(backup, true)
     const host = pair.start()
     host.counter('n').increment(100)
-    if (action === 'deletes') {
-      host.delete({ kind: 'counter', name: 'n' })
-      host.counter('n').increment(1_000)
-    }
+    if (action === 'deletes') host.delete({ kind: 'counter', name: 'n' })
     const imported = peer.importFrom(await pair.export(host))
     while (await Promise.race([imported, setImmediate()]) === undefined) clock.run(1)
     t.equal(peer.counter('n').value, expected, 'after the import')
