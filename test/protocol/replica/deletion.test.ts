@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import type { Store } from '../../../index.js'
+import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 
@@ -17,7 +18,10 @@ for (const [kind, write] of Object.entries(writes)) {
     const store = storeAt(new Clock(), 'host')
     const rounds = [5, 3, 8].map((n) => {
       const value = write(store, n)
-      const deleted = [store.delete({ kind, name: 'x' }), store.delete({ kind, name: 'x' })]
+      const deleted = [store.delete({ kind, name: 'x' })]
+      const seq = replicaOf(store).nextSeq
+      deleted.push(store.delete({ kind, name: 'x' }))
+      t.equal(replicaOf(store).nextSeq, seq, 'the second deletion writes nothing')
       return [value, deleted, store.names(), store.statistics().cells]
     })
     t.deepEqual(rounds, [5, 3, 8].map((n) => [n, [true, false], [], 2]))
