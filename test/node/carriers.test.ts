@@ -1,9 +1,11 @@
 /**
  * Tests nodes over each transport, including a user's own, and the reread of certificate files.
  */
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
+import { WebSocket } from 'ws'
 import { createNode, memory, type GossipNode, type Connection, type TlsOptions } from '../../lib/node/index.js'
 import { Certificates } from '../../program/host/certificates.js'
 import { authority, carriers, folderOf } from '../support/carriers.js'
@@ -80,5 +82,16 @@ test('reports what a custom transport lacks, without a crash', async (t) => {
   t.match(
     String(await deaf.ready().catch((error: unknown) => error)),
     /ERR_OPTION: listen of a transport must give \{ uri, close \}/
+  )
+})
+
+test('emits a process warning for the first refused page when refused has no listener', async (t) => {
+  const node = nodeOf(t, 'node', { listen: 'ws://127.0.0.1:0' })
+  const [uri] = await next(node, 'listening')
+  const warned = once(process, 'warning') as Promise<[Error]>
+  t.equal((await once(new WebSocket(uri, { origin: 'http://shop.lan' }), 'close'))[0], 4403)
+  t.match(
+    (await warned)[0].message,
+    /^node refused 127\.0\.0\.1: ERR_RIGHT: pages of http:\/\/shop\.lan may not connect: add the site to origins/
   )
 })
