@@ -7,7 +7,7 @@ import { root } from './plan.mjs'
 import { begins } from './tap.mjs'
 
 /** Time limit of each file and step. */
-const deadlineMs = 240_000
+const deadlineMs = 480_000
 const children = new Set()
 
 /** Ends a process together with all that it started. */

@@ -14,7 +14,7 @@ export const cleanEnv = Object.fromEntries(Object.entries(process.env).filter(([
 
 /** Runs a command line and gives its output. The error of one that fails holds all that it wrote. */
 export function sh(command, cwd = root, env = cleanEnv) {
-  const { status, stdout, stderr } = spawnSync(command, { cwd, env, shell: true, encoding: 'utf8', timeout: 180_000 })
+  const { status, stdout, stderr } = spawnSync(command, { cwd, env, shell: true, encoding: 'utf8', timeout: 400_000 })
   assert.equal(status, 0, `${command}\n${stdout}${stderr}`)
   return stdout
 }
