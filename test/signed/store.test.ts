@@ -332,3 +332,16 @@ test('needs the network key too when the hosts have one', (t) => {
   t.deepEqual([b, ...others].map((host) => host.counter('n').value), [1, 0, 0])
   t.end()
 })
+
+test('holds the same cells of a window as its peer when one arrives after its own expiry', (t) => {
+  const clock = new Clock()
+  const kinds = [slidingWindow]
+  const [a, b] = [hostOf(clock, ann, { kinds }), hostOf(clock, bob, { kinds })]
+  for (const host of [a, b]) {
+    host.use(slidingWindow, 'calls', { spanMs: 12_000 }).add()
+    clock.run(20_000)
+  }
+  meet(clock, a, b)
+  t.deepEqual([a, b].map((host) => host.statistics().cells), [2, 2])
+  t.end()
+})

@@ -38,7 +38,7 @@ function start(entries: Entry[]) {
   }
   const store = storeAt(clock, 'host', { journal })
   flush()
-  return { store, journal, flush }
+  return { store, journal, flush, clock }
 }
 
 /** Records a client's write as a server does, so that it is not applied again. */
@@ -94,5 +94,23 @@ test('refuses writes until the journal is repaired when it reports a fault outsi
   t.equal(thrown(() => store.counter('n').increment()), 'ERR_DISK')
   for (let i = 0; i < 20; i += 1) flush()
   t.deepEqual([events, store.counter('n').increment().value], [['unwritable', 'writable'], 1])
+  t.end()
+})
+
+test('removes an expired name from the journal when the first attempt fails', (t) => {
+  const entries: Entry[] = []
+  const { store, journal, flush, clock } = start(entries)
+  const isStored = (): boolean => [...new Map(entries)].some(([key, value]) => key.includes('brief') && value !== null)
+  store.on('error', () => {})
+  store.counter('brief').increment(1, { expire: clock.date() + 1_000 })
+  flush()
+  t.ok(isStored())
+  const { write } = journal
+  journal.write = (_, done) => void clock.after(1, () => done(new Error('the disk is full')))
+  clock.run(3_600_000)
+  journal.write = write
+  clock.run(60_000)
+  flush()
+  t.notOk(isStored())
   t.end()
 })

@@ -106,6 +106,15 @@ test('takes new names again when a full store has deleted large values or sets',
   t.end()
 })
 
+test('lets a cell grow when the store holds as many cells as it may', (t) => {
+  const store = storeAt(new Clock(), 'a', { limits: { cellsMax: 10 } })
+  fill(store, register.write)
+  t.equal(thrown(() => store.register('new').write('x')), 'ERR_FULL')
+  t.equal(thrown(() => store.register('n/0').write('a longer value')), null)
+  t.equal(store.register('n/0').value, 'a longer value')
+  t.end()
+})
+
 test('refuses other counts of a new author when the store is full', (t) => {
   const clock = new Clock()
   const [a, b] = ['a', 'b'].map((host) => storeAt(clock, host, { limits: { cellsMax: 10 } })) as [Store, Store]

@@ -244,6 +244,25 @@ reason('catchUp', 'older changes are still being sent', (t, clock) => {
   t.deepEqual(['n0', 'n999', 'x'].flatMap((name) => pending(store, name)), ['β unacknowledged', 'β catchUp', 'β catchUp'])
 })
 
+reason('catchUp', 'a peer that had stalled reads again', (t, clock) => {
+  const store = storeAt(clock, 'α', { limits: { batchBytes: 1_024, pingMs: 1_000 } })
+  write(store, 1_000)
+  const stream = store.createStream()
+  const peer = new FakePeer(stream, { deaf: true }).hello('β').say({ a: {}, u: 0 })
+  const read = (): void => {
+    stream.source(null, () => {})
+    clock.run(1)
+  }
+  for (let i = 0; i < 4; i += 1) read()
+  for (let i = 1; i <= 5; i += 1) {
+    peer.say({ t: [i, 0, 0] })
+    clock.run(1_000)
+  }
+  t.deepEqual(pending(store, 'n999'), ['β backpressure'])
+  read()
+  t.deepEqual(pending(store, 'n999'), ['β catchUp'])
+})
+
 reason('fullPass', 'the peer has been behind for roundMs', (t, clock) => {
   const store = storeAt(clock, 'α', { limits: { batchBytes: 1_024, roundMs: 100 } })
   const read = meetSlow(clock, store)
