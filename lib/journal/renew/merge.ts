@@ -12,6 +12,7 @@ import { turnOf } from '../../base/turns.js'
 import { Export } from '../../host/store/export.js'
 import { Import } from '../../host/store/import.js'
 import { eventKind } from '../../protocol/kinds/event.js'
+import { incomingOf } from '../../protocol/lives/fork.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
 import { isRefusal } from '../../protocol/replica/acceptance.js'
@@ -75,23 +76,9 @@ export class Merge {
     }
   }
 
-  #learn({ author: { id, timeline }, seq, name, part, expire, body }: Change, folder: string): void {
+  #learn(change: Change, folder: string): void {
     const merged = this.#merged
-    const kind = merged.kind(name.kind)
-    const outcome = merged.learn({
-      author: merged.log.meet(id) as Author,
-      seq,
-      kind,
-      text: name.text,
-      part,
-      expire,
-      known: name.expiry?.expire ?? null,
-      body: kind.encode(body, part),
-      from: 0,
-      timeline,
-      repairs: null,
-      permit: null
-    })
+    const outcome = merged.learn({ ...incomingOf(merged, change), author: merged.log.meet(change.author.id) as Author, from: 0 })
     if (isRefusal(outcome)) throw refusedChange(folder, outcome)
   }
 
