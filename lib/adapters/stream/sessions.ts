@@ -1,10 +1,12 @@
 /**
  * Runs the sessions of one call of `replicate`.
  *
- * No carrier stays open without a session for good. A connection is closed with its session. A line
- * gets another session, because nobody would dial again. Only a port is closed after an error that
- * is no timeout: both its ends belong to one program, so the error would come again. A caller with
- * `onEnd` may replace a port itself, so that port is closed after any session.
+ * When a session ends, its carrier is closed or gets a new session:
+ *
+ * - A connection is closed.
+ * - A line gets a new session, because the caller does not redial it.
+ * - A port is a line within one program. An error other than a timeout would repeat, so it closes
+ *   the port. With `onEnd` the port is always closed, because the caller may replace it.
  */
 import { isGossipError, sessionError, type GossipError, type SessionError } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
