@@ -11,7 +11,7 @@ import { checkEnvironment } from './common/environment.js'
 import { exits, Failure, messageOf, callersOf } from './common/failure.js'
 import { programOf } from './program.js'
 import { plain } from './common/text.js'
-import { refusePastedSecrets } from './tickets/pasted-secrets.js'
+import { refusePastedSecrets } from './groups/pasted-secrets.js'
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') {

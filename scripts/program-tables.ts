@@ -4,9 +4,9 @@
 import type { Command } from 'commander'
 import { Host } from '../program/host/endpoints.js'
 import { programOf } from '../program/program.js'
-import type { Groups } from '../program/tickets/groups.js'
-import type { Inbound } from '../program/tickets/inbound.js'
-import { addMetrics } from '../program/tickets/metrics.js'
+import type { Groups } from '../program/groups/groups.js'
+import type { Inbound } from '../program/groups/inbound.js'
+import { addMetrics } from '../program/groups/metrics.js'
 import { createNode } from '../lib/node/index.js'
 
 type Flag = { usage: string; text: string; commands: Set<string> }

@@ -13,7 +13,7 @@ import type { LoadOptions } from '../host/core/loader.js'
 import type { CoreOptions } from '../host/core/options.js'
 import type { Journal } from '../protocol/persistence/journal.js'
 import type { Report } from './events.js'
-import { emptyDigest, HostClock, loadStore, type LoadedStore, type Ticket } from './loaded-store.js'
+import { emptyDigest, HostClock, loadStore, type LoadedStore, type StartState } from './loaded-store.js'
 import type { RoomOptions, RoomsOptions } from './options.js'
 import { damagedError } from './storage/index-check.js'
 import type { RoomIndex } from './storage/room-index.js'
@@ -22,7 +22,7 @@ import type { RoomIndex } from './storage/room-index.js'
 export type Load = { store: LoadedStore; isNew: boolean }
 
 export class Loader {
-  readonly #tickets = new Map<string, Ticket>()
+  readonly #startStates = new Map<string, StartState>()
   readonly #clock: HostClock
   /** The last work of each name that has some. These promises never reject. */
   readonly #work = new Map<string, Promise<void>>()
@@ -63,7 +63,7 @@ export class Loader {
       try {
         const journal = await this.#openUnlessGivenUp(name)
         const all = this.#coreOptions(name, options, journal)
-        const store = await loadStore(this.createCore, all, { ticket: this.#tickets.get(name), clock: this.#clock })
+        const store = await loadStore(this.createCore, all, { startState: this.#startStates.get(name), clock: this.#clock })
         if (journal.damaged) this.report('error', damagedError(name), name)
         return { store, isNew }
       } catch (error) {
@@ -84,9 +84,9 @@ export class Loader {
     return this.#inOrder([name], async () => {
       const load = await loading.catch(() => null)
       if (load === null) return
-      const { digest, ticket, failure } = await load.store.close()
-      if (ticket === undefined) this.#tickets.delete(name)
-      else this.#tickets.set(name, ticket)
+      const { digest, startState, failure } = await load.store.close()
+      if (startState === undefined) this.#startStates.delete(name)
+      else this.#startStates.set(name, startState)
       if (failure !== null) throw failure
       if (digest === emptyDigest && load.isNew && !isKept) await this.#remove(name).finally(() => this.onName(name))
       else await this.index.closeRoom(name, digest)
@@ -102,10 +102,10 @@ export class Loader {
   rename(from: string, to: string, check: (hasFrom: boolean, hasTo: boolean) => void): Promise<void> {
     return this.#leave(from, [from, to], async () => {
       check(this.index.get(from) !== undefined, this.index.get(to) !== undefined)
-      const ticket = this.#tickets.get(from)
+      const startState = this.#startStates.get(from)
       await this.index.rename(from, to)
-      this.#tickets.delete(from)
-      if (ticket !== undefined) this.#tickets.set(to, ticket)
+      this.#startStates.delete(from)
+      if (startState !== undefined) this.#startStates.set(to, startState)
     })
   }
 
@@ -161,7 +161,7 @@ export class Loader {
   }
 
   async #remove(name: string): Promise<void> {
-    this.#tickets.delete(name)
+    this.#startStates.delete(name)
     if (this.index.get(name) !== undefined) await this.index.remove(name)
   }
 

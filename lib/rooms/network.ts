@@ -2,7 +2,7 @@
  * Defines what `rooms.connect` needs of its platform: Node.js (`index.ts`) or a page (`page/`).
  */
 import type { Time } from '../base/time.js'
-import type { Dial } from '../node/browser/redial.js'
+import type { Dial } from '../transport/redial.js'
 import type { OwnTransport } from '../transport/transport.js'
 
 export type Dialler = {

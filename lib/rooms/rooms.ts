@@ -16,7 +16,7 @@ import type { RoomLimits } from './limits.js'
 import { Loader } from './loader.js'
 import { checkRenaming, checkRoomName, checkStreamOptions } from './options.js'
 import type { Closable, Platform, RoomsOptions, RoomsStreamOptions } from './options.js'
-import { Places } from './places.js'
+import { RoomCache } from './room-cache.js'
 import { slowMs, type Room, type RoomContext } from './room.js'
 import type { RoomIndex } from './storage/room-index.js'
 import { Warnings } from './warnings.js'
@@ -62,7 +62,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   /** @internal */
   readonly random: (() => number) | undefined
   /** @internal */
-  readonly places: Places
+  readonly places: RoomCache
   /** @internal */
   readonly streams: Streams
   private readonly loader: Loader
@@ -92,7 +92,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       (name) => this.streams.listed(name)
     )
     const context: RoomContext = { given, time: this.time, limits, loader: this.loader, report: this.report }
-    this.places = new Places(context, (name) => {
+    this.places = new RoomCache(context, (name) => {
       this.streams.changed(name)
       this.report('change', name)
     })

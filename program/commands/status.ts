@@ -15,7 +15,7 @@ import { groupPending } from '../common/pending.js'
 import type { Doubted, Row } from '../http/routes/status.js'
 import type { Terminal } from '../common/terminal.js'
 import { bytes, figure, moment, plain, shownValue, table } from '../common/text.js'
-import type { Problems } from '../tickets/shapes.js'
+import type { Problems } from '../groups/shapes.js'
 import { ask, asks, begin, reads, type AskFlags, type Coherent } from './shared.js'
 import { list, lists, type ListFlags } from './name-list.js'
 

@@ -113,7 +113,7 @@ export class Connections {
     this.#accepted += 1
     // Node removes its own listener at an upgrade. An unhandled error would end the process.
     socket.on('error', () => {})
-    if (this.open.size >= this.max && !this.makeRoom()) return this.enterLate(socket)
+    if (this.open.size >= this.max && !this.makeSpace()) return this.enterLate(socket)
     const abort = new AbortController()
     // Each pipelined request may listen to the signal.
     setMaxListeners(0, abort.signal)
@@ -145,7 +145,7 @@ export class Connections {
     return { signal: AbortSignal.timeout(lateMs.read), late: true, end: () => {} }
   }
 
-  private makeRoom(): boolean {
+  private makeSpace(): boolean {
     const now = performance.now()
     for (const [socket, { count, newUntil }] of this.open) {
       if (count > 0 || newUntil > now) continue

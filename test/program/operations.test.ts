@@ -14,7 +14,7 @@ import { hosted, program } from '../support/built.js'
 import { noContainer, uid } from '../support/fleet.js'
 import { lack } from '../support/lack.js'
 import { lacks } from '../support/processes.js'
-import { filesOf, pubOf } from './tickets/pubs.js'
+import { filesOf, pubOf } from './groups/pubs.js'
 
 const page = readFileSync(new URL('../../docs/operations.md', import.meta.url), 'utf8')
 const blockOf = (language: string): string => new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'ms').exec(page)?.[1] ?? ''

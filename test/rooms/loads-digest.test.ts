@@ -14,7 +14,7 @@ import { minute, World } from './world.js'
 /** Every store of this function has the same author. */
 async function loaded(write: (store: Store) => void): Promise<LoadedStore> {
   const journal = new Shelf(new Chance(1)).open(realTime)
-  const before = { ticket: undefined, clock: new HostClock(realTime, Date.now) }
+  const before = { startState: undefined, clock: new HostClock(realTime, Date.now) }
   const room = await loadStore(createCore, { host: 'ann', journal, now: () => 1e12, random: () => 0.5 }, before)
   write(createStore({ gossip: room.core }))
   return room

@@ -72,7 +72,7 @@ class Host {
   load(journal: Journal, options: Partial<CoreOptions> = { host: 'pub' }): Promise<LoadedStore> {
     const create = (given: CoreOptions): Core => this.cores[this.cores.push(createCore(given)) - 1] as Core
     const all = { ...options, journal, time: this.#time, now: this.clock.date } as CoreOptions
-    return loadStore(create, all, { ticket: undefined, clock: this.#hostClock })
+    return loadStore(create, all, { startState: undefined, clock: this.#hostClock })
   }
 
   /** Runs turns until a promise has settled. Calls `between` before each. */

@@ -190,7 +190,7 @@ export function elementsAfterRefusedClear(): string[] {
   const last = world.link(clearing, full, fast)
   world.run(200)
   last.cut()
-  full.makeRoom()
+  full.makeSpace()
   world.link(other, full, fast)
   world.run(200)
   return full.elements('set')
@@ -211,7 +211,7 @@ export function lackedAfterTwoRefusals(): number {
     world.run(20)
     if (i === 100) full.replica.askAgain()
   }
-  full.makeRoom()
+  full.makeSpace()
   world.run(20_000)
   return author.cells().size - full.cells().size
 }

@@ -259,7 +259,7 @@ export class EventBuffer {
    * failed for lack of room, that event must fit now.
    */
   mayEmit(topic: Topic): boolean {
-    return this.unsent(topic) < topic.max && (topic.refused === 0 || this.makeRoom(topic, topic.refused))
+    return this.unsent(topic) < topic.max && (topic.refused === 0 || this.makeSpace(topic, topic.refused))
   }
 
   /** Resolves when `mayEmit` or `isClosed` returns true. */
@@ -283,7 +283,7 @@ export class EventBuffer {
   }
 
   /** Makes room for one more event with a body of this size. Returns false if it does not fit. */
-  makeRoom(topic: Topic, bodyBytes: number): boolean {
+  makeSpace(topic: Topic, bodyBytes: number): boolean {
     const bytes = eventBytes + bodyBytes
     if (this.isFull(bytes)) this.trim(topic, bytes)
     return !this.isFull(bytes)

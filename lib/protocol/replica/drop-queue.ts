@@ -3,7 +3,7 @@
  * set does.
  *
  * A superseded change has no effect on any value, so it may wait. It is neither sent nor exported.
- * It still counts toward the limits, so each new change makes room for itself (`makeRoom`). If a limit
+ * It still counts toward the limits, so each new change makes space for itself (`makeSpace`). If a limit
  * would refuse a change all the same, the caller must `flush`, and check again.
  */
 import { atOnce, sliceSteps, type Work } from '../../base/slices.js'
@@ -85,7 +85,7 @@ export class DropQueue implements LaterDrops {
   }
 
   /** Frees at least the cell and the bytes that a change takes, in its own name if possible. */
-  makeRoom(change: Change): void {
+  makeSpace(change: Change): void {
     const { replica, replica: { quota } } = this
     const bytesMax = quota.bytes - weightOf(replica.kind(change.name.kind), change)
     while (!this.isEmpty && quota.bytes > bytesMax) this.#dropNext(change.name.id)

@@ -5,13 +5,13 @@ import { misuse } from '../../base/errors.js'
 import { hasCalls } from '../../base/option-rules.js'
 import { ignore } from '../../base/pull.js'
 import type { RoomRule } from '../options.js'
-import type { Places } from '../places.js'
+import type { RoomCache } from '../room-cache.js'
 import type { RoomContext } from '../room.js'
 import type { LoadPace } from './load-pace.js'
 import type { Watchers } from './watchers.js'
 
 export type StreamContext = RoomContext & {
-  readonly places: Places
+  readonly places: RoomCache
   readonly watchers: Watchers
   /** The pace of all streams together. */
   readonly pace: LoadPace

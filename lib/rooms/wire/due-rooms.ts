@@ -3,14 +3,14 @@
  * neither waits behind a backlog of loads.
  */
 import { Deadlines } from '../../base/deadline-heap.js'
-import type { Places } from '../places.js'
+import type { RoomCache } from '../room-cache.js'
 import type { Task } from './task.js'
 
 export class DueRooms {
   readonly #queues = [new Deadlines<Task>(), new Deadlines<Task>(), new Deadlines<Task>()] as const
   readonly #queueOf = new Map<Task, Deadlines<Task>>()
 
-  constructor(private readonly places: Places) {}
+  constructor(private readonly places: RoomCache) {}
 
   /** When the next room is due. */
   get nextAt(): number {

@@ -8,7 +8,7 @@ import { ignore } from '../../base/pull.js'
 import { sha256 } from '../../base/sha256.js'
 import { hexOf } from '../../host/core/random-ids.js'
 import type { RoomsStreamOptions } from '../options.js'
-import type { Places } from '../places.js'
+import type { RoomCache } from '../room-cache.js'
 import type { RoomContext } from '../room.js'
 import type { StreamContext } from './context.js'
 import { LoadPace } from './load-pace.js'
@@ -29,7 +29,7 @@ export class Streams {
   #unfinished = 0
   #onIdle: () => void = ignore
 
-  constructor(context: RoomContext, places: Places, private readonly limits: Limits) {
+  constructor(context: RoomContext, places: RoomCache, private readonly limits: Limits) {
     const { host, random } = context.given
     this.#context = {
       ...context,

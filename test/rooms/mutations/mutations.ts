@@ -124,14 +124,14 @@ const ofDigests: Mutation[] = [
 
 const ofLoads: Mutation[] = [
   {
-    name: 'a ticket is not checked against the journal',
+    name: 'a start state is not checked against the journal',
     foundBy: 'counts each write once when one room is put back while its host runs',
-    patches: [replace('whether a ticket fits', () => () => true)]
+    patches: [replace('whether a start state fits', () => () => true)]
   },
   {
     name: 'each load is a start',
     foundBy: 'keeps one author, and a small journal, when a room is loaded forty times without a peer',
-    patches: [replace('whether a ticket fits', () => () => false)]
+    patches: [replace('whether a start state fits', () => () => false)]
   },
   {
     name: 'a room forgets that its host was restored',

@@ -3,8 +3,8 @@
  */
 import { LoadedStore } from '../../../lib/rooms/loaded-store.js'
 import { Loader } from '../../../lib/rooms/loader.js'
-import { Ticket } from '../../../lib/rooms/loads/ticket.js'
-import { Places } from '../../../lib/rooms/places.js'
+import { StartState } from '../../../lib/rooms/loads/start-state.js'
+import { RoomCache } from '../../../lib/rooms/room-cache.js'
 import { Room } from '../../../lib/rooms/room.js'
 import { Rooms } from '../../../lib/rooms/rooms.js'
 import { GatedJournal } from '../../../lib/rooms/storage/gated-journal.js'
@@ -38,14 +38,14 @@ export const replace = replacerOf({
   'whether two digests are the same': method(ServingEnd, (it) => it['isSame']),
 
   // Loads
-  'whether a ticket fits': method(Ticket, (it) => it.fits),
+  'whether a start state fits': method(StartState, (it) => it.fits),
   'whether a room is restored': method(Loader, (it) => it['isRestored']),
   'how a room is unloaded': method(Loader, (it) => it.unload),
   'how a load comes to trust the clock': method(LoadedStore, (it) => it['trustClock']),
   'how a closing room is scrubbed': method(LoadedStore, (it) => it['scrub']),
   'whether a room may leave memory': getter(Room, (it) => it.canGo),
   'how a room waits for its journal': method(Room, (it) => it.stayUntil),
-  'which room makes way': method(Places, (it) => it['victim']),
+  'which room makes way': method(RoomCache, (it) => it['victim']),
   'how long a load waits for its pace': method(LoadPace, (it) => it.waitMs),
 
   // Sessions

@@ -47,7 +47,7 @@ export class Rankings {
     const { core: { replica, time } } = this
     const key = keyOf(selection, filter)
     const known = this.#byKey.get(key)
-    if (known === undefined && !this.#makeRoom(visitor)) return null
+    if (known === undefined && !this.#makeSpace(visitor)) return null
     const ranking = known?.ranking ?? new Ranking(replica, this.feed, this.slicer, selection, filter?.fits)
     const isCharged = known === undefined || this.#hasFewer(visitor, known.visitor)
     this.#byKey.delete(key)
@@ -72,7 +72,7 @@ export class Rankings {
     return new GossipError('ERR_FULL', `${problem}; this query was not begun. End another one, or raise the limit.`)
   }
 
-  #makeRoom(visitor: Visitor | undefined): boolean {
+  #makeSpace(visitor: Visitor | undefined): boolean {
     if (this.#byKey.size < this.core.limits.rankingsMax) return true
     const key = this.#idleKey() ?? this.#surplusKey(visitor)
     if (key !== null) this.#end(key)

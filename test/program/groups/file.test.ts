@@ -7,7 +7,7 @@ import test from 'tape'
 import { createSecret } from '../../../lib/private/index.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { ticketsMax } from '../../../program/common/limits.js'
-import { readTickets, type TicketFile } from '../../../program/tickets/ticket-file.js'
+import { readTickets, type TicketFile } from '../../../program/groups/ticket-file.js'
 
 const ticketOf = (n: number): string => `ticket1-${String(n).padStart(42, 'x')}A`
 const [one, two] = [ticketOf(1), ticketOf(2)]

@@ -3,9 +3,9 @@
  *
  * A start adds a token to the author's timeline, doubts the journal until a peer confirms it, and
  * saves what each written cell held before. Done at every load, that would fill the timeline, and
- * make the journal grow. So a closing store leaves a ticket, with which the next load goes on.
+ * make the journal grow. So a closing store leaves a start state, with which the next load goes on.
  *
- * A ticket must never reach the disk. A backup would bring it back, and would then pass for the
+ * A start state must never reach the disk. A backup would bring it back, and would then pass for the
  * latest state.
  */
 import type { Core } from '../../host/core/core.js'
@@ -13,7 +13,7 @@ import type { StartPoint } from '../../protocol/lives/unconfirmed-writes.js'
 import type { Author } from '../../protocol/log/author.js'
 
 /** What a closed store knew of its start. It refers to nothing of that store. */
-export class Ticket {
+export class StartState {
   /** The author, its last seq, and its last token. */
   readonly #position: string
   readonly #isStartDue: boolean

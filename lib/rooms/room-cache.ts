@@ -18,7 +18,7 @@ const searchedMax = 32
 /** `bytes` is the room's part of the total, and `at` the next check for idleness. */
 type Place = Due & { readonly room: Room; bytes: number }
 
-export class Places {
+export class RoomCache {
   readonly counts = { loads: 0, evictions: 0, failures: 0 }
   bytes = 0
   readonly #places = new Map<string, Place>()

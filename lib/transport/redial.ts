@@ -2,13 +2,13 @@
  * Keeps one link to one address, for a `SmallNode` or for rooms. Dials again, with backoff, whenever
  * the link is lost. A `GossipNode` uses `protocol/dial` instead.
  */
-import { Backoff } from '../../protocol/dial/backoff.js'
-import { GossipError } from '../../base/errors.js'
-import type { Limits } from '../../base/limits.js'
-import type { Duplex } from '../../base/pull.js'
-import type { Time } from '../../base/time.js'
-import type { Connection } from '../../transport/connection.js'
-import { pipeFrames } from '../../protocol/wire/pipe.js'
+import { Backoff } from '../protocol/dial/backoff.js'
+import { GossipError } from '../base/errors.js'
+import type { Limits } from '../base/limits.js'
+import type { Duplex } from '../base/pull.js'
+import type { Time } from '../base/time.js'
+import type { Connection } from './connection.js'
+import { pipeFrames } from '../protocol/wire/pipe.js'
 
 /** Dials an address. Rejects if the dial fails, or when `signal` is aborted. */
 export type Dial = (uri: string, signal: AbortSignal) => Promise<Connection>
