@@ -14,12 +14,12 @@ import { find } from '../sim/mutations.js'
 import { deletionMutations } from '../sim/mutations/deletion.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
 import { Clock } from '../support/clock.js'
-import { forEachRelease } from '../support/released.js'
+import { forEachRelease, isAtLeast } from '../support/released.js'
 import { storeAt } from '../support/stores.js'
 
 forEachRelease('deletion beside hosts', (project, version) => {
   // That version deletes too: see expiring-markers.test.ts.
-  if (version === '0.4.0') return
+  if (isAtLeast(version, '0.4.0')) return
 
   test(`deletes exactly, and all hosts go on replicating, when some run ${version}`, async (t) => {
     const { createStore: createOld } = await project.load<typeof Main>('.')

@@ -19,7 +19,7 @@ import { lack } from './lack.js'
 import { linkFolder } from './link-folder.mjs'
 import { inThread } from './thread.js'
 
-const commits = { '0.1.0': '2a93db0', '0.2.0': '5b305c7c', '0.3.0': '14af238f', '0.4.0': '5b2ed81f' }
+const commits = { '0.1.0': '2a93db0', '0.2.0': '5b305c7c', '0.3.0': '14af238f', '0.4.0': '5b2ed81f', '0.5.0': '76a6811f' }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
 // An npm started by npm would take its settings for this project as its own.
@@ -34,6 +34,10 @@ export type Release = { version: Version } & ({ project: Project; why: null } | 
 
 /** Oldest first. */
 export const versions = Object.keys(commits) as Version[]
+
+export function isAtLeast(version: Version, least: Version): boolean {
+  return versions.indexOf(version) >= versions.indexOf(least)
+}
 
 /** A project in which one version of the package is installed. */
 export class Project {
@@ -142,7 +146,7 @@ function configure(file: string, options: object, more: object = {}): void {
  * Runs the build script of a released commit with today's tools, and puts the package into a project.
  *
  * All that `import` and the program load is built as it was released. Tests read only the names of
- * its types, and never `require` it. So no type is checked, and dist/cjs gets only the entries' declarations.
+ * its types, and never `require` it. So no type is checked, and dist/cjs is incomplete.
  */
 function build(commit: string, target: string): void {
   // Within node_modules, esbuild would ignore the release's tsconfig.json.
@@ -154,10 +158,12 @@ function build(commit: string, target: string): void {
     symlinkSync(join(root, 'node_modules'), join(sources, 'node_modules'), 'junction')
     const manifest = readFileSync(join(sources, 'package.json'), 'utf8')
     const entries = [...manifest.matchAll(/"\.\/dist\/cjs\/([^"]*)\.js"/g)].map(([, path]) => `${path}.ts`)
-    configure(join(sources, 'tsconfig.build.json'), { noCheck: true, declaration: false, types: [] })
+    // Since 0.5.0, the first build writes the declarations, and the second must not.
+    const hasFirstTypes = readFileSync(join(sources, 'scripts/build.mjs'), 'utf8').includes('--declarationDir')
+    configure(join(sources, 'tsconfig.build.json'), { noCheck: true, declaration: hasFirstTypes, types: [] })
     configure(
       join(sources, 'tsconfig.cjs.json'),
-      { declaration: true, emitDeclarationOnly: true, noResolve: true },
+      { declaration: true, emitDeclarationOnly: !hasFirstTypes, noResolve: true },
       { include: entries }
     )
     run(sources, process.execPath, 'scripts/build.mjs')
