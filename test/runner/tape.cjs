@@ -3,11 +3,14 @@
  * `PART=slow` all others. `PART=histories` leaves out the quick tests that play no random histories
  * (`testOnce` in test/sim/seeds.ts). tap.mjs reads the lines that this file writes.
  */
+const { clearTimeout, setTimeout } = require('node:timers')
 const tape = require('tape')
 
 const { PART: part } = process.env
 /** A quick test that takes longer is named at the end of the run. */
 const quickMsMax = 3_000
+/** A test without the option `timeout` fails after this time. It exceeds the deadline of a wait, whose error says more. */
+const timeoutMs = { quick: 120_000, other: 420_000 }
 
 function test(...args) {
   const isSlow = args.some((arg) => arg?.isSlow === true)
@@ -16,11 +19,22 @@ function test(...args) {
   const one = tape(...args)
   let startedAt = 0
   one.once('prerun', () => (startedAt = performance.now()))
+  if (args.every((arg) => arg?.timeout === undefined)) one.once('prerun', () => limit(one))
   one.once('end', () => {
     const ms = Math.round(performance.now() - startedAt)
     if (part === 'quick' && ms > quickMsMax) console.log(`# unmarked: ${ms} ms: ${one.name}`)
   })
   return one
+}
+
+/** Unlike tape's own timer, this one lets a process exit when a test waits for nothing. tape then fails that test at once. */
+function limit(one) {
+  const ms = timeoutMs[part] ?? timeoutMs.other
+  const timer = setTimeout(() => {
+    one.fail(`timed out after ${ms} ms`)
+    one.end()
+  }, ms).unref()
+  one.once('end', () => clearTimeout(timer))
 }
 
 module.exports = Object.assign(test, tape, { whole: tape })
