@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test, { type Test } from 'tape'
 import { program } from '../support/built.js'
-import { deadlineMs } from '../support/deadline.js'
+import { deadlineMs, eventually } from '../support/deadline.js'
 import { freePort } from '../support/loopback.js'
 import { openRelease, versions, type Ran, type Version } from '../support/released.js'
 import { inThread } from '../support/thread.js'
@@ -303,8 +303,7 @@ async function ask(t: Test, path: string): Promise<Said> {
     const type = (answer.headers.get('content-type') ?? '').split(';')[0] ?? ''
     return { status: answer.status, type, body: type === 'application/json' ? shape(JSON.parse(text)) : '' }
   }
-  for (let i = 0; i < 400 && (await call(['GET', '/health'])).status !== 200; i += 1)
-    await new Promise((resolve) => setTimeout(resolve, 50))
+  await eventually(async () => (await call(['GET', '/health'])).status === 200)
 
   /** The first sorts of events, each with the fields of its data. */
   const listen = async (route: string): Promise<string[]> => {
@@ -362,7 +361,7 @@ async function ask(t: Test, path: string): Promise<Said> {
     // Beta acknowledges what was written within `haveMs`: then it is known to hold that.
     const isKnown = async (): Promise<boolean> =>
       !request[1].startsWith('/explain') || JSON.stringify((await call(request)).body).includes('"heldBy":["beta"]')
-    for (let i = 0; i < 100 && !await isKnown(); i += 1) await new Promise((resolve) => setTimeout(resolve, 20))
+    await eventually(isKnown)
     said.requests[JSON.stringify(request)] = await call(request)
   }
   for (const route of streams) said.streams[route] = await listen(route)

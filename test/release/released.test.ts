@@ -7,20 +7,25 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'tape'
 import { freePort } from '../support/loopback.js'
-import { forEachRelease, node, openToday, type Format, type Project, type Version } from '../support/released.js'
+import { forEachRelease, isAtLeast, node, openToday, type Format, type Project, type Version } from '../support/released.js'
+import { deadlineMs } from '../support/deadline.js'
 
 type Line = [label: string, value: unknown]
-/** The lines of each program, and what went wrong. */
-type Output = { lines: Line[][]; err: string }
+/** The lines of each program by its name, and what went wrong. */
+type Output = { lines: Map<string, Line[]>; err: string }
 type Exports = Record<string, { require: { types: string } }>
 
-const names = readdirSync(new URL('./', import.meta.url)).filter((one) => one.endsWith('.mjs') && one !== 'packaging.mjs').sort()
-const programs = names.map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
+/** The first release that can run a program, if that is not 0.1.0. */
+const leastVersions: Record<string, Version> = { 'rooms.mjs': '0.5.0', 'private.mjs': '0.5.0' }
+const allNames = readdirSync(new URL('./', import.meta.url)).filter((one) => one.endsWith('.mjs') && one !== 'packaging.mjs')
+  .sort()
 /** Functions that every program gets: `say` prints a line of JSON, `until` waits for a condition. */
 const tools = `
 const say = (...line) => console.log(JSON.stringify(line, (_, value) => (typeof value === 'bigint' ? \`\${value}n\` : value)))
 const until = async (holds) => {
-  for (let i = 0; i < 2_000 && !holds(); i += 1) await new Promise((resolve) => setTimeout(resolve, 10))
+  for (const endAt = Date.now() + ${deadlineMs / 2}; !holds(); await new Promise((resolve) => setTimeout(resolve, 10))) {
+    if (Date.now() > endAt) throw new Error('the deadline passed before ' + holds)
+  }
 }
 `
 
@@ -89,11 +94,15 @@ function exportsProgramOf(project: Project): string {
 say('exports', { ${entries.map((name, i) => `'${name}': typesOf(entry${i})`).join()} })`
 }
 
-/** Runs `programs`, and last the program that prints the exports. */
-async function outputOf(project: Project, format: Format): Promise<Output> {
+/** Runs the programs, and last the program that prints the exports. */
+async function outputOf(project: Project, format: Format, names: string[]): Promise<Output> {
+  const programs = names.map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
   const groups = [...programs, exportsProgramOf(project)].map((program) => [tools + program])
   const { printed, err } = await runGroups(project, groups, format)
-  return { lines: printed.map((lines) => lines.map((line) => JSON.parse(line) as Line)), err }
+  return {
+    lines: new Map(printed.map((lines, i) => [names[i] ?? 'entries', lines.map((line) => JSON.parse(line) as Line)])),
+    err
+  }
 }
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -112,18 +121,23 @@ const typed = new Set<string>()
 /** Tests that today's output of each program contains the output of a release. */
 function comparePrograms(project: Project, version: Version): void {
   test(`programs print what they did with ${version}, and entries export the same, by import and by require`, async (t) => {
-    const before = await outputOf(project, 'import')
+    const names = allNames.filter((name) => isAtLeast(version, leastVersions[name] ?? '0.1.0'))
+    const before = await outputOf(project, 'import', names)
     t.equal(before.err, '', 'the released package reports no error')
-    t.deepEqual(before.lines.map((lines) => Math.min(lines.length, 6)), [...programs.map(() => 6), 1], 'each program prints')
+    t.deepEqual(
+      [...before.lines.values()].map((lines) => Math.min(lines.length, 6)),
+      [...names.map(() => 6), 1],
+      'each program prints'
+    )
     for (const format of ['import', 'require'] as const) {
-      const now = outputs.get(format) ?? await outputOf(today, format)
+      const now = outputs.get(format) ?? await outputOf(today, format, allNames)
       outputs.set(format, now)
       t.equal(now.err, '', `by ${format} today's package reports none`)
-      for (const [i, lines] of before.lines.entries()) {
+      for (const [name, lines] of before.lines) {
         lines.forEach(([label, value], j) => {
-          const line = now.lines[i]?.[j]
+          const line = now.lines.get(name)?.[j]
           const isSame = line?.[0] === label && contains(line[1], value)
-          t.ok(isSame, `${names[i] ?? 'entries'}, by ${format}: ${label}`)
+          t.ok(isSame, `${name}, by ${format}: ${label}`)
           if (!isSame) t.comment(`released ${JSON.stringify(value)}\n# today ${JSON.stringify(line)}`)
         })
       }

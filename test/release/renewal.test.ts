@@ -8,7 +8,7 @@ import type { Store } from '../../index.js'
 import type * as Journals from '../../lib/journal/index.js'
 import { renew } from '../../lib/journal/index.js'
 import { close, exportOf, filesOf, placeOf, valuesOf, withHost } from '../journal/renew/folders.js'
-import { forEachRelease } from '../support/released.js'
+import { forEachRelease, isAtLeast } from '../support/released.js'
 import { join } from '../support/stores.js'
 
 /** Joins two stores, and resolves with the errors that end their sessions. */
@@ -41,10 +41,9 @@ forEachRelease('renews a journal', (project, version) => {
           await stale.importFrom([backup])
           const [ours = '', theirs = ''] = await meet(store, stale)
           t.match(ours, /^ERR_NET/)
-          t.match(
-            theirs,
-            its !== net ? /^ERR_BYE/ : net?.length === 64 ? /^ERR_FRAME/ : new RegExp(`^ERR_NET.*generation ${generation}`)
-          )
+          const named = new RegExp(`^ERR_NET.*generation ${generation}`)
+          const withoutGenerations = its !== net ? /^ERR_BYE/ : net?.length === 64 ? /^ERR_FRAME/ : named
+          t.match(theirs, isAtLeast(version, '0.5.0') ? named : withoutGenerations)
           t.match(await stale.importFrom([await exportOf(store)]).then(String, String), /ERR_IMPORT/)
           t.deepEqual(valuesOf(stale), values)
           await stale.close()
