@@ -4,6 +4,7 @@
  * A burst produces one line, and later lines are at least ten minutes apart. The metrics count
  * every event.
  */
+import type { Time } from '../../lib/base/time.js'
 import type { BusStream } from '../../lib/host/bus/stream.js'
 import type { GossipNode } from '../../lib/node/node.js'
 import { lossMs, steadyMs } from '../common/limits.js'
@@ -15,22 +16,23 @@ export type Loss = { events: number; hosts: string[] }
 class Sum {
   private events = 0
   private readonly hosts = new Set<string>()
-  private timer: NodeJS.Timeout | null = null
+  private cancelTimer: (() => void) | null = null
   private reportedAt = -Infinity
 
-  constructor(private readonly report: (loss: Loss) => void) {}
+  constructor(private readonly time: Time, private readonly report: (loss: Loss) => void) {}
 
   add(events: number, host: string): void {
     this.events += events
     this.hosts.add(host)
-    this.timer ??= setTimeout(() => this.flush(), Math.max(steadyMs, this.reportedAt + lossMs - performance.now())).unref()
+    const waitMs = Math.max(steadyMs, this.reportedAt + lossMs - this.time.now())
+    this.cancelTimer ??= this.time.after(waitMs, () => this.flush(), true)
   }
 
   flush(): void {
-    if (this.timer !== null) clearTimeout(this.timer)
-    this.timer = null
+    this.cancelTimer?.()
+    this.cancelTimer = null
     if (this.events === 0) return
-    this.reportedAt = performance.now()
+    this.reportedAt = this.time.now()
     this.report({ events: this.events, hosts: [...this.hosts] })
     this.events = 0
     this.hosts.clear()
@@ -41,7 +43,7 @@ export class EventLosses {
   private readonly sums: Sum[]
 
   constructor(node: GossipNode, stream: BusStream, missed: (loss: Loss) => void, dropped: (loss: Loss) => void) {
-    const [gaps, drops] = [new Sum(missed), new Sum(dropped)]
+    const [gaps, drops] = [new Sum(node.core.time, missed), new Sum(node.core.time, dropped)]
     this.sums = [gaps, drops]
     stream.on('gap', ({ host, from, to }) => gaps.add(to - from + 1, host))
     // Before the first connection, no other host can miss a dropped event.

@@ -24,7 +24,7 @@ export class HostLog extends Log {
   private hasMet = false
   /** The last logged state of coherence. */
   private coherent: boolean
-  private timer: NodeJS.Timeout | null = null
+  private cancelTimer: (() => void) | null = null
   /** The refusals logged since the host was last coherent. */
   private readonly refusals = new Set<string>()
   private losses: EventLosses | null = null
@@ -86,7 +86,7 @@ export class HostLog extends Log {
     const connected = this.node.peers().filter((peer) => peer.connected).map(({ host }) => host)
     const missed = this.node.store.doubts().filter(({ why }) => why === 'disconnected').map(({ host }) => host)
     this.ending = true
-    if (this.timer !== null) clearTimeout(this.timer)
+    this.cancelTimer?.()
     if (this.quiet) return
     const met = connected.length > 0
       ? `connected to ${listed(connected)}`
@@ -167,9 +167,9 @@ export class HostLog extends Log {
       this.hasMet = true
       // A host that refused the last link may refuse this one right after its hello.
       if (this.reasons.get(host)?.startsWith('backoff ERR_') !== true) return logLink(event, host, uri)
-      setTimeout(() => {
+      node.core.time.after(steadyMs, () => {
         if (!this.ending && node.peers().some((peer) => peer.host === host && peer.connected)) logLink(event, host, uri)
-      }, steadyMs).unref()
+      }, true)
     }
     node.on('connect', (host, uri) => arrived('connect', host, uri))
     node.on('reconnect', (host, uri) => arrived('reconnect', host, uri))
@@ -223,15 +223,13 @@ export class HostLog extends Log {
    */
   private scheduleCoherence(restartsDelay: boolean): void {
     if (this.ending) return
-    if (restartsDelay && this.timer !== null) {
-      clearTimeout(this.timer)
-      this.timer = null
-    }
-    this.timer ??= setTimeout(() => {
-      this.timer = null
+    if (!restartsDelay && this.cancelTimer !== null) return
+    this.cancelTimer?.()
+    this.cancelTimer = this.node.core.time.after(steadyMs, () => {
+      this.cancelTimer = null
       this.logCoherence()
       this.logRefusals()
-    }, steadyMs).unref()
+    }, true)
   }
 
   private logCoherence(): void {

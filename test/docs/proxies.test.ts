@@ -11,7 +11,7 @@ import { Host } from '../../program/host/endpoints.js'
 import { scratchFolder } from '../support/scratch.js'
 import { createNode, ws } from '../../lib/node/index.js'
 import { Authority, skip as unsigned } from '../support/certificates.js'
-import { deadlineMs } from '../support/deadline.js'
+import { eventually } from '../support/deadline.js'
 import { lack } from '../support/lack.js'
 import { nodeOf, until } from '../support/nodes.js'
 import { freePort } from '../support/loopback.js'
@@ -62,13 +62,7 @@ async function start(t: Test, { command, args }: Proxy, cwd: string, uri: string
   t.teardown(() => {
     child.kill()
   })
-  const deadlineAt = performance.now() + deadlineMs
-  while (!await opens(uri)) {
-    if (performance.now() > deadlineAt) throw new Error(`${command} passed nobody on`)
-    await new Promise((resolve) => {
-      setTimeout(resolve, 50)
-    })
-  }
+  await eventually(() => opens(uri))
   return () => {
     child.kill()
     return once(child, 'exit')

@@ -5,7 +5,7 @@
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
 import { createBus, memory, type NodeBus, type NodeBusOptions } from '../../lib/node/index.js'
-import { deadlineMs } from '../support/deadline.js'
+import { deadlineMs, eventually } from '../support/deadline.js'
 
 /** Runs a test with buses that are ended behind it. */
 function buses(sentence: string, run: (t: Test, make: (options?: NodeBusOptions) => NodeBus) => Promise<void>): void {
@@ -78,7 +78,7 @@ buses('the clients of a server receive the events of each other, but not their o
   c2.emit('jkl')
   t.deepEqual((await heard).map(String).sort(), ['abc', 'def', 'ghi', 'jkl'])
   await c2.settled({ peers: 1 })
-  while (other.length === 0) await new Promise((resolve) => setTimeout(resolve, 5))
+  await eventually(() => other.length > 0)
   t.deepEqual([own, other], [[], ['def']])
 })
 

@@ -1,7 +1,7 @@
 /**
  * Tests `pull-gossip count` as a program, with real logs that are rotated, replaced and deleted.
  */
-import { spawnSync } from 'node:child_process'
+import { fork, spawnSync } from 'node:child_process'
 import {
   appendFileSync,
   closeSync,
@@ -21,13 +21,15 @@ import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import test, { type Test } from 'tape'
 import { markedFilesMax, patienceMs } from '../../program/common/limits.js'
 import { scratchFolder } from '../support/scratch.js'
 import { env, hosted, holds, program, run, says } from '../support/built.js'
 import { Program } from '../support/program.js'
+import { until } from '../support/deadline.js'
+import { soon } from '../support/loopback.js'
 
 let written = 0
 
@@ -44,11 +46,37 @@ async function following(
   return { follower, counts: (n) => holds(t, 'counting', `/counters/${name}`, n) }
 }
 
+/** Starts `count --follow` with a clock that only `pass` moves. In between, the program does not look at the log. */
+async function followingInSteps(t: Test, log: string) {
+  const execArgv = ['--require', fileURLToPath(new URL('stepped-time.cjs', import.meta.url))]
+  const follower = fork(program, ['count', log, '--follow', '--name', 'n', '--host', 'counting'], { env, execArgv, silent: true })
+  t.teardown(() => follower.kill('SIGKILL'))
+  let err = ''
+  follower.stderr?.on('data', (text) => err += text)
+  const [pauseMs] = await soon(once(follower, 'message')) as [number]
+  const pass = async (ms: number): Promise<void> => {
+    for (let passedMs = 0; passedMs < ms; passedMs += pauseMs) {
+      follower.send('go on')
+      await soon(once(follower, 'message'))
+    }
+  }
+  const counts = (n: number): Promise<void> => pass(2 * pauseMs).then(() => holds(t, 'counting', '/counters/n', n))
+  return { follower, pass, counts, warnings: () => err }
+}
+
+/** Waits until the file system's clock has moved on from the last change of `file`. */
+async function untilLaterThan(file: string): Promise<void> {
+  const probe = join(scratchFolder(), 'probe')
+  await until('file times have moved on', () => {
+    writeFileSync(probe, '.')
+    return statSync(probe).mtimeMs > statSync(file).ctimeMs + 1
+  })
+}
+
 test('counts each line once, including late lines, when a followed log is rotated in every way', async (t) => {
   await hosted(t, 'counting')
   const log = join(scratchFolder(), 'app.log')
-  const { follower, counts } = await following(t, log, 'n')
-  await wait(300)
+  const { follower, pass, counts, warnings } = await followingInSteps(t, log)
   writeFileSync(log, lines(10))
   await counts(10)
 
@@ -65,11 +93,12 @@ test('counts each line once, including late lines, when a followed log is rotate
   renameSync(log, `${log}.1`)
   writeFileSync(log, lines(1))
   await counts(46)
-  await wait(1_500)
+  await pass(1_500)
   writeSync(late, lines(3))
   await counts(49)
   writeSync(late, '13:55 no end')
   closeSync(late)
+  await pass(10_000)
   await counts(50)
 
   writeFileSync(`${log}.new`, readFileSync(log, 'utf8') + lines(4))
@@ -79,28 +108,28 @@ test('counts each line once, including late lines, when a followed log is rotate
   await counts(56)
   const text = readFileSync(log)
   writeFileSync(log, text.subarray(0, text.length / 2))
-  await wait(600)
+  await pass(600)
   appendFileSync(log, text.subarray(text.length / 2))
-  await wait(600)
+  await pass(600)
   await counts(56)
   appendFileSync(log, '13:55 half')
-  await wait(600)
+  await pass(600)
   await counts(56)
   appendFileSync(log, ' and whole\n')
   await counts(57)
   rmSync(log)
-  await wait(600)
+  await pass(600)
   writeFileSync(log, lines(2))
   await counts(59)
-  t.deepEqual(follower.err.split('\n').filter((line) => !line.includes('waiting for it')), [''], 'no warning is printed')
+  t.deepEqual(warnings().split('\n').filter((line) => !line.includes('waiting for it')), [''], 'no warning is printed')
 
   const same = readFileSync(log)
   truncateSync(log)
-  await wait(2 * patienceMs)
+  await pass(2 * patienceMs)
   appendFileSync(log, same)
   await counts(61)
-  follower.signal('SIGTERM')
-  t.deepEqual(await follower.end, { code: 143, signal: null })
+  follower.kill('SIGTERM')
+  t.deepEqual(await once(follower, 'exit'), [143, null])
   t.equal(
     await says(t, ['counter', 'get', 'n', '--host', 'counting']),
     '61',
@@ -205,7 +234,7 @@ test('counts late lines when a file had only a header at its rotation', async (t
 
   renameSync(log, `${log}.3`)
   writeFileSync(log, header)
-  await wait(50)
+  await untilLaterThan(log)
   renameSync(log, `${log}.2`)
   writeFileSync(log, header + lines(1))
   t.equal(await count(), '2 lines')
@@ -222,7 +251,7 @@ test('counts every line when the log was rotated more often than a position has 
   const rotations = markedFilesMax + 2
   for (let n = rotations; n > 0; n -= 1) {
     renameSync(log, `${log}.${n}`)
-    await wait(5)
+    await untilLaterThan(`${log}.${n}`)
     writeFileSync(log, lines(1))
   }
   t.equal(await count(), `${rotations} lines`)

@@ -3,50 +3,50 @@
  */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import test from 'tape'
+import test, { type Test } from 'tape'
 import { Client } from '../../program/common/host-client.js'
 import { scratchFolder } from '../support/scratch.js'
 import { HostLog } from '../../program/host/log.js'
 import { reasonOf } from '../../program/common/link-failure.js'
 import { Terminal } from '../../program/common/terminal.js'
 import { GossipError } from '../../lib/base/errors.js'
-import { createNode } from '../../lib/node/index.js'
+import { createNode, type NodeOptions } from '../../lib/node/index.js'
 import { hosted, run } from '../support/built.js'
+import { Clock, doneIn } from '../support/clock.js'
 
-test('logs an impostor but no links when the log is quiet', async (t) => {
-  const node = createNode({ host: 'alpha' })
-  let text = ''
+/** Creates a node in virtual time, and an output that collects its log. */
+function loggedNode(t: Test, options: Partial<NodeOptions> = {}) {
+  const clock = new Clock()
+  const node = createNode({ host: 'alpha', time: clock, ...options })
+  t.teardown(() => doneIn(clock, 60_000, node.close()))
   const out = {
+    text: '',
     write: (more: string) => {
-      text += more
+      out.text += more
       return true
     },
     isTTY: false,
     columns: 80
   }
+  return { node, clock, out }
+}
+
+test('logs an impostor but no links when the log is quiet', (t) => {
+  const { node, out } = loggedNode(t)
   const log = new HostLog(node, new Terminal(false, out), true)
   const core = node.core as unknown as { notify(event: string, data: unknown): void }
   core.notify('connect', { host: 'beta' })
   core.notify('impostor', { author: 'alpha~1', seq: 1, peer: { host: 'beta' } })
   log.end()
-  await node.close()
   t.match(
-    text,
+    out.text,
     /^\S+  beta sends changes under this host.s name \(alpha~1\) that this host never made: a copy of this host may run; start it with an empty folder\n$/
   )
+  t.end()
 })
 
-test('logs once when a peer refuses each link after its hello', async (t) => {
-  const node = createNode({ host: 'alpha' })
-  let text = ''
-  const out = {
-    write: (more: string) => {
-      text += more
-      return true
-    },
-    isTTY: false,
-    columns: 80
-  }
+test('logs once when a peer refuses each link after its hello', (t) => {
+  const { node, clock, out } = loggedNode(t)
   const log = new HostLog(node, new Terminal(false, out), false)
   const links = node as unknown as { emit(event: string, ...told: unknown[]): void }
   const error = new GossipError('ERR_NAME', 'beta refused us: another host of our name is connected to it.')
@@ -54,47 +54,38 @@ test('logs once when a peer refuses each link after its hello', async (t) => {
     links.emit(i === 0 ? 'connect' : 'reconnect', 'beta', 'tcp://beta:4000')
     links.emit('backoff', 'beta', { waitMs: 1, failures: i + 1, error })
   }
-  await new Promise((resolve) => setTimeout(resolve, 400))
+  clock.run(400)
   log.end()
-  await node.close()
-  t.deepEqual(text.split('\n').slice(0, -2).map((line) => line.slice(26, 60)), [
+  t.deepEqual(out.text.split('\n').slice(0, -2).map((line) => line.slice(26, 60)), [
     'connected to beta',
     'no link to beta: ERR_NAME: beta re'
-  ], text)
+  ], out.text)
+  t.end()
 })
 
-test('does not log coherence when it lasts only an instant at each retry', async (t) => {
-  const node = createNode({ host: 'alpha' })
-  let text = ''
-  const out = {
-    write: (more: string) => {
-      text += more
-      return true
-    },
-    isTTY: false,
-    columns: 80
-  }
+test('does not log coherence when it lasts only an instant at each retry', (t) => {
+  const { node, clock, out } = loggedNode(t)
   let coherent = false
   Object.defineProperty(node.store, 'coherent', { get: () => coherent })
   node.peers = () => [{ host: 'beta', connected: true }] as ReturnType<typeof node.peers>
   const log = new HostLog(node, new Terminal(false, out), false)
   const core = node.core as unknown as { notify(event: string, data: unknown): void }
-  const turn = async (to: boolean, ms: number): Promise<void> => {
+  const turn = (to: boolean, ms: number): void => {
     coherent = to
     core.notify(to ? 'coherent' : 'incoherent', {})
-    await new Promise((resolve) => setTimeout(resolve, ms))
+    clock.run(ms)
   }
   for (let i = 0; i < 3; i += 1) {
-    await turn(true, 60)
-    await turn(false, 60)
+    turn(true, 60)
+    turn(false, 60)
   }
   // The first change is more than a moment ago here.
-  await turn(true, 60)
-  t.equal(text, '')
-  await new Promise((resolve) => setTimeout(resolve, 400))
-  t.match(text, /^\S+  coherent: everyone expected was heard from\n$/)
+  turn(true, 60)
+  t.equal(out.text, '')
+  clock.run(400)
+  t.match(out.text, /^\S+  coherent: everyone expected was heard from\n$/)
   log.end()
-  await node.close()
+  t.end()
 })
 
 test('the reason of a failed link fits into a sentence', (t) => {
@@ -105,26 +96,16 @@ test('the reason of a failed link fits into a sentence', (t) => {
   t.end()
 })
 
-test('logs each renewal of certificates and key, and logs an invalid file once', async (t) => {
-  const node = createNode({ host: 'alpha' })
-  let text = ''
-  const out = {
-    write: (more: string) => {
-      text += more
-      return true
-    },
-    isTTY: false,
-    columns: 80
-  }
+test('logs each renewal of certificates and key, and logs an invalid file once', (t) => {
+  const { node, out } = loggedNode(t)
   const log = new HostLog(node, new Terminal(false, out), true)
   for (const fault of [null, null, 'no key', 'no key', null, 'no key']) log.noteRenewal(fault)
   for (const fault of ['it is empty', 'it is empty', null]) log.noteRenewal(fault, 'key')
-  await node.close()
   const [renewed, unused] = [
     'the certificates were replaced: new connections use them',
     'the new certificates are not used: no key'
   ]
-  t.deepEqual(text.split('\n').map((line) => line.slice(26)), [
+  t.deepEqual(out.text.split('\n').map((line) => line.slice(26)), [
     renewed,
     renewed,
     unused,
@@ -134,6 +115,7 @@ test('logs each renewal of certificates and key, and logs an invalid file once',
     'the key was replaced: new links need a key from the new file',
     ''
   ])
+  t.end()
 })
 
 test('logs when the journal cannot be compacted', async (t) => {
@@ -166,38 +148,27 @@ test('logs where unacknowledged writes are kept when a host stops', async (t) =>
   }
 })
 
-test('sums up lost events in the log, with the hosts that emitted them', async (t) => {
-  const node = createNode({ host: 'alpha', limits: { bufferMax: 10 } })
-  let text = ''
-  const out = {
-    write: (more: string) => {
-      text += more
-      return true
-    },
-    isTTY: false,
-    columns: 80
-  }
+test('sums up lost events in the log, with the hosts that emitted them', (t) => {
+  const { node, clock, out } = loggedNode(t, { limits: { bufferMax: 10 } })
   const log = new HostLog(node, new Terminal(false, out), true)
   log.noteLosses(node.bus.stream)
   const [links, stream] = [node, node.bus.stream] as unknown as { emit(event: string, ...told: unknown[]): void }[]
-  const emit = async (): Promise<void> => {
+  const emit = (): void => {
     for (let i = 0; i < 30; i += 1) node.bus.emit('order', i)
-    await new Promise((resolve) => {
-      setTimeout(resolve, 400)
-    })
+    clock.run(400)
   }
-  await emit()
-  t.equal(text, '', 'nobody was there to hear them')
+  emit()
+  t.equal(out.text, '', 'nobody was there to hear them')
   links?.emit('connect', 'beta', null)
   for (const [host, from] of [['beta', 1], ['gamma', 5]]) stream?.emit('gap', { host, author: `${host}~1`, from, to: 1_000 })
-  await emit()
+  emit()
   stream?.emit('gap', { host: 'beta', author: 'beta~1', from: 1_001, to: 1_001 })
   log.end()
-  await node.close()
-  const lines = text.trimEnd().split('\n').map((line) => line.slice(26).replace(/\..*/, ''))
+  const lines = out.text.trimEnd().split('\n').map((line) => line.slice(26).replace(/\..*/, ''))
   t.deepEqual(lines, [
     '1,996 events of beta, gamma never came here, and no host keeps them any more',
     '30 events of alpha are no longer kept here, and absent hosts may lack them',
     '1 event of beta never came here, and no host keeps them any more'
   ])
+  t.end()
 })

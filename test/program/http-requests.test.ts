@@ -3,7 +3,6 @@
  */
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { setTimeout as wait } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import test from 'tape'
 import { lastRequestsMs } from '../../program/common/limits.js'
@@ -299,9 +298,9 @@ test('a name that ended and is written again is in the list again', async (t) =>
   // Long enough for a busy machine to look before it ends.
   await post(port, '/counters/backups', { increment: 1, expire: Date.now() + 4_000 })
   t.deepEqual(await names(), ['backups'])
-  while ((await names()).length > 0) await wait(50)
+  await until(async () => (await names()).length === 0)
   // Until it is forgotten a write without an end is refused.
-  while ((await post(port, '/counters/backups', { increment: 1 })).status === 409) await wait(50)
+  await until(async () => (await post(port, '/counters/backups', { increment: 1 })).status !== 409)
   t.deepEqual([await names(), (await read<{ value: number }>(port, '/counters/backups')).value], [['backups'], 1])
 })
 

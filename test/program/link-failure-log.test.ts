@@ -1,17 +1,32 @@
 /**
  * Two hosts that cannot talk to each other say why in their logs, at both ends, and once.
  */
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import test from 'tape'
+import test, { type Test } from 'tape'
 import { createNode } from '../../lib/node/index.js'
 import { scratchFolder } from '../support/scratch.js'
 import { hosted, listening, run } from '../support/built.js'
 import { freePorts } from '../support/fleet.js'
 import type { Program } from '../support/program.js'
+import { eventually } from '../support/deadline.js'
 
 const lines = (host: Program, pattern: RegExp): number => host.out.split('\n').filter((line) => pattern.test(line)).length
+
+/** Forwards connections to `target`. `retried` resolves when three have ended, and the dialler has begun a fourth. */
+async function relayTo(t: Test, target: string): Promise<{ uri: string; retried: () => Promise<unknown> }> {
+  let dials = 0
+  const relay = createServer({ allowHalfOpen: true }, (far) => {
+    dials += 1
+    const near = connect({ port: Number(new URL(target).port), host: '127.0.0.1', allowHalfOpen: true })
+    far.on('error', () => near.end()).pipe(near).on('error', () => far.end()).pipe(far)
+  })
+  t.teardown(() => relay.close())
+  await once(relay.listen(0, '127.0.0.1'), 'listening')
+  return { uri: `tcp://127.0.0.1:${(relay.address() as AddressInfo).port}`, retried: () => eventually(() => dials > 3) }
+}
 
 test('logs a wrong key or network once at both ends, and not as an unreachable host', async (t) => {
   const folder = scratchFolder()
@@ -23,12 +38,12 @@ test('logs a wrong key or network once at both ends, and not as an unreachable h
     ['ERR_NET', ['--net', 'prod'], ['--net', 'Prod']]
   ]
   await Promise.all(cases.map(async ([code, ours, theirs], i) => {
-    const { host, uri } = await listening(t, `hub${i}`, ...ours)
+    const { host, uri: target } = await listening(t, `hub${i}`, ...ours)
+    const { uri, retried } = await relayTo(t, target)
     const other = await hosted(t, `other${i}`, '--connect', uri, ...theirs)
     await other.says(new RegExp(`no link to ${uri}: ${code}`))
     await host.says(new RegExp(`refused 127.0.0.1: ${code}`))
-    // Its backoff begins at 200 ms: there were several tries by then.
-    await new Promise((resolve) => setTimeout(resolve, 2_000))
+    await retried()
     t.deepEqual(
       [lines(other, /no link to/), lines(host, /refused/), lines(other, /does not answer|a connection was ended/)],
       [1, 1, 0],
@@ -89,10 +104,11 @@ test('logs duplicate host names at the refused host and at a third that both dia
   const { host: hub, uri } = await listening(t, 'hub')
   const first = await hosted(t, 'raspberrypi', '--connect', uri)
   await first.says(/coherent: everyone expected was heard from/)
-  const second = await hosted(t, 'raspberrypi', '--socket', join(scratchFolder(), 'second'), '--connect', uri)
+  const relay = await relayTo(t, uri)
+  const second = await hosted(t, 'raspberrypi', '--socket', join(scratchFolder(), 'second'), '--connect', relay.uri)
   await second.says(/no link to .*ERR_NAME/)
   await hub.says(/refused 127\.0\.0\.1: ERR_NAME: two hosts are called "raspberrypi"/)
-  await new Promise((resolve) => setTimeout(resolve, 2_000))
+  await relay.retried()
   t.deepEqual([lines(second, /ERR_NAME/), lines(hub, /ERR_NAME/), lines(first, /lost|not coherent/)], [1, 1, 0], second.out)
   t.ok(lines(second, /coherent/) <= 1, `it does not say at every try that it met the hub\n${second.out}`)
 })

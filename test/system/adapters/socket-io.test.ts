@@ -2,7 +2,6 @@
  * Tests the adapter for Socket.IO with real servers and clients. The nodes are linked in memory.
  */
 import { once } from 'node:events'
-import { setTimeout as wait } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import test from 'tape'
 import { link } from '../../../index.js'
@@ -13,6 +12,7 @@ import { codeOf } from '../../support/stores.js'
 import { skip } from './frameworks.js'
 import { ackMs, appOf, appWith, clientOf, counted, cutOf, heardBy, linked, lineOf } from './socket-io-apps.js'
 import { load, rareHeartbeats, serverOf, type Namespace } from './socket-io-apps.js'
+import { SkippingTime } from '../../support/clock.js'
 
 test('broadcasts to all, to rooms, and locally', { skip }, async (t) => {
   const apps = await lineOf(t, 3)
@@ -213,25 +213,26 @@ test('stops waiting for a server when it or its node closes', { skip }, async (t
 })
 
 test('keeps a server when its link ends and another path remains', { skip }, async (t) => {
-  const [a, b, c] = await lineOf(t, 3)
+  const time = new SkippingTime()
+  const [a, b, c] = await lineOf(t, 3, { time })
   const cut = await linked(a, c)
   cut()
   // A server that was not heard by the other path would be dropped after a second.
-  await wait(1_200)
+  await time.skip(1_200)
   t.deepEqual(await Promise.all([a, b, c].map(({ io }) => io.adapter.serverCount())), [3, 3, 3])
 })
 
 test('keeps a server that answers late when one of two links to it ends', { skip }, async (t) => {
-  const network = frozen()
+  const [network, time] = [frozen(), new SkippingTime()]
   const limits = { closeMs: 1 }
-  const a = await appOf(t, memberOf(t, network, 'a', { limits }), rareHeartbeats)
-  const b = await appOf(t, memberOf(t, network, 'b', { limits, connect: 'memory://a' }), rareHeartbeats)
+  const a = await appOf(t, memberOf(t, network, 'a', { time, limits }), rareHeartbeats)
+  const b = await appOf(t, memberOf(t, network, 'b', { time, limits, connect: 'memory://a' }), rareHeartbeats)
   await Promise.all([counted(a.io, 2), counted(b.io, 2)])
   const cut = link(a.node.store, b.node.store)
   await until('both links are in sync', () => a.node.store.peers().filter(({ synced }) => synced).length === 2)
   network.freeze()
   cut()
-  await wait(1_200)
+  await time.skip(1_200)
   t.equal(await a.io.adapter.serverCount(), 2)
 })
 
@@ -248,15 +249,15 @@ test('answers without a server that is cut off, and delivers its messages afterw
 })
 
 test('stops waiting for a server after heartbeatTimeout when its link falls silent', { skip }, async (t) => {
-  const network = frozen()
-  const heartbeats = { heartbeatInterval: 100, heartbeatTimeout: 300 }
-  const a = await appOf(t, memberOf(t, network, 'a', { limits: { closeMs: 1 } }), heartbeats)
-  const b = await appOf(t, memberOf(t, network, 'b', { limits: { closeMs: 1 }, connect: 'memory://a' }), heartbeats)
+  const [network, time] = [frozen(), new SkippingTime()]
+  const heartbeats = { heartbeatInterval: 1_000, heartbeatTimeout: 3_000 }
+  const a = await appOf(t, memberOf(t, network, 'a', { time, limits: { closeMs: 1 } }), heartbeats)
+  const b = await appOf(t, memberOf(t, network, 'b', { time, limits: { closeMs: 1 }, connect: 'memory://a' }), heartbeats)
   b.server.of('/late')
   await counted(a.io, 2)
   await heardBy([a], b)
   network.freeze(true)
-  await wait(heartbeats.heartbeatTimeout + 100)
+  await time.skip(heartbeats.heartbeatTimeout + 100)
   t.equal(await a.server.of('/late').adapter.serverCount(), 1)
   t.equal((await a.io.timeout(30_000).fetchSockets()).length, 1)
 })
