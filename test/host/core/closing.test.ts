@@ -8,7 +8,7 @@ import { Shelf } from '../../../lib/sim/journal.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Clock, doneIn } from '../../support/clock.js'
 import { leavingHost } from '../../sim/close-after-write.js'
-import { codeOf, FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
+import { FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
 import { slow } from '../../support/slow.js'
 
 /** The hosts that a store names as it closes. */
@@ -87,17 +87,6 @@ test('delivers a write from the same turn as close()', async (t) => {
     }
   }
   for (const [what, end] of Object.entries(ends)) t.notEqual(await end(), false, `of a ${what}`)
-})
-
-test('delivers its writes when it closes in the turn in which it was linked', async (t) => {
-  const clock = new Clock()
-  const [a, b] = storesAt(clock, 'a', 'b')
-  const missed = missedBy(a)
-  a.counter('calls').increment(5)
-  link(a, b)
-  t.ok(await doneIn(clock, 100, a.close()))
-  t.equal(b.counter('calls').value, 5)
-  t.deepEqual(missed, [])
 })
 
 test('relays changes from one peer to the others before it closes', async (t) => {
@@ -189,51 +178,6 @@ test('waits closeMs in total for an unresponsive peer, and reports it', async (t
   t.deepEqual(missed, ['hand'])
   t.ok(hand.aborted)
   t.equal(clock.pending, 0)
-})
-
-test('reports disconnected expected hosts, unless they already held all writes', async (t) => {
-  const clock = new Clock()
-  const [a, b] = [storeAt(clock, 'a', { expect: ['c'] }), storeAt(clock, 'b')]
-  const missed = missedBy(a)
-  const cut = link(a, b)
-  a.counter('calls').increment(5)
-  clock.run(1_000)
-  cut()
-  clock.run(1_000)
-  t.ok(await doneIn(clock, 0, a.close()))
-  t.deepEqual(missed, ['c'])
-})
-
-test('reports no host when nothing was written', async (t) => {
-  const clock = new Clock()
-  const store = storeAt(clock, 'a', { expect: ['b'] })
-  const missed = missedBy(store)
-  t.ok(await doneIn(clock, 0, store.close()))
-  t.deepEqual(missed, [])
-})
-
-test('reports a peer that refuses the last write', async (t) => {
-  const clock = new Clock()
-  const [a, b] = [storeAt(clock, 'a'), storeAt(clock, 'b', { limits: { cellsMax: 1 } })]
-  const missed = missedBy(a)
-  link(a, b)
-  a.counter('calls').increment()
-  clock.run(1_000)
-  a.counter('minutes').increment()
-  t.ok(await doneIn(clock, 100, a.close()))
-  t.deepEqual(missed, ['b'])
-})
-
-test('resolves settled() when the host closes in the meantime', async (t) => {
-  const clock = new Clock()
-  const [a, b] = storesAt(clock, 'a', 'b')
-  link(a, b)
-  clock.run(1_000)
-  a.counter('calls').increment(5)
-  const settled = a.settled()
-  t.ok(await doneIn(clock, 100, a.close()))
-  t.deepEqual(await settled, ['b'])
-  t.equal(await a.settled().catch(codeOf), 'ERR_CLOSED')
 })
 
 test('delivers all writes to healthy peers and reports the others, in random networks', slow, (t) => {

@@ -214,24 +214,6 @@ test('is in doubt at an increment after a real pause, also when many increments 
   await Promise.all([store.close(), peer.close()])
 })
 
-test('keeps idle stores coherent by pings', (t) => {
-  const clock = new Clock()
-  const [a, b] = storesAt(clock, 'α', 'β')
-  let incoherent = 0
-  link(a, b)
-  clock.run(500)
-  a.on('incoherent', () => {
-    incoherent += 1
-  })
-  b.on('incoherent', () => {
-    incoherent += 1
-  })
-  clock.run(600_000)
-  t.equal(incoherent, 0)
-  t.ok(a.coherent && b.coherent)
-  t.end()
-})
-
 test('uses the better stream when a host has two', (t) => {
   const clock = new Clock()
   const [a, b] = storesAt(clock, 'α', 'β')
@@ -386,23 +368,6 @@ test('ignores peers that receive no writes for settled() with all', async (t) =>
     t.ok(a.coherent, name)
     t.deepEqual(fate.hosts, ['γ'], `${name}: settled by the one to whom they do`)
   }
-})
-
-test('resolves settled() immediately without writes, and otherwise waits for a first peer', async (t) => {
-  const clock = new Clock()
-  const silent = storeAt(clock, 'α', { expect: ['β'] })
-  t.deepEqual(await silent.settled(), [])
-  t.deepEqual(await silent.settled({ peers: 3 }), [])
-  const alone = storeAt(clock, 'α')
-  alone.counter('n').increment()
-  const fate = fateOf(alone.settled())
-  clock.run(1_000)
-  await runPromises()
-  t.equal(fate.hosts, null, 'nobody holds it yet')
-  link(alone, storeAt(clock, 'β'))
-  clock.run(1_000)
-  await runPromises()
-  t.deepEqual(fate.hosts, ['β'])
 })
 
 test('rejects settled() on timeout and on close, and keeps the writes', async (t) => {

@@ -146,15 +146,3 @@ test("waits only for the peers that are and stay connected when peers is 'connec
   t.ok(await msUntil(clock, settled, 100) < 100)
   t.deepEqual(await settled, ['b'])
 })
-
-test("stops waiting for a peer that falls silent when peers is 'connected'", async (t) => {
-  const clock = new Clock()
-  const a = storeAt(clock, 'a', { pingMs: 100 })
-  new FakePeer(a.createStream()).hello('lost')
-  clock.run(10)
-  a.counter('calls').increment()
-  const waitedMs = await msUntil(clock, a.settled({ peers: 'connected' }))
-  t.ok(waitedMs > 100 && waitedMs < 300, `${waitedMs} ms`)
-  t.equal(await msUntil(clock, a.settled({ peers: 'connected' })), 0, 'a later call does not wait')
-  t.deepEqual(a.peers().map(({ connected, silent }) => [connected, silent]), [[true, true]])
-})

@@ -2,10 +2,10 @@
  * Tests `subscribe` of handles, as React's `useSyncExternalStore` uses it, and `store.now()`.
  */
 import test from 'tape'
-import { bigint, link } from '../../../index.js'
+import { bigint } from '../../../index.js'
 import { budget, distinct, slidingWindow } from '../../../lib/host/store/handles/index.js'
 import { Clock } from '../../support/clock.js'
-import { storeAt, storesAt } from '../../support/stores.js'
+import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
 
 type Watched = { readonly value: unknown; subscribe: (listener: () => void) => () => void }
@@ -41,19 +41,6 @@ test('calls a subscriber once, before a local write returns, for every kind', (t
   t.deepEqual(seen, expected)
   clock.run(10)
   t.deepEqual(seen, expected, 'and not again after the turn')
-  t.end()
-})
-
-test('calls a subscriber once for the remote changes of a turn, and at the expiry', (t) => {
-  const clock = new Clock()
-  const [a, b] = storesAt(clock, 'a', 'b')
-  link(a, b)
-  const seen = seenBy(b.set('x'))
-  for (const element of ['ann', 'bob']) a.set('x').add(element, { expire: a.now() + 1_000 })
-  clock.run(900)
-  t.deepEqual(seen, [['ann', 'bob']])
-  clock.run(200)
-  t.deepEqual(seen, [['ann', 'bob'], []])
   t.end()
 })
 

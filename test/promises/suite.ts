@@ -1,0 +1,39 @@
+/**
+ * Holds a sort of store to the promises of docs/promises.md, through public calls.
+ *
+ * A case never asks which sort it runs on. It is left out only if it needs a feature that the table
+ * "What works where" denies that sort. Limits are the defaults, unless a case fills a store.
+ * `CASE=settled` runs only the tests with that text in their names.
+ */
+import test from 'tape'
+import { clocks } from './cases/clocks.js'
+import { close } from './cases/close.js'
+import { coherent } from './cases/coherent.js'
+import { deletion } from './cases/deletion.js'
+import { expiry } from './cases/expiry.js'
+import { full } from './cases/full.js'
+import { rights } from './cases/rights.js'
+import { settled } from './cases/settled.js'
+import { subscriptions } from './cases/subscriptions.js'
+import { hasFeature } from './what-works-where.js'
+import type { Sort } from './world/sort.js'
+import { World } from './world/world.js'
+
+export type { Sort }
+
+const cases = [rights, coherent, settled, close, full, expiry, deletion, clocks, subscriptions].flat()
+
+/** Adds a test for each promise. `options` are those of tape, such as `slow`. */
+export function testPromises(sort: Sort, options: test.TestOptions = {}): void {
+  for (const one of cases) {
+    const name = `${one.name}, in ${sort.name}`
+    if (!name.includes(process.env['CASE'] ?? '') || (one.needs !== undefined && !hasFeature(sort, one.needs))) continue
+    const reason = Object.entries(sort.leftOut ?? {}).find(([part]) => one.name.includes(part))?.[1]
+    test(name, options, async (t) => {
+      if (reason !== undefined) return t.skip(reason)
+      const world = new World(sort)
+      await one.play(t, world).finally(() => world.close())
+      t.deepEqual(world.errors, [], 'no host emits an error')
+    })
+  }
+}

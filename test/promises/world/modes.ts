@@ -1,0 +1,52 @@
+/**
+ * Gives the names and options by which plain stores, signed stores and groups differ.
+ */
+import { createSecret, openGroup, pubOptions, type Group } from '../../../lib/private/index.js'
+import type { RoomOptions } from '../../../lib/rooms/index.js'
+import { signed } from '../../../lib/signed/index.js'
+import { person } from '../../signed/hosts.js'
+import type { Mode } from './sort.js'
+
+export type Role = 'user' | 'pub'
+
+type ModeRules = {
+  /** The names of so many rooms. A single store takes its room's name as `net`. */
+  rooms(count: number): Promise<string[]>
+  /** The name under which peers see a host. */
+  hostOf(label: string): string
+  optionsOf(label: string, role: Role, room: string): Promise<RoomOptions>
+}
+
+/** All cases share the groups, because deriving keys takes time. */
+const groups = new Map<string, Group>()
+
+async function groupRooms(count: number): Promise<string[]> {
+  while (groups.size < count) {
+    const group = await openGroup(await createSecret())
+    groups.set(group.room, group)
+  }
+  return [...groups.keys()].slice(0, count)
+}
+
+async function numberedRooms(count: number): Promise<string[]> {
+  return Array.from({ length: count }, (_, i) => `room/${i}`)
+}
+
+export const modes: Record<Mode, ModeRules> = {
+  plain: { rooms: numberedRooms, hostOf: (label) => label, optionsOf: async (_label, _role, net) => ({ net }) },
+  signed: {
+    rooms: numberedRooms,
+    hostOf: (label) => `${person(label).id}/one`,
+    async optionsOf(label, _role, net) {
+      return { net, signed: await signed({ keys: person(label).keys, device: 'one', follow: 'all' }) }
+    }
+  },
+  group: {
+    rooms: groupRooms,
+    hostOf: (label) => label,
+    async optionsOf(_label, role, net) {
+      const group = groups.get(net)
+      return role === 'user' ? { group } : { net, ...pubOptions(group?.ticket) }
+    }
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * Describes a sort of store, on which the suite of promises runs.
+ */
+import type { Rooms, RoomsOptions } from '../../../lib/rooms/index.js'
+import type { WorldTime } from './time.js'
+
+export type Mode = 'plain' | 'signed' | 'group'
+
+export type Sort = {
+  /** Ends the name of each test: "…, in a signed store". */
+  name: string
+  mode: Mode
+  /** The rooms that each user has open. With 0, users and pubs are single stores. */
+  openRooms: number
+  /**
+   * Starts the servers of one pub on an empty storage. The first user gets the first server, and so
+   * on. Pass all real IO through `time.holdFor`. Default: one server with journals in memory.
+   */
+  startServers?(options: Omit<RoomsOptions, 'journal'>, time: WorldTime): Promise<Rooms[]>
+  /** The cases that this set-up cannot play, by a part of their names, each with the reason. */
+  leftOut?: Record<string, string>
+}
