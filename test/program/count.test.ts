@@ -60,7 +60,8 @@ async function followingInSteps(t: Test, log: string) {
       await soon(once(follower, 'message'))
     }
   }
-  const counts = (n: number): Promise<void> => pass(2 * pauseMs).then(() => holds(t, 'counting', '/counters/n', n))
+  // A shorter file may be in the middle of a rewrite, so the program waits before it counts one.
+  const counts = (n: number): Promise<void> => pass(2 * patienceMs).then(() => holds(t, 'counting', '/counters/n', n))
   return { follower, pass, counts, warnings: () => err }
 }
 
@@ -98,7 +99,6 @@ test('counts each line once, including late lines, when a followed log is rotate
   await counts(49)
   writeSync(late, '13:55 no end')
   closeSync(late)
-  await pass(10_000)
   await counts(50)
 
   writeFileSync(`${log}.new`, readFileSync(log, 'utf8') + lines(4))
