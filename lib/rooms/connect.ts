@@ -74,6 +74,7 @@ export class RoomsConnection {
   private readonly redial: Redial<RoomsLink>
   private readonly alarm: Alarm
   private readonly stopWatching: () => void
+  private readonly streamListeners: ((stream: RoomsStream) => void)[] = []
   private reviews = 0
   private delayMs = reviewMs
   private isClosed = false
@@ -136,6 +137,11 @@ export class RoomsConnection {
     this.redial.link?.end()
   }
 
+  /** @internal Calls `listener` with each new stream, before it is piped. */
+  onStream(listener: (stream: RoomsStream) => void): void {
+    this.streamListeners.push(listener)
+  }
+
   /** Leaves an open stream to the rooms, which send their last writes when they close. */
   private stop(): void {
     if (this.isClosed) return
@@ -167,6 +173,7 @@ export class RoomsConnection {
     const { time, limits } = this.rooms
     const isLost = (): boolean => time.now() >= silentAt(stream, limits)
     stream.watch(() => this.reviewSoon())
+    for (const listener of this.streamListeners) listener(stream)
     return { stream, isLost, probe: () => probe(stream, time, limits), end: () => stream.close() }
   }
 

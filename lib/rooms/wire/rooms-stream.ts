@@ -13,7 +13,7 @@ import type { PendingRoom } from '../events.js'
 import type { RoomsStreamOptions } from '../options.js'
 import type { StreamContext } from './context.js'
 import { Link } from './link.js'
-import type { RoomsFrame } from './messages.js'
+import type { Message, RoomsFrame } from './messages.js'
 
 /** After this many names and frames, other work gets a turn. */
 const stepsMax = 5_000
@@ -23,6 +23,17 @@ const discardedMax = 99
 
 /** `onEnd` is called when the link ends. `onDone` is called later, when both directions have ended too. */
 export type StreamEnds = { onEnd(error: Error | null): void; onDone(): void }
+
+/** A protocol above rooms, whose messages share the stream. The link ignores their types. */
+export interface Extension {
+  /**
+   * Sees each frame, unvalidated, before the link does. That frame and all later ones wait for a
+   * returned promise, which must not reject. An exception ends the stream.
+   */
+  receive(frame: unknown): Promise<void> | undefined
+  /** The link has ended. */
+  end(): void
+}
 
 /** One end of a connection that carries rooms. Create it with `rooms.createStream`. */
 export class RoomsStream implements Duplex<RoomsFrame, unknown> {
@@ -36,6 +47,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
   readonly #helloAt: number
   readonly #alarm: Alarm
   #onProgress: () => void = ignore
+  #extension: Extension | null = null
   /** Whether the link has ended. Its last frames may still be unsent. */
   #isOver = false
   /** How the source has ended. */
@@ -88,6 +100,16 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
   /** @internal Calls `onProgress` whenever `isGreeted`, `isSynced` or `heardAt` may have changed. */
   watch(onProgress: () => void): void {
     this.#onProgress = onProgress
+  }
+
+  /** @internal Call it once, before the stream is piped. */
+  extend(extension: Extension): void {
+    this.#extension = extension
+  }
+
+  /** @internal Sends a message of the extension. */
+  say(type: string, ...fields: unknown[]): void {
+    if (!this.#isOver) this.link.outbox.say(...[type, ...fields] as Message)
   }
 
   /** @internal Asks the peer for a frame, which will move `heardAt`. */
@@ -157,18 +179,30 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     const { time } = this.context
     if (this.#isOver) return this.#discarded++ < discardedMax ? next() : void time.after(spanMsMin, next)
     this.heardAt = time.now()
+    const waiting = this.#guarded(() => this.#extension?.receive(frame))
+    if (waiting === undefined) this.#pass(frame, next)
+    else void waiting.then(() => this.#pass(frame, next))
+  }
+
+  /** Ends the stream if `step` throws. */
+  #guarded<Result>(step: () => Result): Result | undefined {
     try {
-      this.#steps += this.link.receive(frame)
+      return step()
     } catch (error) {
       this.#fail(error as Error)
       if (!isGossipError(error)) this.context.report('error', error, null)
+      return undefined
     }
+  }
+
+  #pass(frame: unknown, next: () => void): void {
+    if (!this.#isOver) this.#steps += this.#guarded(() => this.link.receive(frame)) ?? 0
     this.#onProgress()
     if (this.link.isFull) this.#resume = next
     else if (this.#steps < stepsMax) next()
     else {
       this.#steps = 0
-      time.soon(next)
+      this.context.time.soon(next)
     }
   }
 
@@ -204,6 +238,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     this.#alarm(Infinity)
     this.#cancelCut = this.context.time.after(this.hostLimits.closeMs, () => this.#cut())
     this.link.end()
+    this.#extension?.end()
     setLastFrames()
     this.ends.onEnd(error)
     this.#send()
