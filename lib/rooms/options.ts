@@ -48,7 +48,7 @@ export type RoomsStreamOptions = {
    * or follows keep from the peer. Set it before you drop rooms because the peer has them.
    */
   whole?: boolean | undefined
-  /** A label for this stream, only for display. */
+  /** A label for this stream, such as its user. Each room's `authorize` gets it. */
   id?: string | undefined
   /** Called once when the stream ends. `error` is null if it was closed, or its connection just ended. */
   onEnd?: ((error: SessionError | null) => void) | undefined

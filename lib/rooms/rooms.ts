@@ -172,10 +172,9 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   }
 
   /**
-   * Asks `allow` and `want` again, and compares the digests. Call it after a change of rights,
-   * follows or placement. With a name, it covers only that room, which also gets its `options` again
-   * unless it is open. The clients of that room must dial again; without a name, `authorize` is asked
-   * again for all clients.
+   * Asks `allow`, `want` and each room's `authorize` again, and compares the digests. Call it after a
+   * change of rights, follows or placement. With a name, it covers only that room, which also gets its
+   * `options` again unless it is open. The clients of that room must dial again.
    *
    * @throws GossipError `ERR_OPTION`
    */
@@ -184,9 +183,11 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     if (this.isClosed) return
     // A peer that has lost its right must hear of that, rather than of an ordinary end.
     for (const stream of this.streams.open) stream.link.review(name)
-    if (name === undefined) return this.clients?.reauthorize()
-    this.clients?.dismiss(name)
-    this.forgetOptions(name)
+    if (name !== undefined) {
+      this.clients?.dismiss(name)
+      this.forgetOptions(name)
+    }
+    for (const room of name === undefined ? this.places.rooms() : [this.places.find(name)]) room?.store?.core.reauthorize()
   }
 
   /**
