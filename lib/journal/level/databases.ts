@@ -8,10 +8,10 @@ type Request<T> = { result: T; error: unknown; onsuccess: (() => void) | null; o
 export type Store = {
   readonly transaction: Transaction
   get(key: string): Request<string | undefined>
-  put(value: string, key: string): unknown
+  put(value: unknown, key: string): unknown
+  add(value: unknown, key: string): unknown
   delete(key: unknown): unknown
-  clear(): unknown
-  getAll(range?: unknown, count?: number): Request<string[]>
+  getAll(range?: unknown, count?: number): Request<unknown[]>
   getAllKeys(range?: unknown, count?: number): Request<string[]>
 }
 type Transaction = {
@@ -26,7 +26,9 @@ export type Database = {
   transaction(name: string, mode: 'readonly' | 'readwrite', options?: { durability: 'strict' }): Transaction
   close(): void
   onclose: (() => void) | null
+  onversionchange: (() => void) | null
 }
+declare const IDBKeyRange: { bound(lower: string, upper: string, lowerOpen: boolean, upperOpen: boolean): unknown }
 declare const indexedDB: {
   open(name: string, version: number): Request<Database> & { onupgradeneeded: (() => void) | null }
   deleteDatabase(name: string): Request<undefined> & { onblocked: (() => void) | null }
@@ -44,8 +46,15 @@ export function databaseOf(journal: string): string {
   return `pull-gossip ${journal}`
 }
 
-/** Opens a database, and creates it if it is missing. */
+/** Opens a database, and creates it if it is missing. The connection ends when other code deletes the database. */
 export async function openDatabase(name: string): Promise<Database> {
+  // Chrome aborts the first request while it clears the site's data.
+  const connection = await requestDatabase(name).catch(() => requestDatabase(name))
+  connection.onversionchange = () => connection.close()
+  return connection
+}
+
+async function requestDatabase(name: string): Promise<Database> {
   const request = indexedDB.open(name, 1)
   request.onupgradeneeded = () => {
     request.result.createObjectStore(storeName)
@@ -66,13 +75,27 @@ export function deleteDatabase(name: string): Promise<void> {
   }).finally(() => clearTimeout(timer))
 }
 
+export function canListDatabases(): boolean {
+  return typeof indexedDB === 'object' && indexedDB?.databases !== undefined
+}
+
 /** Lists the databases of this origin; none in a browser that cannot. */
 export async function databaseNames(): Promise<string[]> {
   return (await indexedDB.databases?.() ?? []).map(({ name = '' }) => name)
 }
 
-export function readableStore(connection: Database): Store {
-  return connection.transaction(storeName, 'readonly').objectStore(storeName)
+export function keyRange(first: string, before: string, isWithoutFirst = false): unknown {
+  return IDBKeyRange.bound(first, before, isWithoutFirst, true)
+}
+
+/** Resolves with the first `count` records of a range. */
+export async function readRange<Value>(connection: Database, range: unknown, count: number): Promise<[string, Value][]> {
+  const store = connection.transaction(storeName, 'readonly').objectStore(storeName)
+  const reading = Promise.all([resultOf(store.getAllKeys(range, count)), resultOf(store.getAll(range, count))])
+  // Without this call, a tab that freezes now would block the writes of all others.
+  store.transaction.commit()
+  const [keys, values] = await reading
+  return keys.map((key, i) => [key, values[i] as Value])
 }
 
 export function writableStore(connection: Database): Store {

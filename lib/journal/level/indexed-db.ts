@@ -12,12 +12,11 @@ import { lifeOf } from '../../host/core/random-ids.js'
 import { journals } from '../../host/core/parts.js'
 import { GossipError, misuse, shown } from '../../base/errors.js'
 import type { Done, Journal } from '../../protocol/persistence/journal.js'
-import { databaseOf, openDatabase, readableStore, resultOf, storageError, transact, writableStore } from './databases.js'
+import { databaseOf, keyRange, openDatabase, readRange, resultOf, storageError, transact, writableStore } from './databases.js'
 import type { Database, Store } from './databases.js'
 import { openLevelJournal, type LevelDatabase, type LevelOperation } from './level-journal.js'
 import { takeLock } from './page-lock.js'
 
-declare const IDBKeyRange: { bound(lower: string, upper: string, lowerOpen: boolean, upperOpen: boolean): unknown }
 declare const globalThis: Partial<EventTarget> & { document?: { hidden: boolean } }
 
 type Range = { gte: string; lt: string }
@@ -116,7 +115,7 @@ class PageDatabase implements LevelDatabase {
 
   clear({ gte, lt }: Range): Promise<void> {
     return this.#write((store) => {
-      store.delete(IDBKeyRange.bound(gte, lt, false, true))
+      store.delete(keyRange(gte, lt))
     })
   }
 
@@ -124,11 +123,9 @@ class PageDatabase implements LevelDatabase {
     let last: string | null = null
     return {
       nextv: async (size) => this.#use(await this.#connect(), async (connection) => {
-        const range = IDBKeyRange.bound(last ?? gte, lt, last !== null, true)
-        const store = readableStore(connection)
-        const [keys, values] = await Promise.all([resultOf(store.getAllKeys(range, size)), resultOf(store.getAll(range, size))])
-        last = keys.at(-1) ?? last
-        return keys.map((key, i): [string, string] => [key, values[i] as string])
+        const some = await readRange<string>(connection, keyRange(last ?? gte, lt, last !== null), size)
+        last = some.at(-1)?.[0] ?? last
+        return some
       }),
       async close() {}
     }
@@ -163,8 +160,7 @@ class PageDatabase implements LevelDatabase {
     if (this.#stolen !== null) throw this.#stolen
     this.#unlock ??= await takeLock(this.#name, () => this.#onLockLost())
     if (this.#connection !== null) return this.#connection
-    // Chrome aborts the first request while it clears the site's data.
-    const connection = await openDatabase(this.#name).catch(() => openDatabase(this.#name))
+    const connection = await openDatabase(this.#name)
     // The browser closes the connection when the site's data is cleared, or the disk is full.
     connection.onclose = () => {
       this.#disconnect()

@@ -4,87 +4,124 @@
  * The index's Web Lock gives all rooms to one tab.
  */
 import { GossipError, shown } from '../../base/errors.js'
-import {
-  databaseNames,
-  databaseOf,
-  deleteDatabase,
-  openDatabase,
-  readableStore,
-  resultOf
-} from '../../journal/level/databases.js'
-import { storageError, transact, type Database } from '../../journal/level/databases.js'
-import { openJournal, type PageJournal } from '../../journal/level/indexed-db.js'
+import { ignore } from '../../base/pull.js'
+import { canListDatabases, databaseNames, databaseOf, deleteDatabase, storageError } from '../../journal/level/databases.js'
+import { readRows } from '../storage/index-entries.js'
 import type { RoomJournals } from '../storage/journals.js'
+import { clearData, connectionsTo, FencedDatabase } from './fenced-database.js'
+import { PackedJournal } from './packed-journal.js'
+import { RoomsLock } from './rooms-lock.js'
 
 export class PageJournals implements RoomJournals {
+  /** Take it before any other call. The index's `close` releases it. */
+  readonly lock: RoomsLock
+  /** Missing in a browser that cannot list its databases. */
+  readonly names?: () => Promise<string[]>
+  onCleared: () => void = ignore
   /** The index that `readHost` has opened, until `open` hands it out. */
-  #index: PageJournal | null = null
+  #index: PackedJournal | null = null
+  /** The rooms that the index listed at the start. */
+  #listed = new Set<string>()
 
-  constructor(private readonly prefix: string) {}
-
-  /** Returns the host name that is stored with the index. Takes the lock, as `open('')` does. */
-  async readHost(): Promise<string> {
-    this.#index = await this.open('')
-    return this.#index.host
+  constructor(private readonly prefix: string) {
+    this.lock = new RoomsLock(this.#databaseOf(''))
+    if (canListDatabases()) this.names = () => coded(this.#names())
   }
 
-  /** Frees the lock of `readHost`, unless `open` has handed out the index. */
-  closeUnused(): void {
-    this.#index?.close()
-  }
-
-  async open(name: string): Promise<PageJournal> {
-    if (name !== '') return openJournal(this.#journalOf(name))
-    const index = this.#index
-    this.#index = null
-    return index ?? openJournal(this.#journalOf('')).catch((cause: GossipError) => {
-      if (cause.code !== 'ERR_LOCKED') throw cause
+  /** Takes the lock, unless another tab keeps it. */
+  waitForLock(): Promise<void> {
+    return this.lock.wait().catch((cause: GossipError) => {
+      if (cause.code !== 'ERR_LOCKED') throw storageError(cause)
       const problem = `the rooms ${shown(this.prefix)} are open in another tab, or already in this page; nothing was changed.`
-      throw new GossipError('ERR_LOCKED', `${problem} Call createRooms again when they are closed there.`, { cause })
+      throw new GossipError('ERR_LOCKED', `${problem} Close them there, or pass the option takeover.`, { cause })
     })
   }
 
-  remove(name: string): Promise<void> {
-    return coded(deleteDatabase(this.#databaseOf(name)))
+  /** Returns the host name that is stored with the index. */
+  async readHost(): Promise<string> {
+    const hooks = { onCleared: () => this.onCleared(), onEnd: () => this.lock.release() }
+    this.#index = await PackedJournal.open(this.#databaseOf(''), this.lock, hooks)
+    this.#listed = new Set(readRows(this.#index)?.keys())
+    return this.#index.host
+  }
+
+  /** Closes the index of `readHost`, unless `open` has handed it out. */
+  closeUnused(): void {
+    this.#index?.close(ignore)
+  }
+
+  async open(name: string): Promise<PackedJournal> {
+    const index = name === '' ? this.#index : null
+    if (index === null) return PackedJournal.open(this.#databaseOf(name), this.lock)
+    this.#index = null
+    return index
+  }
+
+  /**
+   * A deletion would wait for a frozen tab that has the database open, and block each later opening.
+   * So such a database is only emptied. A later start deletes it.
+   */
+  async remove(name: string): Promise<void> {
+    const database = this.#databaseOf(name)
+    if (connectionsTo(database, await coded(this.lock.confirm())) === 0) return coded(deleteDatabase(database))
+    await this.#use(name, (opened) => opened.write((store) => {
+      clearData(store)
+      store.delete('host')
+    }))
+  }
+
+  /** Removes all rooms, and then the index. None of them may be open. */
+  async removeAll(): Promise<void> {
+    const names = this.names === undefined ? await this.#readListed() : await coded(this.#stored())
+    for (const name of [...names, '']) await this.remove(name)
   }
 
   /** IndexedDB cannot rename. If the page is closed in between, the index's next start removes `from`. */
   async rename(from: string, to: string): Promise<void> {
-    await coded(copy(this.#databaseOf(from), this.#databaseOf(to)))
+    const records = await this.#use(from, (source) => source.read())
+    await this.#use(to, (target) => target.write((store) => {
+      clearData(store)
+      for (const [key, value] of records) store.put(value, key)
+    }))
     await this.remove(from)
   }
 
-  async names(): Promise<string[]> {
+  async #readListed(): Promise<string[]> {
+    const index = await this.open('')
+    try {
+      return [...readRows(index)?.keys() ?? []]
+    } finally {
+      await new Promise((done) => index.close(done))
+    }
+  }
+
+  /** Lists the rooms, and removes the databases that `remove` could only empty. */
+  async #names(): Promise<string[]> {
+    const names: string[] = []
+    for (const name of await this.#stored()) {
+      const isRoom = this.#listed.has(name) || await this.#use(name, async (one) => (await one.read()).size > 0).catch(() => true)
+      if (isRoom) names.push(name)
+      else await this.remove(name).catch(ignore)
+    }
+    return names
+  }
+
+  /** Lists the names that have a database. */
+  async #stored(): Promise<string[]> {
     const start = this.#databaseOf('')
-    const ends = (await coded(databaseNames())).filter((name) => name.startsWith(start)).map((name) => name.slice(start.length))
+    const ends = (await databaseNames()).filter((name) => name.startsWith(start)).map((name) => name.slice(start.length))
     return ends.filter((end) => /^([\w.!~*'()-]|%[2-7][\dA-F])+$/.test(end)).map(decodeURIComponent)
   }
 
+  #use<T>(name: string, use: (database: FencedDatabase) => Promise<T>): Promise<T> {
+    const database = new FencedDatabase(this.#databaseOf(name), this.lock)
+    return coded(database.open().then(() => use(database)).finally(() => database.disconnect()))
+  }
+
   /** An encoded name has no slash, so the prefix `a` shares no database with the prefix `a/b`. */
-  #journalOf(name: string): string {
-    return `rooms ${this.prefix}/${encodeURIComponent(name)}`
-  }
-
   #databaseOf(name: string): string {
-    return databaseOf(this.#journalOf(name))
+    return databaseOf(`rooms ${this.prefix}/${encodeURIComponent(name)}`)
   }
-}
-
-/** Replaces the entries of one database by those of another, in one transaction. */
-async function copy(from: string, to: string): Promise<void> {
-  const [keys, values] = await withDatabase(from, (source) => {
-    const store = readableStore(source)
-    return Promise.all([resultOf(store.getAllKeys()), resultOf(store.getAll())])
-  })
-  await withDatabase(to, (target) => transact(target, (store) => {
-    store.clear()
-    keys.forEach((key, i) => store.put(values[i] as string, key))
-  }))
-}
-
-async function withDatabase<T>(name: string, use: (database: Database) => Promise<T>): Promise<T> {
-  const database = await openDatabase(name)
-  return use(database).finally(() => database.close())
 }
 
 function coded<T>(work: Promise<T>): Promise<T> {

@@ -109,7 +109,7 @@ test('says so when it loses its lock, and leaves the rooms to the tab that has t
   const site = await Site.start(t)
   const first = await site.user()
   await inPage(first, "use('lunch', (store) => store.counter('soup').increment()).then(() => rooms.review('lunch'))")
-  await holds(first, 'navigator.locks.query().then(({ held }) => held.length === 1)')
+  await holds(first, 'navigator.locks.query().then(({ held }) => !held.some(({ name }) => /lunch/.test(name)))')
   const second = await site.tab(first.context())
   await inPage(second, "navigator.locks.request('pull-gossip rooms ann/', { steal: true }, () => {}).then(() => start())")
   await holds(first, 'errors.some((error) => /ERR_LOCKED/.test(error))')

@@ -1,0 +1,184 @@
+/**
+ * An IndexedDB database that only the tab with the rooms' lock can write. Its records, format 2:
+ *
+ *     fence WRITER   Exists once that writer has been replaced.
+ *     head           "WRITER COUNT": the last writer, and the number of its writes.
+ *     host           The host's name. Only that of the index is used.
+ *     journal        {"version":2}. Format 1 has its head here, so older pages refuse the database.
+ *     loose          The head of format 1, while entries of that format remain.
+ *     journal!…      Those entries.
+ *     pack NUMBER    Entries (packs.ts).
+ *
+ * Each write adds its writer's fence, and deletes it again. If a successor has set that fence, the
+ * browser aborts the write. This needs no answer from the page, so each transaction is committed in
+ * the task that begins it. A tab that freezes or closes then neither blocks nor loses it.
+ */
+import { GossipError, shown } from '../../base/errors.js'
+import { hexOf } from '../../host/core/random-ids.js'
+import { keyRange, openDatabase, readRange, transact, type Database, type Store } from '../../journal/level/databases.js'
+import { newHost } from '../../journal/level/indexed-db.js'
+import type { RoomsLock } from './rooms-lock.js'
+import { requestLock, type HeldLock, type Release } from './web-locks.js'
+
+const version = 2
+
+/** The keys from this one on hold data. */
+export const firstDataKey = 'journal!'
+export const looseKey = 'loose'
+const fencePrefix = 'fence '
+
+/** Records in one read. */
+const chunkRecords = 1_000
+
+/** Counts the connections to a database in all tabs, also in frozen ones. */
+export function connectionsTo(name: string, locks: HeldLock[]): number {
+  return locks.filter((lock) => lock.name === presenceOf(name)).length
+}
+
+/** Names the shared lock that each connection holds. */
+function presenceOf(name: string): string {
+  return `open ${name}`
+}
+
+export function clearData(store: Store): void {
+  store.delete(keyRange(firstDataKey, '~'))
+}
+
+export class FencedDatabase {
+  host = newHost()
+  readonly #writer = hexOf(16)
+  #count = 0
+  /** The head as it was last read or written, of either format; '' without one. */
+  #head = ''
+  /** Fences of writers that have no connection any more. */
+  #spentFences: string[] = []
+  /** Whether an earlier writer can still write. */
+  #isFenceDue = false
+  #connection: Database | null = null
+  #leave: Release | null = null
+
+  /** @param onClosed is called when the browser has closed the connection, as when it clears the site's data */
+  constructor(private readonly name: string, private readonly lock: RoomsLock, private readonly onClosed?: () => void) {}
+
+  /** If this is false, call `reconnect` before the next write. */
+  get canWrite(): boolean {
+    return this.#connection !== null && !this.#isFenceDue
+  }
+
+  /** Connects, and shuts out an earlier writer that is still connected. The caller disconnects, also after a failure. */
+  async open(): Promise<void> {
+    const { head, host, isAlone } = await this.#connect()
+    this.#head = head
+    this.host = host ?? this.host
+    this.#isFenceDue = !isAlone
+    if (isAlone) return
+    await this.write(() => {}).catch(async () => {
+      // The earlier writer may just have made its first write. Otherwise the disk is full, and the data stays readable.
+      if ((await this.#connect()).head !== head) await this.open()
+    })
+  }
+
+  /**
+   * Connects again, and resolves with whether the browser has deleted the records. Rejects with
+   * `ERR_LOCKED` if another tab has written: that tab continued as the same author.
+   */
+  async reconnect(): Promise<{ wasCleared: boolean }> {
+    try {
+      const { head } = await this.#connect()
+      if (head === this.#head) return { wasCleared: false }
+      if (head !== '') throw this.lock.lose()
+      this.#head = ''
+      return { wasCleared: true }
+    } catch (error) {
+      await this.disconnect()
+      throw error
+    }
+  }
+
+  /** Returns the records of data. */
+  async read(): Promise<Map<string, unknown>> {
+    const records = await this.#read(firstDataKey, '~')
+    return this.#isOldFormat ? records.set(looseKey, this.#head) : records
+  }
+
+  /** Resolves when all of `change` is on the disk. If it rejects, nothing was written, and the connection has ended. */
+  async write(change: (store: Store) => void): Promise<void> {
+    const head = `${this.#writer} ${this.#count += 1}`
+    const [lastWriter = ''] = this.#head.split(' ')
+    try {
+      await transact(this.#connected(), (store) => {
+        store.add('', fencePrefix + lastWriter)
+        if (lastWriter === this.#writer) store.delete(fencePrefix + lastWriter)
+        else this.#begin(store)
+        store.put(head, 'head')
+        change(store)
+      })
+      this.#head = head
+      this.#isFenceDue = false
+    } catch (error) {
+      // Safari closes connections without the event `close`.
+      await this.disconnect()
+      throw error
+    }
+  }
+
+  async disconnect(): Promise<void> {
+    this.#connection?.close()
+    this.#connection = null
+    await this.#leave?.()
+  }
+
+  get #isOldFormat(): boolean {
+    return this.#head.startsWith('{')
+  }
+
+  /** Adds what belongs to a writer's first write. */
+  #begin(store: Store): void {
+    for (const key of this.#spentFences) store.delete(key)
+    if (this.#isOldFormat) store.put(this.#head, looseKey)
+    store.put(JSON.stringify({ version }), 'journal')
+    store.put(this.host, 'host')
+  }
+
+  async #connect(): Promise<{ head: string; host: string | undefined; isAlone: boolean }> {
+    await this.disconnect()
+    if (this.lock.lost !== null) throw this.lock.lost
+    this.#leave = await requestLock(presenceOf(this.name), { mode: 'shared' })
+    this.#connection = await openDatabase(this.name)
+    this.#connection.onclose = () => {
+      void this.disconnect()
+      this.onClosed?.()
+    }
+    const records = await this.#read('', firstDataKey) as Map<string, string>
+    checkFormat(records.get('journal'))
+    // This follows the read. So a tab that has lost the lock never takes its successor for the earlier writer.
+    const isAlone = connectionsTo(this.name, await this.lock.confirm()) <= 1
+    this.#spentFences = isAlone ? [...records.keys()].filter((key) => key.startsWith(fencePrefix)) : []
+    return { head: records.get('head') ?? records.get('journal') ?? '', host: records.get('host'), isAlone }
+  }
+
+  async #read(from: string, before: string): Promise<Map<string, unknown>> {
+    const records = new Map<string, unknown>()
+    for (let range = keyRange(from, before);;) {
+      const some = await readRange(this.#connected(), range, chunkRecords)
+      for (const [key, value] of some) records.set(key, value)
+      const last = some[chunkRecords - 1]
+      if (last === undefined) return records
+      range = keyRange(last[0], before, true)
+    }
+  }
+
+  #connected(): Database {
+    if (this.lock.lost !== null) throw this.lock.lost
+    if (this.#connection === null) throw new Error('the browser closed it')
+    return this.#connection
+  }
+}
+
+/** @throws GossipError `ERR_JOURNAL` for a newer format. */
+function checkFormat(text: string | undefined): void {
+  const found = text === undefined ? version : Number(/"version":(\d+)/.exec(text)?.[1])
+  if (found === 1 || found === version) return
+  const problem = `the database has a journal of format ${shown(found)}, and this version knows ${version}`
+  throw new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. Use the version that wrote it or a newer one.`)
+}

@@ -1,0 +1,87 @@
+/**
+ * Passes the rooms' lock between tabs. A tab asks again and again until the lock is free. The holder
+ * answers each time. A holder that is silent, as a frozen tab is, loses the lock by force.
+ */
+import { storageError } from '../../journal/level/databases.js'
+import { silenceMs, type RoomsLock } from './rooms-lock.js'
+import { isVisible } from './tab.js'
+import { requestLock, webLocks } from './web-locks.js'
+
+/** The holders that must give way. `unused` is `anybody` while the asking tab is visible, and else `hidden`. */
+export type From = 'nobody' | 'hidden' | 'unused' | 'anybody'
+
+/** Tabs of different versions exchange these. */
+type Question = { asker: number; at: number; isUrgent: boolean }
+type Answer = { asker: number; isKept: boolean }
+type Channel = {
+  onmessage: (event: { data: Question | Answer }) => void
+  postMessage(data: Question | Answer): void
+  close(): void
+}
+declare const BroadcastChannel: new(name: string) => Channel
+
+const pauseMs = 50
+
+/** Time alone proves no silence: a busy tab reads its answers late. */
+const unansweredMin = 4
+
+/** A holder that answers has this long to close its rooms. */
+const closingMsMax = 10_000
+
+function channelOf(lock: RoomsLock): Channel {
+  return new BroadcastChannel(`tabs ${lock.name}`)
+}
+
+/** Resolves with whether this tab has taken the lock. */
+export async function askForLock(lock: RoomsLock, from: From): Promise<boolean> {
+  try {
+    return await lock.request('ifAvailable') || (from !== 'nobody' && await ask(lock, from))
+  } catch (cause) {
+    throw storageError(cause)
+  }
+}
+
+/** Answers other tabs, and calls `giveWay` for each question that it grants. Returns a function that ends this. */
+export function answerTabs(lock: RoomsLock, giveWay: () => void): () => void {
+  const channel = channelOf(lock)
+  channel.onmessage = ({ data }) => {
+    // A tab that wakes gets the questions of tabs that may be gone.
+    if (!('at' in data) || Date.now() - data.at > silenceMs) return
+    const isKept = !data.isUrgent && isVisible()
+    channel.postMessage({ asker: data.asker, isKept })
+    if (!isKept) giveWay()
+  }
+  return () => channel.close()
+}
+
+async function ask(lock: RoomsLock, from: From): Promise<boolean> {
+  const [channel, asker, beganAt] = [channelOf(lock), Math.random(), performance.now()]
+  const holder = { isKept: false, heardAt: beganAt, unanswered: 0 }
+  channel.onmessage = ({ data }) => {
+    if ('at' in data || data.asker !== asker) return
+    Object.assign(holder, { isKept: data.isKept, heardAt: performance.now(), unanswered: 0 })
+  }
+  try {
+    while (!holder.isKept) {
+      const now = performance.now()
+      const isSilent = holder.unanswered >= unansweredMin && now - holder.heardAt >= silenceMs
+      if (isSilent || holder.heardAt - beganAt >= closingMsMax) return await steal(lock)
+      holder.unanswered += 1
+      channel.postMessage({ asker, at: Date.now(), isUrgent: from === 'anybody' || (from === 'unused' && isVisible()) })
+      await new Promise((resolve) => setTimeout(resolve, pauseMs))
+      if (await lock.request('ifAvailable')) return true
+    }
+    return false
+  } finally {
+    channel.close()
+  }
+}
+
+async function steal(lock: RoomsLock): Promise<boolean> {
+  if (!await lock.request('steal')) return false
+  // A page of 0.5.0 knows no fences. It writes to a room until it loses that room's own lock.
+  const { held } = await webLocks().query()
+  const ofRooms = held.filter(({ name }) => name.startsWith(lock.name) && /^[^/]+$/.test(name.slice(lock.name.length)))
+  await Promise.all(ofRooms.map(async ({ name }) => (await requestLock(name, { steal: true }))?.()))
+  return true
+}

@@ -1,0 +1,168 @@
+/**
+ * The journal of a page's room, or of its index: packs in a fenced database.
+ *
+ * Format 1 has a record for each entry. One transaction packs these *loose* entries when the journal
+ * is opened. If the quota does not suffice, they stay in use beside the packs until a later opening.
+ */
+import { ignore } from '../../base/pull.js'
+import { atOnce, type Work } from '../../base/slices.js'
+import { storageError, type Store } from '../../journal/level/databases.js'
+import { checkUnused, SerialQueue } from '../../journal/serial-queue.js'
+import type { Done, Each, Entry, Journal, Source } from '../../protocol/persistence/journal.js'
+import { entriesInSteps } from '../../protocol/persistence/read-in-steps.js'
+import { clearData, FencedDatabase, firstDataKey, looseKey } from './fenced-database.js'
+import { Packs, type Pack, type PackChanges } from './packs.js'
+import type { RoomsLock } from './rooms-lock.js'
+
+const packPrefix = 'pack '
+
+export type JournalHooks = {
+  /** Called when the browser has deleted the database. The journal writes its entries again. */
+  onCleared?(): void
+  /** The journal's `close` ends with this. */
+  onEnd?(): Promise<void>
+}
+
+export class PackedJournal implements Journal {
+  readonly durable = 'sync'
+  readonly damaged = false
+  doubt: string | null = null
+  source: Source | null = null
+  onFault: ((error: Error) => void) | null = null
+  readonly #database: FencedDatabase
+  readonly #queue = new SerialQueue('the database')
+  #packs = new Packs()
+  readonly #loose = new Map<string, string>()
+  /** The start of the keys of loose records; null without them. */
+  #loosePrefix: string | null = null
+  #isCleared = false
+  #stopWatching: () => void = ignore
+
+  private constructor(name: string, lock: RoomsLock, private readonly hooks: JournalHooks) {
+    this.#database = new FencedDatabase(name, lock, () => this.#verify())
+  }
+
+  /** Rejects with `ERR_LOCKED` if the lock is lost, `ERR_JOURNAL` for a newer format, or `ERR_DISK`. */
+  static async open(name: string, lock: RoomsLock, hooks: JournalHooks = {}): Promise<PackedJournal> {
+    const journal = new PackedJournal(name, lock, hooks)
+    try {
+      await new Promise<void>((resolve, reject) => journal.#queue.add(() => journal.#read().then(resolve, reject), ignore))
+    } catch (cause) {
+      await new Promise((done) => journal.close(done))
+      throw storageError(cause)
+    }
+    journal.#stopWatching = lock.watch(() => journal.#verify())
+    return journal
+  }
+
+  /** The host's name that is stored in the database. */
+  get host(): string {
+    return this.#database.host
+  }
+
+  load(each: Each): void {
+    atOnce(this.loadInSteps(each))
+  }
+
+  loadInSteps(each: Each): Work {
+    checkUnused(this)
+    return entriesInSteps(this.#entries(), each)
+  }
+
+  write(entries: readonly Entry[], done: Done): void {
+    const batch = [...entries]
+    this.#queue.add(() => batch.length === 0 ? this.#repair() : this.#withRepair(() => this.#write(batch)), done)
+  }
+
+  rewrite(done: Done): void {
+    this.#queue.add(() => this.#withRepair(() => this.#replace(this.source?.entries() ?? [])), done)
+  }
+
+  close(done: Done): void {
+    if (this.#queue.isClosed) return queueMicrotask(() => done(null))
+    this.#queue.add(async () => {
+      this.#queue.isClosed = true
+      this.#stopWatching()
+      // A closed store that the application keeps must not keep these too.
+      this.#packs = new Packs()
+      await this.#database.disconnect()
+      await this.hooks.onEnd?.()
+    }, done)
+  }
+
+  #entries(): Entry[] {
+    return [...this.#loose, ...this.#packs.entries()]
+  }
+
+  async #read(): Promise<void> {
+    await this.#database.open()
+    const records = await this.#database.read()
+    const oldHead = records.get(looseKey) as string | undefined
+    const prefix = oldHead === undefined ? null : `${firstDataKey}${(JSON.parse(oldHead) as { generation: string }).generation}!`
+    const packs: PackChanges = new Map()
+    for (const [key, value] of records) {
+      if (key.startsWith(packPrefix)) packs.set(Number(key.slice(packPrefix.length)), value as Pack)
+      else if (prefix !== null && key.startsWith(prefix)) this.#loose.set(key.slice(prefix.length), value as string)
+    }
+    this.#packs.apply(packs)
+    this.#loosePrefix = prefix
+    if (packs.size + this.#loose.size === 0) this.doubt = 'there was no journal'
+    if (packs.size < records.size && this.#database.canWrite) await this.#replace(this.#entries()).catch(ignore)
+  }
+
+  async #write(entries: readonly Entry[]): Promise<void> {
+    const changes = this.#packs.plan(entries)
+    const loose = entries.filter(([key]) => this.#loose.has(key))
+    await this.#database.write((store) => {
+      for (const [key] of loose) store.delete(this.#loosePrefix + key)
+      putPacks(store, changes)
+    })
+    for (const [key] of loose) this.#loose.delete(key)
+    this.#packs.apply(changes)
+  }
+
+  async #replace(entries: Iterable<Entry>): Promise<void> {
+    const packs = new Packs()
+    const changes = packs.plan(entries)
+    await this.#database.write((store) => {
+      clearData(store)
+      putPacks(store, changes)
+    })
+    packs.apply(changes)
+    this.#packs = packs
+    this.#loose.clear()
+    this.#isCleared = false
+  }
+
+  async #withRepair(write: () => Promise<void>): Promise<void> {
+    try {
+      if (this.#database.canWrite) return await write()
+    } catch {
+      // A lasting failure is thrown by the repair, or by the second try.
+    }
+    await this.#repair()
+    await write()
+  }
+
+  /** Connects again, and restores what the browser has deleted. */
+  async #repair(): Promise<void> {
+    if ((await this.#database.reconnect()).wasCleared) {
+      this.#isCleared = true
+      this.hooks.onCleared?.()
+    }
+    if (this.#isCleared) await this.#replace(this.#entries())
+  }
+
+  #verify(): void {
+    this.write([], (error) => {
+      if (error !== null && !this.#queue.isClosed) this.onFault?.(error)
+    })
+  }
+}
+
+function putPacks(store: Store, changes: PackChanges): void {
+  for (const [number, pack] of changes) {
+    if (pack === null) store.delete(packPrefix + number)
+    else store.put(pack, packPrefix + number)
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * Holds the Web Lock that gives all rooms of a journal to one tab, and notices its loss.
+ *
+ * A frozen tab runs some tasks after it wakes, before it hears that its lock was stolen. So each
+ * step that no fence guards (fenced-database.ts) first calls `confirm`.
+ */
+import { GossipError } from '../../base/errors.js'
+import { hexOf } from '../../host/core/random-ids.js'
+import { takeLock } from '../../journal/level/page-lock.js'
+import { requestLock, webLocks, type HeldLock, type Release } from './web-locks.js'
+
+declare const globalThis: Partial<EventTarget> & { document?: { hidden: boolean } }
+
+/** A tab that does not answer for this long loses its lock to a tab that asks. */
+export const silenceMs = 1_000
+
+const heldByPage = /* @__PURE__ */ new Set<RoomsLock>()
+
+/** Resolves once this page knows which of its locks were stolen. */
+export async function confirmLocks(): Promise<void> {
+  await Promise.allSettled([...heldByPage].map((lock) => lock.confirm()))
+}
+
+export class RoomsLock {
+  /** Set for good when another tab has the rooms. */
+  lost: GossipError | null = null
+  readonly #watchers = new Set<() => void>()
+  readonly #listening = new AbortController()
+  #release: Release | null = null
+  #retaking: Promise<void> | undefined
+  /** Whether the page is entering the back/forward cache, or is in it. */
+  #isCached = false
+
+  constructor(readonly name: string) {}
+
+  /** Waits for a page that is being left. Rejects with `ERR_LOCKED` if the lock stays taken. */
+  async wait(): Promise<void> {
+    await this.#take()
+    // These listeners capture, so they run before the page's own listeners can write.
+    const options = { signal: this.#listening.signal, capture: true }
+    globalThis.addEventListener?.('pagehide', (event) => {
+      this.#isCached = (event as { persisted?: boolean }).persisted === true
+    }, options)
+    globalThis.addEventListener?.('pageshow', () => this.#resume(), options)
+    globalThis.addEventListener?.('visibilitychange', () => {
+      if (!globalThis.document?.hidden) this.#resume()
+    }, options)
+  }
+
+  /** Takes the lock without waiting, and resolves with whether it has. */
+  async request(how: 'ifAvailable' | 'steal'): Promise<boolean> {
+    this.#release = await requestLock(this.name, { [how]: true }, () => this.lose())
+    if (this.#release !== null) heldByPage.add(this)
+    return this.#release !== null
+  }
+
+  /** Calls `watcher` when the lock is lost, or may have been with another tab. Returns a function that ends this. */
+  watch(watcher: () => void): () => void {
+    this.#watchers.add(watcher)
+    return () => void this.#watchers.delete(watcher)
+  }
+
+  /** Resolves with all locks of the origin. Rejects with `ERR_LOCKED` unless this page still has the rooms. */
+  async confirm(): Promise<HeldLock[]> {
+    await this.#retaking
+    while (this.lost === null) {
+      // Only a lock of its own tells a page its id.
+      const [own, askedAt] = [hexOf(16), Date.now()]
+      const { held } = await webLocks().request(own, {}, () => webLocks().query())
+      const holderOf = (name: string): string | undefined => held.find((one) => one.name === name)?.clientId
+      if (holderOf(this.name) !== holderOf(own)) this.lose()
+      // The page may have been frozen since an older answer.
+      else if (this.lost === null && Date.now() - askedAt < silenceMs / 2) return held
+    }
+    throw this.lost
+  }
+
+  /** Leaves the rooms to other tabs for good, and returns the error that says so. */
+  lose(): GossipError {
+    if (this.lost !== null) return this.lost
+    this.lost = new GossipError('ERR_LOCKED', 'another tab has taken these rooms, so they store nothing more. Reload this page.')
+    void this.release()
+    for (const watcher of [...this.#watchers]) watcher()
+    return this.lost
+  }
+
+  async release(): Promise<void> {
+    heldByPage.delete(this)
+    this.#listening.abort()
+    await this.#retaking
+    await this.#release?.()
+  }
+
+  async #take(): Promise<void> {
+    this.#release = await takeLock(this.name, () => {
+      if (!this.#isCached) this.lose()
+    })
+  }
+
+  /** Safari releases the locks of a page in the back/forward cache, and need not report that. */
+  #resume(): void {
+    if (!this.#isCached) return
+    this.#isCached = false
+    void this.#release?.()
+    this.#retaking = this.#take().catch(() => void this.lose())
+    for (const watcher of [...this.#watchers]) watcher()
+  }
+}

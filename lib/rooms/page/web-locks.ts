@@ -1,0 +1,42 @@
+/**
+ * Wraps the browser's Web Locks as promises.
+ */
+import { misuse } from '../../base/errors.js'
+import { ignore } from '../../base/pull.js'
+
+type LockOptions = { mode?: 'shared'; ifAvailable?: boolean; steal?: boolean }
+export type HeldLock = { name: string; clientId: string }
+type Locks = {
+  request<T>(name: string, options: LockOptions, use: (lock: object | null) => Promise<T> | T): Promise<T>
+  query(): Promise<{ held: HeldLock[] }>
+}
+declare const navigator: { locks?: Locks }
+
+export type Release = () => Promise<void> | void
+
+/** @throws GossipError `ERR_OPTION` in a page from plain HTTP. */
+export function webLocks(): Locks {
+  if (navigator.locks === undefined) throw misuse('a journal needs HTTPS or localhost')
+  return navigator.locks
+}
+
+/** Resolves with the function that releases the lock, or with null if `ifAvailable` finds it taken. */
+export function requestLock(name: string, options: LockOptions, onStolen: () => void = ignore): Promise<Release | null> {
+  return new Promise((resolve, reject) => {
+    let isHeld = false
+    const ended = webLocks().request(name, options, (lock) => {
+      if (lock === null) return resolve(null)
+      isHeld = true
+      return new Promise<void>((release) => resolve(() => {
+        isHeld = false
+        release()
+        return ended
+      }))
+    }).catch((error: unknown) => {
+      if (isHeld) onStolen()
+      // A lock can be stolen between its grant and the callback.
+      else if ((error as Error).name === 'AbortError') resolve(null)
+      else reject(error)
+    })
+  })
+}
