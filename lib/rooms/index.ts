@@ -16,12 +16,21 @@ export type { AcceptedSocket, AcceptOptions } from './clients/options.js'
 export type { ConnectionStatus, ConnectOptions, RoomsAddress, RoomsConnection, StatusHandle } from './connect.js'
 export type { PendingReason, PendingRoom, RoomsEvents } from './events.js'
 export { roomLimits, type GivenRoomLimits, type OwnRoomLimits, type RoomLimits } from './limits.js'
-export type { AnyRoomsOptions, Closable, RoomOptions, RoomRule, RoomsOptions, RoomsStreamOptions } from './options.js'
+export type {
+  AnyRoomsOptions,
+  Closable,
+  ListOptions,
+  RoomOptions,
+  RoomRule,
+  RoomsOptions,
+  RoomsStreamOptions
+} from './options.js'
 export { allParts, type RoomParts } from './parts.js'
 export type { OpenRoom, Rooms as AnyRooms, RoomsStatistics } from './rooms.js'
 export { journalsInFolder } from './storage/folder.js'
 export type { RoomJournals } from './storage/journals.js'
 export { journalsInLevel } from './storage/level.js'
+export type { SharedStorage } from './storage/shared.js'
 export type { RoomsFrame } from './wire/messages.js'
 export type { RoomsStream } from './wire/rooms-stream.js'
 

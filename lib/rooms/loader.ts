@@ -14,18 +14,24 @@ import type { CoreOptions } from '../host/core/options.js'
 import type { Journal } from '../protocol/persistence/journal.js'
 import type { Report } from './events.js'
 import { emptyDigest, HostClock, loadStore, type LoadedStore, type StartState } from './loaded-store.js'
+import { NameQueues } from './loads/name-queues.js'
 import type { RoomOptions, RoomsOptions } from './options.js'
 import { damagedError } from './storage/index-check.js'
 import type { RoomIndex } from './storage/room-index.js'
+import type { Sharing } from './storage/shared.js'
 
 /** `isNew` means that the load has created the room. */
 export type Load = { store: LoadedStore; isNew: boolean }
 
+/** The calls of a loader. A shared storage brings its own. */
+export type RoomLoader = Pick<Loader, keyof Loader>
+
 export class Loader {
+  /** Null unless other servers use the storage too. */
+  readonly shared: Sharing | null = null
   readonly #startStates = new Map<string, StartState>()
   readonly #clock: HostClock
-  /** The last work of each name that has some. These promises never reject. */
-  readonly #work = new Map<string, Promise<void>>()
+  readonly #work = new NameQueues()
   /** For each name, the drops and renamings that have not finished. */
   readonly #leaving = new Map<string, number>()
   /** For each journal that is being opened, a function that fails its load. */
@@ -58,11 +64,11 @@ export class Loader {
 
   /** Loads a room, and creates it if needed. */
   load(name: string, options: RoomOptions): Promise<Load> {
-    return this.#inOrder([name], async () => {
+    return this.#work.run([name], async () => {
       const isNew = this.index.get(name) === undefined
       try {
         const journal = await this.#openUnlessGivenUp(name)
-        const all = this.#coreOptions(name, options, journal)
+        const all = { ...coreOptionsOf(this.given, name, options), journal, restored: this.isRestored(name) }
         const store = await loadStore(this.createCore, all, { startState: this.#startStates.get(name), clock: this.#clock })
         if (journal.damaged) this.report('error', damagedError(name), name)
         return { store, isNew }
@@ -81,7 +87,7 @@ export class Loader {
    * empty. Rejects if its journal or the index fails.
    */
   unload(name: string, loading: Promise<Load>, isKept: boolean): Promise<void> {
-    return this.#inOrder([name], async () => {
+    return this.#work.run([name], async () => {
       const load = await loading.catch(() => null)
       if (load === null) return
       const { digest, startState, failure } = await load.store.close()
@@ -116,7 +122,7 @@ export class Loader {
 
   /** Waits for all work, and frees the host's lock. */
   async close(): Promise<void> {
-    while (this.#work.size > 0) await Promise.all(this.#work.values())
+    await this.#work.drained()
     await this.index.close()
   }
 
@@ -144,22 +150,6 @@ export class Loader {
     return this.index.get(name)?.isRestored === true
   }
 
-  #coreOptions(name: string, options: RoomOptions, journal: Journal): LoadOptions {
-    const { host, time } = this.given
-    const { net = name, now = this.given.now, random = this.given.random, expireDefault: _, ...rest } = options
-    return {
-      ...rest,
-      host: options.signed?.host ?? host,
-      room: name,
-      net,
-      now,
-      random,
-      time,
-      journal,
-      restored: this.isRestored(name)
-    }
-  }
-
   async #remove(name: string): Promise<void> {
     this.#startStates.delete(name)
     if (this.index.get(name) !== undefined) await this.index.remove(name)
@@ -168,7 +158,7 @@ export class Loader {
   /** Hides `name` at once, so that no stream loads it again meanwhile. */
   async #leave(name: string, names: string[], work: () => Promise<void>): Promise<void> {
     this.#leaving.set(name, (this.#leaving.get(name) ?? 0) + 1)
-    const done = this.#inOrder(names, work)
+    const done = this.#work.run(names, work)
     this.onName(name)
     try {
       await done
@@ -179,15 +169,10 @@ export class Loader {
       for (const one of names) this.onName(one)
     }
   }
+}
 
-  /** Runs `work` after the earlier work on these names. */
-  #inOrder<Result>(names: string[], work: () => Promise<Result>): Promise<Result> {
-    const result = Promise.all(names.flatMap((name) => this.#work.get(name) ?? [])).then(work)
-    const forget = (): void => {
-      for (const name of names) if (this.#work.get(name) === done) this.#work.delete(name)
-    }
-    const done = result.then(forget, forget)
-    for (const name of names) this.#work.set(name, done)
-    return result
-  }
+/** Returns the options of a room's core. */
+export function coreOptionsOf(given: RoomsOptions, name: string, options: RoomOptions): LoadOptions {
+  const { net = name, now = given.now, random = given.random, expireDefault: _, ...rest } = options
+  return { ...rest, host: options.signed?.host ?? given.host, room: name, net, now, random, time: given.time }
 }

@@ -3,7 +3,7 @@
  */
 import { misuse, shown, type SessionError } from '../base/errors.js'
 import { isObject } from '../base/json.js'
-import { call, check, checkOptions, flag, hasCalls, without, type Rule, type Rules } from '../base/option-rules.js'
+import { call, check, checkOptions, flag, hasCalls, whole, without, type Rule, type Rules } from '../base/option-rules.js'
 import type { Core } from '../host/core/core.js'
 import { checkOwnGroup, isGroupRoom } from '../host/core/layer.js'
 import { coreRules, hostName, type CoreOptions } from '../host/core/options.js'
@@ -12,14 +12,15 @@ import type { GivenRoomLimits } from './limits.js'
 import type { Network } from './network.js'
 import type { RoomParts } from './parts.js'
 import type { RoomJournals } from './storage/journals.js'
+import type { SharedStorage } from './storage/shared.js'
 
 /** The options of one room's store. `net` defaults to the room's name. */
 export type RoomOptions = Omit<CoreOptions, 'host' | 'journal' | 'restored' | 'time'> & NameOptions
 
 /** The options of `createRooms`. */
 export type RoomsOptions = Pick<CoreOptions, 'host' | 'restored' | 'time' | 'now' | 'random'> & {
-  /** Where the rooms are kept: a folder in Node, a name of IndexedDB in a page, or other journals. */
-  journal: string | RoomJournals
+  /** Where the rooms are kept: a folder in Node, a name of IndexedDB in a page, other journals, or PostgreSQL. */
+  journal: string | RoomJournals | SharedStorage
   /** Returns a room's store options. Called at each load of the room. May be async. */
   options?: ((name: string) => RoomOptions | undefined | PromiseLike<RoomOptions | undefined>) | undefined
   /** Overrides of the rooms' limits. */
@@ -54,6 +55,14 @@ export type RoomsStreamOptions = {
   onEnd?: ((error: SessionError | null) => void) | undefined
 }
 
+/** The options of `rooms.list`. */
+export type ListOptions = {
+  /** Only names after this one are listed. */
+  after?: string | undefined
+  /** The most names to list. Default: 1,000. */
+  limit?: number | undefined
+}
+
 /** What the rooms need of a store. */
 export type Closable = { close(): Promise<void> }
 
@@ -84,7 +93,7 @@ export function checkRoomsOptions(options: AnyRoomsOptions): asserts options is 
   const { restored, time, now, random, limits } = coreRules
   const journal: Rule = [
     'a path, or an object with the functions open and remove',
-    (value) => (typeof value === 'string' ? value !== '' : hasCalls(value, ['open', 'remove']))
+    (value) => (typeof value === 'string' ? value !== '' : hasCalls(value, ['open', 'remove']) || hasCalls(value, ['startRooms']))
   ]
   checkOptions(
     options,
@@ -107,6 +116,16 @@ export function checkRoomOptions(name: string, options: RoomOptions): void {
     const remedy = 'let options return { group } at a member, and pubOptions(ticket) at a pub'
     throw misuse(`the room "${name}" belongs to a group, and would send in clear: ${remedy}`)
   }
+}
+
+/**
+ * Returns the options of `list` with their defaults.
+ *
+ * @throws GossipError `ERR_OPTION`
+ */
+export function pageOf(options: ListOptions): { after: string; limit: number } {
+  checkOptions(options, { after: ["a room's name", (name) => name === '' || isRoomName(name)], limit: whole }, 'list')
+  return { after: options.after ?? '', limit: options.limit ?? 1_000 }
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Time } from '../base/time.js'
 import type { Report } from './events.js'
 import type { RoomLimits } from './limits.js'
 import type { LoadedStore } from './loaded-store.js'
-import type { Load, Loader } from './loader.js'
+import type { Load, RoomLoader } from './loader.js'
 import { checkRoomOptions, type RoomOptions, type RoomsOptions } from './options.js'
 
 /** A load that takes this long is reported. Closing rooms wait no longer for a journal to open. */
@@ -26,7 +26,7 @@ export type RoomContext = {
   readonly given: RoomsOptions
   readonly time: Time
   readonly limits: RoomLimits
-  readonly loader: Loader
+  readonly loader: RoomLoader
   readonly report: Report
 }
 
@@ -83,6 +83,11 @@ export class Room {
   get canGo(): boolean {
     if (this.holds > 0 || this.saving !== null) return false
     return this.phase === 'options' || (this.phase === 'loaded' && this.store?.isUnwritable === false)
+  }
+
+  /** Returns the store for a new session. On a shared storage, the room first reads what other servers have stored. */
+  fresh(): LoadedStore | Promise<LoadedStore> {
+    return this.context.loader.shared?.refresh(this.name).then(() => this.ready) ?? this.store ?? this.ready
   }
 
   use(): void {

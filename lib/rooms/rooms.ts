@@ -13,9 +13,9 @@ import type { AcceptedSocket, AcceptOptions, Clients } from './clients/options.j
 import { RoomsConnection, type ConnectOptions, type RoomsAddress } from './connect.js'
 import type { PendingRoom, Report, RoomsEvents } from './events.js'
 import type { RoomLimits } from './limits.js'
-import { Loader } from './loader.js'
-import { checkRenaming, checkRoomName, checkStreamOptions } from './options.js'
-import type { Closable, Platform, RoomsOptions, RoomsStreamOptions } from './options.js'
+import { Loader, type RoomLoader } from './loader.js'
+import { checkRenaming, checkRoomName, checkStreamOptions, pageOf } from './options.js'
+import type { Closable, ListOptions, Platform, RoomsOptions, RoomsStreamOptions } from './options.js'
 import { RoomCache } from './room-cache.js'
 import { slowMs, type Room, type RoomContext } from './room.js'
 import type { RoomIndex } from './storage/room-index.js'
@@ -65,10 +65,11 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   readonly places: RoomCache
   /** @internal */
   readonly streams: Streams
-  private readonly loader: Loader
+  /** @internal */
+  readonly loader: RoomLoader
   private readonly warnings: Warnings
-  /** Undefined until the first client. */
-  private clients: Clients | undefined
+  /** @internal Undefined until the first client. */
+  protected clients: Clients | undefined
   private closing: Promise<void> | null = null
 
   /** @internal */
@@ -76,7 +77,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     given: RoomsOptions,
     /** @internal */
     readonly limits: RoomLimits & Limits,
-    index: RoomIndex,
+    storage: RoomIndex | RoomLoader,
     private readonly platform: ServingPlatform<Store>
   ) {
     super()
@@ -84,8 +85,8 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     this.time = given.time ?? realTime
     this.random = given.random
     this.warnings = new Warnings(this.host, this.time)
-    this.loader = new Loader(
-      index,
+    this.loader = 'shared' in storage ? storage : new Loader(
+      storage,
       given,
       (options) => platform.createCore(options),
       this.report,
@@ -134,6 +135,20 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   /** Whether a room is at this host. Ask it before you open a name from a request, because `open` creates rooms. */
   has(name: string): boolean {
     return this.loader.has(name)
+  }
+
+  /** Like `has`, but for every storage, also PostgreSQL. */
+  async exists(name: string): Promise<boolean> {
+    return this.has(name)
+  }
+
+  /**
+   * Resolves with a page of the rooms' names, in the order of their bytes. It works for every
+   * storage. Pass a page's last name as `after` for the next page.
+   */
+  async list(options: ListOptions = {}): Promise<string[]> {
+    const { after, limit } = pageOf(options)
+    return this.names().filter((name) => name > after).sort().slice(0, limit)
   }
 
   /**

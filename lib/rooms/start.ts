@@ -2,9 +2,15 @@
  * Starts the rooms of a host on any platform. The entries for Node and for pages call it.
  */
 import { withRoomLimits } from './limits.js'
-import { checkRoomsOptions, type AnyRoomsOptions, type Closable } from './options.js'
+import { checkRoomsOptions, type AnyRoomsOptions, type Closable, type RoomsOptions } from './options.js'
 import { Rooms, type ServingPlatform } from './rooms.js'
 import { RoomIndex } from './storage/room-index.js'
+import type { SharedStorage } from './storage/shared.js'
+
+/** A shared storage starts the rooms itself, so that no other host loads its code. */
+type Starter = SharedStorage & {
+  startRooms<Store extends Closable>(options: RoomsOptions, platform: ServingPlatform<Store>): Promise<Rooms<Store>>
+}
 
 /** Rejects with `ERR_OPTION`, or as the opening of a journal does. */
 export async function startRooms<Store extends Closable>(
@@ -13,6 +19,7 @@ export async function startRooms<Store extends Closable>(
 ): Promise<Rooms<Store>> {
   checkRoomsOptions(options)
   const { journal, restored } = options
+  if (typeof journal !== 'string' && 'isShared' in journal) return (journal as Starter).startRooms({ ...options }, platform)
   const limits = withRoomLimits(options.limits)
   const index = await RoomIndex.open(typeof journal === 'string' ? platform.journalsIn(journal) : journal, { restored })
   const rooms = new Rooms({ ...options }, limits, index, platform)

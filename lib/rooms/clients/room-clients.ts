@@ -11,6 +11,7 @@ import { duplexOf, type WebSocketLike } from '../../transport/websocket.js'
 import { isRoomName } from '../options.js'
 import type { Room } from '../room.js'
 import type { Rooms } from '../rooms.js'
+import type { Sharing } from '../storage/shared.js'
 import { LoadPace } from '../wire/load-pace.js'
 import type { AcceptedSocket, AcceptOptions, Clients } from './options.js'
 import { fullError, refusedError, Tenant } from './tenant.js'
@@ -35,20 +36,13 @@ export class RoomClients implements Clients {
     const connection = connectionOf(socket)
     if (connection === null) return
     if (this.rooms.isClosed) return turnAway(connection, 'close')
-    const refuse = (error: GossipError): void => {
-      turnAway(connection, error.code === 'ERR_FULL' ? 'full' : 'right')
-      this.rooms.report('refused', error, isRoomName(name) ? name : null)
-    }
-    const refusal = this.#refusalOf(name, socket, options) ?? this.#exceededBy(name)
-    if (refusal !== null) return refuse(refusal)
-    const isNew = !this.rooms.has(name)
-    if (this.rooms.places.find(name) === undefined) this.#pace.count(this.rooms.time.now())
-    const room = this.rooms.places.take(name)
-    if (room === null) return refuse(fullError('openMax or loadedBytesMax'))
-    const tenant = this.#tenants.get(room) ?? new Tenant(this.rooms, room, isNew, (counted) => this.#count(counted))
-    this.#tenants.set(room, tenant)
-    const { user = connection.user, address = connection.remoteAddress, keyless } = options
-    tenant.add({ ...connection, user, remoteAddress: address, client: keyless === true ? 'keyless' : 'default' })
+    const { user = connection.user, address = connection.remoteAddress, keyless, create = false } = options
+    const client: Connection = { ...connection, user, remoteAddress: address, client: keyless === true ? 'keyless' : 'default' }
+    const { shared } = this.rooms.loader
+    const refusal = refusalOf(name, socket)
+    if (refusal !== null) this.#refuse(name, client, refusal)
+    else if (shared === null) this.#place(name, client, create, this.rooms.has(name))
+    else void this.#placeAfterRead(name, client, create, shared)
   }
 
   holdsOf(name: string): number {
@@ -72,14 +66,39 @@ export class RoomClients implements Clients {
     return room && this.#tenants.get(room)
   }
 
-  /** The name may come from a request, so a wrong one is no misuse. */
-  #refusalOf(name: string, socket: AcceptedSocket, { create }: AcceptOptions): GossipError | null {
-    if ('protocol' in socket && socket.protocol !== subprotocol) {
-      return refusedError('ERR_HELLO', `the WebSocket lacks the subprotocol ${subprotocol} (pass a host's socket to replicate)`)
+  /** Other servers may have created the room, or written to it. The client counts while it waits. */
+  async #placeAfterRead(name: string, client: Connection, canCreate: boolean, shared: Sharing): Promise<void> {
+    const { rooms } = this
+    const exceeded = this.#exceededBy(name)
+    if (exceeded !== null) return this.#refuse(name, client, exceeded)
+    this.size += 1
+    try {
+      const [isKnown] = await Promise.all([rooms.exists(name), shared.refresh(name)]).finally(() => void (this.size -= 1))
+      if (rooms.isClosed) turnAway(client, 'close')
+      else this.#place(name, client, canCreate, isKnown)
+    } catch (error) {
+      turnAway(client, rooms.isClosed ? 'close' : 'disk')
+      if (!rooms.isClosed) rooms.report('refused', refusedError('ERR_DISK', `the storage has failed (${String(error)})`), name)
     }
-    if (!isRoomName(name)) return refusedError('ERR_RIGHT', `${shown(name)} is not a room's name`)
-    if (create === true || this.rooms.has(name)) return null
-    return refusedError('ERR_RIGHT', 'the room does not exist (open it first, or accept with create: true)')
+  }
+
+  /** Hands a client to the tenant of its room, or refuses it. */
+  #place(name: string, client: Connection, canCreate: boolean, isKnown: boolean): void {
+    const refusal = canCreate || isKnown
+      ? this.#exceededBy(name)
+      : refusedError('ERR_RIGHT', 'the room does not exist (open it first, or accept with create: true)')
+    if (refusal !== null) return this.#refuse(name, client, refusal)
+    if (this.rooms.places.find(name) === undefined) this.#pace.count(this.rooms.time.now())
+    const room = this.rooms.places.take(name)
+    if (room === null) return this.#refuse(name, client, fullError('openMax or loadedBytesMax'))
+    const tenant = this.#tenants.get(room) ?? new Tenant(this.rooms, room, !isKnown, (counted) => this.#count(counted))
+    this.#tenants.set(room, tenant)
+    tenant.add(client)
+  }
+
+  #refuse(name: string, client: Connection, error: GossipError): void {
+    turnAway(client, error.code === 'ERR_FULL' ? 'full' : 'right')
+    this.rooms.report('refused', error, isRoomName(name) ? name : null)
   }
 
   #exceededBy(name: string): GossipError | null {
@@ -95,6 +114,14 @@ export class RoomClients implements Clients {
     if (tenant.size > 0) this.#inUse.set(tenant, tenant.size)
     else this.#inUse.delete(tenant)
   }
+}
+
+/** The name may come from a request, so a wrong one is no misuse. */
+function refusalOf(name: string, socket: AcceptedSocket): GossipError | null {
+  if ('protocol' in socket && socket.protocol !== subprotocol) {
+    return refusedError('ERR_HELLO', `the WebSocket lacks the subprotocol ${subprotocol} (pass a host's socket to replicate)`)
+  }
+  return isRoomName(name) ? null : refusedError('ERR_RIGHT', `${shown(name)} is not a room's name`)
 }
 
 /**

@@ -122,6 +122,8 @@ export class Tenant {
     if (this.isHolding === wasHolding) return
     if (wasHolding) return rooms.places.release(room)
     room.hold()
+    // The room reports a failure, and tries again.
+    rooms.loader.shared?.keep(room.name).catch(ignore)
     rooms.streams.opened(room.name)
   }
 

@@ -1,0 +1,21 @@
+/**
+ * Defines a storage of rooms that several servers use at once. `lib/postgres` implements it.
+ */
+
+/** A storage that several servers share, for the option `journal`. `roomsInPostgres` returns one. */
+export type SharedStorage = { readonly isShared: true }
+
+/** What sessions and clients must ask of a shared storage, because other servers write to it too. */
+export interface Sharing {
+  /** Resolves when a room in memory has all that was stored before this call, or has had to close. */
+  refresh(name: string): Promise<void>
+  /** Makes a loaded room exist for all servers, even while it is empty. */
+  keep(name: string): Promise<void>
+  /**
+   * Corrects the `verdicts` on a peer's digests by the stored ones. The answers to one `asker` come
+   * in the order of its calls.
+   *
+   * @throws GossipError `ERR_FRAME` if too many answers to that asker are due.
+   */
+  compare(asker: object, names: string[], digests: (string | null)[], verdicts: string, answer: (verdicts: string) => void): void
+}
