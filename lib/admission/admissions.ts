@@ -1,0 +1,149 @@
+/**
+ * Keeps a process's ledger equal to the stored admissions, and stores changes by compare-and-set.
+ */
+import { GossipError } from '../base/errors.js'
+import { ignore } from '../base/pull.js'
+import { realTime, type Time } from '../base/time.js'
+import { changeIn, Ledger, recordOf, type Change } from './ledger.js'
+import { Rules, type Policy } from './rules.js'
+import type { AdmissionStorage } from './storage.js'
+
+/** One of several servers takes members' frames only for this time after the start of its last read. */
+const leaseMs = 2_000
+
+/** The time for a write that a server took at the end of its lease to reach the rooms' storage. */
+const marginMs = 1_000
+
+/** Gets each change after the first read. Null: the storage has lost changes, and the ledger was built anew. */
+export type Watcher = (change: Change | null) => void
+
+export class Admissions {
+  /** Why the last read has failed, or null. */
+  fault: Error | null = null
+  #rules: Rules
+  #records: string[] = []
+  readonly #watchers: Watcher[] = []
+  #readAt = -Infinity
+  /** Reads and changes take turns. */
+  #queue: Promise<unknown> = Promise.resolve()
+  #nextRead: Promise<void> | null = null
+
+  constructor(
+    private readonly storage: AdmissionStorage,
+    private readonly policy: Policy,
+    private readonly time: Time = realTime
+  ) {
+    this.#rules = new Rules(new Ledger(), policy)
+  }
+
+  /** The rules on the ledger of the last read. */
+  get rules(): Rules {
+    return this.#rules
+  }
+
+  get isShared(): boolean {
+    return this.storage.hasOneServer !== true
+  }
+
+  /** The time after a change within which another server may still act on the former state. */
+  get spreadMs(): number {
+    return this.isShared ? leaseMs + marginMs : 0
+  }
+
+  get isStale(): boolean {
+    return this.isShared && this.time.now() - this.#readAt > leaseMs
+  }
+
+  watch(watcher: Watcher): void {
+    this.#watchers.push(watcher)
+  }
+
+  /** Resolves when the ledger has all that was stored before the call. Waiting callers share one read. */
+  refresh(): Promise<void> {
+    return this.#nextRead ??= this.#inTurn(() => {
+      this.#nextRead = null
+      return this.#read()
+    })
+  }
+
+  /** Stores what `decide` returns. If another process has stored a change first, `decide` is called again. */
+  change(decide: (rules: Rules) => Change | null): Promise<void> {
+    return this.#inTurn(async () => {
+      await this.#read()
+      for (let change = decide(this.#rules); change !== null; change = decide(this.#rules)) {
+        const [index, record] = [this.#records.length, recordOf(change)]
+        await this.storage.append(index, record)
+        await this.#read()
+        if (this.#records[index] === record) return
+        if (this.#records.length <= index)
+          throw new GossipError('ERR_DISK', 'the storage of admissions did not keep a record; nothing was changed. Try again.')
+      }
+    })
+  }
+
+  /** Resolves when the calls so far have ended. */
+  async idle(): Promise<void> {
+    await this.#queue
+  }
+
+  #inTurn(step: () => Promise<void>): Promise<void> {
+    const done = this.#queue.then(step)
+    this.#queue = done.catch(ignore)
+    return done
+  }
+
+  /** Reads the last known record too, to notice a restored backup. */
+  async #read(): Promise<void> {
+    const beganAt = this.time.now()
+    const last = this.#records.at(-1)
+    try {
+      const records = await this.storage.read(Math.max(0, this.#records.length - 1))
+      if (last === undefined) this.#learn(records)
+      else if (records[0] === last) this.#learn(records.slice(1))
+      else await this.#recover()
+    } catch (error) {
+      this.fault = error as Error
+      throw error
+    }
+    this.fault = null
+    this.#readAt = beganAt
+  }
+
+  #learn(records: string[]): void {
+    const changes = records.map(changeIn)
+    for (const record of records) this.#records.push(record)
+    for (const change of changes) this.#rules.ledger.apply(change)
+    for (const change of changes) this.#tell(change)
+  }
+
+  /** Stores again what a restore has removed, unless the storage has got other records since. */
+  async #recover(): Promise<void> {
+    await copyRecords(this.#records, this.storage)
+    const stored = await this.storage.read(0)
+    if (beginsWith(stored, this.#records)) return this.#learn(stored.slice(this.#records.length))
+    const ledger = new Ledger()
+    for (const record of stored) ledger.apply(changeIn(record))
+    this.#records = [...stored]
+    this.#rules = new Rules(ledger, this.policy)
+    this.#tell(null)
+  }
+
+  #tell(change: Change | null): void {
+    for (const watcher of this.#watchers) watcher(change)
+  }
+}
+
+/** Appends the records that a storage lacks. Resolves with false if it has others in their place. */
+export async function copyRecords(records: readonly string[], target: AdmissionStorage): Promise<boolean> {
+  const stored = await target.read(0)
+  if (!beginsWith(records, stored)) return beginsWith(stored, records)
+  for (const [index, record] of [...records.entries()].slice(stored.length)) {
+    await target.append(index, record)
+    if ((await target.read(index))[0] !== record) return false
+  }
+  return true
+}
+
+function beginsWith(all: readonly string[], first: readonly string[]): boolean {
+  return first.every((record, index) => all[index] === record)
+}

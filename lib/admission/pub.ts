@@ -1,0 +1,131 @@
+/**
+ * Implements a pub of private groups: rooms that exist by admission. See docs/pub.md.
+ */
+import { misuse } from '../base/errors.js'
+import { withLimits, type GivenLimits } from '../base/limits.js'
+import { call, checkOptions, hasCalls, type Rule } from '../base/option-rules.js'
+import { ignore } from '../base/pull.js'
+import { pubOptions } from '../private/pub.js'
+import { checkRoomsOptions, type RoomOptions, type RoomsOptions, type RoomsStreamOptions } from '../rooms/options.js'
+import type { Rooms } from '../rooms/rooms.js'
+import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
+import { Admissions } from './admissions.js'
+import { AdmissionFile } from './file.js'
+import type { Refusal } from './messages.js'
+import { boundsIn, checkOwner, Operator, type GivenQuota } from './operator.js'
+import { Responder } from './responder.js'
+import { defaultQuota, type Rules } from './rules.js'
+import type { AdmissionStorage } from './storage.js'
+import { Upkeep } from './upkeep.js'
+
+/** The options of `createPub`. Those that `createRooms` has too mean the same. */
+export type CreatePubOptions = Pick<RoomsOptions, 'host' | 'journal' | 'restored' | 'limits' | 'time' | 'now' | 'random'> & {
+  /** The quota of each owner that has none of its own. */
+  quota?: GivenQuota | undefined
+  /** Returns the ticket of a room that is served without an admission. After a change, call `pub.rooms.review()`. */
+  tickets?: ((room: string) => string | undefined) | undefined
+  /** Overrides of the limits of each room's store, such as `bodyBytesMax`. `bytesMax` belongs into `quota`. */
+  storeLimits?: Omit<GivenLimits, 'bytesMax'> | undefined
+  /** Where admissions are kept: a folder, or your own storage. Default: the folder or database of `journal`. */
+  admissions?: string | AdmissionStorage | undefined
+}
+
+/** The options of `pub.createStream`. */
+export type PubStreamOptions = Pick<RoomsStreamOptions, 'id' | 'onEnd'> & {
+  /** The person that your own login has found. That member needs no token, and a token is ignored. */
+  owner?: string | undefined
+}
+
+/** @internal Hears what one stream asks for. */
+export type StreamWatcher = {
+  onRoom(room: string, isAllowed: boolean): void
+  onRefusal(refusal: Refusal, owner: string | null): void
+}
+
+/** A server that keeps private groups, and admits new ones. Create it with `createPub`. */
+export class Pub extends Operator {
+  /** This host's name. */
+  readonly host: string
+  /** The pub's rooms, for their events and statistics. Errors of the admissions are emitted there too. */
+  readonly rooms: Rooms
+  private readonly upkeep: Upkeep
+
+  /** @internal */
+  constructor(rooms: Rooms, admissions: Admissions) {
+    super(admissions)
+    this.host = rooms.host
+    this.rooms = rooms
+    this.upkeep = new Upkeep(rooms, admissions)
+  }
+
+  /**
+   * Creates the pub's end of a member's connection. It carries the rooms and the member's requests.
+   *
+   * @throws GossipError as `rooms.createStream` does.
+   */
+  createStream(options: PubStreamOptions = {}): RoomsStream {
+    return this.createWatchedStream(options, { onRoom: ignore, onRefusal: ignore })
+  }
+
+  /** @internal */
+  createWatchedStream(options: PubStreamOptions, { onRoom, onRefusal }: StreamWatcher): RoomsStream {
+    checkOptions(options, { owner: null, id: null, onEnd: null }, 'createStream of a pub')
+    const { owner, id, onEnd } = options
+    if (owner !== undefined) checkOwner(owner)
+    const { rooms, admissions, upkeep } = this
+    const allow = (room: string): boolean => {
+      const isAllowed = responder.allows(room)
+      onRoom(room, isAllowed)
+      return isAllowed
+    }
+    const stream = rooms.createStream({ allow, id, onEnd })
+    const responder = new Responder(stream, { rooms, admissions, owner, onRefusal, onError: (error) => upkeep.report(error) })
+    return stream
+  }
+
+  /** Closes the rooms and their streams. Rejects as `rooms.close` does. */
+  close(): Promise<void> {
+    return this.rooms.close().finally(() => this.admissions.idle())
+  }
+}
+
+/** @internal */
+export async function startPub(given: CreatePubOptions, createRooms: (options: RoomsOptions) => Promise<Rooms>): Promise<Pub> {
+  checkPubOptions(given)
+  const { quota = {}, tickets: listed = () => undefined, storeLimits = {}, admissions: storage, ...ofRooms } = given
+  checkRoomsOptions(ofRooms)
+  const policy = { quota: { ...defaultQuota, ...boundsIn(quota) }, listed, now: given.now ?? Date.now }
+  const admissions = new Admissions(
+    typeof storage === 'object' ? storage : admissionsIn(storage ?? given.journal),
+    policy,
+    given.time
+  )
+  const rooms = await createRooms({ ...ofRooms, options: (room) => optionsOf(room, admissions.rules, storeLimits) })
+  await admissions.refresh().catch(async (error: unknown) => {
+    await rooms.close().catch(ignore)
+    throw error
+  })
+  return new Pub(rooms, admissions)
+}
+
+/** @internal Returns the admissions that belong to a storage of rooms. */
+export function admissionsIn(journal: RoomsOptions['journal']): AdmissionStorage {
+  if (typeof journal === 'string') return new AdmissionFile(journal)
+  throw misuse('a pub with this journal needs the option admissions: a folder, or your own storage')
+}
+
+function optionsOf(room: string, rules: Rules, storeLimits: GivenLimits): RoomOptions {
+  const options = pubOptions(rules.ticketOf(room), { bytesMax: rules.bytesMaxOf(room) })
+  return { ...options, limits: { ...options.limits, ...storeLimits } }
+}
+
+function checkPubOptions(options: CreatePubOptions): void {
+  const admissions: Rule = [
+    'a path, or an object with the functions read and append',
+    (value) => (typeof value === 'string' ? value !== '' : hasCalls(value, ['read', 'append']))
+  ]
+  const ofRooms = { host: null, journal: null, restored: null, limits: null, time: null, now: null, random: null }
+  checkOptions(options, { ...ofRooms, quota: null, tickets: call, storeLimits: null, admissions }, 'createPub')
+  withLimits(options.storeLimits)
+  if ('bytesMax' in (options.storeLimits ?? {})) throw misuse("a pub's bytesMax belongs into the option quota")
+}

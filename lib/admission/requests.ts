@@ -1,0 +1,120 @@
+/**
+ * Sends a member's requests to a pub, over one stream of rooms.
+ *
+ * Each request can be repeated. It rejects with an error that `refusalOf` explains, with `ERR_RESET`
+ * if the stream ends first, or with `ERR_DISK` if the pub's storage fails.
+ */
+import { GossipError, misuse } from '../base/errors.js'
+import { ignore } from '../base/pull.js'
+import { isGroupRoom } from '../host/core/layer.js'
+import { ticketIn } from '../private/pasted.js'
+import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
+import { isRefusal, messageIn, refused, roomStates, type Replacement, type Request, type Standing } from './messages.js'
+import { tokenIn } from './token.js'
+
+type Waiter<Result> = { resolve(result: Result): void; reject(error: Error): void }
+
+/** Further requests wait, so that the pub's limit on unread answers never ends the stream. */
+const openMax = 100
+
+export class PubRequests {
+  /** Whether the peer takes requests. Rejects with `ERR_RESET` if the stream ends before that is known. */
+  readonly admits: Promise<boolean>
+  readonly #token: string | null
+  /** The unanswered requests, by number. */
+  readonly #open = new Map<unknown, Waiter<readonly unknown[]>>()
+  readonly #unsent: (() => void)[] = []
+  #greeting: Waiter<boolean> | null = null
+  #lastNumber = 0
+  #isEnded = false
+
+  /**
+   * Create it before the stream is piped.
+   *
+   * @throws GossipError `ERR_OPTION` for a text that has no token.
+   */
+  constructor(private readonly stream: RoomsStream, token?: string) {
+    this.#token = token === undefined ? null : tokenIn(token)
+    this.admits = new Promise((resolve, reject) => void (this.#greeting = { resolve, reject }))
+    this.admits.catch(ignore)
+    stream.extend({ receive: (frame) => void this.#receive(frame), end: () => this.#end() })
+  }
+
+  /** Resolves with what a room is to the group with this id. It needs no token. */
+  async check(id: string, room: string): Promise<Standing> {
+    const [word, isOwner] = await this.#ask(['check', checked(id), checked(room)])
+    const state = roomStates.find((one) => one === word)
+    if (state === undefined) throw errorOf(word)
+    return { state, isOwner: isOwner === true }
+  }
+
+  /** Begins a group, whose id is the ticket's room. A room that is served already keeps its owner. */
+  async admit(ticket: string): Promise<void> {
+    await this.#change(['admit', ticketIn(ticket)])
+  }
+
+  /** Retires a room, and admits the ticket's room in its place. Only this stream may then use the old room. */
+  async replace(room: string, ticket: string, how: Replacement): Promise<void> {
+    await this.#change([how, checked(room), ticketIn(ticket)])
+  }
+
+  /** Lets the pub delete a room that was replaced. */
+  async release(room: string): Promise<void> {
+    await this.#change(['release', checked(room)])
+  }
+
+  /** Ends a group for all members. The pub deletes its rooms. */
+  async end(room: string): Promise<void> {
+    await this.#change(['end', checked(room)])
+  }
+
+  async #change(request: Request): Promise<void> {
+    const [word] = await this.#ask(request)
+    if (word !== 'done') throw errorOf(word)
+  }
+
+  async #ask(request: Request): Promise<readonly unknown[]> {
+    if (!await this.admits) return ['unsupported']
+    if (this.#isEnded) throw unanswered()
+    const number = ++this.#lastNumber
+    return new Promise((resolve, reject) => {
+      const send = (): void => this.stream.say('ask', number, this.#token, ...request)
+      if (this.#open.set(number, { resolve, reject }).size > openMax) this.#unsent.push(send)
+      else send()
+    })
+  }
+
+  #receive(frame: unknown): void {
+    // A peer that takes no requests shows that by its second frame, so it must send one.
+    if (!this.stream.isGreeted) return this.stream.ping()
+    const message = messageIn(frame)
+    const [type, number] = message
+    if (type === 'bye') return
+    this.#greeting?.resolve(type === 'admits')
+    this.#greeting = null
+    if (type !== 'answer') return
+    this.#open.get(number)?.resolve(message.slice(2))
+    if (this.#open.delete(number)) this.#unsent.shift()?.()
+  }
+
+  #end(): void {
+    this.#isEnded = true
+    for (const waiter of [this.#greeting, ...this.#open.values()]) waiter?.reject(unanswered())
+    this.#open.clear()
+  }
+}
+
+/** The error does not show the name, which may be a secret. */
+function checked(room: string): string {
+  if (isGroupRoom(room)) return room
+  throw misuse("a pub is asked only about the names of groups' rooms")
+}
+
+function errorOf(word: unknown): GossipError {
+  if (isRefusal(word)) return refused(word)
+  return new GossipError('ERR_DISK', 'the pub cannot use its storage; the request may have been applied. Repeat it later.')
+}
+
+function unanswered(): GossipError {
+  return new GossipError('ERR_RESET', 'the stream ended before the pub answered; the request may have been applied. Repeat it.')
+}

@@ -1,0 +1,133 @@
+/**
+ * Decides which rooms a pub serves, and what each request changes. It uses no IO.
+ *
+ * A decision returns a change, or null if the request was applied before. It throws a refusal.
+ */
+import { defaultBytesMax } from '../private/pub.js'
+import type { Change, Ledger, Quota, RoomEntry } from './ledger.js'
+import { refused, type Replacement, type Standing } from './messages.js'
+
+export const defaultQuota: Readonly<Quota> = { roomsMax: 50, bytesMax: defaultBytesMax, dailyMax: 100 }
+
+/** What a pub's operator has set. `listed` returns the ticket of a room that needs no admission. */
+export type Policy = { quota: Quota; listed(room: string): string | undefined; now(): number }
+
+/** A room that a member asks for. `isStored`: whether the pub has data under that name. */
+export type Candidate = { room: string; ticket: string; isStored: boolean }
+
+export class Rules {
+  constructor(readonly ledger: Ledger, private readonly policy: Policy) {}
+
+  /** The ticket with which a room can be loaded. */
+  ticketOf(room: string): string | undefined {
+    const entry = this.ledger.room(room)
+    return entry === undefined || entry.data === 'kept' ? entry?.ticket ?? this.policy.listed(room) : undefined
+  }
+
+  /** Whether each holder of the ticket may use the room. */
+  isServed(room: string): boolean {
+    return !this.isRetired(room) && this.ticketOf(room) !== undefined
+  }
+
+  isRetired(room: string): boolean {
+    return (this.ledger.room(room)?.state ?? 'current') !== 'current'
+  }
+
+  bytesMaxOf(room: string): number {
+    return this.quotaOf(this.ledger.room(room)?.owner).bytesMax
+  }
+
+  quotaOf(owner: string | undefined): Quota {
+    return { ...this.policy.quota, ...owner === undefined ? {} : this.ledger.owner(owner).quota }
+  }
+
+  admissionsOf(owner: string): number {
+    return this.ledger.admissionsOf(owner, this.policy.now()).length
+  }
+
+  stateOf(id: string, room: string, isStored: boolean): Standing['state'] {
+    if (!this.#isKnown(room, isStored)) return 'unknown'
+    const entry = this.ledger.room(room)
+    if ((entry?.id ?? room) !== id) return 'foreign'
+    if (entry !== undefined && entry.state !== 'current') return entry.state
+    return this.isServed(room) ? 'current' : 'unlisted'
+  }
+
+  admit(owner: string | null, fresh: Candidate): Change | null {
+    if (this.isServed(fresh.room)) return null
+    if (this.#isKnown(fresh.room, fresh.isStored)) throw refused('retired')
+    if (owner === null) throw refused('token')
+    if (this.#isAtQuota(owner, 0)) throw refused('rooms')
+    return this.#admission(owner, fresh.room, fresh, [])
+  }
+
+  replace(asker: string | null, room: string, fresh: Candidate, how: Replacement): Change | null {
+    const old = this.#owned(asker, room)
+    const state = how === 'move' ? 'moved' : 'renewed'
+    if (old.state === state && old.next === fresh.room) return null
+    if (!this.isServed(room)) throw refused('retired')
+    if (this.#isKnown(fresh.room, fresh.isStored)) throw refused('taken')
+    // Even an owner above a lowered quota has the spare room, and so can remove a member.
+    const isSpareUsed = this.ledger.keptBy(old.owner).some((entry) => entry.state !== 'current')
+    if (isSpareUsed && this.#isAtQuota(old.owner, 1)) throw refused('rooms')
+    const retired: RoomEntry = { ...old, state, next: fresh.room, ticket: this.ticketOf(room) ?? null }
+    return this.#admission(old.owner, how === 'move' ? old.id : fresh.room, fresh, [retired])
+  }
+
+  release(asker: string | null, room: string): Change | null {
+    const entry = this.#owned(asker, room)
+    if (entry.state === 'current') throw refused('taken')
+    return entry.data === 'kept' ? { rooms: [released(entry)] } : null
+  }
+
+  end(asker: string | null, room: string): Change | null {
+    const entry = this.#owned(asker, room)
+    if (entry.state === 'ended') return null
+    if (entry.state !== 'current') throw refused('retired')
+    return { rooms: [{ ...entry, state: 'ended' as const }, ...this.#keptBefore(entry)].map(released) }
+  }
+
+  /** Gives a group to another owner, with the rooms of its unfinished moves. No quota refuses that. */
+  reassign(room: string, owner: string): Change {
+    const entry = this.ledger.room(room) ?? current(room, room, owner, null)
+    return { rooms: [entry, ...this.#keptBefore(entry)].map((one) => ({ ...one, owner })) }
+  }
+
+  #isKnown(room: string, isStored: boolean): boolean {
+    return isStored || this.ledger.room(room) !== undefined || this.policy.listed(room) !== undefined
+  }
+
+  #isAtQuota(owner: string, spare: number): boolean {
+    return this.ledger.keptBy(owner).length >= this.quotaOf(owner).roomsMax + spare
+  }
+
+  #owned(asker: string | null, room: string): RoomEntry {
+    if (asker === null) throw refused('token')
+    if (!this.#isKnown(room, false)) throw refused('unknown')
+    const entry = this.ledger.room(room)
+    if (entry?.owner !== asker) throw refused('owner')
+    return entry
+  }
+
+  #admission(owner: string, id: string, { room, ticket }: Candidate, retired: RoomEntry[]): Change {
+    if (this.admissionsOf(owner) >= this.quotaOf(owner).dailyMax) throw refused('daily')
+    return { rooms: [...retired, current(room, id, owner, ticket)], admission: { owner, at: this.policy.now() } }
+  }
+
+  /** The kept rooms from which replacements have led to this one. */
+  #keptBefore({ owner, room }: RoomEntry): RoomEntry[] {
+    return this.ledger.keptBy(owner).filter((entry) => {
+      let { next } = entry
+      while (next !== null && next !== room) next = this.ledger.room(next)?.next ?? null
+      return next === room
+    })
+  }
+}
+
+function current(room: string, id: string, owner: string, ticket: string | null): RoomEntry {
+  return { room, id, owner, ticket, state: 'current', next: null, data: 'kept' }
+}
+
+function released(entry: RoomEntry): RoomEntry {
+  return { ...entry, ticket: null, data: 'released' }
+}
