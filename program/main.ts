@@ -6,6 +6,7 @@
  */
 import { CommanderError } from 'commander'
 import { isGossipError } from '../lib/base/errors.js'
+import { withoutDatabases } from './common/database-url.js'
 import { tooFewFiles } from './common/descriptors.js'
 import { checkEnvironment } from './common/environment.js'
 import { exits, Failure, messageOf, callersOf } from './common/failure.js'
@@ -62,5 +63,5 @@ function hintOnExcess(message: string): string {
 }
 
 function say(text: string): void {
-  process.stderr.write(`pull-gossip: ${plain(text)}\n`)
+  process.stderr.write(`pull-gossip: ${plain(withoutDatabases(text))}\n`)
 }

@@ -9,6 +9,7 @@ import { countCommand } from './commands/count.js'
 import { counterCommand } from './commands/counter.js'
 import { factCommands } from './commands/status.js'
 import { membersCommand } from './commands/members.js'
+import { ownerCommands } from './commands/owners.js'
 import { registerCommand } from './commands/register.js'
 import { decodeCommand } from './commands/decode.js'
 import { deleteCommand } from './commands/delete.js'
@@ -21,6 +22,7 @@ import { demoCommand } from './demo/demo.js'
 import { hostCommand } from './commands/host.js'
 import { identityCommand } from './commands/identity.js'
 import { journalCommand } from './commands/journal.js'
+import { refuseDatabases, withoutDatabases } from './common/database-url.js'
 import { flagByMeaning } from './common/meanings.js'
 import { expandPaths } from './common/paths.js'
 import { version } from './common/version.js'
@@ -32,6 +34,7 @@ export function programOf(): Command {
     .version(version, '-V, --version')
     .helpCommand('help [command]', 'help for a command')
     .exitOverride()
+    .hook('preAction', (_, command) => refuseDatabases(command))
     .hook('preAction', (_, command) => expandPaths(command))
     .addHelpText(
       'after',
@@ -67,13 +70,16 @@ and from a third
   countCommand(program)
   journalCommand(program)
   identityCommand(program)
+  ownerCommands(program)
   demoCommand(program)
   simCommand(program)
   benchCommand(program)
   decodeCommand(program)
   shellCommands(program)
   inherit(program, program, program.name())
-  return program.configureOutput({ outputError: (text, write) => write(withFlagHint(withOwners(text, program), program)) })
+  return program.configureOutput({
+    outputError: (text, write) => write(withFlagHint(withOwners(withoutDatabases(text), program), program))
+  })
 }
 
 /**
@@ -82,7 +88,7 @@ and from a third
 function inherit(command: Command, program: Command, words: string): void {
   command.copyInheritedSettings(program)
   command.showHelpAfterError(`(${words} --help ${command.commands.length > 0 ? 'lists the commands' : 'says what it takes'})`)
-  command.configureOutput({ outputError: (text, write) => write(withFlagHint(text, command)) })
+  command.configureOutput({ outputError: (text, write) => write(withFlagHint(withoutDatabases(text), command)) })
   for (const below of command.commands) inherit(below, program, `${words} ${below.name()}`)
 }
 

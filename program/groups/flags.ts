@@ -9,7 +9,8 @@ import type { HostFlags } from '../host/run.js'
 
 export type Settings = {
   path: string
-  folder: string
+  /** A folder, or the URL of a database. */
+  journal: string
   listen: string[]
   /** The limits of all rooms together, and of their streams. */
   rooms: GivenRoomLimits
@@ -63,20 +64,20 @@ const reasons: Record<keyof HostFlags, string | null> = {
 
 /** @throws Failure if a flag is missing, or has no use here. */
 export function settingsOf(flags: HostFlags): Settings {
-  const { tickets: path = '', journal: folder, listen = [], pingMs } = flags
+  const { tickets: path = '', journal, listen = [], pingMs } = flags
   for (const name of Object.keys(reasons) as (keyof HostFlags)[]) {
     if (reasons[name] === null || [flags[name] ?? []].flat().length === 0) continue
     const word = name.replace(/[A-Z]/g, '-$&').toLowerCase()
     const variable = variablePrefix + word.replaceAll('-', '_').toUpperCase()
     throw usage(`${variable in process.env ? variable : `--${word}`} cannot be used with --tickets: ${reasons[name]}.`)
   }
-  if (folder === undefined) throw usage('--tickets needs --journal: the folder that keeps the rooms.')
+  if (journal === undefined) throw usage('--tickets needs --journal: the folder or database that keeps the rooms.')
   if (listen.length === 0) throw usage('--tickets needs --listen: the address that members dial, like ws://127.0.0.1:4000.')
   const given = Object.entries({ ...limitsOf(flags.limit, Object.keys(roomLimits)), ...pingMs === undefined ? {} : { pingMs } })
   const rooms = Object.fromEntries(given.filter(([name]) => name in roomLimits || streamLimits.some((one) => one === name)))
   const store = Object.fromEntries(given.filter(([name]) => !(name in roomLimits)))
   withLimits(store)
-  return { path, folder, listen, rooms, store }
+  return { path, journal, listen, rooms, store }
 }
 
 function usage(message: string): Failure {

@@ -1,77 +1,79 @@
 /**
- * Keeps a room for each ticket, and measures the rooms without loading them.
+ * Opens the program's pub, and measures the rooms without loading them.
  */
+import { ownersIn } from '../../lib/admission/operator.js'
+import { startPub, type Pub } from '../../lib/admission/pub.js'
+import type { Rules } from '../../lib/admission/rules.js'
 import type { Core } from '../../lib/host/core/core.js'
 import { createCore } from '../../lib/host/core/create.js'
 import { journalOf } from '../../lib/host/core/inspect.js'
+import type { CoreOptions } from '../../lib/host/core/options.js'
 import { createStore } from '../../lib/host/store/store.js'
-import { defaultBytesMax, pubOptions } from '../../lib/private/pub.js'
-import type { RoomOptions } from '../../lib/rooms/options.js'
 import { processNetwork } from '../../lib/rooms/process-network.js'
 import type { Rooms } from '../../lib/rooms/rooms.js'
 import { startRooms } from '../../lib/rooms/start.js'
 import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
-import type { RoomJournals } from '../../lib/rooms/storage/journals.js'
 import type { HostFlags } from '../host/run.js'
 import type { Settings } from './flags.js'
 import type { PubLog } from './log.js'
-import type { RoomState } from './shapes.js'
+import type { OwnerRow, RoomState } from './shapes.js'
+import { storageAt, type PubStorage } from './storage.js'
 import type { TicketChange, Tickets } from './tickets.js'
 
 /** The refusals that the bound of a room's bytes causes. */
 const fullCodes: ReadonlySet<string> = new Set(['room', 'share', 'unknown'])
 
-/** The size of a closed room's file is read again after this time. */
-const sizeAgeMsMax = 60_000
-
 export class Groups {
   /** The changes that rooms have refused since the start, by code. */
   readonly refused = new Map<string, number>()
-  /** The bound of each room. */
+  /** The bound of a room whose owner has none of its own. */
   readonly bytesMax: number
-  readonly #sizes = new Map<string, { bytes: number; at: number }>()
+  readonly rooms: Rooms
   readonly #heldBytes = new Map<string, number>()
-  /** The held bytes of each full room at its last refusal. */
-  readonly #fullAt = new Map<string, number>()
+  /** The held bytes and the bound of each full room at its last refusal. */
+  readonly #fullAt = new Map<string, { bytes: number; bytesMax: number }>()
   #survey: Promise<RoomState[]> | null = null
 
-  private constructor(
-    readonly rooms: Rooms,
-    readonly tickets: Tickets,
-    private readonly journals: RoomJournals,
-    private readonly log: PubLog,
-    { store }: Settings
-  ) {
-    this.bytesMax = store.bytesMax ?? defaultBytesMax
-    rooms.on('change', (name) => this.#weigh(name))
+  private constructor(readonly pub: Pub, readonly tickets: Tickets, readonly storage: PubStorage, private readonly log: PubLog) {
+    this.rooms = pub.rooms
+    this.bytesMax = this.rules.quotaOf(undefined).bytesMax
+    pub.rooms.on('change', (name) => this.#weigh(name))
+    pub.admissions.watch((change) => log.noteChange(change ?? {}))
   }
 
-  /** Rejects as `createRooms` does. */
+  /** Rejects as `createPub` does. */
   static async open({ host, durable, restored }: HostFlags, settings: Settings, tickets: Tickets, log: PubLog): Promise<Groups> {
-    const { folder, store: limits } = settings
-    const journal = journalsInFolder(folder, { durable, limits })
-    const options = (name: string): RoomOptions => {
-      const own = pubOptions(tickets.ticketOf(name), { bytesMax: limits.bytesMax })
-      return { ...own, limits: { ...own.limits, ...limits } }
+    const storage = storageAt(settings.journal, { durable, limits: settings.store })
+    const { bytesMax, ...storeLimits } = settings.store
+    const platform = {
+      network: processNetwork,
+      journalsIn: journalsInFolder,
+      createStore,
+      createCore: (given: CoreOptions): Core => groups.#watch(given.net ?? '', createCore(given))
     }
-    const rooms = await startRooms(
-      { host, journal, restored, options, limits: settings.rooms },
-      {
-        network: processNetwork,
-        journalsIn: journalsInFolder,
-        createStore,
-        createCore: (given) => groups.#watch(given.net ?? '', createCore(given))
-      }
-    )
-    const groups: Groups = new Groups(rooms, tickets, journal, log, settings)
+    const pub = await startPub({
+      host,
+      restored,
+      journal: storage.journal,
+      admissions: storage.admissions,
+      tickets: (room) => tickets.ticketOf(room),
+      limits: settings.rooms,
+      quota: { bytesMax },
+      storeLimits
+    }, (options) => startRooms(options, platform))
+    const groups: Groups = new Groups(pub, tickets, storage, log)
     await groups.#forgetDeleted()
     return groups
   }
 
-  /** Why a room's journal cannot be written, or null. */
+  get rules(): Rules {
+    return this.pub.admissions.rules
+  }
+
+  /** Why the storage, or one room's journal, cannot be used; or null. */
   get fault(): Error | null {
     const core = this.rooms.places.rooms().find(({ store }) => store?.isUnwritable === true)?.store?.core
-    return core === undefined ? null : journalOf(core)?.failure ?? null
+    return this.storage.fault() ?? this.pub.admissions.fault ?? (core && journalOf(core)?.failure) ?? null
   }
 
   /** Tells the members about new rooms, and closes the removed ones. */
@@ -85,40 +87,45 @@ export class Groups {
     return this.#survey ??= this.#measure().finally(() => void (this.#survey = null))
   }
 
+  /** Returns all owners with their part of a survey, the largest first. */
+  ownersOf(survey: readonly RoomState[]): OwnerRow[] {
+    const used = new Map<string, number>()
+    for (const { owner, diskBytes } of survey) used.set(owner, (used.get(owner) ?? 0) + diskBytes)
+    return ownersIn(this.rules).map(({ name, hasToken, rooms, replacedRooms, admissions, quota: { roomsMax, dailyMax } }) => {
+      const diskBytes = used.get(name) ?? 0
+      return { name, hasToken, rooms: rooms.length + replacedRooms.length, roomsMax, admissions, dailyMax, diskBytes }
+    }).sort((a, b) => b.diskBytes - a.diskBytes)
+  }
+
   /** Drops the rooms without a ticket whose files the operator has deleted. */
   async #forgetDeleted(): Promise<void> {
-    for (const name of this.rooms.names().filter((one) => !this.tickets.has(one))) {
-      await this.#sizeOf(name).then((bytes) => (bytes === 0 ? this.rooms.drop(name) : undefined))
+    const { files } = this.storage
+    if (files === undefined) return
+    for (const name of this.rooms.names().filter((one) => this.rules.ticketOf(one) === undefined)) {
+      await files.sizeOf(name).then((bytes) => (bytes === 0 ? this.rooms.drop(name) : undefined))
         .catch((error: unknown) => this.log.noteError(error, name))
     }
   }
 
   async #measure(): Promise<RoomState[]> {
-    const { rooms, tickets } = this
-    const states: RoomState[] = []
-    for (const name of new Set([...tickets.rooms(), ...rooms.names()])) {
-      const isLoaded = this.#weigh(name)
-      const known = this.#sizes.get(name)
-      const isKnown = known !== undefined && Date.now() - known.at < sizeAgeMsMax
-      states.push({
-        name,
-        label: tickets.labelOf(name),
-        hasTicket: tickets.has(name),
-        isLoaded,
-        diskBytes: isKnown ? known.bytes : rooms.has(name) ? await this.#sizeOf(name) : 0,
-        heldBytes: this.#heldBytes.get(name) ?? null,
-        peers: rooms.streams.peersOf(name),
-        isFull: this.#fullAt.has(name)
-      })
-    }
+    const sizes = await this.storage.sizes(this.rooms)
+    const { rooms, tickets, rules, rules: { ledger } } = this
+    const owned = ledger.ownerNames().flatMap((owner) => ledger.keptBy(owner).map(({ room }) => room))
+    const states = [...new Set([...tickets.rooms(), ...owned, ...sizes.keys()])].map((name) => ({
+      name,
+      label: tickets.labelOf(name),
+      owner: ledger.room(name)?.owner ?? '',
+      hasTicket: rules.ticketOf(name) !== undefined,
+      isRetired: rules.isRetired(name),
+      isLoaded: this.#weigh(name),
+      bytesMax: rules.bytesMaxOf(name),
+      diskBytes: sizes.get(name) ?? 0,
+      heldBytes: this.#heldBytes.get(name) ?? null,
+      peers: rooms.streams.peersOf(name),
+      isFull: this.#fullAt.has(name)
+    }))
     // The sort is stable, so rooms of equal size stay in the order of the file.
     return states.sort((a, b) => Number(b.isFull) - Number(a.isFull) || b.diskBytes - a.diskBytes)
-  }
-
-  async #sizeOf(name: string): Promise<number> {
-    const bytes = await this.journals.sizeOf?.(name) ?? 0
-    if (this.rooms.places.find(name) === undefined) this.#sizes.set(name, { bytes, at: Date.now() })
-    return bytes
   }
 
   /** Notes the held bytes of a room in memory. Returns whether it is in memory. */
@@ -126,12 +133,13 @@ export class Groups {
     const bytes = this.rooms.places.find(name)?.store?.bytes
     if (bytes === undefined) return false
     this.#heldBytes.set(name, bytes)
-    if (bytes < (this.#fullAt.get(name) ?? 0)) this.#fullAt.delete(name)
+    const full = this.#fullAt.get(name)
+    if (full !== undefined && (bytes < full.bytes || this.rules.bytesMaxOf(name) > full.bytesMax)) this.#fullAt.delete(name)
     return true
   }
 
   #watch(name: string, core: Core): Core {
-    this.#sizes.delete(name)
+    this.storage.files?.forgetSize(name)
     core.on('connect', () => void this.#weigh(name))
     core.on('writable', () => this.log.noteWritable(name))
     core.on('refused', ({ code, count, by }) => {
@@ -139,8 +147,8 @@ export class Groups {
       this.refused.set(code, (this.refused.get(code) ?? 0) + count)
       if (!fullCodes.has(code)) return this.log.noteRefusal(name, code)
       this.#weigh(name)
-      if (!this.#fullAt.has(name)) this.log.noteFull(name, this.bytesMax)
-      this.#fullAt.set(name, this.#heldBytes.get(name) ?? 0)
+      if (!this.#fullAt.has(name)) this.log.noteFull(name, this.rules.bytesMaxOf(name))
+      this.#fullAt.set(name, { bytes: this.#heldBytes.get(name) ?? 0, bytesMax: this.rules.bytesMaxOf(name) })
     })
     return core
   }

@@ -2,8 +2,8 @@
  * Listens for the members of a pub, and gives each connection a stream of rooms, within a host's
  * limits on inbound links.
  *
- * A "guest" is a connection that has named no room of the tickets file. It may be a member whose
- * ticket is about to be added, so it stays until another connection needs its place.
+ * A "guest" is a connection that has named no room that the pub serves. It may be a member whose
+ * group is about to be admitted, so it stays until another connection needs its place.
  */
 import { isGossipError } from '../../lib/base/errors.js'
 import type { Limits } from '../../lib/base/limits.js'
@@ -25,6 +25,8 @@ type Link = { readonly address: string | null; peer: RoomsStream | null; isMembe
 export class Inbound {
   /** The connections that were refused since the start, by limit or reason. */
   readonly refusals = new Map<string, number>()
+  /** The members' requests that were refused since the start, by reason. */
+  readonly refusedRequests = new Map<string, number>()
   readonly #limits: InboundLimits
   readonly #listeners: Listener[] = []
   /** Oldest first. */
@@ -58,7 +60,7 @@ export class Inbound {
   }
 
   #accept(connection: Connection, address: string | null): void {
-    const { rooms } = this.groups
+    const { rooms, pub } = this.groups
     if (rooms.isClosed) return connection.destroy()
     const limit = this.#exceededBy(address)
     if (limit !== null) {
@@ -66,11 +68,16 @@ export class Inbound {
       return this.#countRefusal(limit, address)
     }
     const link: Link = { address, peer: null, isMember: false }
-    const stream = rooms.createStream({
-      id: address ?? undefined,
-      allow: (name) => this.#allows(link, name),
-      onEnd: (error) => this.#ended(link, error)
-    })
+    const stream = pub.createWatchedStream(
+      { id: address ?? undefined, onEnd: (error) => this.#ended(link, error) },
+      {
+        onRoom: (name, isAllowed) => this.#noteRoom(link, name, isAllowed),
+        onRefusal: (reason, owner) => {
+          this.refusedRequests.set(reason, (this.refusedRequests.get(reason) ?? 0) + 1)
+          this.log.noteRefusedRequest(address, owner, reason)
+        }
+      }
+    )
     this.#limits.add(link)
     stream.watch(() => {
       if (link.peer !== null || !stream.isGreeted || !rooms.streams.open.has(stream)) return
@@ -93,15 +100,12 @@ export class Inbound {
     return exceeded()
   }
 
-  #allows(link: Link, name: string): boolean {
-    if (!this.groups.tickets.has(name)) {
-      this.log.noteUnknownRoom(link.address, name)
-      return false
-    }
-    if (!link.isMember) this.log.noteConnect(link.address)
-    link.isMember = true
-    this.#guests.delete(link)
-    return true
+  #noteRoom(link: Link, name: string, isAllowed: boolean): void {
+    if (isAllowed) {
+      if (!link.isMember) this.log.noteConnect(link.address)
+      link.isMember = true
+      this.#guests.delete(link)
+    } else if (!this.groups.rules.isRetired(name)) this.log.noteUnknownRoom(link.address, name)
   }
 
   #ended(link: Link, error: Error | null): void {

@@ -1,10 +1,14 @@
 /**
- * Writes the log of a pub of groups: its tickets, its rooms' problems, and its connections.
+ * Writes the log of a pub of groups: its tickets and admissions, its rooms' problems, and its connections.
  */
+import type { Change, RoomEntry } from '../../lib/admission/ledger.js'
+import { refused, type Refusal } from '../../lib/admission/messages.js'
+import { BoundedMap } from '../../lib/base/bounded-map.js'
 import { isGossipError } from '../../lib/base/errors.js'
 import { isGroupRoom } from '../../lib/host/core/layer.js'
 import { remedyOf } from '../../lib/journal/remedy.js'
 import { messageOf } from '../common/failure.js'
+import { reasonsMax } from '../common/limits.js'
 import type { Terminal } from '../common/terminal.js'
 import { bytes, figure } from '../common/text.js'
 import { Log } from '../host/base-log.js'
@@ -13,10 +17,16 @@ import type { TicketChange, Tickets } from './tickets.js'
 /** The rooms that one line names. */
 const namedMax = 5
 
+/** The rooms without a ticket that are logged for one address within an hour. A stranger can invent any number. */
+const unknownMax = 20
+const hourMs = 3_600_000
+
 /** The errors that concern a room itself, and not one of its sessions. */
 const storageCodes: ReadonlySet<string> = new Set(['ERR_DISK', 'ERR_JOURNAL', 'ERR_OPTION', 'ERR_FULL'])
 
 export class PubLog extends Log {
+  readonly #unknown = new BoundedMap<string | null, { since: number; count: number }>(reasonsMax)
+
   /** @param quiet suppresses lines about connections */
   constructor(terminal: Terminal, private readonly tickets: Tickets, private readonly quiet: boolean) {
     super(terminal)
@@ -46,12 +56,34 @@ export class PubLog extends Log {
     this.once('tickets', why, 'tickets', { why }, `the old tickets stay: ${why}`)
   }
 
+  /** Logs a change of the admissions, without its tickets and hashes. */
+  noteChange({ owners = [], rooms = [] }: Change): void {
+    for (const { name: owner, tokenHash, quota } of owners) {
+      const hasToken = tokenHash !== null
+      this.say('owner', { owner, hasToken, quota }, `${owner} has ${hasToken ? 'a new token or quota' : 'no token'}`)
+    }
+    for (const entry of rooms) {
+      const { room, owner, state, next, data } = entry
+      this.say(
+        'admission',
+        { ...this.#fieldsOf(room), owner, state, next, data },
+        `the room ${this.#named(room)} ${newsOf(entry)}`
+      )
+    }
+  }
+
+  noteRefusedRequest(address: string | null, owner: string | null, reason: Refusal): void {
+    const asker = owner ?? address ?? 'a connection'
+    const text = `refused a request of ${asker}: ${refused(reason).message.replace(/;.*/, '')}`
+    this.once(`request ${reason} ${asker}`, '', 'request', { address, owner, reason }, text)
+  }
+
   noteFull(room: string, bytesMax: number): void {
     this.say(
       'full',
       { ...this.#fieldsOf(room), bytesMax },
       `the room ${this.#named(room)} is full, and refuses writes: raise --limit bytesMax=${bytesMax} (${bytes(bytesMax)}), ` +
-        'or let its members move the group'
+        "or its owner's quota, or let the owner renew the group"
     )
   }
 
@@ -112,20 +144,34 @@ export class PubLog extends Log {
     )
   }
 
-  /** Logs once for each address. A name of another form is left out, because a mistaken program may send a secret there. */
+  /** Logs once for each address and room. A name of another form is left out, because a mistaken program may send a secret there. */
   noteUnknownRoom(address: string | null, name: string): void {
     if (this.quiet) return
     const room = isGroupRoom(name) ? name : null
+    const target = `${room} asked by ${address}`
+    if (this.reasons.get(target) !== undefined || !this.#countUnknown(address)) return
     const text = `${address ?? 'a connection'} asks for ${
       room === null ? 'a room' : `the room ${room}`
     }, which has no ticket here`
-    this.once(`asked by ${address}`, '', 'forbidden', { address, room }, text)
+    this.once(target, '', 'forbidden', { address, room }, text)
   }
 
   /** Logs the last line. */
   end(host: string): void {
     this.ending = true
     if (!this.quiet) this.say('end', {}, `${host} ends`)
+  }
+
+  /** Returns whether the address may cause another line. */
+  #countUnknown(address: string | null): boolean {
+    const known = this.#unknown.get(address)
+    const { since, count } = known !== undefined && Date.now() - known.since < hourMs ? known : { since: Date.now(), count: 0 }
+    this.#unknown.set(address, { since, count: count + 1 })
+    if (count === unknownMax) {
+      const text = `${address ?? 'a connection'} asks for more rooms without a ticket, which are not logged for up to an hour`
+      this.say('forbidden', { address, room: null }, text)
+    }
+    return count < unknownMax
   }
 
   #fieldsOf(room: string): { room: string; label: string } {
@@ -136,4 +182,9 @@ export class PubLog extends Log {
     const label = this.tickets.labelOf(room)
     return label === '' ? room : `${room} (${label})`
   }
+}
+
+function newsOf({ owner, state, next, data }: RoomEntry): string {
+  if (data !== 'kept') return `of ${owner} ${data === 'deleted' ? 'is deleted' : 'will be deleted'}`
+  return state === 'current' ? `belongs to ${owner}` : `of ${owner} was ${state}, and ${next} replaces it`
 }

@@ -33,13 +33,17 @@ function pubMetrics(add: Add, groups: Groups, inbound: Inbound): void {
     [],
     () => one(groups.fault === null ? 1 : 0)
   )
-  add('tickets', 'Tickets that are in use.', [], () => one(tickets.size))
+  add('tickets', 'Tickets of the file that is in use.', [], () => one(tickets.size))
   add(
     'tickets_applied',
     '1 while the tickets file is in use, 0 while it is wrong or gone.',
     [],
     () => one(tickets.fault === null ? 1 : 0)
   )
+  add('owners', 'People that have, or had, a token or a group.', [], () => one(groups.rules.ledger.ownerNames().length))
+  add('requests_refused_total', 'Requests to admit, move or end a group that were refused, by reason.', ['reason'], () => {
+    return [...inbound.refusedRequests].map(([reason, value]) => ({ labels: { reason }, value }))
+  })
   add('peers', 'Peers that are connected.', [], () => one(rooms.streams.open.size))
   add('links_refused_total', 'Inbound links that were refused, by the limit that was reached or the reason.', ['bound'], () => {
     return [...inbound.refusals].map(([bound, value]) => ({ labels: { bound }, value }))
@@ -61,11 +65,15 @@ function roomMetrics(add: Add, groups: Groups): void {
     add(name, help, [], async () => one((await groups.survey()).reduce((sum, room) => sum + value(room), 0)))
   }
   total('rooms', 'Rooms with a ticket, or on the disk.', () => 1)
-  total('rooms_without_ticket', 'Rooms that are on the disk, but not in the tickets file.', ({ hasTicket }) => Number(!hasTicket))
+  total(
+    'rooms_without_ticket',
+    'Rooms that are on the disk, but neither admitted nor in the tickets file.',
+    ({ hasTicket, isRetired }) => Number(!hasTicket && !isRetired)
+  )
   total(
     'rooms_full',
     'Rooms with a ticket that refuse writes for lack of space.',
-    ({ isFull, hasTicket }) => Number(isFull && hasTicket)
+    ({ isFull, hasTicket, isRetired }) => Number(isFull && hasTicket && !isRetired)
   )
   total('rooms_disk_bytes', 'Bytes of the files of all rooms.', ({ diskBytes }) => diskBytes)
   const each = (name: string, help: string, value: (room: RoomState) => number | null): void => {
@@ -78,5 +86,6 @@ function roomMetrics(add: Add, groups: Groups): void {
   }
   each('room_disk_bytes', "Bytes of the room's file.", ({ diskBytes }) => diskBytes)
   each('room_held_bytes', 'Bytes of memory that the room used when it was last loaded.', ({ heldBytes }) => heldBytes)
+  each('room_quota_bytes', "Bytes of memory that the room may take, by its owner's quota.", ({ bytesMax }) => bytesMax)
   each('room_peers', 'Connections that keep the room in sync.', ({ peers }) => peers)
 }

@@ -5,7 +5,7 @@ import { exits, Failure } from '../common/failure.js'
 import { variablePrefix } from '../common/flags.js'
 
 /** Also one that is cut off, or is encoded within a link. */
-const pasted = /(secret|ticket)\d(-|%2d)[\w%-]{20}/i
+const pasted = /(secret|ticket|token)\d(-|%2d)[\w%-]{20}/i
 
 /**
  * Call it before anything parses `words`, the command line. It checks only a pub of groups.
@@ -19,7 +19,7 @@ export function refusePastedSecrets(env: NodeJS.ProcessEnv, words: readonly stri
   const index = words.findIndex((word) => pasted.test(word))
   if (variable === undefined && index < 0) return
   throw new Failure(
-    `${variable ?? `argument ${index + 1}`} has a group's secret, link or ticket; nothing was started. ` +
+    `${variable ?? `argument ${index + 1}`} has a group's secret, link or ticket, or a member's token; nothing was started. ` +
       '--tickets takes the path of a file with tickets, and a pub must never get a secret.',
     exits.usage
   )

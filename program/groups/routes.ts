@@ -2,9 +2,8 @@
  * Serves the routes of a pub of groups: its probes, its state, its rooms, and its page.
  *
  * A room's name lets a peer cause its load, and labels may be private notes. So only the
- * operator gets labels and whole names.
+ * operator gets labels, owners and whole names.
  */
-import { fileOf } from '../../lib/rooms/storage/folder.js'
 import { rowsMax } from '../common/limits.js'
 import { version } from '../common/version.js'
 import type { Expiry } from '../host/certificates.js'
@@ -67,19 +66,24 @@ async function roomsOf(groups: Groups, request: Request): Promise<Answer> {
   const [search, limit] = [(query.text('search') ?? '').trim().toLowerCase(), query.whole('limit', 100, rowsMax)]
   const hidesNames = !request.isOperator()
   const all = await groups.survey()
-  const shown = hidesNames ? all.map((room) => ({ ...room, name: room.name.slice(0, shortNameChars), label: '' })) : all
-  const found = shown.filter(({ name, label }) => `${label} ${name}`.toLowerCase().includes(search))
+  const shown = hidesNames
+    ? all.map((room) => ({ ...room, name: room.name.slice(0, shortNameChars), label: '', owner: '' }))
+    : all
+  const found = shown.filter(({ name, label, owner }) => `${label} ${name} ${owner}`.toLowerCase().includes(search))
+  const owners = hidesNames ? [] : groups.ownersOf(all).filter(({ name }) => name.toLowerCase().includes(search))
   const json: RoomsAnswer = {
     host: groups.rooms.host,
     ...problemsOf(groups, request),
     hidesNames,
     bytesMax: groups.bytesMax,
-    tickets: groups.tickets.size,
+    tickets: all.filter(({ hasTicket, isRetired }) => hasTicket && !isRetired).length,
     peers: groups.rooms.streams.open.size,
     loaded: groups.rooms.places.size,
     diskBytes: all.reduce((sum, { diskBytes }) => sum + diskBytes, 0),
     found: found.length,
-    rows: found.slice(0, limit).map((room) => (hidesNames ? room : { ...room, file: fileOf(room.name) }))
+    rows: found.slice(0, limit).map((room) => (hidesNames ? room : { ...room, file: groups.storage.files?.pathOf(room.name) })),
+    ownersFound: owners.length,
+    owners: owners.slice(0, limit)
   }
   return { json }
 }

@@ -1,7 +1,6 @@
 /**
  * Runs `pull-gossip host --tickets`: a pub of private groups, until a signal stops it.
  */
-import { resolve } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
 import { isGossipError } from '../../lib/base/errors.js'
 import { withLimits } from '../../lib/base/limits.js'
@@ -52,7 +51,7 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
     const routes = routesOf(groups, inbound, () => expiry)
     await inbound.listen(transports, uris)
     await servers.open(endpoints, log, { socket: routes, http: routes })
-    log.announce('journal', resolve(settings.folder), `its journal is ${resolve(settings.folder)}`)
+    log.announce('journal', groups.storage.place, `its journal is ${groups.storage.place}`)
     log.noteTickets(null)
     await Promise.race([stopped, failed, followTickets(groups, log)])
   } finally {
@@ -60,7 +59,7 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
     log.end(host)
     inbound.close()
     try {
-      await servers.close(() => groups.rooms.close()).catch((error: unknown) => {
+      await servers.close(() => groups.pub.close()).catch((error: unknown) => {
         throw lossOf(error)
       })
     } finally {
@@ -78,7 +77,7 @@ function failureOf({ rooms }: Groups, log: PubLog): Promise<never> {
       else log.noteError(error, name)
     })
   })
-  // That alarm advises to renew a network. A group moves instead, when its room is full.
+  // That alarm advises to renew a network. A group's owner renews it instead, when its room is full.
   rooms.on('filling', () => {})
   // The promise may reject before it is awaited.
   failed.catch(() => {})

@@ -8,13 +8,19 @@ export const shortNameChars = 15
 /** Why a room's journal cannot be written, and why the tickets file is not applied. */
 export type Problems = { unwritable?: string; oldTickets?: string }
 
-/** A room of the tickets file, or one that only the disk still has. */
+/** A room of the tickets file or of an owner, or one that only the disk still has. */
 export type RoomState = {
   name: string
   label: string
+  /** Empty for a room without an owner. */
+  owner: string
+  /** Whether the file lists its ticket, or it was admitted. */
   hasTicket: boolean
+  /** Whether it has moved, or was renewed or ended. */
+  isRetired: boolean
+  bytesMax: number
   isLoaded: boolean
-  /** The size of its file. */
+  /** The size of its file, or of its rows in a database. */
   diskBytes: number
   /** The bytes that count toward `bytesMax`. Null if the room was not loaded since the start. */
   heldBytes: number | null
@@ -25,12 +31,23 @@ export type RoomState = {
 }
 
 /** `file` is the room's file within the journal's folder. Only the operator gets it. */
-export type RoomRow = RoomState & { file?: string }
+export type RoomRow = RoomState & { file?: string | undefined }
+
+/** An owner, and the use of its quota. `admissions` are those of the last 24 hours. */
+export type OwnerRow = {
+  name: string
+  hasToken: boolean
+  rooms: number
+  roomsMax: number
+  admissions: number
+  dailyMax: number
+  diskBytes: number
+}
 
 /** The answer of `/rooms`. */
 export type RoomsAnswer = Problems & {
   host: string
-  /** Whether this reader gets no labels, and only the start of each name. */
+  /** Whether this reader gets no labels and no owners, and only the start of each name. */
   hidesNames: boolean
   bytesMax: number
   tickets: number
@@ -40,4 +57,7 @@ export type RoomsAnswer = Problems & {
   /** The rooms that match the search. `rows` has the full ones, and then the largest. */
   found: number
   rows: RoomRow[]
+  /** The owners that match the search. `owners` has those with the most data. */
+  ownersFound: number
+  owners: OwnerRow[]
 }

@@ -7,6 +7,7 @@ import { rowsMax } from '../common/limits.js'
 import type { RoomRow, RoomsAnswer } from '../groups/shapes.js'
 import { figure, size } from './follows.js'
 import { plain, Whole } from './foreign.js'
+import { Owners } from './owners.js'
 import { usePolled } from './polled.js'
 
 const rowsFirst = 20
@@ -35,7 +36,7 @@ export function RoomsPage({ name }: { name: string }): JSX.Element {
             <div class="search">
               <input
                 type="search"
-                placeholder="Search by label or name"
+                placeholder="Search by label, owner or name"
                 aria-label="Search rooms"
                 autocapitalize="none"
                 value={search}
@@ -43,14 +44,17 @@ export function RoomsPage({ name }: { name: string }): JSX.Element {
               />
             </div>
             <p class="about">
-              The pub cannot read them. Full and large ones come first. Each room may take {size(answer.bytesMax)} of memory.
+              The pub cannot read them. Full and large ones come first. By default, each may take {size(answer.bytesMax)}{' '}
+              of memory.
               {answer.hidesNames &&
-                ' Labels and whole names are hidden, because this page may be public. To see them, set --http-token.'}
+                ' Labels, owners and whole names are hidden, because this page may be public. To see them, set --http-token.'}
             </p>
             <ul class="people rooms">
-              {answer.rows.map((row) => <Line key={row.name} row={row} bytesMax={answer.bytesMax} />)}
+              {answer.rows.map((row) => <Line key={row.name} row={row} />)}
               {answer.found === 0 && (
-                <li class="empty">{search === '' ? 'Add a ticket to the tickets file.' : 'No room matches.'}</li>
+                <li class="empty">
+                  {search === '' ? 'Run `pull-gossip token issue`, or add a ticket to the tickets file.' : 'No room matches.'}
+                </li>
               )}
             </ul>
             {answer.found > answer.rows.length && (
@@ -62,6 +66,7 @@ export function RoomsPage({ name }: { name: string }): JSX.Element {
               </p>
             )}
           </section>
+          <Owners answer={answer} />
         </div>
       )}
     </>
@@ -101,8 +106,9 @@ function Summary(
   )
 }
 
-function Line({ row, bytesMax }: { row: RoomRow; bytesMax: number }): JSX.Element {
-  const { name, label, diskBytes, heldBytes, hasTicket, peers, isFull, file } = row
+function Line({ row }: { row: RoomRow }): JSX.Element {
+  const { name, owner, diskBytes, heldBytes, bytesMax, hasTicket, isRetired, peers, isFull, file } = row
+  const label = [row.label, owner].filter((text) => text !== '').join(' · ')
   const part = Math.min(1, (heldBytes ?? 0) / bytesMax)
   return (
     <li>
@@ -121,11 +127,11 @@ function Line({ row, bytesMax }: { row: RoomRow; bytesMax: number }): JSX.Elemen
         {diskBytes === 0 ? 'no data' : size(diskBytes)}
         {isFull ? ', full' : part > 0 && `, ${part < 0.01 ? '< 1' : Math.round(100 * part)} %`}
         <br />
-        {hasTicket
+        {hasTicket && !isRetired
           ? <small class={peers > 0 ? 'live' : ''}>{figure(peers)} connected</small>
-          : <small class="catching">no ticket</small>}
+          : <small class="catching">{isRetired ? 'retired' : 'no ticket'}</small>}
       </span>
-      {!hasTicket && file !== undefined && (
+      {!hasTicket && !isRetired && file !== undefined && (
         <small class="file">
           To free its space, stop the pub, and delete <code class="line">{file}</code>
         </small>

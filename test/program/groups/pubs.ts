@@ -4,6 +4,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Test } from 'tape'
+import { PubRequests } from '../../../lib/admission/requests.js'
 import { createSecret, openGroup, type Group } from '../../../lib/private/index.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { createRooms, type ConnectOptions, type RoomsAddress } from '../../../lib/rooms/index.js'
@@ -44,4 +45,13 @@ export async function memberOf(
   const connection = rooms.connect(address, { transports })
   connection.status.subscribe(() => {})
   return { rooms, store, connection }
+}
+
+/** Dials a pub, and resolves with the requests of the first stream. */
+export async function requestsTo(t: Test, address: string, token?: string): Promise<PubRequests> {
+  const rooms = await createRooms({ host: 'owner', journal: scratchFolder() })
+  t.teardown(() => rooms.close())
+  const connection = rooms.connect(address)
+  connection.status.subscribe(() => {})
+  return new Promise((resolve) => connection.onStream((stream) => resolve(new PubRequests(stream, token))))
 }
