@@ -11,7 +11,7 @@ type Manifest = {
   version: string
   files: string[]
   scripts: Record<string, string>
-  exports: Record<string, string | { import: { default: string } }>
+  exports: Record<string, string | { import: { default: string }; require: { types: string } }>
 }
 
 export const root = fileURLToPath(new URL('../..', import.meta.url)).replaceAll('\\', '/')
