@@ -347,7 +347,9 @@ test('explain gives the reason that is nearest to delivery when a host has sever
 
 test('each reason has a test, and a row with its sentence in the docs', (t) => {
   const page = readFileSync(new URL('../../../docs/explain.md', import.meta.url), 'utf8')
-  const rows = [...page.matchAll(/^\| `(\w+)` \| (.*?) \| .+ \|$/gm)].map(([, why, sentence]) => [why, sentence])
+  const rows = [...page.slice(page.indexOf('# Reasons')).matchAll(/^\| `(\w+)` \| (.*?) \| .+ \|$/gm)].map((
+    [, why, sentence]
+  ) => [why, sentence])
   t.deepEqual(rows, notSentReasons.map((why) => [why, notSentSentences[why]]))
   t.deepEqual([...tested], notSentReasons)
   t.end()

@@ -60,7 +60,7 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
    * Writes a JSON value of at most `bodyBytesMax` bytes and `depthMax` levels.
    *
    * @throws GossipError `ERR_OPTION` for any other value, or if `check` rejects it; `ERR_EXPIRED`,
-   * `ERR_FULL`, `ERR_CLOSED`.
+   * `ERR_FULL`, `ERR_DISK`, `ERR_CLOSED`.
    */
   write(value: T, options?: WriteOptions): Reading<T | undefined> {
     if (this.guard?.(value) === false) throw this.misuse(`cannot hold ${shown(value)}: its check rejects that value`)
