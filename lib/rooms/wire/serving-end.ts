@@ -36,7 +36,10 @@ export class ServingEnd implements Watcher {
 
   /** Answers a part of the peer's list. */
   compare(names: string[], digests: (string | null)[]): void {
-    this.outbox.say('seen', names.map((name, i) => this.#verdict(name, digests[i] ?? null)).join(''))
+    const { shared } = this.context.loader
+    const answer = names.map((name, i) => this.#verdict(name, digests[i] ?? null)).join('')
+    if (shared === null) this.outbox.say('seen', answer)
+    else shared.compare(this, names, digests, answer, (text) => this.#isEnded || this.outbox.say('seen', text))
   }
 
   /** Gives a new channel of the peer its room, or shuts it. */
