@@ -26,6 +26,8 @@ export const anyName = ''
 export class ValueListeners extends Listeners {
   /** The keys of names that have changed since the listeners were last called. */
   readonly #changed = new Set<string>()
+  /** What `untilClose` must still stop. */
+  readonly #stops = new Set<() => void>()
   #isFlushDue = false
   #isClosed = false
 
@@ -56,6 +58,20 @@ export class ValueListeners extends Listeners {
     const own = (): void => listener()
     this.add(subscribersOf(key), own)
     return () => this.remove(subscribersOf(key), own)
+  }
+
+  /**
+   * Calls `stop` once: when the store closes, or when the returned function is called.
+   *
+   * Use it for all that a subscription takes from the core, which may outlive its store.
+   */
+  untilClose(stop: () => void): () => void {
+    const once = (): void => {
+      if (this.#stops.delete(once)) stop()
+    }
+    this.#stops.add(once)
+    if (this.#isClosed) once()
+    return once
   }
 
   /**
@@ -105,11 +121,12 @@ export class ValueListeners extends Listeners {
     return values
   }
 
-  /** Delivers the pending changes, and ends all iterators. */
+  /** Delivers the pending changes, and ends all iterators and subscriptions. */
   close(): void {
     this.#isClosed = true
     this.#flush()
     for (const subscriptions of this.all.values()) for (const { stop } of subscriptions) stop?.()
+    for (const stop of this.#stops) stop()
   }
 
   #flush(): void {

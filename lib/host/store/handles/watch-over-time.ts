@@ -15,13 +15,11 @@ export function watchOverTime(store: BasicStore, key: string, changesAt: () => n
     arm()
     listener()
   }
-  const alarm = alarmOf(time, () => {
-    if (!store.isClosed) store.call(onChange)
-  }, true)
+  const alarm = alarmOf(time, () => store.call(onChange), true)
   const unsubscribe = store.valueListeners.subscribe(key, onChange)
   arm()
-  return () => {
+  return store.valueListeners.untilClose(() => {
     alarm(Infinity)
     unsubscribe()
-  }
+  })
 }

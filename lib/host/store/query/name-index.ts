@@ -177,8 +177,8 @@ export class NameIndex implements NameReader, RowKeys {
   }
 
   *#scan(scope: string): Work {
-    // A closed store must not keep its process alive for an index that nobody awaits.
-    const isWanted = (): boolean => !this.store.isClosed || this.waiting.size > 0
+    // A closed host must not keep its process alive for an index that nobody awaits.
+    const isWanted = (): boolean => !this.store.core.isClosed || this.waiting.size > 0
     let isWhole = true
     this.feed.flush()
     for (const batch of scanNames(this.#names, scope)) {
