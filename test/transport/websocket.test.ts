@@ -71,6 +71,33 @@ test('carries bytes and text both ways, and ends both directions together', asyn
   t.equal((await read(right)).end, true)
 })
 
+test('sends the chunks of one task as one message when they fit into 4 KiB, and none over 64 KiB', async (t) => {
+  const cases: [chunks: number[], messages: number[]][] = [
+    [[10, 0, 20, 30], [60]],
+    [[4_000, 96, 1], [4_096, 1]],
+    [[4_000, 97, 1], [4_000, 98]],
+    [[10, 65_537, 10], [10, 65_536, 1, 10]]
+  ]
+  for (const [lengths, expected] of cases) {
+    const { near, far } = await pair(t)
+    const [chunks, messages] = [lengths.map((length, i) => Buffer.alloc(length, i)), [] as Buffer[]]
+    far.on('message', (data: Buffer) => messages.push(data))
+    pull(pull.values(chunks), duplexOf(near).sink)
+    await inTime('the socket was closed', once(far, 'close'))
+    t.deepEqual(messages.map(({ length }) => length), expected)
+    t.ok(Buffer.concat(messages).equals(Buffer.concat(chunks)))
+  }
+})
+
+test('sends a last chunk when the connection is destroyed in the same task', async (t) => {
+  const { near, far } = await pair(t)
+  const [left, right, upstream] = [duplexOf(near), duplexOf(far), new Manual()]
+  left.sink(upstream.source)
+  upstream.open(null, 'bye')
+  left.destroy()
+  t.equal((await read(right)).text, 'bye')
+})
+
 test('ends with ERR_RESET at both ends when a WebSocket breaks or closes with an error', async (t) => {
   const acts: Record<string, (socket: WebSocket, upstream: Manual) => void> = {
     broken: (socket) => socket.terminate(),
