@@ -80,8 +80,10 @@ test('names the line when an entry was appended to a comment', (t) => {
 
 test('reads the same identity and follows however their files were saved', async (t) => {
   const [file, keys] = [filesIn(), await createKeys()]
+  const json = JSON.stringify({ ...keys, label: 'pub "#1"' }, null, 2)
+  const noted = [json.replace(/$/gm, ' # a "note'), `${keys.private}# note`]
   for (const save of savedAs) {
-    for (const text of [`# mine\n${JSON.stringify(keys, null, 2)}\n# ${keys.id}`, `${keys.private}\n`]) {
+    for (const text of [`# mine\n${json}\n# ${keys.id}`, `${keys.private}\n`, ...noted]) {
       t.equal((await readIdentity(file('secret', save(text)))).identity, keys.id)
     }
     const some = readFollows(file('follows', save(`-${eve.id}\n${ann.id} # Ann\n"${bob.id}"\n${eve.id}\n`))).follows
@@ -98,6 +100,7 @@ test('names the fault of a wrong identity or follow file, and shows no secret', 
   const secrets: [string, RegExp][] = [
     ['# nothing', /has no secret/],
     [json.slice(0, -70), /is cut off/],
+    [json.replace('}', ',}'), /is not JSON: check its commas/],
     [`\n// mine\n${json}`, /neither JSON nor a # comment in line 2/],
     [`\x1b[32m${json}`, /colour codes/],
     [keys.id, /only a public identity/],
