@@ -23,6 +23,19 @@ async function socketOf(host: Program): Promise<string> {
   return (await host.says(/its socket is (.+)\n/))[1] ?? ''
 }
 
+test('reports only the expiries that pass its filters when a reader gives names and kind', async (t) => {
+  const { port, other: { store } } = await pair(t)
+  const { text } = events(t, port, '/events?names=calls*&kind=counter')
+  await until(() => text().includes('event: host'))
+  const expire = Date.now() + 500
+  store.counter('other').increment(1, { expire })
+  store.register('calls').write(1, { expire })
+  store.counter('calls').increment(1, { expire: expire + 1 })
+  const wanted = '{"kind":"counter","name":"calls"}'
+  await until(() => text().includes(wanted))
+  t.deepEqual(text().match(/(?<=event: expire\ndata: ).*/g), [wanted])
+})
+
 test('sends only the newest change of each name when a reader stalls', async (t) => {
   const { host, port } = await served(t, 'α', '--http-write')
   const rounds = 30

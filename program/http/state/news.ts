@@ -4,12 +4,12 @@
  * A reader keeps only a position. Comparing it with `start` shows how many items the reader missed.
  */
 import type { PeerView } from '../../../lib/host/core/peer-view.js'
-import { isServerName } from '../../../lib/protocol/log/server-names.js'
+import type { Named } from '../../../lib/host/store/names.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { newsMax } from '../../common/limits.js'
 
-/** `isForServers` marks news about a name that begins with `_server/`. */
-type Item = { event: string; data: unknown; isForServers: boolean }
+/** `about` is the name that the item concerns, if any. */
+type Item = { event: string; data: unknown; about: Named | undefined }
 
 export class News {
   /** Items since the start. */
@@ -23,7 +23,7 @@ export class News {
     store.on('coherent', () => this.add('coherent', {}))
     store.on('incoherent', (doubts) => this.add('incoherent', { doubts }))
     store.on('refused', ({ peer: { host }, code, count, by }) => this.add('refused', { host, code, count, by }))
-    store.on('expire', (name) => this.add('expire', name, isServerName(name.name)))
+    store.on('expire', (name) => this.add('expire', name, name))
   }
 
   /** The number of the oldest buffered item. */
@@ -42,8 +42,8 @@ export class News {
     return () => void this.listeners.delete(listener)
   }
 
-  private add(event: string, data: unknown, isForServers = false): void {
-    this.ring[this.count % newsMax] = { event, data, isForServers }
+  private add(event: string, data: unknown, about?: Named): void {
+    this.ring[this.count % newsMax] = { event, data, about }
     this.count += 1
     for (const listener of this.listeners) listener()
   }
