@@ -16,11 +16,15 @@ const pathBytesMax = 103
 /** Error codes that mean no process listens. Others, such as a full backlog, mean one does. */
 const abandonedCodes: ReadonlySet<string> = new Set(['ECONNREFUSED', 'ENOENT', 'ENOTSOCK', 'EPROTOTYPE'])
 
+const notOnWindows = 'Node has no Unix sockets on Windows: use tcp://127.0.0.1 with a key'
+
 /** Creates the transport. */
 export function unix(): Transport {
   return {
     async listen(uri, accept) {
       const path = pathOf(uri)
+      // Node takes a path that begins with two slashes for a named pipe.
+      if (process.platform === 'win32' && !path.startsWith('//')) throw misuse(notOnWindows)
       const found = statOf(path)
       // Another host may replace the abandoned socket during the check.
       if (found?.isSocket() === true && !await isListening(path) && isSame(found, statOf(path))) rmSync(path, { force: true })
@@ -99,6 +103,7 @@ function isSame(one: Stats, other: Stats | null): boolean {
 function pathOf(uri: string): string {
   const path = uri.replace(/^unix:\/\//, '')
   if (path.startsWith('/') && Buffer.byteLength(path) <= pathBytesMax) return path
+  if (process.platform === 'win32') throw misuse(notOnWindows)
   const form = `unix:///run/alpha.sock, with a path of at most ${pathBytesMax} bytes`
   throw misuse(`a Unix socket address must be like ${form}, not ${shown(uri)}`)
 }

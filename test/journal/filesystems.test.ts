@@ -9,6 +9,7 @@ import test from 'tape'
 import { isSameFile } from '../../lib/journal/file/identity.js'
 import { all, close, rejected, write } from './places.js'
 import { scratchFolder } from '../support/scratch.js'
+import { notOnWindows } from '../support/platform.js'
 
 const root = scratchFolder()
 
@@ -67,7 +68,7 @@ test('works and keeps its lock when the file system has no hard links and no fol
   Object.assign(answer, { link: null, sync: null })
 })
 
-test('rejects with ERR_DISK when a folder sync fails with an I/O error', async (t) => {
+test('rejects with ERR_DISK when a folder sync fails with an I/O error', notOnWindows('syncs no folders'), async (t) => {
   answer.sync = 'EIO'
   t.equal(await rejected(openJournal(join(root, 'failing', 'data'))), 'ERR_DISK')
   answer.sync = null
@@ -88,11 +89,16 @@ test('syncs the names of new folders before it writes into them', {
 
 test('recognises a file when its device, inode or birth time is unstable, and detects a copy', (t) => {
   const [born, later] = ['1798023561874912691', '1798023561875912691']
-  const cases: [written: string, now: string, same: boolean, copiesKeepBirths?: boolean][] = [
+  const cases: [written: string, now: string, same: boolean, platform?: NodeJS.Platform][] = [
     [`2049:12:${born}`, `2049:12:${born}`, true],
     [`2049:12:${born}`, `64769:12:${born}`, true],
     [`2049:12:${born}`, `2049:99:${born}`, true],
-    [`2049:12:${born}`, `2049:99:${born}`, false, true],
+    [`2049:12:${born}`, `2049:99:${born}`, false, 'darwin'],
+    [`2049:12:${born}`, `2049:99:${born}`, false, 'win32'],
+    [`2049:12:${born}`, `2049:12:${later}`, false, 'win32'],
+    // A compacted file has inherited the birth time of the file that it replaced.
+    [`2049:12:${later}`, `2049:12:${born}`, true, 'win32'],
+    [`2049:12:${later}`, `2049:12:${born}`, false],
     [`2049:12:${born}`, `2049:12:${later}`, false],
     [`2049:12:${born}`, `2049:99:${later}`, false],
     // Deno reports whole milliseconds.
@@ -101,8 +107,8 @@ test('recognises a file when its device, inode or birth time is unstable, and de
     ['50:12:0', '50:99:0', false],
     ['50:12:0', `50:12:${born}`, true]
   ]
-  for (const [written, now, same, keeps = false] of cases)
-    t.equal(isSameFile(written, now, keeps), same, `${written} and ${now}${keeps ? ', where a copy may keep its birth' : ''}`)
+  for (const [written, now, same, platform = 'linux'] of cases)
+    t.equal(isSameFile(written, now, platform), same, `${written} and ${now} on ${platform}`)
   t.end()
 })
 

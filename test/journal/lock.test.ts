@@ -19,6 +19,7 @@ import { thrown } from '../support/thrown.js'
 import { slow } from '../support/slow.js'
 import { smallDisk } from '../support/small-disk.js'
 import { scratchFolder } from '../support/scratch.js'
+import { notOnWindows } from '../support/platform.js'
 
 const root = scratchFolder()
 
@@ -195,32 +196,36 @@ test('respects a lock of an earlier version while its process runs, and writes l
   t.end()
 })
 
-test('acknowledges no write and leaves the new owner unharmed when its lock was taken over', async (t) => {
-  const path = folder()
-  const begin = async (): Promise<Store> =>
-    createStore({ host: 'alpha', journal: await openJournal(path), limits: { diskRetryMs: 10 } })
-  const former = await begin()
-  former.on('error', () => {})
-  former.counter('x').increment(1)
-  await former.settled({ disk: true })
-  // Simulates a suspended owner whose lock looks stale to another machine.
-  writeFileSync(join(path, 'lock'), foreign)
-  utimesSync(join(path, 'lock'), 0, 0)
-  const next = await begin()
-  next.counter('x').increment(10)
-  await next.settled({ disk: true })
-  former.counter('x').increment(100)
-  t.equal(await rejected(former.settled({ disk: true })), 'ERR_LOCKED')
-  t.match(String(replicaOf(former).writer?.failure), /process \d+ has taken it over.*Restart this host/)
-  t.equal(thrown(() => former.counter('x').increment()), 'ERR_DISK', 'it takes no more writes')
-  t.ok(await rejected(former.close()).then(() => existsSync(join(path, 'lock'))), 'the lock of the new owner stays')
-  next.counter('x').increment(1_000)
-  await next.settled({ disk: true })
-  await next.close()
-  const third = await begin()
-  t.deepEqual([third.counter('x').value, (await check(path)).state], [1_011, 'whole'])
-  await third.close()
-})
+test(
+  'acknowledges no write and leaves the new owner unharmed when its lock was taken over',
+  notOnWindows('replaces no open file'),
+  async (t) => {
+    const path = folder()
+    const begin = async (): Promise<Store> =>
+      createStore({ host: 'alpha', journal: await openJournal(path), limits: { diskRetryMs: 10 } })
+    const former = await begin()
+    former.on('error', () => {})
+    former.counter('x').increment(1)
+    await former.settled({ disk: true })
+    // Simulates a suspended owner whose lock looks stale to another machine.
+    writeFileSync(join(path, 'lock'), foreign)
+    utimesSync(join(path, 'lock'), 0, 0)
+    const next = await begin()
+    next.counter('x').increment(10)
+    await next.settled({ disk: true })
+    former.counter('x').increment(100)
+    t.equal(await rejected(former.settled({ disk: true })), 'ERR_LOCKED')
+    t.match(String(replicaOf(former).writer?.failure), /process \d+ has taken it over.*Restart this host/)
+    t.equal(thrown(() => former.counter('x').increment()), 'ERR_DISK', 'it takes no more writes')
+    t.ok(await rejected(former.close()).then(() => existsSync(join(path, 'lock'))), 'the lock of the new owner stays')
+    next.counter('x').increment(1_000)
+    await next.settled({ disk: true })
+    await next.close()
+    const third = await begin()
+    t.deepEqual([third.counter('x').value, (await check(path)).state], [1_011, 'whole'])
+    await third.close()
+  }
+)
 
 test('refuses all writes when its lock file was removed', async (t) => {
   const path = folder()

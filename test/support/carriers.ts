@@ -4,6 +4,7 @@
 import { tcp, tls, unix, ws, type Transport } from '../../lib/node/index.js'
 import { Authority, skip } from './certificates.js'
 import { scratchFolder } from './scratch.js'
+import { unixSockets } from './platform.js'
 
 export const authority = new Authority()
 
@@ -11,7 +12,7 @@ export type Carrier = { listen: () => string; of: (host: string) => Transport; s
 
 export const carriers: Record<string, Carrier> = {
   tcp: { listen: () => 'tcp://127.0.0.1:0', of: () => tcp() },
-  unix: { listen: () => `unix://${scratchFolder()}/a.sock`, of: () => unix() },
+  unix: { ...unixSockets, listen: () => `unix://${scratchFolder()}/a.sock`, of: () => unix() },
   ws: { listen: () => 'ws://127.0.0.1:0', of: () => ws() },
   wss: {
     skip,

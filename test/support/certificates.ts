@@ -10,7 +10,8 @@ import { scratchFolder } from './scratch.js'
 const page = readFileSync(new URL('../../docs/transports.md', import.meta.url), 'utf8')
 const [, commands = ''] = /^```sh\n(openssl .*?)^```$/ms.exec(page) ?? []
 
-export const skip = lack(runs('openssl', 'version') ? null : 'there is no openssl')
+// The `openssl` of macOS is LibreSSL, which has other defaults.
+export const skip = lack(runs('sh', '-c', 'openssl version | grep ^OpenSSL') ? null : 'there is no shell with OpenSSL')
 
 function runs(command: string, ...args: string[]): boolean {
   try {
@@ -51,7 +52,8 @@ export class Authority {
   }
 
   private run(text: string): void {
-    execFileSync('sh', ['-euc', text], { cwd: this.folder, stdio: 'pipe' })
+    // The shell of Git for Windows would take `/CN=alpha` for a path.
+    execFileSync('sh', ['-euc', text], { cwd: this.folder, env: { ...process.env, MSYS2_ARG_CONV_EXCL: '*' }, stdio: 'pipe' })
   }
 
   private read(name: string): Buffer {

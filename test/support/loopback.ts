@@ -53,7 +53,8 @@ export async function freePort(): Promise<number> {
   try {
     await once(server, 'listening')
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return freePort()
+    // Windows reserves ranges of ports, and refuses them with EACCES.
+    if (['EADDRINUSE', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return freePort()
     throw error
   }
   await once(server.close(), 'close')

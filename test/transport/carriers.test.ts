@@ -17,6 +17,7 @@ import { deferred } from '../support/loopback.js'
 import { until } from '../support/nodes.js'
 import { codeOf } from '../support/stores.js'
 import { slow } from '../support/slow.js'
+import { unixSockets } from '../support/platform.js'
 
 for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
   test(`follows the pull-stream protocol over ${scheme}://`, { ...slow, skip }, async (t) => {
@@ -71,7 +72,7 @@ test('applies backpressure when a WebSocket is not read', async (t) => {
   far.destroy()
 })
 
-test('replaces the Unix socket of a dead host, but neither a live socket nor another file', async (t) => {
+test('replaces the Unix socket of a dead host, but neither a live socket nor another file', unixSockets, async (t) => {
   const folder = scratchFolder()
   const [path, file] = [join(folder, 'a.sock'), join(folder, 'file')]
   const { signal } = new AbortController()

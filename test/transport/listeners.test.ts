@@ -19,6 +19,7 @@ import { inTime } from '../support/chromium.js'
 import { deadlineMs } from '../support/deadline.js'
 import { next, nodeOf } from '../support/nodes.js'
 import { slow } from '../support/slow.js'
+import { unixSockets } from '../support/platform.js'
 
 function handshake(target: string, more = ''): string {
   const websocket = 'upgrade: websocket\r\nsec-websocket-version: 13\r\nsec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r\n'
@@ -167,7 +168,7 @@ test('closes the connection when a TLS handshake times out', async (t) => {
   t.pass('closed')
 })
 
-test('refuses to listen when another listener has the Unix socket', async (t) => {
+test('refuses to listen when another listener has the Unix socket', unixSockets, async (t) => {
   const uri = `unix://${scratchFolder()}/a.sock`
   const first = await unix().listen(uri, (connection) => connection.destroy())
   t.teardown(() => first.close())
@@ -175,7 +176,7 @@ test('refuses to listen when another listener has the Unix socket', async (t) =>
   t.match(second ?? 'it listens', /in use/)
 })
 
-test('keeps the Unix socket of a newer host when an older listener closes', async (t) => {
+test('keeps the Unix socket of a newer host when an older listener closes', unixSockets, async (t) => {
   const path = `${scratchFolder()}/a.sock`
   const older = await unix().listen(`unix://${path}`, () => {})
   rmSync(path)

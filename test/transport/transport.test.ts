@@ -16,6 +16,7 @@ import { race } from '../../lib/transport/race.js'
 import { readAddress, readIp, writeIp } from '../../lib/transport/uri.js'
 import { hasIPv6, loopback, next, nodeOf } from '../support/nodes.js'
 import { codeOf } from '../support/stores.js'
+import { wideLoopback } from '../support/platform.js'
 
 test('parses and formats TCP addresses, with the default port 4000', (t) => {
   t.deepEqual(readIp('tcp://10.0.0.7:4001', 'tcp'), { host: '10.0.0.7', port: 4_001 })
@@ -108,7 +109,7 @@ test('refuses a loopback address that another machine advertises', (t) => {
   t.end()
 })
 
-test('resolves a name again at every dial', async (t) => {
+test('resolves a name again at every dial', wideLoopback, async (t) => {
   const server = nodeOf(t, 'server', { listen: loopback })
   const [uri] = await next(server, 'listening')
   const asked: string[] = []
@@ -150,7 +151,7 @@ test('reaches a slow address of a name among dead ones', async (t) => {
   )
 })
 
-test('names each reason when no address of a name answers', async (t) => {
+test('names each reason when no address of a name answers', wideLoopback, async (t) => {
   const lookup: Lookup = (_name, _options, cb) =>
     cb(null, [{ address: '127.0.0.98', family: 4 }, { address: '127.0.0.99', family: 4 }])
   const error: unknown = await tcp({ lookup }).connect('tcp://server.test:1', new AbortController().signal).catch((

@@ -11,7 +11,7 @@ export interface Disk {
   reader(name: string): DiskReader | null
   /** Opens a file for writing. With `fresh`, the file is created or emptied. */
   open(name: string, fresh: boolean): DiskFile
-  /** Renames a file, replacing `to`. */
+  /** Renames a file, replacing `to`, on which no operation may be running. */
   rename(from: string, to: string): void
   /** Makes a hard link, replacing `to`. */
   link(from: string, to: string): void

@@ -25,7 +25,8 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import type { Disk, DiskFile, DiskReader } from './disk.js'
+import { FileReplaced, type Disk, type DiskFile, type DiskReader } from './disk.js'
+import { retryHeldSync } from './held.js'
 import { birthOf, type Times } from './identity.js'
 
 const [dataSync, fullSync] = [promisify(fdatasync), promisify(fsync)]
@@ -75,23 +76,48 @@ export function makeAll(path: string, mode?: number): string | null {
   return first ?? path
 }
 
+/** Opens a file again. @throws FileReplaced if it is gone. */
+export function reopen(path: string, flags: string): number {
+  try {
+    return openSync(path, flags)
+  } catch (error) {
+    throw (error as NodeJS.ErrnoException).code === 'ENOENT' ? new FileReplaced(`${path} was removed`) : error
+  }
+}
+
 export class Folder implements Disk {
+  /** The files that were opened for writing, by their current names. */
+  private readonly files = new Map<string, FolderFile>()
+
   constructor(private readonly path: string) {}
 
   reader(name: string): DiskReader | null {
     try {
-      const file = openSync(this.in(name), 'r')
+      const file = retryHeldSync(() => openSync(this.in(name), 'r'))
       const { size } = fstatSync(file)
       return { size, read: (into, at) => readSync(file, into, 0, into.length, at), close: () => closeSync(file) }
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
+      // Windows also reports ENOENT if the folder is a file.
+      const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
+      if (isMissing && statSync(this.path, { throwIfNoEntry: false })?.isFile() !== true) return null
       throw error
     }
   }
 
   open(name: string, fresh: boolean): DiskFile {
-    // A new file is unchanged, so its birth time is right even if it is really the change time.
-    return new FolderFile(openSync(this.in(name), fresh ? 'w' : 'r+'), () => (fresh ? null : this.times()))
+    const fd = retryHeldSync(() => openSync(this.in(name), fresh ? 'w' : 'r+'))
+    try {
+      // A new file is unchanged, so its birth time is right even if it is really the change time.
+      const birth = birthOf(fstatSync(fd, { bigint: true }), () => (fresh ? null : this.times()))
+      // On exFAT under macOS, an empty file has no inode number yet. The head overwrites this byte.
+      if (fresh) ftruncateSync(fd, 1)
+      const file = new FolderFile(fd, birth)
+      this.files.set(name, file)
+      return file
+    } catch (error) {
+      closeSync(fd)
+      throw error
+    }
   }
 
   /** The folder's times; null if the folder cannot be opened. */
@@ -109,7 +135,12 @@ export class Folder implements Disk {
   }
 
   rename(from: string, to: string): void {
+    // Windows, and its shares on any system, refuse to replace a file that is open.
+    this.files.get(to)?.release(this.in(to))
     renameSync(this.in(from), this.in(to))
+    const moved = this.files.get(from)
+    this.files.delete(from)
+    if (moved !== undefined) this.files.set(to, moved)
   }
 
   link(from: string, to: string): void {
@@ -124,7 +155,8 @@ export class Folder implements Disk {
 
   remove(name: string): void {
     // The file is usually missing, and `rmSync` would then build two errors.
-    if (lstatSync(this.in(name), { throwIfNoEntry: false }) !== undefined) rmSync(this.in(name), { force: true })
+    if (lstatSync(this.in(name), { throwIfNoEntry: false }) === undefined) return
+    retryHeldSync(() => rmSync(this.in(name), { force: true }))
   }
 
   async sync(): Promise<void> {
@@ -161,13 +193,34 @@ class FolderFile implements DiskFile {
   readonly identity: string
   /** Whether the file system counts hard links. Some always report zero. */
   private readonly countsNames: boolean
+  /** The descriptor; or how the file was left when it was released; or null after `close`. */
+  private handle: number | { path: string; state: string } | null
 
-  constructor(private readonly fd: number, above: () => Times | null) {
-    const stats = fstatSync(fd, { bigint: true })
-    const { dev, ino, nlink } = stats
+  constructor(fd: number, birth: bigint) {
+    const { dev, ino, nlink } = fstatSync(fd, { bigint: true })
     // The inode number is not enough: the system reuses it after a file is removed.
-    this.identity = `${dev}:${ino}:${birthOf(stats, above)}`
+    this.identity = `${dev}:${ino}:${birth}`
     this.countsNames = nlink > 0n
+    this.handle = fd
+  }
+
+  /** Closes the descriptor. The next operation opens the file at `path` again. */
+  release(path: string): void {
+    const { handle } = this
+    if (typeof handle !== 'number') return
+    this.handle = { path, state: stateOf(handle) }
+    closeSync(handle)
+  }
+
+  /** @throws FileReplaced if a released file is no longer as this process left it. */
+  private get fd(): number {
+    const { handle } = this
+    if (typeof handle === 'number') return handle
+    if (handle === null) throw new Error('the file is already closed')
+    const fd = retryHeldSync(() => reopen(handle.path, 'r+'))
+    if (stateOf(fd) === handle.state) return (this.handle = fd)
+    closeSync(fd)
+    throw new FileReplaced(`${handle.path} was replaced by another program`)
   }
 
   async write(bytes: Uint8Array, at: number): Promise<void> {
@@ -192,6 +245,13 @@ class FolderFile implements DiskFile {
   }
 
   close(): void {
-    closeSync(this.fd)
+    const { handle } = this
+    this.handle = null
+    if (typeof handle === 'number') closeSync(handle)
   }
+}
+
+function stateOf(fd: number): string {
+  const { ino, size } = fstatSync(fd, { bigint: true })
+  return `${ino} ${size}`
 }

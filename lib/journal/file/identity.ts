@@ -6,17 +6,20 @@
  * - FAT renumbers inodes, and many network file systems have no birth time (0).
  * - A copy has another inode. On Linux it also has another birth time; elsewhere a copy may keep
  *   it.
+ * - On Windows, a file that replaces another can inherit its earlier birth time ("tunneling").
  * - Birth times are compared in milliseconds, because Deno reports no more.
  */
-export function isSameFile(written: string, now: string, keepsBirths = process.platform !== 'linux'): boolean {
+export function isSameFile(written: string, now: string, platform = process.platform): boolean {
   const [[, number, birth = '0'], [, numberNow, birthNow = '0']] = [written.split(':'), now.split(':')]
   if (birth === '0' || birthNow === '0') return number === numberNow
-  return millisecondOf(birth) === millisecondOf(birthNow) && (number === numberNow || !keepsBirths)
+  if (number !== numberNow && platform !== 'linux') return false
+  const laterMs = millisecondOf(birthNow) - millisecondOf(birth)
+  return platform === 'win32' ? laterMs <= 0 : laterMs === 0
 }
 
 /** Truncates a time in nanoseconds to milliseconds. */
-function millisecondOf(ns: string): string {
-  return ns.slice(0, -6)
+function millisecondOf(ns: string): number {
+  return Number(ns.slice(0, -6))
 }
 
 /** Times of a file or folder, in nanoseconds. */

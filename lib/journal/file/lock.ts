@@ -12,11 +12,23 @@
  *   long finds the lock lost, and acknowledges nothing more. The new owner writes to a new file
  *   (file.ts), which the former owner cannot reach.
  */
-import { closeSync, fstatSync, linkSync, openSync, readFileSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs'
+import {
+  closeSync,
+  fstatSync,
+  linkSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+  writeSync
+} from 'node:fs'
 import { devNull } from 'node:os'
 import { join } from 'node:path'
 import { GossipError } from '../../base/errors.js'
 import { realTime } from '../../base/time.js'
+import { isHeld, retryHeldSync } from './held.js'
 import { isAlive, isRenewed, nameOwner, ownerOf } from './owner.js'
 
 /** These two are not options: all processes that share a folder must agree on them. */
@@ -35,6 +47,7 @@ export class Lock {
   lost: GossipError | null = null
   private cancelRenewal: (() => void) | null = null
   private isFreed = false
+  private isSpaceKept = false
   private renewedAt = realTime.now()
   /** A reserved file descriptor, or null. It is freed to open the lock if none is left. */
   private spare = spareDescriptor()
@@ -66,7 +79,16 @@ export class Lock {
       return pollMs
     }
     for (let tries = 0; tries < triesMax;) {
-      const found = create(path, text)
+      let found: Found | null
+      try {
+        found = create(path, text)
+      } catch (error) {
+        // On Windows, a removed lock keeps its name until its last reader has closed it.
+        tries += 1
+        if (!isHeld(error) || tries === triesMax) throw error
+        yield pause()
+        continue
+      }
       if (found === null) return new Lock(folder, text, seized)
       const alive = isAlive(found.text)
       if (alive ?? (yield* waitForRenewal(path, found, pause))) {
@@ -122,13 +144,19 @@ export class Lock {
     }
   }
 
+  /** Makes `free` keep the lock's disk space as `lock.reserve`, for a start on a full disk. */
+  keepSpace(): void {
+    this.isSpaceKept = true
+  }
+
   free(): void {
     this.isFreed = true
     this.cancelRenewal?.()
     if (this.spare !== null) closeSync(this.spare)
     this.spare = null
     try {
-      if (read(this.path) === this.text) rmSync(this.path, { force: true })
+      if (read(this.path) !== this.text) return
+      if (!this.isSpaceKept || !reserve(this.path)) remove(this.path)
     } catch {
       // The folder may be read-only by now. No data is lost, and the lock is taken over when this
       // process has ended.
@@ -208,7 +236,7 @@ export function holderOf(folder: string): number | null {
 /** Returns the text of a lock, or null if the file does not exist. */
 function read(path: string): string | null {
   try {
-    return readFileSync(path, 'utf8')
+    return retryHeldSync(() => readFileSync(path, 'utf8'))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
     throw error
@@ -225,7 +253,7 @@ type Found = { text: string; writtenAt: number | null; ageMs: number }
  */
 function writtenAt(path: string): number | null {
   try {
-    const file = openSync(path, 'r')
+    const file = retryHeldSync(() => openSync(path, 'r'))
     try {
       return fstatSync(file).mtimeMs
     } finally {
@@ -241,14 +269,15 @@ function writtenAt(path: string): number | null {
 function create(path: string, text: string): Found | null {
   const own = `${path}.${text.split(' ')[2]}`
   try {
-    const full = fill(own, text)
+    let full = fill(own, text)
+    if (full !== null && fillReserve(path, own, text)) full = null
     if (full === null && place(own, path, text)) return null
     const there = writtenAt(path)
     // On a full disk, removing a stale lock makes room for the new one.
     if (full !== null && there === null) throw full
     return { text: read(path) ?? '', writtenAt: there, ageMs: there === null ? 0 : (writtenAt(own) ?? there) - there }
   } finally {
-    rmSync(own, { force: true })
+    remove(own)
   }
 }
 
@@ -261,6 +290,33 @@ function fill(path: string, text: string): Error | null {
     if (['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) return error as Error
     throw error
   }
+}
+
+/** Frees a lock, but keeps its disk space. Returns false if the lock is still there. */
+function reserve(path: string): boolean {
+  try {
+    renameSync(path, `${path}.reserve`)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Writes the file `own` into the space of an earlier lock. Returns whether that worked. */
+function fillReserve(path: string, own: string, text: string): boolean {
+  try {
+    renameSync(`${path}.reserve`, own)
+    writeFileSync(own, text, { flag: 'r+' })
+    truncateSync(own, Buffer.byteLength(text))
+    return true
+  } catch {
+    // A copy-on-write file system overwrites nothing, but has space once the file is emptied.
+    return fill(own, text) === null
+  }
+}
+
+function remove(path: string): void {
+  retryHeldSync(() => rmSync(path, { force: true }))
 }
 
 /** Links the file `own` as the lock. Returns false if a lock exists. */
@@ -297,7 +353,7 @@ function* waitForRenewal(path: string, found: Found, pause: () => number): Gener
 function removeStale(path: string, holder: string): void {
   const aside = `${path}.old.${Math.random().toString(36).slice(2)}`
   try {
-    renameSync(path, aside)
+    retryHeldSync(() => renameSync(path, aside))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return
     throw error
@@ -306,6 +362,6 @@ function removeStale(path: string, holder: string): void {
     const found = read(aside)
     if (found !== null && found !== holder) place(aside, path, found)
   } finally {
-    rmSync(aside, { force: true })
+    remove(aside)
   }
 }

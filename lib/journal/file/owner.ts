@@ -8,6 +8,11 @@ import { readFileSync, readlinkSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { basename } from 'node:path'
 
+/** By this much, two measurements of a process's start may differ. */
+const startErrorMsMax = 50
+
+let ownStartAt: number | undefined
+
 /**
  * Returns the text of a lock: process id, start time, unique token, PID scope, host name, thread
  * id. Earlier versions write the first three words, and read the first two.
@@ -15,7 +20,9 @@ import { basename } from 'node:path'
 export function nameOwner(): string {
   const token = Math.random().toString(36).slice(2)
   const host = hostname().replace(/\s/g, '') || '-'
-  return `${process.pid} ${startOf(process.pid) ?? '-'} ${token} ${pidScope() ?? token} ${host} ${thread() ?? ''}\n`
+  return `${process.pid} ${startOf(process.pid) ?? (process.platform === 'linux' ? '-' : startedAt())} ${token} ${
+    pidScope() ?? token
+  } ${host} ${thread() ?? ''}\n`
 }
 
 /**
@@ -35,7 +42,19 @@ export function isAlive(lock: string): boolean | null {
   if (start !== '-' && now !== null) return now === start && (thread === '' || startOf(`${pid}/task/${thread}`) !== null)
   // Another process may have the id by now. But earlier versions write no scope and never renew
   // their locks, so the id has to decide.
-  return scope === undefined || Number(pid) === process.pid ? true : null
+  return scope === undefined || isThisProcess(pid, start) ? true : null
+}
+
+/** A dead owner may have had this process's id: Windows soon reuses ids, and each boot does. */
+function isThisProcess(pid: string, start: string): boolean {
+  return Number(pid) === process.pid && (start === '-' || Math.abs(Number(start) - startedAt()) < startErrorMsMax)
+}
+
+/** Returns this process's start on the monotonic clock, in milliseconds. All its threads agree on it. */
+function startedAt(): number {
+  const measure = (): number => Number(process.hrtime.bigint()) / 1e6 - 1_000 * process.uptime()
+  // A pause between the two readings makes a result too small.
+  return (ownStartAt ??= Math.round(Math.max(measure(), measure(), measure())))
 }
 
 /** Whether a lock comes from a version that renews its locks. */
@@ -90,6 +109,8 @@ function startOf(pid: number | string): string | null {
 }
 
 function read(path: string): string | null {
+  // On Windows, /proc is an ordinary folder, which any user can create.
+  if (process.platform === 'win32') return null
   try {
     return readFileSync(path, 'utf8')
   } catch {

@@ -4,11 +4,23 @@
  * A file is open only during an operation, so loaded rooms use no file descriptors. Each operation
  * also checks that the name still leads to the same file, because a backup may have replaced it.
  */
-import { closeSync, fdatasync, fstatSync, ftruncateSync, openSync, readFileSync, readSync, statSync, write } from 'node:fs'
+import {
+  closeSync,
+  fdatasync,
+  fstatSync,
+  ftruncateSync,
+  readFileSync,
+  readSync,
+  statSync,
+  write,
+  type BigIntStats
+} from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { FileReplaced, type Disk, type DiskFile, type DiskReader } from '../../journal/file/disk.js'
-import { Folder, makeFolder } from '../../journal/file/folder.js'
+import { Folder, makeFolder, reopen } from '../../journal/file/folder.js'
+import { retryHeld, retryHeldSync } from '../../journal/file/held.js'
+import { isSameFile } from '../../journal/file/identity.js'
 import { inMemory } from '../../journal/file/records.js'
 
 const [dataSync, writeAt] = [promisify(fdatasync), promisify(write)]
@@ -60,7 +72,7 @@ export class RoomDisk implements Disk {
     const path = this.#pathOf(name)
     const size = statSync(path, { throwIfNoEntry: false })?.size
     if (size === undefined) return null
-    if (size <= smallBytesMax) return { ...inMemory(readFileSync(path)), close: () => {} }
+    if (size <= smallBytesMax) return { ...inMemory(retryHeldSync(() => readFileSync(path))), close: () => {} }
     const file = new RoomFile(path, '', this.turns)
     return { size: file.size, read: (into, at) => file.read(into, at), close: () => {} }
   }
@@ -113,18 +125,25 @@ export class RoomDisk implements Disk {
   }
 }
 
+type Numbers = Pick<BigIntStats, 'ino' | 'birthtimeNs'>
+
+/** FAT on Linux may renumber a file whenever it is closed. Its birth time then decides. */
+function isSame(before: Numbers, now: Numbers): boolean {
+  return before.ino === now.ino || isSameFile(`:${before.ino}:${before.birthtimeNs}`, `:${now.ino}:${now.birthtimeNs}`)
+}
+
 class RoomFile implements DiskFile {
   /** The size that this process has left. A copy onto the file keeps the inode, but changes this. */
   size: number
   #path: string
   #isClosed = false
   #runningCount = 0
-  readonly #inode: bigint
+  #found: Numbers
 
   constructor(path: string, readonly identity: string, private readonly turns: FileTurns) {
-    const { ino, size } = statSync(path, { bigint: true })
+    const { ino, birthtimeNs, size } = statSync(path, { bigint: true })
     this.#path = path
-    this.#inode = ino
+    this.#found = { ino, birthtimeNs }
     this.size = Number(size)
   }
 
@@ -146,17 +165,15 @@ class RoomFile implements DiskFile {
   }
 
   truncate(size: number): void {
-    try {
-      this.#briefly('r+', (fd) => ftruncateSync(fd, size))
-      this.size = size
-    } catch (error) {
-      // The next write reports it, and the journal then makes a new file.
-      if (!(error instanceof FileReplaced)) throw error
-    }
+    this.#briefly('r+', (fd) => ftruncateSync(fd, size))
+    this.size = size
   }
 
   moveTo(path: string): void {
     this.#path = path
+    // FAT on Windows, and some network file systems, derive the inode number from the name.
+    const { ino, birthtimeNs } = statSync(path, { bigint: true, throwIfNoEntry: false }) ?? this.#found
+    this.#found = { ino, birthtimeNs }
   }
 
   close(): void {
@@ -164,7 +181,7 @@ class RoomFile implements DiskFile {
   }
 
   #briefly<Result>(flags: string, work: (fd: number) => Result): Result {
-    const fd = this.#open(flags)
+    const fd = retryHeldSync(() => this.#open(flags))
     try {
       return work(fd)
     } finally {
@@ -174,7 +191,7 @@ class RoomFile implements DiskFile {
 
   #whileOpen(work: (fd: number) => Promise<void>): Promise<void> {
     return this.turns.run(async () => {
-      const fd = this.#open('r+')
+      const fd = await retryHeld(() => this.#open('r+'))
       this.#runningCount += 1
       try {
         await work(fd)
@@ -188,14 +205,9 @@ class RoomFile implements DiskFile {
   /** @throws FileReplaced if the path no longer leads to the file as this process left it. */
   #open(flags: string): number {
     if (this.#isClosed) throw new Error('the file is already closed')
-    let fd: number
-    try {
-      fd = openSync(this.#path, flags)
-    } catch (error) {
-      throw (error as NodeJS.ErrnoException).code === 'ENOENT' ? new FileReplaced(`${this.#path} was removed`) : error
-    }
-    const { ino, size } = fstatSync(fd, { bigint: true })
-    if (ino === this.#inode && (this.#runningCount > 0 || Number(size) === this.size)) return fd
+    const fd = reopen(this.#path, flags)
+    const now = fstatSync(fd, { bigint: true })
+    if (isSame(this.#found, now) && (this.#runningCount > 0 || Number(now.size) === this.size)) return fd
     closeSync(fd)
     throw new FileReplaced(`${this.#path} was replaced by another program`)
   }

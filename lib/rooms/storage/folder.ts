@@ -3,6 +3,7 @@
  *
  *     journal                        the index
  *     lock                           the host's lock
+ *     lock.reserve                   space for the next lock, so that `drop` can free a full disk
  *     rooms/room-lunch.journal       the room `lunch`, in the format of any journal's file
  *     rooms/room-%41%2fb.journal     the room `A/b`
  */
@@ -15,6 +16,7 @@ import { realTime } from '../../base/time.js'
 import { warn } from '../../base/warn.js'
 import { FileJournal } from '../../journal/file/file.js'
 import { Folder } from '../../journal/file/folder.js'
+import { retryHeld } from '../../journal/file/held.js'
 import type { Lock } from '../../journal/file/lock.js'
 import { bootOf } from '../../journal/file/owner.js'
 import { openLocked, type JournalOptions } from '../../journal/open.js'
@@ -69,9 +71,12 @@ class RoomFiles {
   readonly #renewed = new Set<string>()
   #nextTurn: Promise<void> | null = null
 
-  constructor(private readonly path: string, private readonly lock: Lock, private readonly options: JournalOptions) {}
+  constructor(private readonly path: string, private readonly lock: Lock, private readonly options: JournalOptions) {
+    if (existsSync(path)) lock.keepSpace()
+  }
 
   open(name: string): Promise<Journal> {
+    this.lock.keepSpace()
     return this.#attempt(`the journal of the room "${name}" cannot be opened`, () => {
       const { lock, options: { durable = 'batch', limits } } = this
       const disk = this.#diskOf(name)
@@ -102,7 +107,7 @@ class RoomFiles {
     return this.#attempt(`the room "${name}" cannot be removed`, async () => {
       if (!existsSync(this.path)) return
       const disk = this.#diskOf(name)
-      for (const ending of endings) disk.remove(ending)
+      for (const ending of endings) await retryHeld(() => disk.remove(ending))
       await disk.sync()
     })
   }
@@ -113,8 +118,7 @@ class RoomFiles {
       const folder = new Folder(this.path)
       for (const ending of endings) {
         const [old, fresh] = [prefixOf(from) + ending, prefixOf(to) + ending]
-        if (existsSync(join(this.path, old))) folder.rename(old, fresh)
-        else folder.remove(fresh)
+        await retryHeld(() => existsSync(join(this.path, old)) ? folder.rename(old, fresh) : folder.remove(fresh))
       }
       await this.#diskOf(to).sync()
     })

@@ -9,6 +9,7 @@ import type { Limits } from '../../../index.js'
 import type { GossipNode } from '../../../lib/node/index.js'
 import { loopback, next, nodeOf, until } from '../../support/nodes.js'
 import { slow } from '../../support/slow.js'
+import { wideLoopback } from '../../support/platform.js'
 
 const hello = (host: string, features = '["node"]'): string => `{"v":1,"h":"${host}","i":"1","x":"none","f":${features}}\n\n`
 
@@ -77,30 +78,34 @@ test('closes a link after timeoutMs when a frame never ends', async (t) => {
   t.match(heard(), /\{"b":"timeout"\}/)
 })
 
-test('accepts honest hosts during thousands of silent connections, which it limits and closes', slow, async (t) => {
-  const { node, port, refused, reasons } = await target(t, { helloMs: 500, pendingMax: 40, pendingAddressMax: 20 })
-  let open = 0
-  const attack = async (): Promise<void> => {
-    const { socket, ended } = await raw(t, port, { localAddress: '127.0.0.2' })
-    open += 1
-    await ended
-    open -= 1
-    socket.destroy()
+test(
+  'accepts honest hosts during thousands of silent connections, which it limits and closes',
+  { ...slow, ...wideLoopback },
+  async (t) => {
+    const { node, port, refused, reasons } = await target(t, { helloMs: 500, pendingMax: 40, pendingAddressMax: 20 })
+    let open = 0
+    const attack = async (): Promise<void> => {
+      const { socket, ended } = await raw(t, port, { localAddress: '127.0.0.2' })
+      open += 1
+      await ended
+      open -= 1
+      socket.destroy()
+    }
+    const attacks = Array.from({ length: 20 }, async () => {
+      for (let i = 0; i < 100; i += 1) await attack().catch(() => {})
+    })
+    await until('some are refused', () => refused.length > 100)
+    await letsIn(t, { node, port }, 'honest')
+    t.ok(
+      refused.every((line) => /^refused (pendingAddressMax|faultsMax) 127\.0\.0\.2$/.test(line)),
+      'each refusal names the limit and the address'
+    )
+    t.deepEqual(reasons, ['refused hello 127.0.0.2'], 'the missing hello is reported once')
+    t.ok(open <= 20 + 20, `${open} are open`)
+    await Promise.all(attacks)
+    t.deepEqual(node.peers().map(({ host }) => host), ['honest'])
   }
-  const attacks = Array.from({ length: 20 }, async () => {
-    for (let i = 0; i < 100; i += 1) await attack().catch(() => {})
-  })
-  await until('some are refused', () => refused.length > 100)
-  await letsIn(t, { node, port }, 'honest')
-  t.ok(
-    refused.every((line) => /^refused (pendingAddressMax|faultsMax) 127\.0\.0\.2$/.test(line)),
-    'each refusal names the limit and the address'
-  )
-  t.deepEqual(reasons, ['refused hello 127.0.0.2'], 'the missing hello is reported once')
-  t.ok(open <= 20 + 20, `${open} are open`)
-  await Promise.all(attacks)
-  t.deepEqual(node.peers().map(({ host }) => host), ['honest'])
-})
+)
 
 test('bounds the memory for a peer that never reads, and disconnects it', slow, async (t) => {
   const { node, port } = await target(t, { pingMs: 100, timeoutMs: 1_000, closeMs: 200 })
@@ -135,7 +140,7 @@ test('leaks nothing and keeps an honest link when hundreds of links open and clo
   t.equal(node.store.counter('calls').value, 1)
 })
 
-test('blocks an address for a while after repeated faults, and accepts other addresses', async (t) => {
+test('blocks an address for a while after repeated faults, and accepts other addresses', wideLoopback, async (t) => {
   const { node, port, refused, reasons } = await target(t, { faultsMax: 5, shunMs: 60_000 })
   const honest = nodeOf(t, 'before', { connect: `tcp://127.0.0.1:${port}` })
   await honest.ready()

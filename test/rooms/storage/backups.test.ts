@@ -6,8 +6,9 @@ import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } 
 import { join } from 'node:path'
 import { folder } from '../../journal/journal-files.js'
 import { rejected } from '../../journal/places.js'
-import { until } from '../../support/processes.js'
+import { until } from '../../support/deadline.js'
 import { fileOf, Host } from './hosts.js'
+import { notOnWindows } from '../../support/platform.js'
 
 type Scene = { path: string; backup: string; ann: Host; pub: Host }
 
@@ -146,19 +147,23 @@ test('takes a dropped room for a backup when its file comes back while the host 
   t.deepEqual(ann.errors, ['ERR_JOURNAL a'])
 })
 
-test('acknowledges nothing more, and leaves the backup alone, when the whole folder is replaced while the host runs', async (t) => {
-  const given = await scene(t)
-  const { path, backup, ann, pub } = given
-  const store = await ann.rooms.open('a')
-  replaceFolder(given)
-  store.counter('n').increment(1_000)
-  t.equal(await rejected(store.settled({ disk: true })), 'ERR_LOCKED')
-  t.equal(await rejected(ann.rooms.open('b')), 'ERR_LOCKED')
-  t.equal(await rejected(ann.rooms.drop('b')), 'ERR_LOCKED')
-  t.equal(await rejected(ann.close()), 'ERR_LOCKED')
-  for (const name of ['a', 'b']) t.deepEqual(readFileSync(fileOf(path, name)), readFileSync(fileOf(backup, name)))
-  await countsExactly(t, await Host.start('ann', path), pub)
-})
+test(
+  'acknowledges nothing more, and leaves the backup alone, when the whole folder is replaced while the host runs',
+  notOnWindows('moves no folder with open files'),
+  async (t) => {
+    const given = await scene(t)
+    const { path, backup, ann, pub } = given
+    const store = await ann.rooms.open('a')
+    replaceFolder(given)
+    store.counter('n').increment(1_000)
+    t.equal(await rejected(store.settled({ disk: true })), 'ERR_LOCKED')
+    t.equal(await rejected(ann.rooms.open('b')), 'ERR_LOCKED')
+    t.equal(await rejected(ann.rooms.drop('b')), 'ERR_LOCKED')
+    t.equal(await rejected(ann.close()), 'ERR_LOCKED')
+    for (const name of ['a', 'b']) t.deepEqual(readFileSync(fileOf(path, name)), readFileSync(fileOf(backup, name)))
+    await countsExactly(t, await Host.start('ann', path), pub)
+  }
+)
 
 test('keeps an open room when the folder of all rooms is removed while the host runs', async (t) => {
   const { path, ann, pub } = await scene(t)

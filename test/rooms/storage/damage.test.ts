@@ -8,7 +8,7 @@ import { createStore } from '../../../index.js'
 import { check, openJournal, renew } from '../../../lib/journal/index.js'
 import { folder } from '../../journal/journal-files.js'
 import { close, rejected } from '../../journal/places.js'
-import { until } from '../../support/processes.js'
+import { until } from '../../support/deadline.js'
 import { fileOf, Host } from './hosts.js'
 
 /** Ann has stopped. The pub has 1 in each room, and lacks ann's last write of 10 in `b`. */

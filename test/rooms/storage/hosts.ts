@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import pull from 'pull-stream'
 import { createRooms, type RoomsOptions } from '../../../lib/rooms/index.js'
-import { until } from '../../support/processes.js'
+import { until } from '../../support/deadline.js'
 import { codeOf } from '../../support/thrown.js'
 
 type Rooms = Awaited<ReturnType<typeof createRooms>>

@@ -125,3 +125,24 @@ test('drops a room to free a full disk', async (t) => {
   await ann.add('small', 1)
   t.equal(await rejected(ann.close()), null)
 })
+
+test('starts, reads and drops a room when the disk has filled up since the last run', async (t) => {
+  const disk = smallDisk(t, '512k')
+  if (disk === null) return
+  const path = join(disk, 'data')
+  let ann = await Host.start('ann', path)
+  const store = await ann.rooms.open('large')
+  for (let n = 0; n < 100; n += 1) store.register(`text ${n}`).write('x'.repeat(1_000))
+  await ann.add('small', 1)
+  for (const filler of ['first', 'second']) {
+    await ann.close()
+    fill(join(disk, filler))
+    ann = await Host.start('ann', path)
+    t.equal(await ann.read('small'), 1)
+  }
+  t.equal(await rejected(Host.start('ann', path)), 'ERR_LOCKED')
+  await ann.rooms.drop('large')
+  await ann.add('new', 2)
+  t.deepEqual(await ann.values(), { new: 2, small: 1 })
+  await ann.close()
+})
