@@ -1,0 +1,83 @@
+/**
+ * Implements `journal backup`: copies the folder of a store or of rooms, even while its host runs.
+ *
+ * Each file only grows or is replaced whole, so any copy of it is valid. But a plain copy of the
+ * folder misses a room that is renamed meanwhile. So this lists the rooms again until none has left.
+ */
+import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { open, writeFile } from 'node:fs/promises'
+import { dirname, join, resolve } from 'node:path'
+import { Folder, makeFolder } from '../../lib/journal/file/folder.js'
+import { retryHeld } from '../../lib/journal/file/held.js'
+import { exits, Failure, messageOf } from '../common/failure.js'
+import { noJournalError } from './journal-store.js'
+
+/** A later pass copies only the index and new files, so it is short. */
+const passesMax = 100
+
+/** Creates the folder `to`, which appears only when it is complete and on the disk. */
+export async function backUpJournal(folder: string, { to }: { to: string }): Promise<void> {
+  if (!existsSync(join(folder, 'journal'))) throw noJournalError(folder)
+  if (lstatSync(to, { throwIfNoEntry: false }) !== undefined) {
+    throw new Failure(`${to} exists already; it was left as it is. Give --to a new folder.`, exits.usage)
+  }
+  const part = `${resolve(to)}.${Math.random().toString(36).slice(2, 8)}.part`
+  try {
+    makeFolder(dirname(part))
+    mkdirSync(part, { mode: statSync(folder).mode | 0o700 })
+    if (existsSync(join(folder, 'rooms'))) await copyRooms(folder, part)
+    else await copyFile(folder, part, 'journal')
+    await new Folder(part).sync()
+    await retryHeld(() => renameSync(part, to))
+    await new Folder(dirname(part)).sync()
+  } catch (error) {
+    if (existsSync(part)) rmSync(part, { recursive: true, maxRetries: 3 })
+    throw new Failure(`cannot back up ${folder}: ${messageOf(error)}.`)
+  }
+}
+
+async function copyRooms(folder: string, target: string): Promise<void> {
+  const [from, to] = [join(folder, 'rooms'), join(target, 'rooms')]
+  mkdirSync(to, { mode: statSync(from).mode | 0o700 })
+  const copied = new Map<string, bigint>()
+  // The first listing alone proves nothing: it can miss a file that is renamed while it is read.
+  await updateCopies(from, to, copied)
+  for (let pass = 1; pass < passesMax; pass += 1) {
+    await copyFile(folder, target, 'journal')
+    if (await updateCopies(from, to, copied)) return new Folder(to).sync()
+  }
+  throw new Error('rooms are renamed or dropped all the time; try again later, or stop the host')
+}
+
+/**
+ * Copies the files that are new or were replaced, and removes the copies of those that have left.
+ * Returns whether none has left. `copied` has the inode of each copy's original.
+ */
+async function updateCopies(from: string, to: string, copied: Map<string, bigint>): Promise<boolean> {
+  let isComplete = true
+  for (const name of new Set([...readdirSync(from).filter((file) => file.endsWith('.journal')), ...copied.keys()])) {
+    try {
+      const { ino } = statSync(join(from, name), { bigint: true })
+      if (copied.get(name) !== ino) await copyFile(from, to, name)
+      copied.set(name, ino)
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
+      rmSync(join(to, name), { force: true })
+      copied.delete(name)
+      isComplete = false
+    }
+  }
+  return isComplete
+}
+
+/** Copies a file up to its present size, so that a fast writer cannot keep the copy from ending. */
+async function copyFile(from: string, to: string, name: string): Promise<void> {
+  const file = await retryHeld(() => open(join(from, name)))
+  try {
+    const { size, mode } = await file.stat()
+    const content = size === 0 ? '' : file.createReadStream({ end: size - 1 })
+    await writeFile(join(to, name), content, { mode: mode | 0o600, flush: true })
+  } finally {
+    await file.close()
+  }
+}

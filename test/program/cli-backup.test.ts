@@ -1,0 +1,44 @@
+/**
+ * Tests `journal backup` on the folders of running hosts.
+ */
+import { readdirSync, statSync, watch } from 'node:fs'
+import { join } from 'node:path'
+import test from 'tape'
+import { Host } from '../rooms/storage/hosts.js'
+import { hosted, run, says } from '../support/built.js'
+import { scratchFolder } from '../support/scratch.js'
+
+test('copies a running store without its lock, and replaces no folder', async (t) => {
+  const [data, copy] = [scratchFolder(), join(scratchFolder(), 'backups', 'monday')]
+  t.match((await run(['journal', 'backup', data, '--to', copy])).err, /there is no journal/)
+  const host = await hosted(t, 'alpha', '--journal', data)
+  await says(t, ['counter', 'incr', 'calls', '5', '--host', 'alpha'])
+  await says(t, ['journal', 'backup', data, '--to', copy])
+  t.deepEqual([readdirSync(join(copy, '..')), readdirSync(copy)], [['monday'], ['journal']])
+  t.equal(statSync(copy).mode, statSync(data).mode, 'the copy is as private as the original')
+  t.match((await run(['journal', 'backup', data, '--to', copy])).err, /exists already/)
+  host.signal('SIGTERM')
+  await host.end
+  await hosted(t, 'alpha', '--journal', copy, '--restored')
+  t.equal(await says(t, ['counter', 'get', 'calls', '--host', 'alpha']), '5')
+})
+
+test('copies each room exactly once when rooms are renamed and written meanwhile', async (t) => {
+  const [data, place] = [scratchFolder(), scratchFolder()]
+  const ann = await Host.start('ann', data)
+  const amounts = Array.from({ length: 60 }, (_, i) => 10 + i)
+  await Promise.all(amounts.map((amount) => ann.add(`old${amount}`, amount).then(() => ann.putAway(`old${amount}`))))
+  const watcher = watch(place)
+  t.teardown(() => watcher.close())
+  const backup = says(t, ['journal', 'backup', data, '--to', join(place, 'copy')])
+  await new Promise((resolve) => watcher.once('change', resolve))
+  for (const amount of amounts.slice(30).reverse()) {
+    await Promise.all([ann.rooms.rename(`old${amount}`, `new${amount}`), ann.add('busy', 1)])
+  }
+  await backup
+  await ann.close()
+  const restored = await Host.start('ann', join(place, 'copy'), { restored: true })
+  const found = Object.entries(await restored.values()).flatMap(([name, value]) => name === 'busy' ? [] : [value])
+  t.deepEqual([found.sort((a, b) => a - b), restored.errors], [amounts, []])
+  await restored.close()
+})
