@@ -6,7 +6,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path/posix'
+import { dirname, relative } from 'node:path/posix'
 import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 import { buildProgram } from './program.mjs'
@@ -39,7 +39,7 @@ function entries() {
  */
 function shareTypes() {
   for (const { import: { types }, require } of entries()) {
-    writeFileSync(join(root, types), `export * from '${relative(dirname(types), require.types).replace(/\.d\.ts$/, '.js')}'\n`)
+    writeFileSync(`${root}/${types}`, `export * from '${relative(dirname(types), require.types).replace(/\.d\.ts$/, '.js')}'\n`)
   }
 }
 

@@ -18,6 +18,7 @@ import {
 import { dirname, join, resolve } from 'node:path'
 import { isGossipError } from '../../lib/base/errors.js'
 import { check } from '../../lib/journal/index.js'
+import { retryHeld } from '../../lib/journal/file/held.js'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
 import { createStore, type Store } from '../../lib/host/store/store.js'
 import { exits, Failure, messageOf } from '../common/failure.js'
@@ -106,10 +107,11 @@ async function replace(store: Store, path: string, onProgress: OnProgress): Prom
   const part = `${path}.part`
   try {
     const exported = await write(store, part, onProgress)
-    const fd = openSync(part, 'r')
+    // Windows syncs only a file that is open for writing.
+    const fd = openSync(part, 'r+')
     fsyncSync(fd)
     closeSync(fd)
-    renameSync(part, path)
+    await retryHeld(() => renameSync(part, path))
     return exported
   } catch (error) {
     rmSync(part, { force: true })

@@ -6,11 +6,11 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { urlToHttpOptions } from 'node:url'
 import { http, https } from '../../lib/transport/builtin.js'
 import { withoutSecrets } from '../../lib/transport/secrets.js'
-import { isListening } from '../../lib/transport/unix.js'
 import { repeatMs, startAgainMs, startMs, unheardMs } from './limits.js'
 import { eventParser, type SentEvent } from './event-parser.js'
 import { exits, Failure, isAway, messageOf } from './failure.js'
 import { hostOf, ownFolder, socketsOf } from './socket-folders.js'
+import { hasHost, throughSocket } from './socket-pipe.js'
 import { tokenOf } from './token.js'
 import { version } from './version.js'
 
@@ -283,7 +283,8 @@ export class Client {
       const common = { method, path: `${this.folder}${path}`, headers, ...(signal === undefined ? {} : { signal }) }
       const { request } = 'url' in options && options.url.protocol === 'https:' ? https() : http()
       // Without `servername`, Node checks whether "localhost" is an IP address. That takes 4 ms.
-      const sent = request({ ...('url' in options ? urlToHttpOptions(options.url) : { ...options, servername: '' }), ...common })
+      const target = 'url' in options ? urlToHttpOptions(options.url) : { ...throughSocket(options.socketPath), servername: '' }
+      const sent = request({ ...target, ...common })
       if (signal === undefined) sent.setTimeout(answerMs + waitMs, () => sent.destroy(new Error('the request timed out')))
       let isSent = false
       // TLS sends nothing before its handshake is done. A reused connection is past the handshake.
@@ -330,7 +331,7 @@ export class Client {
 async function pathOf(host: string | null): Promise<string | null> {
   for (const sockets of socketsOf(host)) {
     const running = new Map<string, string>()
-    for (const { label, path } of sockets) if (!running.has(label) && await isListening(path)) running.set(label, path)
+    for (const { label, path } of sockets) if (!running.has(label) && await hasHost(path)) running.set(label, path)
     const [only, ...more] = running.values()
     if (only === undefined) continue
     if (more.length === 0) return only

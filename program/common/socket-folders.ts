@@ -6,22 +6,23 @@
  * folder, and more in the folders that all environments share.
  *
  * Any process that can open a socket can write to its host. So a folder must belong to this user,
- * and be closed to all others.
+ * and be closed to all others. On Windows, the user's profile is such a folder (socket-pipe.ts).
  */
 import { accessSync, constants, lstatSync, mkdirSync, readdirSync, type Stats } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { homedir, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { makeAll } from '../../lib/journal/file/folder.js'
 import { crypto } from '../../lib/transport/builtin.js'
 
 const suffix = '.sock'
 const uid = process.getuid?.() ?? -1
+const isWindows = process.platform === 'win32'
 
 /** The folder of `RuntimeDirectory=pull-gossip` in systemd. A service may have a private /tmp. */
 const serviceFolder = '/run/pull-gossip'
 
 /** Folders that do not depend on the environment. */
-const sharedFolders: readonly string[] = [serviceFolder, `/tmp/pull-gossip-${uid}`]
+const sharedFolders: readonly string[] = isWindows ? [] : [serviceFolder, `/tmp/pull-gossip-${uid}`]
 
 /** The socket folder in the XDG_RUNTIME_DIR of a login session. */
 const sessionFolder = `/run/user/${uid}/pull-gossip`
@@ -31,7 +32,9 @@ export type Found = { label: string; path: string }
 
 /** Returns this environment's folder. Ignores another user's XDG_RUNTIME_DIR, as after `sudo`. */
 export function ownFolder(env: NodeJS.ProcessEnv = process.env): string {
-  const { XDG_RUNTIME_DIR: runtime } = env
+  const { XDG_RUNTIME_DIR: runtime, LOCALAPPDATA: local } = env
+  // Not TEMP, which services share with other users.
+  if (isWindows) return join(runtime || local || join(homedir(), 'AppData', 'Local'), 'pull-gossip')
   const isOurs = runtime !== undefined && runtime !== '' && (statOf(runtime)?.uid ?? uid) === uid
   return isOurs ? join(runtime, 'pull-gossip') : join(tmpdir(), `pull-gossip-${uid}`)
 }
@@ -118,6 +121,8 @@ function troubleOf(folder: string): Trouble | null {
   const found = statOf(folder)
   if (found === null) return 'is not there'
   if (!found.isDirectory()) return 'is no folder'
+  // Node reports neither the owner nor the access list of a folder on Windows.
+  if (isWindows) return null
   if (found.uid !== uid) return 'belongs to another user'
   return (found.mode & 0o077) === 0 ? null : 'is open to other users'
 }
@@ -137,7 +142,7 @@ function fileOf(host: string, environment: string | null = null): string {
 
 /** Returns a short file name without "@" for a host: its encoded name, or a hash. */
 function nameOf(host: string): string {
-  const name = encodeURIComponent(host)
+  const name = isWindows ? encodeURIComponent(host).replaceAll('*', '%2A') : encodeURIComponent(host)
   return name.length <= 40 ? name : hashOf(host, 24)
 }
 

@@ -149,7 +149,7 @@ export class Counting {
     for (let isScanned = false; !this.signal.aborted; await this.options.pause()) {
       if (isScanned && await log.mayBeCopied()) isScanned = false
       else await this.drain(log, send)
-      if (!isScanned || await log.isReplaced()) {
+      if (!isScanned || log.isReplaced()) {
         isScanned = await log.scan(patienceMs)
         if (!isScanned && !follow && performance.now() - startedAt > 5 * patienceMs) {
           return this.terminal.note(`count: ${path} is being rewritten; count it when that is finished.`)

@@ -9,6 +9,7 @@ import { basename, dirname } from 'node:path'
 import { markedFilesMax, olderFilesMax } from '../common/limits.js'
 import type { Plan } from './entries.js'
 import { FileReader } from './file-reader.js'
+import { statsOrNull } from './file-stats.js'
 import type { LogPath } from './input.js'
 import { matchFiles, type CountedFile, type MatchResult } from './matching.js'
 import { filePositionsOf, type FilePosition, type Position } from './position.js'
@@ -71,8 +72,8 @@ export class LogFiles {
   }
 
   /** Whether another file is at the log's path now, or the file was rewritten. */
-  async isReplaced(): Promise<boolean> {
-    const stats = await stat(this.input.path).catch(() => null)
+  isReplaced(): boolean {
+    const stats = statsOrNull(this.input.path)
     const newest = this.files.at(-1)?.reader ?? null
     return stats !== null && (newest === null || newest.isRewritten || !newest.file.is(stats))
   }
@@ -84,7 +85,7 @@ export class LogFiles {
    * copy shows the rotation.
    */
   async mayBeCopied(): Promise<boolean> {
-    const stats = await stat(this.input.path).catch(() => null)
+    const stats = statsOrNull(this.input.path)
     return stats !== null && this.files.at(-1)?.reader?.file.is(stats) === true && await this.checkFolder()
   }
 

@@ -1,10 +1,11 @@
 /**
  * Finds and opens the files of a log: the current file, and older files that rotation created.
  */
-import { readdirSync, statSync, type Stats } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { messageOf } from '../common/failure.js'
+import { statsOrNull } from './file-stats.js'
 import { TextFile } from './text-file.js'
 
 /** The open files of a log. The caller must close them. */
@@ -77,7 +78,7 @@ export async function openLogFiles(query: Query): Promise<OpenedFiles> {
 /** Returns a string that changes when the names or inodes of the log's older files change. */
 export function olderFilesKey(path: string, isLink: boolean): string {
   const older = pathsIn(dirname(path)).filter((one) => isOlder(basename(one), basename(path), isLink))
-  return JSON.stringify(older.map((one) => [one, statOf(one)?.ino]))
+  return JSON.stringify(older.map((one) => [one, statsOrNull(one)?.ino]))
 }
 
 /** The paths in a folder. The list is empty if the folder is missing or cannot be read. */
@@ -99,7 +100,7 @@ async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<L
   const paths = [...folders].flatMap(pathsIn)
   // The current file comes first, so that its other names are skipped.
   for (const one of current === null ? paths : [current, ...paths.filter((other) => other !== current)]) {
-    const stats = statOf(one)
+    const stats = statsOrNull(one)
     if (stats?.isFile() !== true || seen.has(stats.ino)) continue
     const hasOlderName = one !== current && isOlder(basename(one), base, isLink)
     if (hasOlderName) newestMs = Math.max(newestMs, stats.mtimeMs)
@@ -124,15 +125,6 @@ function addedTo(base: string, name: string): string {
   const [stem, extension] = [base.slice(0, dot), base.slice(dot)]
   const isMatch = dot > 0 && name.length > base.length && name.startsWith(stem) && name.endsWith(extension)
   return isMatch ? name.slice(stem.length, -extension.length) : ''
-}
-
-/** Null for a broken link, or for a file that was just deleted. */
-function statOf(path: string): Stats | null {
-  try {
-    return statSync(path)
-  } catch {
-    return null
-  }
 }
 
 /** Null if the file is missing. Other errors go into `unreadable`, or are thrown if it is null. */

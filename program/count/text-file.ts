@@ -5,6 +5,7 @@ import type { Stats } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { Failure } from '../common/failure.js'
+import { statsOf } from './file-stats.js'
 import { formOf, textOf, type Form } from './unpack.js'
 
 const chunkBytes = 262_144
@@ -26,7 +27,7 @@ export class TextFile {
   static async open(path: string): Promise<TextFile> {
     const handle = await open(path)
     try {
-      const file = new TextFile(path, handle, await handle.stat())
+      const file = new TextFile(path, handle, statsOf(handle.fd))
       await file.detectForm()
       return file
     } catch (error) {

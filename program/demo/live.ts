@@ -5,6 +5,7 @@ import { basename, resolve } from 'node:path'
 import { http } from '../../lib/transport/builtin.js'
 import { viewMs } from '../common/limits.js'
 import { messageOf } from '../common/failure.js'
+import { throughSocket } from '../common/socket-pipe.js'
 import { atPath, fields, Refusal, writing, type Answer, type Request, type Route } from '../http/answer.js'
 import { assetRoute, isAsset } from '../http/routes/assets.js'
 import { EventStream } from '../http/event-stream.js'
@@ -145,7 +146,7 @@ export class Live {
         const { url = '/', method } = raw
         const at = url.split('/').slice(3).join('/')
         const headers = Object.fromEntries(Object.entries(raw.headers).filter(([header]) => forwardedHeaders.includes(header)))
-        const forwarded = http().request({ socketPath, path: `/${at}`, method, headers }, (answer) => {
+        const forwarded = http().request({ ...throughSocket(socketPath), path: `/${at}`, method, headers }, (answer) => {
           response.writeHead(answer.statusCode ?? 502, { 'content-type': answer.headers['content-type'] ?? 'text/plain' })
           response.flushHeaders()
           answer.pipe(response)

@@ -132,7 +132,7 @@ export class Network {
   async end(): Promise<void> {
     this.isEnded = true
     await Promise.all(this.running.map((child) => child.kill()))
-    rmSync(this.folder, { recursive: true, force: true })
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 })
   }
 
   private send(type: 'dial' | 'cut' | 'heal', from: Name, to: Name): void {

@@ -3,7 +3,7 @@
  *
  * The reader may be slow, or may restart. Lines wait in a bounded queue. When it is full, the
  * oldest lines are replaced by their count. The file descriptor is used directly, because
- * `process.stdout` has no bound and stays closed after an error.
+ * `process.stdout` has no bound and stays closed after an error. Windows has only blocking output.
  */
 import { constants, openSync, writeSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -28,7 +28,15 @@ function unblocked(): number {
   return stdout
 }
 
-function writerTo(descriptor: number): (bytes: Buffer) => number {
+function stdoutWriter(): (bytes: Buffer) => number {
+  // A console of Windows reads a descriptor's bytes in its own code page. Only the stream converts them.
+  if (process.platform === 'win32' && process.stdout.isTTY) {
+    return (bytes) => {
+      process.stdout.write(bytes)
+      return bytes.length
+    }
+  }
+  const descriptor = unblocked()
   return (bytes) => writeSync(descriptor, bytes)
 }
 
@@ -45,7 +53,7 @@ export class LogWriter implements Out {
   constructor(
     /** Formats the line that replaces dropped lines. */
     private readonly formatDropped: (lines: number) => string,
-    private readonly out: (bytes: Buffer) => number = writerTo(unblocked())
+    private readonly out: (bytes: Buffer) => number = stdoutWriter()
   ) {}
 
   /** Writes a line, now or later. */

@@ -65,6 +65,8 @@ function stopOf(): Promise<void> {
       // kills the process.
       for (const listener of early) process.off(signal, listener)
     }
+    // Windows sends these for Ctrl-Break, and some seconds before it ends a closed console's processes.
+    if (process.platform === 'win32') process.once('SIGBREAK', () => resolve()).once('SIGHUP', () => resolve())
     const isShown = showsLog()
     // SIGHUP stops only a host that logs to a terminal. Node resets what `nohup` set for it.
     process.on('SIGHUP', () => {

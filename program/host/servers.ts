@@ -5,11 +5,13 @@ import { isIP } from 'node:net'
 import { Failure, messageOf } from '../common/failure.js'
 import { socketMs } from '../common/limits.js'
 import { markedSockets } from '../common/socket-folders.js'
+import { isPipeFile } from '../common/socket-pipe.js'
 import type { Route } from '../http/answer.js'
 import { isAsset } from '../http/routes/assets.js'
 import { HttpServer } from '../http/server.js'
 import type { Log } from './base-log.js'
 import type { Endpoints } from './endpoint-flags.js'
+import { HostPipe } from './pipe.js'
 import { HostSocket, removeDeserted, Unusable } from './unix-socket.js'
 
 /** The routes of each kind of server. `takeSessions` gets an HTTP server that allows writes. */
@@ -18,7 +20,7 @@ export type Served = { socket: readonly Route[]; http: readonly Route[]; takeSes
 export class Servers {
   /** The URL of the page, once HTTP is open. */
   url: string | null = null
-  private readonly sockets: HostSocket[] = []
+  private readonly sockets: (HostSocket | HostPipe)[] = []
   private http: HttpServer | null = null
   private opening: Promise<void> = Promise.resolve()
   private closing = false
@@ -62,7 +64,7 @@ export class Servers {
   private async openSockets(paths: readonly string[], makeServer: () => HttpServer, log: Log | null): Promise<void> {
     for (const path of paths) {
       if (this.closing) return
-      const socket = new HostSocket(path, makeServer)
+      const socket = isPipeFile(path) ? new HostPipe(path, makeServer()) : new HostSocket(path, makeServer)
       try {
         await socket.open()
         this.sockets.push(socket)

@@ -11,8 +11,8 @@ import { Failure, messageOf } from '../common/failure.js'
 import { makeFolder, statOf } from '../common/socket-folders.js'
 import type { HttpServer } from '../http/server.js'
 
-/** The longest socket path that all systems accept, without the final zero byte. */
-export const pathBytesMax = 103
+/** The longest socket path that all systems accept, without the final zero byte. Windows has no bound. */
+export const pathBytesMax = process.platform === 'win32' ? Infinity : 103
 
 /** Removes sockets left by killed hosts. A starting host that loses its socket recreates it. */
 export async function removeDeserted(paths: readonly string[]): Promise<void> {
@@ -31,6 +31,14 @@ export class Unusable extends Failure {
   constructor(path: string, readonly why: Error) {
     super(`cannot listen at ${path}: ${messageOf(why)}.`)
   }
+}
+
+export function noSocketError(path: string): Failure {
+  return new Failure(`${path} exists and is not a socket; it was left as it is.`)
+}
+
+export function takenError(path: string): Failure {
+  return new Failure(`a host listens at ${path} already; give this one another --host, or another --socket.`)
 }
 
 export class HostSocket {
@@ -54,13 +62,11 @@ export class HostSocket {
     }
     const before = statOf(path)
     if (before !== null) {
-      if (!before.isSocket()) throw new Failure(`${path} exists and is not a socket; it was left as it is.`)
+      if (!before.isSocket()) throw noSocketError(path)
       const isTaken = await isListening(path)
       const now = statOf(path)
       // Another host may have removed or replaced the socket meanwhile.
-      if (isTaken || (now !== null && !isSame(before, now))) {
-        throw new Failure(`a host listens at ${path} already; give this one another --host, or another --socket.`)
-      }
+      if (isTaken || (now !== null && !isSame(before, now))) throw takenError(path)
       rmSync(path, { force: true })
     }
     const server = this.makeServer()
@@ -81,6 +87,8 @@ export class HostSocket {
 
   /** Recreates the socket if it was removed and its folder is usable. */
   async restore(): Promise<void> {
+    // On Windows the path is that of a named pipe, which cannot be removed.
+    if (process.platform === 'win32') return
     if (this.servers.length === 0 || statOf(this.path) !== null || makeFolder(dirname(this.path)) !== null) return
     // The open connections of the old server continue.
     this.servers.at(-1)?.http.close()

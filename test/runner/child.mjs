@@ -1,18 +1,21 @@
 /**
  * Runs a process of the tests to its end or its deadline, and collects its output.
  */
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { root } from './plan.mjs'
 import { begins } from './tap.mjs'
 
 /** Time limit of each file and step. */
 const deadlineMs = 480_000
 const children = new Set()
+/** Windows has no process groups to signal, and the children of a detached process open consoles there. */
+const hasGroups = process.platform !== 'win32'
 
 /** Ends a process together with all that it started. */
 function kill(child) {
   try {
-    process.kill(-child.pid, 'SIGKILL')
+    if (hasGroups) process.kill(-child.pid, 'SIGKILL')
+    else execFileSync('taskkill', ['/pid', String(child.pid), '/t', '/f'], { stdio: 'ignore' })
   } catch {
     child.kill('SIGKILL')
   }
@@ -22,7 +25,7 @@ function kill(child) {
 export function run({ command, args = [], shell = false, env }) {
   const startedAt = performance.now()
   return new Promise((resolve) => {
-    const child = spawn(command, args, { cwd: root, env, shell, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+    const child = spawn(command, args, { cwd: root, env, shell, detached: hasGroups, stdio: ['ignore', 'pipe', 'pipe'] })
     const [all, out, err] = [[], [], []]
     let late = false
     children.add(child)

@@ -7,7 +7,7 @@
 import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { dirname, join } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 
 /** What tests start beside themselves. */
@@ -59,7 +59,7 @@ export async function compile(root, place) {
 }
 
 export function remove(folder) {
-  rmSync(folder, { recursive: true, force: true })
+  rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
 }
 
 /** Tells each file where its source is, and all of them where tape is. */
@@ -85,9 +85,10 @@ export function traced(folder, text) {
     if (!maps.has(file)) maps.set(file, new SourceMap(JSON.parse(readFileSync(`${file}.map`, 'utf8'))))
     return maps.get(file)
   }
-  const escaped = folder.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-  return text.replace(new RegExp(`(?:file://)?(${escaped}[^\\s:()]*\\.js):(\\d+):(\\d+)`, 'g'), (place, file, line, column) => {
+  const forms = [pathToFileURL(folder).href, folder].map((form) => form.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+  return text.replace(new RegExp(`((?:${forms.join('|')})[^\\s:()]*\\.js):(\\d+):(\\d+)`, 'g'), (place, named, line, column) => {
     try {
+      const file = named.startsWith('file:') ? fileURLToPath(named) : named
       const { originalSource, originalLine, originalColumn } = mapOf(file).findEntry(line - 1, column - 1)
       return originalSource === undefined
         ? place
