@@ -1,0 +1,203 @@
+/**
+ * Presents a room's log to its core as a journal, and runs the work on that log in order.
+ *
+ * The journal looks empty, and is filled through `Replica.learn`. A batch counts as written once its
+ * rows are committed. So the core's own barrier holds back each frame and acknowledgement until then.
+ */
+import { GossipError, isGossipError, shown } from '../base/errors.js'
+import { ignore } from '../base/pull.js'
+import type { Core } from '../host/core/core.js'
+import type { Done, Entry, Journal, Source } from '../protocol/persistence/journal.js'
+import { RoomLog, type LogContext } from './room-log.js'
+import { continueAuthor, spareAuthorOf } from './spare-authors.js'
+
+/** The pause after a compaction for size that has failed, or given way. Each further failure doubles it. */
+const shrinkPauseMs = 10_000
+const shrinkPauseMsMax = 600_000
+
+export class LogJournal implements Journal {
+  readonly durable = 'sync'
+  readonly doubt = 'other servers write to this room too'
+  readonly damaged = false
+  readonly needsNoEntries = true
+  source: Source | null = null
+  onFault: ((error: Error) => void) | null = null
+  /** Null before `fill`, and if that has failed. */
+  #room: { core: Core; log: RoomLog } | null = null
+  /** The last job. It never rejects. */
+  #last: Promise<void> = Promise.resolve()
+  /** The read that is queued, and has not begun. */
+  #nextRead: Promise<void> | null = null
+  #isClosed = false
+  #mustExist = false
+  #shrinkAt = -Infinity
+  #shrinkFailures = 0
+  #erasures = 0
+
+  constructor(readonly name: string, private readonly context: LogContext) {}
+
+  load(): void {}
+
+  write(_: readonly Entry[], done: Done): void {
+    this.rewrite(done)
+  }
+
+  rewrite(done: Done): void {
+    this.#queue((log, core) => this.#store(log, core)).then(() => done(null), done)
+  }
+
+  scrub(done: Done): void {
+    this.#queue(async (log) => void await log.compact('scrub')).finally(() => this.#refill()).then(() => done(null), done)
+  }
+
+  close(done: Done): void {
+    // The core no longer writes, so this stores what the last read may have found missing.
+    const stored = this.#queue(async (log) => void (log.needsRefill && await log.append()))
+    this.#isClosed = true
+    void stored.catch(ignore).then(() => done(null))
+  }
+
+  /** Reads the log into the core, which must be new. */
+  fill(core: Core): Promise<void> {
+    this.#room = { core, log: new RoomLog(this.name, core.replica, this.context) }
+    return this.#queue(async (log) => {
+      await log.read()
+      await continueAuthor(core.replica, log, this.context.tables)
+    }).catch((error: unknown) => {
+      this.#room = null
+      throw error
+    })
+  }
+
+  /** Resolves when memory has all rows that were committed before this call, or the room has had to close. */
+  refresh(): Promise<void> {
+    this.#room?.log.expect('rest')
+    return this.#read()
+  }
+
+  /**
+   * Takes a poll's news that the log ends with this row. Resolves when memory has it, and never rejects.
+   *
+   * A room without users reads only at its next use. It would otherwise never be idle.
+   */
+  notice(token: string, hasUsers: boolean): Promise<void> {
+    const log = this.#room?.log
+    if (log === undefined || log.knows(token)) return this.#last
+    log.expect('rest')
+    return hasUsers ? this.#read().catch(ignore) : this.#last
+  }
+
+  /** Compares memory with a log that may have lost rows. A wrong clock may also have dropped names here. */
+  review(): void {
+    const room = this.#room
+    room?.log.expect(room.log.packer.hasExpiries ? 'all' : 'rest')
+    void this.#flush().catch(ignore)
+  }
+
+  /** Reads the changes of the authors that this server has begun to follow. */
+  reviewFollows(): void {
+    const log = this.#room?.log
+    if (log?.hasNewFollows !== true || log.isBehind) return
+    log.expect('all')
+    void this.#read().catch(ignore)
+  }
+
+  /** Makes the room exist, also after a restore. Call it for each new holder. */
+  async keep(): Promise<void> {
+    this.#mustExist = true
+    if (this.#room?.log.isPresent === false) await this.#flush()
+    else if (this.#room?.log.isBehind === true) void this.#read().catch(ignore)
+  }
+
+  /** Leaves the digest and the author to the next load. Call it once, after the core has closed without an error. */
+  async handOn(digest: string): Promise<void> {
+    if (this.#room === null) return
+    const { core, log } = this.#room
+    if (!log.isPresent || log.ending !== null || this.context.feed.staleness !== null) return
+    const author = spareAuthorOf(core.replica, log)
+    // Both only save work, so a failure loses nothing.
+    await this.context.tables.closeRoom(this.name, log.anchor, log.isMirror ? digest : null, author).catch(ignore)
+  }
+
+  /** Callers share a read that has not begun. A failure makes the room unwritable, so no user is told `synced`. */
+  #read(): Promise<void> {
+    if (this.#nextRead !== null) return this.#nextRead
+    void this.#last.then(() => void (this.#nextRead = null))
+    return this.#nextRead = this.#queue((log) => log.read()).then(() => this.#refill(), (error: Error) => {
+      if (this.#room?.log.ending?.code === 'ERR_CLOSED') return
+      this.onFault?.(error)
+      throw error
+    })
+  }
+
+  #refill(): void {
+    if (this.#room?.log.needsRefill === true) this.#room.core.replica.writer?.keepOwner()
+  }
+
+  /** Makes the core write a batch now. The core reports a failure, and tries again. */
+  async #flush(): Promise<void> {
+    if (this.#room === null || this.#isClosed) return
+    this.#room.core.replica.writer?.keepOwner()
+    await this.#room.core.journalCloser.kept()
+  }
+
+  async #store(log: RoomLog, core: Core): Promise<void> {
+    if (core.replica.erasures !== this.#erasures) log.reviewFollows()
+    this.#erasures = core.replica.erasures
+    const hasAppended = await log.append()
+    if (this.#mustExist && !log.isPresent) await log.create()
+    // A success would make the room writable again.
+    this.#checkPolls()
+    if (hasAppended && log.isOversized && core.time.now() >= this.#shrinkAt) void this.#shrink(core)
+  }
+
+  /** Compacts after the write has been confirmed. So a failure fails no write. */
+  async #shrink(core: Core): Promise<void> {
+    try {
+      await this.#queue(async (log) => {
+        this.#shrinkAt = core.time.now() + Math.min(shrinkPauseMs * 2 ** this.#shrinkFailures, shrinkPauseMsMax)
+        if (await log.compact('shrink')) this.#shrinkAt = -Infinity
+      })
+      this.#shrinkFailures = 0
+    } catch (cause) {
+      this.#shrinkFailures += 1
+      const problem = `the log of room ${shown(this.name)} was not compacted, and grows; writes go on. ${
+        (cause as Error).message
+      }`
+      core.emitError(new GossipError('ERR_DISK', problem, { cause }))
+    }
+    this.#refill()
+  }
+
+  #queue(job: (log: RoomLog, core: Core) => Promise<void>): Promise<void> {
+    if (this.#isClosed) return this.#last
+    const result = this.#last.then(() => this.#run(job))
+    this.#last = result.catch(ignore)
+    return result
+  }
+
+  async #run(job: (log: RoomLog, core: Core) => Promise<void>): Promise<void> {
+    if (this.#room === null) return
+    const { core, log } = this.#room
+    try {
+      if (log.ending !== null) throw log.ending
+      this.#checkPolls()
+      await job(log, core)
+    } catch (cause) {
+      if (log.ending === null) throw diskErrorOf(cause as Error)
+      this.onFault?.(log.ending)
+      core.close().catch(ignore)
+      throw log.ending
+    }
+  }
+
+  #checkPolls(): void {
+    const { staleness } = this.context.feed
+    if (staleness !== null) throw staleness
+  }
+}
+
+/** A journal fails with `ERR_DISK`, also for a password or a right that was withdrawn. */
+function diskErrorOf(cause: Error): Error {
+  return isGossipError(cause) && cause.code === 'ERR_DISK' ? cause : new GossipError('ERR_DISK', cause.message, { cause })
+}

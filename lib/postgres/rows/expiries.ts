@@ -1,0 +1,79 @@
+/**
+ * Finds the expiry that holds for each line, before any line is replayed.
+ *
+ * A line knows only its name's expiry at the time of writing. By today's clock it may look expired,
+ * although a later line has extended the name. Or it may look endless, although the name has ended
+ * since. So each line gets the last expiry of its *use* of the name. A use lasts until the name is
+ * over, which the core decides (`Lifetimes.overAt`).
+ */
+import { forEachInSteps, type Work } from '../../base/slices.js'
+import { latest, type Expire } from '../../protocol/log/expire-time.js'
+import type { Lifetimes } from '../../protocol/replica/lifetime.js'
+import { keyOf, type Line, type Row, type Run } from './row.js'
+
+export type Use = { readonly kind: string; readonly text: string; readonly beganAt: number; end: Expire }
+
+export class Expiries {
+  /** The latest use of each name that may have an expiry. */
+  readonly uses = new Map<string, Use>()
+  readonly #useOfLine = new Map<Line, Use>()
+  /** The highest seq of each cell that has an expiry of its own, as in signed rooms. */
+  readonly #expiringCells = new Map<string, number>()
+
+  constructor(private readonly lifetimes: Pick<Lifetimes, 'overAt'>) {}
+
+  /** Call it once, with the rows in the log's order. */
+  *fold(rows: readonly Row[]): Work {
+    const texts = yield* this.#expiringTexts(rows)
+    for (const { runs, extensions = [], at } of texts.size === 0 ? [] : rows) {
+      for (const { kind, lines } of runs) {
+        yield* forEachInSteps(lines, 1, (line) => {
+          if (texts.has(line[1])) this.#useOfLine.set(line, this.extend(kind, line[1], line[5] ?? null, at))
+        })
+      }
+      yield* forEachInSteps(extensions, 1, ([kind, text, end]) => this.extend(kind, text, end, at))
+    }
+  }
+
+  /** The last expiry of the line's use of its name. */
+  endOf(line: Line): Expire {
+    return this.#useOfLine.get(line)?.end ?? line[5] ?? null
+  }
+
+  /** Whether a line with an expiry has replaced this one. Once that has expired, the core would keep the older line. */
+  isReplaced(run: Run, line: Line): boolean {
+    return this.#expiringCells.size > 0 && line[0] < (this.#expiringCells.get(cellOf(run, line)) ?? 0)
+  }
+
+  *#expiringTexts(rows: readonly Row[]): Work<Set<string>> {
+    const texts = new Set<string>()
+    for (const { runs, extensions = [] } of rows.filter(({ expiry }) => expiry !== undefined)) {
+      for (const [, text] of extensions) texts.add(text)
+      for (const run of runs) {
+        yield* forEachInSteps(run.lines, 0.5, (line) => {
+          const [seq, text, , , expire = null, known = null] = line
+          if (known !== null) texts.add(text)
+          else if (expire !== null && !this.isReplaced(run, line)) this.#expiringCells.set(cellOf(run, line), seq)
+        })
+      }
+    }
+    return texts
+  }
+
+  /** Returns the use to which an expiry belongs that a server knew at that time. */
+  private extend(kind: string, text: string, end: Expire, at: number): Use {
+    const { lifetimes, uses } = this
+    const key = keyOf(kind, text)
+    const last = uses.get(key)
+    // A row of an ended use may be committed after the first row of the next use.
+    if (Math.max(at, last?.beganAt ?? at) >= lifetimes.overAt(kind, end)) return { kind, text, beganAt: at, end }
+    const use = last === undefined || at >= lifetimes.overAt(kind, last.end) ? { kind, text, beganAt: at, end } : last
+    use.end = latest(use.end, end)
+    uses.set(key, use)
+    return use
+  }
+}
+
+function cellOf({ author, kind }: Run, [, text, part]: Line): string {
+  return JSON.stringify([kind, text, part, author])
+}

@@ -1,0 +1,144 @@
+/**
+ * Turns what a room's log lacks into rows. It does no IO.
+ */
+import { forEachInSteps, portionSteps, type Work } from '../../base/slices.js'
+import { jsonOf } from '../../protocol/lives/timeline.js'
+import type { Author } from '../../protocol/log/author.js'
+import type { Change } from '../../protocol/log/change.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import type { Ledger } from './ledger.js'
+import { ownerOf } from './owner.js'
+import { keyOf, lineText, RowBuilder, type Claim, type Extension, type RowHead, type Run, type RunHead } from './row.js'
+
+/** Follows differ during a roll-out. So compactions copy the lines of unfollowed authors for this long. */
+const unfollowedMsMax = 7 * 86_400_000
+
+export class Packer {
+  /** Whether this server has emitted an event in the room. */
+  hasEmitted = false
+  readonly owner: string
+  #hasExpiries = false
+  /** The names whose expiry may have moved since the last rows, by `keyOf`. */
+  readonly #turned = new Set<string>()
+
+  constructor(private readonly replica: Replica) {
+    const { lifetimes, lifetimes: { onTurn } } = replica
+    this.owner = ownerOf(replica)
+    lifetimes.onTurn = (name) => {
+      this.#turned.add(keyOf(name.kind, name.text))
+      onTurn?.(name)
+    }
+  }
+
+  /** Makes all later rows say that the room has had expiries. */
+  noteExpiries(): void {
+    this.#hasExpiries = true
+  }
+
+  get hasExpiries(): boolean {
+    return this.#hasExpiries
+  }
+
+  /** Returns rows with all that the ledger lacks, and enters that there. They may be none. */
+  *missing(ledger: Ledger): Work<string[]> {
+    const rows = new RowBuilder(() => this.#head())
+    const [claims, extensions] = yield* this.#addChanges(rows, ledger)
+    return rows.isEmpty && claims.length + extensions.length === 0 ? [] : rows.end(claims, extensions)
+  }
+
+  /** Returns the rows of a compaction. `ledger` must be new, and `unfollowed` is from the former one. */
+  *all(ledger: Ledger, unfollowed: readonly Run[]): Work<string[]> {
+    const rows = new RowBuilder(() => ({ ...this.#head(), isCompaction: true }))
+    const now = this.replica.clock()
+    const copied = new Set<string>()
+    for (const run of unfollowed) {
+      const { lines, unfollowedAt = now, ...head } = run
+      if (now >= unfollowedAt + unfollowedMsMax) continue
+      ledger.noteUnfollowed(run.author)
+      yield* forEachInSteps(lines, 3, (line) => {
+        const text = JSON.stringify(line)
+        const key = run.author + run.kind + text
+        if (!copied.has(key)) rows.add(run, () => ({ ...head, unfollowedAt }), text)
+        copied.add(key)
+      })
+    }
+    return rows.end(...yield* this.#addChanges(rows, ledger))
+  }
+
+  #head(): RowHead {
+    const { clock, limits: { graceMs, skewMsMax } } = this.replica
+    return { at: clock(), owner: this.owner, expiry: this.#hasExpiries ? { graceMs, skewMsMax } : undefined }
+  }
+
+  /** The claims are taken in the same turn as the last change, so they cover no change that is missing. */
+  *#addChanges(rows: RowBuilder, ledger: Ledger): Work<[Claim[], Extension[]]> {
+    const { log, dropQueue, lifetimes } = this.replica
+    for (;;) {
+      let steps = 0
+      const isAll = log.arrivals.after(ledger.cursor, (change) => {
+        const isDue = !ledger.pass(change.arrival) && !dropQueue.has(change) && !lifetimes.isOver(change.name)
+        steps += isDue ? 2 + this.#addChange(rows, ledger, change) / 500 : 0.25
+        return steps < portionSteps
+      })
+      if (isAll) break
+      yield steps
+    }
+    const claims = this.claims(ledger)
+    ledger.passAll(log)
+    return [claims, this.extensions(ledger)]
+  }
+
+  /** Returns the length of the line. */
+  #addChange(rows: RowBuilder, ledger: Ledger, change: Change): number {
+    const { replica, replica: { signing } } = this
+    const { author, seq, name, part, expire, body } = change
+    const [kind, known] = [replica.kind(name.kind), name.expiry?.expire ?? null]
+    // Every server can seal the changes of the servers' identity again.
+    const seal = signing === null || author.id.startsWith(signing.identity) ? undefined : signing.seals.at(change)
+    const bodyText = kind.encodeText?.(body) ?? JSON.stringify(kind.encode(body, part))
+    const line = lineText(seq, name.text, part, bodyText, expire, known, seal && signing?.seals.placeOf(change))
+    const field = seal?.field ?? undefined
+    const headOf = (): RunHead => ({ author: author.id, kind: name.kind, timeline: this.timelineOf(author), seal: field })
+    // A seal or a timeline may grow between two slices, and then begins another run.
+    rows.add(field ?? `${author.id} ${name.kind} ${author.timeline?.starts.at(-1)?.[0]}`, headOf, line)
+    if (known !== null) ledger.ends.set(keyOf(name.kind, name.text), known)
+    this.#hasExpiries ||= (known ?? expire) !== null
+    this.hasEmitted ||= kind.fleeting === true && author === replica.own
+    return line.length
+  }
+
+  private timelineOf({ timeline }: Author): RunHead['timeline'] {
+    return timeline === null ? undefined : jsonOf(timeline)
+  }
+
+  private claims(ledger: Ledger): Claim[] {
+    const claims: Claim[] = []
+    for (const author of this.replica.log.movedSince(ledger.moves, true)) {
+      const [{ id, held }, stored] = [author, ledger.heldOf(author)]
+      if (held.missing(stored) === 0) continue
+      claims.push([id, held.have, held.ranges()])
+      stored.raise(held.have)
+      for (const [from, to] of held.ranges()) stored.take(from, to, Infinity)
+    }
+    return claims
+  }
+
+  /** A duplicate can extend a name, and a name extends the markers of its deletion. Neither stores a change. */
+  private extensions({ ends }: Ledger): Extension[] {
+    const { log, lifetimes } = this.replica
+    const extensions: Extension[] = []
+    for (const key of this.#turned) {
+      const [kind, text] = JSON.parse(key) as [string, string]
+      const name = log.names.find(kind, text)
+      const end = name === undefined || name.isEmpty || lifetimes.isOver(name) ? null : name.expiry?.expire ?? null
+      if (end === null) ends.delete(key)
+      else if (end !== ends.get(key)) {
+        extensions.push([kind, text, end])
+        ends.set(key, end)
+        this.#hasExpiries = true
+      }
+    }
+    this.#turned.clear()
+    return extensions
+  }
+}

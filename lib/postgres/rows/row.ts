@@ -1,0 +1,105 @@
+/**
+ * Defines the JSON in a row of a room's log, and splits lines into such rows.
+ *
+ * The column's type is `text`, because `jsonb` refuses the character NUL. The rows of one append
+ * are stored together, or not at all.
+ */
+import type { TimelineJson } from '../../protocol/lives/timeline.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
+import type { Seq } from '../../protocol/log/seq-set.js'
+import type { SealField } from '../../protocol/wire/message.js'
+
+/** A change. `known` is its name's expiry at the writing server, and `place` its position in the seal. */
+export type Line = [seq: Seq, text: string, part: string, body: unknown, expire?: Expire, known?: Expire, place?: number]
+
+/** What the lines of a run share. */
+export type RunHead = {
+  author: string
+  kind: string
+  timeline?: TimelineJson | undefined
+  seal?: SealField | undefined
+  /** Since when only servers that do not follow the author have compacted these lines. */
+  unfollowedAt?: number | undefined
+}
+
+export type Run = RunHead & { lines: Line[] }
+
+/** An author's entry in the version vector. The log covers it, with the rows of this append. */
+export type Claim = [author: string, have: Seq, ranges: [Seq, Seq][]]
+
+/** An expiry that has moved without a change of its name. */
+export type Extension = [kind: string, text: string, end: number]
+
+export type RowHead = {
+  /** The writing server's clock. */
+  at: number
+  /** The host, with its mode and generation, as in a journal's entry `o`. */
+  owner: string
+  /** The writer's limits of that name. Set once the room has had any expiry. */
+  expiry?: { graceMs: number; skewMsMax: number } | undefined
+  isCompaction?: true | undefined
+}
+
+export type Row = RowHead & { runs: Run[]; claims?: Claim[]; extensions?: Extension[] }
+
+/** A row ends at about this size, so that parsing it does not block the event loop. */
+const rowCharsMax = 128_000
+
+/** Identifies a name in maps. */
+export function keyOf(kind: string, text: string): string {
+  return JSON.stringify([kind, text])
+}
+
+/** Returns the JSON of a line, from that of its body. */
+export function lineText(
+  seq: Seq,
+  text: string,
+  part: string,
+  body: string,
+  expire: Expire,
+  known: Expire,
+  place?: number
+): string {
+  const rest = place !== undefined ? `,${expire},${known},${place}` : (expire ?? known) === null ? '' : `,${expire},${known}`
+  return `[${seq},${JSON.stringify(text)},${JSON.stringify(part)},${body}${rest}]`
+}
+
+/** Collects the lines of one append. */
+export class RowBuilder {
+  readonly #rows: string[] = []
+  readonly #runs = new Map<unknown, { head: RunHead; lines: string[] }>()
+  #chars = 0
+
+  constructor(private readonly headOf: () => RowHead) {}
+
+  get isEmpty(): boolean {
+    return this.#rows.length + this.#runs.size === 0
+  }
+
+  /** Lines with the same `key` join one run, and must have the same head. */
+  add(key: unknown, headOf: () => RunHead, line: string): void {
+    if (this.#chars >= rowCharsMax) this.#endRow({})
+    const run = this.#runs.get(key)
+    if (run === undefined) this.#runs.set(key, { head: headOf(), lines: [line] })
+    else run.lines.push(line)
+    this.#chars += line.length
+  }
+
+  /** Returns the JSON of all rows: at least one. */
+  end(claims: Claim[], extensions: Extension[]): string[] {
+    this.#endRow(extensions.length > 0 ? { claims, extensions } : { claims })
+    return this.#rows
+  }
+
+  #endRow(more: Partial<Row>): void {
+    const runs = [...this.#runs.values()].map(({ head, lines }) => withList(head, 'lines', lines))
+    this.#rows.push(withList({ ...this.headOf(), ...more }, 'runs', runs))
+    this.#runs.clear()
+    this.#chars = 0
+  }
+}
+
+/** Returns the JSON of an object with one more field, whose items are JSON already. */
+function withList(fields: object, name: string, items: string[]): string {
+  return `${JSON.stringify(fields).slice(0, -1)},"${name}":[${items.join()}]}`
+}

@@ -1,0 +1,138 @@
+/**
+ * Holds all statements about rooms. Each call is one statement; `schema.ts` has the functions.
+ */
+import type { Database } from './database.js'
+import { checkVersion } from './failures.js'
+
+/** The last row that a server has read of a room's log, and the room's count of drops at that time. */
+export type Anchor = { readonly number: number; readonly token: string; readonly drops: number }
+
+/** The anchor before the first row. */
+export const logStart: Anchor = { number: 0, token: '', drops: 0 }
+
+export type LogRow = { number: number; token: string; body: string }
+
+/** `isAnchored` is false if the anchor's row is gone. `rows` is then the whole log. */
+export type LogPart = { rows: LogRow[]; end: Anchor; isAnchored: boolean; isPresent: boolean }
+
+/** `scrub` and `shrink` replace the rows up to the anchor. `shrink` gives way to other servers' appends. */
+export type Purpose = 'add' | 'scrub' | 'shrink'
+
+/** `heads` has the changed rooms, each with the token of its last row. */
+export type News = { snapshot: string; epoch: string; heads: [room: string, token: string][] }
+
+export type SpareAuthor = { id: string; seq: number }
+
+/** The application's pool may parse a `bigint` in any of these ways. */
+type Big = string | number | bigint
+
+export class Tables {
+  readonly #schema: string
+
+  constructor(readonly database: Database, private readonly checksClock: boolean) {
+    this.#schema = database.schema
+  }
+
+  /** Rejects with `ERR_RIGHT` unless this user may write. It writes nothing, so it works on a full disk. */
+  async checkRights(): Promise<void> {
+    const s = this.#schema
+    await this.database.query(`explain with
+      a as (insert into ${s}.rooms table ${s}.rooms), b as (update ${s}.rooms set head = 0),
+      c as (insert into ${s}.log table ${s}.log), d as (delete from ${s}.log),
+      e as (insert into ${s}.authors table ${s}.authors), f as (delete from ${s}.authors)
+      select from ${s}.authors for update`)
+  }
+
+  async read(room: string, anchor: Anchor, isAll: boolean, now: number): Promise<LogPart> {
+    type Found = { n: Big | null; t: string; b: string | null; dropped: number; present: boolean; anchored: boolean }
+    const found = await this.#call<Found>('read', room, anchor.number, anchor.token, isAll, this.#clock(now))
+    const last = found.at(-1)
+    if (last === undefined) return { rows: [], end: logStart, isAnchored: anchor.number === 0, isPresent: false }
+    const rows = found.flatMap(({ n, t, b }) => (b === null ? [] : [{ number: Number(n), token: t, body: b }]))
+    const end = last.n !== null ? { number: Number(last.n), token: last.t } : last.anchored ? anchor : logStart
+    return { rows, end: { ...end, drops: last.dropped }, isAnchored: last.anchored, isPresent: last.present }
+  }
+
+  /** Stores all rows or none. Returns the number of the last one; null if the caller must read first. */
+  async append(
+    room: string,
+    anchor: Anchor,
+    token: string,
+    bodies: string[],
+    purpose: Purpose,
+    now: number
+  ): Promise<number | null> {
+    const values = [room, anchor.number, anchor.token, anchor.drops, token, bodies.join('\n'), purpose, this.#clock(now)]
+    const [found] = await this.#call<{ append: Big | null }>('append', ...values)
+    return found?.append == null ? null : Number(found.append)
+  }
+
+  /** Without a snapshot, it returns no heads. */
+  async poll(since: string | null, now: number): Promise<News> {
+    const s = this.#schema
+    const [{ snapshot, epoch, heads, version }] = await this.database.poll(
+      `select *, (select max(number) from ${s}.schema_version) as version from ${s}.poll($1, $2)`,
+      [since, this.#clock(now)]
+    ) as [{ snapshot: string; epoch: string; heads: string | null; version: number }]
+    checkVersion(version, s)
+    return { snapshot, epoch, heads: JSON.parse(heads ?? '[]') as News['heads'] }
+  }
+
+  async create(room: string): Promise<void> {
+    await this.#call('create_room', room)
+  }
+
+  async drop(room: string): Promise<void> {
+    await this.#call('drop_room', room)
+  }
+
+  /** Never repeat it after an error: another server may have taken the author meanwhile. */
+  async closeRoom(room: string, anchor: Anchor, digest: string | null, author: SpareAuthor | null): Promise<void> {
+    await this.#call('close_room', room, anchor.number, anchor.token, digest, author?.id ?? null, author?.seq ?? null)
+  }
+
+  async takeAuthor(room: string, host: string): Promise<SpareAuthor | null> {
+    const [found] = await this.#call<{ id: string; last_seq: Big }>('take_author', room, `${host}~`)
+    return found === undefined ? null : { id: found.id, seq: Number(found.last_seq) }
+  }
+
+  /** Returns the digests of those rooms that exist. The digest '' equals nothing. */
+  async digests(rooms: readonly string[]): Promise<Map<string, string>> {
+    const found = await this.#select<{ room: string; digest: string | null }>('room, digest', 'room = any ($1)', rooms)
+    return new Map(found.map(({ room, digest }) => [room, digest ?? '']))
+  }
+
+  async list(after: string, limit: number): Promise<string[]> {
+    return (await this.#select<{ room: string }>('room', 'room > $1 order by room limit $2', after, limit)).map(({ room }) =>
+      room
+    )
+  }
+
+  async count(): Promise<number> {
+    return Number((await this.#select<{ count: Big }>('count(*)', 'true'))[0]?.count)
+  }
+
+  /** Returns the bytes of the logs of those rooms that exist, before compression. */
+  async sizes(rooms: readonly string[]): Promise<Map<string, number>> {
+    const bytes = `(select sum(octet_length(body)) from ${this.#schema}.log where log.room = rooms.room) as bytes`
+    const found = await this.#select<{ room: string; bytes: Big | null }>(`room, ${bytes}`, 'room = any ($1)', rooms)
+    return new Map(found.map(({ room, bytes }) => [room, Number(bytes)]))
+  }
+
+  /** Selects from the rooms that exist. The check runs once, also if the table is empty. */
+  #select<Row>(columns: string, condition: string, ...values: unknown[]): Promise<Row[]> {
+    const s = this.#schema
+    return this.database.query(
+      `select ${columns} from ${s}.rooms where ${s}.check_fit(null)::text = '' and is_present and ${condition}`,
+      values
+    )
+  }
+
+  #call<Row>(name: string, ...values: unknown[]): Promise<Row[]> {
+    return this.database.query(`select * from ${this.#schema}.${name}(${values.map((_, i) => `$${i + 1}`).join()})`, values)
+  }
+
+  #clock(now: number): number | null {
+    return this.checksClock ? now : null
+  }
+}

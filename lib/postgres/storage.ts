@@ -1,0 +1,94 @@
+/**
+ * Defines `roomsInPostgres`, its options, and the start of rooms on it.
+ */
+import { isWhole } from '../base/limits.js'
+import { checkOptions, type Rules } from '../base/option-rules.js'
+import { realTime, steady } from '../base/time.js'
+import type { Closable, RoomsOptions } from '../rooms/options.js'
+import type { Rooms, ServingPlatform } from '../rooms/rooms.js'
+import { Feed } from './feed.js'
+import { unsupported } from './shared-loader.js'
+import { SharedRooms } from './shared-rooms.js'
+import { Database } from './sql/database.js'
+import { labelOf, type PostgresPool } from './sql/pools.js'
+import { Tables } from './sql/tables.js'
+
+/** The options of `roomsInPostgres`. */
+export type PostgresOptions = {
+  /** The schema of the tables. Default: `gossip`. */
+  schema?: string | undefined
+  /** The pause between two polls for other servers' writes, while this server has users. Default: 50. At most 2,000. */
+  pollMs?: number | undefined
+}
+
+/** Only tests change the last three. */
+const defaults = { schema: 'gossip', pollMs: 50, staleMs: 5_000, compactBytesMin: 32_000, checksClock: true }
+
+/** @internal */
+export type Settings = typeof defaults
+
+const rules: Rules<PostgresOptions> = {
+  // Statements cannot take a schema's name as a parameter.
+  schema: ['1–63 ASCII letters, digits, _ or -', (name) => typeof name === 'string' && /^[\w-]{1,63}$/.test(name)],
+  pollMs: ['a whole number from 1 to 2000', (ms) => isWhole(ms) && ms <= 2_000]
+}
+
+/** A place for rooms in PostgreSQL. Create it with `roomsInPostgres`. */
+export class PostgresStorage {
+  readonly isShared = true
+  /** @internal Names the database, without a password. */
+  readonly label: string
+  /** @internal The caller must close the result. A closure, so that no printed object shows the URL. */
+  readonly connect: (canCreate?: boolean) => Promise<Database>
+  /** @internal */
+  readonly settings: Settings
+
+  /** @internal */
+  constructor(source: string | PostgresPool, settings: Partial<Settings>) {
+    this.label = labelOf(source)
+    this.settings = { ...defaults, ...settings }
+    this.connect = (canCreate = true) => Database.open(source, this.settings.schema, canCreate)
+  }
+
+  /** @internal `createRooms` calls it. */
+  async startRooms<Store extends Closable>(given: RoomsOptions, platform: ServingPlatform<Store>): Promise<Rooms<Store>> {
+    if (given.restored === true) throw unsupported('option restored', 'they notice a restored database by themselves')
+    const { settings } = this
+    const tables = new Tables(await this.connect(), settings.checksClock)
+    try {
+      const feed = new Feed(tables, settings, given.time ?? realTime, steady(given.now ?? Date.now))
+      await feed.poll()
+      await tables.checkRights()
+      return new SharedRooms(given, platform, { tables, feed, compactBytesMin: settings.compactBytesMin })
+    } catch (error) {
+      await tables.database.close()
+      throw error
+    }
+  }
+}
+
+/**
+ * Keeps rooms in PostgreSQL, so that any number of servers can serve any room. Pass the result to
+ * `createRooms` as `journal`, which connects and creates the tables.
+ *
+ * `source` is a URL, which needs the package `pg`, or a `Pool` of that package, which stays open.
+ *
+ * @example
+ * ```ts
+ * import { roomsInPostgres } from 'pull-gossip/postgres'
+ * import { createRooms } from 'pull-gossip/rooms'
+ *
+ * const url = process.env.DATABASE_URL
+ * const rooms = await createRooms({ host: 'pub', journal: url ? roomsInPostgres(url) : 'rooms' })
+ * await rooms.open('lunch')
+ * console.log(await rooms.exists('lunch')) // prints: true
+ * await rooms.close()
+ * ```
+ *
+ * @throws GossipError `ERR_OPTION`
+ */
+export function roomsInPostgres(source: string | PostgresPool, options: PostgresOptions = {}): PostgresStorage {
+  checkOptions(options, rules, 'roomsInPostgres')
+  const { schema = defaults.schema, pollMs = defaults.pollMs } = options
+  return new PostgresStorage(source, { schema, pollMs })
+}
