@@ -5,6 +5,7 @@
 import test from 'tape'
 import { count, crowdOf, ignoreLookalike, lookalike, readAfterFollow, refollow, tapped } from '../signed/follow-stories.js'
 import { ann, bob, carl, hostOf, link, net, type Host, type Person } from '../signed/hosts.js'
+import { giveLives } from '../signed/summary-stories.js'
 import { Clock } from '../support/clock.js'
 import { lack } from '../support/lack.js'
 import { openRelease } from '../support/released.js'
@@ -68,4 +69,14 @@ test('is not coherent until a pub of 0.4.0 has sent a followed identity', option
   const clock = new Clock()
   const pub = await oldHostOf(clock, carl, 'all')
   t.doesNotThrow(() => readAfterFollow(clock, hostOf(clock, bob, { follow: [], slowMs: 10 }), pub))
+})
+
+test('replicates without summaries when it offers them to a host of 0.4.0', options, async (t) => {
+  const clock = new Clock()
+  const hosts: [Host, Host] = [count(await oldHostOf(clock, bob, 'all'), 1), count(hostOf(clock, carl), 2)]
+  giveLives(clock, hosts)
+  const [, down] = tapped(...hosts)
+  clock.run(20_000)
+  t.ok(down.some((frame) => 'summaries' in frame))
+  for (const host of hosts) t.deepEqual([host.counter('n').value, host.coherent, host.statistics().unknown], [3, true, 0])
 })

@@ -64,6 +64,61 @@ for (const kind of ['counter', 'register', 'set'] as const) {
   }
 }
 
+for (const kind of ['counter', 'register', 'set'] as const) {
+  for (const by of ['its writer', 'another device']) {
+    test(`has no less space for writes, and delivers them, when ${by} has deleted its ${kind}s`, (t) => {
+      const [kept, deleted] = [false, true].map((deletes) => {
+        const clock = new Clock()
+        const start = (one: Person): Host => hostOf(clock, one, { limits }).on('filling', () => {})
+        const [writer, other, pub] = [start(ann), start(ann), start(bob)]
+        for (const host of [writer, other]) link(host, pub)
+        for (let i = 0; i < 10; i += 1) writers[kind](writer, `old ${i}`)
+        clock.run(100)
+        for (const name of deletes ? pub.names() : []) (by === 'its writer' ? writer : other).delete(name)
+        clock.run(100)
+        const count = fill(writer, kind)
+        clock.run(100)
+        t.deepEqual(pub.names(), writer.names())
+        for (const name of pub.names()) other.delete(name)
+        clock.run(100)
+        t.deepEqual([pub.names(), pub.statistics().refused], [[], 0], 'all can still be deleted')
+        return count
+      }) as [number, number]
+      t.ok(kept > 0 && deleted >= kept, `${deleted} writes, and ${kept} without the deletion`)
+      t.end()
+    })
+  }
+
+  test(`stops its writes within what a pub accepts when it writes and deletes ${kind}s in turn`, (t) => {
+    const clock = new Clock()
+    const [writer, pub] = [hostOf(clock, ann, { limits }).on('filling', () => {}), hostOf(clock, bob, { limits })]
+    let count = 0
+    for (; count < 100 && thrown(() => writers[kind](writer, nameOf(count))) === null; count += 1) {
+      writer.delete({ kind, name: nameOf(count) })
+    }
+    meet(clock, writer, pub)
+    t.deepEqual([count < 100, pub.statistics().refused, pub.me.usage()], [true, 0, writer.me.usage()])
+    t.end()
+  })
+}
+
+for (const when of ['before', 'after']) {
+  test(`takes a new author at once when lives lost their last cells ${when} authorsMax was reached`, (t) => {
+    const clock = new Clock()
+    const [a, pub] = [hostOf(clock, ann), hostOf(clock, bob, { limits: { authorsMax: 5 } }).on('filling', () => {})]
+    const lifeOf = (i: number, expire: number | null): Sealed =>
+      seal(eve, `${eve.id}/a~${i}`, 'counter', [{ seq: 1, name: 'n', expire, body: 1 }])
+    give(clock, pub, times(3, (i) => lifeOf(i, clock.date() + 1_000)))
+    if (when === 'before') clock.run(2_000)
+    give(clock, pub, [lifeOf(3, null)])
+    clock.run(2_000)
+    a.counter('hers').increment()
+    meet(clock, a, pub)
+    t.deepEqual([pub.counter('hers').value, pub.counter('n').value, pub.me.shares().get(eve.id)?.lives], [1, 1, 1])
+    t.end()
+  })
+}
+
 test('takes a value when the markers of its identity came first, and fill the share', (t) => {
   const clock = new Clock()
   const [a, pub] = [hostOf(clock, ann, { limits }), hostOf(clock, bob, { limits })]

@@ -76,11 +76,11 @@ export class HistoryWatch {
 
   #alarmOfShare(): Filling | null {
     const { replica } = this
-    const { authors, part } = replica.nameRules.ownShare()
-    const used = authors.reduce((sum, { bytes }) => sum + bytes, 0)
+    const { authors, part, exemptBytes = 0 } = replica.nameRules.ownShare()
+    const used = authors.reduce((sum, { bytes }) => sum + bytes, 0) - exemptBytes
     const estimate = (): number =>
       authors.reduce((sum, { bytes, series }) => sum + bytes * historyShareOf(replica, series).bytes, 0)
-    return this.#alarmOf('authorBytesMax', used, () => Math.round(estimate()), part)
+    return this.#alarmOf('authorBytesMax', used, () => Math.round(estimate()) - exemptBytes, part)
   }
 
   /** Writes are refused at `part` of the limit. */

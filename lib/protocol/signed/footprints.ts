@@ -6,6 +6,7 @@
  * neither takes the room of another identity's share.
  */
 import { spareFor } from '../../base/limits.js'
+import { CounterKind } from '../kinds/counter.js'
 import type { Kind } from '../kinds/kind.js'
 import type { Change } from '../log/change.js'
 import { isMarkerKind } from '../log/marker-names.js'
@@ -17,6 +18,8 @@ export type Footprint = {
   bytes: number
   /** The part of `bytes` that removals and markers take. */
   removalBytes: number
+  /** The part of `removalBytes` that deletions take beyond the cells which they replace. */
+  markerBytes: number
   sealBytes: number
 }
 
@@ -25,11 +28,16 @@ export function isRemoval(kind: Kind, body: unknown): boolean {
   return kind.removes?.(body) === true || body === kind.empty || isMarkerKind(kind.kind)
 }
 
+/** Markers, and a counter's empty cell, are new cells. Any other removal stands for a value's cell, with another body. */
+function markerBytesOf(kind: Kind, cell: Change): number {
+  return isMarkerKind(kind.kind) || kind instanceof CounterKind ? weightOf(kind, cell) : kind.weight(cell.body)
+}
+
 export class Footprints {
   /** The bytes by which all identities exceed their shares. */
   #excess = 0
-  /** The rows of the cells that count in `removalBytes`. */
-  readonly #removals = new Set<number>()
+  /** The rows of the cells that count in `removalBytes`, each with its `markerBytes`. */
+  readonly #removals = new Map<number, number>()
 
   constructor(private readonly replica: Replica) {}
 
@@ -46,9 +54,12 @@ export class Footprints {
   /** Call after a cell was stored or dropped, and has grown by `more` bytes. */
   countCell(footprint: Footprint, cell: Change, more: number, isStored: boolean): void {
     const kind = this.replica.kind(cell.name.kind)
+    footprint.markerBytes -= this.#removals.get(cell.row) ?? 0
     if (this.#removals.delete(cell.row)) footprint.removalBytes -= (isStored ? weightOf(kind, cell) : 0) - more
     if (isStored && isRemoval(kind, cell.body)) {
-      this.#removals.add(cell.row)
+      const markerBytes = markerBytesOf(kind, cell)
+      this.#removals.set(cell.row, markerBytes)
+      footprint.markerBytes += markerBytes
       footprint.removalBytes += weightOf(kind, cell)
     }
     footprint.bytes += more
