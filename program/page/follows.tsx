@@ -62,7 +62,9 @@ function summaryOf({ isAll, total, blocked }: FollowsAnswer): string {
   return `${isAll ? `everybody; ${figure(total)} known` : figure(total)}${blocked === 0 ? '' : `, ${figure(blocked)} blocked`}`
 }
 
-function Line({ row: { identity, bytes, isConnected }, shareBytes }: { row: Followed; shareBytes: number }): JSX.Element {
+function Line(
+  { row: { identity, bytes, sealBytes, lives, isConnected }, shareBytes }: { row: Followed; shareBytes: number }
+): JSX.Element {
   const part = bytes / shareBytes
   const percent = bytes > 0 && part < 0.01 ? '< 1' : Math.round(100 * part)
   return (
@@ -71,6 +73,8 @@ function Line({ row: { identity, bytes, isConnected }, shareBytes }: { row: Foll
         <a href={`#${new URLSearchParams({ prefix: `${identity}/` })}`} onClick={showValues}>
           <Foreign text={identity} />
         </a>{' '}
+        {sealBytes > bytes && <small>{size(sealBytes)} of signatures{' '}</small>}
+        {lives > 1 && <small>{figure(lives)} authors{' '}</small>}
         {isConnected && <small class="live">connected</small>}
       </span>
       <span class={part >= 0.95 * fullPart ? 'use away' : 'use'}>{bytes === 0 ? 'no data' : `${size(bytes)}, ${percent} %`}</span>

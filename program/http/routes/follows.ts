@@ -6,6 +6,7 @@
  */
 import { byText } from '../../../lib/base/query.js'
 import { identityIn, type Identity } from '../../../lib/protocol/signed/identity.js'
+import type { ShareUse } from '../../../lib/signed/index.js'
 import { rowsMax } from '../../common/limits.js'
 import type { Pub } from '../../host/pub.js'
 import { checkReading, type Route } from '../answer.js'
@@ -13,8 +14,7 @@ import { internalParameters } from '../api/table.js'
 import { Query } from '../query.js'
 import type { Watch } from '../state/host-state.js'
 
-/** `bytes` counts toward the identity's share. */
-export type Followed = { identity: Identity; bytes: number; isConnected: boolean }
+export type Followed = ShareUse & { identity: Identity; isConnected: boolean }
 
 export type FollowsAnswer = {
   /** Whether the follow file has `*`. The list then has the identities that have written. */
@@ -37,6 +37,11 @@ export type NamesOfFollows = { names: Record<string, string> }
 /** Anybody may connect, with any number of identities. */
 const unfollowedMax = 50
 
+/** So many lives are usual, and do not move an identity up the list. */
+const livesFew = 100
+
+const unused: ShareUse = { bytes: 0, sealBytes: 0, lives: 0 }
+
 export function followsRoute(watch: Watch): Route {
   return ({ path: [first, ...rest], method, query, isOperator }) => {
     const { pub } = watch
@@ -52,15 +57,18 @@ export function followsRoute(watch: Watch): Route {
 function followsOf({ node }: Watch, pub: Pub, names: ReadonlyMap<Identity, string>, query: Query): FollowsAnswer {
   const { follows, blocked } = pub.file
   const search = (query.text('search') ?? '').trim().toLowerCase()
-  const usage = pub.signed.usage()
+  const shares = pub.signed.shares()
+  const { bytesMax, authorsMax } = node.core.limits
+  const partOfHost = ({ bytes, sealBytes, lives }: ShareUse): number =>
+    Math.max((bytes + sealBytes) / bytesMax, (lives - livesFew) / authorsMax)
   const connected = new Set(node.store.peers().filter((peer) => peer.connected).map(({ host }) => identityIn(host)))
   const listed = new Set([pub.signed.identity, ...follows.isAll ? [...names.keys(), ...connected] : follows.exceptions])
-  const followed = [...new Set([...listed, ...usage.keys()])].filter((identity) => pub.follows(identity))
+  const followed = [...new Set([...listed, ...shares.keys()])].filter((identity) => pub.follows(identity))
   // The sort is stable, so identities that use equally much stay in the order of the file.
   const rows = followed
     .filter((identity) => search === '' || `${names.get(identity) ?? ''} ${identity}`.toLowerCase().includes(search))
-    .map((identity) => ({ identity, bytes: usage.get(identity) ?? 0, isConnected: connected.has(identity) }))
-    .sort((a, b) => b.bytes - a.bytes)
+    .map((identity) => ({ identity, ...shares.get(identity) ?? unused, isConnected: connected.has(identity) }))
+    .sort((a, b) => partOfHost(b) - partOfHost(a))
   const unfollowed = [...connected].filter((identity) => !pub.follows(identity))
     .map((identity) => ({ identity, isBlocked: blocked.has(identity) }))
     .filter(({ identity }) => `${names.get(identity) ?? ''} ${identity}`.toLowerCase().includes(search))

@@ -89,6 +89,18 @@ test('lists the followed by name and use, and who waits, when a phone shows 10,0
   t.deepEqual(await page.locator('.row .name').allTextContents(), ['name'])
 })
 
+test('shows the signatures and authors of a member when they take more than its values', { skip }, async (t) => {
+  const { url, nodeOf } = await pubOf(t, [`${ann.id} # Ann`])
+  for (const { store } of [await nodeOf(ann), await nodeOf(ann)]) {
+    for (let i = 0; i < 32; i += 1) {
+      store.counter(i === 0 ? 'days' : 'steps').increment()
+      await store.settled()
+    }
+  }
+  const line = (await opened(t, url)).locator('.people li', { hasText: 'Ann' })
+  t.match(await line.innerText(), /kB of signatures\s+2 authors/)
+})
+
 test('says what stays when the operator deletes what a member wrote', { skip }, async (t) => {
   const { url, nodeOf } = await pubOf(t, [`${ann.id} # Ann`])
   const { store } = await nodeOf(ann)
