@@ -32,7 +32,11 @@ export function testPromises(sort: Sort, options: test.TestOptions = {}): void {
     test(name, options, async (t) => {
       if (reason !== undefined) return t.skip(reason)
       const world = new World(sort)
-      await one.play(t, world).finally(() => world.close())
+      try {
+        await one.play(t, world)
+      } finally {
+        await world.close()
+      }
       t.deepEqual(world.errors, [], 'no host emits an error')
     })
   }

@@ -49,12 +49,12 @@ export async function startUser(setting: Setting, label: string, given: HostOpti
 export async function startPub(setting: Setting, label: string, given: HostOptions): Promise<Pub> {
   if (setting.sort.openRooms === 0) return startStore(setting, label, 'pub', given)
   const servers = await startRooms(setting, label, 'pub', given)
-  const serverOf = new Map<Host, Rooms>()
+  const users: Host[] = []
   return {
     ...hostOf(setting, label, servers),
     createStream(user) {
-      const server = serverOf.get(user) ?? servers[serverOf.size % servers.length] as Rooms
-      serverOf.set(user, server)
+      if (!users.includes(user)) users.push(user)
+      const server = servers[users.indexOf(user) % servers.length] as Rooms
       return server.createStream({ allow: true, id: user.label })
     }
   }
