@@ -8,12 +8,13 @@ import { GossipError } from '../base/errors.js'
 import { alarmOf, type Alarm, type Time } from '../base/time.js'
 import type { News, Tables } from './sql/tables.js'
 
-/** The pause between polls while the server has no users, and after a failed poll. */
-const unusedMs = 2_000
+/** The pause after a failed poll. */
 const retryMs = 250
 
 export type FeedSettings = {
   pollMs: number
+  /** The pause between polls while the server has no users. */
+  unusedMs: number
   /** A server is *stale* after this time without a poll. */
   staleMs: number
 }
@@ -102,7 +103,7 @@ export class Feed {
 
   #wait(): void {
     if (this.#listener === null) return
-    const leastMs = this.#failure !== null ? retryMs : this.#listener.hasUsers() ? 0 : unusedMs
+    const leastMs = this.#failure !== null ? retryMs : this.#listener.hasUsers() ? 0 : this.settings.unusedMs
     this.#pollAlarm(this.time.now() + Math.max(leastMs, this.settings.pollMs))
     if (this.staleness === null) this.#staleAlarm(this.#staleAt)
   }

@@ -21,8 +21,8 @@ export type PostgresOptions = {
   pollMs?: number | undefined
 }
 
-/** Only tests change the last three. */
-const defaults = { schema: 'gossip', pollMs: 50, staleMs: 5_000, compactBytesMin: 32_000, checksClock: true }
+/** Users set the first two, and tests all. */
+const defaults = { schema: 'gossip', pollMs: 50, unusedMs: 2_000, staleMs: 5_000, compactBytesMin: 32_000, checksClock: true }
 
 /** @internal */
 export type Settings = typeof defaults

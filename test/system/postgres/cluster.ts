@@ -170,6 +170,13 @@ export class Cluster {
   }
 }
 
+let shared: Promise<Cluster> | undefined
+
+/** Returns one cluster for all tests of this process. */
+export function sharedCluster(): Promise<Cluster> {
+  return shared ??= Cluster.start()
+}
+
 function urlAt(port: number): string {
   return `postgres://test@127.0.0.1:${port}/postgres`
 }
