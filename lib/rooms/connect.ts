@@ -4,7 +4,7 @@
 import { Listeners } from '../base/emitter.js'
 import { GossipError, misuse, sessionError, shown, type SessionError } from '../base/errors.js'
 import { isObject } from '../base/json.js'
-import { silentPings, type Limits } from '../base/limits.js'
+import type { Limits } from '../base/limits.js'
 import { checkOptions, span } from '../base/option-rules.js'
 import { alarmOf, type Alarm, type Time } from '../base/time.js'
 import { turnOf } from '../base/turns.js'
@@ -14,10 +14,14 @@ import { Redial, type DialledLink } from '../transport/redial.js'
 import { withoutSecrets } from '../transport/page.js'
 import type { OwnTransport } from '../transport/transport.js'
 import type { PendingRoom } from './events.js'
+import { JoinProgress } from './join-progress.js'
 import type { Network } from './network.js'
 import { checkStreamOptions, type RoomRule } from './options.js'
 import type { Rooms } from './rooms.js'
+import { Contact } from './wire/contact.js'
+import { Goal } from './wire/goal.js'
 import type { RoomsStream } from './wire/rooms-stream.js'
+import type { WantingEnd } from './wire/wanting-end.js'
 
 /** An address, or a function that returns it before each dial, for example with a new token. */
 export type RoomsAddress = string | (() => string | PromiseLike<string>)
@@ -40,6 +44,8 @@ export type ConnectionStatus = {
   readonly synced: boolean
   /** Why the last dial or connection failed. While connected: why a room does not get in sync. */
   readonly error: SessionError | null
+  /** Only during a long catch-up: how many of the peer's writes have arrived. `total` grows as further rooms begin. */
+  readonly progress?: { readonly arrived: number; readonly total: number }
 }
 
 /** A handle on a connection's state, for `useValue` of `pull-gossip/react`. */
@@ -75,6 +81,9 @@ export class RoomsConnection {
   private readonly alarm: Alarm
   private readonly stopWatching: () => void
   private readonly streamListeners: ((stream: RoomsStream) => void)[] = []
+  private readonly progress = new JoinProgress()
+  /** The names of the rooms that were pending at the last review. */
+  private pending = new Set<string>()
   private reviews = 0
   private delayMs = reviewMs
   private isClosed = false
@@ -92,12 +101,21 @@ export class RoomsConnection {
     this.waiters = new Waiters(time)
     this.alarm = alarmOf(time, () => this.review())
     this.status = this.handle()
+    const contact = new Contact(id, {
+      wants: rooms.streams.testOf(want),
+      hasFailed: () => this.redial.hasFailed,
+      isClosed: () => this.isClosed && !rooms.isClosed,
+      opened: (name) => this.onOpen(name)
+    })
     this.redial = new Redial(id, {
       time,
       limits,
       random: rooms.random,
       dial: async (_, signal) => dialler.dial(typeof uri === 'string' ? uri : dialler.read(await until(signal, uri)), signal),
-      open: (onEnd) => this.linkOf(rooms.createStream({ want, allow, id, onEnd })),
+      open: (onEnd) => {
+        const given = { want, allow, id, onEnd }
+        return this.linkOf(want === false ? rooms.createStream(given) : rooms.streams.create(given, contact))
+      },
       wait: ({ failures, error }) => this.onFailure(failures, error)
     })
     const onClose = (): void => this.stop()
@@ -108,6 +126,7 @@ export class RoomsConnection {
       rooms.off('close', onClose)
     }
     this.redial.begin()
+    rooms.streams.expect(contact)
   }
 
   /**
@@ -127,7 +146,8 @@ export class RoomsConnection {
       throw new GossipError('ERR_TIMEOUT', cause === null ? problem : `${problem} ${cause.message}`, { cause })
     }
     this.reviewSoon()
-    await this.waiters.waitUntil(() => this.reviews > reviews && this.current.synced, { timeoutMs, onTimeout })
+    const isReached = this.goalTest()
+    await this.waiters.waitUntil(() => this.reviews > reviews && isReached(), { timeoutMs, onTimeout })
   }
 
   /** Ends the connection, and stops dialling. Unsent writes stay in their rooms. */
@@ -135,6 +155,7 @@ export class RoomsConnection {
     if (this.isClosed) return
     this.stop()
     this.redial.link?.end()
+    this.rooms.streams.reviewPeers()
   }
 
   /** @internal Calls `listener` with each new stream, before it is piped. */
@@ -151,6 +172,23 @@ export class RoomsConnection {
     this.alarm(Infinity)
     this.waiters.rejectAll(this.closedError())
     this.publish(unconnected)
+  }
+
+  /** Returns a test of whether the rooms that are pending now have got in sync. A new stream begins anew. */
+  private goalTest(): () => boolean {
+    let goal: Goal | undefined
+    return () => {
+      const { connected, synced } = this.current
+      const end = this.redial.link?.stream.link.wanting ?? null
+      if (!connected || end === null || this.pending.size === 0) return synced
+      if (goal?.end !== end) goal = new Goal(end, this.pending)
+      return goal.review((name) => this.pending.has(name))
+    }
+  }
+
+  /** The caller of `open` may read the state in this turn, and must not take an empty room for the peer's. */
+  private onOpen(name: string): void {
+    if (this.redial.link?.stream.link.wanting?.reasonOf(name) != null) this.publish({ ...this.current, synced: false })
   }
 
   private handle(): StatusHandle {
@@ -171,7 +209,7 @@ export class RoomsConnection {
 
   private linkOf(stream: RoomsStream): RoomsLink {
     const { time, limits } = this.rooms
-    const isLost = (): boolean => time.now() >= silentAt(stream, limits)
+    const isLost = (): boolean => time.now() >= stream.link.pulse.silentAt
     stream.watch(() => this.reviewSoon())
     for (const listener of this.streamListeners) listener(stream)
     return { stream, isLost, probe: () => probe(stream, time, limits), end: () => stream.close() }
@@ -179,6 +217,7 @@ export class RoomsConnection {
 
   private onFailure(failures: number, error: Error | null): void {
     this.reviewSoon()
+    this.rooms.streams.reviewPeers()
     if (failures !== quietFailures || this.listeners.all.size + this.waiters.size > 0) return
     const why = error?.message ?? 'the peer ended the connection.'
     warn(
@@ -193,13 +232,25 @@ export class RoomsConnection {
   private review(): void {
     this.reviews += 1
     const { link } = this.redial
-    if (link !== null && link.stream.isGreeted && !link.isLost()) {
-      const pending = link.stream.pending()
-      this.delayMs = Math.max(reviewMs, pending.length / roomsPerMs)
-      this.alarm(silentAt(link.stream, this.rooms.limits))
-      this.publish({ connected: true, synced: link.stream.isSynced && pending.length === 0, error: obstacleOf(pending) })
-    } else this.publish({ ...unconnected, error: this.failure() })
+    const isConnected = link !== null && link.stream.isGreeted && !link.isLost()
+    this.publish(isConnected ? this.examine(link.stream) : { ...unconnected, error: this.failure() })
     this.waiters.review()
+  }
+
+  /** Returns the state of a working stream, and plans the next review. */
+  private examine(stream: RoomsStream): ConnectionStatus {
+    const { wanting, pulse } = stream.link
+    const pending = stream.pending()
+    this.pending = new Set(pending.map(({ name }) => name))
+    this.delayMs = Math.max(reviewMs, pending.length / roomsPerMs)
+    this.alarm(pulse.silentAt)
+    const state = {
+      connected: true,
+      synced: stream.isSynced && pending.length === 0,
+      error: wanting && obstacleOf(pending, wanting)
+    }
+    const progress = wanting === null ? undefined : this.progress.review(wanting, pending, this.rooms.time.now())
+    return progress === undefined ? state : { ...state, progress }
   }
 
   /** Why there is no working stream; null during the first dial. */
@@ -212,8 +263,7 @@ export class RoomsConnection {
   }
 
   private publish(next: ConnectionStatus): void {
-    const { connected, synced, error } = this.current
-    if (next.connected === connected && next.synced === synced && next.error?.message === error?.message) return
+    if (areEqual(next, this.current)) return
     this.current = Object.freeze(next)
     this.listeners.notify(this.status, 'change', [], (thrown) => this.rooms.report('error', thrown, null))
   }
@@ -223,8 +273,9 @@ export class RoomsConnection {
   }
 }
 
-function silentAt({ heardAt }: RoomsStream, { pingMs }: Limits): number {
-  return heardAt + silentPings * pingMs
+function areEqual(one: ConnectionStatus, other: ConnectionStatus): boolean {
+  return one.connected === other.connected && one.synced === other.synced && one.error?.message === other.error?.message &&
+    one.progress?.arrived === other.progress?.arrived && one.progress?.total === other.progress?.total
 }
 
 /** Ends a stream unless it answers a ping in time. A sleep may have ended it without a word. */
@@ -238,16 +289,21 @@ function probe(stream: RoomsStream, time: Time, { probeMs }: Limits): void {
 }
 
 /** Returns the error of the first room that waiting alone may not bring in sync. */
-function obstacleOf(pending: PendingRoom[]): SessionError | null {
+function obstacleOf(pending: PendingRoom[], end: WantingEnd): SessionError | null {
   for (const { name, reason, error } of pending) {
     const problem = `room ${shown(name)} is not in sync`
     if (reason === 'forbidden')
       return new GossipError('ERR_RIGHT', `${problem}: the peer does not allow it. Its writes stay here.`)
     if (reason === 'limit')
-      return new GossipError('ERR_FULL', `${problem}: this host wants more rooms than the peer's wantsMax or allWantsMax.`)
+      return new GossipError('ERR_FULL', `${problem}: it is over the peer's wantsMax, allWantsMax, createdMax or roomsMax.`)
     if (reason === 'failed')
       return error ?? new GossipError('ERR_BYE', `${problem}: the peer failed to serve it; it is tried again.`)
     if (error !== null) return new GossipError('ERR_TIMEOUT', `${problem}. ${error.message}`, { cause: error })
+    if (!end.isStalled(name)) continue
+    const why = reason === 'busy'
+      ? 'one end has no place for it in memory'
+      : "its sessions make no progress, as when the peer's disk is full"
+    return new GossipError('ERR_TIMEOUT', `${problem}: ${why}; it is tried again.`)
   }
   return null
 }

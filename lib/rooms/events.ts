@@ -16,7 +16,7 @@ import type { Filling } from '../host/core/history-watch.js'
  * | `unfinished` | a session ended before all changes were acknowledged, one end refuses some, or `whole` is not met |
  * | `failed` | one end cannot load the room, or its session failed |
  * | `forbidden` | the peer's `allow` refuses the room |
- * | `limit` | the stream wants more rooms than the peer's `wantsMax` or `allWantsMax` |
+ * | `limit` | the room is over the peer's `wantsMax`, `allWantsMax`, `createdMax` or `roomsMax` |
  */
 export type PendingReason = 'comparing' | 'due' | 'syncing' | 'busy' | 'unfinished' | 'failed' | 'forbidden' | 'limit'
 

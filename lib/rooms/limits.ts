@@ -22,7 +22,7 @@ export const streamLimits = [
 
 /** The limits that only rooms have. */
 export type OwnRoomLimits = {
-  /** Rooms in memory. `open` may exceed it. */
+  /** Rooms in memory. `open` may exceed it; other rooms then still get one place for each 32. */
   openMax: number
   /** Bytes of all rooms in memory, counted like `bytesMax`. `open` may exceed it. */
   loadedBytesMax: number
@@ -31,6 +31,11 @@ export type OwnRoomLimits = {
    * it at six times their `pingMs` or more: finding what a relay hides takes that long.
    */
   idleMs: number
+  /**
+   * A room that is large, or was needed again within this time, stays in memory this long after a
+   * change. Half of `openMax` and `loadedBytesMax` must be free. Off if you set only `idleMs`.
+   */
+  warmMs: number
   /** A room with a peer's session keeps its place in memory at least this long. */
   turnMs: number
   /** The time that `options` may take for a room. */
@@ -39,6 +44,15 @@ export type OwnRoomLimits = {
   streamsMax: number
   /** Sessions that one end of a stream has opened. Further rooms take turns. */
   sessionsMax: number
+  /**
+   * Sessions of open rooms that have caught up, and no longer count toward `sessionsMax`; for all
+   * peers together. None if you set only `sessionsMax`.
+   */
+  keptMax: number
+  /** Rooms that the peer of one stream may create. A higher `wantsMax` raises the default. */
+  createdMax: number
+  /** Rooms at this host, beyond which no peer may create one. */
+  roomsMax: number
   /** Rooms that the peer of one stream may want. Further ones are refused. */
   wantsMax: number
   /** Like `wantsMax`, for all streams together. Beyond it, each stream may still want `allWantsMax / streamsMax` rooms. */
@@ -65,10 +79,14 @@ export const roomLimits: Readonly<OwnRoomLimits> = /* @__PURE__ */ Object.freeze
   openMax: 1_000,
   loadedBytesMax: 1_600 << 20,
   idleMs: 30_000,
+  warmMs: 900_000,
   turnMs: 2_000,
   optionsMs: 30_000,
   streamsMax: 10_000,
   sessionsMax: 32,
+  keptMax: 100_000,
+  createdMax: 100_000,
+  roomsMax: 5_000_000,
   wantsMax: 10_000,
   allWantsMax: 1_000_000,
   loadsPerSecondMax: 20,
@@ -87,11 +105,14 @@ export const roomLimits: Readonly<OwnRoomLimits> = /* @__PURE__ */ Object.freeze
 export function withRoomLimits(overrides: GivenRoomLimits = {}): RoomLimits & Limits {
   checkKeys(overrides, [...Object.keys(roomLimits), ...streamLimits], "the rooms' limits (a store's belong into options(name))")
   const all = { ...storeLimits, ...roomLimits }
+  if (overrides.idleMs !== undefined) all.warmMs = 0
+  if (overrides.sessionsMax !== undefined) all.keptMax = 0
   for (const [name, value] of Object.entries(overrides) as [keyof RoomLimits, number | undefined][]) {
     if (value === undefined) continue
     if (!isWhole(value)) throw wrongOption(`limit ${name}`, 'a whole number above zero', value)
     all[name] = value
   }
+  if (overrides.createdMax === undefined) all.createdMax = Math.max(all.createdMax, all.wantsMax)
   if (all.timeoutMs <= all.pingMs) throw wrongOption('limit timeoutMs', `longer than pingMs ${all.pingMs}`, all.timeoutMs)
   return all
 }

@@ -52,6 +52,11 @@ export class Loader {
     return this.index.get(name) !== undefined && !this.#leaving.has(name)
   }
 
+  /** The number of rooms. A shared storage does not know it. */
+  count?(): number {
+    return this.index.size
+  }
+
   names(): string[] {
     const names = [...this.index.names()]
     return this.#leaving.size === 0 ? names : names.filter((name) => !this.#leaving.has(name))

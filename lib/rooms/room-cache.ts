@@ -15,8 +15,14 @@ const recheckMs = 1_000
 /** A search for a finished room looks at this many. */
 const searchedMax = 32
 
+/** Held rooms leave this share of `openMax` to the others, which could otherwise never sync. */
+const spareShare = 1 / 32
+
+/** A room of this size takes several milliseconds to load. */
+const largeBytes = 256 << 10
+
 /** `bytes` is the room's part of the total, and `at` the next check for idleness. */
-type Place = Due & { readonly room: Room; bytes: number }
+type Place = Due & { readonly room: Room; bytes: number; changedAt: number; readonly hasReturned: boolean }
 
 export class RoomCache {
   readonly counts = { loads: 0, evictions: 0, failures: 0 }
@@ -28,6 +34,11 @@ export class RoomCache {
   readonly #unused = new Set<Room>()
   /** The loaded ones among them whose sessions this host has all opened. */
   readonly #ours = new Set<Room>()
+  readonly #held = new Set<Room>()
+  /** The rooms that are being loaded. The index may not have them yet. */
+  readonly #loading = new Set<Room>()
+  /** The last rooms that were put away as idle after a change, each with that time. */
+  readonly #departed = new Map<string, number>()
   readonly #idle = new Deadlines<Place>()
   readonly #alarm: Alarm
   /** The room that the application has opened or closed last. */
@@ -45,6 +56,12 @@ export class RoomCache {
 
   rooms(): Room[] {
     return [...this.#places.values()].map(({ room }) => room)
+  }
+
+  /** Counts the rooms at this host, with those that are being created. */
+  countAll(): number {
+    const { loader } = this.context
+    return (loader.count?.() ?? 0) + [...this.#loading].filter(({ name }) => !loader.has(name)).length
   }
 
   /** Returns a room that is in memory, or is being loaded. */
@@ -88,6 +105,12 @@ export class RoomCache {
     for (const visit of [...room.visits]) visit.shut()
   }
 
+  /** Puts away the rooms that only `warmMs` keeps, so that their next use asks for their options. */
+  cool(): void {
+    const { time, limits: { idleMs } } = this.context
+    for (const room of [...this.#unused]) if (room.canGo && time.now() >= room.usedAt + idleMs) this.putAway(room)
+  }
+
   /** Closes all rooms, whose sessions first send what their peers lack. Resolves with the first failure. */
   async close(): Promise<{ error: unknown } | null> {
     this.#isClosed = true
@@ -119,7 +142,8 @@ export class RoomCache {
   /** Puts rooms away until `more` rooms fit, and returns whether they do. */
   #makeSpace(more: number, spared?: Room): boolean {
     const { openMax, loadedBytesMax } = this.context.limits
-    while (this.size + more > openMax || this.bytes > loadedBytesMax) {
+    const spare = Math.floor(openMax * spareShare)
+    while (this.size + more > Math.max(openMax, this.#held.size + spare) || this.bytes > loadedBytesMax) {
       const victim = this.victim(spared)
       if (victim === undefined) return false
       this.counts.evictions += 1
@@ -130,7 +154,9 @@ export class RoomCache {
 
   #add(name: string): Room {
     const room = new Room(name, this.context, this.#listener)
-    this.#places.set(name, { room, bytes: 0, at: 0, heapIndex: -1 })
+    const hasReturned = room.usedAt < (this.#departed.get(name) ?? -Infinity) + this.context.limits.warmMs
+    this.#departed.delete(name)
+    this.#places.set(name, { room, bytes: 0, changedAt: -Infinity, hasReturned, at: 0, heapIndex: -1 })
     this.#file(room)
     return room
   }
@@ -149,7 +175,7 @@ export class RoomCache {
     this.#places.delete(room.name)
     this.bytes -= place.bytes
     this.#idle.remove(place)
-    for (const queue of [this.#turns, this.#unused, this.#ours]) queue.delete(room)
+    for (const queue of [this.#turns, this.#unused, this.#ours, this.#held, this.#loading]) queue.delete(room)
     return true
   }
 
@@ -172,6 +198,8 @@ export class RoomCache {
       this.#makeSpace(0, this.find(this.#latest))
     },
     changed: (room) => {
+      const place = this.#placeOf(room)
+      if (place !== undefined) place.changedAt = room.usedAt
       this.#weigh(room)
       this.onChange(room.name)
     }
@@ -195,6 +223,8 @@ export class RoomCache {
     const canClose = canGo && room.phase === 'loaded'
     if (!canGo) this.#turns.delete(room)
     else if (!this.#turns.has(room)) this.#turns.set(room, time.now())
+    include(this.#held, room, room.holds > 0)
+    include(this.#loading, room, room.phase !== 'loaded')
     include(this.#unused, room, canClose && visits.size === 0)
     include(this.#ours, room, canClose && visits.size > 0 && peerVisits === 0)
     // Only the end that has opened a session ends it for idleness.
@@ -219,8 +249,21 @@ export class RoomCache {
     const overMs = now - room.usedAt - idleMs
     if (overMs < 0 || !room.canGo) return this.#file(room)
     for (const visit of [...room.visits]) if (visit.isOurs && (visit.isDone() || overMs >= unfinishedMs)) visit.shut()
-    if (room.visits.size === 0 && room.canGo) this.putAway(room)
+    if (room.visits.size === 0 && room.canGo) this.#retire(place, now)
     else if (place.heapIndex >= 0) this.#checkAt(place, now + Math.min(recheckMs, idleMs))
+  }
+
+  /** Puts an idle room away, unless memory is free and another load is likely or costly. */
+  #retire(place: Place, now: number): void {
+    const { room, bytes, changedAt, hasReturned } = place
+    const { warmMs, openMax, loadedBytesMax } = this.context.limits
+    const isFree = this.size <= openMax / 2 && this.bytes <= loadedBytesMax / 2
+    const isWorthIt = (hasReturned || bytes >= largeBytes) && room.store?.isScrubDue === false
+    if (isFree && isWorthIt && now < changedAt + warmMs)
+      return this.#checkAt(place, changedAt + warmMs)
+    if (changedAt > -Infinity) this.#departed.set(room.name, now)
+    if (this.#departed.size > openMax) this.#departed.delete(this.#departed.keys().next().value as string)
+    this.putAway(room)
   }
 }
 

@@ -198,7 +198,9 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     if (this.isClosed) return
     // A peer that has lost its right must hear of that, rather than of an ordinary end.
     for (const stream of this.streams.open) stream.link.review(name)
-    if (name !== undefined) {
+    this.streams.reviewPeers(name)
+    if (name === undefined) this.places.cool()
+    else {
       this.clients?.dismiss(name)
       this.forgetOptions(name)
     }
@@ -291,7 +293,12 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   private async end(): Promise<void> {
     this.report('close')
     this.clients?.close()
-    for (const room of this.places.rooms()) room.tellNews()
+    for (const room of this.places.rooms()) {
+      room.tellNews()
+      room.store?.core.freeze()
+    }
+    const delivery = this.streams.deliver()
+    if (delivery !== null) await delivery
     this.streams.stop()
     const stopWaiting = this.time.after(slowMs, () => this.loader.giveUpOpening())
     const failure = await this.places.close()

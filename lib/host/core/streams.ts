@@ -89,7 +89,7 @@ export class Streams {
 
   /** The connected peers that have identified themselves. */
   peers(): PeerView[] {
-    const sessions = [...this.open.keys()].filter(({ peer, state }) => peer !== null && state === 'open')
+    const sessions = [...this.open.keys()].filter(({ peer, state, isHidden }) => peer !== null && state === 'open' && !isHidden)
     return sessions.map((session) => this.peer(session))
   }
 

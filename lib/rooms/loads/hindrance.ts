@@ -5,11 +5,12 @@ import { GossipError, shown } from '../../base/errors.js'
 import { isDoubtful } from '../../protocol/replica/acceptance.js'
 import type { Session } from '../../protocol/sync/session.js'
 
-/** Returns null if the session may only be slow. The code is that with which `settled` gives up. */
+/** Returns null if the session may only be slow. The code is that with which `settled` gives up. `cause` lists the peer's refusals. */
 export function hindranceOf(session: Session, isWhole: boolean): GossipError | null {
   const cause = causeOf(session) ?? (isWhole ? whyNotWhole(session) : null)
   if (cause === null) return null
-  return new GossipError('ERR_TIMEOUT', `the room does not get in sync: ${cause}. All writes are kept; see the store's peers().`)
+  const message = `the room does not get in sync: ${cause}. All writes are kept; see the store's peers().`
+  return new GossipError('ERR_TIMEOUT', message, { cause: [...session.refusedByPeer.keys()] })
 }
 
 /** Says what keeps changes of this host from a peer that has caught up; null if nothing does. */

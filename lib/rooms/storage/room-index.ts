@@ -81,6 +81,10 @@ export class RoomIndex {
     this.#journal.onFault = report
   }
 
+  get size(): number {
+    return this.#rows.size
+  }
+
   names(): Iterable<string> {
     return this.#rows.keys()
   }

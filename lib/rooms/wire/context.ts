@@ -15,9 +15,13 @@ export type StreamContext = RoomContext & {
   readonly watchers: Watchers
   /** The pace of all streams together. */
   readonly pace: LoadPace
+  /** The sessions of all peers that count toward `keptMax`. */
+  readonly kept: Set<object>
   /** Identifies this start of the host, so that it notices a stream to itself. */
   readonly token: string
   readonly random: () => number
+  /** What a stream knows of its peer may have changed: for one room, or for all. */
+  reviewPeers(name?: string): void
   /** Counts a room that a peer has asked for in vain. */
   countRefusal(): void
 }

@@ -1,16 +1,21 @@
 /**
  * Orders the rooms that wait for a session. Held rooms come first, and then those in memory, so that
- * neither waits behind a backlog of loads.
+ * neither waits behind a backlog of loads. But rooms that have waited for `turnMs` get a share of the turns.
  */
 import { Deadlines } from '../../base/deadline-heap.js'
 import type { RoomCache } from '../room-cache.js'
 import type { Task } from './task.js'
 
+/** A queue whose first room has waited long lets so many turns pass. */
+const passedMax = 3
+
 export class DueRooms {
   readonly #queues = [new Deadlines<Task>(), new Deadlines<Task>(), new Deadlines<Task>()] as const
   readonly #queueOf = new Map<Task, Deadlines<Task>>()
+  /** For each queue, the turns that others have had since its last one. */
+  #passed = [0, 0, 0]
 
-  constructor(private readonly places: RoomCache) {}
+  constructor(private readonly places: RoomCache, private readonly turnMs: number) {}
 
   /** When the next room is due. */
   get nextAt(): number {
@@ -31,14 +36,28 @@ export class DueRooms {
     this.#queueOf.delete(task)
   }
 
-  /** Returns the most urgent room that is due, without removing it. */
-  first(now: number): Task | undefined {
-    for (const [rank, queue] of this.#queues.entries()) {
-      for (let task = queue.first; task !== undefined && task.at <= now; task = queue.first) {
-        if (this.#queues.indexOf(this.#fitting(task)) <= rank) return task
-        // The room has been released or put away since it was added.
-        this.add(task, task.at)
-      }
+  /** Removes a room that gets its turn. */
+  serve(task: Task): void {
+    this.#passed = this.#passed.map((count, rank) => (this.#queues[rank] === this.#queueOf.get(task) ? 0 : count + 1))
+    this.remove(task)
+  }
+
+  /** Returns the first due room of each queue, the most urgent first. */
+  candidates(now: number): Task[] {
+    const firsts = this.#queues.map((queue) => this.#firstOf(queue, now))
+    const overdue = firsts.filter((task, rank) => task !== undefined && this.isOverdue(now - task.at, rank))
+    return [...new Set([...overdue, ...firsts])].filter((task) => task !== undefined)
+  }
+
+  private isOverdue(waitedMs: number, rank: number): boolean {
+    return waitedMs >= this.turnMs && (this.#passed[rank] ?? 0) >= passedMax
+  }
+
+  #firstOf(queue: Deadlines<Task>, now: number): Task | undefined {
+    for (let task = queue.first; task !== undefined && task.at <= now; task = queue.first) {
+      if (this.#queues.indexOf(this.#fitting(task)) <= this.#queues.indexOf(queue)) return task
+      // The room has been released or put away since it was added.
+      this.add(task, task.at)
     }
     return undefined
   }

@@ -30,8 +30,10 @@ export type Message =
   | ['again']
   | ['open', channel: number, name: string]
   | ['shut', channel: number, word: Word, reason?: string]
+  | ['keep', channel: number]
   | ['ping']
   | ['pong']
+  | ['end']
   | ['bye', code: string]
 
 /** A frame of a stream of rooms. A number says that the following frames belong to that channel. */
@@ -64,8 +66,10 @@ const validators: Record<Message[0], (...fields: unknown[]) => boolean> = {
   open: (channel, name) => isChannel(channel) && channel > 0 && isRoomName(name),
   shut: (channel, word, reason) =>
     isChannel(channel) && (word === null || typeof word === 'boolean') && (reason === undefined || isToken(reason)),
+  keep: isChannel,
   ping: () => true,
   pong: () => true,
+  end: () => true,
   bye: isToken
 }
 

@@ -10,9 +10,8 @@ import { ignore, type Abort, type Duplex, type Source, type SourceCallback } fro
 import { pump, type End } from '../../base/pump.js'
 import { alarmOf, spanMsMin, type Alarm } from '../../base/time.js'
 import type { PendingRoom } from '../events.js'
-import type { RoomsStreamOptions } from '../options.js'
 import type { StreamContext } from './context.js'
-import { Link } from './link.js'
+import { Link, type LinkOptions } from './link.js'
 import type { Message, RoomsFrame } from './messages.js'
 
 /** After this many names and frames, other work gets a turn. */
@@ -20,6 +19,9 @@ const stepsMax = 5_000
 
 /** After the end, this many frames are discarded at full speed. Later ones are read slowly. */
 const discardedMax = 99
+
+/** The end that yields pings later by this share of `pingMs`. */
+const slackShare = 1 / 5
 
 /** `onEnd` is called when the link ends. `onDone` is called later, when both directions have ended too. */
 export type StreamEnds = { onEnd(error: Error | null): void; onDone(): void }
@@ -39,13 +41,12 @@ export interface Extension {
 export class RoomsStream implements Duplex<RoomsFrame, unknown> {
   /** @internal */
   readonly link: Link
-  /** @internal When the last frame arrived. */
-  heardAt: number
   /** When the last frame left. */
   #saidAt: number
   #pingedAt: number
   readonly #helloAt: number
   readonly #alarm: Alarm
+  #alarmAt = Infinity
   #onProgress: () => void = ignore
   #extension: Extension | null = null
   /** Whether the link has ended. Its last frames may still be unsent. */
@@ -68,16 +69,17 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     private readonly context: StreamContext,
     /** @internal */
     readonly hostLimits: Limits,
-    options: RoomsStreamOptions,
+    options: LinkOptions,
     private readonly ends: StreamEnds
   ) {
     const { time } = context
     this.link = new Link(context, options, {
       onOutput: () => this.#send(),
       onSpace: () => time.soon(() => this.#readOn()),
-      onProgress: () => this.#onProgress()
+      onProgress: () => this.#onProgress(),
+      onPeerEnd: () => this.#end(null, () => this.link.outbox.clear())
     })
-    this.heardAt = this.#saidAt = this.#pingedAt = time.now()
+    this.#saidAt = this.#pingedAt = this.heardAt
     this.#helloAt = this.heardAt + hostLimits.helloMs
     // The event loop first reads the sockets, whose frames may have arrived while the process was busy.
     this.#alarm = alarmOf(time, () => time.soon(() => this.#tick()))
@@ -86,6 +88,11 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
 
   /** The wanted rooms that are not in sync with the peer yet, each with the reason. */
   readonly pending = (): PendingRoom[] => this.link.wanting?.pending() ?? []
+
+  /** @internal When the last frame arrived. */
+  get heardAt(): number {
+    return this.link.pulse.heardAt
+  }
 
   /** @internal Whether the peer's greeting has arrived. */
   get isGreeted(): boolean {
@@ -120,7 +127,8 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
 
   /** @internal Ends the stream after the frames that wait. */
   close(): void {
-    this.#end(null)
+    // Some carriers pass an end on only when both sides have ended.
+    this.#end(null, () => this.link.outbox.say('end'))
   }
 
   readonly source: Source<RoomsFrame> = (abort, cb) => {
@@ -178,7 +186,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
   #onFrame(frame: unknown, next: () => void): void {
     const { time } = this.context
     if (this.#isOver) return this.#discarded++ < discardedMax ? next() : void time.after(spanMsMin, next)
-    this.heardAt = time.now()
+    this.link.pulse.hear(time.now())
     const waiting = this.#guarded(() => this.#extension?.receive(frame))
     if (waiting === undefined) this.#pass(frame, next)
     else void waiting.then(() => this.#pass(frame, next))
@@ -197,6 +205,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
 
   #pass(frame: unknown, next: () => void): void {
     if (!this.#isOver) this.#steps += this.#guarded(() => this.link.receive(frame)) ?? 0
+    this.#postpone()
     this.#onProgress()
     if (this.link.isFull) this.#resume = next
     else if (this.#steps < stepsMax) next()
@@ -275,17 +284,31 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
       const problem = `nothing was heard from ${this.link.id ?? 'the peer'} for ${Math.round(now - this.heardAt)} ms`
       return this.#fail(sessionError('ERR_TIMEOUT', `${problem} (timeoutMs ${timeoutMs})`))
     }
+    this.link.pulse.check(now)
     if (now >= this.#pingAt) this.ping()
     this.#arm()
   }
 
   /** An end that only receives must ping too: on a slow link, the peer's pings wait behind its other frames. */
   get #pingAt(): number {
-    return Math.max(Math.min(this.heardAt, this.#saidAt), this.#pingedAt) + this.hostLimits.pingMs
+    const { pingMs, timeoutMs } = this.hostLimits
+    const slackMs = this.link.isYielding ? Math.min(pingMs, timeoutMs - pingMs) * slackShare : 0
+    return Math.max(Math.min(this.heardAt, this.#saidAt) + slackMs, this.#pingedAt) + pingMs
+  }
+
+  /** Moves an alarm that would soon wake the process for nothing. */
+  #postpone(): void {
+    const soonAt = this.heardAt + this.hostLimits.pingMs / 2
+    if (this.#alarmAt > soonAt || this.#pingAt <= soonAt) return
+    this.#alarm(Infinity)
+    this.#arm()
   }
 
   #arm(): void {
     if (this.#isOver) return
-    this.#alarm(Math.min(this.#pingAt, this.heardAt + this.hostLimits.timeoutMs, this.link.isGreeted ? Infinity : this.#helloAt))
+    const { isGreeted, pulse: { isSilent, silentAt } } = this.link
+    const endAt = Math.min(this.heardAt + this.hostLimits.timeoutMs, isGreeted ? Infinity : this.#helloAt)
+    this.#alarmAt = Math.min(this.#pingAt, isSilent ? Infinity : silentAt, endAt)
+    this.#alarm(this.#alarmAt)
   }
 }

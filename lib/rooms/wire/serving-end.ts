@@ -20,6 +20,10 @@ export class ServingEnd implements Watcher {
   /** The rooms that the peer wants, and whether it was woken since it last asked for each. */
   readonly #watched = new Map<string, boolean>()
   readonly #channels = new Map<string, Channel>()
+  /** How many of the channels count toward `keptMax` instead of `sessionsMax`. */
+  #keptCount = 0
+  /** The rooms that did not exist when the peer opened them; null before the first. */
+  #created: Set<string> | null = null
   /** Cancels the delay of a channel's load. */
   readonly #delays = new Map<Channel, () => void>()
   readonly #toWake = new Set<string>()
@@ -34,6 +38,11 @@ export class ServingEnd implements Watcher {
     private readonly allows: (name: string) => boolean
   ) {}
 
+  /** Whether the peer wants any room here. */
+  get isUsed(): boolean {
+    return this.#watched.size > 0
+  }
+
   /** Answers a part of the peer's list. */
   compare(names: string[], digests: (string | null)[]): void {
     const { shared } = this.context.loader
@@ -47,20 +56,30 @@ export class ServingEnd implements Watcher {
     const { name } = channel
     const { places, time, limits: { sessionsMax } } = this.context
     must(!this.#channels.has(name), 'open of rooms: that room has a channel')
-    const refusal = this.#watch(name)
+    const refusal = this.#watch(name) ?? this.#countCreation(name)
     if (refusal !== null) return channel.shut(refusal)
     const isLoad = places.find(name) === undefined
     const waitMs = isLoad ? this.pace.waitMs(time.now()) : 0
-    if (this.#channels.size >= sessionsMax || waitMs > delayMsMax) return this.#turnAway(channel)
+    if (this.#channels.size - this.#keptCount >= sessionsMax || waitMs > delayMsMax) return this.#turnAway(channel)
     this.#channels.set(name, channel)
     if (isLoad) this.pace.count(time.now())
     if (waitMs === 0) this.#enter(channel)
     else this.#delays.set(channel, time.after(waitMs, () => this.#enter(channel)))
   }
 
+  /** Lets a session that has caught up run beside `sessionsMax` others. Over `keptMax`, the peer gets no answer. */
+  keep(channel: Channel): void {
+    const { kept, limits: { keptMax } } = this.context
+    if (!channel.hasRun || kept.has(channel) || kept.size >= keptMax) return
+    kept.add(channel)
+    this.#keptCount += 1
+    this.outbox.say('keep', channel.number)
+  }
+
   /** Forgets a channel that this end has shut. */
   release(channel: Channel): void {
     if (this.#channels.get(channel.name) === channel) this.#channels.delete(channel.name)
+    if (this.context.kept.delete(channel)) this.#keptCount -= 1
     this.#delays.get(channel)?.()
     this.#delays.delete(channel)
   }
@@ -119,6 +138,20 @@ export class ServingEnd implements Watcher {
     this.#hasRefused = true
     this.context.countRefusal()
     return isAllowed ? 'limit' : 'forbidden'
+  }
+
+  /** Notes a room that the peer is about to create, or returns why it cannot. */
+  #countCreation(name: string): 'limit' | null {
+    const { loader, places, limits: { createdMax, roomsMax } } = this.context
+    if (loader.has(name) || places.find(name) !== undefined) return null
+    const created = this.#created ??= new Set()
+    if ((created.has(name) || created.size < createdMax) && places.countAll() < roomsMax) {
+      created.add(name)
+      return null
+    }
+    this.#hasRefused = true
+    this.context.countRefusal()
+    return 'limit'
   }
 
   /** A few greedy peers must not lock out all others, so each keeps its share of `allWantsMax`. */

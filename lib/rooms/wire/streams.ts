@@ -7,10 +7,14 @@ import type { Limits } from '../../base/limits.js'
 import { ignore } from '../../base/pull.js'
 import { sha256 } from '../../base/sha256.js'
 import { hexOf } from '../../host/core/random-ids.js'
-import type { RoomsStreamOptions } from '../options.js'
+import type { RoomRule, RoomsStreamOptions } from '../options.js'
 import type { RoomCache } from '../room-cache.js'
 import type { RoomContext } from '../room.js'
-import type { StreamContext } from './context.js'
+import { Contact } from './contact.js'
+import { testOf, type StreamContext } from './context.js'
+import { ExpectedPeers } from './expected-peers.js'
+import { deliverLastWrites } from './last-writes.js'
+import type { LinkOptions } from './link.js'
 import { LoadPace } from './load-pace.js'
 import { RoomsStream } from './rooms-stream.js'
 import type { WantingEnd } from './wanting-end.js'
@@ -24,6 +28,10 @@ export class Streams {
   /** The rooms that peers have asked for in vain. */
   refusals = 0
   readonly #wanting = new Set<WantingEnd>()
+  readonly #contacts = new Set<Contact>()
+  /** For each room in memory that the application has opened. */
+  readonly #expected = new Map<string, ExpectedPeers>()
+  #isClosing = false
   readonly #context: StreamContext
   /** The streams that have a direction left. */
   #unfinished = 0
@@ -35,6 +43,8 @@ export class Streams {
       ...context,
       places,
       watchers: new Watchers(),
+      kept: new Set(),
+      reviewPeers: (name) => this.reviewPeers(name),
       pace: new LoadPace(context.limits.allLoadsPerSecondMax),
       // The hosts of a simulation may have equal seeds.
       token: sha256(encoder.encode(host + hexOf(tokenDigits, random))).slice(0, tokenDigits),
@@ -44,7 +54,7 @@ export class Streams {
   }
 
   /** @throws GossipError `ERR_PEERS` */
-  create(options: RoomsStreamOptions): RoomsStream {
+  create(options: LinkOptions, contact?: Contact): RoomsStream {
     const { open } = this
     if (open.size >= this.#context.limits.streamsMax) {
       throw new GossipError('ERR_PEERS', `${open.size} streams are open, which is the limit streamsMax; no stream was made.`)
@@ -57,8 +67,33 @@ export class Streams {
     })
     this.#unfinished += 1
     open.add(stream)
-    if (stream.link.wanting !== null) this.#wanting.add(stream.link.wanting)
+    const { link, link: { wanting } } = stream
+    if (wanting === null) return stream
+    this.#wanting.add(wanting)
+    if (link.isLocal) return stream
+    for (const name of [...this.#expected.keys()]) wanting.list.consider(name)
+    const peer = contact ?? new Contact(link.id)
+    peer.use(link)
+    this.expect(peer)
     return stream
+  }
+
+  /** Lets the open rooms expect a peer, until it is gone. */
+  expect(contact: Contact): void {
+    this.#contacts.add(contact)
+    this.reviewPeers()
+  }
+
+  /** Tells one open room, or all, which peers to expect now. */
+  reviewPeers(name?: string): void {
+    if (name !== undefined) return this.#expected.get(name)?.review(this.#contacts, this.#isClosing)
+    for (const contact of this.#contacts) if (contact.isGone) this.#contacts.delete(contact)
+    for (const peers of this.#expected.values()) peers.review(this.#contacts, this.#isClosing)
+  }
+
+  /** Turns the option `want` into a test that never throws. */
+  testOf(want: RoomRule): (name: string) => boolean {
+    return testOf('want', want, this.#context)
   }
 
   /** How many peers want a room here, with or without a session. */
@@ -79,11 +114,17 @@ export class Streams {
 
   /** Begins the sessions of a room that the application has opened, at once: it may write and close in this turn. */
   opened(name: string): void {
-    for (const end of this.#wanting) {
-      end.list.consider(name)
-      end.news(name)
-      end.openDue()
-    }
+    for (const end of this.#wanting) end.hold(name)
+    if (!this.#expected.has(name)) this.#watchPeers(name)
+    this.reviewPeers(name)
+    for (const { dialling } of this.#contacts) dialling?.opened(name)
+  }
+
+  /** Resolves when the peers have the writes of the rooms in memory, or are too slow. Null if there is no need to wait. */
+  deliver(): Promise<unknown> | null {
+    this.#isClosing = true
+    const deliveries = [...this.open].flatMap((stream) => deliverLastWrites(stream, this.#context) ?? [])
+    return deliveries.length === 0 ? null : Promise.all(deliveries)
   }
 
   /** Opens the sessions that are due now, and none later. */
@@ -100,6 +141,14 @@ export class Streams {
     return this.#unfinished === 0 ? Promise.resolve() : new Promise((resolve) => void (this.#onIdle = resolve))
   }
 
+  #watchPeers(name: string): void {
+    const core = this.#context.places.find(name)?.store?.core
+    if (core === undefined || core.isClosed) return
+    this.#expected.set(name, new ExpectedPeers(name, core))
+    core.attach({ close: () => void this.#expected.delete(name) })
+    for (const event of ['connect', 'sync', 'disconnect'] as const) core.on(event, () => this.reviewPeers(name))
+  }
+
   #ended(stream: RoomsStream, { onEnd }: RoomsStreamOptions, error: Error | null): void {
     this.open.delete(stream)
     if (stream.link.wanting !== null) this.#wanting.delete(stream.link.wanting)
@@ -109,6 +158,7 @@ export class Streams {
     } catch (thrown) {
       this.#context.report('error', thrown, null)
     }
+    if (stream.link.wanting !== null) this.reviewPeers()
   }
 }
 

@@ -5,12 +5,13 @@
 import type { Due } from '../../base/deadline-heap.js'
 import type { SessionError } from '../../base/errors.js'
 import type { PendingReason } from '../events.js'
-import type { Progress } from '../loaded-store.js'
+import type { Progress } from '../room-session.js'
 
 const firstPauseMs = 100
-const pauseMsMax = 30_000
+/** Jitter makes a pause up to half as long again: 30 seconds here, and 15 minutes below. */
+const pauseMsMax = 20_000
 /** A session that runs and does not finish, as with refused changes, will mostly do so again. */
-const longPauseMsMax = 900_000
+const longPauseMsMax = 600_000
 
 /** A room counts as stalled once it has made no progress for this time. */
 export const stallMs = 10_000
@@ -28,6 +29,7 @@ export class Task implements Due {
   /** When the first of the failed attempts in a row began. */
   #failingSince = Infinity
   #isReported = false
+  #hasAdvanced = false
   /** The fewest unacknowledged changes after any of those attempts. */
   #lagMin = Infinity
 
@@ -37,16 +39,22 @@ export class Task implements Due {
     return this.obstacle === 'forbidden' || this.obstacle === 'limit'
   }
 
+  /** Whether the user has heard of an obstacle, and the room has made no progress since. */
+  get isStalled(): boolean {
+    return this.#isReported && !this.#hasAdvanced
+  }
+
   succeed(): void {
     this.obstacle = this.error = null
     this.pauseMs = 0
     this.#failingSince = this.#lagMin = Infinity
-    this.#isReported = false
+    this.#isReported = this.#hasAdvanced = false
   }
 
   /** Returns whether an unfinished session has come further than the earlier ones. The next then follows soon. */
   advance({ hasStored, lag }: Progress): boolean {
-    if (!hasStored && lag >= this.#lagMin) return false
+    this.#hasAdvanced = hasStored || lag < this.#lagMin
+    if (!this.#hasAdvanced) return false
     this.#lagMin = Math.min(this.#lagMin, lag)
     this.pauseMs = 0
     this.#failingSince = Infinity
@@ -58,6 +66,7 @@ export class Task implements Due {
     const { isRefused } = this
     this.obstacle = obstacle
     this.error = error
+    this.#hasAdvanced &&= obstacle === 'unfinished'
     this.#failingSince = Math.min(this.#failingSince, since)
     if (this.isRefused !== isRefused) this.#isReported = false
   }

@@ -4,15 +4,20 @@
  *
  * A room is in sync once both ends have said in `shut` that all was acknowledged. Otherwise this
  * end tries again, after a pause.
+ *
+ * A held room's session takes turns only for its catch-up. The peer then agrees to *keep* it. If the
+ * peer does not, or needs the room's place, the room has a stand-in until its next session.
  */
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { PendingReason, PendingRoom } from '../events.js'
+import type { RoomSession } from '../room-session.js'
 import type { Channel } from './channel.js'
 import type { StreamContext } from './context.js'
 import { DueRooms } from './due-rooms.js'
 import type { LoadPace } from './load-pace.js'
 import { verdicts, type Word } from './messages.js'
 import type { Outbox } from './outbox.js'
+import type { StandIn } from './stand-in.js'
 import { stallMs, Task, type Obstacle } from './task.js'
 import { WantList } from './want-list.js'
 
@@ -26,6 +31,9 @@ const checkMs = 2_500
 /** While others wait, an unfinished session may run for so many times `turnMs`. */
 const unfinishedTurns = 5
 const heldUnfinishedTurns = 10
+
+/** A room with a stand-in needs sessions only for its audits, and gets one after so many times `idleMs`. */
+const standInRests = 60
 
 /** A channel that this end has opened, until the peer's `shut`. `isSlow`: its catch-up needs about its whole turn, or more. */
 type Attempt = { readonly channel: Channel; readonly task: Task; readonly since: number; hasLateNews: boolean; isSlow: boolean }
@@ -47,6 +55,11 @@ export class WantingEnd {
   /** The tasks that wait for a session and have something to exchange. A held room also waits with nothing. */
   readonly #owing = new Set<Task>()
   readonly #attempts = new Map<string, Attempt>()
+  /** The attempts that take turns: all but those that the peer keeps. */
+  readonly #turns = new Set<Attempt>()
+  readonly #standIns = new Map<string, StandIn>()
+  /** While the host closes, the only rooms that still get a session. */
+  #lastRooms: ReadonlySet<string> | null = null
   readonly #alarm: Alarm
   readonly #checkAlarm: Alarm
   /** The sessions that may be open now: `sessionsMax`, or fewer on a slow link. */
@@ -62,11 +75,15 @@ export class WantingEnd {
     wants: (name: string) => boolean
   ) {
     this.#width = context.limits.sessionsMax
-    this.#due = new DueRooms(context.places)
+    this.#due = new DueRooms(context.places, context.limits.turnMs)
     this.#alarm = alarmOf(context.time, () => this.openDue(), true)
     this.#checkAlarm = alarmOf(context.time, () => this.#checkRunning(), true)
     this.list = new WantList(context, carrier.outbox, wants, {
-      considered: (name, isWanted) => (isWanted ? this.#visitIfHeld(name) : this.#forget(name)),
+      considered: (name, isWanted) => {
+        context.reviewPeers(name)
+        if (isWanted) this.#visitIfHeld(name)
+        else this.#forget(name)
+      },
       answered: (name, verdict) => this.#takeVerdict(name, verdict),
       stepped: () => carrier.onProgress()
     })
@@ -89,9 +106,36 @@ export class WantingEnd {
     return [...rows.values()]
   }
 
+  /** Why a room is not in sync, apart from the comparison of its digest; null if it is. */
+  reasonOf(name: string): PendingReason | null {
+    const task = this.#tasks.get(name)
+    return task === undefined ? null : this.#reasonOf(task)
+  }
+
+  /** Whether the peer refuses a room, or its last session has failed. */
+  isUnavailable(name: string): boolean {
+    const task = this.#tasks.get(name)
+    return task !== undefined && (task.isRefused || task.obstacle === 'failed')
+  }
+
+  isStalled(name: string): boolean {
+    return this.#tasks.get(name)?.isStalled === true
+  }
+
+  /** A room's running session. */
+  sessionOf(name: string): RoomSession | null {
+    const channel = this.#attempts.get(name)?.channel
+    return channel?.isShut === false ? channel.session : null
+  }
+
+  hasStandIn(name: string): boolean {
+    return this.#standIns.has(name)
+  }
+
   /** Notes that a room has changed at either end, or was opened here. A running session covers that. */
   news(name: string): void {
     if (!this.list.has(name)) return
+    this.#standIns.get(name)?.outdate()
     const attempt = this.#attempts.get(name)
     if (attempt === undefined) {
       const task = this.#taskOf(name)
@@ -100,13 +144,50 @@ export class WantingEnd {
     this.carrier.onProgress()
   }
 
+  /** Begins the session of a room that the application has opened, or keeps the one that runs. */
+  hold(name: string): void {
+    this.list.consider(name)
+    this.news(name)
+    this.#askToKeep(name)
+    this.openDue()
+  }
+
+  /** A session has begun, or is live now. Users see it only when it replaces the room's stand-in. */
+  takeStep({ name, session }: Channel): void {
+    if (session?.isLive !== true) return session?.setHidden(this.#standIns.has(name))
+    this.context.reviewPeers(name)
+    this.#standIns.get(name)?.end(true)
+    this.#askToKeep(name)
+  }
+
+  /** The peer keeps a session, so another room can have its turn. */
+  takeKeep(channel: Channel): void {
+    const attempt = this.#attempts.get(channel.name)
+    if (attempt?.channel === channel && this.context.limits.keptMax > 0 && this.#turns.delete(attempt)) this.#plan()
+  }
+
+  /** This end is shutting a channel. The session of a held room stays as its stand-in. */
+  takeOwnShut(channel: Channel): void {
+    const { name } = channel
+    const { places } = this.context
+    if (this.#isStopped || !places.isHeld(name) || !this.list.has(name) || this.#standIns.has(name)) return
+    const standIn: StandIn | null = channel.leaveStandIn({
+      spoke: () => (places.isHeld(name) ? this.news(name) : standIn?.end()),
+      ended: () => {
+        this.#standIns.delete(name)
+        this.sessionOf(name)?.setHidden(false)
+      }
+    })
+    if (standIn !== null) this.#standIns.set(name, standIn)
+  }
+
   /** Ends a channel of this end, after the peer's `shut`. */
   takeShut(channel: Channel, word: Word, reason: string | undefined): void {
     const { name } = channel
     const attempt = this.#attempts.get(name)
     if (attempt?.channel !== channel) return
     this.#attempts.delete(name)
-    this.#width = this.widthAfter(attempt, this.#width)
+    if (this.#turns.delete(attempt)) this.#width = this.widthAfter(attempt, this.#width)
     this.#plan()
     // The room may have been unwanted meanwhile, and even be wanted again.
     if (this.#tasks.get(name) !== attempt.task) this.news(name)
@@ -123,13 +204,20 @@ export class WantingEnd {
     const { time } = this.context
     while (!this.#isStopped) {
       const now = time.now()
-      const task = this.#due.first(now)
-      if (task === undefined) {
+      const tasks = this.#due.candidates(now)
+      if (tasks.length === 0) {
         this.#blockedSince = Infinity
         return this.#alarm(this.#due.nextAt)
       }
-      if (!this.#begin(task, now)) return this.#waitWith(task, now)
+      if (!tasks.some((task) => this.#begin(task, now))) return this.#wait(now)
     }
+  }
+
+  /** Gives sessions only to these rooms from now on, and without a pause. */
+  finish(names: ReadonlySet<string>): void {
+    this.#lastRooms = names
+    for (const task of this.#owing) if (names.has(task.name)) this.#owe(task, 0)
+    this.openDue()
   }
 
   /** Opens no more sessions. */
@@ -142,7 +230,7 @@ export class WantingEnd {
   end(): void {
     this.stop()
     this.list.end()
-    for (const name of this.#tasks.keys()) this.#forget(name)
+    for (const name of [...this.#tasks.keys(), ...this.#standIns.keys()]) this.#forget(name)
   }
 
   /** Whether neither end lacks anything, by the words in their `shut`. */
@@ -161,7 +249,7 @@ export class WantingEnd {
 
   private get hasNoBacklog(): boolean {
     return this.#owing.size === 0 &&
-      [...this.#attempts.values()].every(({ channel }) => channel.hasRun && !channel.isCatchingUp())
+      [...this.#turns].every(({ channel }) => channel.hasRun && !channel.isCatchingUp())
   }
 
   /** This end has already said its word, which does not cover the news. */
@@ -196,12 +284,15 @@ export class WantingEnd {
     this.carrier.onProgress()
   }
 
-  /** A held room returns only after `idleMs`, or a full peer would load rooms without end. */
+  /** A held room returns only after a rest, or a full peer would load rooms without end. */
   #rest(task: Task): void {
     const { time, places, random, limits: { idleMs } } = this.context
     task.succeed()
-    if (places.isHeld(task.name)) this.#due.add(task, time.now() + idleMs * (0.5 + random()))
+    const standIn = this.#standIns.get(task.name)
+    const restMs = standIn === undefined ? idleMs : standInRests * idleMs
+    if (places.isHeld(task.name)) this.#due.add(task, time.now() + restMs * (0.5 + random()))
     else this.#tasks.delete(task.name)
+    standIn?.confirm()
   }
 
   /** Only news, or the peer's `again`, bring another attempt. */
@@ -218,6 +309,9 @@ export class WantingEnd {
     const { time, report } = this.context
     task.fail(obstacle, error, since)
     plan?.()
+    if (this.isUnavailable(task.name)) this.#standIns.get(task.name)?.end()
+    else this.#standIns.get(task.name)?.outdate()
+    this.context.reviewPeers(task.name)
     if (!this.#isStopped && task.takeReport(time.now()))
       report(obstacle === 'forbidden' ? obstacle : 'stalled', this.#rowOf(task, obstacle))
   }
@@ -231,6 +325,7 @@ export class WantingEnd {
       if (task.heapIndex >= 0) this.#owe(task, 0)
       else if (!this.#attempts.has(name)) this.#tasks.delete(name)
       this.#visitIfHeld(name)
+      this.context.reviewPeers(name)
     }
     if (verdict === verdicts.differs) this.news(name)
   }
@@ -239,7 +334,15 @@ export class WantingEnd {
     if (this.context.places.isHeld(name)) this.news(name)
   }
 
+  #askToKeep(name: string): void {
+    const { places, limits: { keptMax } } = this.context
+    const attempt = this.#attempts.get(name)
+    if (attempt === undefined || !this.#turns.has(attempt) || keptMax === 0) return
+    if (places.isHeld(name) && this.sessionOf(name)?.isLive === true) this.carrier.outbox.say('keep', attempt.channel.number)
+  }
+
   #forget(name: string): void {
+    this.#standIns.get(name)?.end()
     const task = this.#tasks.get(name)
     if (task === undefined) return
     this.#tasks.delete(name)
@@ -277,7 +380,11 @@ export class WantingEnd {
       this.#forget(name)
       return true
     }
-    if (this.#attempts.size >= this.#width) {
+    if (this.#lastRooms?.has(name) === false) {
+      this.#due.remove(task)
+      return true
+    }
+    if (this.#turns.size >= this.#width) {
       for (const { channel } of this.sessionsToEnd(now, places.isHeld(name))) channel.shut()
       return false
     }
@@ -288,10 +395,12 @@ export class WantingEnd {
     // Making space runs listeners, which may have ended the stream or the task.
     if (this.#tasks.get(name) !== task || this.#attempts.has(name)) return true
     this.#blockedSince = Infinity
-    this.#due.remove(task)
+    this.#due.serve(task)
     this.#owing.delete(task)
     const channel = this.carrier.createChannel(name)
-    this.#attempts.set(name, { channel, task, since: now, hasLateNews: false, isSlow: false })
+    const attempt = { channel, task, since: now, hasLateNews: false, isSlow: false }
+    this.#attempts.set(name, attempt)
+    this.#turns.add(attempt)
     this.#checkAlarm(now + checkMs)
     // A peer in this process may answer within the call.
     this.carrier.outbox.say('open', channel.number, name)
@@ -305,23 +414,31 @@ export class WantingEnd {
    */
   private sessionsToEnd(now: number, isForHeld: boolean): Attempt[] {
     const { places, limits: { turnMs, sessionsMax } } = this.context
-    const attempts = [...this.#attempts.values()]
-    const finished = attempts.filter(({ channel }) => !places.isHeld(channel.name) && !channel.isShut && channel.isDone())
+    const attempts = [...this.#turns]
+    const finished = attempts.filter(({ channel }) => {
+      if (channel.isShut) return false
+      if (this.#lastRooms !== null) return !this.#lastRooms.has(channel.name)
+      return !places.isHeld(channel.name) && channel.isDone()
+    })
     if (finished.length > 0 || attempts.some(({ channel }) => channel.isShut)) return finished
+    const served = attempts.filter(({ channel, since }) => now - since >= turnMs && channel.isDone())
+    if (served.length > 0) return served.slice(0, Math.max(1, this.#owing.size))
     return attempts.filter(({ channel, since }) => {
-      const turns = channel.isDone() ? 1 : places.isHeld(channel.name) ? heldUnfinishedTurns : unfinishedTurns
+      const turns = places.isHeld(channel.name) ? heldUnfinishedTurns : unfinishedTurns
       const stretch = isForHeld || !channel.isCatchingUp() ? 1 : sessionsMax / this.#width
       return now - since >= stretch * turns * turnMs
     }).slice(0, 1)
   }
 
-  #waitWith(task: Task, now: number): void {
+  #wait(now: number): void {
     this.#blockedSince = Math.min(this.#blockedSince, now)
     const blockedMs = now - this.#blockedSince
     this.#alarm(now + Math.min(retryMsMax, Math.max(retryMsMin, blockedMs / 2)))
     // Sessions take turns, so a room that waits for one is not stalled.
-    const lacksPlace = this.#attempts.size < this.#width
-    if (lacksPlace && blockedMs > stallMs && this.#owing.has(task)) this.#fail(task, 'busy', null, this.#blockedSince)
+    if (this.#turns.size >= this.#width || blockedMs <= stallMs) return
+    const since = this.#blockedSince
+    for (const task of [...this.#owing]) if (task.at + stallMs <= now && !task.isStalled) this.#fail(task, 'busy', null, since)
+    this.carrier.onProgress()
   }
 
   #reasonOf(task: Task): PendingReason | null {
@@ -336,5 +453,5 @@ export class WantingEnd {
 }
 
 function isUnfinished({ channel, hasLateNews }: Attempt): boolean {
-  return hasLateNews || !(channel.isShut ? channel.wasDone : channel.isCaughtUp())
+  return hasLateNews || !(channel.isShut ? channel.wasDone : channel.isCaughtUp() && channel.session?.isAsking === false)
 }

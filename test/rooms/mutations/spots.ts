@@ -5,6 +5,7 @@ import { LoadedStore } from '../../../lib/rooms/loaded-store.js'
 import { Loader } from '../../../lib/rooms/loader.js'
 import { StartState } from '../../../lib/rooms/loads/start-state.js'
 import { RoomCache } from '../../../lib/rooms/room-cache.js'
+import { RoomSession } from '../../../lib/rooms/room-session.js'
 import { Room } from '../../../lib/rooms/room.js'
 import { Rooms } from '../../../lib/rooms/rooms.js'
 import { GatedJournal } from '../../../lib/rooms/storage/gated-journal.js'
@@ -50,7 +51,7 @@ export const replace = replacerOf({
 
   // Sessions
   'how a session is created': method(LoadedStore, (it) => it.createSession),
-  'whether a session is done': method(LoadedStore, (it) => it['isCaughtUp']),
+  'whether a session is done': method(RoomSession, (it) => it['isAcknowledged']),
   'whether two words finish a session': method(WantingEnd, (it) => it['isFinished']),
   'what follows from news after a shut': method(WantingEnd, (it) => it['noteLateNews']),
   'what follows from the shut of a peer': method(WantingEnd, (it) => it.takeShut),

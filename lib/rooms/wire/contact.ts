@@ -1,0 +1,62 @@
+/**
+ * Stands for a peer with which this host wants rooms: during one stream, or during all of a connection.
+ */
+import type { Link } from './link.js'
+
+/**
+ * What a peer is to one room.
+ *
+ * | standing | the peer |
+ * |---|---|
+ * | `unwanted` | is not asked for this room |
+ * | `awaited` | has a stream, or is dialled for the first time |
+ * | `refusing` | does not allow the room, or fails to serve it |
+ * | `away` | is dialled again |
+ * | `gone` | has lost its stream, and is not dialled |
+ */
+export type Standing = 'unwanted' | 'awaited' | 'refusing' | 'away' | 'gone'
+
+/** What a connection adds to its streams. */
+export interface Dialling {
+  wants(name: string): boolean
+  /** Whether a dial has failed, or a stream has ended. */
+  hasFailed(): boolean
+  isClosed(): boolean
+  /** The application has opened a room. */
+  opened(name: string): void
+}
+
+export class Contact {
+  #link: Link | null = null
+
+  constructor(readonly id: string | null, readonly dialling: Dialling | null = null) {}
+
+  /** Null while there is no stream. */
+  get link(): Link | null {
+    return this.#link?.isEnded === false ? this.#link : null
+  }
+
+  get isGone(): boolean {
+    return this.link === null && this.dialling?.isClosed() !== false
+  }
+
+  /** Whether a room that has arrived goes on expecting the peer when it is gone. A store does that for a stream with an `id`. */
+  get isExpectedBack(): boolean {
+    return this.id !== null && this.dialling === null
+  }
+
+  use(link: Link): void {
+    this.#link = link
+  }
+
+  standingIn(name: string): Standing {
+    const { link, dialling } = this
+    if (this.isGone) return 'gone'
+    if (dialling !== null && link?.isGreeted !== true) {
+      if (!dialling.wants(name)) return 'unwanted'
+      return dialling.hasFailed() ? 'away' : 'awaited'
+    }
+    if (link?.wanting?.list.has(name) !== true) return 'unwanted'
+    return link.wanting.isUnavailable(name) && link.wanting.sessionOf(name)?.hasRun !== true ? 'refusing' : 'awaited'
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Tells an open room's core which peers to expect, also while they have no session.
+ *
+ * A room expects each peer that is `awaited` (contact.ts). If there is none, it expects those that it
+ * has lost. So a room without its only pub is not `coherent`, and a spare pub that is down holds up no
+ * `settled()`. Until a peer has said its name, its stream's `id` stands for it.
+ */
+import type { Core } from '../../host/core/core.js'
+import type { Contact, Standing } from './contact.js'
+
+type Known = { standing: Standing; host: string | null; hasArrived: boolean }
+
+export class ExpectedPeers {
+  readonly #known = new Map<Contact, Known>()
+  #expected: string[] = []
+
+  constructor(private readonly name: string, private readonly core: Core) {}
+
+  /** A room that `isClosing` forgets no peer, so that `undelivered` names it. */
+  review(contacts: Iterable<Contact>, isClosing: boolean): void {
+    for (const contact of new Set([...this.#known.keys(), ...contacts])) this.#update(contact, isClosing)
+    if (this.#known.size + this.#expected.length === 0) return
+    const awaited = [...this.#known].filter(([, { standing }]) => standing === 'awaited')
+    const chosen = awaited.length > 0 ? awaited : this.lost()
+    for (const [contact, { standing }] of this.#known) {
+      if (standing === 'gone' && !chosen.some(([one]) => one === contact)) this.#known.delete(contact)
+    }
+    const joining = awaited.filter(([contact]) => this.#isJoining(contact))
+    const [before, now] = [new Set(this.#expected), new Set(chosen.map(labelOf))]
+    this.#expected = [...now]
+    this.core.exchangePeers(
+      [...now].filter((whom) => !before.has(whom)),
+      [...before].filter((whom) => !now.has(whom)),
+      new Map(joining.map((entry) => [labelOf(entry), entry[0].id]))
+    )
+  }
+
+  /** The lost peers that nothing replaces. The user's `expect` does, and so does a visitor, unless the peer is dialled. */
+  private lost(): [Contact, Known][] {
+    if (this.core.hasNamedPeers) return []
+    const hasVisitor = this.core.peers().some(({ host, synced }) => synced && !this.#expected.includes(host))
+    return [...this.#known].filter(([contact, { standing, hasArrived }]) => {
+      if (standing === 'gone') return !hasVisitor && (contact.isExpectedBack || !hasArrived)
+      return !hasVisitor || contact.dialling !== null
+    })
+  }
+
+  #update(contact: Contact, isClosing: boolean): void {
+    const before = this.#known.get(contact)
+    const standing = isClosing && before !== undefined ? before.standing : contact.standingIn(this.name)
+    if (standing === 'unwanted' || (standing === 'gone' && before === undefined)) return void this.#known.delete(contact)
+    const session = contact.link?.wanting?.sessionOf(this.name)
+    const hasArrived = before?.hasArrived === true || session?.isLive === true
+    this.#known.set(contact, { standing, host: session?.host ?? before?.host ?? null, hasArrived })
+  }
+
+  #isJoining({ link }: Contact): boolean {
+    return link?.isAnswering === true && link.wanting?.hasStandIn(this.name) === false &&
+      link.wanting.sessionOf(this.name)?.host == null
+  }
+}
+
+function labelOf([{ id }, { host }]: [Contact, Known]): string {
+  return host ?? String(id ?? 'the peer')
+}

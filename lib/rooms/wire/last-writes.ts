@@ -1,0 +1,44 @@
+/**
+ * Delivers the writes of the rooms in memory before a host closes them.
+ *
+ * A closing store delivers through the sessions that it has, within `closeMs`. That is too little for
+ * rooms that wait for their turn, or for hundreds on one stream. So the host waits for as long as one
+ * more room arrives in each `closeMs`, up to `timeoutMs`.
+ */
+import { Waiters } from '../../base/wait.js'
+import type { StreamContext } from './context.js'
+import { Goal } from './goal.js'
+import type { RoomsStream } from './rooms-stream.js'
+
+const pollMs = 10
+
+/** Returns null if the rooms can close at once. Ends a stream whose peer is too slow. Never rejects. */
+export function deliverLastWrites(stream: RoomsStream, { places, time, limits }: StreamContext): Promise<void> | null {
+  const end = stream.link.wanting
+  if (end === null) return null
+  const canArrive = (name: string): boolean =>
+    end.reasonOf(name) !== null && !end.isUnavailable(name) && end.sessionOf(name)?.hindrance() == null
+  const written = places.rooms().filter(({ store }) => store?.hasOwnWrites === true)
+  const uncompared = new Set(end.list.unanswered())
+  for (const { name } of written) if (uncompared.has(name)) end.hold(name)
+  const owing = written.filter(({ name }) => canArrive(name))
+  if (owing.length <= limits.sessionsMax && owing.every(({ name }) => end.sessionOf(name)?.isLive === true)) return null
+
+  const patienceMs = owing.reduce((ms, { store }) => Math.max(ms, store?.core.limits.closeMs ?? 0), limits.closeMs)
+  const goal = new Goal(end, owing.map(({ name }) => name))
+  let giveUpAt = time.now() + patienceMs
+  const isOver = (): boolean => {
+    const { size } = goal.left
+    if (goal.review(canArrive)) return true
+    if (goal.left.size < size) {
+      giveUpAt = time.now() + patienceMs
+      end.openDue()
+    }
+    return time.now() >= giveUpAt
+  }
+  end.finish(goal.left)
+  const timeoutMs = Math.max(limits.timeoutMs, patienceMs)
+  return new Waiters(time).waitUntil(isOver, { pollMs, timeoutMs, onTimeout: () => true }).then(() => {
+    if (goal.left.size > 0) stream.close()
+  })
+}
