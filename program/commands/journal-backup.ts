@@ -27,6 +27,8 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
     mkdirSync(part, { mode: statSync(folder).mode | 0o700 })
     if (existsSync(join(folder, 'rooms'))) await copyRooms(folder, part)
     else await copyFile(folder, part, 'journal')
+    // A pub's list comes last, so that it admits each group that was copied.
+    if (existsSync(join(folder, 'admissions.log'))) await copyFile(folder, part, 'admissions.log')
     await new Folder(part).sync()
     await retryHeld(() => renameSync(part, to))
     await new Folder(dirname(part)).sync()
