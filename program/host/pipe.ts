@@ -32,7 +32,7 @@ export class HostPipe {
     // A host that was killed at its start can leave an empty file.
     if (found !== null && before === null && (!found.isFile() || found.size > 0)) throw noSocketError(path)
     // Another host may replace the file during the check.
-    if (await hasHost(path) || readPipe(path)?.id !== before?.id) throw takenError(path)
+    if (await hasHost(path) || (readPipe(path) ?? before)?.id !== before?.id) throw takenError(path)
     try {
       if (found !== null) this.#removeFile()
       await once(this.#listener.listen({ path: addressOf(this.#pipe) }), 'listening')

@@ -10,7 +10,6 @@ import { Pipe } from '../../../lib/sim/pipe.js'
 import type { Abort, Duplex, Source, SourceCallback } from '../../../lib/base/pull.js'
 import { duplexOf } from '../../../lib/transport/socket.js'
 import { Clock } from '../../support/clock.js'
-import { eventually } from '../../support/deadline.js'
 import { pair } from '../../support/loopback.js'
 import { codeOf, FakePeer, storeAt } from '../../support/stores.js'
 import { slow } from '../../support/slow.js'
@@ -88,11 +87,10 @@ test('a connection over a socket keeps the rules of pull-streams', async (t) => 
     peer.resume()
     return {
       duplex: duplexOf(socket),
-      settle: async () => {
-        await new Promise((resolve) => setImmediate(resolve))
-        // The system takes its own time to send a full buffer.
-        await eventually(() => !socket.writableNeedDrain)
-      },
+      settle: () =>
+        new Promise((resolve) => {
+          setImmediate(resolve)
+        }),
       close: () => {
         for (const one of [peer, socket]) one.destroy()
       }

@@ -96,7 +96,6 @@ test('refuses a target when it is not empty, or lies in a given folder', async (
   writeFileSync(join(at('home'), 'notes.txt'), 'mine')
   // On Windows, only a junction needs no privilege.
   symlinkSync(at('old'), at('link'), 'junction')
-  if (!existsSync(at('link'))) return t.skip('this file system has no links')
   for (const to of ['done', 'home']) await refuses(t, { from: at('old'), to: at(to) }, /^ERR_JOURNAL.*not empty/)
   for (const to of ['old', 'old/new', 'link/deep/new']) await refuses(t, { from: at('old'), to: at(to) }, /^ERR_JOURNAL.*beside/)
   symlinkSync(at('old/new'), at('dangling'), 'junction')
