@@ -1,7 +1,8 @@
 /**
  * An IndexedDB database that only the tab with the rooms' lock can write. Its records, format 2:
  *
- *     fence WRITER   Exists once that writer has been replaced.
+ *     fence WRITER   Exists once that writer has a successor.
+ *     fence WRITER N N is 0 or 1. The writer keeps one of the two, and its successor sets both.
  *     head           "WRITER COUNT": the last writer, and the number of its writes.
  *     host           The host's name. Only that of the index is used.
  *     journal        {"version":2}. Format 1 has its head here, so older pages refuse the database.
@@ -9,7 +10,7 @@
  *     journal!…      Those entries.
  *     pack NUMBER    Entries (packs.ts).
  *
- * Each write adds its writer's fence, and deletes it again. If a successor has set that fence, the
+ * Each write ends with the `add` of a fence that must be missing. If a successor has set it, the
  * browser aborts the write. This needs no answer from the page, so each transaction is committed in
  * the task that begins it. A tab that freezes or closes then neither blocks nor loses it.
  */
@@ -103,16 +104,20 @@ export class FencedDatabase {
 
   /** Resolves when all of `change` is on the disk. If it rejects, nothing was written, and the connection has ended. */
   async write(change: (store: Store) => void): Promise<void> {
-    const head = `${this.#writer} ${this.#count += 1}`
+    const count = this.#count + 1
+    const head = `${this.#writer} ${count}`
     const [lastWriter = ''] = this.#head.split(' ')
+    const [fence, isFirst] = [fencePrefix + lastWriter, lastWriter !== this.#writer]
     try {
       await transact(this.#connected(), (store) => {
-        store.add('', fencePrefix + lastWriter)
-        if (lastWriter === this.#writer) store.delete(fencePrefix + lastWriter)
-        else this.#begin(store)
+        if (isFirst) this.#begin(store, fence)
+        else store.delete(`${fence} ${1 - count % 2}`)
         store.put(head, 'head')
         change(store)
+        // After `commit`, Firefox ignores the failure of any request but the last.
+        store.add('', isFirst ? fence : `${fence} ${count % 2}`)
       })
+      this.#count = count
       this.#head = head
       this.#isFenceDue = false
     } catch (error) {
@@ -133,8 +138,9 @@ export class FencedDatabase {
   }
 
   /** Adds what belongs to a writer's first write. */
-  #begin(store: Store): void {
+  #begin(store: Store, fence: string): void {
     for (const key of this.#spentFences) store.delete(key)
+    for (const turn of [0, 1]) store.put('', `${fence} ${turn}`)
     if (this.#isOldFormat) store.put(this.#head, looseKey)
     store.put(JSON.stringify({ version }), 'journal')
     store.put(this.host, 'host')
