@@ -5,11 +5,15 @@
  * name in hex, and `!`.
  */
 import { GossipError } from '../../base/errors.js'
+import { warn } from '../../base/warn.js'
 import { openLevel, type LevelOptions } from '../../journal/level/index.js'
-import type { LevelDatabase, LevelEncodings, LevelOperation } from '../../journal/level/level-journal.js'
+import { compactLevel, type LevelDatabase, type LevelEncodings, type LevelOperation } from '../../journal/level/level-journal.js'
 import type { RoomJournals } from './journals.js'
 
 const encodings: LevelEncodings = { keyEncoding: 'utf8', valueEncoding: 'utf8' }
+
+/** Matches the key of a cell, also of one that was set aside. */
+const cellPattern = /![cd]\[/
 
 /** Entries in one read. */
 const chunkEntries = 1_000
@@ -60,8 +64,8 @@ function partOf(
 
 /** Renames a room, or removes it if `to` is null. One batch does it, so a crash leaves no part. */
 async function move(db: LevelDatabase, from: string, to: string | null): Promise<void> {
+  const operations: LevelOperation[] = []
   try {
-    const operations: LevelOperation[] = []
     if (to !== null) await readRoom(db, to, (key) => operations.push({ type: 'del', key: prefixOf(to) + key }))
     await readRoom(db, from, (key, value) => {
       operations.push({ type: 'del', key: prefixOf(from) + key })
@@ -72,6 +76,11 @@ async function move(db: LevelDatabase, from: string, to: string | null): Promise
     const problem = `the room "${from}" cannot be ${to === null ? 'removed' : 'renamed'}: ${(cause as Error).message}`
     throw new GossipError('ERR_DISK', `${problem}; nothing was changed.`, { cause })
   }
+  // LevelDB keeps removed values in its files. Peers can have empty rooms removed at will, so only cells are worth a compaction.
+  if (!operations.some(({ key }) => cellPattern.test(key))) return
+  await compactLevel(partOf(db, prefixOf(from)), '!', '~').catch(({ message }: Error) => {
+    warn(`the database could not be compacted: ${message}; its files may hold values of the former room "${from}".`)
+  })
 }
 
 async function readRoom(db: LevelDatabase, name: string, each: (key: string, value: string) => void): Promise<void> {
