@@ -27,6 +27,8 @@ export type RoomsOptions = Pick<CoreOptions, 'host' | 'restored' | 'time' | 'now
   limits?: GivenRoomLimits | undefined
   /** Features that a page loads only on request. Node has them all. */
   parts?: RoomParts | undefined
+  /** In a page: whether the tab in use takes the rooms from other tabs, instead of `ERR_LOCKED`. Node has no tabs. */
+  takeover?: boolean | undefined
 }
 
 /** The argument of `createRooms`, in Node and in pages. */
@@ -97,7 +99,7 @@ export function checkRoomsOptions(options: AnyRoomsOptions): asserts options is 
   ]
   checkOptions(
     options,
-    { host: null, journal: null, options: call, restored, limits, parts: null, time, now, random },
+    { host: null, journal: null, options: call, restored, limits, parts: null, takeover: flag, time, now, random },
     'createRooms'
   )
   check('host', hostName, options.host)

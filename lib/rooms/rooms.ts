@@ -16,6 +16,7 @@ import type { RoomLimits } from './limits.js'
 import { Loader, type RoomLoader } from './loader.js'
 import { checkRenaming, checkRoomName, checkStreamOptions, pageOf } from './options.js'
 import type { Closable, ListOptions, Platform, RoomsOptions, RoomsStreamOptions } from './options.js'
+import { Releases } from './releases.js'
 import { RoomCache } from './room-cache.js'
 import { slowMs, type Room, type RoomContext } from './room.js'
 import type { RoomIndex } from './storage/room-index.js'
@@ -68,6 +69,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   /** @internal */
   readonly loader: RoomLoader
   private readonly warnings: Warnings
+  private readonly releases = new Releases()
   /** @internal Undefined until the first client. */
   protected clients: Clients | undefined
   private closing: Promise<void> | null = null
@@ -158,6 +160,8 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
    * Rejects with `ERR_LOCKED` while the room is open, and with `ERR_OPTION`, `ERR_CLOSED` or `ERR_DISK`.
    */
   async drop(name: string): Promise<void> {
+    const releasing = this.releases.of(name)
+    if (releasing !== null) await releasing
     this.vacate([name], 'nothing was dropped')
     await this.loader.drop(name)
     this.streams.changed(name)
@@ -171,6 +175,8 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
    */
   async rename(from: string, to: string): Promise<void> {
     checkRenaming(from, to)
+    const releasing = this.releases.of(from, to)
+    if (releasing !== null) await releasing
     const check = (hasFrom: boolean, hasTo: boolean): void => {
       if (!hasFrom) throw misuse(`there is no room ${shown(from)} to rename`)
       if (hasTo) throw misuse(`there is a room ${shown(to)} already: drop it first, or choose another name`)
@@ -275,6 +281,11 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     begin(this.end())
     if (this.hasListeners('error')) this.closing.catch(ignore)
     return this.closing
+  }
+
+  /** @internal Announces that a store of this room is closed by the time that `released` resolves. */
+  expectRelease(name: string, released: Promise<void>): void {
+    this.releases.add(name, released)
   }
 
   /** @internal Emits an event. A problem without a listener becomes a warning. */

@@ -24,6 +24,7 @@ export async function startRooms<Store extends Closable>(
   const index = await RoomIndex.open(typeof journal === 'string' ? platform.journalsIn(journal) : journal, { restored })
   const rooms = new Rooms({ ...options }, limits, index, platform)
   index.watch((error) => rooms.report('error', error, null))
+  index.watchClearing(() => rooms.review())
   const { trouble } = index
   // The caller first gets to add its listener.
   if (trouble !== null) rooms.time.after(0, () => rooms.report('error', trouble, null))

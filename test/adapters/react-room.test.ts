@@ -39,9 +39,10 @@ class SlowRooms implements RoomOpener<Room> {
   }
 }
 
-/** A component with one state and one effect. As in StrictMode, it runs its first effect twice. */
+/** A component with one state, one ref and one effect. As in StrictMode, it runs its first effect twice. */
 class Component {
   #state: unknown = null
+  readonly #ref = { current: null }
   #inputs: unknown[] | null = null
   #cleanUp: (() => void) | undefined
 
@@ -49,6 +50,7 @@ class Component {
     let commit = (): void => {}
     internals.H = {
       useState: () => [this.#state, (state: unknown) => this.#state = state],
+      useRef: () => this.#ref,
       useEffect: (effect: Effect, inputs: unknown[]) => commit = () => this.#commit(effect, inputs)
     }
     try {
@@ -108,8 +110,8 @@ test('leaves no unhandled rejection when its store closes on a full disk', async
   process.on('unhandledRejection', note)
   t.teardown(() => void process.off('unhandledRejection', note))
   const rooms = { open: async (name: string) => ({ name, isOpen: true, close: () => Promise.reject(new Error('full')) }) }
-  // The component's first effect is cleaned up at once.
-  new Component().render(rooms, 'lunch')
+  const component = new Component()
+  for (const name of ['lunch', null]) component.render(rooms, name)
   await turn()
   t.deepEqual(unhandled, [])
 })

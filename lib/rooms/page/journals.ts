@@ -17,7 +17,7 @@ export class PageJournals implements RoomJournals {
   readonly lock: RoomsLock
   /** Missing in a browser that cannot list its databases. */
   readonly names?: () => Promise<string[]>
-  onCleared: () => void = ignore
+  #onCleared: () => void = ignore
   /** The index that `readHost` has opened, until `open` hands it out. */
   #index: PackedJournal | null = null
   /** The rooms that the index listed at the start. */
@@ -39,7 +39,7 @@ export class PageJournals implements RoomJournals {
 
   /** Returns the host name that is stored with the index. */
   async readHost(): Promise<string> {
-    const hooks = { onCleared: () => this.onCleared(), onEnd: () => this.lock.release() }
+    const hooks = { onCleared: () => this.#onCleared(), onEnd: () => this.lock.release() }
     this.#index = await PackedJournal.open(this.#databaseOf(''), this.lock, hooks)
     this.#listed = new Set(readRows(this.#index)?.keys())
     return this.#index.host
@@ -48,6 +48,10 @@ export class PageJournals implements RoomJournals {
   /** Closes the index of `readHost`, unless `open` has handed it out. */
   closeUnused(): void {
     this.#index?.close(ignore)
+  }
+
+  watchClearing(listener: () => void): void {
+    this.#onCleared = listener
   }
 
   async open(name: string): Promise<PackedJournal> {

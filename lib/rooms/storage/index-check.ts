@@ -19,9 +19,13 @@ export async function isChanged(journals: RoomJournals, name: string, row: RoomR
   return size !== undefined && journals.sizeOf !== undefined && await journals.sizeOf(name) !== size
 }
 
-/** Returns the rooms whose journals have no row, or were changed. */
+/** Returns the rooms whose journals have no row, are missing, or were changed. */
 export async function changedRooms(journals: RoomJournals, rows: ReadonlyMap<string, RoomRow>): Promise<string[]> {
-  const changed = (await journals.names?.() ?? []).filter((name) => !rows.has(name))
+  const stored = new Set(await journals.names?.() ?? rows.keys())
+  const changed = [...stored].filter((name) => !rows.has(name))
+  if (journals.sizeOf === undefined) {
+    for (const [name, { digest }] of rows) if (digest !== '' && !stored.has(name)) changed.push(name)
+  }
   const names = journals.sizeOf === undefined ? [] : [...rows.keys()]
   for (let at = 0; at < names.length; at += chunkRooms) {
     await Promise.all(

@@ -29,4 +29,10 @@ export interface RoomJournals {
    * at the room's close, the journal counts as a backup that was put back.
    */
   sizeOf?(name: string): Promise<number>
+  /**
+   * Calls `listener` when the journals of closed rooms were deleted, as when a browser clears a site's data.
+   *
+   * @internal
+   */
+  watchClearing?(listener: () => void): void
 }

@@ -85,6 +85,15 @@ export class RoomIndex {
     return this.#rows.size
   }
 
+  /** Erases all digests when the storage is cleared, and then calls `review`. */
+  watchClearing(review: () => void): void {
+    this.#journals.watchClearing?.(() => {
+      this.#distrust(false)
+      this.#flush().catch((error: Error) => this.#journal.onFault?.(error))
+      review()
+    })
+  }
+
   names(): Iterable<string> {
     return this.#rows.keys()
   }
@@ -128,8 +137,8 @@ export class RoomIndex {
   /** Removes a closed room. It needs no free space, so it can free a full disk. */
   async remove(name: string): Promise<void> {
     await this.#erase(name, true).catch((error: unknown) => {
-      // Only by its size can the next start tell that the digest is old.
-      if (this.#journals.sizeOf === undefined) throw error
+      // Only by its size or its absence can the next start tell that the digest is old.
+      if (this.#journals.sizeOf === undefined && this.#journals.names === undefined) throw error
     })
     await this.#journals.remove(name)
     await this.save(name, null)

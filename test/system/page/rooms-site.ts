@@ -32,13 +32,17 @@ async function bundleOnce(): Promise<Pages> {
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
   copyFileSync(join(root, 'test/system/page/rooms-pub.mjs'), join(project, 'pub.js'))
   const docs = readFileSync(join(root, 'docs/rooms.md'), 'utf8')
-  const [soup = '', takeover = ''] = [...docs.matchAll(/^```jsx\n(.*?)^```$/gms)].map(([, code]) => code)
+  const [soup = '', plain = ''] = [...docs.matchAll(/^```jsx\n(.*?)^```$/gms)].map(([, code]) => code)
   const page = readFileSync(join(root, 'test/system/page/rooms-page.jsx'), 'utf8')
   const manual = `${soup.replace("'/rooms'", "await (await fetch('/pub')).text()")}
     import { createRoot } from 'react-dom/client'
     createRoot(document.querySelector('main')).render(<Soup name="lunch" />)`
   return {
-    ...await pagesOf('/', `${page}\nglobalThis.roomsOfThisTab = ${takeover}`),
+    ...await pagesOf('/', page),
+    ...await pagesOf(
+      '/plain',
+      `${page}\nawait start({ takeover: true })\nconst button = document.querySelector('main')\n${plain}`
+    ),
     ...await pagesOf('/manual', manual),
     '/other': { type: 'text/html', text: '<!doctype html>other' }
   }

@@ -74,17 +74,16 @@ test('holds only the room that React shows, when its name changes fast in Strict
   t.pass('gives an error to the boundary, and releases all rooms')
 })
 
-test('refuses a second tab, which takes over when the first is closed', { skip }, async (t) => {
+test('refuses a second tab without the option takeover, until the first is closed', { skip }, async (t) => {
   const site = await Site.start(t)
   const first = await site.user()
   const add = "use('lunch', (store) => (store.counter('soup').increment(), store.counter('soup').value))"
   await inPage(first, add)
   const second = await site.tab(first.context())
   t.match(String(await inPage(second, 'start().catch(String)')), /ERR_LOCKED: the rooms "ann" are open in another tab/)
-  await inPage(second, "new Promise((onWait) => { globalThis.waiting = roomsOfThisTab({ journal: 'ann' }, onWait) })")
   t.equal(await inPage(first, add), 2, 'the first tab goes on')
   await first.close()
-  await inPage(second, 'waiting.then((rooms) => { globalThis.rooms = rooms })')
+  await inPage(second, 'start()')
   t.equal(await inPage(second, add), 3)
 })
 

@@ -1,0 +1,77 @@
+/**
+ * Holds a room open for one component of React.
+ */
+import { ignore } from '../base/pull.js'
+
+/** The calls of rooms or groups that `useRoom` needs. */
+export type RoomOpener<Store> = { open(name: string): Promise<Store> }
+
+/** What an opener may have beyond `open`. */
+type Extras = {
+  on?(event: 'reopen', listener: (name: string) => void): unknown
+  off?(event: 'reopen', listener: (name: string) => void): unknown
+  expectRelease?(name: string, released: Promise<void>): void
+}
+
+/** How the opening of a room has ended. */
+export type Opened<Store> = { rooms: RoomOpener<Store>; name: string } & ({ store: Store } | { error: unknown })
+
+export class RoomHold<Store extends { close(): Promise<void> }> {
+  #state: 'held' | 'released' | 'ended' = 'held'
+  #opening: Promise<Store>
+
+  /** @param show gets each result, and null when it is no longer valid */
+  constructor(
+    private readonly rooms: RoomOpener<Store> & Extras,
+    private readonly name: string,
+    private readonly show: (opened: Opened<Store> | null) => void
+  ) {
+    this.#opening = this.#open()
+    rooms.on?.('reopen', this.#reopen)
+  }
+
+  /**
+   * Undoes a `release` of this turn, and returns whether it could. StrictMode and hot reloads run an
+   * effect again, and a child that suspends for each new store would never be shown.
+   */
+  keep(rooms: unknown, name: unknown): boolean {
+    if (this.#state === 'ended' || rooms !== this.rooms || name !== this.name) return false
+    this.#state = 'held'
+    return true
+  }
+
+  /** Closes the store after the cleanups of child components, which may still write. */
+  release(): void {
+    this.#state = 'released'
+    const released = Promise.resolve().then(async () => {
+      if (this.#state !== 'released') return
+      this.#state = 'ended'
+      this.rooms.off?.('reopen', this.#reopen)
+      this.show(null)
+      await this.#close()
+    })
+    this.rooms.expectRelease?.(this.name, released)
+  }
+
+  #open(): Promise<Store> {
+    const { rooms, name } = this
+    const opening = rooms.open(name)
+    const show = (opened: Opened<Store>): void => {
+      if (this.#state === 'held' && this.#opening === opening) this.show(opened)
+    }
+    opening.then((store) => show({ rooms, name, store }), (error: unknown) => show({ rooms, name, error }))
+    return opening
+  }
+
+  /** The rooms report a failed close. */
+  #close(): Promise<void> {
+    return this.#opening.then((store) => void store.close().catch(ignore)).catch(ignore)
+  }
+
+  readonly #reopen = (name: string): void => {
+    if (name !== this.name) return
+    void this.#close()
+    this.show(null)
+    this.#opening = this.#open()
+  }
+}

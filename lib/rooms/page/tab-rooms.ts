@@ -1,0 +1,241 @@
+/**
+ * Implements rooms with the option `takeover`: the tab in use has the journal.
+ *
+ * Another tab may have changed anything in between. So each time that this tab takes the journal, it
+ * starts new rooms, as a reload would. `TabRooms` passes the application's calls to the latest ones.
+ */
+import { Emitter } from '../../base/emitter.js'
+import { closedError, GossipError, isGossipError, shown } from '../../base/errors.js'
+import { ignore } from '../../base/pull.js'
+import { Waiters } from '../../base/wait.js'
+import type { CloseOptions } from '../../host/core/options.js'
+import type { ConnectOptions, RoomsAddress } from '../connect.js'
+import type { PendingRoom, Report, RoomsEvents } from '../events.js'
+import { checkRenaming, checkRoomName, type Closable, type RoomsStreamOptions } from '../options.js'
+import { Releases } from '../releases.js'
+import type { OpenRoom, Rooms, RoomsStatistics } from '../rooms.js'
+import { Warnings } from '../warnings.js'
+import type { RoomsStream } from '../wire/rooms-stream.js'
+import { elsewhereError, TabConnection } from './tab-connection.js'
+import { isVisible, onUse, replaceInPage } from './tab.js'
+import { takeRooms, type StoredRoomsOptions } from './take.js'
+
+type PassedEvent = Exclude<keyof RoomsEvents, 'close' | 'error' | 'reopen'>
+
+/** The compiler notices an event that is missing here. */
+const passedEvents: Record<PassedEvent, true> = { change: true, filling: true, forbidden: true, refused: true, stalled: true }
+
+/** Resolves once this tab has the rooms. A hidden tab leaves them to a visible one, and waits until it is used. */
+export async function createTabRooms(options: StoredRoomsOptions): Promise<Rooms> {
+  for (;;) {
+    const rooms = await takeRooms(options, 'unused')
+    // It lacks only the inner members of `Rooms`. A test compares the public ones.
+    if (rooms !== null) return new TabRooms(rooms, { ...options, restored: false }) as unknown as Rooms
+    if (!isVisible()) await nextUse()
+  }
+}
+
+function nextUse(): Promise<void> {
+  return new Promise((resolve) => {
+    const stop = onUse(() => resolve(stop()))
+  })
+}
+
+class TabRooms extends Emitter<RoomsEvents> {
+  /** The latest rooms. They are closed while another tab has the journal. */
+  #rooms: Rooms
+  /** The open stores, with their rooms' names. */
+  readonly #stores = new Map<Closable, string>()
+  readonly #connections = new Set<TabConnection>()
+  readonly #releases = new Releases()
+  readonly #waiters: Waiters
+  readonly #warnings: Warnings
+  readonly #stops: (() => void)[]
+  #taking: Promise<void> | null = null
+  #closing: Promise<void> | null = null
+
+  constructor(rooms: Rooms, private readonly options: StoredRoomsOptions) {
+    super()
+    this.#rooms = rooms
+    this.#waiters = new Waiters(rooms.time)
+    this.#warnings = new Warnings(rooms.host, rooms.time)
+    this.#stops = [
+      onUse(() => this.#takeBack()),
+      replaceInPage(`rooms ${options.journal}`, () => void this.close().catch(ignore))
+    ]
+    this.#adopt(rooms)
+  }
+
+  get host(): string {
+    return this.#rooms.host
+  }
+
+  get isClosed(): boolean {
+    return this.#closing !== null
+  }
+
+  async open(name: string): Promise<OpenRoom<Closable>> {
+    checkRoomName(name)
+    for (;;) {
+      const rooms = this.#rooms.isClosed ? await this.#whenHere() : this.#rooms
+      try {
+        const store = await rooms.open(name)
+        if (!rooms.isClosed) return this.#track(store, name)
+      } catch (error) {
+        if (!rooms.isClosed) throw error
+      }
+    }
+  }
+
+  names(): string[] {
+    return this.#rooms.names()
+  }
+
+  has(name: string): boolean {
+    return this.#rooms.has(name)
+  }
+
+  async drop(name: string): Promise<void> {
+    checkRoomName(name)
+    await this.#change([name], (rooms) => rooms.drop(name))
+  }
+
+  async rename(from: string, to: string): Promise<void> {
+    checkRenaming(from, to)
+    await this.#change([from, to], (rooms) => rooms.rename(from, to))
+  }
+
+  review(name?: string): void {
+    this.#rooms.review(name)
+  }
+
+  createStream(options: RoomsStreamOptions): RoomsStream {
+    if (this.#rooms.isClosed && !this.isClosed) throw elsewhereError()
+    return this.#rooms.createStream(options)
+  }
+
+  connect(address: RoomsAddress, options: ConnectOptions = {}): TabConnection {
+    if (this.isClosed) throw closedError(this.host, 'nothing was dialled')
+    const connection: TabConnection = new TabConnection(this.#rooms, address, options, () => this.#connections.delete(connection))
+    this.#connections.add(connection)
+    return connection
+  }
+
+  accept(...given: Parameters<Rooms['accept']>): void {
+    this.#rooms.accept(...given)
+  }
+
+  pending(): PendingRoom[] {
+    return this.#rooms.pending()
+  }
+
+  statistics(): RoomsStatistics {
+    return this.#rooms.statistics()
+  }
+
+  close(): Promise<void> {
+    if (this.#closing !== null) return this.#closing
+    let begin: (ending: Promise<void>) => void = ignore
+    // Listeners run during the close, and must find the rooms closed.
+    const closing = this.#closing = new Promise((resolve) => void (begin = resolve))
+    begin(this.#end())
+    if (this.hasListeners('error')) closing.catch(ignore)
+    return closing
+  }
+
+  expectRelease(name: string, released: Promise<void>): void {
+    this.#releases.add(name, released)
+  }
+
+  override emitError(error: unknown): boolean {
+    const hasListener = this.hasListeners('error')
+    if (hasListener) this.emit('error', error, null)
+    return hasListener
+  }
+
+  readonly #report: Report = (event, ...args) => {
+    if (this.hasListeners(event)) this.emit(event, ...(args as never))
+    else this.#warnings.tell(event, args)
+  }
+
+  async #end(): Promise<void> {
+    for (const stop of this.#stops) stop()
+    this.emit('close')
+    this.#waiters.review()
+    for (const connection of this.#connections) connection.stop()
+    // The failures of rooms that have gone to another tab were reported then.
+    await (this.#rooms.isClosed ? this.#taking ?? this.#rooms.close().catch(ignore) : this.#rooms.close())
+  }
+
+  /** Resolves with open rooms, once this tab has them. */
+  #whenHere(): Promise<Rooms> {
+    return this.#waiters.waitUntil(() => {
+      if (this.isClosed) throw closedError(this.host, 'nothing was changed')
+      return !this.#rooms.isClosed && this.#rooms
+    }, { onTimeout: () => this.#rooms })
+  }
+
+  /** Runs `change` in this turn if it can, as other rooms do. */
+  async #change(names: string[], change: (rooms: Rooms) => Promise<void>): Promise<void> {
+    const releasing = this.#releases.of(...names)
+    if (releasing !== null) await releasing
+    await change(this.#rooms.isClosed ? await this.#whenHere() : this.#rooms)
+  }
+
+  #track(store: OpenRoom<{ close(options?: CloseOptions): Promise<void> }>, name: string): OpenRoom<Closable> {
+    const close = store.close.bind(store)
+    this.#stores.set(store, name)
+    store.close = (options) => {
+      const closing = close(options)
+      this.#stores.delete(store)
+      return closing
+    }
+    return store
+  }
+
+  #takeBack(): void {
+    if (!this.#rooms.isClosed) return
+    this.#taking ??= this.#take().catch((error: unknown) => {
+      this.#report('error', error, null)
+      this.#waiters.rejectAll(error)
+    }).finally(() => void (this.#taking = null))
+  }
+
+  async #take(): Promise<void> {
+    await this.#rooms.close().catch(ignore)
+    while (!this.isClosed && isVisible()) {
+      const rooms = await takeRooms(this.options, 'unused')
+      if (rooms !== null) return this.isClosed ? rooms.close() : this.#adopt(rooms)
+    }
+  }
+
+  #adopt(rooms: Rooms): void {
+    this.#rooms = rooms
+    for (const event of Object.keys(passedEvents) as PassedEvent[]) rooms.on(event, (...args) => this.#report(event, ...args))
+    rooms.on('close', () => this.#pause()).on('error', (error, name) => {
+      if (!rooms.isClosed || !isLocked(error)) this.#report('error', error, name)
+    })
+    for (const connection of this.#connections) connection.follow(rooms)
+    this.#waiters.review()
+  }
+
+  /** Closes the stores, because another tab takes the journal, or has taken it. */
+  #pause(): void {
+    if (this.isClosed) return
+    const names = new Set(this.#stores.values())
+    for (const [store, name] of this.#stores) {
+      store.close().catch((cause: unknown) => {
+        const problem = `another tab took room ${
+          shown(name)
+        } before its last changes were stored; own writes among them are lost.`
+        if (isLocked(cause)) this.#report('error', new GossipError('ERR_LOCKED', problem, { cause }), name)
+      })
+    }
+    for (const connection of this.#connections) connection.follow(this.#rooms)
+    for (const name of names) this.emit('reopen', name)
+  }
+}
+
+function isLocked(error: unknown): boolean {
+  return isGossipError(error) && error.code === 'ERR_LOCKED'
+}
