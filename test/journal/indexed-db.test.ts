@@ -134,3 +134,10 @@ test('rejects with a code, and keeps no lock, without a name, without storage or
   Reflect.deleteProperty(Reflect.get(globalThis, 'navigator') as object, 'locks')
   t.equal(await rejected(openJournal('app')), 'ERR_OPTION')
 })
+
+test('lets other code delete its database', async (t) => {
+  const storage = new PageStorage(t)
+  const journal = await opened()
+  t.doesNotThrow(() => storage.delete('pull-gossip app'))
+  await close(journal)
+})

@@ -3,9 +3,11 @@
  */
 import type { Test } from 'tape'
 
-type Entries = Map<string, string>
+type Entries = Map<string, unknown>
 type Range = (key: string) => boolean
-type Connection = { isClosed: boolean; onclose?: () => void }
+type Connection = { name: string; isClosed: boolean; onclose?: () => void; onversionchange?: () => void }
+type LockOptions = { mode?: string; ifAvailable?: boolean; steal?: boolean }
+type Hold = (lock: object | null) => unknown
 
 /** Defines globals until the test ends. */
 export function defineGlobals(t: Test, values: Record<string, unknown>): void {
@@ -29,11 +31,18 @@ function requestOf(result: unknown): object {
 export class PageStorage {
   /** While this is set, each transaction aborts at its commit. */
   isFull = false
+  /** A transaction that stores more characters aborts. */
+  charsMax = Infinity
+  /** The records that transactions have stored. */
+  puts = 0
+  /** The tab that requests locks from now on. Another tab does not hear that its lock was stolen, as if it were frozen. */
+  tab = 'first'
   /** The values of `durability` that writes have asked for. */
   readonly durabilities = new Set<unknown>()
   /** For each lock that is held, the function that takes it from its holder. */
   readonly locks = new Map<string, () => void>()
-  readonly #databases = new Map<string, Entries>()
+  readonly databases = new Map<string, Entries>()
+  readonly #held = new Set<{ name: string; clientId: string }>()
   readonly #connections: Connection[] = []
 
   constructor(t: Test) {
@@ -41,8 +50,17 @@ export class PageStorage {
       (isLowerOpen ? key > lower : key >= lower) && (isUpperOpen ? key < upper : key <= upper)
     defineGlobals(t, {
       IDBKeyRange: { bound },
-      indexedDB: { open: (name: string) => requestOf(this.#connect(name)) },
-      navigator: { locks: { request: (name: string, _: unknown, hold: () => Promise<void>) => this.#lock(name, hold) } }
+      indexedDB: {
+        open: (name: string) => requestOf(this.#connect(name)),
+        deleteDatabase: (name: string) => requestOf(this.delete(name)),
+        databases: async () => [...this.databases.keys()].map((name) => ({ name }))
+      },
+      navigator: {
+        locks: {
+          request: (name: string, options: LockOptions, hold: Hold) => this.#lock(name, options, hold),
+          query: async () => ({ held: [...this.#held] })
+        }
+      }
     })
   }
 
@@ -58,28 +76,41 @@ export class PageStorage {
   /** Clears the site's data, as a user can. */
   clear(): void {
     const open = this.#connections.filter(({ isClosed }) => !isClosed)
-    this.#databases.clear()
+    this.databases.clear()
     this.disconnect()
     for (const connection of open) connection.onclose?.()
   }
 
-  /** A request for a lock that is held is never granted. */
-  #lock(name: string, hold: () => Promise<void>): Promise<void> {
+  /** Deletes a database. Throws where a browser would wait for a connection. */
+  delete(name: string): void {
+    const open = (): Connection[] => this.#connections.filter((one) => one.name === name && !one.isClosed)
+    for (const connection of open()) connection.onversionchange?.()
+    if (open().length > 0) throw new Error('blocked')
+    this.databases.delete(name)
+  }
+
+  /** A request that would wait for a lock is never granted. */
+  #lock(name: string, options: LockOptions, hold: Hold): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      if (this.locks.has(name)) return
+      if (options.steal === true) this.locks.get(name)?.()
+      if (this.locks.has(name)) return options.ifAvailable === true ? resolve(hold(null)) : undefined
+      const lock = { name, clientId: this.tab }
       const end = (settle: () => void): void => {
         if (this.locks.get(name) === steal) this.locks.delete(name)
+        this.#held.delete(lock)
         settle()
       }
-      const steal = (): void => end(() => reject(new Error('AbortError')))
-      this.locks.set(name, steal)
-      void hold().then(() => end(resolve))
+      const steal = (): void => end(() => lock.clientId === this.tab && reject(new Error('AbortError')))
+      if (options.mode !== 'shared') this.locks.set(name, steal)
+      this.#held.add(lock)
+      void Promise.resolve(hold(lock)).then((result) => end(() => resolve(result)))
     })
   }
 
   #connect(name: string): Connection {
-    const entries: Entries = this.#databases.get(name) ?? new Map()
+    const entries: Entries = this.databases.get(name) ?? new Map()
     const connection = {
+      name,
       isClosed: false,
       close: (): void => {
         connection.isClosed = true
@@ -90,20 +121,32 @@ export class PageStorage {
         return this.#transactionOn(entries)
       }
     }
-    this.#databases.set(name, entries)
+    this.databases.set(name, entries)
     this.#connections.push(connection)
     return connection
   }
 
   #transactionOn(entries: Entries): object {
     const changes: (() => void)[] = []
+    let chars = 0
+    /** Only the last request can abort a committed transaction, as in Firefox. */
+    let lastAdded: string | null = null
+    const request = (change: () => void, added: string | null = null): void => {
+      changes.push(change)
+      lastAdded = added
+    }
+    const put = (value: unknown, key: string, added: string | null = null): void => {
+      chars += key.length + String(value).length
+      this.puts += 1
+      request(() => entries.set(key, value), added)
+    }
     const keysIn = (range: Range, count = Infinity): string[] => [...entries.keys()].filter(range).sort().slice(0, count)
     const transaction = {
       error: new Error('QuotaExceededError'),
       oncomplete: (): void => {},
       onabort: (): void => {},
       commit: () => queueMicrotask(() => {
-        if (this.isFull) return transaction.onabort()
+        if (this.isFull || chars > this.charsMax || (lastAdded !== null && entries.has(lastAdded))) return transaction.onabort()
         for (const change of changes) change()
         transaction.oncomplete()
       }),
@@ -112,8 +155,9 @@ export class PageStorage {
         get: (key: string) => requestOf(entries.get(key)),
         getAllKeys: (range: Range, count: number) => requestOf(keysIn(range, count)),
         getAll: (range: Range, count: number) => requestOf(keysIn(range, count).map((key) => entries.get(key))),
-        put: (value: string, key: string) => changes.push(() => entries.set(key, value)),
-        delete: (what: string | Range) => changes.push(() => {
+        put,
+        add: (value: unknown, key: string) => put(value, key, key),
+        delete: (what: string | Range) => request(() => {
           for (const key of typeof what === 'string' ? [what] : keysIn(what)) entries.delete(key)
         })
       })

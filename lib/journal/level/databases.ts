@@ -6,16 +6,18 @@ import { GossipError } from '../../base/errors.js'
 
 type Request<T> = { result: T; error: unknown; onsuccess: (() => void) | null; onerror: (() => void) | null }
 export type Store = {
-  readonly transaction: Transaction
-  get(key: string): Request<string | undefined>
   put(value: unknown, key: string): unknown
   add(value: unknown, key: string): unknown
   delete(key: unknown): unknown
+}
+type ObjectStore = Store & {
+  readonly transaction: Transaction
+  get(key: string): Request<string | undefined>
   getAll(range?: unknown, count?: number): Request<unknown[]>
   getAllKeys(range?: unknown, count?: number): Request<string[]>
 }
 type Transaction = {
-  objectStore(name: string): Store
+  objectStore(name: string): ObjectStore
   commit(): void
   error: unknown
   oncomplete: (() => void) | null
@@ -29,6 +31,7 @@ export type Database = {
   onversionchange: (() => void) | null
 }
 declare const IDBKeyRange: { bound(lower: string, upper: string, lowerOpen: boolean, upperOpen: boolean): unknown }
+declare const navigator: { userAgent?: string }
 declare const indexedDB: {
   open(name: string, version: number): Request<Database> & { onupgradeneeded: (() => void) | null }
   deleteDatabase(name: string): Request<undefined> & { onblocked: (() => void) | null }
@@ -40,6 +43,12 @@ const storeName = 'entries'
 
 /** A connection that is closing blocks a deletion too, but only until its transactions end. */
 const blockedMsMax = 5_000
+
+/**
+ * After `commit`, Firefox ignores a failed `put`, and stores the rest. Only a large write can exceed
+ * the quota in a `put`: a small one stays in memory until its end, and then fails as a whole.
+ */
+const firefoxCharsMax = 200_000
 
 /** Returns the name of a journal's database, which is also the name of its lock. */
 export function databaseOf(journal: string): string {
@@ -98,7 +107,7 @@ export async function readRange<Value>(connection: Database, range: unknown, cou
   return keys.map((key, i) => [key, values[i] as Value])
 }
 
-export function writableStore(connection: Database): Store {
+export function writableStore(connection: Database): ObjectStore {
   return connection.transaction(storeName, 'readwrite', { durability: 'strict' }).objectStore(storeName)
 }
 
@@ -109,9 +118,18 @@ export function transact(connection: Database, change: (store: Store) => void): 
     const { transaction } = store
     transaction.oncomplete = resolve
     transaction.onabort = () => reject(transaction.error)
-    change(store)
+    const isFirefox = navigator.userAgent?.includes('Gecko/') === true
+    let chars = 0
+    change({
+      add: (value, key) => store.add(value, key),
+      delete: (key) => store.delete(key),
+      put(value, key) {
+        if (isFirefox) chars += key.length + String(value).length
+        store.put(value, key)
+      }
+    })
     // Without this call, the browser aborts the transaction if the page is left first.
-    transaction.commit()
+    if (chars <= firefoxCharsMax) transaction.commit()
   })
 }
 

@@ -11,8 +11,8 @@
  *     pack NUMBER    Entries (packs.ts).
  *
  * Each write ends with the `add` of a fence that must be missing. If a successor has set it, the
- * browser aborts the write. This needs no answer from the page, so each transaction is committed in
- * the task that begins it. A tab that freezes or closes then neither blocks nor loses it.
+ * browser aborts the write. This needs no answer from the page, so `transact` can commit it in the
+ * task that begins it. A tab that freezes or closes then neither blocks nor loses it.
  */
 import { GossipError, shown } from '../../base/errors.js'
 import { hexOf } from '../../host/core/random-ids.js'

@@ -7,17 +7,19 @@
 import { Emitter } from '../../base/emitter.js'
 import { closedError, GossipError, isGossipError, shown } from '../../base/errors.js'
 import { ignore } from '../../base/pull.js'
+import { realTime } from '../../base/time.js'
+import { turnOf } from '../../base/turns.js'
 import { Waiters } from '../../base/wait.js'
 import type { CloseOptions } from '../../host/core/options.js'
 import type { ConnectOptions, RoomsAddress } from '../connect.js'
 import type { PendingRoom, Report, RoomsEvents } from '../events.js'
-import { checkRenaming, checkRoomName, type Closable, type RoomsStreamOptions } from '../options.js'
+import { checkRenaming, checkRoomName, type Closable, type ListOptions, type RoomsStreamOptions } from '../options.js'
 import { Releases } from '../releases.js'
 import type { OpenRoom, Rooms, RoomsStatistics } from '../rooms.js'
 import { Warnings } from '../warnings.js'
 import type { RoomsStream } from '../wire/rooms-stream.js'
 import { elsewhereError, TabConnection } from './tab-connection.js'
-import { isVisible, onUse, replaceInPage } from './tab.js'
+import { isVisible, onUse } from './tab.js'
 import { takeRooms, type StoredRoomsOptions } from './take.js'
 
 type PassedEvent = Exclude<keyof RoomsEvents, 'close' | 'error' | 'reopen'>
@@ -25,12 +27,23 @@ type PassedEvent = Exclude<keyof RoomsEvents, 'close' | 'error' | 'reopen'>
 /** The compiler notices an event that is missing here. */
 const passedEvents: Record<PassedEvent, true> = { change: true, filling: true, forbidden: true, refused: true, stalled: true }
 
+/** This page's latest rooms of each journal. A hot reload runs a module again, and closes nothing of its first run. */
+const latest = /* @__PURE__ */ new Map<string, Promise<TabRooms>>()
+
 /** Resolves once this tab has the rooms. A hidden tab leaves them to a visible one, and waits until it is used. */
-export async function createTabRooms(options: StoredRoomsOptions): Promise<Rooms> {
+export function createTabRooms(options: StoredRoomsOptions): Promise<Rooms> {
+  const starting = startAfter(latest.get(options.journal), options)
+  latest.set(options.journal, starting)
+  // They lack only the inner members of `Rooms`. A test compares the public ones.
+  return starting as Promise<unknown> as Promise<Rooms>
+}
+
+async function startAfter(earlier: Promise<TabRooms> | undefined, options: StoredRoomsOptions): Promise<TabRooms> {
+  // The caller of the earlier start first gets a turn to use its rooms.
+  await earlier?.then((rooms) => turnOf(realTime).then(() => rooms.close())).catch(ignore)
   for (;;) {
     const rooms = await takeRooms(options, 'unused')
-    // It lacks only the inner members of `Rooms`. A test compares the public ones.
-    if (rooms !== null) return new TabRooms(rooms, { ...options, restored: false }) as unknown as Rooms
+    if (rooms !== null) return new TabRooms(rooms, { ...options, restored: false })
     if (!isVisible()) await nextUse()
   }
 }
@@ -50,7 +63,7 @@ class TabRooms extends Emitter<RoomsEvents> {
   readonly #releases = new Releases()
   readonly #waiters: Waiters
   readonly #warnings: Warnings
-  readonly #stops: (() => void)[]
+  readonly #stopWatching: () => void
   #taking: Promise<void> | null = null
   #closing: Promise<void> | null = null
 
@@ -59,10 +72,7 @@ class TabRooms extends Emitter<RoomsEvents> {
     this.#rooms = rooms
     this.#waiters = new Waiters(rooms.time)
     this.#warnings = new Warnings(rooms.host, rooms.time)
-    this.#stops = [
-      onUse(() => this.#takeBack()),
-      replaceInPage(`rooms ${options.journal}`, () => void this.close().catch(ignore))
-    ]
+    this.#stopWatching = onUse(() => this.#takeBack())
     this.#adopt(rooms)
   }
 
@@ -93,6 +103,14 @@ class TabRooms extends Emitter<RoomsEvents> {
 
   has(name: string): boolean {
     return this.#rooms.has(name)
+  }
+
+  async exists(name: string): Promise<boolean> {
+    return (await this.#whenHere()).exists(name)
+  }
+
+  async list(options?: ListOptions): Promise<string[]> {
+    return (await this.#whenHere()).list(options)
   }
 
   async drop(name: string): Promise<void> {
@@ -159,7 +177,7 @@ class TabRooms extends Emitter<RoomsEvents> {
   }
 
   async #end(): Promise<void> {
-    for (const stop of this.#stops) stop()
+    this.#stopWatching()
     this.emit('close')
     this.#waiters.review()
     for (const connection of this.#connections) connection.stop()

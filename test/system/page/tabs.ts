@@ -25,10 +25,10 @@ const extraPrefsFirefox = {
   'toolkit.telemetry.enabled': false
 }
 
-/** Starts a browser with a new profile, until the test ends. */
-export async function browserOf(t: Test, kind: 'chromium' | 'firefox'): Promise<Browser> {
+/** Starts a browser with a new profile, until the test ends. `prefs` are further settings of Firefox. */
+export async function browserOf(t: Test, kind: 'chromium' | 'firefox', prefs = {}): Promise<Browser> {
   const options = kind === 'firefox'
-    ? { browser: kind, executablePath: firefoxPath, extraPrefsFirefox }
+    ? { browser: kind, executablePath: firefoxPath, extraPrefsFirefox: { ...extraPrefsFirefox, ...prefs } }
     : { executablePath: browserPath, args: [...args, '--no-proxy-server'] }
   const browser = await launch({ ...options, timeout: deadlineMs, protocolTimeout: deadlineMs })
   t.teardown(() => browser.close())

@@ -1,0 +1,148 @@
+/**
+ * Tests the rooms of a page, with and without `takeover`, on a stand-in for the browser's storage.
+ */
+import { readFileSync } from 'node:fs'
+import { setImmediate as turn } from 'node:timers/promises'
+import test, { type Test } from 'tape'
+import { RoomHold, type Opened } from '../../../lib/adapters/react-room.js'
+import type { Store } from '../../../lib/host/store/store.js'
+import type { Rooms } from '../../../lib/rooms/index.js'
+import { createRooms } from '../../../lib/rooms/page/index.js'
+import { eraseRooms, takeRooms } from '../../../lib/rooms/page/take.js'
+import { defineGlobals, PageStorage } from '../../journal/page-storage.js'
+import { rejected } from '../../journal/places.js'
+import { eventually } from '../../support/deadline.js'
+import { codeOf, thrown } from '../../support/thrown.js'
+
+/** Returns the storage, and a function that presses a key in the tab. */
+function pageOf(t: Test): { storage: PageStorage; use: () => void } {
+  const window = new EventTarget()
+  defineGlobals(t, { addEventListener: window.addEventListener.bind(window), document: { hidden: false } })
+  return { storage: new PageStorage(t), use: () => void window.dispatchEvent(new Event('keydown')) }
+}
+
+async function start(takeover = true, journal = 'ann'): Promise<Rooms> {
+  await turn()
+  return await createRooms({ journal, takeover }) as Rooms
+}
+
+async function otherTab(): Promise<Rooms> {
+  return await takeRooms({ journal: 'ann' }, 'anybody') as Rooms
+}
+
+async function add(rooms: Rooms, count: number): Promise<number> {
+  const store = await rooms.open('lunch')
+  if (count > 0) store.counter('soup').increment(count)
+  await store.close()
+  return store.counter('soup').value
+}
+
+const noAddress = (): Promise<string> => new Promise(() => {})
+
+test('has every public member of rooms and of their connection', async (t) => {
+  pageOf(t)
+  const rooms = await start()
+  const report = readFileSync(new URL('../../../api/rooms.api.md', import.meta.url), 'utf8')
+  for (const [type, object] of [['AnyRooms', rooms], ['RoomsConnection', rooms.connect(noAddress)]] as const) {
+    const [body = ''] = new RegExp(`class ${type}\\b.*?^}`, 'ms').exec(report) ?? []
+    const members = [...body.matchAll(/^ {4}(?:readonly |get )?(\w+)[(:<]/gm)].map(([, name = '']) => name)
+    t.deepEqual([members.includes('close'), members.filter((name) => !(name in object))], [true, []])
+  }
+  await rooms.close()
+})
+
+test('pauses when another tab takes the rooms, and goes on with its writes when it is used', async (t) => {
+  const { use, storage } = pageOf(t)
+  const rooms = await start()
+  const events: string[] = []
+  for (const event of ['reopen', 'close', 'error'] as const) rooms.on(event, () => events.push(event))
+  const [store, early] = [await rooms.open('lunch'), rooms.connect(noAddress)]
+  const ready = rejected(early.ready())
+  store.counter('soup').increment()
+  t.equal(await takeRooms({ journal: 'ann' }, 'hidden'), null, 'a visible tab keeps them from a hidden one')
+  const other = await otherTab()
+  const [adding, late] = [add(rooms, 100), rooms.connect(noAddress)]
+  t.deepEqual([await add(other, 10), other.host], [11, rooms.host])
+  t.equal(thrown(() => store.counter('soup').increment()), 'ERR_CLOSED')
+  t.equal(thrown(() => rooms.createStream({ want: true })), 'ERR_LOCKED')
+  t.equal(thrown(() => rooms.connect(noAddress, { want: false })), 'ERR_OPTION')
+  t.equal(await rejected(late.ready({ timeoutMs: 1 })), 'ERR_TIMEOUT')
+  t.deepEqual([early, late].map(({ status }) => status.value.error?.code), ['ERR_LOCKED', 'ERR_LOCKED'])
+  use()
+  t.deepEqual([await adding, early.status.value.error, late.status.value.error, events], [111, null, null, ['reopen']])
+  await eraseRooms('ann')
+  const waiting = rejected(rooms.open('lunch'))
+  await rooms.close()
+  t.deepEqual([await waiting, await ready, storage.databases.size, storage.locks.size], ['ERR_CLOSED', 'ERR_CLOSED', 0, 0])
+})
+
+test('reports a write that a theft has kept from the journal', async (t) => {
+  const { storage } = pageOf(t)
+  const rooms = await start()
+  const errors: unknown[] = []
+  rooms.on('error', (error, name) => errors.push([codeOf(error), name]))
+  const [store, quiet] = [await rooms.open('lunch'), await rooms.open('quiet')]
+  await quiet.settled({ disk: true })
+  for (const steal of storage.locks.values()) steal()
+  store.counter('soup').increment()
+  await eventually(() => errors.length > 0)
+  await rooms.close()
+  t.deepEqual(errors, [['ERR_LOCKED', 'lunch']])
+})
+
+test('leaves the rooms to the last of several starts in one page', async (t) => {
+  pageOf(t)
+  const all = await Promise.all([start(), start(), start()])
+  t.deepEqual(await Promise.all(all.map((rooms) => rejected(add(rooms, 1)))), ['ERR_CLOSED', 'ERR_CLOSED', null])
+  await all[2].close()
+})
+
+test('refuses takeover in a worker', async (t) => {
+  t.equal(await rejected(start()), 'ERR_OPTION')
+})
+
+for (const takeover of [false, true]) {
+  test(`drops and renames a room in the turn in which its component goes, with takeover ${takeover}`, async (t) => {
+    pageOf(t)
+    const rooms = await start(takeover)
+    const shown: (Opened<Store> | null)[] = []
+    const hold = new RoomHold(rooms, 'lunch', (opened) => shown.push(opened))
+    await eventually(() => shown.length > 0)
+    hold.release()
+    hold.keep(rooms, 'lunch')
+    t.equal(await rejected(rooms.drop('lunch')), 'ERR_LOCKED', 'not while StrictMode only repeats the effect')
+    hold.release()
+    await rooms.rename('lunch', 'dinner')
+    new RoomHold(rooms, 'dinner', () => {}).release()
+    await rooms.drop('dinner')
+    t.deepEqual(rooms.names(), [], 'also while the room is opening')
+    await rooms.close()
+  })
+}
+
+for (const when of ['runs', 'is closed']) {
+  test(`fetches a closed room again when the browser deletes it while the page ${when}`, async (t) => {
+    const { storage } = pageOf(t)
+    const [before, first] = [await start(false), await start(false, 'pub')]
+    const sync = async (from: Rooms, to: Rooms): Promise<void> => {
+      const [up, down] = [from.createStream({ want: true }), to.createStream({ allow: true })]
+      up.sink(down.source)
+      down.sink(up.source)
+      await eventually(() => up.isSynced && up.pending().length === 0)
+      up.close()
+    }
+    await add(before, 5)
+    await sync(before, first)
+    await Promise.all([before.close(), first.close()])
+    if (when !== 'runs') storage.delete('pull-gossip rooms ann/lunch')
+    const rooms = (await start(false)).on('error', () => {})
+    const ofPub = [...storage.databases].filter(([name]) => name.includes('pub/'))
+    if (when === 'runs') storage.clear()
+    for (const [name, records] of ofPub) storage.databases.set(name, records)
+    const pub = await start(false, 'pub')
+    await sync(rooms, pub)
+    await pub.close()
+    t.equal(await add(rooms, 0), 5)
+    await rooms.close()
+  })
+}
