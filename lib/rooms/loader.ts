@@ -9,6 +9,7 @@ import { GossipError, shown } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { realTime } from '../base/time.js'
 import type { Core } from '../host/core/core.js'
+import { isGroupRoom } from '../host/core/layer.js'
 import type { LoadOptions } from '../host/core/loader.js'
 import type { CoreOptions } from '../host/core/options.js'
 import type { Journal } from '../protocol/persistence/journal.js'
@@ -114,7 +115,8 @@ export class Loader {
     return this.#leave(from, [from, to], async () => {
       check(this.index.get(from) !== undefined, this.index.get(to) !== undefined)
       const startState = this.#startStates.get(from)
-      await this.index.rename(from, to)
+      // A removed member may have deleted what the known authors have yet to write.
+      await this.index.rename(from, to, isGroupRoom(to))
       this.#startStates.delete(from)
       if (startState !== undefined) this.#startStates.set(to, startState)
     })

@@ -144,12 +144,12 @@ export class RoomIndex {
     await this.save(name, null)
   }
 
-  /** Gives a closed room another name. After a crash, it has exactly one of the two. */
-  async rename(from: string, to: string): Promise<void> {
+  /** Gives a closed room another name. After a crash, it has exactly one of the two. `isNewAuthor` marks it as restored. */
+  async rename(from: string, to: string, isNewAuthor = false): Promise<void> {
     const journals = this.#journals
     if (journals.rename === undefined) throw misuse('this journal cannot rename rooms: give it the method rename')
     const row = this.#rows.get(from)
-    const isRestored = row?.isRestored === true || await isChanged(journals, from, row)
+    const isRestored = isNewAuthor || row?.isRestored === true || await isChanged(journals, from, row)
     const leaving = { digest: '', isRestored, isLeaving: true }
     // After a crash, any data under the new name counts as this room's.
     await journals.remove(to)
