@@ -1,0 +1,141 @@
+/**
+ * Holds what all parts of one tab's groups share, and runs their background work.
+ *
+ * The parts keep no plans. Each *review* compares the catalog with the present state, and starts the
+ * jobs that are due. So a start, a reconnect and a retry all take the same path.
+ */
+import { GossipError } from '../base/errors.js'
+import { alarmOf, realTime, type Alarm, type Time } from '../base/time.js'
+import { Waiters } from '../base/wait.js'
+import { hexOf } from '../host/core/random-ids.js'
+import { Catalog } from './catalog.js'
+import type { Device, TabChannel } from './device.js'
+import type { GroupsOptions } from './options.js'
+
+/** The time between reviews while work is under way, and otherwise. */
+export const busyMs = 50
+export const idleMs = 1_000
+
+/** A failed job is repeated after this time. */
+export const retryMs = 10_000
+
+/** What a tab tells all others: the catalog has changed, it still has the lock, or it wants a link. */
+export type Notice = ['changed'] | ['busy'] | ['call', to: string, from: string, channel: string]
+
+export interface ContextListener {
+  review(): void
+  hear(notice: Notice): void
+  report(error: unknown, id: string | null): void
+}
+
+/** `outcome` says what the timeout has left behind. */
+export type Deadline = { timeoutMs: number | undefined; outcome: string; cause?: () => Error | null }
+
+export class Context {
+  readonly time: Time
+  readonly catalog: Catalog
+  isClosed = false
+  readonly #alarm: Alarm
+  readonly #waiters: Waiters
+  readonly #tabs: TabChannel
+
+  constructor(readonly device: Device, readonly given: GroupsOptions, private readonly listener: ContextListener) {
+    this.time = given.time ?? realTime
+    this.#waiters = new Waiters(this.time)
+    this.#alarm = alarmOf(this.time, () => this.review(), true)
+    this.catalog = new Catalog(device, (isOwn) => {
+      if (isOwn) this.tell(['changed'])
+      this.review()
+    })
+    this.#tabs = device.channel('', (text) => {
+      const notice = JSON.parse(text) as Notice
+      if (notice[0] === 'changed') this.#refresh()
+      else listener.hear(notice)
+    })
+    device.watch(() => {
+      this.#refresh()
+      this.review()
+    })
+  }
+
+  randomName(): string {
+    return hexOf(16, this.given.random)
+  }
+
+  tell(notice: Notice): void {
+    if (!this.isClosed) this.#tabs.post(JSON.stringify(notice))
+  }
+
+  report(error: unknown, id: string | null = null): void {
+    if (!this.isClosed) this.listener.report(error, id)
+  }
+
+  review(): void {
+    if (this.isClosed) return
+    this.listener.review()
+    this.#waiters.review()
+  }
+
+  reviewIn(ms: number): void {
+    if (!this.isClosed) this.#alarm(this.time.now() + ms)
+  }
+
+  /** Resolves with the first result of `condition` other than false. Rejects with its error, `ERR_TIMEOUT` or `ERR_CLOSED`. */
+  async until<Result>(condition: () => Result | false, deadline?: Deadline): Promise<Result> {
+    if (this.isClosed) throw groupsClosed()
+    const onTimeout = (): never => {
+      const cause = deadline?.cause?.() ?? undefined
+      const problem = `the pub did not finish within ${deadline?.timeoutMs} ms; ${deadline?.outcome}.`
+      throw new GossipError('ERR_TIMEOUT', cause === undefined ? problem : `${problem} ${cause.message}`, { cause })
+    }
+    return this.#waiters.waitUntil(condition, { timeoutMs: deadline?.timeoutMs, onTimeout, pollMs: busyMs })
+  }
+
+  close(): void {
+    if (this.isClosed) return
+    this.isClosed = true
+    this.#alarm(Infinity)
+    this.#tabs.close()
+    this.#waiters.rejectAll(groupsClosed())
+  }
+
+  #refresh(): void {
+    if (!this.isClosed) this.catalog.refresh().catch((error: unknown) => this.report(error))
+  }
+}
+
+/** Background work by key. Work of one key never overlaps, and pauses after a failure. */
+export class Jobs {
+  readonly #running = new Set<string>()
+  readonly #failures = new Map<string, { error: Error; at: number }>()
+
+  /** @param isOver says whether the journal or stream of these jobs has ended, so that failures mean nothing */
+  constructor(private readonly context: Context, private readonly isOver: () => boolean) {}
+
+  failureOf(key: string): Error | null {
+    return this.#failures.get(key)?.error ?? null
+  }
+
+  /** A failure is reported with `id`, unless it repeats the last one. */
+  start(key: string, id: string | null, work: () => Promise<unknown>): void {
+    const { context } = this
+    const last = this.#failures.get(key)
+    if (this.isOver() || this.#running.has(key) || context.time.now() < (last?.at ?? -Infinity) + retryMs) return
+    this.#running.add(key)
+    void Promise.resolve().then(work).then(() => this.#failures.delete(key), (error: Error) => {
+      if (this.isOver()) return
+      this.#failures.set(key, { error, at: context.time.now() })
+      if (String(error) !== String(last?.error)) context.report(error, id)
+    }).finally(() => {
+      this.#running.delete(key)
+      context.reviewIn(0)
+    })
+  }
+}
+
+export function groupsClosed(): GossipError {
+  return new GossipError(
+    'ERR_CLOSED',
+    'the groups are closed, or were erased; the call did nothing more. Call createGroups again.'
+  )
+}

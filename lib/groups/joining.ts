@@ -1,0 +1,79 @@
+/**
+ * Follows a link: adds its group, or moves a group of this device to the link's room.
+ */
+import type { Standing } from '../admission/messages.js'
+import { misuse, type GossipError } from '../base/errors.js'
+import { checkSpace, moveTo, newGroup, type Contents } from './catalog.js'
+import { linkError, type Invitation } from './link.js'
+import type { Tab } from './tab.js'
+
+/** Resolves with the group's id. If it rejects, nothing was changed. */
+export async function join(tab: Tab, invitation: Invitation, timeoutMs: number): Promise<string> {
+  const { id, room } = invitation
+  const { catalog } = tab.context
+  await catalog.refresh()
+  const known = knownId(catalog.value, invitation)
+  if (known !== null) return known
+  const from = catalog.find(id)?.room
+  // A room that `createRooms` has written must open offline, and also if the pub has retired it.
+  const isStored = id === room && (await tab.demand(({ own }) => own.journal)).otherRooms.includes(room)
+  const deadline = { timeoutMs, outcome: 'nothing was changed. Follow the link again when you are online' }
+  if (!isStored) checkStanding(invitation, await tab.ask(({ requests }) => requests.check(id, room), deadline))
+  if (from !== undefined) await confirm(tab, id)
+  return tab.update((draft) => knownId(draft, invitation) ?? add(draft, invitation, from))
+}
+
+/**
+ * Returns the id under which this device has the link's room; null if the link has news.
+ *
+ * @throws GossipError `ERR_LINK` if this device knows that the link is old.
+ */
+function knownId({ groups }: Contents, { id, room }: Invitation): string | null {
+  const same = groups.find((group) => group.room === room)
+  if (same === undefined) {
+    if (groups.some((group) => group.id === room || group.former.includes(room))) throw oldLink()
+    return null
+  }
+  if (same.id !== id && id !== room) return null
+  if (same.gone !== null && same.gone !== 'unlisted') throw oldLink()
+  return same.id
+}
+
+/** A group's first room may still wait for its admission. Any later one needs the pub's word. */
+function checkStanding({ id, room }: Invitation, { state }: Standing): void {
+  if (state === 'current' || (id === room && (state === 'unknown' || state === 'unsupported'))) return
+  if (['moved', 'renewed', 'ended', 'unlisted'].includes(state)) throw oldLink()
+  throw forgedLink()
+}
+
+async function confirm({ context: { given: { confirmMove } } }: Tab, id: string): Promise<void> {
+  if (confirmMove === undefined)
+    throw misuse('the link moves a group of this device: give createGroups the option confirmMove, which asks the user')
+  const answer: unknown = await confirmMove(id)
+  if (answer !== true) throw linkError('the move was not confirmed', 'Follow the link again to move the group.')
+}
+
+/** @param from is the room that the user has agreed to move */
+function add(draft: Contents, invitation: Invitation, from: string | undefined): string {
+  const { id, room } = invitation
+  const [group, twin] = [draft.groups.find((one) => one.id === id), draft.groups.find((one) => one.room === room)]
+  if (group?.room !== from) throw linkError('the group has changed meanwhile', 'Follow the link again.')
+  if (twin !== undefined) {
+    // The room was joined by its bare secret, before the pub could name its id.
+    if (group !== undefined || twin.gone !== 'foreign') throw forgedLink()
+    Object.assign(twin, { id, gone: null })
+  } else if (group === undefined) {
+    checkSpace(draft)
+    draft.groups.push(newGroup(invitation))
+  } else if (group.gone === 'renewed' || group.gone === 'ended') throw forgedLink()
+  else moveTo(group, invitation)
+  return id
+}
+
+function oldLink(): GossipError {
+  return linkError('the link is old: its group has moved, or was renewed or ended', 'Ask a member for the new link.')
+}
+
+function forgedLink(): GossipError {
+  return linkError('the pub does not confirm this link, so it is damaged or forged', 'Ask a member for the whole link.')
+}

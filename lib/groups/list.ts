@@ -1,0 +1,99 @@
+/**
+ * Shows the groups and the connection to the application, as handles for `useValue`.
+ */
+import { Listeners } from '../base/emitter.js'
+import { GossipError, type SessionError } from '../base/errors.js'
+import type { Gone, GroupRow } from './catalog.js'
+import { linkOf } from './link.js'
+
+/**
+ * | state | meaning |
+ * |---|---|
+ * | `waiting` | the pub does not answer, or has not admitted the group |
+ * | `syncing` | changes are on their way, or the group is moving |
+ * | `saved` | the pub has the writes of all this device's tabs, and this tab has all from the pub |
+ * | `full` | the pub has no space for further writes |
+ * | `gone` | the group has moved without this device, or was renewed or ended. It is read-only |
+ */
+export type GroupState = 'waiting' | 'syncing' | 'saved' | 'full' | 'gone'
+
+/** A group of this device. */
+export type ListedGroup = {
+  /** Names the group in all calls. A move keeps it, and it tells nothing about the secret. */
+  readonly id: string
+  /** The invitation. Its holder can read and change the whole group. */
+  readonly link: string
+  /** What an operator needs to admit the group by hand. It decrypts nothing. */
+  readonly ticket: string
+  readonly state: GroupState
+  /** Why the group is not saved, if that is known. */
+  readonly error: SessionError | null
+  /** Whether the pub lets this user move, renew and end the group. */
+  readonly isOwner: boolean
+}
+
+export type Condition = Pick<ListedGroup, 'state' | 'error'>
+
+/** A value that changes, for `useValue` of `pull-gossip/react`. */
+export type GroupsHandle<Value> = {
+  /** The same object until it changes. */
+  readonly value: Value
+  readonly initial: Value
+  /** Adds a listener, and returns a function that removes it. */
+  readonly subscribe: (listener: () => void) => () => void
+}
+
+export class Published<Value> {
+  readonly handle: GroupsHandle<Value>
+  #value: Value
+  readonly #listeners = new Listeners()
+
+  constructor(initial: Value, private readonly onError: (error: unknown) => void) {
+    this.#value = initial
+    const read = (): Value => this.#value
+    this.handle = {
+      initial,
+      get value() {
+        return read()
+      },
+      subscribe: (listener) => {
+        // Two subscriptions of one listener must end separately.
+        const own = typeof listener === 'function' ? () => listener() : listener
+        this.#listeners.add('change', own)
+        return () => this.#listeners.remove('change', own)
+      }
+    }
+  }
+
+  /** Calls the listeners if the value differs by content. */
+  set(value: Value): void {
+    if (isEqual(value, this.#value)) return
+    this.#value = Object.freeze(value)
+    this.#listeners.notify(this.handle, 'change', [], this.onError)
+  }
+}
+
+export function listed(group: GroupRow, linkBase: string | undefined, condition: Condition): ListedGroup {
+  const { id, ticket, isOwner } = group
+  return { id, link: linkOf(linkBase, group), ticket, ...condition, isOwner }
+}
+
+const whyGone: Readonly<Record<Gone, [problem: string, remedy: string]>> = {
+  moved: ['the group has moved', 'Ask a member for the new link.'],
+  renewed: ['the group was renewed', 'Join the new group by its link.'],
+  ended: ['the group was ended', 'Copy what you need, and leave it.'],
+  unlisted: ["the pub's operator has removed the group", 'Ask the operator, or ask a member for a new link.'],
+  foreign: ['the pub has this room under another id', 'Ask a member for the whole link.']
+}
+
+export function goneError(cause: Gone): GossipError {
+  const [problem, remedy] = whyGone[cause]
+  return new GossipError('ERR_RIGHT', `${problem}; this copy is read-only. ${remedy}`, { cause })
+}
+
+function isEqual(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b
+  if (a instanceof Error) return b instanceof Error && a.message === b.message
+  const entries = Object.entries(a)
+  return entries.length === Object.keys(b).length && entries.every(([key, value]) => isEqual(value, Reflect.get(b, key)))
+}

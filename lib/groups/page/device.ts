@@ -1,0 +1,97 @@
+/**
+ * Keeps groups in a browser profile: the catalog and the journals in IndexedDB, for all tabs.
+ *
+ * A frozen tab must not hold a transaction open, so no write waits for a read. The catalog's key is
+ * its version, and `add` fails if another tab has stored that version.
+ */
+import { databaseOf, keyRange, openDatabase, readRange, storageError, transact } from '../../journal/level/databases.js'
+import type { Database } from '../../journal/level/databases.js'
+import type { AnyRoomsOptions } from '../../rooms/options.js'
+import { isVisible, onUse } from '../../rooms/page/tab.js'
+import { takeRooms } from '../../rooms/page/take.js'
+import type { Device, GroupRooms, TabChannel, TakeFrom, Versioned } from '../device.js'
+
+type Channel = { onmessage: (event: { data: string }) => void; postMessage(data: string): void; close(): void }
+declare const BroadcastChannel: new(name: string) => Channel
+declare const globalThis: Partial<EventTarget> & {
+  location?: { href: string; hash: string }
+  history?: { state: unknown; replaceState(state: unknown, title: string, url: string): void }
+}
+
+/** More rows than late writers can leave. */
+const rowsMax = 1_000
+
+export class PageDevice implements Device {
+  readonly isVisible = isVisible
+  readonly #name: string
+  readonly #listening = new AbortController()
+
+  /** @param journal has no control characters, so no name with one belongs to another user */
+  constructor(private readonly journal: string) {
+    this.#name = databaseOf(`groups ${journal}`)
+  }
+
+  /** The page's address, without its query. A worker has none. */
+  get address(): string | undefined {
+    return globalThis.history && globalThis.location?.href.replace(/[?#].*/s, '')
+  }
+
+  async read(): Promise<Versioned> {
+    const rows = await this.#use((database) => readRange<string>(database, keyRange('', '~'), rowsMax))
+    const [key = '0', text = null] = rows.at(-1) ?? []
+    return { version: Number(key), text }
+  }
+
+  write(version: number, text: string): Promise<boolean> {
+    const key = String(version).padStart(16, '0')
+    return this.#use(async (database) => {
+      let later: { result: string[] } | undefined
+      const isAdded = await transact(database, (store) => {
+        store.add(text, key)
+        store.delete(keyRange('', key))
+        later = store.getAllKeys(keyRange(key, '~', true))
+      }).then(() => true, (error?: Error) => (error?.name === 'ConstraintError' ? false : Promise.reject(error)))
+      if (!isAdded || later?.result.length === 0) return isAdded
+      // This tab was several versions behind, so its key was free again.
+      await transact(database, (store) => store.delete(key))
+      return false
+    })
+  }
+
+  /** The first journal has the name that `createRooms` gives it. */
+  take(slot: number, from: TakeFrom, options: Omit<AnyRoomsOptions, 'journal'>): Promise<GroupRooms | null> {
+    const journal = slot === 0 ? this.journal : `${this.journal}\t${slot}`
+    return takeRooms({ ...options, journal }, from) as Promise<GroupRooms | null>
+  }
+
+  channel(name: string, receive: (text: string) => void): TabChannel {
+    const channel = new BroadcastChannel(`${this.#name}\t${name}`)
+    channel.onmessage = ({ data }) => receive(data)
+    return { post: (text) => channel.postMessage(text), close: () => channel.close() }
+  }
+
+  watch(listener: () => void): void {
+    const { signal } = this.#listening
+    signal.addEventListener('abort', onUse(listener))
+    globalThis.addEventListener?.('visibilitychange', () => isVisible() || listener(), { signal, capture: true })
+  }
+
+  hide(secret: string): void {
+    const { history, location } = globalThis
+    if (location?.hash.includes(secret) === true) history?.replaceState(history.state, '', location.href.replace(/#.*/s, ''))
+  }
+
+  async close(): Promise<void> {
+    this.#listening.abort()
+  }
+
+  /** Each use has its own connection, because browsers close idle ones without a word. */
+  async #use<Result>(work: (database: Database) => Promise<Result>): Promise<Result> {
+    try {
+      const database = await openDatabase(this.#name)
+      return await work(database).finally(() => database.close())
+    } catch (cause) {
+      throw storageError(cause)
+    }
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * Copies the live values of a store, with their expiries, for a renewal.
+ */
+import { isGossipError, misuse, shown } from '../../base/errors.js'
+import type { Json } from '../../base/json.js'
+import type { Until, WriteOptions } from '../../host/store/handles/handle.js'
+import type { Entry } from '../../host/store/names.js'
+import type { Numbers } from '../../protocol/kinds/numbers.js'
+import type { GroupStore } from '../device.js'
+
+/** @throws GossipError `ERR_OPTION` if the store has a value that a renewal would lose. */
+export function checkCopyable(store: GroupStore): void {
+  for (const named of store.names()) if (!['register', 'set'].includes(named.kind)) numbersOf(store, named)
+}
+
+/**
+ * Resolves with the errors of the names that could not be copied. The old room is retired by now, so
+ * one such name must not stop the others.
+ */
+export async function copyValues(from: GroupStore, to: GroupStore): Promise<Error[]> {
+  const errors: Error[] = []
+  for await (const entry of from.entries()) {
+    try {
+      copy(from, to, entry)
+    } catch (error) {
+      if (!isGossipError(error) || !['ERR_EXPIRED', 'ERR_OPTION', 'ERR_RANGE', 'ERR_FULL'].includes(error.code)) throw error
+      if (error.code !== 'ERR_EXPIRED') errors.push(error)
+    }
+  }
+  return errors
+}
+
+function copy(from: GroupStore, to: GroupStore, { kind, name, value }: Entry): void {
+  if (kind === 'register') {
+    if (value !== undefined) to.register(name, expiryOf(from.register(name))).write(value as Json)
+  } else if (kind === 'set') {
+    const set = to.set(name, expiryOf(from.set(name)))
+    for (const element of from.set(name).values()) set.add(element)
+  } else {
+    const numbers = numbersOf(from, { kind, name })
+    to.counter(name, numbers, expiryOf(from.counter(name, numbers))).increment(value)
+  }
+}
+
+function expiryOf({ expire }: { expire: Until | null }): WriteOptions {
+  return { expire: expire ?? undefined }
+}
+
+function numbersOf(store: GroupStore, { kind, name }: Omit<Entry, 'value'>): Numbers<unknown> {
+  const counter = store.gossip.kinds.counters.find((one) => one.kind === kind)
+  if (counter !== undefined) return counter.numbers
+  throw misuse(`renew copies counters, registers and sets, but ${shown(name)} is of the kind ${shown(kind)}`)
+}

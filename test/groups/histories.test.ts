@@ -1,0 +1,15 @@
+/**
+ * Plays random histories of tabs that write, move, leave and log out.
+ */
+import test from 'tape'
+import { seedsOf, toldOf } from '../sim/seeds.js'
+import { slow } from '../support/slow.js'
+import { history } from './world/history.js'
+import { play } from './world/world.js'
+
+test('loses and doubles no write when tabs freeze, close and crash', slow, async (t) => {
+  const seeds = seedsOf(100)
+  const faults: string[] = []
+  for (const seed of seeds) await play(history, seed).catch((error: unknown) => faults.push(`seed ${seed}: ${String(error)}`))
+  t.deepEqual(faults.slice(0, 10), [], toldOf(seeds))
+})

@@ -1,0 +1,108 @@
+/**
+ * Plants mistakes that apps have made with groups, and checks that a story finds each.
+ * test/system/page/groups-tabs.test.ts plants two more, in the names of a browser's databases.
+ */
+import { mock } from 'node:test'
+import test from 'tape'
+import { Pub } from '../../lib/admission/pub.js'
+import { Catalog, groupIn, moveTo, newGroup, type Contents } from '../../lib/groups/catalog.js'
+import { Groups } from '../../lib/groups/groups.js'
+import { invitationOf, readLink } from '../../lib/groups/link.js'
+import { Moves } from '../../lib/groups/pub/moves.js'
+import { Removal } from '../../lib/groups/removal.js'
+import { createSecret } from '../../lib/private/index.js'
+import { RoomIndex } from '../../lib/rooms/storage/room-index.js'
+import { slow } from '../support/slow.js'
+import { stories } from './stories/index.js'
+import { SimTab } from './world/profile.js'
+import { play } from './world/world.js'
+
+type Method = (...args: never[]) => unknown
+
+/** Replaces a method. `wrong` gets the object, and the right method bound to it. */
+function plant<Self extends object, Right extends Method>(
+  prototype: Self,
+  choose: (prototype: Self) => Right,
+  wrong: (self: Self, right: Right, ...args: Parameters<Right>) => unknown
+): void {
+  const right = choose(prototype)
+  mock.method(prototype as Record<string, Method>, right.name, function(this: Self, ...args: Parameters<Right>) {
+    return wrong(this, right.bind(this) as Right, ...args)
+  })
+}
+
+const deadline = { timeoutMs: 30_000, outcome: 'nothing was changed' }
+
+const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]> = {
+  'a logout skips a journal': [
+    "sends a closed tab's write before a logout",
+    () => plant(Removal.prototype, (one) => one['collectAll'], async () => [])
+  ],
+  'a logout forgets the secrets first': [
+    "sends a frozen tab's write before a logout",
+    () => plant(Removal.prototype, (one) => one['erase'], async (self, right, options) => {
+      await self['tab'].update((draft) => (draft.groups = []))
+      await right(options)
+    })
+  ],
+  'a move fetches nothing after the replacement': [
+    'keeps a saved write that only the pub has when the group moves',
+    () => plant(Moves.prototype, (one) => one['fetch'], async () => {})
+  ],
+  'the secret is stored after the admission': [
+    'keeps the new secret when the answer is lost, and the next tab has no token',
+    () => plant(Groups.prototype, (one) => one['move'], async (self, _, id) => {
+      const [{ tab }, next] = [self['running'](), await invitationOf(await createSecret())]
+      await tab.ask(({ requests }) => requests.replace(id, next.ticket, 'move'), deadline)
+      await tab.update((draft) => moveTo(groupIn(draft, id), next))
+    })
+  ],
+  'all members have one token': [
+    'shuts a removed member out, whose copy is then read-only',
+    () => plant(Pub.prototype, (one) => one['createStream'], (_, right, options) => right({ ...options, owner: 'all' }))
+  ],
+  "a newcomer's link does not name the group": [
+    'keeps one group when a member has missed two moves, and a newcomer sends the link',
+    () => plant(Groups.prototype, (one) => one['join'], async (self, right, link) => {
+      if (self.list.value.length === 0) return right(link)
+      const invitation = await invitationOf((await readLink(link)).secret)
+      return self['running']().tab.update(({ groups }) => groups.push(newGroup(invitation)))
+    })
+  ],
+  'a move waits for all groups': [
+    'moves and logs out when another group is gone',
+    () => plant(Groups.prototype, (one) => one['move'], async (self, right, id) => {
+      await self['running']().tab.until(() => self.list.value.every(({ state }) => state === 'saved'), deadline)
+      return right(id)
+    })
+  ],
+  'members rename their journals into a copy': [
+    'copies values and expiries once, and leaves unsent writes in the old group when it is renewed',
+    () => plant(Catalog.prototype, (one) => one['update'], (_, right, change) => right((draft: Contents) => {
+      const result = change(draft)
+      const [old, fresh] = draft.groups
+      if (old !== undefined && fresh?.isOwner === false) draft.groups = [{ ...fresh, former: [old.room] }]
+      return result
+    }))
+  ],
+  'the author stays the same after a move': [
+    'keeps later adds when the removed member has planted a clear',
+    () => plant(RoomIndex.prototype, (one) => one['rename'], (_, right, from, to) => right(from, to))
+  ],
+  'all tabs share one channel': [
+    'sends few messages between six windows, and keeps four journals when they close',
+    () => plant(SimTab.prototype, (one) => one['channel'], (_, right, name, receive) => {
+      const shared = right('', (text) => text.startsWith(`${name} `) && receive(text.slice(name.length + 1)))
+      return { ...shared, post: (text: string) => shared.post(`${name} ${text}`) }
+    })
+  ]
+}
+
+for (const [mistake, [story, plantIt]] of Object.entries(mistakes)) {
+  test(`fails a story when ${mistake}`, slow, async (t) => {
+    t.teardown(() => mock.restoreAll())
+    plantIt()
+    const outcome = await play(stories[story]).then(() => 'the story passed', String)
+    t.match(outcome, /^(AssertionError|GossipError)/, outcome.replace(/\s+/g, ' ').slice(0, 160))
+  })
+}

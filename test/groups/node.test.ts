@@ -1,0 +1,88 @@
+/**
+ * Tests `createGroups` in Node, with real folders and sockets.
+ */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { inspect } from 'node:util'
+import test from 'tape'
+import { replicate } from '../../lib/adapters/stream/index.js'
+import { createPub } from '../../lib/admission/index.js'
+import { openFolder } from '../../lib/groups/folder.js'
+import { createGroups, type GroupsOptions } from '../../lib/groups/index.js'
+import { createSecret } from '../../lib/private/index.js'
+import { connect, createServer } from '../../lib/transport/tcp.js'
+import { deadlineMs } from '../support/deadline.js'
+import { scratchFolder } from '../support/scratch.js'
+import { slow } from '../support/slow.js'
+
+const scratch = scratchFolder()
+const patient = { timeoutMs: deadlineMs }
+
+const failureOf = (call: Promise<unknown>): Promise<string> => call.then(() => 'no error', (error: Error) => error.message)
+
+function textIn(folder: string): string {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
+  return files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8')).join()
+}
+
+test('keeps groups through a restart, moves them over TCP, and leaves nothing after erase', slow, async (t) => {
+  const pub = await createPub({ host: 'pub', journal: join(scratch, 'pub') })
+  const server = createServer((socket) => replicate(pub, socket))
+  const port = server.listen(0, '127.0.0.1').address()?.port ?? 0
+  t.teardown(() => pub.close().finally(() => server.close()))
+  const folder = join(scratch, 'ann')
+  const offline = await createGroups({ folder })
+  const id = await offline.create()
+  const store = await offline.open(id)
+  store.set('list').add('oat milk')
+  t.doesNotMatch(inspect(offline, { depth: 9 }) + JSON.stringify(offline), /secret1-/, 'a log shows no secret')
+  await offline.close()
+  t.ok(['secret1-', 'oat milk'].every((text) => textIn(folder).includes(text)), 'the search finds both')
+
+  const ann = await createGroups({ folder, connect: `tcp://127.0.0.1:${port}`, token: ` ${await pub.issueToken('ann')}\r\n` })
+  const bob = await createGroups({ folder: join(scratch, 'bob') })
+  t.teardown(() => Promise.all([ann.close(), bob.close()]).then(() => {}))
+  replicate(bob, connect(port, '127.0.0.1'))
+  await bob.ready(await bob.join(await ann.move(id, patient), patient), patient)
+  t.deepEqual((await bob.open(id)).set('list').values(), ['oat milk'])
+  t.throws(() => ann.createStream(), /ERR_OPTION/, 'groups have one pub')
+  await ann.erase(patient)
+  t.notOk(/secret1-|oat milk/.test(textIn(folder) + textIn(join(scratch, 'pub'))), 'no file has a secret or a text')
+})
+
+test('stores and dials nothing when a server runs the code of a page', async (t) => {
+  const journal = join(scratch, 'rendered')
+  const groups = await createGroups({ journal, connect: '/rooms' })
+  t.deepEqual([groups.list.value, groups.status.value.connected, existsSync(journal)], [[], false, false])
+  t.match(await failureOf(groups.create()), /^ERR_OPTION.*folder/)
+})
+
+test('refuses a secret in any other place than join, and never quotes it', async (t) => {
+  const [secret, folder] = [await createSecret(), join(scratch, 'hurried')]
+  const refusal = /^ERR_OPTION(?!.*secret1-\w)/
+  const wrong: GroupsOptions[] = [{ token: secret }, { host: secret }, { connect: `ws://127.0.0.1/?${secret}` }, { connect: '' }]
+  for (const options of wrong) t.match(await failureOf(createGroups({ folder, ...options })), refusal)
+  const groups = await createGroups({ folder })
+  t.teardown(() => groups.close())
+  for (const call of ['open', 'ready', 'move', 'renew', 'end', 'leave'] as const) {
+    t.match(await failureOf(groups[call](secret)), refusal, call)
+  }
+})
+
+test('refuses a list of groups that is damaged or newer, also at the second try', async (t) => {
+  const folder = join(scratch, 'damaged')
+  const file = join(folder, 'groups', 'journal')
+  const groups = await createGroups({ folder })
+  await groups.create()
+  await groups.close()
+  const whole = readFileSync(file, 'latin1')
+  for (const text of [whole.replace('secret1-', 'secret1+'), whole.slice(0, whole.indexOf('secret1-') + 70)]) {
+    writeFileSync(file, text, 'latin1')
+    for (const _ of [1, 2]) t.match(await failureOf(createGroups({ folder }).then((one) => one.close())), /^ERR_JOURNAL.*damaged/)
+    t.equal(readFileSync(file, 'latin1'), text, 'the file is unchanged')
+  }
+  writeFileSync(file, whole, 'latin1')
+  const device = await openFolder(folder)
+  await device.write(2, '{"format":2}').finally(() => device.close())
+  t.match(await failureOf(createGroups({ folder })), /^ERR_JOURNAL.*format 2/)
+})

@@ -1,0 +1,157 @@
+/**
+ * Stories of moves and renewals.
+ */
+import assert from 'node:assert/strict'
+import { bigint } from '../../../index.js'
+import { ignore } from '../../../lib/base/pull.js'
+import { distinct } from '../../../lib/host/store/handles/index.js'
+import { Profile, type SimTab } from '../world/profile.js'
+import type { Story } from '../world/world.js'
+
+async function fill(tab: SimTab, id: string): Promise<void> {
+  await tab.use(id, (store) => {
+    for (let i = 0; i < 150; i += 1) store.register(`chat/${i}`).write('See you all on Thursday')
+  })
+  await assert.rejects(tab.groups.ready(id), { code: 'ERR_FULL' })
+}
+
+export const moveStories = {
+  async 'shuts a removed member out, whose copy is then read-only'(world) {
+    const { ann, id, link } = await world.family()
+    const eve = await world.member('eve', link)
+    await assert.rejects(eve.groups.move(id), { code: 'ERR_RIGHT', cause: 'owner' })
+    await eve.groups.ready(id)
+    const [ofAnn, ofEve] = [await ann.groups.open(id), await eve.groups.open(id)]
+    const reopened: string[] = []
+    ann.groups.on('reopen', (one) => reopened.push(one))
+    const links = await Promise.all([ann.groups.move(id), ann.groups.move(id)])
+    assert.deepEqual([reopened, links], [[id], [ann.row(id).link, ann.row(id).link]])
+    assert.throws(() => ofAnn.counter('late').increment(), { code: 'ERR_CLOSED' })
+    await ann.add(id, 'cake')
+    await world.sleep(10_000)
+    assert.throws(() => ofEve.counter('late').increment(), { code: 'ERR_RIGHT', cause: 'moved' })
+    assert.deepEqual([eve.row(id).state, await eve.items(id), world.pub.rooms.has(id)], ['gone', ['milk'], false])
+    assert.deepEqual([...ann.errors, ...eve.errors], [])
+  },
+
+  async 'keeps a saved write that only the pub has when the group moves'(world) {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    // Ann's tab stops as soon as it has recorded the move.
+    ann.thread.onStep = () => ann.profile.catalog.text?.includes('"how"') === true && ann.crash()
+    ann.groups.move(id).catch(ignore)
+    await world.sleep(500)
+    await bob.add(id, 'tea')
+    await bob.groups.erase()
+    // The second stops as soon as it has asked the pub, and has fetched nothing.
+    const second = ann.profile.begin()
+    second.thread.onStep = () => world.heard.includes('"move"') && second.crash()
+    await world.sleep(1_000)
+    const next = await ann.profile.tab()
+    assert.deepEqual(await next.savedItems(id), ['milk', 'tea'])
+    assert.notEqual(next.row(id).link, link)
+  },
+
+  async 'lets one of two moves win when two devices of the owner move at once'(world) {
+    const { ann, id, link } = await world.family()
+    const laptop = await new Profile(world, 'laptop', ann.profile.options).tab()
+    await laptop.groups.ready(await laptop.groups.join(link))
+    await Promise.all([ann.add(id, 'a'), laptop.add(id, 'b')])
+    const outcomes = await Promise.allSettled([ann.groups.move(id), laptop.groups.move(id)])
+    const links = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []))
+    assert.equal(links.length, 1)
+    for (const { groups } of [ann, laptop]) await groups.ready(await groups.join(links.join()))
+    assert.deepEqual(await laptop.items(id), ['a', 'b', 'milk'])
+  },
+
+  async 'keeps the new secret when the answer is lost, and the next tab has no token'(world) {
+    const { ann, id } = await world.family()
+    ann.thread.onStep = () => world.heard.includes('"move"') && ann.crash()
+    ann.groups.move(id).catch(ignore)
+    await world.sleep(1_000)
+    const stranger = await ann.profile.tab({ token: null })
+    await assert.rejects(stranger.groups.erase(), { code: 'ERR_UNSENT' })
+    assert.deepEqual(await (await ann.profile.tab()).savedItems(id), ['milk'])
+  },
+
+  async 'keeps later adds when the removed member has planted a clear'(world) {
+    const { ann, id, link } = await world.family()
+    const eve = await world.member('eve', link)
+    await eve.use(id, async (store) => {
+      const author = (await store.explain('milk'))[0]?.cells[0]?.author ?? ''
+      const clear = { author: 'x~1', seq: 1, kind: 'set', name: 'list', body: [0, { [author]: 1e9 }, {}] }
+      await store.importFrom([{ pullGossip: 'changes', version: 1 }, clear].map((line) => `${JSON.stringify(line)}\n`))
+    })
+    await eve.groups.ready(id)
+    const next = await ann.groups.move(id)
+    await ann.use(id, (store) => store.set('list').add('tea'))
+    await ann.groups.ready(id)
+    assert.deepEqual(await (await world.member('bob', next)).use(id, (store) => store.set('list').values()), ['tea'])
+  },
+
+  async 'removes a member that has filled the group, and frees the space by a renewal'(world) {
+    await world.startPub({ quota: { bytesMax: 60_000 } })
+    const { ann, id, link } = await world.family()
+    await fill(await world.member('eve', link), id)
+    await ann.use(id, (store) => store.deleteAll({ prefix: 'chat/' }))
+    await fill(ann, id)
+    assert.notEqual(await ann.groups.move(id), link)
+    assert.deepEqual([ann.row(id).state, world.pub.rooms.has(id)], ['full', true])
+    await assert.rejects(ann.groups.leave(id), { code: 'ERR_UNSENT' })
+    await ann.use(id, (store) => store.deleteAll({ prefix: 'chat/' }))
+    const fresh = await ann.groups.renew(id)
+    await ann.groups.leave(id)
+    await world.sleep(10_000)
+    assert.deepEqual([await ann.savedItems(fresh), world.pub.rooms.names()], [['milk'], [fresh]])
+    assert.ok(world.pub.rooms.statistics().bytes < 6_000)
+  },
+
+  async 'copies values and expiries once, and leaves unsent writes in the old group when it is renewed'(world) {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    const expire = world.clock.date() + 86_400_000
+    bob.profile.setOnline(false)
+    await bob.add(id, 'unsent')
+    await ann.use(id, (store) => {
+      store.register('title').write({ text: 'Family' }, { expire })
+      store.counter('debt', bigint).decrement(10n ** 20n)
+      for (const item of ['tea', 'old']) store.set('list').add(item)
+      store.set('list').delete('old')
+    })
+    const fresh = await ann.groups.renew(id)
+    bob.profile.setOnline(true)
+    await bob.groups.ready(await bob.groups.join(ann.row(fresh).link))
+    assert.deepEqual(await bob.items(fresh), ['milk'])
+    await bob.use(fresh, (store) => {
+      assert.deepEqual([store.register('title').value, store.register('title').expire], [{ text: 'Family' }, expire])
+      assert.deepEqual([store.counter('debt', bigint).value, store.set('list').values()], [-(10n ** 20n), ['tea']])
+    })
+    assert.deepEqual([bob.row(id).state, await bob.items(id)], ['gone', ['milk', 'unsent']])
+    await assert.rejects(bob.groups.leave(id), { code: 'ERR_UNSENT' })
+  },
+
+  async 'changes nothing when a renewal meets another kind, or a move finds no pub'(world) {
+    const { ann: { profile }, id, link } = await world.family()
+    const ann = await profile.tab({ options: () => ({ kinds: [distinct] }) })
+    await ann.use(id, (store) => store.use(distinct, 'visitors').add('bob'))
+    await assert.rejects(ann.groups.renew(id), { code: 'ERR_OPTION', message: /visitors/ })
+    profile.setOnline(false)
+    await world.sleep(1_000)
+    await assert.rejects(ann.groups.move(id, { timeoutMs: 1_000 }), { code: 'ERR_TIMEOUT', message: /nothing was changed/ })
+    profile.setOnline(true)
+    await ann.groups.ready(id)
+    assert.equal(ann.row(id).link, link)
+  },
+
+  async 'moves and logs out when another group is gone'(world) {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    await bob.add(id, 'tea')
+    await bob.groups.ready(id)
+    await assert.rejects(bob.groups.end(id), { code: 'ERR_RIGHT' })
+    await ann.groups.end(id)
+    await bob.groups.move(await bob.groups.create())
+    assert.deepEqual([ann.row(id).state, bob.row(id).state], ['gone', 'gone'])
+    await bob.groups.erase()
+  }
+} satisfies Record<string, Story>

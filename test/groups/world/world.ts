@@ -1,0 +1,109 @@
+/**
+ * Plays a real pub and the real groups of simulated browser profiles, in virtual time.
+ */
+import { replicate } from '../../../lib/adapters/stream/index.js'
+import { createPub, type CreatePubOptions, type Pub } from '../../../lib/admission/index.js'
+import { ignore } from '../../../lib/base/pull.js'
+import type { GroupsOptions } from '../../../lib/groups/index.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { VirtualClock } from '../../../lib/sim/clock.js'
+import { admissionsInMemory } from '../../admission/memory.js'
+import { seedCrypto } from './crypto.js'
+import { Profile, type SimTab } from './profile.js'
+import { Socket } from './socket.js'
+import { Storage } from './storage.js'
+import { Thread } from './thread.js'
+
+export type Story = (world: World) => Promise<void>
+
+/** A story that takes longer hangs. */
+const storyMsMax = 20 * 60_000
+
+export class World {
+  readonly clock = new VirtualClock()
+  readonly thread = new Thread(this.clock)
+  readonly random = (): number => this.chance.next()
+  /** All that members have sent to the pub. */
+  heard = ''
+  #pub: Pub | null = null
+
+  constructor(readonly chance: Chance) {}
+
+  get pub(): Pub {
+    if (this.#pub === null) throw new Error('the pub has not started')
+    return this.#pub
+  }
+
+  /** Starts an empty pub, in place of any former one. */
+  async startPub(options: Partial<CreatePubOptions> = {}): Promise<void> {
+    const { thread: time, clock, random } = this
+    await this.#pub?.close()
+    const journal = new Storage().journalsOf(time)
+    this.#pub = await createPub({
+      host: 'pub',
+      journal,
+      admissions: admissionsInMemory(),
+      time,
+      now: clock.date,
+      random,
+      ...options
+    })
+    this.#pub.rooms.on('filling', ignore)
+  }
+
+  /** A person with a token, who confirms each move. */
+  async person(name: string, options: GroupsOptions = {}): Promise<Profile> {
+    return new Profile(this, name, { token: await this.pub.issueToken(name), confirmMove: () => true, ...options })
+  }
+
+  /** A further person, whose tab has all of a link's group. */
+  async member(name: string, link: string): Promise<SimTab> {
+    const tab = await (await this.person(name)).tab()
+    await tab.groups.ready(await tab.groups.join(link))
+    return tab
+  }
+
+  /** Ann's tab, with her saved group. It has the item `milk`. */
+  async family(): Promise<{ ann: SimTab; id: string; link: string }> {
+    const ann = await (await this.person('ann')).tab()
+    const id = await ann.groups.create()
+    await ann.add(id, 'milk')
+    await ann.groups.ready(id)
+    return { ann, id, link: ann.row(id).link }
+  }
+
+  sleep(ms: number): Promise<void> {
+    return this.thread.sleep(ms)
+  }
+
+  dial(thread: Thread): Socket {
+    const near = new Socket(thread, (bytes) => (this.heard += Buffer.from(bytes).toString()))
+    const far = new Socket(this.thread, ignore)
+    near.peer = far
+    far.peer = near
+    replicate(this.pub, { source: far.source, sink: far.sink }, { onEnd: ignore })
+    return near
+  }
+}
+
+/** Runs virtual time until the story ends. Rejects with its error. */
+export async function play(story: Story, seed = 1): Promise<void> {
+  const world = new World(new Chance(seed))
+  const restore = seedCrypto(world.chance)
+  const run = { isOver: false }
+  const result = world.startPub().then(() => story(world)).finally(() => (run.isOver = true))
+  result.catch(ignore)
+  try {
+    for (await turn(); !run.isOver; await turn()) {
+      if (world.clock.nextAt > storyMsMax) throw new Error('the story hangs')
+      world.clock.runUntil(world.clock.nextAt)
+    }
+  } finally {
+    restore()
+  }
+  return result
+}
+
+function turn(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve))
+}
