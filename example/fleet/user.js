@@ -4,15 +4,14 @@
  *     node user.js NAME ws://127.0.0.1:8080 TEAM/ROOM TOKEN
  */
 import { createRooms } from 'pull-gossip/rooms'
-import { shardOf, teamOf } from './shards.js'
 
 const [host, proxy, room, token] = process.argv.slice(2)
 if (token === undefined) throw new Error('usage: node user.js NAME PROXY TEAM/ROOM TOKEN')
-const team = teamOf(room)
+const [team] = room.split('/')
 
 const rooms = await createRooms({ host, journal: `data/${host}` })
-const address = `${proxy}/shard/${shardOf(team)}?${new URLSearchParams({ team, token })}`
-const connection = rooms.connect(address, { want: (name) => teamOf(name) === team })
+const address = `${proxy}/?${new URLSearchParams({ team, token })}`
+const connection = rooms.connect(address, { want: (name) => name.split('/')[0] === team })
 
 const store = await rooms.open(room)
 store.counter('visits').increment()

@@ -1,17 +1,16 @@
 /**
- * Runs example/fleet with the installed package: servers as processes, behind a real proxy on the
+ * Runs a fleet's example with the installed package: servers as processes, behind real HAProxy on the
  * shipped configuration. Only the ports and the list of servers are changed.
  */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import { createHmac } from 'node:crypto'
 import { once } from 'node:events'
-import { cpSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
 import { basename, join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import type { Test } from 'tape'
-import { deadlineMs } from '../../support/deadline.js'
+import { until } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 import { freePort } from '../../support/loopback.js'
 import { scratchFolder } from '../../support/scratch.js'
@@ -21,26 +20,14 @@ const { install, pack } = await import(
   new URL('../../support/package.mjs', import.meta.url).href
 ) as typeof import('../../support/package.mjs')
 
-const root = fileURLToPath(new URL('../../..', import.meta.url))
-const example = join(root, 'example/fleet')
+export const root = fileURLToPath(new URL('../../..', import.meta.url))
 
-export const { shardOf, teamOf } = await import(new URL('../../../example/fleet/shards.js', import.meta.url).href) as {
-  shardOf: (room: string) => number
-  teamOf: (room: string) => string
-}
+export const skip = lack(spawnSync('haproxy', ['-v']).status === 0 ? null : 'there is no haproxy')
 
-export type Proxy = { command: string; file: string; args: string[]; reload: NodeJS.Signals; skip: string | false }
-
-export const proxies: Proxy[] = [
-  { command: 'nginx', file: 'nginx.conf', args: ['-p', '.', '-e', 'stderr', '-c'], reload: 'SIGHUP' as const },
-  { command: 'haproxy', file: 'haproxy.cfg', args: ['-W', '-f'], reload: 'SIGUSR2' as const }
-].map((one) => ({ ...one, skip: lack(spawnSync(one.command, ['-v']).status === 0 ? null : `there is no ${one.command}`) }))
-
-const servers = ['a', 'b', 'c'] as const
+export const servers = ['a', 'b', 'c'] as const
 export type Server = (typeof servers)[number]
 
-const key = 'the-key-of-this-test'
-const serverHeaders = { authorization: `Bearer ${key}` }
+export const key = 'the-key-of-this-test'
 
 type Answer = { status: number | undefined; text: string }
 
@@ -51,42 +38,48 @@ function projectFolder(): string {
   if (project !== undefined) return project
   const folder = project = scratchFolder()
   install(process.env['TARBALL'] ?? pack(folder), folder)
-  symlinkSync(join(root, 'node_modules/ws'), join(folder, 'node_modules/ws'), 'junction')
+  for (const name of ['pg', 'ws']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
   return folder
 }
 
 export class Fleet {
   /** What the servers have written to stderr. */
   complaints = ''
-  /** How many hand-overs of shards have ended, well or not. */
-  handOvers = 0
   readonly folder = mkdtempSync(join(projectFolder(), 'fleet-'))
   readonly #processes = new Map<string, ChildProcess>()
 
-  private constructor(private readonly proxy: Proxy, readonly ports: Record<Server | 'proxy', number>) {
+  private constructor(private readonly example: string, private readonly env: NodeJS.ProcessEnv, readonly ports: Record<Server | 'proxy', number>) {
     cpSync(example, this.folder, { recursive: true, filter: (path) => !['node_modules', 'data'].includes(basename(path)) })
   }
 
   /** Starts the proxy, with these servers in its list. No server runs yet. */
-  static async create(t: Test, proxy: Proxy, listed: Server[] = ['a', 'b']): Promise<Fleet> {
-    const fleet = new Fleet(proxy, { proxy: await freePort(), a: await freePort(), b: await freePort(), c: await freePort() })
+  static async create(t: Test, example: string, env: NodeJS.ProcessEnv, listed: readonly Server[] = servers): Promise<Fleet> {
+    const ports = { proxy: await freePort(), a: await freePort(), b: await freePort(), c: await freePort() }
+    const fleet = new Fleet(example, env, ports)
     t.teardown(async () => {
       for (const name of fleet.#processes.keys()) await fleet.stop(name, name === 'proxy' ? 'SIGTERM' : 'SIGKILL')
     })
     fleet.#configure(listed)
-    fleet.#processes.set('proxy', spawn(proxy.command, [...proxy.args, proxy.file], { cwd: fleet.folder, stdio: 'ignore' }))
-    await must('the proxy listens', async () => await fleet.get('proxy', '/') !== null)
+    await fleet.restartProxy()
     return fleet
   }
 
-  /** Starts a server. It asks `proxy` where its shards belong. */
-  async start(name: Server, proxy: Server | 'proxy' = 'proxy'): Promise<void> {
-    const child = this.#node('server.js', name, `127.0.0.1:${this.ports[name]}`, `http://127.0.0.1:${this.ports[proxy]}`)
+  /** The proxy's address for users. */
+  get front(): string {
+    return `ws://127.0.0.1:${this.ports.proxy}`
+  }
+
+  /** A new proxy takes all its servers for healthy, without waiting for a check. */
+  async restartProxy(): Promise<void> {
+    if (this.#processes.has('proxy')) await this.stop('proxy', 'SIGTERM')
+    this.#processes.set('proxy', spawn('haproxy', ['-W', '-f', 'haproxy.cfg'], { cwd: this.folder, stdio: 'ignore' }))
+    await until('the proxy listens', () => this.get('proxy', '/'))
+  }
+
+  async start(name: Server, args = [String(this.ports[name])]): Promise<void> {
+    const child = this.#node('server.js', ...args)
     this.#processes.set(name, child)
     child.stderr.on('data', (text: Buffer) => void (this.complaints += `${name}: ${String(text)}`))
-    for (const output of [child.stdout, child.stderr]) {
-      output.on('data', (text: Buffer) => void (this.handOvers += String(text).match(/ moved to /g)?.length ?? 0))
-    }
     await Promise.race([once(child.stdout, 'data'), once(child, 'close')])
     if (child.exitCode !== null) throw new Error(this.complaints)
   }
@@ -106,56 +99,44 @@ export class Fleet {
   /** Changes the proxy's list of servers, and reloads it. */
   route(listed: Server[]): void {
     this.#configure(listed)
-    this.#processes.get('proxy')?.kill(this.proxy.reload)
+    this.signal('proxy', 'SIGUSR2')
   }
 
-  /** The address that a team's users dial. */
-  addressOf(team: string, at: Server | 'proxy' = 'proxy'): string {
-    const token = createHmac('sha256', key).update(`team ${team}`).digest('hex')
-    return `ws://127.0.0.1:${this.ports[at]}/shard/${shardOf(team)}?team=${team}&token=${token}`
+  signal(name: Server | 'proxy', signal: NodeJS.Signals): void {
+    this.#processes.get(name)?.kill(signal)
   }
 
-  /** Asks as a server does. Resolves with null if nothing listens. */
-  async get(at: Server | 'proxy', path: string, headers: OutgoingHttpHeaders = serverHeaders): Promise<Answer | null> {
+  /** Changes the code of the servers that start from now on. */
+  edit(from: string, to: string): void {
+    const script = join(this.folder, 'server.js')
+    const code = readFileSync(script, 'utf8')
+    if (!code.includes(from)) throw new Error(`server.js has no ${from}`)
+    writeFileSync(script, code.replace(from, to))
+  }
+
+  /** Resolves with null if nothing listens. */
+  async get(at: Server | 'proxy', path: string, headers: OutgoingHttpHeaders = {}): Promise<Answer | null> {
     const request = get(`http://127.0.0.1:${this.ports[at]}${path}`, { headers }).on('error', () => {})
     const [response] = await once(request, 'response').catch(() => []) as [IncomingMessage?]
     return response === undefined ? null : { status: response.statusCode, text: (await response.toArray()).join('') }
   }
 
-  /** The server to which the proxy sends a room or team; null if none answers. */
-  async ownerOf(room: string): Promise<Server | null> {
-    const answer = await this.get('proxy', `/shard/${shardOf(room)}`)
-    return answer?.status === 200 ? (JSON.parse(answer.text) as { owner: Server }).owner : null
-  }
-
-  async statusOf(name: Server): Promise<{ rooms: number; streams: number; leaving: number[] }> {
-    return JSON.parse((await this.get(name, '/status'))?.text ?? '') as never
-  }
-
-  /** The rooms that have a file at a server, sorted. */
-  roomsOn(name: Server): string[] {
-    const files = readdirSync(join(this.folder, 'data', name), { recursive: true, encoding: 'utf8' })
-    return files.flatMap((file) => /room-(.*)\.journal$/.exec(file)?.[1] ?? []).map(decodeURIComponent).sort()
-  }
-
   #node(...args: string[]) {
-    return spawn(process.execPath, args, { cwd: this.folder, env: { ...process.env, FLEET_KEY: key, CHECK_MS: '700' } })
+    return spawn(process.execPath, args, { cwd: this.folder, env: { ...process.env, FLEET_KEY: key, ...this.env } })
   }
 
-  #configure(listed: Server[]): void {
-    const text = readFileSync(join(example, this.proxy.file), 'utf8')
+  #configure(listed: readonly Server[]): void {
+    const text = readFileSync(join(this.example, 'haproxy.cfg'), 'utf8')
       .replace(/(?:# )?(server .*):808([123])/g, (_, line: string, digit: string) => {
         const name = servers[Number(digit) - 1] as Server
         return `${listed.includes(name) ? '' : '# '}${line}:${this.ports[name]}`
       })
       .replace(':8080', `:${this.ports.proxy}`)
-    writeFileSync(join(this.folder, this.proxy.file), text)
+    writeFileSync(join(this.folder, 'haproxy.cfg'), text)
   }
 }
 
-/** Waits until a condition holds, and throws at the deadline. */
-export async function must(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const deadlineAt = performance.now() + deadlineMs; !await holds(); await sleep(100)) {
-    if (performance.now() > deadlineAt) throw new Error(`the deadline passed before ${what}`)
-  }
+/** The query with which a team's users dial. */
+export function queryOf(team: string): string {
+  return `team=${team}&token=${createHmac('sha256', key).update(`team ${team}`).digest('hex')}`
 }

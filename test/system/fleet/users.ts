@@ -1,11 +1,11 @@
 /**
  * Plays the users of example/fleet in this process, and keeps the counts that they have written.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { MemoryLevel } from 'memory-level'
 import type { Test } from 'tape'
 import { createRooms, journalsInLevel, type RoomsConnection } from '../../../lib/rooms/index.js'
 import { deadlineMs } from '../../support/deadline.js'
-import { teamOf } from './fleet.js'
 
 export type Counts = Record<string, number>
 
@@ -19,7 +19,7 @@ export class User {
     const user = new User(await createRooms({ host, journal: journalsInLevel(new MemoryLevel()), limits: { backoffMsMax: 500 } }))
     t.teardown(() => user.rooms.close())
     for (const team of teams) {
-      const connection = user.rooms.connect(addressOf(team), { want: (name) => teamOf(name) === team })
+      const connection = user.rooms.connect(addressOf(team), { want: (name) => name.startsWith(`${team}/`) })
       // A connection without a listener warns when its server is away.
       connection.status.subscribe(() => {})
       user.connections.set(team, connection)
@@ -33,6 +33,31 @@ export class User {
     store.counter('visits').increment()
     written[room] = (written[room] ?? 0) + 1
     await store.close()
+  }
+
+  /** Visits rooms in turn. The result stops that, and leaves once the servers have all. */
+  keepWriting(names: string[], written: Counts): () => Promise<void> {
+    const stop = new AbortController()
+    this.rooms.on('close', () => stop.abort())
+    const writing = (async () => {
+      for (let i = 0; !stop.signal.aborted; i += 1) await Promise.all([this.visit(names[i % names.length] ?? '', written), sleep(60)])
+    })()
+    return async () => {
+      stop.abort()
+      await writing
+      await this.ready()
+      await this.rooms.close()
+    }
+  }
+
+  /** Whether this user's rooms have at least these counts. */
+  async holds(counts: Counts): Promise<boolean> {
+    for (const [room, count] of Object.entries(counts)) {
+      const store = await this.rooms.open(room)
+      await store.close()
+      if (store.counter('visits').value < count) return false
+    }
+    return true
   }
 
   async ready(): Promise<void> {
