@@ -37,6 +37,8 @@ export function buildProgram(folder = join(root, 'dist/cli')) {
     ...forNode,
     entryPoints: ['program/main.ts'],
     write: false,
+    // Only users of PostgreSQL install it.
+    external: ['pg'],
     define: { 'import.meta.url': 'mainUrl' }
   })
   writeFileSync(join(folder, 'main.js'), scriptOf(program.outputFiles[0].text))

@@ -18,6 +18,8 @@ import type { AdmissionStorage } from './storage.js'
 /** A line that counts, and where it begins. */
 type Line = { index: number; offset: number; record: string }
 
+export const admissionFileName = 'admissions.log'
+
 const lineEnd = 10
 
 export class AdmissionFile implements AdmissionStorage {
@@ -29,7 +31,7 @@ export class AdmissionFile implements AdmissionStorage {
 
   constructor(folder: string) {
     this.#folder = resolve(withHome(folder))
-    this.#path = join(this.#folder, 'admissions.log')
+    this.#path = join(this.#folder, admissionFileName)
   }
 
   async read(from: number): Promise<string[]> {

@@ -63,6 +63,11 @@ export class Ledger {
   /** The instants of each owner's latest admissions. */
   readonly #admittedAt = new Map<string, number[]>()
 
+  /** The rooms that were ever admitted. */
+  get size(): number {
+    return this.#rooms.size
+  }
+
   apply({ owners = [], rooms = [], admission }: Change): void {
     for (const entry of owners) this.#putOwner(entry)
     for (const entry of rooms) this.#putRoom(entry)

@@ -42,6 +42,7 @@ const refusals = {
   unknown: ['ERR_RIGHT', 'the pub has not admitted that room', "The group's creator must connect first, with a token."],
   taken: ['ERR_RIGHT', 'that room is in use, or was before', 'Replace a room by one with a new secret.'],
   rooms: ['ERR_FULL', 'the owner has as many rooms as the quota roomsMax allows', 'End a group, or finish a move.'],
+  full: ['ERR_FULL', 'the pub has admitted as many rooms as its limit admittedMax allows', 'Ask its operator to raise that.'],
   daily: ['ERR_FULL', 'the owner got as many rooms in 24 hours as the quota dailyMax allows', 'Try again later.']
 } as const satisfies Record<string, readonly [GossipErrorCode, string, string]>
 

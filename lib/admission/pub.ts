@@ -3,8 +3,9 @@
  */
 import { misuse } from '../base/errors.js'
 import { withLimits, type GivenLimits } from '../base/limits.js'
-import { call, checkOptions, hasCalls, type Rule } from '../base/option-rules.js'
+import { call, checkOptions, hasCalls, whole, type Rule } from '../base/option-rules.js'
 import { ignore } from '../base/pull.js'
+import type { SharedRooms } from '../postgres/shared-rooms.js'
 import { pubOptions } from '../private/pub.js'
 import { checkRoomsOptions, type RoomOptions, type RoomsOptions, type RoomsStreamOptions } from '../rooms/options.js'
 import type { Rooms } from '../rooms/rooms.js'
@@ -13,6 +14,7 @@ import { Admissions } from './admissions.js'
 import { AdmissionFile } from './file.js'
 import type { Refusal } from './messages.js'
 import { boundsIn, checkOwner, Operator, type GivenQuota } from './operator.js'
+import { AdmissionTable } from './postgres.js'
 import { Responder } from './responder.js'
 import { defaultQuota, type Rules } from './rules.js'
 import type { AdmissionStorage } from './storage.js'
@@ -22,6 +24,8 @@ import { Upkeep } from './upkeep.js'
 export type CreatePubOptions = Pick<RoomsOptions, 'host' | 'journal' | 'restored' | 'limits' | 'time' | 'now' | 'random'> & {
   /** The quota of each owner that has none of its own. */
   quota?: GivenQuota | undefined
+  /** The rooms that the pub admits in its whole life, because it remembers each. Moves get a tenth more. Default: 100,000. */
+  admittedMax?: number | undefined
   /** Returns the ticket of a room that is served without an admission. After a change, call `pub.rooms.review()`. */
   tickets?: ((room: string) => string | undefined) | undefined
   /** Overrides of the limits of each room's store, such as `bodyBytesMax`. `bytesMax` belongs into `quota`. */
@@ -92,15 +96,12 @@ export class Pub extends Operator {
 /** @internal */
 export async function startPub(given: CreatePubOptions, createRooms: (options: RoomsOptions) => Promise<Rooms>): Promise<Pub> {
   checkPubOptions(given)
-  const { quota = {}, tickets: listed = () => undefined, storeLimits = {}, admissions: storage, ...ofRooms } = given
+  const { quota = {}, admittedMax, tickets: listed = () => undefined, storeLimits = {}, admissions: storage, ...ofRooms } = given
   checkRoomsOptions(ofRooms)
-  const policy = { quota: { ...defaultQuota, ...boundsIn(quota) }, listed, now: given.now ?? Date.now }
-  const admissions = new Admissions(
-    typeof storage === 'object' ? storage : admissionsIn(storage ?? given.journal),
-    policy,
-    given.time
-  )
+  const policy = { quota: { ...defaultQuota, ...boundsIn(quota) }, admittedMax, listed, now: given.now ?? Date.now }
+  const storageOf = admissionsIn(storage ?? given.journal)
   const rooms = await createRooms({ ...ofRooms, options: (room) => optionsOf(room, admissions.rules, storeLimits) })
+  const admissions: Admissions = new Admissions(storageOf(rooms), policy, given.time)
   await admissions.refresh().catch(async (error: unknown) => {
     await rooms.close().catch(ignore)
     throw error
@@ -108,9 +109,11 @@ export async function startPub(given: CreatePubOptions, createRooms: (options: R
   return new Pub(rooms, admissions)
 }
 
-/** @internal Returns the admissions that belong to a storage of rooms. */
-export function admissionsIn(journal: RoomsOptions['journal']): AdmissionStorage {
-  if (typeof journal === 'string') return new AdmissionFile(journal)
+/** Returns a function, because a database's admissions use the connections of the started rooms. */
+function admissionsIn(place: AdmissionStorage | RoomsOptions['journal']): (rooms: Rooms) => AdmissionStorage {
+  if (typeof place === 'string') return () => new AdmissionFile(place)
+  if ('append' in place) return () => place
+  if ('isShared' in place) return (rooms) => new AdmissionTable((rooms as SharedRooms).database)
   throw misuse('a pub with this journal needs the option admissions: a folder, or your own storage')
 }
 
@@ -125,7 +128,13 @@ function checkPubOptions(options: CreatePubOptions): void {
     (value) => (typeof value === 'string' ? value !== '' : hasCalls(value, ['read', 'append']))
   ]
   const ofRooms = { host: null, journal: null, restored: null, limits: null, time: null, now: null, random: null }
-  checkOptions(options, { ...ofRooms, quota: null, tickets: call, storeLimits: null, admissions }, 'createPub')
+  checkOptions(
+    options,
+    { ...ofRooms, quota: null, admittedMax: whole, tickets: call, storeLimits: null, admissions },
+    'createPub'
+  )
+  if (typeof options.admissions === 'string' && 'isShared' in Object(options.journal))
+    throw misuse('servers that share their rooms must share their admissions: leave out the option admissions')
   withLimits(options.storeLimits)
   if ('bytesMax' in (options.storeLimits ?? {})) throw misuse("a pub's bytesMax belongs into the option quota")
 }

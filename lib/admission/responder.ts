@@ -124,7 +124,7 @@ export class Responder implements Extension {
     const { admissions, rooms } = this.context
     const isUnknown = admissions.rules.stateOf(id, room, false) === 'unknown'
     // In this order, a room that another server has just admitted never seems unlisted.
-    const isStored = isUnknown && rooms.has(room)
+    const isStored = isUnknown && await rooms.exists(room)
     if (isUnknown || admissions.isStale) await admissions.refresh()
     const { rules } = admissions
     answer(rules.stateOf(id, room, isStored), rules.ledger.room(room)?.owner === asker())
@@ -147,6 +147,6 @@ export class Responder implements Extension {
 
   async #candidateOf(ticket: string): Promise<Candidate> {
     const room = await roomOf(ticket)
-    return { room, ticket, isStored: this.context.rooms.has(room) }
+    return { room, ticket, isStored: await this.context.rooms.exists(room) }
   }
 }

@@ -9,8 +9,10 @@ import { refused, type Replacement, type Standing } from './messages.js'
 
 export const defaultQuota: Readonly<Quota> = { roomsMax: 50, bytesMax: defaultBytesMax, dailyMax: 100 }
 
+const defaultAdmittedMax = 100_000
+
 /** What a pub's operator has set. `listed` returns the ticket of a room that needs no admission. */
-export type Policy = { quota: Quota; listed(room: string): string | undefined; now(): number }
+export type Policy = { quota: Quota; admittedMax?: number | undefined; listed(room: string): string | undefined; now(): number }
 
 /** A room that a member asks for. `isStored`: whether the pub has data under that name. */
 export type Candidate = { room: string; ticket: string; isStored: boolean }
@@ -110,6 +112,9 @@ export class Rules {
   }
 
   #admission(owner: string, id: string, { room, ticket }: Candidate, retired: RoomEntry[]): Change {
+    const { admittedMax = defaultAdmittedMax } = this.policy
+    // A full pub still lets owners remove members.
+    if (this.ledger.size >= admittedMax + (retired.length > 0 ? admittedMax / 10 : 0)) throw refused('full')
     if (this.admissionsOf(owner) >= this.quotaOf(owner).dailyMax) throw refused('daily')
     return { rooms: [...retired, current(room, id, owner, ticket)], admission: { owner, at: this.policy.now() } }
   }

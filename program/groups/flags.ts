@@ -3,6 +3,7 @@
  */
 import { withLimits, type Limits } from '../../lib/base/limits.js'
 import { roomLimits, streamLimits, type GivenRoomLimits } from '../../lib/rooms/limits.js'
+import { databaseUrlIn } from '../common/database-url.js'
 import { exits, Failure } from '../common/failure.js'
 import { limitsOf, variablePrefix } from '../common/flags.js'
 import type { HostFlags } from '../host/run.js'
@@ -12,6 +13,7 @@ export type Settings = {
   /** A folder, or the URL of a database. */
   journal: string
   listen: string[]
+  admittedMax: number | undefined
   /** The limits of all rooms together, and of their streams. */
   rooms: GivenRoomLimits
   /** The limits of each room, and of inbound connections. */
@@ -73,11 +75,17 @@ export function settingsOf(flags: HostFlags): Settings {
   }
   if (journal === undefined) throw usage('--tickets needs --journal: the folder or database that keeps the rooms.')
   if (listen.length === 0) throw usage('--tickets needs --listen: the address that members dial, like ws://127.0.0.1:4000.')
-  const given = Object.entries({ ...limitsOf(flags.limit, Object.keys(roomLimits)), ...pingMs === undefined ? {} : { pingMs } })
+  if (databaseUrlIn(journal) !== null && flags.durable === 'batch')
+    throw usage('--durable batch cannot be used with a database: a write is confirmed only after its commit.')
+  const { admittedMax, ...limits }: Partial<Limits> & { admittedMax?: number } = limitsOf(flags.limit, [
+    ...Object.keys(roomLimits),
+    'admittedMax'
+  ])
+  const given = Object.entries({ ...limits, ...pingMs === undefined ? {} : { pingMs } })
   const rooms = Object.fromEntries(given.filter(([name]) => name in roomLimits || streamLimits.some((one) => one === name)))
   const store = Object.fromEntries(given.filter(([name]) => !(name in roomLimits)))
   withLimits(store)
-  return { path, journal, listen, rooms, store }
+  return { path, journal, listen, admittedMax, rooms, store }
 }
 
 function usage(message: string): Failure {

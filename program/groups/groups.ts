@@ -4,6 +4,7 @@
 import { ownersIn } from '../../lib/admission/operator.js'
 import { startPub, type Pub } from '../../lib/admission/pub.js'
 import type { Rules } from '../../lib/admission/rules.js'
+import { ignore } from '../../lib/base/pull.js'
 import type { Core } from '../../lib/host/core/core.js'
 import { createCore } from '../../lib/host/core/create.js'
 import { journalOf } from '../../lib/host/core/inspect.js'
@@ -17,11 +18,15 @@ import type { HostFlags } from '../host/run.js'
 import type { Settings } from './flags.js'
 import type { PubLog } from './log.js'
 import type { OwnerRow, RoomState } from './shapes.js'
-import { storageAt, type PubStorage } from './storage.js'
+import { PubFolder, storageAt, type PubStorage } from './storage.js'
 import type { TicketChange, Tickets } from './tickets.js'
+import { roomsNear } from './typos.js'
 
 /** The refusals that the bound of a room's bytes causes. */
 const fullCodes: ReadonlySet<string> = new Set(['room', 'share', 'unknown'])
+
+/** The unused tickets, from the file's end, that are searched for a typing error. */
+const suspectsMax = 5
 
 export class Groups {
   /** The changes that rooms have refused since the start, by code. */
@@ -33,8 +38,16 @@ export class Groups {
   /** The held bytes and the bound of each full room at its last refusal. */
   readonly #fullAt = new Map<string, { bytes: number; bytesMax: number }>()
   #survey: Promise<RoomState[]> | null = null
+  /** The unused rooms of the file, by the rooms that they may be meant to be. */
+  #suspects: Promise<Map<string, string>> | null = null
 
-  private constructor(readonly pub: Pub, readonly tickets: Tickets, readonly storage: PubStorage, private readonly log: PubLog) {
+  private constructor(
+    readonly host: string,
+    readonly pub: Pub,
+    readonly tickets: Tickets,
+    readonly storage: PubStorage,
+    private readonly log: PubLog
+  ) {
     this.rooms = pub.rooms
     this.bytesMax = this.rules.quotaOf(undefined).bytesMax
     pub.rooms.on('change', (name) => this.#weigh(name))
@@ -52,16 +65,15 @@ export class Groups {
       createCore: (given: CoreOptions): Core => groups.#watch(given.net ?? '', createCore(given))
     }
     const pub = await startPub({
-      host,
+      ...storage.optionsFor(host),
       restored,
-      journal: storage.journal,
-      admissions: storage.admissions,
+      admittedMax: settings.admittedMax,
       tickets: (room) => tickets.ticketOf(room),
       limits: settings.rooms,
       quota: { bytesMax },
       storeLimits
     }, (options) => startRooms(options, platform))
-    const groups: Groups = new Groups(pub, tickets, storage, log)
+    const groups: Groups = new Groups(host, pub, tickets, storage, log)
     await groups.#forgetDeleted()
     return groups
   }
@@ -73,11 +85,12 @@ export class Groups {
   /** Why the storage, or one room's journal, cannot be used; or null. */
   get fault(): Error | null {
     const core = this.rooms.places.rooms().find(({ store }) => store?.isUnwritable === true)?.store?.core
-    return this.storage.fault() ?? this.pub.admissions.fault ?? (core && journalOf(core)?.failure) ?? null
+    return this.storage.faultOf(this.rooms) ?? this.pub.admissions.fault ?? (core && journalOf(core)?.failure) ?? null
   }
 
   /** Tells the members about new rooms, and closes the removed ones. */
   review({ removed }: TicketChange): void {
+    this.#suspects = null
     this.rooms.review()
     for (const name of removed) if (this.rooms.places.find(name) !== undefined) this.rooms.review(name)
   }
@@ -85,6 +98,13 @@ export class Groups {
   /** Resolves with all rooms, the largest first. Callers at the same time share one result. */
   survey(): Promise<readonly RoomState[]> {
     return this.#survey ??= this.#measure().finally(() => void (this.#survey = null))
+  }
+
+  /** Logs it if the file seems to have the ticket of this unknown room, with a typing error. */
+  async findTypo(room: string): Promise<void> {
+    if (this.tickets.size === 0) return
+    const listed = (await (this.#suspects ??= this.#listSuspects())).get(room)
+    if (listed !== undefined) this.log.noteTypo(listed, room)
   }
 
   /** Returns all owners with their part of a survey, the largest first. */
@@ -97,18 +117,29 @@ export class Groups {
     }).sort((a, b) => b.diskBytes - a.diskBytes)
   }
 
+  async #listSuspects(): Promise<Map<string, string>> {
+    const sizes = await this.storage.sizesOf(this.rooms)
+    const suspects = new Map<string, string>()
+    for (const listed of [...this.tickets.rooms()].filter((room) => !sizes.has(room)).slice(-suspectsMax)) {
+      for (const meant of await roomsNear(this.tickets.ticketOf(listed) ?? '')) suspects.set(meant, listed)
+    }
+    return suspects
+  }
+
   /** Drops the rooms without a ticket whose files the operator has deleted. */
   async #forgetDeleted(): Promise<void> {
-    const { files } = this.storage
-    if (files === undefined) return
+    const { storage } = this
+    if (!(storage instanceof PubFolder)) return
     for (const name of this.rooms.names().filter((one) => this.rules.ticketOf(one) === undefined)) {
-      await files.sizeOf(name).then((bytes) => (bytes === 0 ? this.rooms.drop(name) : undefined))
+      await storage.sizeOf(name).then((bytes) => (bytes === 0 ? this.rooms.drop(name) : undefined))
         .catch((error: unknown) => this.log.noteError(error, name))
     }
   }
 
   async #measure(): Promise<RoomState[]> {
-    const sizes = await this.storage.sizes(this.rooms)
+    // A failed read shows in `fault`.
+    if (this.pub.admissions.isStale && this.fault === null) await this.pub.admissions.refresh().catch(ignore)
+    const sizes = await this.storage.sizesOf(this.rooms)
     const { rooms, tickets, rules, rules: { ledger } } = this
     const owned = ledger.ownerNames().flatMap((owner) => ledger.keptBy(owner).map(({ room }) => room))
     const states = [...new Set([...tickets.rooms(), ...owned, ...sizes.keys()])].map((name) => ({
@@ -139,7 +170,7 @@ export class Groups {
   }
 
   #watch(name: string, core: Core): Core {
-    this.storage.files?.forgetSize(name)
+    if (this.storage instanceof PubFolder) this.storage.forgetSize(name)
     core.on('connect', () => void this.#weigh(name))
     core.on('writable', () => this.log.noteWritable(name))
     core.on('refused', ({ code, count, by }) => {

@@ -49,7 +49,7 @@ export class Inbound {
       })
       if (this.#isClosed) return listener.close()
       this.#listeners.push(listener)
-      this.log.say('listening', { uri: listener.uri }, `${this.groups.rooms.host} listens at ${listener.uri}`)
+      this.log.say('listening', { uri: listener.uri }, `${this.groups.host} listens at ${listener.uri}`)
     }
   }
 
@@ -62,6 +62,11 @@ export class Inbound {
   #accept(connection: Connection, address: string | null): void {
     const { rooms, pub } = this.groups
     if (rooms.isClosed) return connection.destroy()
+    const fault = this.groups.storage.faultOf(rooms)
+    if (fault !== null) {
+      connection.destroy()
+      return this.#countRefusal('database', address, fault)
+    }
     const limit = this.#exceededBy(address)
     if (limit !== null) {
       turnAway(connection, 'full')
@@ -105,7 +110,10 @@ export class Inbound {
       if (!link.isMember) this.log.noteConnect(link.address)
       link.isMember = true
       this.#guests.delete(link)
-    } else if (!this.groups.rules.isRetired(name)) this.log.noteUnknownRoom(link.address, name)
+    } else if (!this.groups.rules.isRetired(name)) {
+      this.log.noteUnknownRoom(link.address, name)
+      this.groups.findTypo(name).catch((error: unknown) => this.log.noteError(error, null))
+    }
   }
 
   #ended(link: Link, error: Error | null): void {

@@ -12,7 +12,7 @@ import { shortNameChars, type RoomState } from './shapes.js'
 const wholeName = new RegExp(`(room="[^"]{${shortNameChars}})[^"]*`, 'g')
 
 export function metricsRoute(groups: Groups, inbound: Inbound, expiry: () => Expiry | null): Route {
-  const scrape = scraperOf(groups.rooms.host, expiry, (add) => addMetrics(add, groups, inbound))
+  const scrape = scraperOf(groups.host, expiry, (add) => addMetrics(add, groups, inbound))
   return atPath('metrics', async ({ isOperator }) => {
     const { type, text } = await scrape()
     return { type, text: isOperator() ? text : text.replace(wholeName, '$1') }
@@ -41,6 +41,7 @@ function pubMetrics(add: Add, groups: Groups, inbound: Inbound): void {
     () => one(tickets.fault === null ? 1 : 0)
   )
   add('owners', 'People that have, or had, a token or a group.', [], () => one(groups.rules.ledger.ownerNames().length))
+  add('rooms_admitted', 'Rooms that were ever admitted, toward the limit admittedMax.', [], () => one(groups.rules.ledger.size))
   add('requests_refused_total', 'Requests to admit, move or end a group that were refused, by reason.', ['reason'], () => {
     return [...inbound.refusedRequests].map(([reason, value]) => ({ labels: { reason }, value }))
   })

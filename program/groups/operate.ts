@@ -9,7 +9,7 @@ import { exits, Failure } from '../common/failure.js'
 import { nearest } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
 import { bytes, plain, table } from '../common/text.js'
-import { storageAt } from './storage.js'
+import { PubFolder, storageAt } from './storage.js'
 import { Tickets } from './tickets.js'
 
 export type OperatorFlags = {
@@ -96,12 +96,11 @@ async function operate(
   const terminal = new Terminal(flags.json === true)
   const tickets = flags.tickets === undefined ? null : await Tickets.open(flags.tickets)
   const storage = storageAt(flags.journal)
-  if (storage.isMissing()) {
-    if (flags.canCreate !== true) throw new Failure(`no pub has used ${storage.place}: give the --journal of the pub.`)
+  const { canCreate = false } = flags
+  if (canCreate && storage instanceof PubFolder && storage.isNew)
     terminal.note(`no pub has used ${storage.place} yet: start the pub with the same --journal`)
-  }
   const policy = { quota: defaultQuota, listed: (room: string) => tickets?.ticketOf(room), now: Date.now }
-  await storage.use(() => act(new Operator(new Admissions(storage.admissions, policy)), terminal))
+  await storage.withAdmissions(canCreate, (admissions) => act(new Operator(new Admissions(admissions, policy)), terminal))
 }
 
 function quotaIn({ roomsMax, roomBytesMax: bytesMax, dailyMax }: OperatorFlags): ReturnType<typeof boundsIn> {

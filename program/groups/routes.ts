@@ -4,6 +4,7 @@
  * A room's name lets a peer cause its load, and labels may be private notes. So only the
  * operator gets labels, owners and whole names.
  */
+import { fileOf } from '../../lib/rooms/storage/folder.js'
 import { rowsMax } from '../common/limits.js'
 import { version } from '../common/version.js'
 import type { Expiry } from '../host/certificates.js'
@@ -15,10 +16,10 @@ import type { Groups } from './groups.js'
 import type { Inbound } from './inbound.js'
 import { metricsRoute } from './metrics.js'
 import { shortNameChars, type Problems, type RoomsAnswer } from './shapes.js'
+import { PubFolder } from './storage.js'
 
 export function routesOf(groups: Groups, inbound: Inbound, expiry: () => Expiry | null): Route[] {
-  const { rooms } = groups
-  const { host } = rooms
+  const { host, rooms } = groups
   const since = Date.now()
   return [
     probeRoute(() => rooms.isClosed, () => groups.fault !== null),
@@ -51,9 +52,10 @@ function problemsOf({ fault, tickets }: Groups, { isOperator }: Request): Proble
 }
 
 async function statsOf(groups: Groups): Promise<Answer> {
-  const { host } = groups.rooms
+  const { host } = groups
   const all = await groups.survey()
-  const { rooms, loaded, bytes, streams, sessions, loads, evictions, refusals, failures } = groups.rooms.statistics()
+  const { size: rooms } = await groups.storage.sizesOf(groups.rooms)
+  const { loaded, bytes, streams, sessions, loads, evictions, refusals, failures } = groups.rooms.statistics()
   const sizes = { diskBytes: all.reduce((sum, { diskBytes }) => sum + diskBytes, 0), bytes, roomBytesMax: groups.bytesMax }
   const counts = { tickets: groups.tickets.size, rooms, full: all.filter(({ isFull }) => isFull).length, loaded }
   return {
@@ -72,7 +74,7 @@ async function roomsOf(groups: Groups, request: Request): Promise<Answer> {
   const found = shown.filter(({ name, label, owner }) => `${label} ${name} ${owner}`.toLowerCase().includes(search))
   const owners = hidesNames ? [] : groups.ownersOf(all).filter(({ name }) => name.toLowerCase().includes(search))
   const json: RoomsAnswer = {
-    host: groups.rooms.host,
+    host: groups.host,
     ...problemsOf(groups, request),
     hidesNames,
     bytesMax: groups.bytesMax,
@@ -81,7 +83,9 @@ async function roomsOf(groups: Groups, request: Request): Promise<Answer> {
     loaded: groups.rooms.places.size,
     diskBytes: all.reduce((sum, { diskBytes }) => sum + diskBytes, 0),
     found: found.length,
-    rows: found.slice(0, limit).map((room) => (hidesNames ? room : { ...room, file: groups.storage.files?.pathOf(room.name) })),
+    rows: found.slice(0, limit).map((
+      room
+    ) => (hidesNames || !(groups.storage instanceof PubFolder) ? room : { ...room, file: fileOf(room.name) })),
     ownersFound: owners.length,
     owners: owners.slice(0, limit)
   }

@@ -31,7 +31,7 @@ export type RoomState = {
 }
 
 /** `file` is the room's file within the journal's folder. Only the operator gets it. */
-export type RoomRow = RoomState & { file?: string | undefined }
+export type RoomRow = RoomState & { file?: string }
 
 /** An owner, and the use of its quota. `admissions` are those of the last 24 hours. */
 export type OwnerRow = {

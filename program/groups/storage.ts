@@ -3,62 +3,139 @@
  */
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { AdmissionFile } from '../../lib/admission/file.js'
+import { AdmissionFile, admissionFileName } from '../../lib/admission/file.js'
+import { AdmissionTable } from '../../lib/admission/postgres.js'
+import type { CreatePubOptions } from '../../lib/admission/pub.js'
 import type { AdmissionStorage } from '../../lib/admission/storage.js'
+import { withHome } from '../../lib/journal/home.js'
 import type { JournalOptions } from '../../lib/journal/open.js'
-import type { RoomsOptions } from '../../lib/rooms/options.js'
+import { roomsInPostgres, type PostgresStorage } from '../../lib/postgres/index.js'
+import type { SharedRooms } from '../../lib/postgres/shared-rooms.js'
 import type { Rooms } from '../../lib/rooms/rooms.js'
-import { fileOf, journalsInFolder } from '../../lib/rooms/storage/folder.js'
+import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
+import type { RoomJournals } from '../../lib/rooms/storage/journals.js'
+import { databaseUrlIn } from '../common/database-url.js'
+import { Failure } from '../common/failure.js'
+
+type Sizes = ReadonlyMap<string, number>
+type Work<Result> = (admissions: AdmissionStorage) => Promise<Result>
 
 export interface PubStorage {
   /** Names the storage for people. It has no password. */
   readonly place: string
-  readonly journal: RoomsOptions['journal']
-  readonly admissions: AdmissionStorage
-  /** Why no room can be served now, or null. */
-  fault(): Error | null
-  /** Whether it is known that no pub has used the storage. */
-  isMissing(): boolean
-  /** Runs work that uses the storage without rooms. */
-  use<Result>(work: () => Promise<Result>): Promise<Result>
-  /** Resolves with the stored bytes of each room. They may be a minute old. */
-  sizes(rooms: Rooms): Promise<ReadonlyMap<string, number>>
-  /** Only a folder has files. */
-  readonly files?: {
-    pathOf(room: string): string
-    sizeOf(room: string): Promise<number>
-    /** Call it when a room is loaded, because its size then changes. */
-    forgetSize(room: string): void
-  }
+  /** The options of a pub on this storage, in a process with this name. */
+  optionsFor(host: string): Pick<CreatePubOptions, 'host' | 'journal' | 'admissions'>
+  /** Why the pub's rooms cannot be served now, or null. */
+  faultOf(rooms: Rooms): Error | null
+  /** Resolves with the stored bytes of each of the pub's rooms. They may be some time old. */
+  sizesOf(rooms: Rooms): Promise<Sizes>
+  /** Lends the admissions to a command. With `canCreate`, the storage may be new. */
+  withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result>
 }
 
-const sizeAgeMsMax = 60_000
+/** The size of a closed room's file is read again after this time. */
+const fileAgeMsMax = 60_000
 
+/** A database's sizes are kept for so many times the duration of their reading, and at least for `sizesMsMin`. */
+const sizesRatio = 50
+const sizesMsMin = 5_000
+
+/** @throws Failure or GossipError for a URL that is not valid. */
 export function storageAt(given: string, options: JournalOptions = {}): PubStorage {
-  return folderAt(given, options)
+  const url = databaseUrlIn(given)
+  return url === null ? new PubFolder(given, options) : new PubDatabase(roomsInPostgres(url))
 }
 
-function folderAt(folder: string, options: JournalOptions): PubStorage {
-  const journal = journalsInFolder(folder, options)
-  const ofClosed = new Map<string, { bytes: number; at: number }>()
-  const sizeOf = async (room: string): Promise<number> => await journal.sizeOf?.(room) ?? 0
-  return {
-    place: resolve(folder),
-    journal,
-    admissions: new AdmissionFile(folder),
-    fault: () => null,
-    isMissing: () => !['journal', 'admissions.log'].some((name) => existsSync(join(folder, name))),
-    use: (work) => work(),
-    async sizes(rooms) {
-      for (const [room, { at }] of ofClosed) if (Date.now() - at >= sizeAgeMsMax) ofClosed.delete(room)
-      const sizes = new Map<string, number>()
-      for (const room of rooms.names()) {
-        const size = ofClosed.get(room) ?? { bytes: await sizeOf(room), at: Date.now() }
-        if (rooms.places.find(room) === undefined) ofClosed.set(room, size)
-        sizes.set(room, size.bytes)
-      }
-      return sizes
-    },
-    files: { pathOf: fileOf, sizeOf, forgetSize: (room) => void ofClosed.delete(room) }
+export class PubFolder implements PubStorage {
+  readonly place: string
+  readonly #journal: RoomJournals
+  readonly #closedSizes = new Map<string, { bytes: number; at: number }>()
+
+  constructor(folder: string, options: JournalOptions) {
+    this.place = resolve(withHome(folder))
+    this.#journal = journalsInFolder(folder, options)
   }
+
+  /** Whether neither a pub nor a command has used the folder. */
+  get isNew(): boolean {
+    return !['journal', admissionFileName].some((name) => existsSync(join(this.place, name)))
+  }
+
+  optionsFor(host: string): CreatePubOptions {
+    return { host, journal: this.#journal, admissions: this.place }
+  }
+
+  faultOf(): null {
+    return null
+  }
+
+  async sizesOf(rooms: Rooms): Promise<Sizes> {
+    for (const [room, { at }] of this.#closedSizes) if (Date.now() - at >= fileAgeMsMax) this.forgetSize(room)
+    const sizes = new Map<string, number>()
+    for (const room of rooms.names()) {
+      const size = this.#closedSizes.get(room) ?? { bytes: await this.sizeOf(room), at: Date.now() }
+      if (rooms.places.find(room) === undefined) this.#closedSizes.set(room, size)
+      sizes.set(room, size.bytes)
+    }
+    return sizes
+  }
+
+  async sizeOf(room: string): Promise<number> {
+    return await this.#journal.sizeOf?.(room) ?? 0
+  }
+
+  /** Call it when a room is loaded, because its size then changes. */
+  forgetSize(room: string): void {
+    this.#closedSizes.delete(room)
+  }
+
+  async withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result> {
+    if (!canCreate && this.isNew) throw new Failure(`no pub has used ${this.place}: give the folder of its --journal.`)
+    return work(new AdmissionFile(this.place))
+  }
+}
+
+export class PubDatabase implements PubStorage {
+  readonly place: string
+  #sizes: Sizes = new Map()
+  #sizesDueAt = 0
+
+  constructor(readonly journal: PostgresStorage) {
+    this.place = `PostgreSQL (${journal.label})`
+  }
+
+  /** All servers have one name towards members, who then meet the same peer at each dial. */
+  optionsFor(): CreatePubOptions {
+    return { host: 'pub', journal: this.journal }
+  }
+
+  faultOf(rooms: Rooms): Error | null {
+    return (rooms as SharedRooms).fault
+  }
+
+  /** Keeps the old sizes while the database is away, so that the page and the metrics can tell of that. */
+  async sizesOf(rooms: Rooms): Promise<Sizes> {
+    const beganAt = performance.now()
+    if (beganAt < this.#sizesDueAt || this.faultOf(rooms) !== null) return this.#sizes
+    try {
+      this.#sizes = await allSizesOf(rooms as SharedRooms)
+      this.#sizesDueAt = beganAt + Math.max(sizesMsMin, sizesRatio * (performance.now() - beganAt))
+    } catch (error) {
+      rooms.report('error', error, null)
+    }
+    return this.#sizes
+  }
+
+  async withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result> {
+    const database = await this.journal.connect(canCreate)
+    return work(new AdmissionTable(database)).finally(() => database.close())
+  }
+}
+
+async function allSizesOf(rooms: SharedRooms): Promise<Sizes> {
+  const sizes = new Map<string, number>()
+  for (let names = await rooms.list(); names.length > 0; names = await rooms.list({ after: names.at(-1) })) {
+    for (const [name, bytes] of await rooms.sizes(names)) sizes.set(name, bytes)
+  }
+  return sizes
 }

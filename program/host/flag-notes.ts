@@ -5,6 +5,7 @@
  * quotes and comments in values, so `PULL_GOSSIP_JOURNAL="/data/journal"` is not on the volume.
  */
 import type { Command, Option } from 'commander'
+import { databaseUrlIn } from '../common/database-url.js'
 import { variablePrefix } from '../common/flags.js'
 import { flagByMeaning, wordOf } from '../common/meanings.js'
 import { isPath } from '../common/paths.js'
@@ -29,6 +30,8 @@ export function notesOn(command: Command): () => string[] {
 
 function valueNotes(command: Command, option: Option, hasEmpty: boolean): string[] {
   const value: unknown = command.getOptionValue(option.attributeName())
+  // Quotation marks around a database's URL do no harm, and no note may show its password.
+  if (isPath(option) && typeof value === 'string' && databaseUrlIn(value) !== null) return []
   const source = command.getOptionValueSource(option.attributeName())
   const variable = source === 'env' ? option.envVar : undefined
   const more = variable === undefined ? null : addedTo(process.env[variable] ?? '')

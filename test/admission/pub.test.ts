@@ -84,6 +84,14 @@ story('bounds rooms with one spare for a move, and admissions within a day', asy
   t.deepEqual(await pub.owners(), [{ name: 'ann', hasToken: true, quota, rooms: [e.room], replacedRooms: [], admissions: 1 }])
 })
 
+story('admits only moves, and a tenth more, when the pub has reached its own bound', async (t, town) => {
+  const [a, b, c, d] = await newKeys()
+  const ann = await town.owner(await town.pub({ admittedMax: 2 }), 'ann')
+  t.deepEqual(await Promise.all([a, b, c].map(({ ticket }) => outcomeOf(ann.admit(ticket)))), ['done', 'done', 'full'])
+  await ann.replace(a.room, c.ticket, 'move')
+  t.equal(await outcomeOf(ann.replace(b.room, d.ticket, 'move')), 'full')
+})
+
 story("applies a change of an owner's bytes to a running room, and deletes nothing", async (t, town) => {
   const [[a], pub] = [await newKeys(), await town.pub({ quota: { bytesMax: 50_000 } })]
   const ann = await town.owner(pub, 'ann')

@@ -8,7 +8,8 @@ import { servers, type Server } from './fleet.js'
 import { ShardedFleet, skip } from './sharded.js'
 import { User, type Counts } from './users.js'
 
-const teams = Array.from({ length: 12 }, (_, i) => `team${i}`)
+/** With so many teams, each of three servers gets some. */
+const teams = Array.from({ length: 24 }, (_, i) => `team${i}`)
 
 /** The writer uses only these. So the other rooms can reach a new owner only from the former one. */
 const busyRooms = teams.map((team) => `${team}/0`)

@@ -1,0 +1,32 @@
+/**
+ * Keeps admissions in the table `admissions` of the rooms' database. Its primary key decides between
+ * servers that append at once.
+ */
+import type { Database } from '../postgres/sql/database.js'
+import type { AdmissionStorage } from './storage.js'
+
+/** Records in one answer, so that a long list meets no timeout. */
+const pageMax = 10_000
+
+export class AdmissionTable implements AdmissionStorage {
+  constructor(private readonly database: Database) {}
+
+  async read(from: number): Promise<string[]> {
+    const text = `select body from ${this.database.schema}.admissions where number >= $1 order by number limit $2`
+    for (const records: string[] = [];;) {
+      const rows = await this.database.query<{ body: string }>(text, [from + records.length, pageMax])
+      for (const { body } of rows) records.push(body)
+      if (rows.length < pageMax) return records
+    }
+  }
+
+  /** Fails in the middle of a restore, while the table has no primary key. */
+  async append(index: number, record: string): Promise<void> {
+    const { schema } = this.database
+    await this.database.query(
+      `insert into ${schema}.admissions (number, body) select $1::integer, $2::text from ${schema}.prepare_write()
+        where $1::integer = (select coalesce(max(number) + 1, 0) from ${schema}.admissions) on conflict (number) do nothing`,
+      [index, record]
+    )
+  }
+}

@@ -1,0 +1,154 @@
+/**
+ * Tests pubs on real PostgreSQL: their admissions, and the installed program.
+ */
+import { spawnSync } from 'node:child_process'
+import { cpSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import test, { type Test } from 'tape'
+import { createPub } from '../../../lib/admission/index.js'
+import { AdmissionTable } from '../../../lib/admission/postgres.js'
+import { roomsInPostgres } from '../../../lib/postgres/index.js'
+import type { RoomsAnswer } from '../../../program/groups/shapes.js'
+import { testStorage } from '../../admission/storage-suite.js'
+import { newKey, outcomeOf } from '../../admission/town.js'
+import { filesOf, memberOf, newGroup, requestsTo } from '../../program/groups/pubs.js'
+import { env, hosted, program, run, says } from '../../support/built.js'
+import { Authority, skip as noOpenssl } from '../../support/certificates.js'
+import { eventually } from '../../support/deadline.js'
+import { ask, read } from '../../support/requests.js'
+import { scratchFolder } from '../../support/scratch.js'
+import { Cluster, skip } from '../postgres/cluster.js'
+import { root } from './fleet.js'
+
+// The installed program finds `pg` in the checkout.
+env['NODE_PATH'] = join(root, 'node_modules')
+
+const password = 'hunter2'
+let [databases, servers] = [0, 0]
+let starting: Promise<Cluster> | undefined
+
+function clusterOf(): Promise<Cluster> {
+  return starting ??= Cluster.start().then(async (cluster) => {
+    for (const role of ['gossip', 'guest']) await cluster.sql(`create role ${role} login password '${password}'`)
+    cluster.write('pg_hba.conf', 'host all test 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n')
+    await cluster.sql('select pg_reload_conf()')
+    return cluster
+  })
+}
+
+async function newDatabase(): Promise<string> {
+  const [cluster, name] = [await clusterOf(), `pub${++databases}`]
+  await cluster.sql(`create database ${name} owner gossip`)
+  return `postgres://gossip:${password}@127.0.0.1:${cluster.port}/${name}`
+}
+
+/** Starts the program with the variables of the manual's Deployment, on loopback. */
+async function serverAt(t: Test, journal: string, tickets = '') {
+  const manual = readFileSync(join(root, 'docs/fleet.md'), 'utf8')
+  const variables = {
+    ...Object.fromEntries([...manual.matchAll(/name: (PULL_\w+), value: '(.*)'/g)].map(([, name = '', value]) => [name, value])),
+    PULL_GOSSIP_JOURNAL: journal,
+    PULL_GOSSIP_TICKETS: filesOf(tickets).file,
+    PULL_GOSSIP_LISTEN: 'ws://127.0.0.1:0'
+  }
+  Object.assign(env, variables)
+  const started = hosted(t, `server${++servers}`, '--http', '0')
+  for (const name of Object.keys(variables)) delete env[name]
+  const pub = await started
+  await pub.says(/it serves /)
+  return { pub, ws: /ws:\S+/.exec(pub.out)?.[0] ?? '', port: Number(/http:\S+:(\d+)/.exec(pub.out)?.[1]) }
+}
+
+testStorage('PostgreSQL', async (t) => {
+  const storage = roomsInPostgres((await clusterOf()).url, { schema: `suite${++databases}` })
+  return async () => {
+    const database = await storage.connect()
+    t.teardown(() => database.close())
+    return new AdmissionTable(database)
+  }
+}, { skip })
+
+test('shares owners with the program when createPub has the same database', { skip }, async (t) => {
+  const url = await newDatabase()
+  const pub = await createPub({ host: 'pub', journal: roomsInPostgres(url) })
+  await pub.issueToken('ann')
+  await pub.close()
+  t.match(await says(t, ['token', 'list', '--journal', ` "${url}"\r\n`]), /^ann +valid/m)
+})
+
+test('moves a group across two servers, and keeps the move through a restore and a kill', { skip }, async (t) => {
+  const [cluster, url, { group }, fresh] = [await clusterOf(), await newDatabase(), await newGroup(), await newKey()]
+  const [a, b] = await Promise.all([serverAt(t, url), serverAt(t, url)])
+  const token = await says(t, ['token', 'issue', 'ann', '--journal', url])
+  const [eve, ann] = [await memberOf(t, 'eve', group, b.ws), await requestsTo(t, a.ws, token)]
+  eve.store.counter('n').increment(3)
+  await ann.admit(group.ticket)
+  await eve.connection.ready()
+  const bob = await memberOf(t, 'bob', group, a.ws)
+  await bob.connection.ready()
+  t.equal(bob.store.counter('n').value, 3)
+  await eventually(async () => ((await read<RoomsAnswer>(b.port, '/rooms')).owners[0]?.diskBytes ?? 0) > 100)
+
+  await cluster.tool('pg_dump', '--format', 'custom', '--schema', 'gossip', '--file', 'rooms.dump', url)
+  await ann.replace(group.room, fresh.ticket, 'move')
+  await eventually(() => eve.rooms.pending()[0]?.reason === 'forbidden')
+  a.pub.signal('SIGKILL')
+  await cluster.tool('pg_restore', '--clean', '--if-exists', '--single-transaction', '--dbname', url, 'rooms.dump')
+  await eventually(async () => (await run(['token', 'list', '--json', '--journal', url])).out.includes(fresh.room))
+  const again = await requestsTo(t, (await serverAt(t, url)).ws, token)
+  t.equal(await outcomeOf(again.admit(group.ticket)), 'retired')
+  await again.release(group.room)
+  await eventually(async () => (await read<RoomsAnswer>(b.port, '/rooms')).rows.map(({ name }) => name).join() === fresh.room)
+})
+
+test('is alive but not ready while its database is away, and never shows the password', { skip }, async (t) => {
+  const [cluster, { group }] = [await clusterOf(), await newGroup()]
+  const { pub, ws, port } = await serverAt(t, await newDatabase(), group.ticket)
+  const ann = await memberOf(t, 'ann', group, ws)
+  await ann.connection.ready()
+  await cluster.stop()
+  ann.store.counter('n').increment()
+  await pub.says(/refused 127.0.0.1: .*PostgreSQL/)
+  const answers = await Promise.all(
+    ['/ready', '/alive', '/health', '/stats', '/rooms', '/metrics'].map((path) => ask(port, path))
+  )
+  t.deepEqual(answers.map(({ status }) => status), [503, 200, 200, 200, 200, 200])
+  t.match(answers[5]?.body ?? '', /^pull_gossip_writable\S* 0$/m)
+  t.notOk(ann.connection.status.value.synced)
+  await cluster.start()
+  await ann.connection.ready()
+  await eventually(async () => (await ask(port, '/ready')).status === 200)
+  pub.signal('SIGTERM')
+  t.equal((await pub.end).code, 0)
+  t.notOk([pub.out, pub.err, ...answers.map(({ body }) => body)].join().includes(password))
+})
+
+test('names the cause, and not the password, when it cannot use a database', { skip: skip || noOpenssl }, async (t) => {
+  const [cluster, url, authority] = [await clusterOf(), await newDatabase(), new Authority()]
+  const { cert, key } = authority.of('db', { extension: 'subjectAltName=DNS:localhost' })
+  cluster.write('server.crt', cert)
+  cluster.write('server.key', key)
+  await cluster.sql('alter system set ssl = on')
+  await cluster.sql('select pg_reload_conf()')
+  const secured = `${url.replace('127.0.0.1', 'localhost')}?sslmode=verify-full`
+  const words = ['host', '--tickets', filesOf('').file, '--listen', 'ws://127.0.0.1:0', '--journal']
+  const cases: [string[], RegExp][] = [
+    [[url.replace(password, `${password}x`)], /ERR_KEY.*password/],
+    [[url.replace('gossip:', 'guest:')], /ERR_RIGHT/],
+    [[secured], /ERR_CERTIFICATE/],
+    [[url.replace(password, `1/${password}`)], /%2F/],
+    [[`DATABASE_URL=${url}`], /nothing around it/],
+    [[url, '--restored'], /restored/],
+    [[url, '--durable', 'batch'], /--durable/]
+  ]
+  for (const [more, why] of cases) {
+    const { code, out, err } = await run([...words, ...more])
+    t.deepEqual([code !== 0, out, why.test(err), err.includes(password)], [true, '', true, false], err)
+  }
+  await says(t, ['token', 'issue', 'ann', '--journal', `${secured}&sslrootcert=${join(authority.folder, 'ca.pem')}`])
+
+  const alone = scratchFolder()
+  cpSync(dirname(program), alone, { recursive: true })
+  const options = { env: { ...env, NODE_PATH: '' }, encoding: 'utf8', timeout: 60_000 } as const
+  t.match(spawnSync(process.execPath, [join(alone, 'pull-gossip.js'), ...words, url], options).stderr, /npm install pg/)
+})
