@@ -134,12 +134,17 @@ export class Admissions {
 }
 
 /** Appends the records that a storage lacks. Resolves with false if it has others in their place. */
-export async function copyRecords(records: readonly string[], target: AdmissionStorage): Promise<boolean> {
+export async function copyRecords(
+  records: readonly string[],
+  target: AdmissionStorage,
+  onProgress: (done: number, total: number) => void = ignore
+): Promise<boolean> {
   const stored = await target.read(0)
   if (!beginsWith(records, stored)) return beginsWith(stored, records)
   for (const [index, record] of [...records.entries()].slice(stored.length)) {
     await target.append(index, record)
     if ((await target.read(index))[0] !== record) return false
+    onProgress(index + 1, records.length)
   }
   return true
 }

@@ -15,7 +15,7 @@ import type { Rooms } from '../../lib/rooms/rooms.js'
 import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
 import type { RoomJournals } from '../../lib/rooms/storage/journals.js'
 import { databaseUrlIn } from '../common/database-url.js'
-import { Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/failure.js'
 
 type Sizes = ReadonlyMap<string, number>
 type Work<Result> = (admissions: AdmissionStorage) => Promise<Result>
@@ -42,6 +42,7 @@ const sizesMsMin = 5_000
 
 /** @throws Failure or GossipError for a URL that is not valid. */
 export function storageAt(given: string, options: JournalOptions = {}): PubStorage {
+  if (given === '') throw new Failure('a folder or a postgres:// URL is needed, and the text is empty.', exits.usage)
   const url = databaseUrlIn(given)
   return url === null ? new PubFolder(given, options) : new PubDatabase(roomsInPostgres(url))
 }
