@@ -4,7 +4,15 @@
  * A frozen tab must not hold a transaction open, so no write waits for a read. The catalog's key is
  * its version, and `add` fails if another tab has stored that version.
  */
-import { databaseOf, keyRange, openDatabase, readRange, storageError, transact } from '../../journal/level/databases.js'
+import {
+  databaseOf,
+  keyRange,
+  openDatabase,
+  readRange,
+  storageError,
+  transact,
+  writableStore
+} from '../../journal/level/databases.js'
 import type { Database } from '../../journal/level/databases.js'
 import type { AnyRoomsOptions } from '../../rooms/options.js'
 import { isVisible, onUse } from '../../rooms/page/tab.js'
@@ -45,13 +53,8 @@ export class PageDevice implements Device {
   write(version: number, text: string): Promise<boolean> {
     const key = String(version).padStart(16, '0')
     return this.#use(async (database) => {
-      let later: { result: string[] } | undefined
-      const isAdded = await transact(database, (store) => {
-        store.add(text, key)
-        store.delete(keyRange('', key))
-        later = store.getAllKeys(keyRange(key, '~', true))
-      }).then(() => true, (error?: Error) => (error?.name === 'ConstraintError' ? false : Promise.reject(error)))
-      if (!isAdded || later?.result.length === 0) return isAdded
+      const later = await add(database, key, text)
+      if (later === null || later.length === 0) return later !== null
       // This tab was several versions behind, so its key was free again.
       await transact(database, (store) => store.delete(key))
       return false
@@ -94,4 +97,19 @@ export class PageDevice implements Device {
       throw storageError(cause)
     }
   }
+}
+
+/** Adds a version, and removes the earlier ones. Resolves with the keys of later ones; null if that version exists. */
+function add(database: Database, key: string, text: string): Promise<string[] | null> {
+  return new Promise((resolve, reject) => {
+    const store = writableStore(database)
+    const { transaction } = store
+    store.add(text, key)
+    store.delete(keyRange('', key))
+    const later = store.getAllKeys(keyRange(key, '~', true))
+    transaction.oncomplete = () => resolve(later.result)
+    transaction.onabort = () =>
+      (transaction.error as Error | null)?.name === 'ConstraintError' ? resolve(null) : reject(transaction.error)
+    transaction.commit()
+  })
 }
