@@ -21,11 +21,11 @@ import { World } from './world/world.js'
 
 export type { Sort }
 
-const cases = [rights, coherent, settled, close, full, expiry, deletion, clocks, subscriptions].flat()
+export const cases = [rights, coherent, settled, close, full, expiry, deletion, clocks, subscriptions].flat()
 
 /** Adds a test for each promise. `options` are those of tape, such as `slow`. */
-export function testPromises(sort: Sort, options: test.TestOptions = {}): void {
-  for (const one of cases) {
+export function testPromises(sort: Sort, options: test.TestOptions = {}, played = cases): void {
+  for (const one of played) {
     const name = `${one.name}, in ${sort.name}`
     if (!name.includes(process.env['CASE'] ?? '') || (one.needs !== undefined && !hasFeature(sort, one.needs))) continue
     const reason = Object.entries(sort.leftOut ?? {}).find(([part]) => one.name.includes(part))?.[1]

@@ -1,6 +1,7 @@
 /**
  * Rights hold from the first frame, and change at a review.
  */
+import { codeOf } from '../../support/thrown.js'
 import { arrivalMs, minute } from '../world/time.js'
 import { callsIn, doubtsOf, obstaclesOf, outcomeOf, watchObstacles, watchRefusals } from '../world/watch.js'
 import type { Case } from '../world/world.js'
@@ -68,6 +69,7 @@ export const rights: Case[] = [
       bob.store.counter('calls').increment(10)
       await world.run(arrivalMs)
       t.deepEqual([callsIn([ann.store, bob.store]), ann.store.coherent, bob.store.coherent], [[1, 10], true, false])
+    t.ok(world.errors.splice(0).every((error) => codeOf(error) === 'ERR_RIGHT'), 'the pub reports further tries')
     }
   },
   {
