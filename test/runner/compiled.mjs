@@ -47,7 +47,7 @@ export async function compile(root, place) {
   ).map((path) => join('test', path))
   await build({
     ...ours,
-    entryPoints: [...tests, ...started],
+    entryPoints: [...tests, ...started, ...measured(root)],
     chunkNames: 'part-[hash]',
     define: { 'import.meta.url': 'sourceUrl' },
     plugins: [placed(tape)]
@@ -56,6 +56,14 @@ export async function compile(root, place) {
   const examples = readdirSync(join(root, 'example')).filter((path) => path.endsWith('.ts')).map((path) => join('example', path))
   await build({ ...ours, entryPoints: [...examples, 'lib/base/errors.ts'], chunkNames: 'example/part-[hash]' })
   return folder
+}
+
+/** c8 miscounts a file that has several sources. As an entry, each source gets a file of its own. */
+function measured(root) {
+  if (process.env.NODE_V8_COVERAGE === undefined) return []
+  return readdirSync(join(root, 'lib'), { recursive: true }).filter((path) => path.endsWith('.ts')).map((path) =>
+    join('lib', path)
+  )
 }
 
 export function remove(folder) {
