@@ -7,6 +7,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { open, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
+import { admissionFileName } from '../../lib/admission/file.js'
 import { Folder, makeFolder } from '../../lib/journal/file/folder.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
 import { exits, Failure, messageOf } from '../common/failure.js'
@@ -28,7 +29,7 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
     if (existsSync(join(folder, 'rooms'))) await copyRooms(folder, part)
     else await copyFile(folder, part, 'journal')
     // A pub's list comes last, so that it admits each group that was copied.
-    if (existsSync(join(folder, 'admissions.log'))) await copyFile(folder, part, 'admissions.log')
+    if (existsSync(join(folder, admissionFileName))) await copyFile(folder, part, admissionFileName)
     await new Folder(part).sync()
     await retryHeld(() => renameSync(part, to))
     await new Folder(dirname(part)).sync()
