@@ -54,10 +54,10 @@ export class PageDevice implements Device {
     const key = String(version).padStart(16, '0')
     return this.#use(async (database) => {
       const later = await add(database, key, text)
-      if (later === null || later.length === 0) return later !== null
-      // This tab was several versions behind, so its key was free again.
-      await transact(database, (store) => store.delete(key))
-      return false
+      if (later === null) return false
+      // A tab that was several versions behind finds its key free again. Its row goes with the other old ones.
+      await transact(database, (store) => store.delete(keyRange('', later.at(-1) ?? key)))
+      return later.length === 0
     })
   }
 
@@ -99,17 +99,22 @@ export class PageDevice implements Device {
   }
 }
 
-/** Adds a version, and removes the earlier ones. Resolves with the keys of later ones; null if that version exists. */
-function add(database: Database, key: string, text: string): Promise<string[] | null> {
-  return new Promise((resolve, reject) => {
-    const store = writableStore(database)
-    const { transaction } = store
-    store.add(text, key)
-    store.delete(keyRange('', key))
-    const later = store.getAllKeys(keyRange(key, '~', true))
-    transaction.oncomplete = () => resolve(later.result)
-    transaction.onabort = () =>
-      (transaction.error as Error | null)?.name === 'ConstraintError' ? resolve(null) : reject(transaction.error)
+/**
+ * Adds a version, and resolves with the keys of later ones; null if that version exists.
+ *
+ * After `commit`, Firefox completes a transaction although a request has failed. So this one deletes nothing.
+ */
+async function add(database: Database, key: string, text: string): Promise<string[] | null> {
+  const store = writableStore(database)
+  const { transaction } = store
+  const adding = store.add(text, key) as { error: Error | null }
+  const later = store.getAllKeys(keyRange(key, '~', true))
+  const abort = await new Promise((resolve) => {
+    transaction.oncomplete = () => resolve(null)
+    transaction.onabort = () => resolve(transaction.error ?? new Error('the browser has aborted a write'))
     transaction.commit()
   })
+  if (adding.error?.name === 'ConstraintError') return null
+  const failure = abort ?? adding.error
+  return failure === null ? later.result : Promise.reject(failure)
 }
