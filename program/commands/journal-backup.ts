@@ -26,6 +26,8 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
   try {
     makeFolder(dirname(part))
     mkdirSync(part, { mode: statSync(folder).mode | 0o700 })
+    // The catalog of `createGroups` comes first, because it must never be ahead of the rooms.
+    if (existsSync(join(folder, 'groups', 'journal'))) await copyCatalog(join(folder, 'groups'), join(part, 'groups'))
     if (existsSync(join(folder, 'rooms'))) await copyRooms(folder, part)
     else await copyFile(folder, part, 'journal')
     // A pub's list comes last, so that it admits each group that was copied.
@@ -37,6 +39,12 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
     if (existsSync(part)) rmSync(part, { recursive: true, maxRetries: 3 })
     throw new Failure(`cannot back up ${folder}: ${messageOf(error)}.`)
   }
+}
+
+async function copyCatalog(from: string, to: string): Promise<void> {
+  mkdirSync(to, { mode: 0o700 })
+  await copyFile(from, to, 'journal')
+  await new Folder(to).sync()
 }
 
 async function copyRooms(folder: string, target: string): Promise<void> {

@@ -1,7 +1,7 @@
 /**
  * Tests `journal backup` on the folders of running hosts.
  */
-import { readdirSync, readFileSync, statSync, watch, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, statSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
 import { Host } from '../rooms/storage/hosts.js'
@@ -29,6 +29,8 @@ test('copies each room exactly once when rooms are renamed and written meanwhile
   const amounts = Array.from({ length: 60 }, (_, i) => 10 + i)
   await Promise.all(amounts.map((amount) => ann.add(`old${amount}`, amount).then(() => ann.putAway(`old${amount}`))))
   writeFileSync(join(data, 'admissions.log'), 'of a pub', { mode: 0o600 })
+  mkdirSync(join(data, 'groups'))
+  writeFileSync(join(data, 'groups', 'journal'), 'secrets')
   const watcher = watch(place)
   t.teardown(() => watcher.close())
   const backup = says(t, ['journal', 'backup', data, '--to', join(place, 'copy')])
@@ -40,6 +42,8 @@ test('copies each room exactly once when rooms are renamed and written meanwhile
   await ann.close()
   const admissions = join(place, 'copy', 'admissions.log')
   t.deepEqual([readFileSync(admissions, 'utf8'), statSync(admissions).mode & 0o777], ['of a pub', 0o600])
+  const groups = join(place, 'copy', 'groups')
+  t.deepEqual([readFileSync(join(groups, 'journal'), 'utf8'), statSync(groups).mode & 0o777], ['secrets', 0o700])
   const restored = await Host.start('ann', join(place, 'copy'), { restored: true })
   const found = Object.entries(await restored.values()).flatMap(([name, value]) => name === 'busy' ? [] : [value])
   t.deepEqual([found.sort((a, b) => a - b), restored.errors], [amounts, []])
