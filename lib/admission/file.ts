@@ -22,6 +22,9 @@ export const admissionFileName = 'admissions.log'
 
 const lineEnd = 10
 
+/** The start of a line, or the zeros that a loss of power can leave. */
+const tornLine = /^([\da-f]{1,16}([ \0][^\r]*)?|\0+)$/
+
 export class AdmissionFile implements AdmissionStorage {
   readonly hasOneServer = true
   readonly #folder: string
@@ -36,8 +39,7 @@ export class AdmissionFile implements AdmissionStorage {
 
   async read(from: number): Promise<string[]> {
     try {
-      const file = await open(this.#path, 'r')
-      const lines = await this.#linesFrom(file, from).finally(() => file.close())
+      const lines = await this.#withFile('r', (file) => this.#linesFrom(file, from))
       return lines.filter(({ index }) => index >= from).map(({ record }) => record)
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return []
@@ -50,11 +52,19 @@ export class AdmissionFile implements AdmissionStorage {
     if (!isNext) return
     try {
       makeFolder(this.#folder)
-      const file = await open(this.#path, 'a', 0o600)
-      await this.#write(file, index, record).finally(() => file.close())
+      await this.#withFile('a', (file) => this.#write(file, index, record))
       await new Folder(this.#folder).sync()
     } catch (cause) {
       throw this.#errorOf('written', cause as Error)
+    }
+  }
+
+  async #withFile<Result>(flags: 'r' | 'a', use: (file: FileHandle) => Promise<Result>): Promise<Result> {
+    const file = await open(this.#path, flags, 0o600)
+    try {
+      return await use(file)
+    } finally {
+      await file.close()
     }
   }
 
@@ -92,7 +102,7 @@ export class AdmissionFile implements AdmissionStorage {
       const [, digits, record = ''] = /^\w+ (\d+) (.*)$/s.exec(text) ?? []
       const index = Number(digits)
       const isWhole = digits !== undefined && text === lineOf(index, record)
-      const isTorn = !isWhole && /^([\da-f]{1,16}( |\0|$)|\0+$)/.test(text)
+      const isTorn = !isWhole && tornLine.test(text)
       if (isWhole ? index > next : text === '' ? isAfterBroken : !isTorn) throw this.#damaged(next)
       if (isWhole && index === next) lines.push({ index, offset: offset + at, record })
       isAfterBroken = isTorn && !text.endsWith('\0')

@@ -88,8 +88,12 @@ export class Pub extends Operator {
   }
 
   /** Closes the rooms and their streams. Rejects as `rooms.close` does. */
-  close(): Promise<void> {
-    return this.rooms.close().finally(() => this.admissions.idle())
+  async close(): Promise<void> {
+    try {
+      await this.rooms.close()
+    } finally {
+      await this.admissions.idle()
+    }
   }
 }
 

@@ -48,5 +48,5 @@ export function refuseDatabases(command: Command): void {
 /** Removes each database of the command line and the environment from an error's text. */
 export function withoutDatabases(text: string): string {
   const given = [...process.argv, ...Object.values(process.env)].flatMap((value = '') => databaseLike.exec(value)?.[0] ?? [])
-  return given.filter((url) => /:.*:.*@|password/is.test(url)).reduce((rest, url) => rest.replaceAll(url, '***'), text)
+  return given.filter((url) => /^[^:]*:[^:]*:.*@|password/is.test(url)).reduce((rest, url) => rest.replaceAll(url, '***'), text)
 }

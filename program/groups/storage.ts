@@ -129,7 +129,11 @@ export class PubDatabase implements PubStorage {
 
   async withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result> {
     const database = await this.journal.connect(canCreate)
-    return work(new AdmissionTable(database)).finally(() => database.close())
+    try {
+      return await work(new AdmissionTable(database))
+    } finally {
+      await database.close()
+    }
   }
 }
 

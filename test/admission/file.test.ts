@@ -42,6 +42,7 @@ test('reads a file that an editor has saved, and refuses a changed or missing re
   for (const other of [
     text.replace('one', 'eno'),
     text.replace('two', 'owt'),
+    text.replaceAll('\n', '\r'),
     text.replace(/.*one/, ''),
     Buffer.from(`\ufeff${text}`, 'utf16le')
   ])

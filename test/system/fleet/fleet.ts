@@ -48,7 +48,11 @@ export class Fleet {
   readonly folder = mkdtempSync(join(projectFolder(), 'fleet-'))
   readonly #processes = new Map<string, ChildProcess>()
 
-  private constructor(private readonly example: string, private readonly env: NodeJS.ProcessEnv, readonly ports: Record<Server | 'proxy', number>) {
+  private constructor(
+    private readonly example: string,
+    private readonly env: NodeJS.ProcessEnv,
+    readonly ports: Record<Server | 'proxy', number>
+  ) {
     cpSync(example, this.folder, { recursive: true, filter: (path) => !['node_modules', 'data'].includes(basename(path)) })
   }
 

@@ -40,7 +40,8 @@ export class User {
     const stop = new AbortController()
     this.rooms.on('close', () => stop.abort())
     const writing = (async () => {
-      for (let i = 0; !stop.signal.aborted; i += 1) await Promise.all([this.visit(names[i % names.length] ?? '', written), sleep(60)])
+      for (let i = 0; !stop.signal.aborted; i += 1)
+        await Promise.all([this.visit(names[i % names.length] ?? '', written), sleep(60)])
     })()
     return async () => {
       stop.abort()
