@@ -7,7 +7,8 @@
 import { GossipError, isGossipError } from '../base/errors.js'
 import { groupRoomPrefix, isGroupRoom } from '../host/core/layer.js'
 import { openGroup } from '../private/group.js'
-import { secretIn } from '../private/pasted.js'
+import { unformatted } from '../private/pasted.js'
+import { readSecret } from '../private/secret.js'
 import { subtleOf } from '../private/web-cipher.js'
 
 export type Invitation = { id: string; room: string; secret: string; ticket: string }
@@ -30,10 +31,10 @@ export async function invitationOf(secret: string): Promise<Invitation> {
 export async function readLink(given: string | { readonly href: string }): Promise<Invitation> {
   subtleOf()
   const { href: text = given } = Object(given) as { href?: unknown }
-  const whole = typeof text === 'string' ? text.replace(/[\s\p{Cf}]/gu, '') : ''
+  const whole = typeof text === 'string' ? unformatted(text).replaceAll(' ', '') : ''
   const [, version = '1', digits] = /link(\d{1,3})\.([^.#/]{0,99})\.secret\d/i.exec(whole) ?? []
   if (version !== '1') throw linkError('the link is of a newer version', 'Reload the page, or update the app.')
-  const invitation = await readSecret(given)
+  const invitation = await invitationIn(given)
   if (digits === undefined) return invitation
   const id = groupRoomPrefix + digits.replace(/z([0-2])/g, (_, index: string) => escaped.charAt(Number(index)))
   if (!isGroupRoom(id)) throw linkError('the link is damaged', 'Copy it again.')
@@ -44,9 +45,9 @@ export function linkError(problem: string, remedy: string): GossipError {
   return new GossipError('ERR_LINK', `${problem}; nothing was changed. ${remedy}`)
 }
 
-async function readSecret(given: unknown): Promise<Invitation> {
+async function invitationIn(given: unknown): Promise<Invitation> {
   try {
-    return await invitationOf(`secret1-${secretIn(given)}`)
+    return await invitationOf(await readSecret(given))
   } catch (error) {
     if (!isGossipError(error)) throw error
     throw new GossipError('ERR_LINK', `this is not a whole link: ${error.message.slice(`${error.code}: `.length)}`)

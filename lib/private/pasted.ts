@@ -22,8 +22,46 @@ const patterns = {
   ticket: /ticket1-([\w-]*)/giu
 }
 
+/** What mail programs, chats and editors put into a long word: line breaks with quote marks, and escapes. */
+const insertions = /=?[\r\n][\s>|]*|<wbr ?\/?>|&shy;|[\s>\\\p{Cf}]/gu
+
+/** Each reading costs a hash. */
+const readingsMax = 256
+
 /**
- * Returns the digits of the secret in a text, including the check digits.
+ * Returns all that may be the digits of a secret in a text. Only check digits can tell which are.
+ *
+ * @throws GossipError `ERR_OPTION` unless a text is given.
+ */
+export function readingsOf(given: unknown): string[] {
+  const text = textOf(given, 'secret')
+  const length = keyDigits + checkDigits
+  const spaced = unformatted(text)
+  const readings = ['-', '--', '---'].flatMap((hyphens) => {
+    const found = spaced.replace(/[–—]/g, hyphens).matchAll(/s ?e ?c ?r ?e ?t ?1 ?-(?=((?: ?[\w-]){46,49})([a-z\d]?))/gi)
+    return [...found].flatMap(([, digits = '', excess]) => {
+      // Markdown leaves the last underscores out of a link.
+      const completed = digits.replace(/ .*/, '').padEnd(length, '_')
+      return excess === '' ? [digits.replaceAll(' ', ''), completed] : [completed].filter((one) => one !== digits)
+    })
+  })
+  return [...new Set(readings)].filter((digits) => digits.length === length && wholeBytes.test(digits)).slice(0, readingsMax)
+}
+
+/** Undoes what mails, chats and address bars do to a link. Each insertion leaves one space. */
+export function unformatted(text: string): string {
+  // A link may be encoded within another.
+  return decoded(decoded(text)).replace(insertions, ' ').replace(/ +/g, ' ').replace(/[\u2010-\u2012\u2212]/g, '-')
+}
+
+function decoded(text: string): string {
+  return text.replace(/(?:%[\da-f]{2})+/gi, (escapes) => {
+    return new TextDecoder().decode(Uint8Array.from(escapes.slice(1).split('%'), (hex) => parseInt(hex, 16)))
+  })
+}
+
+/**
+ * Returns the digits of the secret in a text as they stand, unchecked. `readSecret` takes more texts.
  *
  * @throws GossipError `ERR_OPTION`
  */

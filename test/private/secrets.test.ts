@@ -51,6 +51,28 @@ test('opens the same group when the secret is pasted with other text', async (t)
     t.equal((await openGroup(text)).room, room)
 })
 
+test('makes no secret with a character that chats take for formatting', async (t) => {
+  const secrets = await Promise.all(Array.from({ length: 20 }, createSecret))
+  t.deepEqual(secrets.filter((one) => !/^secret1-[a-z\d]{49}$/i.test(one)), [])
+})
+
+test('opens the same group when a mail or a chat has reformatted the link', async (t) => {
+  const older = Array.from({ length: 500 }, (_, i) => secretOf(String(i)))
+  for (const one of [older.find((text) => text.endsWith('_')) ?? '', older.find((text) => text.includes('--')) ?? '']) {
+    const [{ room }, link] = [await openGroup(one), `https://example.org/#${one}`]
+    const gaps = ['\n> ', '\r\n>> ', '=\r\n', '%20', '%0D%0A', '%E2%80%8B', '%2520', '\u00ad', '<wbr>']
+    const texts = [
+      ...gaps.flatMap((gap) => [24, 60].map((at) => link.slice(0, at) + gap + link.slice(at))),
+      ...['_', '__', '*'].map((sign) => sign + link + sign),
+      `${link.slice(0, 50)}… <${link}>`,
+      `${link.replace(/_$/, '')} today`,
+      link.replaceAll('--', '—'),
+      link.replaceAll('_', '\\_')
+    ]
+    for (const text of texts) t.equal((await openGroup(text)).room, room)
+  }
+})
+
 test('finds the same room and key when the ticket is pasted with other text', async (t) => {
   const { room, ticket } = await openGroup(secret)
   for (const text of pasted(ticket)) t.deepEqual([await roomOf(text), pubOptions(text).key], [room, ticket])
