@@ -30,6 +30,11 @@ export class AuthorNumbers {
     if (number !== undefined && id !== undefined) this.introduce(number, id)
   }
 
+  /** Returns the author id in the key of a vector. Call `noteKey` first. */
+  idOfKey(key: string): string {
+    return this.ids.get(/^(\d+)(?:~.*~.*)?$/s.exec(key)?.[1] ?? '') ?? key
+  }
+
   private introduce(number: string, id: string): void {
     if (this.isTaken(number)) return
     must(Number.isSafeInteger(Number(number)) && String(Number(number)) === number && readAuthor(id) !== null, 'author')

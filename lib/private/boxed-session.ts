@@ -6,19 +6,30 @@ import type { SessionLayer } from '../host/core/layer.js'
 import type { Session } from '../protocol/sync/session.js'
 import type { Frame } from '../protocol/wire/message.js'
 import type { Parsed } from '../protocol/wire/parse.js'
+import { withoutAnchors } from './anchors/refused-anchors.js'
 import type { Boxes } from './boxes.js'
-import type { Soon } from './cipher.js'
+import { after, isLater, type Soon } from './cipher.js'
+import { ClockCheck } from './clock-check.js'
+import { EventRing } from './event-ring.js'
 import { Opener } from './opener.js'
+import type { PubGauge } from './pub-gauge.js'
 import { Sealer } from './sealer.js'
 
 export class BoxedSession implements SessionLayer {
   readonly changeSteps = 10
   readonly #sealer: Sealer
   readonly #opener: Opener
+  readonly #clocks: ClockCheck
 
-  constructor(private readonly session: Session, boxes: Boxes) {
-    this.#sealer = new Sealer(boxes, session.replica.limits)
+  constructor(
+    private readonly session: Session,
+    boxes: Boxes,
+    private readonly gauge: PubGauge,
+    private readonly onMessage: (message: Parsed) => void
+  ) {
+    this.#sealer = new Sealer(boxes, session.replica.limits, new EventRing(gauge))
     this.#opener = new Opener(boxes, session.replica.limits)
+    this.#clocks = new ClockCheck(session, gauge, (key) => this.#opener.numbers.idOfKey(key))
   }
 
   send(frame: Frame, done: (frame: Frame | null) => void): void {
@@ -28,7 +39,20 @@ export class BoxedSession implements SessionLayer {
   receive(frame: unknown, done: (messages: Parsed[]) => void): void {
     const { session } = this
     if (session.state !== 'open') return done([])
-    this.#run(() => this.#opener.open(session.parse(frame)), (messages) => done(messages ?? []))
+    this.#run(
+      () => after(this.#opener.open(session.parse(frame)), (messages) => messages.map((message) => this.#take(message))),
+      (messages) => done(messages ?? [])
+    )
+  }
+
+  /** Nothing is believed before the peer has proved the ticket. */
+  #take(message: Parsed): Parsed {
+    this.onMessage(message)
+    if (this.session.peer === null || this.session.state !== 'open') return message
+    if (message.type === 'ping') this.#clocks.review()
+    if (message.type !== 'have') return message
+    if (message.gauge !== undefined) this.gauge.take(message.gauge)
+    return this.#clocks.edit({ ...message, refused: message.refused && withoutAnchors(this.session, message.refused) })
   }
 
   /** If the work fails, the session ends, and `done` gets null. */
@@ -44,7 +68,7 @@ export class BoxedSession implements SessionLayer {
     } catch (error) {
       result = fail(error)
     }
-    if (result instanceof Promise) void result.catch(fail).then(done)
+    if (isLater(result)) void result.catch(fail).then(done)
     else done(result)
   }
 }

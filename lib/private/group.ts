@@ -13,6 +13,7 @@ import { BoxedSession } from './boxed-session.js'
 import { Boxes } from './boxes.js'
 import type { Cipher, CipherKeys } from './cipher.js'
 import { nodeCipher } from './node-cipher.js'
+import { PubGauge } from './pub-gauge.js'
 import { roomOf, Secret } from './secret.js'
 import { memberLimits } from './sizes.js'
 import { webCipher } from './web-cipher.js'
@@ -93,8 +94,9 @@ export class Group extends Shown implements GroupPart {
     const anchors = new Anchors(core)
     return {
       wrap: (session) => {
-        anchors.watch(session)
-        return new BoxedSession(session, this.keys().boxes)
+        const gauge = new PubGauge(core)
+        anchors.watch(session, gauge)
+        return new BoxedSession(session, this.keys().boxes, gauge, (message) => anchors.hear(message))
       },
       isBusy: () => anchors.isBusy,
       isSettled: () => anchors.ready().then(() => anchors.isSettled)

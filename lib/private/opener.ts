@@ -17,7 +17,7 @@ type Of<Type extends Parsed['type']> = Extract<Parsed, { type: Type }>
 export type Opened = Place & { content: Content | null }
 
 export class Opener {
-  private readonly numbers = new AuthorNumbers(this.limits.authorsMax)
+  readonly numbers = new AuthorNumbers(this.limits.authorsMax)
 
   constructor(private readonly boxes: Boxes, private readonly limits: Limits) {}
 
@@ -40,8 +40,8 @@ export class Opener {
       case 'proof':
         return { type: 'proof', proofs: message.proofs }
       case 'have': {
-        const { type, stated, sent, refused, late, claim, partial, waits, more } = message
-        return { type, stated, sent, refused, late, claim, partial, waits, more, distances: [] }
+        const { type, stated, sent, refused, late, claim, partial, waits, more, gauge } = message
+        return { type, stated, sent, refused, late, claim, partial, waits, more, gauge, distances: [] }
       }
       case 'ping':
         return { type: 'ping', sentAt: message.sentAt, echo: message.echo, held: message.held, sum: null }

@@ -6,15 +6,17 @@
  */
 import { asAscii, askForAscii, isPacked, unpack } from '../protocol/wire/ascii.js'
 import type { Limits } from '../base/limits.js'
+import { eventKind } from '../protocol/kinds/event.js'
 import type { Ask, Bye, Changes, Frame, Have, Hello, KeyProof, Message, Ping } from '../protocol/wire/message.js'
 import { parseBodies } from '../protocol/wire/unparsed.js'
 import { AuthorNumbers } from './author-numbers.js'
-import { boxKind, type Boxes } from './boxes.js'
+import { boxKind, type Boxes, type Content, type Place } from './boxes.js'
 import { after, all, type Soon } from './cipher.js'
+import type { Address, EventRing } from './event-ring.js'
 
 /**
  * The fields that may leave, by message. The first one identifies the message. None has anything
- * of a name, part or body. Left out on purpose: a ping's checksums, and the names of an ask.
+ * of a name, part or body. A ping's checksums are left out on purpose. An ask's names leave as hashes.
  */
 const listed = [
   ['v', 'h', 'i', 'x', 'net', 'nonce', 'f'] satisfies (keyof Hello)[],
@@ -28,7 +30,7 @@ const listed = [
 export class Sealer {
   private readonly numbers = new AuthorNumbers(this.limits.authorsMax)
 
-  constructor(private readonly boxes: Boxes, private readonly limits: Limits) {}
+  constructor(private readonly boxes: Boxes, private readonly limits: Limits, private readonly ring?: EventRing) {}
 
   /** The given frame is not modified, because other sessions may send it too. */
   seal(frame: Frame): Soon<Frame> {
@@ -40,14 +42,16 @@ export class Sealer {
   }
 
   /** Returns null for a message that is not listed. */
-  private rebuilt(message: Message): Message | null {
+  private rebuilt(message: Message): Soon<Message> | null {
     const fields = this.fieldsOf(message)
     if (fields === undefined) return null
     const vector = 'a' in message ? message.a : 'w' in message ? message.w : {}
     for (const key of Object.keys(vector)) this.numbers.noteKey(key)
     const copy = Object.fromEntries(Object.entries(message).filter(([field]) => fields.includes(field))) as Message
     if ('v' in copy) askForAscii(copy)
-    return copy
+    if (!('w' in message) || message.n === undefined) return copy
+    const hashes = all(message.n.map((name) => this.boxes.nameOf(...name)))
+    return after(hashes, (names): Ask => ({ ...copy as Ask, n: names.map((name) => [boxKind, name]) }))
   }
 
   private fieldsOf(message: Message): readonly string[] | undefined {
@@ -56,9 +60,13 @@ export class Sealer {
 
   /** One change is one box, so that the counts of sent changes stay right. */
   private boxed(message: Changes): Soon<Changes> {
-    const { s, k, q, n, p, e } = message
-    const parts = p?.map((part, i) => this.boxes.partOf(k, n[i] as string, part)) ?? []
-    const columns = all([all(this.namesOf(message)), all(parts), all(this.bodiesOf(message))])
+    const { s, k, q, p, e } = message
+    const changes = this.changesOf(message)
+    const addresses = changes.map(([content, place]): Address => {
+      return (k === eventKind ? this.ring?.addressOf(content, place) : null) ?? [k, content[1], content[2]]
+    })
+    const parts = addresses.map((address) => this.boxes.partOf(...address))
+    const columns = all([all(this.namesOf(addresses)), all(parts), all(changes.map((change) => this.boxes.seal(...change)))])
     return after(columns, ([names = [], hashedParts = [], bodies = []]) => {
       const sealed: Changes = { s, k: boxKind, q, n: names, c: bodies }
       if (p !== undefined) sealed.p = hashedParts
@@ -70,19 +78,19 @@ export class Sealer {
   }
 
   /** The elements of a set follow each other, so their name is hashed once. */
-  private namesOf({ k, n }: Changes): Soon<string>[] {
+  private namesOf(addresses: readonly Address[]): Soon<string>[] {
     let hash: Soon<string> = ''
-    return n.map((name, i) => (name === n[i - 1] ? hash : hash = this.boxes.nameOf(k, name)))
+    return addresses.map(([kind, name], i) => (name === addresses[i - 1]?.[1] ? hash : hash = this.boxes.nameOf(kind, name)))
   }
 
-  private bodiesOf({ s, k, q, n, p, e, c }: Changes): Soon<string>[] {
+  private changesOf({ s, k, q, n, p, e, c }: Changes): [Content, Place][] {
     const author = typeof s === 'number' ? this.numbers.idOf(s, null) : this.numbers.idOf(...s)
     let seq = 0
     return q.map((step, i) => {
       seq += step
       const expire = e?.[i] ?? null
       const said = Array.isArray(expire) ? expire[0] : expire
-      return this.boxes.seal([k, n[i] as string, p?.[i] ?? '', c[i]], { author, seq, said })
+      return [[k, n[i] as string, p?.[i] ?? '', c[i]], { author, seq, said }]
     })
   }
 

@@ -4,6 +4,7 @@
 import test from 'tape'
 import { sliceSteps } from '../../lib/base/slices.js'
 import { CellChecksums } from '../../lib/protocol/audit/cell-checksums.js'
+import type { Journal } from '../../lib/protocol/persistence/journal.js'
 import { plant, replacerOf } from '../sim/plant.js'
 import { method } from '../sim/spot.js'
 import { Club } from './groups.js'
@@ -44,7 +45,7 @@ test('lets an anchor grow for 32 authors that have none, and no further', async 
   for (let i = 1; i <= 33; i += 1) {
     // Each name makes a box longer by more than its padding.
     const guest = club.member(`a guest who leaves before the anchor ${10 + i}`)
-    guest.counter('n').increment()
+    guest.on('sync', () => guest.counter('n').increment())
     club.visit(guest, pub)
     if (i < 31) continue
     const visit = club.connect(ann, pub, { up: ({ c }) => void (c && sizes.push(String(c[0]).length)) })
@@ -53,4 +54,34 @@ test('lets an anchor grow for 32 authors that have none, and no further', async 
   }
   const [below = 0, at = 0, above] = sizes
   t.deepEqual([sizes.length, below < at, above], [3, true, at])
+})
+
+test('writes each journal once for a lone message, also when the writer waits for its disk', async (t) => {
+  const club = await Club.open()
+  const writes: string[] = []
+  const journalOf = (host: string): Journal => ({
+    durable: 'sync',
+    doubt: null,
+    damaged: false,
+    source: null,
+    onFault: null,
+    load() {},
+    write(_, done) {
+      writes.push(host)
+      club.clock.after(5, () => done(null))
+    },
+    rewrite: (done) => done(null),
+    close: (done) => done(null)
+  })
+  const ann = club.member('ann', { journal: journalOf('ann') })
+  club.connect(ann, club.pub({ journal: journalOf('pub') }))
+  ann.register('chat/first').write('hello')
+  club.clock.run(5_000)
+  for (const disk of [false, true]) {
+    writes.length = 0
+    ann.register(`chat/${disk}`).write('hello')
+    void ann.settled({ disk })
+    club.clock.run(5_000)
+    t.deepEqual(writes, ['ann', 'pub'])
+  }
 })

@@ -1,8 +1,10 @@
 /**
  * Members of a group, and an honest pub.
  */
+import pull from 'pull-stream'
 import test from 'tape'
 import { link } from '../../index.js'
+import { doneIn } from '../support/clock.js'
 import { Club, type Tap, type Wired } from './groups.js'
 
 test('replicates all kinds through a pub that holds only boxes', async (t) => {
@@ -57,7 +59,12 @@ const forgeries: Record<string, Tap> = {
   'has another seq': (message) => ({ ...message, q: message.q?.map((step) => step + 1) }),
   'has another expiry': (message) => ({ ...message, e: message.c?.map(() => 0) }),
   'has another author': (message) => ({ ...message, s: [99, 'eve~1'] }),
-  'is replaced by a clear change': (message) => ({ ...message, k: 'counter', n: ['n'], c: [9] })
+  'is replaced by a clear change': (message) => ({
+    ...message,
+    k: 'counter',
+    n: message.c?.map(() => 'n'),
+    c: message.c?.map(() => 9)
+  })
 }
 
 for (const [how, forge] of Object.entries(forgeries)) {
@@ -70,7 +77,8 @@ for (const [how, forge] of Object.entries(forgeries)) {
     bob.on('refused', ({ code, count, by }) => refused.push([code, count, by]))
     const visit = club.connect(bob, pub, { down: (message) => (message.c === undefined ? message : forge(message)) })
     club.clock.run(500)
-    t.deepEqual([refused, bob.doubts().map(({ why }) => why), bob.statistics().cells], [[['signature', 1, 'us']], ['refused'], 0])
+    // The second box is the anchor.
+    t.deepEqual([refused, bob.doubts().map(({ why }) => why), bob.statistics().cells], [[['signature', 2, 'us']], ['refused'], 0])
     visit.cut()
     club.visit(bob, pub)
     t.equal(bob.counter('n').value, 5)
@@ -104,7 +112,7 @@ test('stays incoherent when the pub says that it leaves', async (t) => {
   t.deepEqual([ann.statistics().peers, ann.coherent], [0, false])
 })
 
-test('sends an absent member only the last of many writes', async (t) => {
+test('sends an absent member only the last of many writes, and an anchor', async (t) => {
   const club = await Club.open()
   const [ann, bob, pub] = [club.member('ann'), club.member('bob'), club.pub()]
   club.connect(ann, pub)
@@ -113,7 +121,7 @@ test('sends an absent member only the last of many writes', async (t) => {
     club.clock.run(10)
   }
   club.visit(bob, pub)
-  t.deepEqual([pub.statistics().recvChanges, bob.statistics().recvChanges, bob.register('place').value], [300, 1, 300])
+  t.deepEqual([pub.statistics().recvChanges, bob.statistics().recvChanges, bob.register('place').value], [301, 2, 300])
 })
 
 test('gives a newcomer the names that another member has extended, and drops the expired ones at the pub', async (t) => {
@@ -127,7 +135,7 @@ test('gives a newcomer the names that another member has extended, and drops the
   const cyd = club.member('cyd')
   club.visit(cyd, pub)
   t.equal(cyd.names('n').filter(({ name }) => cyd.counter(name).value === 7).length, 500)
-  t.equal(pub.statistics().cells, 1_000)
+  t.equal(pub.statistics().cells, 1_002, 'with two anchors')
 })
 
 test("shows the obstacle when the pub's clock takes a write for expired", async (t) => {
@@ -137,4 +145,24 @@ test("shows the obstacle when the pub's clock takes a write for expired", async 
   ann.counter('n').increment(1, { expire: club.clock.date() + 60_000 })
   club.clock.run(500)
   t.equal(ann.peers()[0]?.obstacle, 'expired')
+})
+
+test('refuses rekey, and goes on with its ticket', async (t) => {
+  const club = await Club.open()
+  const ann = club.member('ann')
+  t.throws(() => ann.rekey('another key that is long enough to be one'), /ERR_OPTION.*move the group/)
+  t.deepEqual(club.visit(ann, club.pub()).errors, [null])
+})
+
+test("refuses a pub's export at a member, which gets the values from a pub that imports it", async (t) => {
+  const club = await Club.open()
+  const [ann, bob, pub, next] = [club.member('ann'), club.member('bob'), club.pub(), club.pub()]
+  ann.set('list').add('tea')
+  club.visit(ann, pub)
+  const lines: string[] = []
+  await doneIn(club.clock, 100, pub.exportTo(pull.drain((line: string) => void lines.push(line))))
+  t.match(await bob.importFrom(lines).then(() => '', String), /ERR_IMPORT.*a pub's export/)
+  await next.importFrom(lines)
+  club.visit(bob, next)
+  t.deepEqual(bob.set('list').values(), ['tea'])
 })

@@ -7,6 +7,7 @@ import { plant } from '../sim/plant.js'
 import { slow } from '../support/slow.js'
 import { anchorMistakes } from './mistakes/anchors.js'
 import { boxMistakes } from './mistakes/boxes.js'
+import { repairMistakes } from './mistakes/repairs.js'
 import { stories } from './stories/all.js'
 import { Circle } from './world/circle.js'
 
@@ -16,7 +17,7 @@ function failureOf(error: unknown): unknown {
   return String(error)
 }
 
-for (const { name, story, patches } of [...boxMistakes, ...anchorMistakes]) {
+for (const { name, story, patches } of [...boxMistakes, ...anchorMistakes, ...repairMistakes]) {
   test(`finds the planted mistake: ${name}`, slow, async (t) => {
     const { play, right } = stories[story]
     const undo = plant(patches)

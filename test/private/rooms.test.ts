@@ -37,8 +37,10 @@ test('has a session at the next connect when a member was killed before its anch
   const { town, group } = await Town.open(secret)
   const ann = await town.phone('ann', [group])
   town.world.connect(ann, town.pub)
-  await add(ann, group, 'tea')
-  await town.world.run(600)
+  for (const item of ['milk', 'tea']) {
+    await add(ann, group, item)
+    await town.world.run(600)
+  }
   await ann.start()
   await town.world.run(minute)
   t.deepEqual([(await town.visit(ann)).sessions, (await town.visit(ann)).sessions], [[group.room], []])
@@ -49,11 +51,14 @@ test('has a session at the next connect when a member equals the pub, but no anc
   const [ann, bob] = [await town.phone('ann', [group]), await town.phone('bob', [group])]
   await bob.use(() => {}, group.room)
   for (const phone of [ann, bob]) town.world.connect(phone, town.pub)
+  await add(ann, group, 'milk')
+  await town.world.run(600)
+  // Only the first write after quiet takes an anchor along.
   await add(ann, group, 'tea')
   await town.world.run(600)
   town.world.cut()
   await town.world.run(minute)
-  t.deepEqual(await bob.stored(listOf, group.room), ['tea'])
+  t.deepEqual(await bob.stored(listOf, group.room), ['milk', 'tea'])
   t.deepEqual([(await town.visit(bob)).sessions, (await town.visit(bob)).sessions], [[group.room], []])
 })
 

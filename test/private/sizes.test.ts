@@ -21,7 +21,7 @@ test('keeps frames of the shortest changes, and of escaped names, within a small
   for (let i = 0; i < 3_000; i += 1) ann.counter(String.fromCharCode(256 + i)).increment(1, { expire: club.clock.date() + 1e9 })
   for (let i = 0; i < 200; i += 1) ann.set(`${i}`.padEnd(250, '\u0001')).add('\u0001'.repeat(250))
   const { sent } = club.visit(ann, pub)
-  t.equal(pub.statistics().cells, 3_200)
+  t.equal(pub.statistics().cells, 3_201, 'with the anchor')
   t.ok(sent.every((text) => text.length <= frameBytesMax))
   t.throws(() => club.member('bob', { limits: { frameBytesMax } }), /ERR_OPTION.*frameBytesMax of \d+/)
 })
@@ -49,7 +49,7 @@ test("passes a set's largest removal and the largest value, under names that JSO
   while (!await doneIn(club.clock, 10, copying)) await new Promise(setImmediate)
   ann.register(name).write('x'.repeat(limits.bodyBytesMax - 2))
   const visits = [club.visit(ann, pub), club.visit(bob, pub)]
-  t.deepEqual([bob.statistics().cells, bob.register(name).value], [3, ann.register(name).value])
+  t.deepEqual([bob.statistics().cells, bob.register(name).value], [4, ann.register(name).value])
   t.ok(largest(...visits) > 350_000 && largest(...visits) <= limits.frameBytesMax, `${largest(...visits)} bytes`)
   t.ok(boxBytesMax(limits) <= (pubOptions(club.group.ticket).limits.bodyBytesMax ?? 0))
 })
@@ -60,7 +60,7 @@ test('refuses boxes and clear changes beyond the bound of a room, and tells the 
   const holder = storeAt(club.clock, 'holder', { net: club.group.room, key: club.group.ticket })
   for (const writer of [club.member('ann'), holder]) {
     const pub = club.pub(bounded)
-    pub.on('filling', () => {})
+    for (const store of [pub, writer]) store.on('filling', () => {})
     for (let i = 0; i < 300; i += 1) writer.register(`chat/${i}`).write('hello')
     club.connect(writer, pub)
     club.clock.run(500)
@@ -68,4 +68,11 @@ test('refuses boxes and clear changes beyond the bound of a room, and tells the 
     t.deepEqual([writer.peers()[0]?.obstacle, writer.names('chat/').length], ['refused', 300])
   }
   t.throws(() => pubOptions(club.group.ticket, { bytesMax: 0 }), /ERR_OPTION/)
+})
+
+test('lets one member fill a whole room, also one beyond the default share of an author', async (t) => {
+  const club = await Club.open()
+  const bytesMax = 2 * limits.authorBytesMax
+  const { authorBytesMax, unknownBytesMax } = pubOptions(club.group.ticket, { bytesMax }).limits
+  t.deepEqual([authorBytesMax, unknownBytesMax], [bytesMax, bytesMax])
 })

@@ -66,11 +66,15 @@ export class HistoryWatch {
 
   #review(): void {
     const { filling } = this
-    if (filling === null) return
-    const grown = steps * filling.history / filling.max - this.reportedSteps
+    if (filling !== null) this.report(filling, filling.history)
+  }
+
+  /** Raises an alarm, unless `amount` is about the same share of its limit as at the last one. */
+  report(filling: Filling, amount: number): void {
+    const grown = steps * amount / filling.max - this.reportedSteps
     // Far less history than at the last alarm means that the store has shrunk, and now fills again.
     if (grown < 1 && grown > -2) return
-    this.reportedSteps = steps * filling.history / filling.max
+    this.reportedSteps = steps * amount / filling.max
     this.onFilling(filling)
   }
 

@@ -15,44 +15,108 @@ import type { Log } from '../../protocol/log/log.js'
 import type { Seq } from '../../protocol/log/seq-set.js'
 import { anchorKind } from '../../protocol/replica/listing.js'
 import type { Replica } from '../../protocol/replica/replica.js'
+import { isLadder, type Ladder } from './ladder.js'
 
 /** The name of all anchors. */
 export const anchorName = '_'
 
-/** What a member holds. Equal marks must mean equal checksums. */
-export type Holdings = {
-  /** A hash of each author's last write that is no anchor; '' if nothing was written. */
-  readonly mark: string
+export type Sums = {
   /** A checksum of the names that never expire. */
   readonly forever: string
-  /** An hour since 1970, and a checksum of the names that have not expired when it begins. */
+  /** The checksums of the other names; null in an anchor of 0.5.0. */
+  readonly ladder: Ladder | null
+}
+
+/** What a member holds. Equal marks must mean equal checksums. */
+export type Holdings = Sums & {
+  /** A hash of each author's last write that is no anchor; '' if nothing was written. */
+  readonly mark: string
+  /** The number of cells in `forever`. */
+  readonly cells: number
+  /** For members of 0.5.0: an hour since 1970, and a checksum of the names that outlive its start. */
   readonly from: number
   readonly lasting: string
   /** The last writes of other authors that their own anchors do not name, by author id. */
   readonly unanchored: readonly (readonly [id: string, last: Seq])[]
 }
 
+/** What a member held when its last write was `last`. */
+export type Base = Sums & { readonly last: Seq }
+
+/** What a member notes beside its holdings. */
+export type Notes = {
+  /** See offline-writes.ts. */
+  readonly base: Base | null
+  /** A difference that no match has ended, and the visits since it was last certain. */
+  readonly suspicion: readonly [residue: number, visits: number, isSure: boolean] | null
+  /** The last exchange for a member that is away. */
+  readonly resent: readonly [peer: string, minute: number] | null
+  /** Some writes that the member refuses, because their stamps are in its future. */
+  readonly early: readonly (readonly [id: string, seq: Seq])[]
+}
+
 /** `last` is the seq of the author's last write that is no anchor. */
-export type Anchor = Holdings & { readonly author: Author; readonly seq: Seq; readonly last: Seq }
+export type Anchor = Holdings & Notes & { readonly author: Author; readonly seq: Seq; readonly last: Seq }
 
 /**
  * The body of an anchor at `seq`. It has the distance to `last`, which stays right if the writes
  * move to a new author.
  */
-export function bodyOf(seq: Seq, last: Seq, { mark, forever, from, lasting, unanchored }: Holdings): string {
-  return JSON.stringify([seq - last, mark, forever, from, lasting === forever ? '' : lasting, unanchored])
+export function bodyOf(seq: Seq, last: Seq, holdings: Holdings, { base, suspicion, resent, early }: Notes): string {
+  const { mark, forever, from, lasting, unanchored, ladder, cells } = holdings
+  const notes = [base && [seq - base.last, base.forever, base.ladder], suspicion, resent, early.length > 0 ? early : null]
+  while (notes.at(-1) === null) notes.pop()
+  return JSON.stringify([
+    seq - last,
+    mark,
+    forever,
+    from,
+    lasting === forever ? '' : lasting,
+    unanchored,
+    ladder,
+    cells,
+    ...notes
+  ])
 }
 
 /** Returns undefined for a body that is no anchor. Later versions may add fields. */
 function anchorOf({ author, seq, body }: Change): Anchor | undefined {
   const fields: unknown = JSON.parse(body as string)
-  const [back, mark, forever, from, lasting, unanchored] = Array.isArray(fields) ? fields as unknown[] : []
-  if (!isCount(back) || !isCount(from) || !Array.isArray(unanchored) || !unanchored.every(isLastWrite)) return undefined
+  const [back, mark, forever, from, lasting, unanchored, ladder, cells, base, suspicion, resent, early] = itemsOf(fields)
+  if (!isCount(back) || !isCount(from) || !Array.isArray(unanchored) || !unanchored.every(isTextAndCount)) return undefined
   if (typeof mark !== 'string' || typeof forever !== 'string' || typeof lasting !== 'string') return undefined
-  return { author, seq, last: Math.max(0, seq - back), mark, forever, from, lasting: lasting || forever, unanchored }
+  return {
+    author,
+    seq,
+    last: Math.max(0, seq - back),
+    mark,
+    forever,
+    from,
+    lasting: lasting || forever,
+    unanchored,
+    ladder: isLadder(ladder) ? ladder : null,
+    cells: isCount(cells) ? cells : Infinity,
+    base: baseOf(seq, itemsOf(base)),
+    suspicion: suspicionOf(itemsOf(suspicion)),
+    resent: isTextAndCount(resent) ? resent : null,
+    early: itemsOf(early).filter(isTextAndCount)
+  }
 }
 
-function isLastWrite(entry: unknown): entry is [string, Seq] {
+function baseOf(seq: Seq, [back, forever, ladder]: unknown[]): Base | null {
+  if (!isCount(back) || back > seq || typeof forever !== 'string') return null
+  return { last: seq - back, forever, ladder: isLadder(ladder) ? ladder : null }
+}
+
+function suspicionOf([residue, visits, isSure]: unknown[]): Notes['suspicion'] {
+  return isCount(residue) && isCount(visits) ? [residue, visits, isSure === true] : null
+}
+
+function itemsOf(value: unknown): unknown[] {
+  return Array.isArray(value) ? value : []
+}
+
+function isTextAndCount(entry: unknown): entry is [string, number] {
   return Array.isArray(entry) && typeof entry[0] === 'string' && isCount(entry[1])
 }
 
@@ -66,6 +130,16 @@ export function anchorsIn({ names }: Log): Map<Author, Anchor> {
 export function lastWriteOf({ log, own }: Replica): Seq {
   const cell = log.names.find(anchorKind, anchorName)?.find(own, '')
   return (cell?.seq === own.held.have ? anchorOf(cell)?.last : undefined) ?? own.held.have
+}
+
+/** The minute after that in which an anchor was written; undefined for one of 0.5.0. */
+export function minuteOf({ ladder }: Anchor): number | undefined {
+  return ladder?.[0]?.[0]
+}
+
+/** Reads the low 32 bits of what `textOf` has written. */
+export function lowLaneOf(text: string): number {
+  return parseInt(text.slice(7), 36)
 }
 
 /** Writes 64 bits as 14 digits of base 36. */

@@ -1,54 +1,129 @@
 /**
  * Compares what a member holds with the anchors that have the same mark, at one moment.
  */
+import type { Seq } from '../../protocol/log/seq-set.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import { anchorsIn, type Anchor, type Holdings } from './anchor.js'
-import { hourMs, type ContentSums } from './content-sums.js'
-import { markOf } from './mark.js'
+import { anchorsIn, lowLaneOf, type Anchor, type Base, type Holdings, type Sums } from './anchor.js'
+import { minuteMs, type ContentSums } from './content-sums.js'
+import { commonMinuteOf, sumAt, type Ladder } from './ladder.js'
+import { Mark } from './mark.js'
 
-/** An anchor leaves out the names that end within this many hours. It is compared only until then. */
+/** `lasting` leaves out the names that end within this many hours. It is compared only until then. */
 const lastingHours = 24
 
+/**
+ * `residue` is this host's checksum minus the other's, and is never 0. It depends only on the cells
+ * that differ, so it identifies a difference while members go on writing.
+ */
+export type Difference = { readonly residue: number; readonly isInExpiring: boolean }
+
 export class Comparison {
-  readonly holdings: Holdings
+  readonly mark: Mark
+  readonly anchors: readonly Anchor[]
+  readonly own: Anchor | undefined
   /** The anchors with this host's mark. */
   readonly comparable: readonly Anchor[]
-  readonly #own: Anchor | undefined
-  readonly #hour: number
+  /** Names that expire before this minute are not compared. */
+  readonly minute: number
+  readonly #forever: string
+  #holdings: Holdings | undefined
 
-  /** `sums` must have counted all. */
+  /** `sums` must have counted all. Read the result before the log changes. */
   constructor(private readonly replica: Replica, private readonly sums: ContentSums) {
     const anchors = anchorsIn(replica.log)
-    const { mark, unanchored } = markOf(replica, anchors)
-    this.#hour = Math.max(0, Math.floor(replica.clock() / hourMs))
-    const from = this.#hour + 1 + lastingHours
-    this.holdings = { mark, unanchored, forever: sums.from(Infinity), from, lasting: sums.from(from) }
-    this.comparable = [...anchors.values()].filter((anchor) => anchor.mark === mark)
-    this.#own = anchors.get(replica.own)
+    this.mark = new Mark(replica, anchors)
+    this.anchors = [...anchors.values()]
+    this.own = anchors.get(replica.own)
+    this.comparable = this.anchors.filter(({ mark }) => mark === this.mark.text)
+    this.minute = minuteAfter(replica.clock())
+    this.#forever = sums.from(Infinity)
+  }
+
+  get holdings(): Holdings {
+    const { mark: { text, unanchored }, minute, sums } = this
+    const from = Math.ceil(minute / 60) + lastingHours
+    return this.#holdings ??= {
+      mark: text,
+      unanchored,
+      forever: this.#forever,
+      from,
+      lasting: sums.from(60 * from),
+      ladder: sums.ladderFrom(minute),
+      cells: sums.cellsForever
+    }
+  }
+
+  /** The comparable anchors of other authors. */
+  get others(): Anchor[] {
+    return this.comparable.filter((anchor) => anchor !== this.own)
   }
 
   /** The anchors of other authors that show a difference. */
   get differing(): Anchor[] {
-    return this.comparable.filter((anchor) => anchor !== this.#own && !this.matches(anchor))
+    return this.others.filter((anchor) => !this.matches(anchor))
   }
 
   /** Whether this host has written since its anchor. */
   get hasWritten(): boolean {
-    return this.replica.own.held.have > (this.#own?.seq ?? 0)
+    return this.replica.own.held.have > (this.own?.seq ?? 0)
   }
 
   /** Whether this host's anchor is wrong by now, or must show a difference to the other member. */
   get owesAnswer(): boolean {
-    const own = this.#own
-    return own?.mark === this.holdings.mark ? !this.matches(own) : this.differing.length > 0
+    const { own } = this
+    return own?.mark === this.mark.text ? !this.matches(own) : this.differing.length > 0
   }
 
   /** Whether no anchor describes this host's content, so that no member could notice a hole. */
   get lacksAnchor(): boolean {
-    return this.comparable.length === 0 && this.holdings.mark !== ''
+    return this.comparable.length === 0 && this.mark.text !== ''
   }
 
-  matches({ forever, from, lasting }: Anchor): boolean {
-    return forever === this.holdings.forever && (this.#hour >= from || lasting === this.sums.from(from))
+  matches(anchor: Anchor): boolean {
+    return this.differenceTo(anchor) === null
   }
+
+  /** Also leaves out the names that have expired at `expiredAt`. */
+  differenceTo(anchor: Anchor, expiredAt = 0): Difference | null {
+    const { ladder, from, lasting } = anchor
+    const first = Math.max(this.minute, minuteAfter(expiredAt))
+    const difference = this.#differenceOf([anchor], [], first)
+    if (anchor.forever !== this.#forever) return difference ?? { residue: 1, isInExpiring: false }
+    if (difference !== null || ladder !== null || first > 60 * from) return difference
+    // An anchor of 0.5.0 has no ladder.
+    return differenceBy(lowLaneOf(this.sums.from(60 * from)) - lowLaneOf(lasting), true)
+  }
+
+  /** The anchors that would have this host's mark if its last write were `last`. */
+  anchorsAt(last: Seq): Anchor[] {
+    const text = this.mark.textAt(last)
+    return this.anchors.filter(({ mark }) => mark === text)
+  }
+
+  /** Like `differenceTo`, for an anchor that lacks this host's writes between `base` and `own`. */
+  differenceWithout(anchor: Anchor, base: Base, own: Anchor): Difference | null {
+    return this.#differenceOf([anchor, own], [base], this.minute)
+  }
+
+  /** Compares this host's checksums with the total of `added`, less that of `subtracted`. */
+  #differenceOf(added: readonly Sums[], subtracted: readonly Sums[], first: number): Difference | null {
+    const totalOf = (read: (sums: Sums) => number): number =>
+      added.reduce((sum, one) => sum + read(one), 0) - subtracted.reduce((sum, one) => sum + read(one), 0)
+    const ours = lowLaneOf(this.#forever)
+    const difference = differenceBy(ours - totalOf(({ forever }) => lowLaneOf(forever)), false)
+    const ladders = [...added, ...subtracted].map(({ ladder }) => ladder)
+    if (difference !== null || !ladders.every((ladder): ladder is Ladder => ladder !== null)) return difference
+    const minute = commonMinuteOf(ladders, first)
+    const theirs = totalOf(({ ladder }) => sumAt(ladder ?? [], minute) ?? 0)
+    return differenceBy(lowLaneOf(this.sums.from(minute)) - ours - theirs, true)
+  }
+}
+
+function minuteAfter(at: number): number {
+  return Math.max(0, Math.floor(at / minuteMs)) + 1
+}
+
+function differenceBy(distance: number, isInExpiring: boolean): Difference | null {
+  const residue = distance >>> 0
+  return residue === 0 ? null : { residue, isInExpiring }
 }

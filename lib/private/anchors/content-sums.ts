@@ -13,14 +13,15 @@ import type { Name } from '../../protocol/log/names.js'
 import { isHiddenKind } from '../../protocol/replica/listing.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { textOf } from './anchor.js'
+import { ladderOf, type Ladder } from './ladder.js'
 
-export const hourMs = 3_600_000
+export const minuteMs = 60_000
 
 /** The cells to count before other work has its turn. */
 const portion = sliceSteps / 5
 
 export class ContentSums implements LogChecksums {
-  readonly #sums = new CellChecksums(hourMs, () => 0)
+  readonly #sums = new CellChecksums(minuteMs, () => 0)
   /** The log position up to which cells are counted. */
   #counted = 0
 
@@ -28,9 +29,20 @@ export class ContentSums implements LogChecksums {
     replica.log.checksums = this
   }
 
-  /** The checksum of the names that outlive the start of an hour. Finish `count` in the same turn. */
-  from(hour: number): string {
-    return textOf(this.#sums.sumFrom(hour))
+  /** The checksum of the names that outlive the start of a minute. Finish `count` in the same turn. */
+  from(minute: number): string {
+    return textOf(this.#sums.sumFrom(minute))
+  }
+
+  /** The number of cells that never expire. */
+  get cellsForever(): number {
+    return this.#sums.sumFrom(Infinity).cells
+  }
+
+  ladderFrom(first: number): Ladder {
+    const sums = new Map<number, number>()
+    for (const [minute, { low }] of this.#sums.spans) if (minute >= first) sums.set(minute, low)
+    return ladderOf(first, sums)
   }
 
   /** Counts all that has changed. */
@@ -44,7 +56,7 @@ export class ContentSums implements LogChecksums {
       }
       yield portion
     }
-    // This removes the sums of hours without cells.
+    // This removes the sums of minutes without cells.
     this.#sums.mark(0, 1)
   }
 

@@ -1,67 +1,139 @@
 /**
- * Repairs a difference that anchors have shown, in one session. It sends all changes and asks for
- * all, whatever the version vectors say. It takes the place of the session's audit.
+ * Repairs a difference that anchors have shown, in one session. It sends changes and asks for them,
+ * whatever the version vectors say. It takes the place of the session's audit.
  */
 import type { Author } from '../../protocol/log/author.js'
+import type { Name } from '../../protocol/log/names.js'
 import { SeqSet } from '../../protocol/log/seq-set.js'
+import { endsAt } from '../../protocol/replica/lifetime.js'
+import { isHiddenKind } from '../../protocol/replica/listing.js'
 import { noAudit, type SessionAudit } from '../../protocol/sync/extensions.js'
+import { gaugeFeature } from '../../protocol/sync/gauge.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Ask } from '../../protocol/wire/message.js'
-import type { Anchor, Holdings } from './anchor.js'
+import type { Difference } from './comparison.js'
 
 /** The authors in one request. */
 const authorsMax = 256
 
-export class Exchange {
-  /** The anchors that differed at the last look, each with this host's checksums at that time. */
-  #differences = new Set<string>()
-  /** The authors that are still to be requested. */
-  #asking: Author[] = []
-  #hasAsked = false
+/** The most cells in an exchange of the names that expire. */
+const expiringCellsMax = 256
 
-  /** `onSync` is called when the session is in sync. */
-  constructor(private readonly session: Session, onSync: () => void) {
-    const audit: SessionAudit = { ...noAudit, begin: onSync, next: () => this.#nextRequest() }
+/** All changes, or those of the expiring names that this host holds. */
+export type Scope = 'all' | 'expiring'
+
+export class Exchange {
+  #differs = false
+  /** The residues of the last look for which all changes have been exchanged. */
+  #tried = new Set<number>()
+  #hasTriedExpiring = false
+  /** The scope of the exchange that `finish` has still to end. */
+  #scope: Scope | null = null
+  /** What is still to be requested. */
+  #authors: Author[] = []
+  #names: [kind: string, text: string][] = []
+
+  /** `onGreet` is called before the peer's first change, and `onSync` when the session is in sync. */
+  constructor(private readonly session: Session, onGreet: () => void, onSync: () => void) {
+    const audit: SessionAudit = {
+      ...noAudit,
+      features: [gaugeFeature],
+      findsHoles: true,
+      greet: onGreet,
+      begin: onSync,
+      next: () => this.#nextRequest()
+    }
     session.auditBy(Object.defineProperties(audit, {
-      doubt: { get: () => (this.#differences.size > 0 ? 'differs' : null) },
-      nextAt: { get: () => (this.#asking.length > 0 ? -Infinity : Infinity) }
+      doubt: { get: () => (this.#differs ? 'differs' : null) },
+      nextAt: { get: () => (this.#hasRequests ? -Infinity : Infinity) }
     }))
   }
 
   /**
-   * Takes the anchors that differ now. Each new one causes an exchange. So does a partial repair:
-   * the changes of a name are dropped as expired if they arrive before the change that extends it.
+   * Takes the present differences. Each new one causes an exchange. So does a partial repair: the
+   * changes of a name are dropped as expired if they arrive before the change that extends it.
    */
-  take(differing: readonly Anchor[], { forever, lasting }: Holdings): void {
-    const before = this.#differences
-    const now = this.#differences = new Set(differing.map(({ author, seq }) => `${author.id} ${seq} ${forever} ${lasting}`))
-    if ([...now].some((one) => !before.has(one))) this.begin()
-    if (now.size + before.size > 0) this.session.review()
+  take(differences: readonly Difference[]): void {
+    const differed = this.#differs
+    this.#differs = differences.length > 0
+    if (!this.#differs) this.#hasTriedExpiring = false
+    else if (!this.isUnderWay && differences.some(({ residue }) => !this.#tried.has(residue))) this.#repair(differences)
+    if (differed || this.#differs) this.session.review()
+  }
+
+  /** Call when anchors have matched, so that the same difference would be a new one. */
+  forget(): void {
+    this.#tried.clear()
   }
 
   /** Whether changes are still to be sent or received. Vectors do not show that. */
   get isUnderWay(): boolean {
-    const { peer, sender } = this.session
-    return this.#asking.length > 0 || (this.#hasAsked && !sender.ackSender.question.isAnsweredBy(peer?.echoedTo ?? 0))
+    return this.#scope !== null
   }
 
-  private begin(): void {
+  /** Returns false, and does nothing, if the expiring names are none or too many. */
+  begin(scope: Scope): boolean {
     const { session, session: { replica } } = this
-    this.#asking = [...replica.log.everyAuthor()]
+    if (scope === 'all') this.#authors = [...replica.log.everyAuthor()]
+    else this.#names = this.expiringNames().map(({ kind, text }) => [kind, text])
+    if (!this.#hasRequests) return false
+    this.#scope = scope
     session.repeats.allowResend()
     session.wake()
-    replica.listener.differ(session, 1)
+    return true
+  }
+
+  /** Call after each vector of the peer. Returns the scope of the exchange that it has ended; else null. */
+  finish(): Scope | null {
+    const { peer, receives, sender: { ackSender }, replica: { log } } = this.session
+    const scope = this.#scope
+    if (scope === null || this.#hasRequests || (receives && !ackSender.question.isAnsweredBy(peer?.echoedTo ?? 0))) return null
+    this.#scope = null
+    // A pub that lacked a change has forgotten all claims about its author.
+    for (const author of log.everyAuthor()) if (author.series.size > 0) ackSender.restate(author)
+    return scope
+  }
+
+  get #hasRequests(): boolean {
+    return this.#authors.length + this.#names.length > 0
+  }
+
+  /** A member that was away mostly lacks old cells of a name that was extended, and needs no others. */
+  #repair(differences: readonly Difference[]): void {
+    const isSmall = !this.#hasTriedExpiring && differences.every(({ isInExpiring }) => isInExpiring) && this.begin('expiring')
+    this.#hasTriedExpiring = true
+    if (!isSmall) {
+      this.#tried = new Set(differences.map(({ residue }) => residue))
+      this.begin('all')
+    }
+    this.session.replica.listener.differ(this.session, 1)
+  }
+
+  /** A request must not tell the peer of a name that it may not read. */
+  private expiringNames(): Name[] {
+    const { withholds, replica: { log, limits } } = this.session
+    const names: Name[] = []
+    let left = Math.min(expiringCellsMax, limits.asksMax)
+    for (const name of withholds ? [] : log.names) {
+      if (endsAt(name) === Infinity || name.isEmpty || isHiddenKind(name.kind)) continue
+      left -= name.someCells(left + 1).length
+      if (left < 0) return []
+      names.push(name)
+    }
+    return names
   }
 
   /** The requests go first, so that both directions work at the same time. */
   #nextRequest(): Ask | null {
-    const { session, session: { sender } } = this
-    const entries = this.#asking.splice(0, authorsMax).map((author) => ({ author, have: 0, ranges: [] }))
-    if (entries.length === 0) return null
+    if (!this.#hasRequests) return null
+    const { receives, sender, replica: { log } } = this.session
+    const entries = this.#authors.splice(0, authorsMax).map((author) => ({ author, have: 0, ranges: [] }))
+    const names = this.#names.splice(0)
     for (const { author } of entries) sender.backlog.ask(author, new SeqSet())
+    for (const name of names.flatMap((one) => log.names.find(...one) ?? [])) sender.backlog.repeatName(name)
     sender.ackSender.oweClaim()
     sender.requestAck()
-    this.#hasAsked = true
-    return sender.ackSender.askAbove(session.receives ? entries : [])
+    if (!receives) return { w: {} }
+    return { ...sender.ackSender.askAbove(entries), ...names.length > 0 && { n: names } }
   }
 }

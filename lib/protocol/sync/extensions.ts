@@ -41,7 +41,11 @@ export interface SessionMembers {
 }
 
 /** The public members of `Audit`, so that `noAudit` can take its place. */
-export type SessionAudit = Omit<Audit, 'next'> & { next(now: number): Frame | null }
+export type SessionAudit = Omit<Audit, 'next'> & {
+  next(now: number): Frame | null
+  /** Set if this audit finds all that a false claim has hidden, so that no claim must be forgotten. */
+  readonly findsHoles?: true
+}
 
 /** The audit of a session whose host has audits turned off. */
 export const noAudit: SessionAudit = {

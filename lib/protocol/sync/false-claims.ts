@@ -29,7 +29,8 @@ export class FalseClaims {
     if (replaces && replica.signing === null) return void (replica.audits.mended += 1)
     const { author, seq, name, from } = change
     const isImported = from === 0
-    if (!isImported && !repairs && author !== replica.own) {
+    const isRepair = repairs || replica.sessions.of(from)?.audit.findsHoles === true
+    if (!isImported && !isRepair && author !== replica.own) {
       // A host whose clock is ahead may have dropped the name already. It then rightly claims that
       // every host holds the name's changes.
       if (!replica.lifetimes.isOver(name, replica.limits.skewMsMax)) this.withdraw(author, seq)

@@ -46,7 +46,7 @@ export const anchorMistakes: readonly Mistake[] = [
   },
   {
     name: 'a clear believes an anchor about a set that expires',
-    story: 'does not clear a withheld element of a set that expires within a day',
+    story: 'does not clear a withheld element of a set that expires within a minute',
     patches: [replace('how far a clear believes the vector', (real) =>
       function(_, author) {
         return real.call(this, undefined as never, author)
@@ -78,27 +78,29 @@ export const anchorMistakes: readonly Mistake[] = [
     patches: [replace('the writing of an anchor', () =>
       function({ holdings }) {
         const { replica } = this['core']
-        replica.write(replica.kind(anchorKind), anchorName, '', null, bodyOf(replica.nextSeq, 0, holdings))
+        const notes = { base: null, suspicion: null, resent: null, early: [] }
+        replica.write(replica.kind(anchorKind), anchorName, '', null, bodyOf(replica.nextSeq, 0, holdings, notes))
       })]
   },
   {
     name: 'an anchor does not name the last write of an author without one',
     story: 'brings a withheld deletion of the last write of an author that has crashed before its anchor',
     patches: [replace('the writing of an anchor', (real) =>
-      function({ holdings }) {
-        real.call(this, { holdings: { ...holdings, unanchored: [] } } as never)
+      function(found) {
+        Object.assign(found.holdings, { unanchored: [] })
+        real.call(this, found)
       })]
   },
-  { name: 'checksums are not compared', story: hole, patches: [replace('whether an anchor matches', () => () => true)] },
+  { name: 'checksums are not compared', story: hole, patches: [replace('the difference to an anchor', () => () => null)] },
   {
     name: 'names that expire are not compared',
     story: 'fills a hole in a name that expires in a week',
-    patches: [replace('whether an anchor matches', (real) =>
+    patches: [replace('the difference to an anchor', (real) =>
       function(anchor) {
-        return real.call(this, { ...anchor, from: 0 })
+        return real.call(this, { ...anchor, from: 0, ladder: null })
       })]
   },
-  { name: 'a difference is not repaired', story: hole, patches: [replace('the exchange of all changes', () => () => {})] },
+  { name: 'a difference is not repaired', story: hole, patches: [replace('the exchange of all changes', () => () => false)] },
   {
     name: 'a session is done during an exchange',
     story: 'fills a hole when the room is idle before the answer arrives',
@@ -108,8 +110,8 @@ export const anchorMistakes: readonly Mistake[] = [
     name: 'a partial repair is not continued',
     story: 'brings back many names whose extension was withheld until they were dropped',
     patches: [replace('the differences of a session', (real) =>
-      function(differing, holdings) {
-        real.call(this, differing, { ...holdings, forever: '', lasting: '' })
+      function(differences) {
+        real.call(this, differences.map((one) => ({ ...one, residue: 1 })))
       })]
   },
   {
@@ -120,7 +122,7 @@ export const anchorMistakes: readonly Mistake[] = [
   {
     name: 'an anchor that differs gets no answer',
     story: 'fills a hole of the pub, which only the author can',
-    patches: [replace('whether an answer is owed', () => () => false)]
+    patches: [replace('whether an answer is owed', () => () => false), replace('the memory of a difference', () => () => {})]
   },
   {
     name: 'an anchor that differs is answered at each look',

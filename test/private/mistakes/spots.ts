@@ -4,13 +4,19 @@
 import { Anchors } from '../../../lib/private/anchors/anchors.js'
 import { Comparison } from '../../../lib/private/anchors/comparison.js'
 import { Exchange } from '../../../lib/private/anchors/exchange.js'
+import { Mark } from '../../../lib/private/anchors/mark.js'
 import { MemberNames } from '../../../lib/private/anchors/member-names.js'
+import { OfflineWrites } from '../../../lib/private/anchors/offline-writes.js'
+import { RepairPlan } from '../../../lib/private/anchors/repair-plan.js'
 import { AuthorNumbers } from '../../../lib/private/author-numbers.js'
 import { Boxes } from '../../../lib/private/boxes.js'
+import { ClockCheck } from '../../../lib/private/clock-check.js'
+import { EventRing } from '../../../lib/private/event-ring.js'
 import { Group } from '../../../lib/private/group.js'
 import { Opener } from '../../../lib/private/opener.js'
 import { Sealer } from '../../../lib/private/sealer.js'
 import { Secret } from '../../../lib/private/secret.js'
+import { GaugeSender } from '../../../lib/protocol/sync/gauge.js'
 import { replacerOf } from '../../sim/plant.js'
 import { getter, method } from '../../sim/spot.js'
 
@@ -40,10 +46,22 @@ export const replace = replacerOf({
   'the writing of an anchor': method(Anchors, (it) => it['write']),
   'the anchor at close': method(Anchors, (it) => it['close']),
   'whether a member is settled': getter(Anchors, (it) => it.isSettled),
-  'whether an anchor matches': method(Comparison, (it) => it.matches),
+  'the difference to an anchor': method(Comparison, (it) => it.differenceTo),
+  'the gaps in a mark': method(Mark, (it) => it['edgesOf']),
+  'the base of an anchor': method(OfflineWrites, (it) => it['baseOf']),
+  'the names that a peer has changed': method(OfflineWrites, (it) => it.hear),
+  'the exchange after a visit': method(RepairPlan, (it) => it.afterVisit),
+  'the memory of a difference': method(RepairPlan, (it) => it.note),
+  'whether an absent member is served': method(RepairPlan, (it) => it.isServed),
+  'the names of a small exchange': method(Exchange, (it) => it['expiringNames']),
+  'the anchor of a lone write': method(Anchors, (it) => it['accompany']),
+  'the cell of an event': method(EventRing, (it) => it.addressOf),
+  'whether a write is early': method(ClockCheck, (it) => it['isEarly']),
+  'the vector without a write': method(ClockCheck, (it) => it['hide']),
+  "the pub's figures": method(GaugeSender, (it) => it.tell),
   'whether an answer is owed': getter(Comparison, (it) => it.owesAnswer),
   'whether an anchor is lacking': getter(Comparison, (it) => it.lacksAnchor),
   'the differences of a session': method(Exchange, (it) => it.take),
   'whether an exchange is under way': getter(Exchange, (it) => it.isUnderWay),
-  'the exchange of all changes': method(Exchange, (it) => it['begin'])
+  'the exchange of all changes': method(Exchange, (it) => it.begin)
 })

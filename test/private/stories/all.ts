@@ -6,5 +6,15 @@ import { forgeryStories } from './forgeries.js'
 import { holeStories } from './holes.js'
 import { honestStories } from './honest.js'
 import { lifeStories } from './lives.js'
+import { obstacleStories } from './obstacles.js'
+import { visitStories } from './visits.js'
 
-export const stories = { ...honestStories, ...holeStories, ...lifeStories, ...forgeryStories, ...constructionStories }
+export const stories = {
+  ...honestStories,
+  ...holeStories,
+  ...visitStories,
+  ...obstacleStories,
+  ...lifeStories,
+  ...forgeryStories,
+  ...constructionStories
+}

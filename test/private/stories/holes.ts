@@ -2,6 +2,7 @@
  * Stories in which a pub withholds a change, and claims that it has sent all.
  */
 import type { Store } from '../../../index.js'
+import { roomLimits } from '../../../lib/rooms/limits.js'
 import { hour, minute, second, type Host } from '../../rooms/world.js'
 import type { Circle } from '../world/circle.js'
 import { forBoxes, withholding } from '../world/taps.js'
@@ -44,6 +45,7 @@ export const holeStories = {
     right: [goods],
     async play(circle) {
       const [, bob, pub] = await hole(circle, 2)
+      await circle.world.run(hour)
       return listsAfterMeeting(circle, [bob], pub)
     }
   },
@@ -80,10 +82,7 @@ export const holeStories = {
     async play(circle) {
       const [ann, bob, pub] = await circle.three()
       const cyd = await circle.member('cyd')
-      await circle.use(ann, (store) => goods.forEach((one) => store.set('list').add(one)))
-      circle.connect(ann, pub)
-      await circle.world.run(second / 2)
-      ann.kill()
+      await circle.crashAfter(ann, pub, (store) => goods.forEach((one) => store.set('list').add(one)))
       await circle.visit(bob, pub, { down: withholding('ann', 2) })
       await circle.visit(cyd, pub)
       return listsAfterMeeting(circle, [bob, cyd], pub)
@@ -95,10 +94,7 @@ export const holeStories = {
     async play(circle) {
       const [ann, bob, pub] = await circle.three()
       const cyd = await circle.member('cyd')
-      await circle.use(ann, (store) => store.register('door').write('open'))
-      circle.connect(ann, pub)
-      await circle.world.run(second / 2)
-      ann.kill()
+      await circle.crashAfter(ann, pub, (store) => store.register('door').write('open'))
       for (const member of [bob, cyd]) await circle.visit(member, pub)
       await circle.use(bob, (store) => store.delete({ kind: 'register', name: 'door' }))
       // Bob's first change is an anchor, and the next two are his deletion.
@@ -180,6 +176,7 @@ export const holeStories = {
       await circle.meet([ann, cyd], pub)
       const disks = [ann.disk, cyd.disk, pub.disk]
       const before = disks.flatMap(({ loads }) => loads).length
+      await circle.world.run(roomLimits.warmMs)
       for (let minutes = 1;; minutes += 1) {
         await circle.world.run(minute)
         const [loaded, loads] = [disks.flatMap((disk) => disk.loaded), disks.flatMap((disk) => disk.loads).length - before]
@@ -194,11 +191,18 @@ export const holeStories = {
     for (const one of listIn(store)) store.set('list').delete(one)
   }),
 
-  'does not clear a withheld element of a set that expires within a day': {
+  'does not clear a withheld element of a set that expires within a minute': {
     right: [['rice']],
     async play(circle) {
-      const [ann, bob, pub] = await hole(circle, 2, circle.world.clock.date() + 5 * hour)
-      await circle.use(bob, (store) => store.set('list').clear())
+      const { world, world: { clock } } = circle
+      const expire = Math.ceil(clock.date() / minute + 10) * minute - second
+      const [ann, bob, pub] = await hole(circle, 2, expire)
+      await circle.use(ann, (store) => store.set('list').extend(expire + hour))
+      await world.run(expire - 30 * second - clock.date())
+      await circle.restart(bob)
+      const store = await bob.open(circle.room)
+      await world.run(second)
+      store.set('list').clear()
       await circle.visit(bob, pub)
       return listsAfterMeeting(circle, [ann], pub)
     }

@@ -29,7 +29,7 @@ export const honestStories = {
   },
 
   'gives a new member a name that another author has extended': {
-    right: 7,
+    right: { count: 7, repairs: 0 },
     async play(circle) {
       const [ann, bob, pub] = await circle.three()
       const { world } = circle
@@ -39,8 +39,9 @@ export const honestStories = {
       await circle.visit(bob, pub)
       await world.run(hour)
       const cyd = await circle.member('cyd')
-      await circle.visit(cyd, pub)
-      return cyd.storedCount(circle.room)
+      let repairs = 0
+      await circle.call(cyd, pub, { before: (store) => store.on('differs', () => repairs += 1) })
+      return { count: await cyd.storedCount(circle.room), repairs }
     }
   },
 
@@ -108,8 +109,8 @@ export const honestStories = {
     }
   },
 
-  'writes one anchor for a burst of writes, and its readers write none': {
-    right: { ann: 21, bob: 0 },
+  'writes an anchor at each end of a burst of writes, and its readers write none': {
+    right: { ann: 22, bob: 0 },
     async play(circle) {
       const [ann, bob, pub] = await circle.three()
       const seen: Record<'ann' | 'bob', Box[]> = { ann: [], bob: [] }
@@ -125,6 +126,22 @@ export const honestStories = {
     }
   },
 
+  'sends the anchor of a lone write with it, and no other later': {
+    right: [2, 2],
+    async play(circle) {
+      const [ann, , pub] = await circle.three()
+      const seen: Box[] = []
+      circle.connect(ann, pub, { up: recording(seen) })
+      const store = await ann.open(circle.room)
+      await circle.world.run(5 * second)
+      store.counter('n').increment()
+      await circle.world.run(second / 2)
+      const atOnce = seen.length
+      await circle.world.run(minute)
+      return [atOnce, seen.length]
+    }
+  },
+
   'sends its anchor when it closes right after a write': {
     right: 2,
     async play(circle) {
@@ -132,7 +149,7 @@ export const honestStories = {
       const seen: Box[] = []
       circle.connect(ann, pub, { up: recording(seen) })
       const store = await ann.open(circle.room)
-      await circle.world.run(5 * second)
+      await circle.world.run(second / 2)
       store.counter('n').increment()
       await circle.world.wait(ann.close())
       return seen.length
@@ -159,10 +176,7 @@ export const honestStories = {
     right: { anchors: 1, hosts: [] },
     async play(circle) {
       const [ann, bob, pub] = await circle.three()
-      await ann.add(1, circle.room)
-      circle.connect(ann, pub)
-      await circle.world.run(second / 2)
-      ann.kill()
+      await circle.crashAfter(ann, pub, (store) => store.counter('n').increment())
       const seen: Box[] = []
       await circle.visit(bob, pub, { up: recording(seen) })
       return { anchors: seen.length, hosts: await circle.world.wait((await bob.open(circle.room)).settled()) }
@@ -229,6 +243,7 @@ export const honestStories = {
       await circle.visit(ann, pub)
       ann.options.aheadMs = 0
       await circle.use(bob, (store) => store.register('door').write('newer'))
+      await circle.visit(bob, pub)
       await ann.open(circle.room)
       await circle.meet([ann, bob], pub)
       circle.world.cut()

@@ -4,12 +4,19 @@
 import type { Store } from '../../../index.js'
 import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/host/store/handles/index.js'
 import { openGroup, pubOptions, type Group } from '../../../lib/private/index.js'
-import { minute, World, type Host, type HostOptions, type Wire } from '../../rooms/world.js'
+import type { RoomOptions } from '../../../lib/rooms/index.js'
+import { minute, second, World, type Host, type HostOptions, type Wire } from '../../rooms/world.js'
 import { secretOf } from '../groups.js'
 import { tapped, type Tap } from './taps.js'
 
 /** `up` alters what a member sends, and `down` what it is sent. */
 export type Lies = { up?: (() => Tap) | undefined; down?: (() => Tap) | undefined; latencyMs?: number; bytesPerMs?: number }
+
+/** What an app does before it connects, and once it is in sync. */
+type Acts = { before?: (store: Store) => unknown; during?: (store: Store) => unknown }
+
+/** How a member stood at the end of a call, and how many boxes it sent and received. */
+type Called = { obstacle: unknown; pending: unknown[]; boxes: number }
 
 type More = Omit<HostOptions, 'host' | 'options'>
 
@@ -39,12 +46,12 @@ export class Circle {
     return /"w":\{"[^"]+":0\b/.test(this.sent)
   }
 
-  member(host: string, more: More = {}): Promise<Host> {
-    return this.world.start({ host, ...more, options: (name) => ({ group: this.#groupIn(name), kinds }) })
+  member(host: string, more: More = {}, options: RoomOptions = {}): Promise<Host> {
+    return this.world.start({ host, ...more, options: (name) => ({ group: this.#groupIn(name), kinds, ...options }) })
   }
 
-  pub(host = 'pub', more: More = {}): Promise<Host> {
-    return this.world.start({ host, ...more, options: (name) => pubOptions(this.#groupIn(name)?.ticket) })
+  pub(host = 'pub', more: More = {}, options: RoomOptions = {}): Promise<Host> {
+    return this.world.start({ host, ...more, options: (name) => ({ ...pubOptions(this.#groupIn(name)?.ticket), ...options }) })
   }
 
   /** Starts Ann, Bob and a pub. */
@@ -78,6 +85,38 @@ export class Circle {
     wire.cut()
     await this.world.run(100)
     return wire
+  }
+
+  /** Opens the room, and connects for some seconds, as an app on a phone does. */
+  async call(member: Host, pub: Host, { before, during, ...lies }: Acts & Lies = {}): Promise<Called> {
+    const { world } = this
+    const store = await member.open(this.room)
+    const countBoxes = (): number => store.statistics().sentChanges + store.statistics().recvChanges
+    const boxesBefore = countBoxes()
+    before?.(store)
+    const wire = this.connect(member, pub, lies)
+    await world.run(2 * second)
+    during?.(store)
+    await world.run(8 * second)
+    const called = {
+      obstacle: store.peers()[0]?.obstacle ?? null,
+      pending: member.rooms.pending(),
+      boxes: countBoxes() - boxesBefore
+    }
+    await world.wait(store.close())
+    wire.cut()
+    await world.run(100)
+    return called
+  }
+
+  /** Lets a member write so soon after its sync that the anchor must wait, and kills it before that. */
+  async crashAfter(member: Host, pub: Host, write: (store: Store) => unknown): Promise<void> {
+    const store = await member.open(this.room)
+    this.connect(member, pub)
+    await this.world.run(second / 2)
+    write(store)
+    await this.world.run(second / 2)
+    member.kill()
   }
 
   /** Connects members to a pub that does not lie, until all has come to rest. Nobody opens the room. */

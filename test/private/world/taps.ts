@@ -64,9 +64,9 @@ export function forBoxes(replace: (box: Box) => Box[]): Tap {
   }
 }
 
-/** Returns taps that leave out one change of a host, although vectors and claims cover it. */
-export function withholding(host: string, seq: number): () => Tap {
-  return () => forBoxes((box) => (box.id.startsWith(`${host}~`) && box.seq === seq ? [] : [box]))
+/** Returns taps that leave out changes of a host, although vectors and claims cover them. */
+export function withholding(host: string, ...seqs: number[]): () => Tap {
+  return () => forBoxes((box) => (box.id.startsWith(`${host}~`) && seqs.includes(box.seq) ? [] : [box]))
 }
 
 /** Returns taps that add all boxes to a list. */

@@ -1,0 +1,124 @@
+/**
+ * Tells a writer that its clock keeps writes from the other members, in one session.
+ *
+ * A pub acknowledges a box whose stamp is in the future, although all members refuse it. So this
+ * check edits the pub's vectors into those of a host that can read: it takes such writes out, and
+ * counts them as refused with `skew`. It also takes out a write that has arrived expired, which the
+ * anchor behind it would cover.
+ */
+import type { Author } from '../protocol/log/author.js'
+import type { Change } from '../protocol/log/change.js'
+import { momentOf } from '../protocol/log/expire-time.js'
+import type { Seq } from '../protocol/log/seq-set.js'
+import type { Session } from '../protocol/sync/session.js'
+import type { Late } from '../protocol/wire/message.js'
+import type { Parsed, Stated } from '../protocol/wire/parse.js'
+import { isReportedAsEarly } from './anchors/early-writes.js'
+import type { PubGauge } from './pub-gauge.js'
+
+type Have = Extract<Parsed, { type: 'have' }>
+type Write = { readonly author: Author; readonly seq: Seq }
+
+/** So many early writes are tracked at a time. Later ones are checked when these have passed. */
+const earlyMax = 16
+
+export class ClockCheck {
+  /** For each life of this host, the seq up to which stamps were checked. */
+  readonly #checkedTo = new Map<Author, Seq>()
+  /** The writes whose stamps are in the future. */
+  #early: Write[] = []
+  /** How many writes the session counts as refused with `skew`. */
+  #count = 0
+  /** A refusal makes the store rewrite its early registers, which must lose against newer values. */
+  #isCaughtUp = false
+  #late: Late | null = null
+  /** The writes that the pub has acknowledged without the session's knowledge. */
+  #hidden: Write[] = []
+  #refusedByPub: ReadonlyMap<string, number> = new Map()
+
+  constructor(
+    private readonly session: Session,
+    private readonly gauge: PubGauge,
+    /** Resolves a key of the pub's vectors. */
+    private readonly idOf: (key: string) => string
+  ) {
+    const { log, own } = session.replica
+    for (const author of log.everyAuthor()) if (author.host === own.host) this.#checkedTo.set(author, 0)
+  }
+
+  /** Returns the `have` that the session gets in place of the pub's. */
+  edit(have: Have): Have {
+    if (have.late !== undefined) this.#late = have.late
+    this.#refusedByPub = have.refused ?? this.#refusedByPub
+    this.#isCaughtUp ||= have.claim !== null || have.partial
+    const hasChanged = this.#check()
+    const stated = this.#hindered().reduce((entries, write) => entries.map((entry) => this.hide(entry, write)), have.stated)
+    return { ...have, stated, refused: hasChanged || have.refused !== null ? this.#refusals() : null }
+  }
+
+  /** Call at each ping, because time alone ends a refusal. */
+  review(): void {
+    if (this.#count + this.#hidden.length === 0) return
+    const { session } = this
+    if (this.#check()) session.takeRefusals(this.#refusals())
+    session.replica.listener.acknowledge(session)
+    session.review()
+  }
+
+  /** Returns whether `#count` has changed. */
+  #check(): boolean {
+    const { peer, replica, replica: { own } } = this.session
+    const before = this.#count
+    const early = this.#early = this.#early.filter(({ author, seq }) => this.isEarly(author.liveAt(seq)))
+    if (!this.#checkedTo.has(own)) this.#checkedTo.set(own, 0)
+    for (const [author, checkedTo] of this.#checkedTo) {
+      author.series.after(checkedTo, (change) => {
+        if (early.length === earlyMax) return false
+        if (this.isEarly(change)) early.push({ author, seq: change.seq })
+        this.#checkedTo.set(author, change.seq)
+        return true
+      })
+    }
+    const hindered = this.#hindered()
+    for (const write of this.#hidden) if (!includes(hindered, write)) peer?.show(write.author, write.seq)
+    this.#hidden = this.#hidden.filter((write) => includes(hindered, write))
+    if (this.#isCaughtUp) this.#count = early.length || Number(this.gauge.now === null && isReportedAsEarly(replica))
+    return this.#count !== before
+  }
+
+  /** Without the pub's time, a stamp shows as early once this host's clock is corrected. */
+  private isEarly(change: Change | undefined): boolean {
+    const { replica } = this.session
+    if (change === undefined) return false
+    return (replica.kind(change.name.kind).aheadMs?.(change.body, this.gauge.now ?? replica.clock()) ?? 0) > 0
+  }
+
+  #hindered(): Write[] {
+    const { log, clock } = this.session.replica
+    const late = this.#late === null ? undefined : log.author(this.#late[0])?.liveAt(this.#late[1])
+    if (late === undefined || momentOf(late.expire) <= clock()) return this.#early
+    return [...this.#early, { author: late.author, seq: late.seq }]
+  }
+
+  #refusals(): ReadonlyMap<string, number> {
+    return this.#count === 0 ? this.#refusedByPub : new Map(this.#refusedByPub).set('skew', this.#count)
+  }
+
+  /** Returns an entry of a vector without a write. */
+  private hide(entry: Stated, write: Write): Stated {
+    const { key, have, dots } = entry
+    const { author, seq } = write
+    if (this.idOf(key) !== author.id) return entry
+    const ranges: Stated['dots'] = [[0, have], ...dots]
+    const at = ranges.findIndex(([from, to]) => from <= seq && seq <= to)
+    const range = ranges[at]
+    if (range === undefined) return entry
+    if (!includes(this.#hidden, write)) this.#hidden.push(write)
+    ranges.splice(at, 1, [range[0], seq - 1], [seq + 1, range[1]])
+    return { key, have: Math.min(have, seq - 1), dots: ranges.slice(1).filter(([from, to]) => from <= to) }
+  }
+}
+
+function includes(writes: readonly Write[], { author, seq }: Write): boolean {
+  return writes.some((write) => write.author === author && write.seq === seq)
+}

@@ -1,0 +1,70 @@
+/**
+ * Defines planted mistakes in what a member repairs, and in what it does about its pub's time and space.
+ */
+import type { Mistake } from './mistake.js'
+import { replace } from './spots.js'
+
+const extended = 'repairs a name of two hours that was extended while a member was away'
+const early = 'is not settled until the pub has reached the time of a write'
+
+export const repairMistakes: readonly Mistake[] = [
+  {
+    name: 'names that expire soon are not compared',
+    story: extended,
+    patches: [replace('the difference to an anchor', (real) =>
+      function(anchor) {
+        return real.call(this, { ...anchor, ladder: null })
+      })]
+  },
+  { name: 'each repair exchanges all', story: extended, patches: [replace('the names of a small exchange', () => () => [])] },
+  {
+    name: 'an offline anchor has no base',
+    story: 'fills a hole when each member writes a name of its own at each start',
+    patches: [replace('the base of an anchor', () => () => null)]
+  },
+  {
+    name: 'each estimate counts as exact',
+    story: 'exchanges nothing when two members remove one element offline',
+    patches: [replace('the names that a peer has changed', () => () => {})]
+  },
+  {
+    name: 'only exact estimates count',
+    story: 'fills a hole when all members write one name at each start',
+    patches: [replace('the exchange after a visit', (real) =>
+      function(estimate) {
+        return estimate.isExact ? real.call(this, estimate) : null
+      })]
+  },
+  {
+    name: 'a write ends the memory of a difference',
+    story: 'fills a hole after a write and a restart, although its author never returns',
+    patches: [replace('the memory of a difference', () => () => {})]
+  },
+  {
+    name: 'an absent member is served at each visit',
+    story: 'stops sending all at each visit for a member with a hole that never returns',
+    patches: [replace('whether an absent member is served', () => () => false)]
+  },
+  {
+    name: 'a gap counts as a hole',
+    story: 'tells the writer, and exchanges nothing, when its clock is ahead',
+    patches: [replace('the gaps in a mark', () => () => [])]
+  },
+  { name: 'stamps are not checked', story: early, patches: [replace('whether a write is early', () => () => false)] },
+  { name: 'an early write is settled', story: early, patches: [replace('the vector without a write', () => (entry) => entry)] },
+  {
+    name: 'a pub tells no figures',
+    story: 'tells writers and readers once when half of the room is used',
+    patches: [replace("the pub's figures", () => () => {})]
+  },
+  {
+    name: 'each event keeps a cell at the pub',
+    story: 'delivers events and a lasting write when the events would fill the room twice',
+    patches: [replace('the cell of an event', () => () => null)]
+  },
+  {
+    name: 'a lone write leaves without its anchor',
+    story: 'sends the anchor of a lone write with it, and no other later',
+    patches: [replace('the anchor of a lone write', () => () => {})]
+  }
+]

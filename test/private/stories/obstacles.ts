@@ -1,0 +1,126 @@
+/**
+ * Stories of differences that no exchange repairs: a full pub, a wrong clock, and rights.
+ */
+import { createBus, type Store } from '../../../index.js'
+import { hour, minute, second, type Host } from '../../rooms/world.js'
+import type { Circle } from '../world/circle.js'
+import type { Tap } from '../world/taps.js'
+import type { Stories, Story } from './story.js'
+
+function say(count: number): (store: Store) => void {
+  return (store) => {
+    for (let i = 0; i < count; i += 1) store.register(`chat/${store.now()}/${i}`).write('hello')
+  }
+}
+
+/** Makes a pub one of 0.5.0. */
+const withoutGauge = (): Tap => (message) => [{ ...message, gauge: undefined }]
+
+/** Something keeps some of Ann's messages from Bob. */
+function hindered(obstacle: string, hinder: (circle: Circle) => Promise<[ann: Host, pub: Host]>): Story {
+  return {
+    right: { obstacle, hasExchanged: false },
+    async play(circle) {
+      const [[ann, pub], bob] = [await hinder(circle), await circle.member('bob')]
+      for (const { rooms } of [ann, bob, pub]) rooms.on('filling', () => {})
+      for (const member of [bob, ann, ann]) await circle.call(member, pub, { during: say(10) })
+      await circle.call(bob, pub)
+      return { obstacle: (await circle.call(ann, pub)).obstacle, hasExchanged: circle.hasExchanged }
+    }
+  }
+}
+
+export const obstacleStories = {
+  'tells the writer, and exchanges nothing, when the pub is full': hindered('refused', async (circle) => {
+    return [await circle.member('ann'), await circle.pub('pub', {}, { limits: { bytesMax: 20_000 } })]
+  }),
+  'tells the writer, and exchanges nothing, when its clock is ahead': hindered('refused', async (circle) => {
+    return [await circle.member('ann', { aheadMs: hour }), await circle.pub()]
+  }),
+  'tells the writer, and exchanges nothing, when it filters what the pub reads': hindered('forbidden', async (circle) => {
+    const ann = await circle.member('ann', {}, { authorize: () => ({ write: true, read: ({ name }) => !name.endsWith('/3') }) })
+    return [ann, await circle.pub()]
+  }),
+
+  'is not settled until the pub has reached the time of a write': {
+    right: { codes: ['skew'], settled: [false, true], obstacle: null },
+    async play(circle) {
+      const [ann, pub] = [await circle.member('ann', { aheadMs: 3 * minute }), await circle.pub()]
+      const store = await ann.open(circle.room)
+      const codes = new Set<string>()
+      let isSettled = false
+      store.on('refused', ({ code }) => codes.add(code))
+      circle.connect(ann, pub)
+      say(20)(store)
+      void store.settled().then(() => isSettled = true)
+      const settled = []
+      for (const ms of [minute, 2 * minute]) settled.push(await circle.world.run(ms).then(() => isSettled))
+      return { codes: [...codes], settled, obstacle: store.peers()[0]?.obstacle ?? null }
+    }
+  },
+
+  'hears from a reader that its clock is ahead when the pub tells no time': {
+    right: ['refused', null],
+    async play(circle) {
+      const [ann, bob, pub] = await circle.three()
+      ann.options.aheadMs = hour
+      await circle.call(ann, pub, { down: withoutGauge, during: say(1) })
+      await circle.call(bob, pub, { down: withoutGauge })
+      const first = await circle.call(ann, pub, { down: withoutGauge })
+      await circle.world.run(hour)
+      return [first.obstacle, (await circle.call(ann, pub, { down: withoutGauge })).obstacle]
+    }
+  },
+
+  'is in sync without the right to write, until it writes': {
+    right: [{ obstacle: null, pending: [] }, 'refused'],
+    async play(circle) {
+      const [ann, bob] = [await circle.member('ann'), await circle.member('bob')]
+      let write = true
+      const pub = await circle.pub('pub', {}, { authorize: () => ({ read: true, write }) })
+      await circle.crashAfter(ann, pub, say(1))
+      write = false
+      await circle.call(bob, pub)
+      const { obstacle, pending } = await circle.call(bob, pub)
+      return [{ obstacle, pending }, (await circle.call(bob, pub, { during: say(1) })).obstacle]
+    }
+  },
+
+  'tells writers and readers once when half of the room is used': {
+    right: [[], ['ann 100000', 'bob 100000']],
+    async play(circle) {
+      const members = [await circle.member('ann'), await circle.member('bob')] as const
+      const pub = await circle.pub('pub', {}, { limits: { bytesMax: 100_000 } })
+      const alarms: string[] = []
+      for (const { rooms, name } of members) rooms.on('filling', ({ max }) => alarms.push(`${name} ${max}`))
+      const seen = []
+      for (const count of [55, 20]) {
+        await circle.call(members[0], pub, { during: say(count) })
+        for (const member of members) await circle.call(member, pub)
+        seen.push([...alarms])
+      }
+      return seen
+    }
+  },
+
+  'delivers events and a lasting write when the events would fill the room twice': {
+    right: { heard: 600, names: 1 },
+    async play(circle) {
+      const [ann, bob] = [await circle.member('ann'), await circle.member('bob')]
+      const pub = await circle.pub('pub', {}, { limits: { bytesMax: 200_000 } })
+      for (const { rooms } of [ann, bob]) rooms.on('filling', () => {})
+      const [from, to] = await circle.world.wait(Promise.all([ann.rooms.open(circle.room), bob.rooms.open(circle.room)]))
+      const bus = createBus({ gossip: from.gossip })
+      let heard = 0
+      createBus({ gossip: to.gossip }).on('pointer', () => heard += 1)
+      await circle.meet([ann, bob], pub)
+      for (let i = 1; i <= 600; i += 1) {
+        bus.emit('pointer', i)
+        if (i % 6 === 0) await circle.world.run(second / 2)
+      }
+      say(1)(from)
+      await circle.world.run(5 * second)
+      return { heard, names: to.names().length }
+    }
+  }
+} satisfies Stories
