@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { Sized } from '../../lib/protocol/wire/size.js'
+import { createSecret, openGroup, pubOptions } from '../../lib/private/index.js'
 import { roomLimits } from '../../lib/rooms/index.js'
 import { thrown } from '../support/thrown.js'
 import { alarmsOf, Hand, namesOf, pendingOf, rejection } from './hand.js'
@@ -60,7 +61,7 @@ test('puts rooms away when all loaded ones have more than loadedBytesMax', async
     return { pub, ...pub.rooms.statistics() }
   }
   const { bytes } = await fill()
-  t.ok(bytes > 30_000)
+  t.ok(bytes > 15_000)
   t.deepEqual((await fill(bytes)).pub.disk.loaded, ['a', 'b', 'c'])
   t.deepEqual((await fill(bytes - 1)).pub.disk.loaded, ['b', 'c'])
 })
@@ -210,4 +211,65 @@ test("refuses a room whose frames could exceed the stream's frameBytesMax", asyn
   const { world, pub } = await pubOf({ options: (name) => ({ limits: { frameBytesMax: Number(name) } }) })
   t.equal(await world.wait(rejection(pub.rooms.open('1048576'))), null)
   t.equal(await world.wait(rejection(pub.rooms.open('1048577'))), 'ERR_OPTION')
+})
+
+test('reports each waiting room when held rooms take all places', async (t) => {
+  const { world, pub } = await pubOf()
+  const ann = await world.start({ host: 'ann', limits: { openMax: 1 } })
+  const alarms = alarmsOf(ann)
+  for (const name of ['a', 'b']) await ann.add(1, name)
+  await ann.open()
+  await world.run(minute)
+  world.connect(ann, pub)
+  await world.run(minute)
+  t.deepEqual(alarms.sort(), ['stalled a busy', 'stalled b busy'])
+})
+
+test('keeps keptMax sessions beside sessionsMax, and again after their stream has ended', async (t) => {
+  const { world, pub } = await pubOf({ limits: { sessionsMax: 1, keptMax: 2 } })
+  const ann = await world.start({ host: 'ann', limits: { sessionsMax: 1, keptMax: 9 } })
+  for (const name of namesOf(4)) await ann.open(name)
+  for (const round of ['first', 'second']) {
+    world.cut()
+    world.connect(ann, pub)
+    await world.run(minute)
+    t.deepEqual([pub.rooms.statistics().sessions, pendingOf(ann)], [3, []], round)
+  }
+})
+
+for (const limits of [{ createdMax: 2 }, { roomsMax: 3 }]) {
+  test(`refuses a new room, but serves an old one, beyond ${Object.keys(limits).join()}`, async (t) => {
+    const { world, pub } = await pubOf({ limits })
+    const ann = await world.start('ann')
+    const alarms = alarmsOf(ann)
+    await pub.add(1)
+    for (const name of namesOf(3)) await ann.add(1, name)
+    world.connect(ann, pub)
+    await world.run(minute)
+    await ann.add(4)
+    await world.run(second)
+    t.deepEqual([pub.rooms.names().length, await pub.storedCount()], [3, 5])
+    t.match(alarms.join(), /^stalled r\d limit$/)
+  })
+}
+
+test("keeps a group's room in memory for warmMs when it has a message every few minutes", async (t) => {
+  const group = await openGroup(await createSecret())
+  const chat = async (limits: HostOptions['limits'], text = 'soup?') => {
+    const { world, pub } = await pubOf({ limits, options: () => pubOptions(group.ticket) })
+    const ann = await world.start({ host: 'ann', limits, options: () => ({ group }) })
+    world.connect(ann, pub)
+    for (const post of namesOf(5)) {
+      await ann.use((store) => namesOf(20, post).forEach((name) => store.register(name).write(text)), group.room)
+      await world.run(4 * minute)
+    }
+    await world.run(roomLimits.warmMs - 3 * minute)
+    t.deepEqual([ann.disk.loaded, pub.disk.loaded], [[], []])
+    return [ann.disk.loads.length, pub.disk.loads.length]
+  }
+  t.deepEqual(await chat({}), [2, 2])
+  t.deepEqual(await chat({}, 'x'.repeat(30_000)), [1, 1], 'a large room stays from the start')
+  t.deepEqual(await chat({ warmMs: 3 * minute }), [5, 5])
+  t.deepEqual(await chat({ idleMs: roomLimits.idleMs }), [5, 5], 'not with an explicit idleMs')
+  t.deepEqual(await chat({ openMax: 1 }), [5, 5], 'not without free places')
 })

@@ -63,7 +63,7 @@ test('emits the error of a stream that has no onEnd, unless its connection was o
   t.deepEqual([ann.errors, pub.errors.map((error) => /ERR_FRAME.*unparsed bytes/.test(String(error)))], [[], [true]])
 })
 
-type Golden = { name: string; frames: unknown[]; answers?: unknown[]; error?: string }
+type Golden = { name: string; frames: unknown[]; answers?: unknown[]; error?: string | null }
 
 test('answers each golden frame as it says, and keeps other streams', async (t) => {
   const world = new World()
@@ -118,4 +118,13 @@ test('tells two hosts apart when both have the same random', async (t) => {
   join(ann.createStream({ want: true }) as never, pub.createStream({ allow: true }) as never)
   await world.run(second)
   t.equal(pub.statistics().streams, 1)
+})
+
+test('ends without an error when the peer closes, and the carrier does not pass the end on', async (t) => {
+  const world = new World()
+  const [ann, pub] = [await world.start('ann'), await world.start('pub')]
+  const [closing, staying] = [new Hand(ann), new Hand(pub, { allow: true }, { isMute: true })]
+  await world.wait(ann.close())
+  for (const frame of closing.frames) staying.send(frame)
+  t.equal(staying.end, null)
 })

@@ -11,7 +11,7 @@ import type { Link } from './link.js'
  * | `unwanted` | is not asked for this room |
  * | `awaited` | has a stream, or is dialled for the first time |
  * | `refusing` | does not allow the room, or fails to serve it |
- * | `away` | is dialled again |
+ * | `away` | is dialled again, or has fallen silent before it met the room |
  * | `gone` | has lost its stream, and is not dialled |
  */
 export type Standing = 'unwanted' | 'awaited' | 'refusing' | 'away' | 'gone'
@@ -57,6 +57,9 @@ export class Contact {
       return dialling.hasFailed() ? 'away' : 'awaited'
     }
     if (link?.wanting?.list.has(name) !== true) return 'unwanted'
-    return link.wanting.isUnavailable(name) && link.wanting.sessionOf(name)?.hasRun !== true ? 'refusing' : 'awaited'
+    const { wanting, pulse } = link
+    if (wanting.sessionOf(name)?.hasRun === true || wanting.hasStandIn(name)) return 'awaited'
+    if (wanting.isUnavailable(name)) return 'refusing'
+    return pulse.isSilent ? 'away' : 'awaited'
   }
 }

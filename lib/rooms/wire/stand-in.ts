@@ -57,13 +57,13 @@ export class StandIn {
   readonly take: SourceCallback<Frame> = (end, frame) => {
     this.isReading = false
     if (end) this.end()
-    else if (this.#isClosing || (this.isRoutine(frame as Frame) && this.session.stopPinging())) this.#read()
+    else if (this.#isClosing || (this.isRoutine(frame as Frame) && this.session.isRelying)) this.#read()
     else this.listener.spoke()
   }
 
   /** Whether a frame only repeats what both ends know: a ping, an acknowledgement, or a signed room's digests. */
   private isRoutine(frame: Frame): boolean {
-    return 't' in frame || 'a' in frame || 'digests' in frame
+    return 't' in frame || 'a' in frame || 'digests' in frame || ('summary' in frame && frame.summary[0] === 'digests')
   }
 
   #read(): void {

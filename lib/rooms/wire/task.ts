@@ -53,8 +53,9 @@ export class Task implements Due {
 
   /** Returns whether an unfinished session has come further than the earlier ones. The next then follows soon. */
   advance({ hasStored, lag }: Progress): boolean {
-    this.#hasAdvanced = hasStored || lag < this.#lagMin
-    if (!this.#hasAdvanced) return false
+    // The first lag that is measured earns another try, but shows no progress.
+    this.#hasAdvanced = hasStored || (lag < this.#lagMin && this.#lagMin < Infinity)
+    if (!hasStored && lag >= this.#lagMin) return false
     this.#lagMin = Math.min(this.#lagMin, lag)
     this.pauseMs = 0
     this.#failingSince = Infinity

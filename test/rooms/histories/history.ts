@@ -23,6 +23,8 @@ export async function play(script: Script): Promise<string[]> {
   await player.playSteps()
   await player.heal()
   const held = await heldViews(player)
+  const doubts = held.size > 0 ? await wrongDoubts(player) : []
+  if (doubts.length > 0) return doubts
   if (!await comesToRest(player)) return [`the hosts never come to rest: ${describeWork(player)}`]
   const faults = [...player.faults, ...errorsOf(player), ...strayRooms(player), ...await wrongCopies(player, held)]
   return faults.length > 0 ? faults : needlessWork(player)
@@ -69,6 +71,30 @@ async function heldViews(player: Player): Promise<Map<string, View>> {
   return new Map([...actors].flatMap(([host, { held }]) => {
     return held.map(({ name, store }) => [`${host} ${name}`, (ledgers.get(name) as Ledger).view(store)])
   }))
+}
+
+/** An idle open room knows its servers, with or without a session, and doubts them when the wires go silent. */
+async function wrongDoubts(player: Player): Promise<string[]> {
+  const { world, actors, script: { routes, seed } } = player
+  const rooms = [...actors].flatMap(([client, { host, held }]) => {
+    const isServed = (name: string): boolean =>
+      routes.some((route) => route.client === client && !player.isBanned(route.server, name))
+    return held.filter(({ name }) => isServed(name)).map((room) => ({ ...room, host }))
+  })
+  await world.run(15 * second)
+  // A wire that was cut without notice is rightly in doubt until it times out.
+  const hasDeadWire = (host: Host): boolean =>
+    host.rooms.statistics().streams !==
+    world.wires.filter(({ client, server }) => [client.name, server.name].includes(host.name)).length
+  const idle = rooms.filter(({ host }) => pendingAt(host).length === 0 && !hasDeadWire(host))
+  const faults = idle.filter(({ store }) => !store.coherent || !store.peers().some(({ synced }) => synced))
+    .map(({ name, host, store }) => `${name} at ${host.name} has lost its peer while idle: ${JSON.stringify(store.doubts())}`)
+  // A silence brings new sessions, which would heal other mistakes.
+  if (seed % 3 !== 0) return faults
+  for (const wire of world.wires) wire.stall()
+  await world.run(12 * second)
+  const unaware = idle.filter(({ store }) => store.coherent)
+  return [...faults, ...unaware.map(({ name, host }) => `${name} at ${host.name} is coherent with a silent peer`)]
 }
 
 function pendingAt(host: Host): PendingRoom[] {

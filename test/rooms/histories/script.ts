@@ -41,6 +41,9 @@ type Focus = { host: string; name: string }
 
 const extras: Extra[] = ['nothing', 'overwrite', 'add element', 'add name', 'add lasting', 'remove', 'remove']
 
+/** A host without `keptMax` keeps no session here, like one of 0.5.0. */
+const keptLimits = [undefined, 1, 100, 100, 100]
+
 /** How often each action is drawn. */
 const weights: Record<Action['type'], number> = {
   'write': 40,
@@ -82,7 +85,7 @@ export function scriptOf(seed: number): Script {
     seed,
     isSigned: seed % 4 === 0,
     names,
-    hosts: [...servers, ...phones].map((host) => hostOf(host, chance)),
+    hosts: [...servers, ...phones].map((host, i) => hostOf(host, chance, keptLimits[(seed + i) % keptLimits.length])),
     routes: routesOf(servers, phones, chance),
     ban: { host: chance.pick(servers), name: chance.pick(names) }
   }
@@ -102,12 +105,13 @@ export function scriptOf(seed: number): Script {
   return { ...setting, steps }
 }
 
-function hostOf(host: string, chance: Chance): HostOptions {
+function hostOf(host: string, chance: Chance, keptMax: number | undefined): HostOptions {
   const limits = {
     openMax: chance.whole(1, 4),
     idleMs: chance.pick([200, 1_000, 3_000]),
     turnMs: chance.pick([800, 2_000]),
     sessionsMax: chance.whole(1, 4),
+    keptMax,
     loadsPerSecondMax: chance.pick([2, 20]),
     ...chance.odds(0.3) ? { queuedMax: 200 } : {},
     ...chance.odds(0.15) ? { loadedBytesMax: 2_000 } : {}

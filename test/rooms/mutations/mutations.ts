@@ -296,6 +296,64 @@ const ofSessions: Mutation[] = [
   }
 ]
 
+const ofOpenRooms: Mutation[] = [
+  {
+    name: 'a room expects no peer before its hello',
+    foundBy: 'waits for both pubs when settled follows open at once',
+    patches: [replace('which peers a room expects', () => nothing)]
+  },
+  {
+    name: 'a room forgets a peer that it has lost',
+    foundBy: 'is never coherent when a new room is refused, and then loses its stream',
+    patches: [replace('which lost peers a room expects', () => () => [])]
+  },
+  {
+    name: 'no session is kept',
+    foundBy: 'needs one session for each room when more are open and busy than sessionsMax',
+    patches: [replace('how a session is kept', () => nothing)]
+  },
+  {
+    name: 'a room has no peer between two sessions',
+    foundBy: 'shows one steady peer, and exchanges writes, when open rooms take turns',
+    patches: [replace('how a session becomes a stand-in', () => () => null)]
+  },
+  {
+    name: 'a stand-in ignores news',
+    foundBy: 'doubts its peer when a room without a session cannot fetch a change',
+    patches: [replace('how a stand-in becomes outdated', () => nothing)]
+  },
+  {
+    name: "a stand-in's requests are discarded",
+    foundBy: 'fetches an author when follow is called in a room without a session',
+    patches: [replace("whether a stand-in's frame is routine", () => () => true)]
+  },
+  {
+    name: "sessions are not told of their stream's silence",
+    foundBy: 'doubts a silent peer in time, and is coherent again only with its writes, when the rooms are idle',
+    patches: [replace("how a stream's silence is noticed", () => nothing)]
+  },
+  {
+    name: 'a session rests before its audit',
+    foundBy: 'compares contents soon after a write, and then once a minute, when a room is idle',
+    patches: [replace('whether a session needs pings', () => () => false)]
+  },
+  {
+    name: 'a session never rests',
+    foundBy: 'is coherent and quiet, and delivers all at close, when ten rooms are open',
+    patches: [replace('whether a session needs pings', () => () => true)]
+  },
+  {
+    name: 'open rooms always come first',
+    foundBy: 'gives a closed room its turn when busy open rooms take all sessions',
+    patches: [replace('whether a waiting room is overdue', () => () => false)]
+  },
+  {
+    name: 'close uses only the sessions that run',
+    foundBy: 'delivers all rooms at close, and refuses writes meanwhile, when their turns take longer than closeMs',
+    patches: [replace('how the last writes are delivered', () => () => null)]
+  }
+]
+
 const ofRights: Mutation[] = [
   {
     name: 'review leaves a loaded room its old options',
@@ -331,4 +389,4 @@ const ofRights: Mutation[] = [
   }
 ]
 
-export const mutations: readonly Mutation[] = [...ofDigests, ...ofLoads, ...ofSessions, ...ofRights]
+export const mutations: readonly Mutation[] = [...ofDigests, ...ofLoads, ...ofSessions, ...ofOpenRooms, ...ofRights]

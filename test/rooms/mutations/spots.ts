@@ -10,10 +10,15 @@ import { Room } from '../../../lib/rooms/room.js'
 import { Rooms } from '../../../lib/rooms/rooms.js'
 import { GatedJournal } from '../../../lib/rooms/storage/gated-journal.js'
 import { RoomIndex } from '../../../lib/rooms/storage/room-index.js'
+import { Channel } from '../../../lib/rooms/wire/channel.js'
+import { DueRooms } from '../../../lib/rooms/wire/due-rooms.js'
+import { ExpectedPeers } from '../../../lib/rooms/wire/expected-peers.js'
 import { Link } from '../../../lib/rooms/wire/link.js'
 import { LoadPace } from '../../../lib/rooms/wire/load-pace.js'
 import { Outbox } from '../../../lib/rooms/wire/outbox.js'
+import { Pulse } from '../../../lib/rooms/wire/pulse.js'
 import { ServingEnd } from '../../../lib/rooms/wire/serving-end.js'
+import { StandIn } from '../../../lib/rooms/wire/stand-in.js'
 import { Streams } from '../../../lib/rooms/wire/streams.js'
 import { Task } from '../../../lib/rooms/wire/task.js'
 import { WantingEnd } from '../../../lib/rooms/wire/wanting-end.js'
@@ -64,6 +69,18 @@ export const replace = replacerOf({
   'how streams learn of a new name': method(Streams, (it) => it.listed),
   'how streams learn of an opened room': method(Streams, (it) => it.opened),
   'how a frame is received': method(Link, (it) => it.receive),
+
+  // Open rooms
+  'which peers a room expects': method(ExpectedPeers, (it) => it.review),
+  'which lost peers a room expects': method(ExpectedPeers, (it) => it['lost']),
+  'how a session is kept': method(ServingEnd, (it) => it.keep),
+  'how a session becomes a stand-in': method(Channel, (it) => it.leaveStandIn),
+  'how a stand-in becomes outdated': method(StandIn, (it) => it.outdate),
+  "whether a stand-in's frame is routine": method(StandIn, (it) => it['isRoutine']),
+  "how a stream's silence is noticed": method(Pulse, (it) => it.check),
+  'whether a session needs pings': method(RoomSession, (it) => it['needsPings']),
+  'whether a waiting room is overdue': method(DueRooms, (it) => it['isOverdue']),
+  'how the last writes are delivered': method(Streams, (it) => it.deliver),
 
   // Rights
   'how a channel of the peer is accepted': method(ServingEnd, (it) => it.accept),

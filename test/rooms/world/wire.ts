@@ -41,6 +41,8 @@ export class Wire {
   readonly errors: Error[] = []
   /** The rooms for which either end has opened a session, in that order. */
   readonly sessions: string[] = []
+  /** The frames that the end that was dialled has sent. */
+  serverFrames = 0
   readonly #directions: [Direction, Direction]
   #isUp = true
 
@@ -99,6 +101,7 @@ export class Wire {
       from.stream.source(abort, (end, frame) => {
         if (end instanceof Error && this.#isUp) this.errors.push(end)
         if (end) this.#isUp = false
+        else if (from === this.server) this.serverFrames += 1
         const [type, , name] = messageOf(frame)
         if (type === 'open') this.sessions.push(String(name))
         if (isTraced) console.log(`${this.clock.now().toFixed(0)} ${from.name} → ${to.name}`, end ?? JSON.stringify(frame))
