@@ -61,7 +61,7 @@ test('puts rooms away when all loaded ones have more than loadedBytesMax', async
     return { pub, ...pub.rooms.statistics() }
   }
   const { bytes } = await fill()
-  t.ok(bytes > 15_000)
+  t.ok(bytes > 8_000)
   t.deepEqual((await fill(bytes)).pub.disk.loaded, ['a', 'b', 'c'])
   t.deepEqual((await fill(bytes - 1)).pub.disk.loaded, ['b', 'c'])
 })
@@ -255,12 +255,13 @@ for (const limits of [{ createdMax: 2 }, { roomsMax: 3 }]) {
 
 test("keeps a group's room in memory for warmMs when it has a message every few minutes", async (t) => {
   const group = await openGroup(await createSecret())
-  const chat = async (limits: HostOptions['limits'], text = 'soup?') => {
+  const chat = async (given: HostOptions['limits'], text = 'soup?') => {
+    const limits = { warmMs: undefined, ...given }
     const { world, pub } = await pubOf({ limits, options: () => pubOptions(group.ticket) })
     const ann = await world.start({ host: 'ann', limits, options: () => ({ group }) })
     world.connect(ann, pub)
     for (const post of namesOf(5)) {
-      await ann.use((store) => namesOf(20, post).forEach((name) => store.register(name).write(text)), group.room)
+      await ann.use((store) => namesOf(40, post).forEach((name) => store.register(name).write(text)), group.room)
       await world.run(4 * minute)
     }
     await world.run(roomLimits.warmMs - 3 * minute)

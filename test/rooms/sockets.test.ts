@@ -10,6 +10,7 @@ import { replicate } from '../../lib/adapters/stream/index.js'
 import type { SessionError } from '../../lib/base/errors.js'
 import { createRooms, type RoomsOptions } from '../../lib/rooms/index.js'
 import { doubleline } from '../../lib/transport/codec.js'
+import { holdSocket } from '../../lib/transport/socket.js'
 import * as pullNet from '../../lib/transport/tcp.js'
 import { Mux } from '../adapters/stream/stand-ins.js'
 import { scratchFolder } from '../support/scratch.js'
@@ -124,4 +125,16 @@ test('frees the channel of a Protomux when the rooms close while they wait for t
   t.equal(await ended, null)
   await pub.close()
   t.doesNotThrow(() => replicate(next, right, { allow: true })())
+})
+
+test('leaves a socket open when the rooms let go of it for a Protomux', async (t) => {
+  const stream = (await roomsAt(t, 'ann')).createStream({ want: true })
+  const socket = await socketTo(t, (other) => other.resume().on('error', () => {}))
+  t.teardown(() => void socket.destroy())
+  await once(socket, 'connect')
+  const { connection, letGo } = holdSocket(socket)
+  stream.sink(doubleline.parse()(connection.source))
+  connection.sink(doubleline.stringify()(stream.source))
+  letGo()
+  t.ok(socket.writable)
 })

@@ -9,9 +9,9 @@ import type { Link } from './link.js'
  * | standing | the peer |
  * |---|---|
  * | `unwanted` | is not asked for this room |
- * | `awaited` | has a stream, or is dialled for the first time |
+ * | `awaited` | has greeted, or is dialled for the first time |
  * | `refusing` | does not allow the room, or fails to serve it |
- * | `away` | is dialled again, or has fallen silent before it met the room |
+ * | `away` | is dialled again, or has not met the room and does not answer |
  * | `gone` | has lost its stream, and is not dialled |
  */
 export type Standing = 'unwanted' | 'awaited' | 'refusing' | 'away' | 'gone'
@@ -57,9 +57,9 @@ export class Contact {
       return dialling.hasFailed() ? 'away' : 'awaited'
     }
     if (link?.wanting?.list.has(name) !== true) return 'unwanted'
-    const { wanting, pulse } = link
+    const { wanting, isAnswering } = link
     if (wanting.sessionOf(name)?.hasRun === true || wanting.hasStandIn(name)) return 'awaited'
     if (wanting.isUnavailable(name)) return 'refusing'
-    return pulse.isSilent ? 'away' : 'awaited'
+    return isAnswering ? 'awaited' : 'away'
   }
 }

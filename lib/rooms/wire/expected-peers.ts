@@ -8,11 +8,13 @@
 import type { Core } from '../../host/core/core.js'
 import type { Contact, Standing } from './contact.js'
 
-type Known = { standing: Standing; host: string | null; hasArrived: boolean }
+type Known = { standing: Standing; host: string | null }
 
 export class ExpectedPeers {
   readonly #known = new Map<Contact, Known>()
   #expected: string[] = []
+  /** Whether the room has been in sync with any of these peers. */
+  #hasArrived = false
 
   constructor(private readonly name: string, private readonly core: Core) {}
 
@@ -39,10 +41,12 @@ export class ExpectedPeers {
   private lost(): [Contact, Known][] {
     if (this.core.hasNamedPeers) return []
     const hasVisitor = this.core.peers().some(({ host, synced }) => synced && !this.#expected.includes(host))
-    return [...this.#known].filter(([contact, { standing, hasArrived }]) => {
-      if (standing === 'gone') return !hasVisitor && (contact.isExpectedBack || !hasArrived)
-      return !hasVisitor || contact.dialling !== null
-    })
+    const lost = [...this.#known].filter(([{ dialling }, { standing }]) =>
+      !hasVisitor || (dialling !== null && standing !== 'gone')
+    )
+    // Streams come and go without end, so one stands for all that are gone.
+    const gone = lost.find(([{ isExpectedBack }, { standing }]) => standing === 'gone' && (isExpectedBack || !this.#hasArrived))
+    return lost.filter((entry) => entry === gone || entry[1].standing !== 'gone')
   }
 
   #update(contact: Contact, isClosing: boolean): void {
@@ -50,8 +54,8 @@ export class ExpectedPeers {
     const standing = isClosing && before !== undefined ? before.standing : contact.standingIn(this.name)
     if (standing === 'unwanted' || (standing === 'gone' && before === undefined)) return void this.#known.delete(contact)
     const session = contact.link?.wanting?.sessionOf(this.name)
-    const hasArrived = before?.hasArrived === true || session?.isLive === true
-    this.#known.set(contact, { standing, host: session?.host ?? before?.host ?? null, hasArrived })
+    this.#hasArrived ||= session?.isLive === true
+    this.#known.set(contact, { standing, host: session?.host ?? before?.host ?? null })
   }
 
   #isJoining({ link }: Contact): boolean {

@@ -163,7 +163,10 @@ export class WantingEnd {
   /** The peer keeps a session, so another room can have its turn. */
   takeKeep(channel: Channel): void {
     const attempt = this.#attempts.get(channel.name)
-    if (attempt?.channel === channel && this.context.limits.keptMax > 0 && this.#turns.delete(attempt)) this.#plan()
+    const { keptMax, sessionsMax } = this.context.limits
+    if (attempt?.channel !== channel || keptMax === 0 || !this.#turns.delete(attempt)) return
+    if (!attempt.isSlow) this.#width = Math.min(sessionsMax, this.#width + 1)
+    this.#plan()
   }
 
   /** This end is shutting a channel. The session of a held room stays as its stand-in. */

@@ -112,6 +112,7 @@ function hostOf(host: string, chance: Chance, keptMax: number | undefined): Host
     turnMs: chance.pick([800, 2_000]),
     sessionsMax: chance.whole(1, 4),
     keptMax,
+    warmMs: keptMax === 1 ? 10_000 : 1,
     loadsPerSecondMax: chance.pick([2, 20]),
     ...chance.odds(0.3) ? { queuedMax: 200 } : {},
     ...chance.odds(0.15) ? { loadedBytesMax: 2_000 } : {}

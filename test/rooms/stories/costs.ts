@@ -169,7 +169,8 @@ export const costStories = {
     isSlow: true,
     async play(world) {
       const options = (name: string) => (name === 'broken' ? { net: '' } : {})
-      const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', options })]
+      // This pub keeps no session, so the open rooms show how many may run.
+      const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', options, limits: { sessionsMax: 32 } })]
       // This room always waits, so only finished sessions can bring the others back.
       await ann.add(1, 'broken')
       const [names, bytesPerMs, roomBytes] = [numbered(10), 3, 120_000]

@@ -197,6 +197,22 @@ export const openStories = {
     }
   },
 
+  'ignores streams that never greet when it has a peer, and remembers one of them otherwise': {
+    right: { events: [], doubts: ['probe 0'] },
+    async play(world) {
+      const { ann, wire, stores: [store], events } = await idlePhone(world, 1)
+      const probe = async (): Promise<void> => {
+        for (const i of [0, 1, 2]) ann.rooms.createStream({ allow: true, want: true, id: `probe ${i}`, onEnd() {} })
+        await world.run(minute)
+      }
+      await probe()
+      const seen = [...events]
+      wire.cut()
+      await probe()
+      return { events: seen, doubts: store?.doubts().map(({ host }) => host) }
+    }
+  },
+
   'is never coherent when a new room is refused, and then loses its stream': {
     right: { doubts: ['unclaimed', 'disconnected', 'disconnected'], events: 0 },
     async play(world) {

@@ -76,7 +76,9 @@ export class Host {
   async launch({ restored = false }: StartOptions = {}): Promise<void> {
     this.kill()
     const { clock, chance } = this.world
-    const { host, limits, options: given, optionsMs = 0 } = this.options
+    const { host, options: given, optionsMs = 0 } = this.options
+    // Most stories need their rooms closed after a minute.
+    const limits = { warmMs: 1, ...this.options.limits }
     const time = this.#process = new Process(clock)
     const now = (): number => clock.date() + (this.options.aheadMs ?? 0)
     const options = optionsMs === 0 ? given : (name: string) => time.sleep(optionsMs).then(() => given?.(name) ?? {})
