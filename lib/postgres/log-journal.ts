@@ -19,7 +19,7 @@ export class LogJournal implements Journal {
   readonly durable = 'sync'
   readonly doubt = 'other servers write to this room too'
   readonly damaged = false
-  readonly needsNoEntries = true
+  readonly isShared = true
   source: Source | null = null
   onFault: ((error: Error) => void) | null = null
   /** Null before `fill`, and if that has failed. */
@@ -43,7 +43,10 @@ export class LogJournal implements Journal {
   }
 
   rewrite(done: Done): void {
-    this.#queue((log, core) => this.#store(log, core)).then(() => done(null), done)
+    this.#queue((log, core) => this.#store(log, core)).then(() => {
+      done(null)
+      this.#room?.core.replica.events?.trimSoon()
+    }, done)
   }
 
   scrub(done: Done): void {

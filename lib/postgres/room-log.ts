@@ -10,6 +10,7 @@ import type { Slicer, Work } from '../base/slices.js'
 import { hexOf } from '../host/core/random-ids.js'
 import type { Replica } from '../protocol/replica/replica.js'
 import type { Feed } from './feed.js'
+import { carriedRuns } from './rows/carried.js'
 import { Ledger } from './rows/ledger.js'
 import { modeIn } from './rows/owner.js'
 import { Packer } from './rows/packer.js'
@@ -72,7 +73,7 @@ export class RoomLog {
 
   /** Whether the log has changes of an author that this server has begun to follow. */
   get hasNewFollows(): boolean {
-    for (const author of this.ledger.unfollowed.keys()) if (this.replica.signing?.wants(author) === true) return true
+    for (const author of this.ledger.unfollowed) if (!this.#isUnfollowed(author)) return true
     return false
   }
 
@@ -91,7 +92,7 @@ export class RoomLog {
   reviewFollows(): void {
     const { ledger, replica: { signing } } = this
     if (signing === null) return
-    for (const { id } of ledger.authors()) if (!signing.wants(id)) ledger.noteUnfollowed(id)
+    for (const { id } of ledger.authors()) if (!signing.wants(id)) ledger.unfollowed.add(id)
   }
 
   /** Reads what is due. */
@@ -101,9 +102,11 @@ export class RoomLog {
 
   /** Resolves when the log has all that memory had at the call. Returns whether it has appended. */
   async append(): Promise<boolean> {
+    // Timers may not notice that the machine was suspended.
+    if (this.isLongAgo(this.context.feed.polledAt)) this.expect('rest')
     for (let tries = 0; tries < triesMax; tries += 1) {
       await this.read()
-      const bodies = await this.context.slicer.run(this.packer.missing(this.ledger))
+      const bodies = await this.#pack(this.packer.missing(this.ledger))
       this.needsRefill = false
       if (bodies.length === 0) return tries > 0
       if (await this.send(bodies, 'add') && !this.needsRefill) return true
@@ -115,10 +118,12 @@ export class RoomLog {
   async compact(purpose: 'scrub' | 'shrink'): Promise<boolean> {
     for (let tries = 0; tries < triesMax; tries += 1) {
       const beganAt = this.replica.clock()
-      await this.readForCompaction()
+      const rows = await this.readForCompaction()
       if (this.#bytes === 0 || (purpose === 'shrink' && !this.isOversized)) return true
-      const bodies = await this.#packAll()
-      if (this.isLongAgo(beganAt)) this.expect('all')
+      const followed = [...this.ledger.authors()]
+      const bodies = await this.#packAll(rows)
+      // A jump of the clock, or a `block`, may have removed changes from memory meanwhile.
+      if (this.isLongAgo(beganAt) || followed.some(({ id }) => this.#isUnfollowed(id))) this.expect('all')
       else if (await this.send(bodies, purpose)) return true
       if (purpose === 'shrink') return false
     }
@@ -131,15 +136,24 @@ export class RoomLog {
   }
 
   /** Memory may have dropped changes by a wrong clock, or by `block`. */
-  private async readForCompaction(): Promise<void> {
+  private async readForCompaction(): Promise<Row[]> {
     this.expect('all')
-    await this.#read()
+    return (await this.#read()).parsed
   }
 
-  #packAll(): Promise<string[]> {
-    const unfollowed = [...this.ledger.unfollowed.values()].flat()
+  #packAll(rows: readonly Row[]): Promise<string[]> {
+    const { unfollowed } = this.ledger
+    const carried = carriedRuns(rows, unfollowed, this.replica.clock())
     this.ledger = new Ledger()
-    return this.context.slicer.run(this.packer.all(this.ledger, unfollowed))
+    for (const { author } of carried) if (unfollowed.has(author)) this.ledger.unfollowed.add(author)
+    return this.#pack(this.packer.all(this.ledger, carried))
+  }
+
+  #pack(work: Work<string[]>): Promise<string[]> {
+    return this.context.slicer.run(work).catch((error: unknown) => {
+      this.doubt()
+      throw error
+    })
   }
 
   /** Returns whether the rows are in the log. The ledger has them already, so it is void otherwise. */
@@ -172,7 +186,7 @@ export class RoomLog {
     return false
   }
 
-  async #read(): Promise<LogPart> {
+  async #read(): Promise<LogPart & { parsed: Row[] }> {
     const { name, anchor, replica, context: { tables, feed, slicer } } = this
     const [isAll, beganAt] = [this.due === 'all', replica.clock()]
     const currentAt = this.#behindSince ??= feed.polledAt
@@ -183,7 +197,7 @@ export class RoomLog {
     })
     if (this.#hasRead && part.end.drops > anchor.drops) throw this.#end('ERR_CLOSED', 'another server has dropped it')
     if (isAll || !part.isAnchored) this.forgetLog()
-    await slicer.run(this.#take(part, currentAt)).catch((cause: Error) => {
+    const parsed = await slicer.run(this.#take(part, currentAt)).catch((cause: Error) => {
       throw this.ending ??
         this.#end('ERR_JOURNAL', `${cause.message}. Its log is unchanged: use the options that it was written with`)
     })
@@ -191,7 +205,7 @@ export class RoomLog {
     this.isPresent = part.isPresent
     this.#hasRead = true
     this.#behindSince = this.isBehind ? beganAt : null
-    return part
+    return { ...part, parsed }
   }
 
   private forgetLog(): void {
@@ -200,7 +214,7 @@ export class RoomLog {
     this.#bytes = this.#compactionBytes = 0
   }
 
-  *#take({ rows: found, isAnchored }: LogPart, currentAt: number): Work {
+  *#take({ rows: found, isAnchored }: LogPart, currentAt: number): Work<Row[]> {
     const rows: Row[] = []
     for (const { number, body } of found) {
       const row = this.#parse(body)
@@ -212,6 +226,7 @@ export class RoomLog {
       yield 5 + body.length / 100
     }
     yield* new Replay(this.replica, this.ledger).run(rows)
+    return rows
   }
 
   #parse(body: string): Row {
@@ -237,6 +252,10 @@ export class RoomLog {
   private isLongAgo(at: number): boolean {
     const { clock, limits: { graceMs, skewMsMax } } = this.replica
     return Math.abs(clock() - at) > Math.max(absenceMsMin, (graceMs + skewMsMax) / 2)
+  }
+
+  #isUnfollowed(author: string): boolean {
+    return this.replica.signing?.wants(author) === false
   }
 
   #count({ length }: string, isCompaction: boolean): void {

@@ -78,7 +78,7 @@ export class PostgresStorage {
  * import { roomsInPostgres } from 'pull-gossip/postgres'
  * import { createRooms } from 'pull-gossip/rooms'
  *
- * const url = process.env.DATABASE_URL
+ * const url = process.env.ROOMS_DATABASE_URL
  * const rooms = await createRooms({ host: 'pub', journal: url ? roomsInPostgres(url) : 'rooms' })
  * await rooms.open('lunch')
  * console.log(await rooms.exists('lunch')) // prints: true

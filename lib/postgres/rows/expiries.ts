@@ -9,7 +9,7 @@
 import { forEachInSteps, type Work } from '../../base/slices.js'
 import { latest, type Expire } from '../../protocol/log/expire-time.js'
 import type { Lifetimes } from '../../protocol/replica/lifetime.js'
-import { keyOf, type Line, type Row, type Run } from './row.js'
+import { keyOf, type Line, type Row } from './row.js'
 
 export type Use = { readonly kind: string; readonly text: string; readonly beganAt: number; end: Expire }
 
@@ -17,8 +17,6 @@ export class Expiries {
   /** The latest use of each name that may have an expiry. */
   readonly uses = new Map<string, Use>()
   readonly #useOfLine = new Map<Line, Use>()
-  /** The highest seq of each cell that has an expiry of its own, as in signed rooms. */
-  readonly #expiringCells = new Map<string, number>()
 
   constructor(private readonly lifetimes: Pick<Lifetimes, 'overAt'>) {}
 
@@ -40,22 +38,11 @@ export class Expiries {
     return this.#useOfLine.get(line)?.end ?? line[5] ?? null
   }
 
-  /** Whether a line with an expiry has replaced this one. Once that has expired, the core would keep the older line. */
-  isReplaced(run: Run, line: Line): boolean {
-    return this.#expiringCells.size > 0 && line[0] < (this.#expiringCells.get(cellOf(run, line)) ?? 0)
-  }
-
   *#expiringTexts(rows: readonly Row[]): Work<Set<string>> {
     const texts = new Set<string>()
     for (const { runs, extensions = [] } of rows.filter(({ expiry }) => expiry !== undefined)) {
       for (const [, text] of extensions) texts.add(text)
-      for (const run of runs) {
-        yield* forEachInSteps(run.lines, 0.5, (line) => {
-          const [seq, text, , , expire = null, known = null] = line
-          if (known !== null) texts.add(text)
-          else if (expire !== null && !this.isReplaced(run, line)) this.#expiringCells.set(cellOf(run, line), seq)
-        })
-      }
+      for (const { lines } of runs) yield* forEachInSteps(lines, 0.1, (line) => line[5] == null || texts.add(line[1]))
     }
     return texts
   }
@@ -72,8 +59,4 @@ export class Expiries {
     uses.set(key, use)
     return use
   }
-}
-
-function cellOf({ author, kind }: Run, [, text, part]: Line): string {
-  return JSON.stringify([kind, text, part, author])
 }

@@ -4,7 +4,6 @@
 import type { Author } from '../../protocol/log/author.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
 import { SeqSet } from '../../protocol/log/seq-set.js'
-import type { Run } from './row.js'
 
 export class Ledger {
   /** The log has all changes up to this arrival. */
@@ -13,8 +12,8 @@ export class Ledger {
   moves = 0
   /** The expiries that the log has, by `keyOf`. */
   readonly ends = new Map<string, Expire>()
-  /** The log's runs of the authors that this server does not follow. Memory lacks their changes. */
-  readonly unfollowed = new Map<string, Run[]>()
+  /** The authors in the log that this server does not follow. Memory lacks their changes. */
+  readonly unfollowed = new Set<string>()
   /** The arrivals above `cursor` that the log has. */
   readonly #stored = new Set<number>()
   readonly #held = new Map<Author, SeqSet>()
@@ -34,12 +33,6 @@ export class Ledger {
   noteStored(arrival: number): void {
     if (arrival === this.cursor + 1) this.cursor = arrival
     else if (arrival > this.cursor) this.#stored.add(arrival)
-  }
-
-  noteUnfollowed(author: string, ...runs: Run[]): void {
-    const known = this.unfollowed.get(author)
-    if (known === undefined) this.unfollowed.set(author, runs)
-    else known.push(...runs)
   }
 
   /** Moves the cursor to a change. Returns whether the log had that change already. */

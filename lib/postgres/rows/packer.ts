@@ -10,9 +10,6 @@ import type { Ledger } from './ledger.js'
 import { ownerOf } from './owner.js'
 import { keyOf, lineText, RowBuilder, type Claim, type Extension, type RowHead, type Run, type RunHead } from './row.js'
 
-/** Follows differ during a roll-out. So compactions copy the lines of unfollowed authors for this long. */
-const unfollowedMsMax = 7 * 86_400_000
-
 export class Packer {
   /** Whether this server has emitted an event in the room. */
   hasEmitted = false
@@ -46,19 +43,16 @@ export class Packer {
     return rows.isEmpty && claims.length + extensions.length === 0 ? [] : rows.end(claims, extensions)
   }
 
-  /** Returns the rows of a compaction. `ledger` must be new, and `unfollowed` is from the former one. */
-  *all(ledger: Ledger, unfollowed: readonly Run[]): Work<string[]> {
+  /** Returns the rows of a compaction: the `carried` runs, and all of memory. `ledger` must be new. */
+  *all(ledger: Ledger, carried: readonly Run[]): Work<string[]> {
     const rows = new RowBuilder(() => ({ ...this.#head(), isCompaction: true }))
-    const now = this.replica.clock()
     const copied = new Set<string>()
-    for (const run of unfollowed) {
-      const { lines, unfollowedAt = now, ...head } = run
-      if (now >= unfollowedAt + unfollowedMsMax) continue
-      ledger.noteUnfollowed(run.author)
+    for (const run of carried) {
+      const { lines, ...head } = run
       yield* forEachInSteps(lines, 3, (line) => {
         const text = JSON.stringify(line)
         const key = run.author + run.kind + text
-        if (!copied.has(key)) rows.add(run, () => ({ ...head, unfollowedAt }), text)
+        if (!copied.has(key)) rows.add(run, () => head, text)
         copied.add(key)
       })
     }

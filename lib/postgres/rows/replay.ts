@@ -51,7 +51,7 @@ export class Replay {
     const timeline = readTimeline(run.timeline)
     for (let at = 0; at < run.lines.length; at += portionSteps) {
       // Follows and authors may change during a pause.
-      if (signing?.wants(run.author) === false) return this.ledger.noteUnfollowed(run.author, run)
+      if (signing?.wants(run.author) === false) return void this.ledger.unfollowed.add(run.author)
       const [author, lines] = [log.meet(run.author) as Author, run.lines.slice(at, at + portionSteps)]
       const { bytes } = replica.quota
       for (const line of lines) this.#takeLine(run, author, timeline, line)
@@ -65,7 +65,7 @@ export class Replay {
     const [seq, text, part, body, expire = null, , place = 0] = line
     const [kind, known] = [replica.kind(run.kind), this.#expiries.endOf(line)]
     // The core would add the line of an ended use to the name's present use.
-    if (this.hasEnded(run.kind, known) || this.#expiries.isReplaced(run, line)) return replica.noteErasure()
+    if (this.hasEnded(run.kind, known)) return replica.noteErasure()
     const [from, verdict] = [author === replica.own ? fromLog : 0, run.seal && { field: run.seal, place }]
     const change: Incoming = {
       author,

@@ -18,8 +18,8 @@ export type RunHead = {
   kind: string
   timeline?: TimelineJson | undefined
   seal?: SealField | undefined
-  /** Since when only servers that do not follow the author have compacted these lines. */
-  unfollowedAt?: number | undefined
+  /** Set if a compaction has copied the run (carried.ts): until when later ones copy it too. */
+  carriedUntil?: number | undefined
 }
 
 export type Run = RunHead & { lines: Line[] }

@@ -368,7 +368,7 @@ export class EventBuffer {
   private trim(topic: Topic, bytes = 0): void {
     while (topic.counted > topic.max || this.isFull(bytes)) {
       const oldest = topic.oldest()
-      if (oldest === null || oldest.arrival > this.servedTo) return
+      if (oldest === null || oldest.arrival > this.servedTo || this.replica.writer?.awaits(oldest) === true) return
       if (oldest.arrival > this.heldFrom) {
         if (this.isFull(bytes)) {
           for (const { sender } of this.replica.sessions) sender.backlog.release()

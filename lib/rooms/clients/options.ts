@@ -28,8 +28,6 @@ export interface Clients {
   holdsOf(name: string): number
   /** Disconnects the clients of a room, and releases it in this turn. */
   dismiss(name: string): void
-  /** Asks `authorize` again for every client. */
-  reauthorize(): void
   /** Answers the writes that were made, and then disconnects all clients. */
   close(): void
 }

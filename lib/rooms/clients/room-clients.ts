@@ -53,10 +53,6 @@ export class RoomClients implements Clients {
     this.#tenantOf(name)?.dismiss()
   }
 
-  reauthorize(): void {
-    for (const tenant of [...this.#inUse.keys()]) tenant.reauthorize()
-  }
-
   close(): void {
     for (const tenant of [...this.#inUse.keys()]) tenant.close()
   }

@@ -56,10 +56,6 @@ export class Tenant {
     this.#server?.endAll('close')
   }
 
-  reauthorize(): void {
-    this.#server?.store.reauthorize()
-  }
-
   close(): void {
     this.#turnAway('close')
     this.#server?.close()

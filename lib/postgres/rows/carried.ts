@@ -1,0 +1,22 @@
+/**
+ * Chooses the runs that a compaction copies from the old rows. Other servers may need them, although
+ * this server's memory lacks them.
+ */
+import { eventKind } from '../../protocol/kinds/event.js'
+import type { Row, Run } from './row.js'
+
+/** Follows differ during a roll-out. */
+const unfollowedMs = 7 * 86_400_000
+
+/** Memory has only the newest events. A server that has not read the others within this time is stale. */
+const eventsMs = 10_000
+
+export function carriedRuns(rows: readonly Row[], unfollowed: ReadonlySet<string>, now: number): Run[] {
+  const untilOf = ({ at, isCompaction }: Row, { author, kind, carriedUntil }: Run): number => {
+    if (unfollowed.has(author)) return carriedUntil ?? now + unfollowedMs
+    if (kind !== eventKind) return 0
+    return Math.min(at + eventsMs, isCompaction === true ? carriedUntil ?? 0 : Infinity)
+  }
+  return rows.flatMap((row) => row.runs.map((run) => ({ ...run, carriedUntil: untilOf(row, run) })))
+    .filter(({ carriedUntil }) => carriedUntil > now)
+}
