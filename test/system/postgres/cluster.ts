@@ -35,6 +35,9 @@ process.prependOnceListener('exit', () => {
   for (const child of running) child.kill('SIGQUIT')
 })
 
+// Only `process.exit` calls that listener.
+process.once('SIGTERM', () => process.exit(143))
+
 export class Cluster {
   /** The URL of a superuser without a password. */
   readonly url: string

@@ -1,0 +1,90 @@
+/**
+ * Stories of compactions.
+ */
+import assert from 'node:assert/strict'
+import { add, atEach, atNext, broken, direct, inRoom, takeCalls, type Fleet, type Story } from '../fleet.js'
+
+async function logBytes(fleet: Fleet): Promise<number> {
+  return Number((await fleet.sql('select sum(length(body)) from log'))[0]?.['sum'])
+}
+
+export const compactions = {
+  async 'keeps a row that arrives within a compaction'(fleet) {
+    const [a, b] = [await fleet.server(), await fleet.server()]
+    await add(a, '1')
+    atNext(a, 'scrub', (send) => add(b, '2').then(send))
+    await inRoom(a, (store) => store.compact())
+    assert.deepEqual([await fleet.newcomer(a), await fleet.stored()], ['1,2', '1,2'])
+  },
+
+  async 'removes a deleted value from the table when its room closes'(fleet) {
+    const server = await fleet.server()
+    await inRoom(server, (store) => store.register('v').write('hush'))
+    await fleet.unload(server)
+    assert.equal(await fleet.logHas('hush'), true)
+    await inRoom(server, (store) => store.delete({ kind: 'register', name: 'v' }))
+    await fleet.unload(server)
+    assert.equal(await fleet.logHas('hush'), false)
+  },
+
+  async 'removes a deleted value when two compactions cross'(fleet) {
+    const [a, b] = [await fleet.server(), await fleet.server()]
+    await inRoom(a, (store) => store.register('v').write('hush'))
+    atNext(b, 'scrub', (send) => fleet.sleep(1_000).then(send))
+    const other = inRoom(b, (store) => store.compact())
+    await fleet.sleep(100)
+    atNext(a, 'scrub', (send) => other.then(send))
+    await inRoom(a, (store) => (store.delete({ kind: 'register', name: 'v' }), store.compact()))
+    assert.equal(await fleet.logHas('hush'), false)
+  },
+
+  async 'confirms writes, and adds no copy of the room, while compactions fail'(fleet) {
+    const server = await fleet.server()
+    const store = await server.open('r')
+    const overwrite = async (times: number): Promise<void> => {
+      for (let i = 0; i < times; i += 1) await (store.register('v').write(`${i}`.padEnd(5_000)), store.settled({ disk: true }))
+    }
+    server.detour = (send, call) => (call === 'scrub' || call === 'shrink' ? broken(send, call) : send())
+    await overwrite(20)
+    await assert.rejects(store.compact(), { code: 'ERR_DISK' })
+    await overwrite(1)
+    assert.equal(await logBytes(fleet) < 22 * 5_300, true)
+    assert.equal(takeCalls(server).filter((call) => call === 'shrink').length, 1)
+    assert.match(server.errors.join(), /was not compacted/)
+    server.detour = direct
+    await fleet.sleep(10_000)
+    await overwrite(50)
+    assert.equal(await logBytes(fleet) < 40_000, true)
+  },
+
+  async 'confirms the write of a slow server in a room that another one keeps compacting'(fleet) {
+    const [fast, slow] = [await fleet.server({ polls: true }), await fleet.server({ polls: true })]
+    const [hot, other] = [await fast.open('r'), await slow.open('r')]
+    let isStored = false
+    slow.detour = (send) => fleet.sleep(150).then(send)
+    for (let i = 0; i < 70; i += 1) {
+      hot.register('v').write(`${i}`.padEnd(10_000))
+      if (i === 30) void (other.set('s').add('x'), other.settled({ disk: true })).then(() => (isStored = true), () => {})
+      await fleet.sleep(30)
+    }
+    assert.equal(isStored && fast.calls.includes('shrink'), true)
+  },
+
+  async 'keeps the writes that come while a large room is compacted'(fleet) {
+    const server = await fleet.server()
+    const store = await server.open('r')
+    for (let i = 0; i < 6_000; i += 1) store.register(`post/${i}`).write(`text ${i}`)
+    let [isDone, writes] = [false, 0]
+    const write = (left: number): void => {
+      store.counter('n').increment()
+      store.set('s').add(`${writes += 1}`)
+      if (left > 0 && !isDone) fleet.clock.soon(() => write(left - 1))
+    }
+    atEach(server, 'read', (send) => send().finally(() => write(50)))
+    await store.compact()
+    isDone = true
+    await store.close()
+    const seen = await inRoom(await fleet.server(), (its) => [its.names().length, its.counter('n').value, its.set('s').size])
+    assert.deepEqual(seen, [6_002, writes, writes])
+  }
+} satisfies Record<string, Story>

@@ -1,0 +1,114 @@
+/**
+ * Stories of servers whose options differ.
+ */
+import assert from 'node:assert/strict'
+import { distinct } from '../../../../lib/host/store/handles/index.js'
+import type { RoomOptions } from '../../../../lib/rooms/index.js'
+import { signed } from '../../../../lib/signed/index.js'
+import { hour } from '../../../promises/world/time.js'
+import { person } from '../../../signed/hosts.js'
+import { add, elements, inRoom, type Fleet, type Story } from '../fleet.js'
+
+const ann = person('ann').id
+
+async function storeAnnsWrite(fleet: Fleet): Promise<void> {
+  const user = await fleet.user({ host: 'ann' })
+  await add(user, 'x', 'signed')
+  await fleet.visit(user, await fleet.server())
+}
+
+async function openFollowing(fleet: Fleet, follow: (typeof ann)[]) {
+  const follows = await signed({ keys: person('pub').keys, device: 'one', follow })
+  return { follows, store: await (await fleet.server({ polls: true, options: () => ({ signed: follows }) })).open('signed') }
+}
+
+export const rollouts = {
+  async 'keeps the lines of an unfollowed identity for a week of compactions'(fleet) {
+    await storeAnnsWrite(fleet)
+    const { store } = await openFollowing(fleet, [])
+    for (const [days, expected] of [[0, 'x'], [6.9, 'x'], [0.2, '']] as const) {
+      fleet.jumpedMs += days * 24 * hour
+      await store.compact()
+      assert.equal(await fleet.newcomer(await fleet.server(), 'signed'), expected)
+    }
+  },
+
+  async 'keeps the lines of an identity that one server blocks in a loaded room'(fleet) {
+    await storeAnnsWrite(fleet)
+    const { store, follows } = await openFollowing(fleet, [ann])
+    follows.block(ann)
+    await store.compact()
+    assert.deepEqual([store.set('s').size, await fleet.newcomer(await fleet.server(), 'signed')], [0, 'x'])
+  },
+
+  async 'reads the stored lines of an identity when it begins to follow it'(fleet) {
+    await storeAnnsWrite(fleet)
+    const { store, follows } = await openFollowing(fleet, [])
+    for (let i = 0; i < 2; i += 1) {
+      assert.equal(store.set('s').size, 0)
+      follows.follow(ann)
+      await fleet.soon(() => store.set('s').has('x'))
+      follows.block(ann)
+      await fleet.sleep(100)
+    }
+  },
+
+  async 'keeps all values when a server without their kind, and with small quotas, compacts'(fleet) {
+    const start = () => fleet.server({ options: () => ({ kinds: [distinct] }) })
+    await inRoom(
+      await start(),
+      (store) => ['a', 'b', 'c'].map((one) => [store.use(distinct, 'd').add(one), store.set('s').add(one)])
+    )
+    await inRoom(
+      await fleet.server({ options: () => ({ limits: { cellsMax: 1, unknownBytesMax: 1 } }) }),
+      (store) => store.compact()
+    )
+    assert.deepEqual(await inRoom(await start(), (store) => [store.use(distinct, 'd').value, store.set('s').size]), [3, 3])
+  },
+
+  async 'fails a room with a value over its limits, until its options allow it'(fleet) {
+    const roomy = { limits: { bodyBytesMax: 30_000 } }
+    let options: RoomOptions = {}
+    const [a, b] = [await fleet.server({ options: () => roomy }), await fleet.server({ polls: true, options: () => options })]
+    const user = await fleet.user({ options: () => roomy })
+    const [store, held, dial] = [await user.open('r'), await b.open('r'), fleet.dial(user, b)]
+    await dial.synced()
+    await inRoom(a, (its) => its.register('v').write('v'.repeat(20_000)))
+    await add(a, 'x')
+    await fleet.sleep(3_000)
+    assert.equal(dial.isSynced, false)
+    assert.match(String(b.errors[0]), /ERR_JOURNAL.*register "v"/)
+    assert.throws(() => held.set('s').add('y'), { code: 'ERR_CLOSED' })
+    await assert.rejects(b.open('r'), { code: 'ERR_JOURNAL' })
+    options = roomy
+    await fleet.soon(() => store.set('s').has('x'), 60_000)
+  },
+
+  async 'refuses a room under another mode, other keys or another signed net'(fleet) {
+    await add(await fleet.server(), 'x', 'signed')
+    const as = (label: string) => signed({ keys: person(label).keys, follow: 'all' })
+    for (const options of [{}, { signed: await as('other') }, { signed: await as('pub'), net: 'other' }]) {
+      await assert.rejects((await fleet.server({ options: () => options })).open('signed'), { code: 'ERR_JOURNAL' })
+    }
+    assert.equal(await elements(await fleet.server({ options: async () => ({ signed: await as('pub') }) }), 'signed'), 'x')
+  },
+
+  async 'fails only its room, and changes nothing, when a row is damaged'(fleet) {
+    await add(await fleet.server(), 'x')
+    const server = await fleet.server()
+    for (const body of ["replace(body, 'pub~', '')", "replace(body, 'runs', 'other')", 'left(body, 30)', "'null'", "''"]) {
+      const before = await fleet.sql(`update log set body = ${body} returning *`)
+      await assert.rejects(server.open('r'), { code: 'ERR_JOURNAL' })
+      assert.deepEqual([await elements(server, 'other'), await fleet.sql('table log')], ['', before])
+    }
+  },
+
+  async 'stops serving when a newer version upgrades the schema'(fleet) {
+    const server = await fleet.server({ polls: true })
+    await fleet.sql('update schema_version set number = 2')
+    await fleet.sleep(5_100)
+    assert.match(String(server.fault), /ERR_JOURNAL.*version 2/)
+    assert.throws(() => server.createStream({ allow: true }), { code: 'ERR_PEERS' })
+    await assert.rejects(fleet.server(), { code: 'ERR_JOURNAL' })
+  }
+} satisfies Record<string, Story>
