@@ -41,6 +41,15 @@ test('refuses invalid options and names', async (t) => {
   }
 })
 
+test('lists its rooms in sorted pages, and says which exist', async (t) => {
+  const world = new World()
+  const { rooms } = await world.start('pub')
+  await world.wait(Promise.all(['c', 'a', 'B', 'd'].map((name) => rooms.open(name))))
+  t.deepEqual([await rooms.list(), await rooms.list({ after: 'B', limit: 2 })], [['B', 'a', 'c', 'd'], ['a', 'c']])
+  t.deepEqual([await rooms.exists('a'), await rooms.exists('A')], [true, false])
+  for (const options of [{ limit: 0 }, { after: '\0' }, 'a']) t.equal(await rejection(rooms.list(options as never)), 'ERR_OPTION')
+})
+
 test('gives each caller its own store of one room, which stays open when another is closed', async (t) => {
   const world = new World()
   const pub = await world.start('pub')

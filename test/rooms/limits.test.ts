@@ -61,7 +61,7 @@ test('puts rooms away when all loaded ones have more than loadedBytesMax', async
     return { pub, ...pub.rooms.statistics() }
   }
   const { bytes } = await fill()
-  t.ok(bytes > 8_000)
+  t.ok(bytes > 30_000)
   t.deepEqual((await fill(bytes)).pub.disk.loaded, ['a', 'b', 'c'])
   t.deepEqual((await fill(bytes - 1)).pub.disk.loaded, ['b', 'c'])
 })
@@ -269,7 +269,7 @@ test("keeps a group's room in memory for warmMs when it has a message every few 
     return [ann.disk.loads.length, pub.disk.loads.length]
   }
   t.deepEqual(await chat({}), [2, 2])
-  t.deepEqual(await chat({}, 'x'.repeat(30_000)), [1, 1], 'a large room stays from the start')
+  t.deepEqual(await chat({}, 'x'.repeat(8_000)), [1, 1], 'a large room stays from the start')
   t.deepEqual(await chat({ warmMs: 3 * minute }), [5, 5])
   t.deepEqual(await chat({ idleMs: roomLimits.idleMs }), [5, 5], 'not with an explicit idleMs')
   t.deepEqual(await chat({ openMax: 1 }), [5, 5], 'not without free places')

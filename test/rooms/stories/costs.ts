@@ -1,6 +1,7 @@
 /**
  * Stories of the promise that only rooms in use cost loads, sessions and memory.
  */
+import type { Store } from '../../../index.js'
 import { person } from '../../signed/hosts.js'
 import { hour, minute, second } from '../world.js'
 import { loadsDuring, numbered, pair, signer, type Stories } from './story.js'
@@ -181,8 +182,13 @@ export const costStories = {
       const wire = world.connect(ann, pub, { bytesPerMs, windowBytes: 1 << 16 })
       await world.run(2 * names.length * roomBytes / bytesPerMs)
       const [pending, isLean] = [ann.rooms.pending().map(({ name }) => name), wire.bytes < 1.25 * names.length * roomBytes]
-      for (const name of names.slice(0, 3)) await ann.open(name)
-      await world.run(2 * minute)
+      const stores: Store[] = []
+      for (const name of names.slice(0, 3)) stores.push(await ann.open(name))
+      // An open room asks for another session only when it has news.
+      for (const ms of [minute, minute, second]) {
+        for (const store of stores) store.counter('n').increment()
+        await world.run(ms)
+      }
       const sessions = [ann.rooms.statistics().sessions]
       await world.wait(ann.rooms.drop('broken'))
       await world.run(5 * second)

@@ -102,6 +102,8 @@ export const raceStories = {
 
   'converges when the server crashes while it drops the room': race([1], async (it) => {
     it.world.cut()
+    // A storage that lists its rooms would show the next start that one is missing.
+    it.server.disk.hasNames = false
     void it.server.rooms.drop('lunch')
     await it.pause()
     await it.server.start()

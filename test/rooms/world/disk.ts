@@ -31,6 +31,8 @@ export class RoomDisk {
   writeMs = 2
   /** Whether the storage tells the sizes of journals, by which a host notices one that was put back. */
   hasSizes = false
+  /** Whether the storage has the method `names`. */
+  hasNames = true
   /** Decides whether the next write or sync of a journal fails. */
   fails: (name: string) => boolean = () => false
   /** The rooms whose journals were opened, in that order. */
@@ -64,7 +66,7 @@ export class RoomDisk {
       open: (name) => process.sleep(1).then(() => this.#open(name, process)),
       remove: (name) => later(name, () => this.#folders.delete(name)),
       rename: (from, to) => later(from, () => this.#rename(from, to)),
-      names: () => process.sleep(1).then(() => this.names.filter((name) => this.#sizeOf(name) > 0)),
+      ...this.hasNames ? { names: () => process.sleep(1).then(() => this.names.filter((name) => this.#sizeOf(name) > 0)) } : {},
       ...this.hasSizes ? { sizeOf: (name) => process.sleep(1).then(() => this.#sizeOf(name)) } : {}
     }
   }
