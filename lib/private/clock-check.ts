@@ -13,7 +13,7 @@ import type { Seq } from '../protocol/log/seq-set.js'
 import type { Session } from '../protocol/sync/session.js'
 import type { Late } from '../protocol/wire/message.js'
 import type { Parsed, Stated } from '../protocol/wire/parse.js'
-import { isReportedAsEarly } from './anchors/early-writes.js'
+import { isAnotherAhead, isReportedAsEarly } from './anchors/early-writes.js'
 import type { PubGauge } from './pub-gauge.js'
 
 type Have = Extract<Parsed, { type: 'have' }>
@@ -31,6 +31,8 @@ export class ClockCheck {
   #count = 0
   /** A refusal makes the store rewrite its early registers, which must lose against newer values. */
   #isCaughtUp = false
+  /** Set once two members are ahead of the pub. Its clock is then more likely to be the wrong one. */
+  #isPubOutvoted = false
   #late: Late | null = null
   /** The writes that the pub has acknowledged without the session's knowledge. */
   #hidden: Write[] = []
@@ -65,6 +67,10 @@ export class ClockCheck {
     session.review()
   }
 
+  get #pubNow(): number | null {
+    return this.#isPubOutvoted ? null : this.gauge.now
+  }
+
   /** Returns whether `#count` has changed. */
   #check(): boolean {
     const { peer, replica, replica: { own } } = this.session
@@ -79,10 +85,14 @@ export class ClockCheck {
         return true
       })
     }
+    if (early.length > 0 && this.#pubNow !== null && isAnotherAhead(replica, this.#pubNow)) {
+      this.#isPubOutvoted = true
+      return this.#check()
+    }
     const hindered = this.#hindered()
     for (const write of this.#hidden) if (!includes(hindered, write)) peer?.show(write.author, write.seq)
     this.#hidden = this.#hidden.filter((write) => includes(hindered, write))
-    if (this.#isCaughtUp) this.#count = early.length || Number(this.gauge.now === null && isReportedAsEarly(replica))
+    if (this.#isCaughtUp) this.#count = early.length || Number(this.#pubNow === null && isReportedAsEarly(replica))
     return this.#count !== before
   }
 
@@ -90,7 +100,7 @@ export class ClockCheck {
   private isEarly(change: Change | undefined): boolean {
     const { replica } = this.session
     if (change === undefined) return false
-    return (replica.kind(change.name.kind).aheadMs?.(change.body, this.gauge.now ?? replica.clock()) ?? 0) > 0
+    return (replica.kind(change.name.kind).aheadMs?.(change.body, this.#pubNow ?? replica.clock()) ?? 0) > 0
   }
 
   #hindered(): Write[] {

@@ -19,7 +19,7 @@ export class JournalCloser {
   kept(): Promise<void> {
     const { writer, own: { host } } = this.replica
     if (writer === null) throw misuse(`"${host}" has no journal: give it one, createStore({ journal })`)
-    this.replica.completeBatch?.()
+    this.replica.nameRules.completeBatch?.()
     return promiseOf((done) => writer.flush(done))
   }
 

@@ -1,6 +1,6 @@
 /**
  * Lets readers tell a writer that they refuse its stamps. A writer needs that at a pub of 0.5.0,
- * which does not tell its time.
+ * which does not tell its time, and at a pub whose clock is behind.
  */
 import type { Replica } from '../../protocol/replica/replica.js'
 import { anchorsIn, minuteOf, type Notes } from './anchor.js'
@@ -24,4 +24,11 @@ export function isReportedAsEarly(replica: Replica): boolean {
     const waitMsAt = (now: number): number => replica.kind(write.name.kind).aheadMs?.(write.body, now) ?? 0
     return waitMsAt(clock() - waitMsAt((minuteOf(anchor) ?? 0) * minuteMs) - 2 * replica.limits.skewMsMax) > 0
   }))
+}
+
+/** Whether another host has written its anchor far later than `now`, by its own clock. */
+export function isAnotherAhead({ log, own, limits }: Replica, now: number): boolean {
+  return [...anchorsIn(log).values()].some((anchor) => {
+    return anchor.author.host !== own.host && ((minuteOf(anchor) ?? 0) - 1) * minuteMs > now + limits.skewMsMax
+  })
 }

@@ -51,17 +51,22 @@ export class RepairPlan {
    */
   afterVisit({ differences, isExact }: Estimate): Scope | null {
     const difference = differences.find((one) => one !== null)
-    if (difference === undefined && differences.length > 0) this.forget()
-    if (difference === undefined && this.suspicion === null) return null
-    const [before = 0, visits = 0, wasSure = false] = this.suspicion ?? []
-    const { residue = before, isInExpiring = false } = difference ?? {}
-    if (difference !== undefined && (isExact || residue === before)) {
-      this.suspicion = [residue, 0, true]
-      return isInExpiring && residue !== before ? 'expiring' : 'all'
+    if (difference === undefined) {
+      if (differences.length > 0) this.forget()
+      return this.suspicion === null ? null : this.#countVisit(this.suspicion[0])
     }
-    this.suspicion = [residue, visits + 1, wasSure]
-    if (Number.isInteger(Math.log2(visits + 1)) && (wasSure || visits + 1 >= unsureVisits)) return 'all'
-    return isInExpiring ? 'expiring' : null
+    const { residue, isInExpiring } = difference
+    const hasReturned = residue === this.suspicion?.[0]
+    if (!isExact && !hasReturned) return this.#countVisit(residue) ?? (isInExpiring ? 'expiring' : null)
+    this.suspicion = [residue, 0, true]
+    return isInExpiring && !hasReturned ? 'expiring' : 'all'
+  }
+
+  #countVisit(residue: number): 'all' | null {
+    const [, before = 0, isSure = false] = this.suspicion ?? []
+    const visits = before + 1
+    this.suspicion = [residue, visits, isSure]
+    return Number.isInteger(Math.log2(visits)) && (isSure || visits >= unsureVisits) ? 'all' : null
   }
 
   /** Whether an anchor's author holds less and is away, and this peer has lately been sent all for it. */

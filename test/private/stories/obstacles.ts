@@ -72,6 +72,17 @@ export const obstacleStories = {
     }
   },
 
+  "has no obstacle when a second member shows that the pub's clock is behind": {
+    right: ['refused', null, null],
+    async play(circle) {
+      const [ann, bob] = [await circle.member('ann'), await circle.member('bob')]
+      const pub = await circle.pub('pub', { aheadMs: -hour })
+      const obstacles = []
+      for (const member of [ann, bob, ann]) obstacles.push((await circle.call(member, pub, { during: say(1) })).obstacle)
+      return obstacles
+    }
+  },
+
   'is in sync without the right to write, until it writes': {
     right: [{ obstacle: null, pending: [] }, 'refused'],
     async play(circle) {
