@@ -28,12 +28,11 @@ const parts = {
   full: 'tables after VACUUM FULL / live data'
 }
 
-let schemas = 0
+const schema = 'gossip'
+const deadlineMs = 600_000
 
 /** The storage of one measurement. */
 class Site {
-  readonly schema = `bench${schemas += 1}`
-
   constructor(
     readonly bench: Bench,
     readonly cluster: Cluster,
@@ -43,15 +42,16 @@ class Site {
 
   async server(): Promise<Host<Deeds>> {
     const server = await this.bench.fork<Deeds>('fleet', 'server')
-    server.deadlineMs = 600_000
+    server.deadlineMs = deadlineMs
     await (this.hasFiles
       ? server.do('start', 'pub', join(this.folder, 'pub'))
-      : server.do('start', 'pub', this.cluster.url, this.schema))
+      : server.do('start', 'pub', this.cluster.url, schema))
     return server
   }
 
   async user(name: string, addresses: string[]): Promise<Host<Deeds>> {
     const user = await this.bench.fork<Deeds>('fleet', name)
+    user.deadlineMs = deadlineMs
     await user.do('start', name, join(this.folder, name))
     await user.do('join', addresses)
     return user
@@ -90,16 +90,13 @@ export async function fleet(bench: Bench): Promise<Outcome> {
     '1,000,000 rooms': (site: Site) => manyRooms(site, bench.size(1_000_000, 10_000)),
     'a million overwrites': overwrites
   }
-  const { figures, notes } = await bench.interleaved(
-    Object.keys(cases) as (keyof typeof cases)[],
-    '',
-    (name) =>
-      inFolder((folder) => {
-        const site = new Site(bench, cluster, folder, name === 'files')
-        return cases[name](site).finally(() => cluster.sql(`drop schema if exists ${site.schema} cascade`))
-      })
-  ).finally(() => cluster.stop())
   type Case = keyof typeof cases
+  const measure = (name: Case) => inFolder((folder) => cases[name](new Site(bench, cluster, folder, name === 'files')))
+  const { figures, notes } = await bench.interleaved(Object.keys(cases) as Case[], '', async (name) => {
+    await cluster.sql(`drop schema if exists ${schema} cascade`)
+    return measure(name)
+  })
+  await cluster.stop()
   const alone = (name: Case, part: string, aim: number) => plain(part, figures.get(`${name}: ${part}`), atMost(aim))
   const beside = (one: Case, other: Case, part: string, aim: number) =>
     ratio(`${part}: ${one} / ${other}`, figures.get(`${one}: ${part}`), figures.get(`${other}: ${part}`), atMost(aim))
@@ -151,7 +148,7 @@ async function failover(site: Site): Promise<Measured> {
 
 /** The rooms are copies of one, to save time. The start ends when a room is loaded. */
 async function manyRooms(site: Site, count: number): Promise<Measured> {
-  const [{ cluster, schema }, first] = [site, await site.server()]
+  const [{ cluster }, first] = [site, await site.server()]
   await first.do('write', 'chat', 1, 1, { disk: true })
   await first.do('close')
   await cluster.sql(`insert into ${schema}.rooms (room, head) select n, 1 from generate_series(2, ${count}) n;
@@ -169,7 +166,7 @@ async function manyRooms(site: Site, count: number): Promise<Measured> {
 
 /** The live data are the characters of 1,000 names and their values. The tables include their indexes. */
 async function overwrites(site: Site): Promise<Measured> {
-  const [{ cluster, schema }, server] = [site, await site.server()]
+  const [{ cluster }, server] = [site, await site.server()]
   await server.do('write', 'r', site.bench.size(1_000, 20), 1_000, { names: 1_000, disk: true })
   await server.do('close')
   const sizeAfter = async (command: string): Promise<number> => {
