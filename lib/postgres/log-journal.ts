@@ -30,6 +30,8 @@ export class LogJournal implements Journal {
   #nextRead: Promise<void> | null = null
   #isClosed = false
   #mustExist = false
+  /** Whether the room had no users at the last news, which it has not read yet. */
+  #isDormant = false
   #shrinkAt = -Infinity
   #shrinkFailures = 0
   #erasures = 0
@@ -87,6 +89,7 @@ export class LogJournal implements Journal {
     const log = this.#room?.log
     if (log === undefined || log.knows(token)) return this.#last
     log.expect('rest')
+    this.#isDormant = !hasUsers
     return hasUsers ? this.#read().catch(ignore) : this.#last
   }
 
@@ -107,6 +110,7 @@ export class LogJournal implements Journal {
 
   /** Makes the room exist, also after a restore. Call it for each new holder. */
   async keep(): Promise<void> {
+    this.#isDormant = false
     this.#mustExist = true
     if (this.#room?.log.isPresent === false) await this.#flush()
     else if (this.#room?.log.isBehind === true) void this.#read().catch(ignore)
@@ -186,9 +190,11 @@ export class LogJournal implements Journal {
       if (log.ending !== null) throw log.ending
       this.#checkPolls()
       await job(log, core)
+      this.#isDormant &&= log.isBehind
     } catch (cause) {
       if (log.ending === null) throw diskErrorOf(cause as Error)
-      this.onFault?.(log.ending)
+      // A copy that no user has seen since makes way for a new load without a word.
+      if (!this.#isDormant || log.ending.code !== 'ERR_CLOSED') this.onFault?.(log.ending)
       core.close().catch(ignore)
       throw log.ending
     }

@@ -44,8 +44,7 @@ export async function copyFromPostgres(storage: PostgresStorage, folder: string,
   return withTables(storage, false, async (tables) => {
     const draft = join(folder, unfinished)
     clearDraft(folder, draft)
-    const index = await RoomIndex.open(journalsInFolder(draft, { durable: 'sync' }))
-    const count = await copyRooms(tables, index, options).finally(() => index.close())
+    const count = await writeDraft(tables, draft, options)
     checkUnused(folder, false)
     const target = new Folder(folder)
     for (const name of ['rooms', 'journal']) if (existsSync(join(draft, name))) target.rename(join(unfinished, name), name)
@@ -66,6 +65,15 @@ function clearDraft(folder: string, draft: string): void {
 function checkUnused(folder: string, canHaveRooms: boolean): void {
   if (!existsSync(join(folder, 'journal')) && (canHaveRooms || !existsSync(join(folder, 'rooms')))) return
   throw new GossipError('ERR_JOURNAL', `${folder} has a journal or rooms already; they are unchanged. Choose a new folder.`)
+}
+
+async function writeDraft(tables: Tables, draft: string, options: CopyFromOptions): Promise<number> {
+  const index = await RoomIndex.open(journalsInFolder(draft, { durable: 'sync' }))
+  try {
+    return await copyRooms(tables, index, options)
+  } finally {
+    await index.close()
+  }
 }
 
 async function copyRooms(tables: Tables, index: RoomIndex, { host, onProgress }: CopyFromOptions): Promise<number> {
@@ -112,5 +120,9 @@ async function writeRoom(index: RoomIndex, name: string, entries: Map<string, st
   const journal = await index.openRoom(name)
   journal.load(() => {})
   journal.source = entries
-  await promiseOf((done) => journal.rewrite(done)).finally(() => promiseOf((done) => journal.close(done)))
+  try {
+    await promiseOf((done) => journal.rewrite(done))
+  } finally {
+    await promiseOf((done) => journal.close(done))
+  }
 }

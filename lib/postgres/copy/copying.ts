@@ -26,7 +26,11 @@ export async function withTables<Result>(
   work: (tables: Tables) => Promise<Result>
 ): Promise<Result> {
   const database = await storage.connect(canCreate)
-  return work(new Tables(database, storage.settings.checksClock)).finally(() => database.close())
+  try {
+    return await work(new Tables(database, storage.settings.checksClock))
+  } finally {
+    await database.close()
+  }
 }
 
 /** Gives an error of the file system a code. Any other error, as from `onProgress`, stays as it is. */

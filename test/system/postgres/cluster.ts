@@ -98,7 +98,11 @@ export class Cluster {
 
   async sql<Row = Record<string, unknown>>(text: string, values: unknown[] = []): Promise<Row[]> {
     const client = await this.connect()
-    return (await client.query(text, values).finally(() => client.end())).rows as Row[]
+    try {
+      return (await client.query(text, values)).rows as Row[]
+    } finally {
+      await client.end()
+    }
   }
 
   /** Runs a program of PostgreSQL, such as `pg_dump`. */

@@ -73,8 +73,8 @@ async function play(t: Test, seed: number, plan: (keyof typeof harms)[], isPoole
     await moreWrites(users)
   }
   const write = async (): Promise<void> => {
-    do await users.act()
-    while (!isOver)
+    await users.act()
+    if (!isOver) await write()
   }
   await Promise.all([harm().finally(() => (isOver = true)), write(), write(), write()])
 

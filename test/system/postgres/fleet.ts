@@ -57,7 +57,11 @@ export class Fleet extends WorldTime {
     pool ??= new pg.Pool({ connectionString: cluster.url, allowExitOnIdle: true })
     const fleet = new Fleet(cluster, pool, await pool.connect())
     await fleet.sql(`set search_path = ${fleet.schema}`)
-    await fleet.wait(story(fleet), hour).finally(() => fleet.#close())
+    try {
+      await fleet.wait(story(fleet), hour)
+    } finally {
+      await fleet.#close()
+    }
   }
 
   /** Runs on one connection, so it can hold a transaction. */

@@ -91,7 +91,7 @@ function troubleOf(fleet: Fleet, chance: Chance): Detour {
     await fleet.sleep(beforeMs)
     if (fate === 0) void fleet.sleep(10 * afterMs).then(send)
     if (fate === 1) await send()
-    return fate <= 2 ? broken(send, call) : send().finally(() => fleet.sleep(afterMs))
+    return fate <= 2 ? broken(send, call) : send().then((answer) => fleet.sleep(afterMs).then(() => answer))
   }
 }
 

@@ -43,6 +43,15 @@ export const existence = {
     assert.deepEqual([await a.exists('r'), await elements(b)], [false, ''])
   },
 
+  async 'loads an unused room anew, without an error, when another server has dropped it'(fleet) {
+    const [a, b] = [await fleet.server(), await fleet.server({ polls: true })]
+    await add(b, 'old')
+    await a.drop('r')
+    await add(a, 'new')
+    await fleet.sleep(3_000)
+    assert.deepEqual([await fleet.newcomer(b), b.errors], ['new', []])
+  },
+
   async 'confirms no write to a room that was dropped before the poll'(fleet) {
     const [a, b] = [await fleet.server(), await fleet.server()]
     for (const isEmpty of [true, false]) {

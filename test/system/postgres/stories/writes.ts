@@ -67,7 +67,12 @@ export const writes = {
     const [a, b, user] = [await fleet.server(), await fleet.server({ polls: true }), await fleet.user()]
     await elements(user)
     await fleet.sleep(2_000)
-    atNext(b, 'rooms', (send) => send().finally(() => add(a, 'x').then(() => fleet.sleep(1_000))))
+    atNext(b, 'rooms', async (send) => {
+      const digests = await send()
+      await add(a, 'x')
+      await fleet.sleep(1_000)
+      return digests
+    })
     const dial = fleet.dial(user, b)
     await fleet.sleep(3_000)
     dial.cut()
