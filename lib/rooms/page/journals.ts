@@ -68,16 +68,7 @@ export class PageJournals implements RoomJournals {
   async remove(name: string): Promise<void> {
     const database = this.#databaseOf(name)
     if (connectionsTo(database, await coded(this.lock.confirm())) === 0) return coded(deleteDatabase(database))
-    await this.#use(name, (opened) => opened.write((store) => {
-      clearData(store)
-      store.delete('host')
-    }))
-  }
-
-  /** Removes all rooms, and then the index. None of them may be open. */
-  async removeAll(): Promise<void> {
-    const names = this.names === undefined ? await this.#readListed() : await coded(this.#stored())
-    for (const name of [...names, '']) await this.remove(name)
+    await this.#use(name, (opened) => opened.write(clearData))
   }
 
   /** IndexedDB cannot rename. If the page is closed in between, the index's next start removes `from`. */
@@ -88,15 +79,6 @@ export class PageJournals implements RoomJournals {
       for (const [key, value] of records) store.put(value, key)
     }))
     await this.remove(from)
-  }
-
-  async #readListed(): Promise<string[]> {
-    const index = await this.open('')
-    try {
-      return [...readRows(index)?.keys() ?? []]
-    } finally {
-      await new Promise((done) => index.close(done))
-    }
   }
 
   /** Lists the rooms, and removes the databases that `remove` could only empty. */

@@ -1,12 +1,12 @@
 /**
  * The journal of a page's room, or of its index: packs in a fenced database.
  *
- * Format 1 has a record for each entry. One transaction packs these *loose* entries when the journal
- * is opened. If the quota does not suffice, they stay in use beside the packs until a later opening.
+ * Format 1 has a record for each entry. Opening a journal packs these *loose* entries, some in each
+ * transaction. If one fails, the rest stay in use beside the packs until a later opening.
  */
 import { ignore } from '../../base/pull.js'
 import { atOnce, type Work } from '../../base/slices.js'
-import { storageError, type Store } from '../../journal/level/databases.js'
+import { keyRange, storageError, type Store } from '../../journal/level/databases.js'
 import { checkUnused, SerialQueue } from '../../journal/serial-queue.js'
 import type { Done, Each, Entry, Journal, Source } from '../../protocol/persistence/journal.js'
 import { entriesInSteps } from '../../protocol/persistence/read-in-steps.js'
@@ -15,6 +15,9 @@ import { Packs, type Pack, type PackChanges } from './packs.js'
 import type { RoomsLock } from './rooms-lock.js'
 
 const packPrefix = 'pack '
+
+/** Characters that one transaction packs. In Chromium, a large one takes three times its size of the quota, even if it fails. */
+const stepChars = 200_000
 
 export type JournalHooks = {
   /** Called when the browser has deleted the database. The journal writes its entries again. */
@@ -33,8 +36,8 @@ export class PackedJournal implements Journal {
   readonly #queue = new SerialQueue('the database')
   #packs = new Packs()
   readonly #loose = new Map<string, string>()
-  /** The start of the keys of loose records; null without them. */
-  #loosePrefix: string | null = null
+  /** The start of the keys of loose records. */
+  #loosePrefix = ''
   #isCleared = false
   #stopWatching: () => void = ignore
 
@@ -105,16 +108,34 @@ export class PackedJournal implements Journal {
       else if (prefix !== null && key.startsWith(prefix)) this.#loose.set(key.slice(prefix.length), value as string)
     }
     this.#packs.apply(packs)
-    this.#loosePrefix = prefix
+    this.#loosePrefix = prefix ?? ''
     if (packs.size + this.#loose.size === 0) this.doubt = 'there was no journal'
-    if (packs.size < records.size && this.#database.canWrite) await this.#replace(this.#entries()).catch(ignore)
+    if (packs.size < records.size && this.#database.canWrite) await this.#packLoose().catch(ignore)
   }
 
-  async #write(entries: readonly Entry[]): Promise<void> {
+  async #packLoose(): Promise<void> {
+    let step: Entry[] = []
+    let chars = 0
+    // They are in the order of their keys, and one deletion of a range costs far less than many of keys.
+    for (const [key, value] of this.#loose) {
+      if (chars >= stepChars) {
+        const range = keyRange(this.#loosePrefix + (step[0]?.[0] ?? ''), this.#loosePrefix + key)
+        await this.#write(step, [range])
+        step = []
+        chars = 0
+      }
+      step.push([key, value])
+      chars += key.length + value.length
+    }
+    await this.#write(step, [keyRange(firstDataKey, packPrefix)])
+  }
+
+  /** `looseRanges` must cover the loose records of the entries. By default, each is deleted singly. */
+  async #write(entries: readonly Entry[], looseRanges?: unknown[]): Promise<void> {
     const changes = this.#packs.plan(entries)
     const loose = entries.filter(([key]) => this.#loose.has(key))
     await this.#database.write((store) => {
-      for (const [key] of loose) store.delete(this.#loosePrefix + key)
+      for (const one of looseRanges ?? loose.map(([key]) => this.#loosePrefix + key)) store.delete(one)
       putPacks(store, changes)
     })
     for (const [key] of loose) this.#loose.delete(key)

@@ -36,17 +36,6 @@ export async function takeRooms(options: StoredRoomsOptions, from: From): Promis
   return null
 }
 
-/** Takes a journal from any tab, and removes all its rooms with their unsent writes. It can be repeated. */
-export async function eraseRooms(journal: string): Promise<void> {
-  const journals = new PageJournals(journal)
-  if (!await askForLock(journals.lock, 'anybody')) return eraseRooms(journal)
-  const stopAnswering = answerTabs(journals.lock, ignore)
-  await journals.removeAll().finally(() => {
-    stopAnswering()
-    return journals.lock.release()
-  })
-}
-
 /** Closes rooms without waiting for their peers: the next tab sends what those lack. */
 function closeAtOnce(rooms: Rooms): void {
   // The event `error` has the failure.

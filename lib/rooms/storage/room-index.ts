@@ -141,7 +141,8 @@ export class RoomIndex {
       if (this.#journals.sizeOf === undefined && this.#journals.names === undefined) throw error
     })
     await this.#journals.remove(name)
-    await this.save(name, null)
+    // A small room may free too little for this write. The room is gone all the same, and the next write says so.
+    await this.save(name, null).catch((error: Error) => this.#journal.onFault?.(error))
   }
 
   /** Gives a closed room another name. After a crash, it has exactly one of the two. `isNewAuthor` marks it as restored. */

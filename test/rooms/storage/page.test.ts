@@ -72,10 +72,12 @@ test('holds exactly the acknowledged entries when writes, full disks, reloads an
         else model.set(key, value)
       }
     }
+    storage.tab = 'a former tab'
     const late = await Promise.all(all.slice(0, -1).map((former) => rejected(write(former, [['0', '<late>']]))))
     for (const one of all) await close(one)
     const values = [...recordsOf(storage).values()].join().split('<').length - 1
-    return !late.includes(null) && values === model.size && textOf(await stored(journals)) === textOf(Object.fromEntries(model))
+    return !late.includes(null) && values === model.size &&
+      textOf(await stored(await tabOf(storage))) === textOf(Object.fromEntries(model))
   }
   await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 30, size: 'max' }), fc.boolean(), play), { seed, numRuns: 40 })
   t.equal(storage.openCount, 0)

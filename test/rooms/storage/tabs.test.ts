@@ -8,7 +8,7 @@ import { RoomHold, type Opened } from '../../../lib/adapters/react-room.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import type { Rooms } from '../../../lib/rooms/index.js'
 import { createRooms } from '../../../lib/rooms/page/index.js'
-import { eraseRooms, takeRooms } from '../../../lib/rooms/page/take.js'
+import { takeRooms } from '../../../lib/rooms/page/take.js'
 import { defineGlobals, PageStorage } from '../../journal/page-storage.js'
 import { rejected } from '../../journal/places.js'
 import { eventually } from '../../support/deadline.js'
@@ -70,10 +70,10 @@ test('pauses when another tab takes the rooms, and goes on with its writes when 
   t.deepEqual([early, late].map(({ status }) => status.value.error?.code), ['ERR_LOCKED', 'ERR_LOCKED'])
   use()
   t.deepEqual([await adding, early.status.value.error, late.status.value.error, events], [111, null, null, ['reopen']])
-  await eraseRooms('ann')
+  await (await otherTab()).close()
   const waiting = rejected(rooms.open('lunch'))
   await rooms.close()
-  t.deepEqual([await waiting, await ready, storage.databases.size, storage.locks.size], ['ERR_CLOSED', 'ERR_CLOSED', 0, 0])
+  t.deepEqual([await waiting, await ready, storage.openCount, storage.locks.size], ['ERR_CLOSED', 'ERR_CLOSED', 0, 0])
 })
 
 test('reports a write that a theft has kept from the journal', async (t) => {
