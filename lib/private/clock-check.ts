@@ -22,6 +22,9 @@ type Write = { readonly author: Author; readonly seq: Seq }
 /** So many early writes are tracked at a time. Later ones are checked when these have passed. */
 const earlyMax = 16
 
+/** A reader's report counts for so long in a session. The wrong clock may be that of the reader. */
+const reportMs = 120_000
+
 export class ClockCheck {
   /** For each life of this host, the seq up to which stamps were checked. */
   readonly #checkedTo = new Map<Author, Seq>()
@@ -33,6 +36,7 @@ export class ClockCheck {
   #isCaughtUp = false
   /** Set once two members are ahead of the pub. Its clock is then more likely to be the wrong one. */
   #isPubOutvoted = false
+  #reportedAt: number | null = null
   #late: Late | null = null
   /** The writes that the pub has acknowledged without the session's knowledge. */
   #hidden: Write[] = []
@@ -92,8 +96,15 @@ export class ClockCheck {
     const hindered = this.#hindered()
     for (const write of this.#hidden) if (!includes(hindered, write)) peer?.show(write.author, write.seq)
     this.#hidden = this.#hidden.filter((write) => includes(hindered, write))
-    if (this.#isCaughtUp) this.#count = early.length || Number(this.#pubNow === null && isReportedAsEarly(replica))
+    if (this.#isCaughtUp) this.#count = early.length || Number(this.#pubNow === null && this.#isReported())
     return this.#count !== before
+  }
+
+  #isReported(): boolean {
+    const { replica } = this.session
+    const now = replica.clock()
+    this.#reportedAt = isReportedAsEarly(replica) ? this.#reportedAt ?? now : null
+    return this.#reportedAt !== null && Math.abs(now - this.#reportedAt) < reportMs
   }
 
   /** Without the pub's time, a stamp shows as early once this host's clock is corrected. */

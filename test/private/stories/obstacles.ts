@@ -83,6 +83,21 @@ export const obstacleStories = {
     }
   },
 
+  'is coherent again soon after the report of a reader whose own clock is behind': {
+    right: [false, true],
+    async play(circle) {
+      const [ann, bob, pub] = await circle.three()
+      bob.options.aheadMs = -24 * hour
+      const store = await ann.open(circle.room)
+      circle.connect(ann, pub, { down: withoutGauge })
+      say(1)(store)
+      await circle.call(bob, pub, { down: withoutGauge })
+      const wasCoherent = store.coherent
+      await circle.world.run(3 * minute)
+      return [wasCoherent, store.coherent]
+    }
+  },
+
   'is in sync without the right to write, until it writes': {
     right: [{ obstacle: null, pending: [] }, 'refused'],
     async play(circle) {
