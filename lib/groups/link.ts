@@ -37,7 +37,7 @@ export async function readLink(given: string | { readonly href: string }): Promi
   const invitation = await invitationIn(given)
   if (digits === undefined) return invitation
   const id = groupRoomPrefix + digits.replace(/z([0-2])/g, (_, index: string) => escaped.charAt(Number(index)))
-  if (!isGroupRoom(id)) throw linkError('the link is damaged', 'Copy it again.')
+  if (!isGroupRoom(id) || /z(?![0-2])/.test(digits)) throw linkError('the link is damaged', 'Copy it again.')
   return { ...invitation, id }
 }
 
