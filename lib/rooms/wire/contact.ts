@@ -58,7 +58,7 @@ export class Contact {
     }
     if (link?.wanting?.list.has(name) !== true) return 'unwanted'
     const { wanting, isAnswering } = link
-    if (wanting.sessionOf(name)?.hasRun === true || wanting.hasStandIn(name)) return 'awaited'
+    if (wanting.sessionOf(name)?.hasRun === true || wanting.standIns.has(name)) return 'awaited'
     if (wanting.isUnavailable(name)) return 'refusing'
     return isAnswering ? 'awaited' : 'away'
   }

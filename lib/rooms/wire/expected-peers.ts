@@ -30,16 +30,17 @@ export class ExpectedPeers {
     const joining = awaited.filter(([contact]) => this.#isJoining(contact))
     const [before, now] = [new Set(this.#expected), new Set(chosen.map(labelOf))]
     this.#expected = [...now]
-    this.core.exchangePeers(
+    this.core.coherence.exchange(
       [...now].filter((whom) => !before.has(whom)),
       [...before].filter((whom) => !now.has(whom)),
       new Map(joining.map((entry) => [labelOf(entry), entry[0].id]))
     )
+    this.core.reviewPeers()
   }
 
   /** The lost peers that nothing replaces. The user's `expect` does, and so does a visitor, unless the peer is dialled. */
   private lost(): [Contact, Known][] {
-    if (this.core.hasNamedPeers) return []
+    if (this.core.coherence.named.size > 0) return []
     const hasVisitor = this.core.peers().some(({ host, synced }) => synced && !this.#expected.includes(host))
     const lost = [...this.#known].filter(([{ dialling }, { standing }]) =>
       !hasVisitor || (dialling !== null && standing !== 'gone')
@@ -59,7 +60,7 @@ export class ExpectedPeers {
   }
 
   #isJoining({ link }: Contact): boolean {
-    return link?.isAnswering === true && link.wanting?.hasStandIn(this.name) === false &&
+    return link?.isAnswering === true && link.wanting?.standIns.has(this.name) === false &&
       link.wanting.sessionOf(this.name)?.host == null
   }
 }

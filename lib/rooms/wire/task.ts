@@ -4,7 +4,7 @@
  */
 import type { Due } from '../../base/deadline-heap.js'
 import type { SessionError } from '../../base/errors.js'
-import type { PendingReason } from '../events.js'
+import type { PendingReason, PendingRoom } from '../events.js'
 import type { Progress } from '../room-session.js'
 
 const firstPauseMs = 100
@@ -39,9 +39,18 @@ export class Task implements Due {
     return this.obstacle === 'forbidden' || this.obstacle === 'limit'
   }
 
+  /** Whether the peer refuses the room, or its last session has failed. */
+  get isUnavailable(): boolean {
+    return this.isRefused || this.obstacle === 'failed'
+  }
+
   /** Whether the user has heard of an obstacle, and the room has made no progress since. */
   get isStalled(): boolean {
     return this.#isReported && !this.#hasAdvanced
+  }
+
+  row(stream: string | null, reason: PendingReason): PendingRoom {
+    return { name: this.name, stream, reason, error: this.error }
   }
 
   succeed(): void {

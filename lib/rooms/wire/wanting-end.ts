@@ -17,26 +17,17 @@ import { DueRooms } from './due-rooms.js'
 import type { LoadPace } from './load-pace.js'
 import { verdicts, type Word } from './messages.js'
 import type { Outbox } from './outbox.js'
-import type { StandIn } from './stand-in.js'
+import { StandIns } from './stand-ins.js'
 import { stallMs, Task, type Obstacle } from './task.js'
+import { checkMs, isUnfinished, Turns, type Attempt } from './turns.js'
 import { WantList } from './want-list.js'
 
 /** While due rooms find no free session or place, this end looks again after a growing pause. */
 const retryMsMin = 10
 const retryMsMax = 500
 
-/** Running sessions are checked in this interval, because that of a held room need never end. */
-const checkMs = 2_500
-
-/** While others wait, an unfinished session may run for so many times `turnMs`. */
-const unfinishedTurns = 5
-const heldUnfinishedTurns = 10
-
 /** A room with a stand-in needs sessions only for its audits, and gets one after so many times `idleMs`. */
 const standInRests = 60
-
-/** A channel that this end has opened, until the peer's `shut`. `isSlow`: its catch-up needs about its whole turn, or more. */
-type Attempt = { readonly channel: Channel; readonly task: Task; readonly since: number; hasLateNews: boolean; isSlow: boolean }
 
 /** What this end needs of its stream. */
 export interface WantingCarrier {
@@ -50,20 +41,15 @@ export interface WantingCarrier {
 
 export class WantingEnd {
   readonly list: WantList
+  readonly standIns: StandIns
   readonly #tasks = new Map<string, Task>()
   readonly #due: DueRooms
   /** The tasks that wait for a session and have something to exchange. A held room also waits with nothing. */
   readonly #owing = new Set<Task>()
   readonly #attempts = new Map<string, Attempt>()
-  /** The attempts that take turns: all but those that the peer keeps. */
-  readonly #turns = new Set<Attempt>()
-  readonly #standIns = new Map<string, StandIn>()
-  /** While the host closes, the only rooms that still get a session. */
-  #lastRooms: ReadonlySet<string> | null = null
+  readonly #turns: Turns
   readonly #alarm: Alarm
   readonly #checkAlarm: Alarm
-  /** The sessions that may be open now: `sessionsMax`, or fewer on a slow link. */
-  #width: number
   /** Since when a due room has found no session or place, without any other getting one. */
   #blockedSince = Infinity
   #isPlanned = false
@@ -74,7 +60,8 @@ export class WantingEnd {
     private readonly carrier: WantingCarrier,
     wants: (name: string) => boolean
   ) {
-    this.#width = context.limits.sessionsMax
+    this.#turns = new Turns(context, carrier.outbox)
+    this.standIns = new StandIns(context.places, this)
     this.#due = new DueRooms(context.places, context.limits.turnMs)
     this.#alarm = alarmOf(context.time, () => this.openDue(), true)
     this.#checkAlarm = alarmOf(context.time, () => this.#checkRunning(), true)
@@ -100,8 +87,8 @@ export class WantingEnd {
     const rows = new Map<string, PendingRoom>()
     for (const name of this.list.unanswered()) rows.set(name, { name, stream: this.carrier.id, reason: 'comparing', error: null })
     for (const task of this.#tasks.values()) {
-      const reason = this.#reasonOf(task)
-      if (reason !== null) rows.set(task.name, this.#rowOf(task, reason))
+      const reason = this.reasonOf(task.name)
+      if (reason !== null) rows.set(task.name, task.row(this.carrier.id, reason))
     }
     return [...rows.values()]
   }
@@ -109,13 +96,14 @@ export class WantingEnd {
   /** Why a room is not in sync, apart from the comparison of its digest; null if it is. */
   reasonOf(name: string): PendingReason | null {
     const task = this.#tasks.get(name)
-    return task === undefined ? null : this.#reasonOf(task)
+    const attempt = this.#attempts.get(name)
+    if (task === undefined) return null
+    if (attempt !== undefined) return isUnfinished(attempt) ? task.obstacle ?? 'syncing' : null
+    return task.obstacle ?? (this.#owing.has(task) ? 'due' : null)
   }
 
-  /** Whether the peer refuses a room, or its last session has failed. */
   isUnavailable(name: string): boolean {
-    const task = this.#tasks.get(name)
-    return task !== undefined && (task.isRefused || task.obstacle === 'failed')
+    return this.#tasks.get(name)?.isUnavailable === true
   }
 
   isStalled(name: string): boolean {
@@ -128,14 +116,10 @@ export class WantingEnd {
     return channel?.isShut === false ? channel.session : null
   }
 
-  hasStandIn(name: string): boolean {
-    return this.#standIns.has(name)
-  }
-
   /** Notes that a room has changed at either end, or was opened here. A running session covers that. */
   news(name: string): void {
     if (!this.list.has(name)) return
-    this.#standIns.get(name)?.outdate()
+    this.standIns.get(name)?.outdate()
     const attempt = this.#attempts.get(name)
     if (attempt === undefined) {
       const task = this.#taskOf(name)
@@ -148,40 +132,27 @@ export class WantingEnd {
   hold(name: string): void {
     this.list.consider(name)
     this.news(name)
-    this.#askToKeep(name)
+    this.#turns.askToKeep(this.#attempts.get(name))
     this.openDue()
   }
 
   /** A session has begun, or is live now. Users see it only when it replaces the room's stand-in. */
   takeStep({ name, session }: Channel): void {
-    if (session?.isLive !== true) return session?.setHidden(this.#standIns.has(name))
+    if (session?.isLive !== true) return session?.setHidden(this.standIns.has(name))
     this.context.reviewPeers(name)
-    this.#standIns.get(name)?.end(true)
-    this.#askToKeep(name)
+    this.standIns.get(name)?.end(true)
+    this.#turns.askToKeep(this.#attempts.get(name))
   }
 
   /** The peer keeps a session, so another room can have its turn. */
   takeKeep(channel: Channel): void {
     const attempt = this.#attempts.get(channel.name)
-    const { keptMax, sessionsMax } = this.context.limits
-    if (attempt?.channel !== channel || keptMax === 0 || !this.#turns.delete(attempt)) return
-    if (!attempt.isSlow) this.#width = Math.min(sessionsMax, this.#width + 1)
-    this.#plan()
+    if (attempt?.channel === channel && this.#turns.keep(attempt)) this.#plan()
   }
 
   /** This end is shutting a channel. The session of a held room stays as its stand-in. */
   takeOwnShut(channel: Channel): void {
-    const { name } = channel
-    const { places } = this.context
-    if (this.#isStopped || !places.isHeld(name) || !this.list.has(name) || this.#standIns.has(name)) return
-    const standIn: StandIn | null = channel.leaveStandIn({
-      spoke: () => (places.isHeld(name) ? this.news(name) : standIn?.end()),
-      ended: () => {
-        this.#standIns.delete(name)
-        this.sessionOf(name)?.setHidden(false)
-      }
-    })
-    if (standIn !== null) this.#standIns.set(name, standIn)
+    if (!this.#isStopped && this.list.has(channel.name)) this.standIns.adopt(channel)
   }
 
   /** Ends a channel of this end, after the peer's `shut`. */
@@ -190,7 +161,7 @@ export class WantingEnd {
     const attempt = this.#attempts.get(name)
     if (attempt?.channel !== channel) return
     this.#attempts.delete(name)
-    if (this.#turns.delete(attempt)) this.#width = this.widthAfter(attempt, this.#width)
+    this.#turns.end(attempt)
     this.#plan()
     // The room may have been unwanted meanwhile, and even be wanted again.
     if (this.#tasks.get(name) !== attempt.task) this.news(name)
@@ -218,7 +189,7 @@ export class WantingEnd {
 
   /** Gives sessions only to these rooms from now on, and without a pause. */
   finish(names: ReadonlySet<string>): void {
-    this.#lastRooms = names
+    this.#turns.reserveFor(names)
     for (const task of this.#owing) if (names.has(task.name)) this.#owe(task, 0)
     this.openDue()
   }
@@ -233,26 +204,12 @@ export class WantingEnd {
   end(): void {
     this.stop()
     this.list.end()
-    for (const name of [...this.#tasks.keys(), ...this.#standIns.keys()]) this.#forget(name)
+    for (const name of [...this.#tasks.keys(), ...this.standIns.names()]) this.#forget(name)
   }
 
   /** Whether neither end lacks anything, by the words in their `shut`. */
   private isFinished(ownWord: boolean, peerWord: boolean): boolean {
     return ownWord && peerWord
-  }
-
-  /**
-   * Fits the number of sessions to the link. If too many share a slow one, each is ended while its
-   * frames are on their way, and the next session sends those again.
-   */
-  private widthAfter({ channel, isSlow }: Attempt, width: number): number {
-    if (isSlow) return channel.wasDone ? width : Math.ceil(width / 2)
-    return channel.wasDone ? Math.min(this.context.limits.sessionsMax, width + 1) : width
-  }
-
-  private get hasNoBacklog(): boolean {
-    return this.#owing.size === 0 &&
-      [...this.#turns].every(({ channel }) => channel.hasRun && !channel.isCatchingUp())
   }
 
   /** This end has already said its word, which does not cover the news. */
@@ -272,17 +229,14 @@ export class WantingEnd {
 
   /** Notes slow sessions, reports those that cannot finish, and forgets the obstacles of held rooms that are in sync. */
   #checkRunning(): void {
-    const { time, places, limits: { turnMs, sessionsMax } } = this.context
-    for (const attempt of [...this.#attempts.values()]) {
-      const { channel, task, since } = attempt
-      // The turn may end before the next check.
-      attempt.isSlow ||= channel.isCatchingUp() && time.now() + checkMs - since >= unfinishedTurns * turnMs
+    const { time, places } = this.context
+    for (const { channel, task, since } of [...this.#attempts.values()]) {
       if (channel.isShut || task.isRefused) continue
       const error = channel.hindrance()
       if (error !== null) this.#fail(task, 'unfinished', error, since)
       else if (places.isHeld(task.name) && channel.isDone()) task.succeed()
     }
-    if (this.hasNoBacklog) this.#width = sessionsMax
+    this.#turns.check(this.#owing.size)
     if (this.#attempts.size > 0 && !this.#isStopped) this.#checkAlarm(time.now() + checkMs)
     this.carrier.onProgress()
   }
@@ -291,7 +245,7 @@ export class WantingEnd {
   #rest(task: Task): void {
     const { time, places, random, limits: { idleMs } } = this.context
     task.succeed()
-    const standIn = this.#standIns.get(task.name)
+    const standIn = this.standIns.get(task.name)
     const restMs = standIn === undefined ? idleMs : standInRests * idleMs
     if (places.isHeld(task.name)) this.#due.add(task, time.now() + restMs * (0.5 + random()))
     else this.#tasks.delete(task.name)
@@ -312,11 +266,11 @@ export class WantingEnd {
     const { time, report } = this.context
     task.fail(obstacle, error, since)
     plan?.()
-    if (this.isUnavailable(task.name)) this.#standIns.get(task.name)?.end()
-    else this.#standIns.get(task.name)?.outdate()
+    if (task.isUnavailable) this.standIns.get(task.name)?.end()
+    else this.standIns.get(task.name)?.outdate()
     this.context.reviewPeers(task.name)
     if (!this.#isStopped && task.takeReport(time.now()))
-      report(obstacle === 'forbidden' ? obstacle : 'stalled', this.#rowOf(task, obstacle))
+      report(obstacle === 'forbidden' ? obstacle : 'stalled', task.row(this.carrier.id, obstacle))
   }
 
   #takeVerdict(name: string, verdict: string): void {
@@ -337,15 +291,8 @@ export class WantingEnd {
     if (this.context.places.isHeld(name)) this.news(name)
   }
 
-  #askToKeep(name: string): void {
-    const { places, limits: { keptMax } } = this.context
-    const attempt = this.#attempts.get(name)
-    if (attempt === undefined || !this.#turns.has(attempt) || keptMax === 0) return
-    if (places.isHeld(name) && this.sessionOf(name)?.isLive === true) this.carrier.outbox.say('keep', attempt.channel.number)
-  }
-
   #forget(name: string): void {
-    this.#standIns.get(name)?.end()
+    this.standIns.get(name)?.end()
     const task = this.#tasks.get(name)
     if (task === undefined) return
     this.#tasks.delete(name)
@@ -383,12 +330,12 @@ export class WantingEnd {
       this.#forget(name)
       return true
     }
-    if (this.#lastRooms?.has(name) === false) {
+    if (!this.#turns.isOpenTo(name)) {
       this.#due.remove(task)
       return true
     }
-    if (this.#turns.size >= this.#width) {
-      for (const { channel } of this.sessionsToEnd(now, places.isHeld(name))) channel.shut()
+    if (this.#turns.isFull) {
+      for (const { channel } of this.#turns.sessionsToEnd(now, places.isHeld(name), this.#owing.size)) channel.shut()
       return false
     }
     const isLoad = places.find(name) === undefined
@@ -403,7 +350,7 @@ export class WantingEnd {
     const channel = this.carrier.createChannel(name)
     const attempt = { channel, task, since: now, hasLateNews: false, isSlow: false }
     this.#attempts.set(name, attempt)
-    this.#turns.add(attempt)
+    this.#turns.begin(attempt)
     this.#checkAlarm(now + checkMs)
     // A peer in this process may answer within the call.
     this.carrier.outbox.say('open', channel.number, name)
@@ -411,50 +358,14 @@ export class WantingEnd {
     return true
   }
 
-  /**
-   * Chooses the sessions that make way for a waiting room: the finished ones, or else the oldest that
-   * has had its turn. On a slow link a catch-up gets a longer turn, unless the waiting room is held.
-   */
-  private sessionsToEnd(now: number, isForHeld: boolean): Attempt[] {
-    const { places, limits: { turnMs, sessionsMax } } = this.context
-    const attempts = [...this.#turns]
-    const finished = attempts.filter(({ channel }) => {
-      if (channel.isShut) return false
-      if (this.#lastRooms !== null) return !this.#lastRooms.has(channel.name)
-      return !places.isHeld(channel.name) && channel.isDone()
-    })
-    if (finished.length > 0 || attempts.some(({ channel }) => channel.isShut)) return finished
-    const served = attempts.filter(({ channel, since }) => now - since >= turnMs && channel.isDone())
-    if (served.length > 0) return served.slice(0, Math.max(1, this.#owing.size))
-    return attempts.filter(({ channel, since }) => {
-      const turns = places.isHeld(channel.name) ? heldUnfinishedTurns : unfinishedTurns
-      const stretch = isForHeld || !channel.isCatchingUp() ? 1 : sessionsMax / this.#width
-      return now - since >= stretch * turns * turnMs
-    }).slice(0, 1)
-  }
-
   #wait(now: number): void {
     this.#blockedSince = Math.min(this.#blockedSince, now)
     const blockedMs = now - this.#blockedSince
     this.#alarm(now + Math.min(retryMsMax, Math.max(retryMsMin, blockedMs / 2)))
     // Sessions take turns, so a room that waits for one is not stalled.
-    if (this.#turns.size >= this.#width || blockedMs <= stallMs) return
+    if (this.#turns.isFull || blockedMs <= stallMs) return
     const since = this.#blockedSince
     for (const task of [...this.#owing]) if (task.at + stallMs <= now && !task.isStalled) this.#fail(task, 'busy', null, since)
     this.carrier.onProgress()
   }
-
-  #reasonOf(task: Task): PendingReason | null {
-    const attempt = this.#attempts.get(task.name)
-    if (attempt !== undefined) return isUnfinished(attempt) ? task.obstacle ?? 'syncing' : null
-    return task.obstacle ?? (this.#owing.has(task) ? 'due' : null)
-  }
-
-  #rowOf({ name, error }: Task, reason: PendingReason): PendingRoom {
-    return { name, stream: this.carrier.id, reason, error }
-  }
-}
-
-function isUnfinished({ channel, hasLateNews }: Attempt): boolean {
-  return hasLateNews || !(channel.isShut ? channel.wasDone : channel.isCaughtUp() && channel.session?.isAsking === false)
 }

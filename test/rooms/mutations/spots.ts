@@ -21,6 +21,7 @@ import { ServingEnd } from '../../../lib/rooms/wire/serving-end.js'
 import { StandIn } from '../../../lib/rooms/wire/stand-in.js'
 import { Streams } from '../../../lib/rooms/wire/streams.js'
 import { Task } from '../../../lib/rooms/wire/task.js'
+import { Turns } from '../../../lib/rooms/wire/turns.js'
 import { WantingEnd } from '../../../lib/rooms/wire/wanting-end.js'
 import { replacerOf } from '../../sim/plant.js'
 import { getter, method, type Spot } from '../../sim/spot.js'
@@ -60,9 +61,9 @@ export const replace = replacerOf({
   'whether two words finish a session': method(WantingEnd, (it) => it['isFinished']),
   'what follows from news after a shut': method(WantingEnd, (it) => it['noteLateNews']),
   'what follows from the shut of a peer': method(WantingEnd, (it) => it.takeShut),
-  'which sessions make way': method(WantingEnd, (it) => it['sessionsToEnd']),
-  'how many sessions may be open': method(WantingEnd, (it) => it['widthAfter']),
-  'whether a stream has no backlog': getter(WantingEnd, (it) => it['hasNoBacklog']),
+  'which sessions make way': method(Turns, (it) => it.sessionsToEnd),
+  'how many sessions may be open': method(Turns, (it) => it['widthAfter']),
+  'whether a stream has no backlog': getter(Turns, (it) => it['hasNoBacklog']),
   'how a frame is withdrawn': method(Outbox, (it) => it.withdraw),
   'how a pause grows': method(Task, (it) => it.lengthenPause),
   'how a peer is woken': method(ServingEnd, (it) => it.tell),

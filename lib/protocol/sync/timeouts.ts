@@ -1,0 +1,29 @@
+/**
+ * Says when an open session must check its timeouts, and words the errors. heartbeat.ts lists them.
+ */
+import { sessionError, type GossipError } from '../../base/errors.js'
+import type { Session } from './session.js'
+
+/** A shared heartbeat notices silence, and a stream that waits for a frame is not stalled. */
+export function hasTimeouts({ heartbeat, isReadOpen }: Session): boolean {
+  return !heartbeat.isShared || !isReadOpen
+}
+
+export function deadlineOf(session: Session): number {
+  const { heartbeat, replica: { eventBuffer } } = session
+  return Math.min(hasTimeouts(session) ? heartbeat.deadlineAt : Infinity, eventBuffer?.stragglers.endsAt ?? Infinity)
+}
+
+/** Returns the error that ends a session now; null if it may go on. */
+export function timeoutOf(session: Session, now: number): GossipError | null {
+  const { name, handshake, heartbeat: { helloAt, aliveAt }, replica: { limits: { helloMs, timeoutMs } } } = session
+  if (now >= helloAt) {
+    const missing = handshake?.theirs == null ? 'sent no hello' : 'did not prove that it knows the key'
+    return sessionError('ERR_HELLO', `the peer ${missing} for ${helloMs} ms`)
+  }
+  if (now < aliveAt + timeoutMs) return null
+  return sessionError(
+    'ERR_TIMEOUT',
+    `nothing was heard from ${name} for ${Math.round(now - aliveAt)} ms (timeoutMs ${timeoutMs})`
+  )
+}

@@ -1,0 +1,39 @@
+/**
+ * Keeps the stand-ins (stand-in.ts) of a wanting end: at most one for each room.
+ */
+import type { RoomCache } from '../room-cache.js'
+import type { Channel } from './channel.js'
+import type { StandIn } from './stand-in.js'
+import type { WantingEnd } from './wanting-end.js'
+
+export class StandIns {
+  readonly #byName = new Map<string, StandIn>()
+
+  constructor(private readonly places: RoomCache, private readonly end: Pick<WantingEnd, 'news' | 'sessionOf'>) {}
+
+  get(name: string): StandIn | undefined {
+    return this.#byName.get(name)
+  }
+
+  has(name: string): boolean {
+    return this.#byName.has(name)
+  }
+
+  names(): Iterable<string> {
+    return this.#byName.keys()
+  }
+
+  /** Takes over the session of a channel that is being shut, if its room is held. */
+  adopt(channel: Channel): void {
+    const { name } = channel
+    if (!this.places.isHeld(name) || this.has(name)) return
+    const standIn = channel.leaveStandIn({
+      spoke: () => (this.places.isHeld(name) ? this.end.news(name) : this.get(name)?.end()),
+      ended: () => {
+        this.#byName.delete(name)
+        this.end.sessionOf(name)?.setHidden(false)
+      }
+    })
+    if (standIn !== null) this.#byName.set(name, standIn)
+  }
+}
