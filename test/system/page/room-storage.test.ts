@@ -2,8 +2,10 @@
  * Tests the databases of rooms in real browsers: what 0.5.0 has stored, and a full quota.
  */
 import { randomBytes } from 'node:crypto'
+import { setTimeout } from 'node:timers/promises'
 import test, { type Test } from 'tape'
 import { host, served, skipBrowser, type Pages } from '../../support/chromium.js'
+import { until } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 import { openRelease, openToday, type Project } from '../../support/released.js'
 import { bundled } from './front.js'
@@ -96,7 +98,12 @@ test('opens a room of 0.5.0 that has no space to be packed, and drops a room whe
   await holds(tab, "chat(20).then(() => false, (error) => error.code === 'ERR_DISK')")
   await tab.evaluate("rooms.drop('small').then(() => store.close().catch(() => {})).then(() => rooms.drop('chat'))")
   t.deepEqual(await tab.evaluate('rooms.names()'), [])
-  t.equal(await tab.evaluate('store = null, chat(20).then(({ names }) => names)'), 20, 'has space again')
+  // Chromium frees the space only after the site has had no database open for some seconds.
+  await until('there was space again', async () => {
+    await tab.reload()
+    await setTimeout(3_000)
+    return await tab.evaluate('start().then(() => chat(20)).then(() => true, () => false)') as boolean
+  })
 })
 
 test('stores nothing of a write whose record exceeds the quota in Firefox', { skip: skipFirefox || lack(why) }, async (t) => {
