@@ -3,6 +3,7 @@
  */
 import type { Standing } from '../admission/messages.js'
 import { misuse, type GossipError } from '../base/errors.js'
+import { ignore } from '../base/pull.js'
 import { checkSpace, moveTo, newGroup, type Contents } from './catalog.js'
 import { linkError, type Invitation } from './link.js'
 import type { Tab } from './tab.js'
@@ -19,7 +20,11 @@ export async function join(tab: Tab, invitation: Invitation, timeoutMs: number):
   const isStored = id === room && (await tab.demand(({ own }) => own.journal)).otherRooms.includes(room)
   const deadline = { timeoutMs, outcome: 'nothing was changed. Follow the link again when you are online' }
   if (!isStored) checkStanding(invitation, await tab.ask(({ requests }) => requests.check(id, room), deadline))
-  if (from !== undefined) await confirm(tab, id)
+  if (from !== undefined) {
+    // A new window's journal is empty at first, and the question may show the group's title.
+    await tab.demand(({ own, siblings }) => own.journal.isPrepared && siblings.coverage()(from), deadline).catch(ignore)
+    await confirm(tab, id)
+  }
   return tab.update((draft) => knownId(draft, invitation) ?? add(draft, invitation, from))
 }
 

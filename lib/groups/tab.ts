@@ -4,6 +4,7 @@
  * A tab takes the lowest journal that no visible tab has. So a phone has one journal, and each
  * further window has one more.
  */
+import type { Filling } from '../host/core/history-watch.js'
 import { emptyContents, type Contents, type GroupRow } from './catalog.js'
 import { busyMs, Context, groupsClosed, idleMs, Jobs, type Deadline, type Notice } from './context.js'
 import type { Device } from './device.js'
@@ -22,6 +23,7 @@ export interface TabListener {
   interrupted(id: string): void
   /** Another tab has erased the groups. */
   erased(): void
+  filling(alarm: Filling, id: string): void
   report(error: unknown, id: string | null): void
 }
 
@@ -54,7 +56,10 @@ export class Tab {
   async start(): Promise<void> {
     const { context } = this
     const begin = (draft: Contents): string | null => (draft.isErasing ? null : draft.epoch ??= context.randomName())
-    while ((this.#epoch = await context.catalog.update(begin)) === null) await this.finishErasing()
+    do {
+      this.#epoch = await context.catalog.update(begin)
+      if (this.#epoch === null) await this.finishErasing()
+    } while (this.#epoch === null)
     await this.#take()
     context.review()
   }
@@ -193,7 +198,11 @@ export class Tab {
       // The catalog lists a journal before it exists, so that `erase` finds it.
       await this.update(({ journals }) => (journals[slot] ??= { host: null, holder: null, drops: [] }))
       const journal = await HeldJournal.take(context, slot, this.#isInUse ? 'hidden' : 'nobody')
-      if (journal !== null) await this.#claim(journal).finally(() => this.member ?? journal.close())
+      try {
+        if (journal !== null) await this.#claim(journal)
+      } finally {
+        if (this.member === null) await journal?.close()
+      }
     }
   }
 
@@ -209,10 +218,17 @@ export class Tab {
     })
     if (!isClaimed || journal.isClosed) return
     this.#member = new Member(context, new OwnJournal(context, journal, holder))
-    journal.rooms.on('change', () => this.listener.publish())
-    journal.onInterrupt = (room) => {
-      const group = context.catalog.value.groups.find((one) => one.room === room || one.former.includes(room))
-      if (group !== undefined && this.#isCurrent(context.catalog.value)) this.listener.interrupted(group.id)
+    this.#passEventsOf(journal)
+  }
+
+  #passEventsOf(journal: HeldJournal): void {
+    const { listener, context: { catalog } } = this
+    const withId = (room: string, tell: (id: string) => void): void => {
+      const group = catalog.value.groups.find((one) => one.room === room || one.former.includes(room))
+      if (group !== undefined && this.#isCurrent(catalog.value)) tell(group.id)
     }
+    journal.rooms.on('change', () => listener.publish())
+    journal.rooms.on('filling', (alarm, room) => withId(room, (id) => listener.filling(alarm, id)))
+    journal.onInterrupt = (room) => withId(room, (id) => listener.interrupted(id))
   }
 }

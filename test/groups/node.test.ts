@@ -83,6 +83,7 @@ test('refuses a list of groups that is damaged or newer, also at the second try'
   }
   writeFileSync(file, whole, 'latin1')
   const device = await openFolder(folder)
-  await device.write(2, '{"format":2}').finally(() => device.close())
+  await device.write(2, '{"format":2}')
+  await device.close()
   t.match(await failureOf(createGroups({ folder })), /^ERR_JOURNAL.*format 2/)
 })

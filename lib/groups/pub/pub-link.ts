@@ -8,7 +8,7 @@ import type { RoomsConnection } from '../../rooms/connect.js'
 import type { PendingRoom } from '../../rooms/events.js'
 import type { RoomsStreamOptions } from '../../rooms/options.js'
 import type { RoomsStream } from '../../rooms/wire/rooms-stream.js'
-import type { GroupRow } from '../catalog.js'
+import { groupIn, type GroupRow } from '../catalog.js'
 import { Jobs, type Context } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
@@ -111,11 +111,12 @@ export class PubLink {
     requests.admits.then(review, review)
   }
 
-  async #ask({ requests, answers }: Visit, { id, room, ticket, isCreator }: GroupRow, wasForbidden: boolean): Promise<void> {
+  async #ask({ requests, answers }: Visit, group: GroupRow, wasForbidden: boolean): Promise<void> {
+    const { id, room, ticket, isCreator, former } = group
     let standing = await requests.check(id, room)
     let refusal: Error | null = null
-    if (standing.state === 'unknown' && isCreator) {
-      refusal = await refusalIn(requests.admit(ticket))
+    if (standing.state === 'unknown' && (isCreator || former.length > 0)) {
+      refusal = await refusalIn(isCreator ? requests.admit(ticket) : this.#repeatMove(requests, group))
       if (refusal === null) standing = await requests.check(id, room)
       else if (refusal.message !== answers.get(room)?.refusal?.message) this.context.report(refusal, id)
     }
@@ -123,13 +124,27 @@ export class PubLink {
     answers.set(room, { ...standing, refusal, wasForbidden, at: this.context.time.now() })
   }
 
+  /** A pub that was restored from a backup serves a former room. This device never fetches that: removed members can write to it. */
+  async #repeatMove(requests: PubRequests, { id, ticket, former }: GroupRow): Promise<void> {
+    for (const old of former) {
+      const { state, isOwner } = await requests.check(id, old)
+      if (state !== 'current' || !isOwner) continue
+      await this.own.update((draft) => {
+        const { replaced } = groupIn(draft, id)
+        if (!replaced.includes(old)) replaced.push(old)
+      })
+      return requests.replace(old, ticket, 'move')
+    }
+  }
+
   /** Stores how a group stands. A retired room stays gone, whatever a pub says later. */
-  record(id: string, room: string, { state, isOwner }: Standing): Promise<void> {
-    return this.own.update(({ groups }) => {
+  async record(id: string, room: string, { state, isOwner }: Standing): Promise<void> {
+    const gone = state === 'current' || state === 'unknown' || state === 'unsupported' ? null : state
+    const known = this.context.catalog.find(id)
+    if (known?.gone === gone && known.isOwner === isOwner) return
+    await this.own.update(({ groups }) => {
       const group = groups.find((one) => one.id === id && one.room === room)
-      if (group?.move !== null || (group.gone ?? 'unlisted') !== 'unlisted') return
-      group.isOwner = isOwner
-      group.gone = state === 'current' || state === 'unknown' || state === 'unsupported' ? null : state
+      if (group?.move === null && (group.gone ?? 'unlisted') === 'unlisted') Object.assign(group, { isOwner, gone })
     })
   }
 }

@@ -30,10 +30,10 @@ export class HeldJournal {
     readonly rooms: GroupRooms,
     private readonly keys: Keys
   ) {
-    // The list of groups shows these obstacles.
-    rooms.on('forbidden', ignore).on('stalled', ignore)
+    // The list of groups shows the obstacles, and a tab passes on the alarms of its own journal.
+    rooms.on('forbidden', ignore).on('stalled', ignore).on('filling', ignore)
     rooms.on('error', (error, room) => {
-      if (!this.isClosed) context.report(error, context.catalog.value.groups.find((group) => group.room === room)?.id)
+      if (!this.isClosed) context.report(error, keys.get(room ?? '')?.id)
     })
     rooms.on('close', () => {
       this.isClosed = true

@@ -80,8 +80,14 @@ export const linkStories = {
     await world.sleep(2_000)
     for (const { groups } of [ann, bob, cem]) await assert.rejects(groups.join(link), { code: 'ERR_LINK', message: /is old/ })
     await assert.rejects((await bob.profile.tab({ confirmMove: undefined })).groups.join(next), { code: 'ERR_OPTION' })
-    const careful = await bob.profile.tab({ confirmMove: () => false })
+    let shown: string[] = []
+    const confirmMove = async (): Promise<boolean> => {
+      shown = await careful.items(id)
+      return false
+    }
+    const careful = await bob.profile.window({ confirmMove })
     await assert.rejects(careful.groups.join(next), { code: 'ERR_LINK' })
+    assert.deepEqual(shown, ['milk'], 'a new window can show the group in its question')
     assert.deepEqual([careful.row(id).link, cem.groups.list.value], [link, []])
   },
 

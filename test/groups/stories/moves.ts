@@ -5,10 +5,12 @@ import assert from 'node:assert/strict'
 import { bigint } from '../../../index.js'
 import { ignore } from '../../../lib/base/pull.js'
 import { distinct } from '../../../lib/host/store/handles/index.js'
+import { admissionsInMemory } from '../../admission/memory.js'
 import { Profile, type SimTab } from '../world/profile.js'
 import type { Story } from '../world/world.js'
 
 async function fill(tab: SimTab, id: string): Promise<void> {
+  tab.groups.on('filling', ignore)
   await tab.use(id, (store) => {
     for (let i = 0; i < 150; i += 1) store.register(`chat/${i}`).write('See you all on Thursday')
   })
@@ -78,7 +80,7 @@ export const moveStories = {
     const { ann, id, link } = await world.family()
     const eve = await world.member('eve', link)
     await eve.use(id, async (store) => {
-      const author = (await store.explain('milk'))[0]?.cells[0]?.author ?? ''
+      const author = store.explain('milk')[0]?.cells[0]?.author ?? ''
       const clear = { author: 'x~1', seq: 1, kind: 'set', name: 'list', body: [0, { [author]: 1e9 }, {}] }
       await store.importFrom([{ pullGossip: 'changes', version: 1 }, clear].map((line) => `${JSON.stringify(line)}\n`))
     })
@@ -92,7 +94,10 @@ export const moveStories = {
   async 'removes a member that has filled the group, and frees the space by a renewal'(world) {
     await world.startPub({ quota: { bytesMax: 60_000 } })
     const { ann, id, link } = await world.family()
+    const alarms = new Set<string>()
+    ann.groups.on('filling', ({ max }, one) => alarms.add(`${one} ${max}`))
     await fill(await world.member('eve', link), id)
+    assert.deepEqual([...alarms], [`${id} 60000`])
     await ann.use(id, (store) => store.deleteAll({ prefix: 'chat/' }))
     await fill(ann, id)
     assert.notEqual(await ann.groups.move(id), link)
@@ -141,6 +146,23 @@ export const moveStories = {
     profile.setOnline(true)
     await ann.groups.ready(id)
     assert.equal(ann.row(id).link, link)
+  },
+
+  async 'repeats a move when the pub is restored from an older backup'(world) {
+    const admissions = admissionsInMemory()
+    await world.startPub({ admissions })
+    const { ann, id, link } = await world.family()
+    const { length } = admissions.records
+    const next = await ann.groups.move(id)
+    ann.profile.setOnline(false)
+    admissions.records.length = length
+    await world.startPub({ admissions })
+    const eve = await world.member('eve', link)
+    await eve.add(id, 'planted')
+    await eve.groups.ready(id)
+    ann.profile.setOnline(true)
+    await ann.groups.ready(id)
+    assert.deepEqual([await (await world.member('bob', next)).items(id), eve.row(id).state], [['milk'], 'gone'])
   },
 
   async 'moves and logs out when another group is gone'(world) {
