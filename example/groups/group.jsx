@@ -3,33 +3,34 @@
  */
 import { useRoom, useValue } from 'pull-gossip/react'
 import { useEffect, useState } from 'react'
-import { boxesOf, connection, leave, linkOf, move, rooms } from './device.js'
-import { ask, Form, tell } from './widgets.jsx'
+import { ask, Form, remove, sentenceOf, tell } from './widgets.jsx'
 
-export function Group({ entry, user }) {
-  const store = useRoom(rooms, entry.room)
+export function Group({ groups, group, user, show }) {
+  const { id, state, error } = group
+  const store = useRoom(groups, id)
   const title = useValue(store?.register('title'))
   if (store === null) return null
   return (
     <main className="group">
       <h2>{String(title ?? 'Waiting for the group…')}</h2>
-      {entry.isGone && (
-        <p role="alert" className="gone">
-          <b>This group is gone from the pub.</b>{' '}
-          If it has moved and you are still a member, you will get a new link. Until then, what you write stays on this device.
+      {['gone', 'full'].includes(state) && (
+        <p role="alert" className="notice">
+          <b>This group is {state}.</b> {sentenceOf(error)}
         </p>
       )}
-      <List list={store.set('list')} />
-      <Chat store={store} user={user} />
-      <Members entry={entry} />
-      <Pub room={entry.room} />
+      <fieldset disabled={state === 'gone'}>
+        <List list={store.set('list')} />
+        <Chat store={store} user={user} />
+      </fieldset>
+      <Members groups={groups} group={group} store={store} show={show} />
+      <Pub groups={groups} ticket={group.ticket} />
     </main>
   )
 }
 
 function List({ list }) {
   const items = [...useValue(list)].sort((a, b) => a.localeCompare(b))
-  const remove = (item, { currentTarget }) => {
+  const strike = (item, { currentTarget }) => {
     // The button is about to vanish, and would take the keyboard's focus with it.
     currentTarget.closest('section').focus()
     list.delete(item)
@@ -41,7 +42,7 @@ function List({ list }) {
         {items.map((item) => (
           <li key={item}>
             <bdi>{item}</bdi>
-            <button aria-label={`Delete ${item}`} onClick={(event) => remove(item, event)}>×</button>
+            <button aria-label={`Delete ${item}`} onClick={(event) => strike(item, event)}>×</button>
           </li>
         ))}
       </ul>
@@ -71,51 +72,65 @@ function Chat({ store, user }) {
   )
 }
 
-function Members({ entry }) {
+function Members({ groups, group: { id, link, ticket, state, isOwner }, store, show }) {
   const [isCopied, setCopied] = useState(false)
-  const copy = () => navigator.clipboard.writeText(linkOf(entry)).then(() => setCopied(true), tell)
-  const remove = async () => {
-    const text =
-      'The group gets a new link, and the old one stops working. Send the new link to all who stay, but not in this chat.'
-    if (await ask(entry.isGone ? 'Start anew from your copy?' : 'Remove a member?', text, 'Make a new link'))
-      await move(entry).catch(tell)
+  const copy = () => navigator.clipboard.writeText(link).then(() => setCopied(true), tell)
+  /** Asks the user, and then lets `replace` give the group a new link. */
+  const relink = async (title, text, replace) => {
+    if (!await ask(title, `${text} The old link stops working.`, 'Make a new link')) return
+    // Only the groups of an earlier version lack an owner: see upgrade-pub.js.
+    if (!isOwner) await askPub('PUT', `/owner?key=${localStorage.getItem('key')}`, ticket)
+    await replace()
+    await ask('The group has a new link', 'Send it to all who stay.')
   }
-  const confirmLeave = async () => {
-    const text = 'This device forgets the group, and what it has not sent yet.'
-    if (await ask('Leave the group?', text, 'Leave')) await leave(entry.room).catch(tell)
+  const move = () => relink('Remove a member?', 'Only those who get the new link stay.', () => groups.move(id)).catch(tell)
+  const renew = () =>
+    relink('Free space?', 'The chat is deleted, and the list stays.', async () => {
+      await store.deleteAll({ prefix: 'chat/' })
+      show(await groups.renew(id))
+    }).catch(tell)
+  const leave = async () => {
+    if (await ask('Leave the group?', 'This device forgets the group.', 'Leave'))
+      await remove((options) => groups.leave(id, options))
   }
   return (
     <section className="card" aria-label="Members">
       <h3>Members</h3>
-      {!entry.isGone && (
+      {state !== 'gone' && (
         <>
-          <p>
-            Whoever has this link is a member. {entry.formerRooms.length > 0 && <b>The group has moved: all who stay need it.</b>}
-          </p>
+          <p>Whoever has this link is a member.</p>
           <div className="row">
-            <input aria-label="Invitation" readOnly value={linkOf(entry)} onFocus={({ target }) => target.select()} />
+            <input aria-label="Invitation" readOnly value={link} onFocus={({ target }) => target.select()} />
             <button className="primary" onClick={copy} onBlur={() => setCopied(false)}>{isCopied ? 'Copied' : 'Copy'}</button>
           </div>
         </>
       )}
       <div className="row">
-        <button onClick={remove}>{entry.isGone ? 'Start anew' : 'Remove a member'}</button>
-        <button onClick={confirmLeave}>Leave</button>
+        {state !== 'gone' && <button onClick={move}>Remove a member</button>}
+        {state !== 'gone' && isOwner && <button onClick={renew}>Free space</button>}
+        <button onClick={leave}>Leave</button>
       </div>
     </section>
   )
 }
 
-function Pub({ room }) {
-  const { connected } = useValue(connection.status)
+async function askPub(method, path, ticket) {
+  const response = await fetch(path, { method, headers: { ticket }, signal: AbortSignal.timeout(10_000) }).catch(() => null)
+  if (response === null) throw new Error('The pub does not answer. Try again when you are online.')
+  if (!response.ok) throw new Error(await response.text())
+  return response.json()
+}
+
+function Pub({ groups, ticket }) {
+  const { connected } = useValue(groups.status)
   const [held, setHeld] = useState(null)
   useEffect(() => {
     if (!connected) return setHeld(null)
-    const look = () => boxesOf(room).then(setHeld, () => setHeld(null))
+    const look = () => askPub('GET', '/boxes', ticket).then(setHeld, () => setHeld(null))
     const timer = setInterval(() => document.hidden || look(), 2000)
     void look()
     return () => clearInterval(timer)
-  }, [room, connected])
+  }, [ticket, connected])
   return (
     <section className="card" aria-label="What the pub holds">
       <h3>What the pub holds</h3>

@@ -1,21 +1,42 @@
 /**
  * Starts the page, and shows the groups of this device.
  */
+import { query } from 'pull-gossip/browser'
+import { createGroups } from 'pull-gossip/groups'
 import { useRoom, useValue } from 'pull-gossip/react'
+import { useEffect, useState } from 'react'
 import { createRoot } from 'react-dom/client'
-import { connection, create, device, join, rooms, start } from './device.js'
 import { Group } from './group.jsx'
-import { ask, Form, tell } from './widgets.jsx'
+import { upgrade } from './upgrade.js'
+import { ask, Form, remove, tell } from './widgets.jsx'
 
-function App() {
-  const user = useValue(device.register('user'))
-  const shown = useValue(device.register('shown'))
-  const all = useValue(device.register('groups')) ?? []
-  const entry = all.find(({ room }) => room === shown) ?? all[0]
+function App({ groups }) {
+  const [user, setUser] = useStored('user')
+  const [shown, show] = useStored('shown')
+  const all = useValue(groups.list)
+  const group = all.find(({ id }) => id === shown) ?? all[0]
+  useEffect(() => {
+    onhashchange = () => location.hash && groups.join(location.href).then(show, refuseLink)
+    onhashchange()
+  }, [])
+
+  async function create(title) {
+    const id = await groups.create()
+    const store = await groups.open(id)
+    store.register('title').write(title)
+    await store.close()
+    show(id)
+  }
+
+  async function logOut() {
+    if (await ask('Log out?', 'This device forgets all groups. Only their links bring them back.', 'Log out'))
+      await remove((options) => groups.erase(options))
+  }
+
   if (!user) {
     return (
       <Welcome title="Welcome" text="Share a list and a chat that only your group can read.">
-        <Form label="Your name" button="Start" maxLength={30} autoFocus onText={(name) => device.register('user').write(name)} />
+        <Form label="Your name" button="Start" maxLength={30} autoFocus onText={setUser} />
       </Welcome>
     )
   }
@@ -24,28 +45,44 @@ function App() {
       <nav aria-label="Groups">
         <header>
           <h1>Groups</h1>
-          <Status />
+          <Status groups={groups} />
         </header>
-        <ul>{all.map((one) => !one.movingFrom && <Tab key={one.room} room={one.room} isShown={one === entry} />)}</ul>
+        <Progress groups={groups} />
+        <ul>{all.map(({ id }) => <Tab key={id} groups={groups} id={id} isShown={id === group.id} show={show} />)}</ul>
         <Form label="New group" button="Create" maxLength={40} onText={create} />
+        <button className="quiet" onClick={logOut}>Log out</button>
       </nav>
-      {!entry && <Welcome title={`Hello, ${user}`} text="Create a group, or open a link that a friend has sent you." />}
-      {entry && !entry.movingFrom && <Group key={entry.room} entry={entry} user={user} />}
+      {group
+        ? <Group key={group.id} groups={groups} group={group} user={user} show={show} />
+        : <Welcome title={`Hello, ${user}`} text="Create a group, or open a link that a friend has sent you." />}
     </>
   )
 }
 
-function Status() {
-  const { connected, synced, error } = useValue(connection.status)
+function Status({ groups }) {
+  const { connected, synced, error } = useValue(groups.status)
   const [state, text] = synced ? ['synced', 'In sync'] : connected ? ['syncing', 'Syncing…'] : ['offline', 'Offline']
   return <p role="status" className={state} title={error?.message}>{text}</p>
 }
 
-function Tab({ room, isShown }) {
-  const title = useValue(useRoom(rooms, room)?.register('title'))
+/** Appears during a long catch-up, as after joining an old chat. */
+function Progress({ groups }) {
+  const { progress } = useValue(groups.status)
+  if (!progress) return null
+  return (
+    <label className="progress">
+      Fetching {progress.arrived.toLocaleString()} of {progress.total.toLocaleString()} changes
+      <progress value={progress.arrived} max={progress.total} />
+    </label>
+  )
+}
+
+function Tab({ groups, id, isShown, show }) {
+  const title = useValue(useRoom(groups, id)?.register('title'))
+  const isGone = useValue(groups.list).some((group) => group.id === id && group.state === 'gone')
   return (
     <li>
-      <button aria-current={isShown} onClick={() => device.register('shown').write(room)}>{String(title ?? '…')}</button>
+      <button aria-current={isShown} onClick={() => show(id)}>{String(title ?? '…')}{isGone && ' (gone)'}</button>
     </li>
   )
 }
@@ -60,54 +97,44 @@ function Welcome({ title, text, children }) {
   )
 }
 
-function showOtherTab() {
-  root.render(
-    <Welcome title="Open in another tab" text="Your groups work in one tab at a time.">
-      <button className="primary" onClick={() => location.reload()}>Use them here</button>
-    </Welcome>
-  )
+function useStored(key) {
+  const [value, setValue] = useState(() => localStorage.getItem(key))
+  const store = (next) => {
+    localStorage.setItem(key, next)
+    setValue(next)
+  }
+  return [value, store]
 }
 
-/** Takes an invitation out of the address bar, and follows it. */
-async function followLink() {
-  const link = location.href
-  if (location.hash === '') return
-  history.replaceState(null, '', '/')
-  await join(link, async (room) => {
-    const store = await rooms.open(room)
+/** After a timeout the link stays in the address bar, so that a reload follows it again. */
+function refuseLink(error) {
+  if (error.code === 'ERR_LINK') history.replaceState(null, '', '/')
+  tell(error)
+}
+
+async function start() {
+  await upgrade('groups')
+  // This key stands in for a login: the pub takes its holder for the owner of the groups created here.
+  localStorage.setItem('key', localStorage.getItem('key') ?? crypto.randomUUID())
+  const connect = `/rooms?key=${localStorage.getItem('key')}`
+  const groups = await createGroups({ journal: 'groups', connect, confirmMove, parts: { query } })
+
+  async function confirmMove(id) {
+    const store = await groups.open(id)
     const title = store.register('title').value ?? 'your group'
     await store.close()
-    return ask(
-      `Move “${title}” to this link?`,
-      'Whoever made the link will read the whole group. Only go on if it came from a member who stays.',
-      'Move'
-    )
-  }).catch((error) => tell(error.code === 'ERR_OPTION' ? new Error('This link is incomplete. Ask for it again.') : error))
-}
-
-const root = createRoot(document.querySelector('#app'), { onUncaughtError: tell })
-navigator.serviceWorker?.register('/offline.js').catch(tell)
-
-// The newest tab takes the rooms, because an invitation usually opens in a new tab.
-const tabs = new BroadcastChannel('groups')
-async function takeRooms(tries) {
-  tabs.postMessage('close your rooms')
-  await start().catch((error) => (error.code === 'ERR_LOCKED' && tries > 1 ? takeRooms(tries - 1) : Promise.reject(error)))
-}
-
-try {
-  await takeRooms(5)
-  tabs.onmessage = () => {
-    onhashchange = () => location.reload()
-    for (const dialog of document.querySelectorAll('dialog')) dialog.close()
-    showOtherTab()
-    rooms.close().catch(tell)
+    const text = 'Whoever made the link will read the whole group. Only go on if it came from a member who stays.'
+    return ask(`Move “${title}” to this link?`, text, 'Move')
   }
-  rooms.on('error', tell)
-  root.render(<App />)
-  onhashchange = followLink
-  await followLink()
-} catch (error) {
-  if (error.code === 'ERR_LOCKED') showOtherTab()
-  else tell(error)
+
+  groups.on('error', tell)
+  // Any tab may have logged out.
+  groups.on('close', () => {
+    for (const key of ['user', 'shown']) localStorage.removeItem(key)
+    location.replace('/')
+  })
+  createRoot(document.querySelector('#app'), { onUncaughtError: tell }).render(<App groups={groups} />)
 }
+
+navigator.serviceWorker?.register('/offline.js').catch(tell)
+start().catch(tell)

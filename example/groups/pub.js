@@ -1,48 +1,33 @@
 /**
- * A pub: keeps the boxes of each group whose ticket it has, and cannot open them.
+ * A pub: admits groups within quotas, keeps their boxes, and cannot open them.
  */
+import { createHash } from 'node:crypto'
 import { promisify } from 'node:util'
-import { pubOptions, roomOf } from 'pull-gossip/private'
-import { createRooms } from 'pull-gossip/rooms'
+import { roomOf } from 'pull-gossip/private'
+import { createPub } from 'pull-gossip/pub'
 import { replicate } from 'pull-gossip/stream'
 import pull from 'pull-stream'
+import { endMovedGroups, oldTicketOf } from './upgrade-pub.js'
 
-const ticketsMax = 1000
+const roomsMax = 1000
 
-export const rooms = await createRooms({
-  host: 'pub',
-  journal: 'data',
-  options: (name) => (name === 'tickets' ? {} : pubOptions(ticketOf(name).value))
-})
+export const pub = await createPub({ host: 'pub', journal: 'data', tickets: oldTicketOf })
+await endMovedGroups(pub)
 
-// No peer is allowed this room. It has each group's ticket, or null after the group has moved.
-const tickets = await rooms.open('tickets')
-const ticketOf = (room) => tickets.register(room)
-const isAdmitted = (room) => typeof ticketOf(room).value === 'string'
-
-export const serve = (socket) => replicate(rooms, socket, { allow: isAdmitted })
-
-/**
- * Admits a group. With `oldTicket`, also ends the group that has moved.
- * This pub admits every group. A public one asks for a login here.
- */
-export async function admit(ticket, oldTicket) {
-  const [room, oldRoom] = [await roomOf(ticket), oldTicket && await roomOf(oldTicket)]
-  // Otherwise a removed member could reopen the old room, and read those who still visit it.
-  if (ticketOf(room).value === null) throw new Error('This group has moved. Ask for its new link.')
-  if (tickets.names().length >= ticketsMax) throw new Error('The pub is full.')
-  ticketOf(room).write(ticket)
-  if (oldRoom) ticketOf(oldRoom).write(null)
-  rooms.review()
-  await tickets.settled({ disk: true })
-  if (oldRoom) await rooms.drop(oldRoom)
+/** Each browser draws a key, and so any visitor may create groups. A public pub looks up its own login here. */
+export function ownerOf({ url }) {
+  const key = new URLSearchParams(url.split('?')[1]).get('key')
+  return key && pub.rooms.names().length < roomsMax ? createHash('sha256').update(key).digest('hex').slice(0, 32) : undefined
 }
+
+export const serve = (socket, request) => replicate(pub, socket, { owner: ownerOf(request) })
 
 /** Returns how many boxes a group has here, their bytes, and some of them. */
 export async function boxesOf(ticket) {
   const room = await roomOf(ticket)
-  if (!isAdmitted(room)) return { count: 0, bytes: 0, sample: [] }
-  const store = await rooms.open(room)
+  // A room that the pub is about to delete does not open.
+  const store = pub.rooms.has(room) && await pub.rooms.open(room).catch(() => null)
+  if (!store) return { count: 0, bytes: 0, sample: [] }
   const boxes = await promisify((done) => pull(store.changes({ live: false }), pull.collect(done)))().finally(() => store.close())
   const rows = boxes.map(({ host, body }) => ({ host, body, bytes: Buffer.byteLength(body, 'base64') }))
   return { count: rows.length, bytes: rows.reduce((sum, { bytes }) => sum + bytes, 0), sample: rows.slice(-6) }

@@ -3,8 +3,8 @@
  *
  *     npm start -- [port] [address]
  *
- * Read pub.js for the pub, device.js for secrets, invitations and moves, and the .jsx files for
- * the page. Open an invitation in another browser profile for a second person. Other machines need
+ * Read pub.js for the pub, and page.jsx for the page.
+ * Open an invitation in another browser profile for a second person. Other machines need
  * HTTPS in front of this server. The pub's files are in `data`.
  * In a copy of this folder, first run `npm install path/to/pull-gossip-0.5.0.tgz`.
  */
@@ -13,7 +13,8 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { build } from 'esbuild'
 import { WebSocketServer } from 'ws'
-import * as pub from './pub.js'
+import { boxesOf, ownerOf, pub, serve } from './pub.js'
+import { claim } from './upgrade-pub.js'
 
 const [port = '8080', address = '127.0.0.1'] = process.argv.slice(2)
 
@@ -32,18 +33,15 @@ const files = new Map([
   ['/offline.js', { type: 'text/javascript', body: readFileSync('offline.js') }]
 ])
 
-async function answer({ method, url, headers }) {
-  // Tickets travel in headers, which logs leave out and other sites' pages cannot set.
-  if (method === 'PUT' && url === '/ticket') return inTurn(() => pub.admit(headers.ticket, headers['old-ticket']))
-  if (method === 'GET' && url === '/boxes') return inTurn(() => pub.boxesOf(headers.ticket))
-  return files.get(url.split('?')[0]) ?? { status: 404, body: 'Not found.' }
-}
+const json = (value = null) => ({ type: 'application/json', body: JSON.stringify(value) })
 
-/** Answers one call of the pub at a time, because a move cannot drop a room that another call has open. */
-let lastCall = Promise.resolve()
-async function inTurn(call) {
-  lastCall = lastCall.then(call, call)
-  return { type: 'application/json', body: JSON.stringify(await lastCall ?? null) }
+async function answer(request) {
+  // Tickets travel in headers, which logs leave out and other sites' pages cannot set.
+  const { method, url, headers: { ticket } } = request
+  const [path] = url.split('?')
+  if (method === 'GET' && path === '/boxes') return json(await boxesOf(ticket))
+  if (method === 'PUT' && path === '/owner') return json(await claim(pub, ticket, ownerOf(request)))
+  return files.get(path) ?? { status: 404, body: 'Not found.' }
 }
 
 const server = createServer(async (request, response) => {
@@ -53,8 +51,8 @@ const server = createServer(async (request, response) => {
   }))
   response.writeHead(status, { 'content-type': `${type}; charset=utf-8`, 'cache-control': 'no-store' }).end(body)
 })
-new WebSocketServer({ server, path: '/rooms', maxPayload: 1 << 20 }).on('connection', pub.serve)
+new WebSocketServer({ server, path: '/rooms', maxPayload: 1 << 20 }).on('connection', serve)
 await once(server.listen(port, address), 'listening')
 console.log(`open http://${address.includes(':') ? `[${address}]` : address}:${server.address().port}`)
 
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => pub.rooms.close().then(() => process.exit()))
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => pub.close().then(() => process.exit()))

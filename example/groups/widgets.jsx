@@ -40,4 +40,15 @@ export function ask(title, text, yes) {
   })
 }
 
-export const tell = (error) => void ask('That did not work', error.message)
+export const sentenceOf = (error) => error.message.replace(/^ERR_\w+: (.)/, (_, first) => first.toUpperCase())
+
+export const tell = (error) => void ask('That did not work', sentenceOf(error))
+
+/** Calls `leave` or `erase`, and asks the user before it discards unsent writes. */
+export async function remove(call) {
+  await call({}).catch(async (error) => {
+    if (error.code !== 'ERR_UNSENT') throw error
+    if (await ask('Discard unsent changes?', 'Some of your changes are only on this device.', 'Discard'))
+      await call({ discard: true })
+  }).catch(tell)
+}

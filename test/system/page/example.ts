@@ -1,15 +1,15 @@
 /**
  * Runs `npm start` in a copy of an example that has the packed package.
  */
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, symlinkSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { Test } from 'tape'
 import { inTime, root } from '../../support/chromium.js'
 import { linkFolder } from '../../support/link-folder.mjs'
 import { until } from '../../support/nodes.js'
-import { openToday } from '../../support/released.js'
+import { openToday, type Project } from '../../support/released.js'
 import { scratchFolder } from '../../support/scratch.js'
 
 const copies = scratchFolder()
@@ -27,13 +27,21 @@ export type Example = {
   stop: (signal?: NodeJS.Signals) => Promise<void>
 }
 
+/** A released package, and the commit that has its examples. */
+export type Released = { project: Project; commit: string }
+
 /** Copies the example and the package once. Links the other dependencies, so that no registry is needed. */
-function installed(example: string): string {
-  const folder = join(copies, example)
+export function installed(example: string, released?: Released): string {
+  const folder = join(copies, example + (released?.commit ?? ''))
   if (existsSync(folder)) return folder
   const filter = (path: string): boolean => !['node_modules', 'data'].includes(basename(path))
-  cpSync(join(root, 'example', example), folder, { recursive: true, filter })
-  linkFolder(openToday().path(''), join(folder, 'node_modules/pull-gossip'))
+  if (released === undefined) cpSync(join(root, 'example', example), folder, { recursive: true, filter })
+  else {
+    mkdirSync(folder)
+    const input = execFileSync('git', ['archive', `${released.commit}:example/${example}`], { cwd: root })
+    execFileSync('tar', ['-xf', '-'], { cwd: folder, input })
+  }
+  linkFolder((released?.project ?? openToday()).path(''), join(folder, 'node_modules/pull-gossip'))
   for (const [name, project] of Object.entries(projects)) {
     symlinkSync(join(root, project, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
   }
@@ -41,10 +49,10 @@ function installed(example: string): string {
 }
 
 /** Starts a folder of `example`, without the step that installs. */
-export async function startExample(t: Test, example: string, port = '0'): Promise<Example> {
+export async function startExample(t: Test, example: string, port = '0', released?: Released): Promise<Example> {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
   const words = ['start', '--ignore-scripts', '--no-update-notifier', '--', port]
-  const folder = installed(example)
+  const folder = installed(example, released)
   const npm = spawn('npm', words, { cwd: folder, env, detached: true })
   let [text, isOver] = ['', false]
   for (const stream of [npm.stdout, npm.stderr]) stream.on('data', (chunk) => (text += String(chunk)))

@@ -2,14 +2,16 @@
  * Tests example/groups in a headless Chromium, with three profiles and a pub that is killed.
  * `npm start` runs a copy of it with the packed package.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
-import { openGroup } from '../../../lib/private/index.js'
+import { createGroups } from '../../../lib/groups/index.js'
 import { root, skip as noChromium } from '../../support/chromium.js'
+import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
-import { startExample } from './example.js'
+import { openRelease } from '../../support/released.js'
+import { installed, startExample } from './example.js'
 import { opened, picture } from './opened.js'
 
 const hasReact = existsSync(join(root, 'test/system/runtimes/node_modules/react-dom'))
@@ -23,8 +25,7 @@ const texts = {
   hello: 'Who cooks today?',
   offline: 'brown bread',
   unsent: 'green tea',
-  news: 'birthday cake for Eve',
-  stray: 'written by Eve'
+  news: 'birthday cake for Eve'
 }
 
 const killedHost = /ERR_CONNECTION_|ERR_EMPTY_RESPONSE|closed before receiving a handshake/
@@ -37,7 +38,7 @@ async function enter(page: Page, label: string, text: string): Promise<void> {
 const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).press('Enter')
 const says = (page: Page, text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
 const linkOf = (page: Page): Promise<string> => page.getByLabel('Invitation').inputValue()
-const secretOf = (link: string): string => /#([^.]+)/.exec(link)?.[1] ?? ''
+const secretOf = (link: string): string => /secret1-[\w-]+/.exec(link)?.[0] ?? ''
 
 /** Waits until the list has exactly these items. */
 async function lists(page: Page, ...items: string[]): Promise<void> {
@@ -82,7 +83,7 @@ async function pictures(page: Page, name: string): Promise<boolean> {
 }
 
 test('invites, works while the pub is dead, removes a member, and shows the pub no text', { skip }, async (t) => {
-  const { title, milk, markup, hello, offline, unsent, news, stray } = texts
+  const { title, milk, markup, hello, offline, unsent, news } = texts
   const traffic: string[] = []
   const first = await startExample(t, 'groups')
   const ann = await person(t, 'Ann Smith', first.url, traffic)
@@ -97,10 +98,10 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
 
   const bob = await person(t, 'Bob Jones', link, traffic)
   const eve = await person(t, 'Eve Brown', link, traffic)
-  t.equal(bob.url(), `${first.url}/`, 'the secret has left the address bar')
   await press(bob, 'Delete old cheese')
   await enter(bob, 'Message', markup)
   for (const page of [ann, bob, eve]) await lists(page, milk, markup)
+  t.equal(bob.url(), `${first.url}/`, 'the secret has left the address bar')
   await says(eve, hello)
   await ann.getByRole('log').getByText(markup).waitFor()
   await says(ann, /Boxes: [1-9]/)
@@ -125,38 +126,40 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
 
   await press(ann, 'Remove a member')
   await press(ann, 'Make a new link')
-  await says(ann, 'The group has moved')
+  await says(ann, 'The group has a new link')
+  await press(ann, 'OK')
   const newLink = await linkOf(ann)
   await enter(ann, 'New item', news)
   await bob.goto(first.url)
   await says(bob, 'This group is gone')
   await says(eve, 'This group is gone')
-  await enter(eve, 'New item', stray)
+  t.ok(await eve.getByRole('textbox', { name: 'New item' }).isDisabled(), 'a gone group is read-only')
   t.ok(await pictures(eve, 'groups-gone'), 'also when the group is gone')
 
   const tab = await bob.context().newPage()
   await tab.goto(newLink)
-  await says(bob, 'Open in another tab')
   await says(tab, `Move “${title}”`)
   t.ok(await pictures(tab, 'groups-move'), 'also with a dialog')
   await press(tab, 'Move')
-  for (const page of [ann, tab]) await lists(page, milk, markup, offline, unsent, news)
-  await press(bob, 'Use them here')
-  await says(tab, 'Open in another tab')
-  await lists(bob, milk, markup, offline, unsent, news)
+  for (const page of [ann, tab, bob]) await lists(page, milk, markup, offline, unsent, news)
+  await press(tab, 'Log out')
+  await tab.getByRole('dialog').getByRole('button', { name: 'Log out' }).click()
+  for (const page of [tab, bob]) await says(page, 'Welcome')
 
-  const { ticket } = await openGroup(secretOf(link))
-  const reopened = await fetch(`${second.url}/ticket`, { method: 'PUT', headers: { ticket } })
-  t.equal(reopened.status, 400, 'the pub does not admit the old ticket again')
   await eve.goto(link)
-  await eve.reload()
-  await says(eve, 'This group is gone')
-  await lists(eve, milk, markup, offline, stray)
+  await says(eve, 'The link is old')
+  await press(eve, 'OK')
+  await lists(eve, milk, markup, offline)
   await press(eve, 'Leave')
   await eve.getByRole('dialog').getByRole('button', { name: 'Leave' }).click()
   await says(eve, 'Hello, Eve Brown')
-  await eve.goto(newLink.slice(0, first.url.length + 30))
-  await says(eve, 'This link is incomplete')
+  await eve.goto(newLink.slice(0, -9))
+  await says(eve, 'not a whole link')
+  await press(ann, 'Free space')
+  await press(ann, 'Make a new link')
+  await says(ann, 'The group has a new link')
+  await press(ann, 'OK')
+  await lists(ann, milk, markup, offline, unsent, news)
   await press(ann, 'Chess club')
   await lists(ann, 'a clock')
 
@@ -167,4 +170,68 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
     t.deepEqual(hidden.filter((text) => bytes.includes(text)), [], `${place}: none`)
   t.ok(seen.disk.includes(box) && seen.traffic.includes(box), 'the search does find a box of the panel')
   t.doesNotMatch(seen.log, /warning|error/i, 'the pub has not complained')
+})
+
+test('draws the progress when a newcomer joins a long chat', { skip }, async (t) => {
+  const { url, folder } = await startExample(t, 'groups')
+  const ann = await createGroups({
+    folder: join(folder, 'ann'),
+    connect: `${url.replace('http', 'ws')}/rooms?key=ann`,
+    linkBase: url
+  })
+  t.teardown(() => ann.close())
+  const id = await ann.create()
+  const store = await ann.open(id)
+  for (let i = 1_000; i < 9_000; i += 1) store.register(`chat/${i}`).write({ by: 'Ann', text: `Message ${i}` })
+  await ann.ready(id, { timeoutMs: deadlineMs })
+  const bob = await opened(t, url, killedHost)
+  await bob.setViewportSize({ width: 360, height: 740 })
+  await enter(bob, 'Your name', 'Bob')
+  // On a fast machine the bar is gone before a poll sees it.
+  await bob.evaluate(`texts = new Set(); new MutationObserver(() => texts.add(document.querySelector('.progress')?.textContent))
+    .observe(document.body, { subtree: true, childList: true, characterData: true })`)
+  await bob.goto(ann.list.value[0]?.link ?? '')
+  await says(bob, /Message \d/)
+  await picture(bob, 'groups-progress-360')
+  await says(bob, 'Message 8999')
+  await bob.getByRole('progressbar').waitFor({ state: 'detached' })
+  t.match(String(await bob.evaluate('[...texts].join()')), /Fetching [1-9][\d,]* of 8,00\d changes/, 'the bar has advanced')
+})
+
+const { project, why } = openRelease('0.5.0')
+
+test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip || lack(why) }, async (t) => {
+  if (project === null) return
+  const { title, milk, unsent } = texts
+  const old = await startExample(t, 'groups', '0', { project, commit: '76a6811f' })
+  const ann = await person(t, 'Ann Smith', old.url, [])
+  await enter(ann, 'New group', title)
+  await enter(ann, 'New item', milk)
+  const eve = await person(t, 'Eve Brown', await linkOf(ann), [])
+  await lists(eve, milk)
+  await press(ann, 'Remove a member')
+  await press(ann, 'Make a new link')
+  await says(ann, 'The group has moved')
+  const link = await linkOf(ann)
+  await old.stop()
+  await says(ann, 'Offline')
+  await enter(ann, 'New item', unsent)
+  await ann.reload()
+  await lists(ann, milk, unsent)
+  for (const page of [ann, eve]) await page.goto('about:blank')
+
+  const data = join(installed('groups'), 'data')
+  rmSync(data, { recursive: true, force: true })
+  cpSync(join(old.folder, 'data'), data, { recursive: true })
+  const today = await startExample(t, 'groups', new URL(old.url).port)
+  for (const page of [ann, eve]) await page.goto(today.url)
+  await says(eve, 'This group is gone.')
+  await lists(eve, milk)
+  const bob = await person(t, 'Bob Jones', link, [])
+  for (const page of [ann, bob]) await lists(page, milk, unsent)
+  await press(ann, 'Remove a member')
+  await press(ann, 'Make a new link')
+  await says(ann, 'The group has a new link')
+  await says(bob, 'This group is gone.')
+  t.doesNotMatch(today.log(), /warning|error/i, 'the pub has not complained')
 })
