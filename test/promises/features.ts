@@ -90,7 +90,7 @@ export const features = {
   ],
   '`net`': [{ options: { net: 'lab' } }],
   '`generation`': [{ options: { generation: 'g0000000000000000' } }],
-  '`key`': [{ options: { key: 'sixteen bytes or more' } }],
+  '`key`, `rekey`': [{ options: { key: 'sixteen bytes or more' }, use: (store) => store.rekey('sixteen other bytes') }],
   '`authorize`': [{ options: { authorize: () => true } }],
   'rights by name at a relay': [{ use: showNameToRelay }],
   '`limits`, `pingMs`': [{ options: { limits: { cellsMax: 1_000 } } }, { options: { pingMs: 1_000 } }],

@@ -14,3 +14,4 @@ const drawn = seedsOf(cases.length).map((seed) => seed % cases.length)
 const casesAt = (indexes: number[]): typeof cases => cases.filter((_, i) => indexes.includes(i))
 
 testPromises({ name: 'one of 200 rooms', mode: 'plain', openRooms: 200 }, slow, casesAt([...known, ...drawn]))
+testPromises({ name: 'one of 200 groups', mode: 'group', openRooms: 200 }, slow, casesAt(drawn))

@@ -6,3 +6,4 @@ import { testPromises } from './suite.js'
 
 testPromises({ name: 'a room', mode: 'plain', openRooms: 1 })
 testPromises({ name: 'a signed room', mode: 'signed', openRooms: 1 }, slow)
+testPromises({ name: "a group's room", mode: 'group', openRooms: 1 }, slow)

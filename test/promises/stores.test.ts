@@ -6,3 +6,4 @@ import { testPromises } from './suite.js'
 
 testPromises({ name: 'a store', mode: 'plain', openRooms: 0 })
 testPromises({ name: 'a signed store', mode: 'signed', openRooms: 0 }, slow)
+testPromises({ name: 'a group', mode: 'group', openRooms: 0 }, slow)

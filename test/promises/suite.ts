@@ -28,9 +28,7 @@ export function testPromises(sort: Sort, options: test.TestOptions = {}, played 
   for (const one of played) {
     const name = `${one.name}, in ${sort.name}`
     if (!name.includes(process.env['CASE'] ?? '') || (one.needs !== undefined && !hasFeature(sort, one.needs))) continue
-    const reason = Object.entries(sort.leftOut ?? {}).find(([part]) => one.name.includes(part))?.[1]
     test(name, options, async (t) => {
-      if (reason !== undefined) return t.skip(reason)
       const world = new World(sort)
       try {
         await one.play(t, world)

@@ -69,7 +69,7 @@ export const rights: Case[] = [
       bob.store.counter('calls').increment(10)
       await world.run(arrivalMs)
       t.deepEqual([callsIn([ann.store, bob.store]), ann.store.coherent, bob.store.coherent], [[1, 10], true, false])
-    t.ok(world.errors.splice(0).every((error) => codeOf(error) === 'ERR_RIGHT'), 'the pub reports further tries')
+      t.ok(world.errors.splice(0).every((error) => codeOf(error) === 'ERR_RIGHT'), 'the pub reports further tries')
     }
   },
   {

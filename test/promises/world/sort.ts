@@ -17,6 +17,4 @@ export type Sort = {
    * on. Pass all real IO through `time.holdFor`. Default: one server with journals in memory.
    */
   startServers?(options: Omit<RoomsOptions, 'journal'>, time: WorldTime): Promise<Rooms[]>
-  /** The cases that this set-up cannot play, by a part of their names, each with the reason. */
-  leftOut?: Record<string, string>
 }
