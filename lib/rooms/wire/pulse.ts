@@ -5,7 +5,6 @@
  * what it has missed, like the session of any store.
  */
 import { silentPings } from '../../base/limits.js'
-import type { RoomSession } from '../room-session.js'
 
 /** An idle session pings once in so many intervals, which lets an audit find damage. */
 const restPingsMin = 12
@@ -13,9 +12,12 @@ const restPingsMin = 12
 /** With many sessions, each adds so many intervals. So their pings together do not grow with their number. */
 const restPingsEach = 2
 
+/** A session that relies on the stream's heartbeat. */
+type Relying = { standAlone(): void }
+
 export class Pulse {
   isSilent = false
-  readonly #sessions = new Set<RoomSession>()
+  readonly #sessions = new Set<Relying>()
 
   /**
    * @param heardAt when the stream's last frame arrived
@@ -32,11 +34,11 @@ export class Pulse {
     return Math.max(restPingsMin, restPingsEach * this.#sessions.size) * this.pingMs
   }
 
-  add(session: RoomSession): void {
+  add(session: Relying): void {
     this.#sessions.add(session)
   }
 
-  remove(session: RoomSession): void {
+  remove(session: Relying): void {
     this.#sessions.delete(session)
   }
 
