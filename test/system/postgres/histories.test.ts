@@ -6,7 +6,7 @@ import test from 'tape'
 import { createStore, type GossipError, type Store } from '../../../index.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { minute } from '../../promises/world/time.js'
-import { knownSeeds, seedsOf, toldOf } from '../../sim/seeds.js'
+import { knownSeeds, seedsOf } from '../../sim/seeds.js'
 import { skip } from './cluster.js'
 import { atEach, broken, direct, Fleet, inRoom, type Detour, type Server, type ServerOptions } from './fleet.js'
 
@@ -19,7 +19,7 @@ function testHistories(name: string, seeds: number[], options: ServerOptions, pl
       await Fleet.play(async (fleet) => play(fleet, await Promise.all([1, 2, 3].map(() => fleet.server(options))), seed))
         .catch((error: Error) => faults.push(`seed ${seed}: ${error.message}`))
     }
-    t.deepEqual(faults, [], toldOf(seeds))
+    t.deepEqual(faults, [], `seeds ${seeds.join(' ')}`)
   })
 }
 
