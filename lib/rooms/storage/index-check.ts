@@ -4,6 +4,7 @@
  */
 import { GossipError } from '../../base/errors.js'
 import { promiseOf } from '../../host/core/journal-closer.js'
+import { emptyDigest } from '../loads/digest.js'
 import type { RoomRow } from './index-entries.js'
 import type { RoomJournals } from './journals.js'
 
@@ -24,7 +25,8 @@ export async function changedRooms(journals: RoomJournals, rows: ReadonlyMap<str
   const stored = new Set(await journals.names?.() ?? rows.keys())
   const changed = [...stored].filter((name) => !rows.has(name))
   if (journals.sizeOf === undefined) {
-    for (const [name, { digest }] of rows) if (digest !== '' && !stored.has(name)) changed.push(name)
+    // A room without changes may never have written its journal.
+    for (const [name, { digest }] of rows) if (digest !== '' && digest !== emptyDigest && !stored.has(name)) changed.push(name)
   }
   const names = journals.sizeOf === undefined ? [] : [...rows.keys()]
   for (let at = 0; at < names.length; at += chunkRooms) {
