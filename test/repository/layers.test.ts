@@ -196,9 +196,11 @@ test('reports a timer that the protocol imports, and one in a file that only dec
   t.end()
 })
 
-test('reports the replica in the program and in an adapter', (t) => {
+test('reports the replica in code above the core', (t) => {
   each(t, ['wall'], {
     'a property': { 'program/http/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
+    'in the stream of rooms': { 'lib/rooms/wire/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
+    'in groups': { 'lib/groups/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
     'destructured': { 'lib/adapters/a.ts': 'export const a = ({ replica: b }: Record<string, 1>) => b' },
     'in brackets': { 'program/a.ts': "export const a = (core: Record<string, 1>) => core['replica']" }
   })
