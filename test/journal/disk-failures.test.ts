@@ -11,6 +11,7 @@ import { check, openJournal } from '../../lib/journal/index.js'
 import { all, close, held, Place, rejected, write } from './places.js'
 import { smallDisk } from '../support/small-disk.js'
 import { root, folder, batches, history, fits } from './journal-files.js'
+import { eventually } from '../support/deadline.js'
 
 test('stores or refuses each write, and recovers, when the disk fails at random', async (t) => {
   await fc.assert(
@@ -118,10 +119,11 @@ test(
     chmodSync(path, 0o700)
     let last = 100
     // Compaction runs in the background, at the speed of the disk.
-    for (const until = Date.now() + 10_000; Date.now() < until && statSync(join(path, 'journal')).size > 2_000; last += 1) {
+    await eventually(async () => {
       await put(last)
-      await new Promise((resolve) => setTimeout(resolve, 2))
-    }
+      last += 1
+      return statSync(join(path, 'journal')).size < 2_000
+    })
     t.ok(
       grown > 6_000 && statSync(join(path, 'journal')).size < 2_000,
       `${grown} bytes, then ${statSync(join(path, 'journal')).size}`

@@ -20,6 +20,7 @@ import { slow } from '../support/slow.js'
 import { smallDisk } from '../support/small-disk.js'
 import { scratchFolder } from '../support/scratch.js'
 import { notOnWindows } from '../support/platform.js'
+import { eventually } from '../support/deadline.js'
 
 const root = scratchFolder()
 
@@ -153,10 +154,9 @@ test(
     const text = [pid, statOf()[21], token, ...place.slice(0, 2), `${pid}\n`].join(' ')
     t.equal(taken(locked(text, 0)).code, 'ERR_LOCKED', 'while it lives')
     // Wait for the `exec`: the shell could still reap its child.
-    while (readFileSync(`/proc/${String(parent.pid)}/comm`, 'utf8') !== 'sleep\n')
-      await new Promise((resolve) => setTimeout(resolve, 5))
+    await eventually(() => readFileSync(`/proc/${String(parent.pid)}/comm`, 'utf8') === 'sleep\n')
     process.kill(pid, 'SIGKILL')
-    while (statOf()[2] !== 'Z') await new Promise((resolve) => setTimeout(resolve, 5))
+    await eventually(() => statOf()[2] === 'Z')
     const { waitedMs, lock, code } = taken(locked(text, 0))
     t.deepEqual([waitedMs, code], [0, null])
     lock?.free()
@@ -237,12 +237,11 @@ test('refuses all writes when its lock file was removed', async (t) => {
   t.equal(await rejected(close(journal)), 'ERR_LOCKED')
 })
 
-test('renews the lock while the process runs', { ...slow, timeout: 20_000 }, async (t) => {
+test('renews the lock while the process runs', slow, async (t) => {
   const path = folder()
   const journal = await openJournal(path)
   const before = statSync(join(path, 'lock')).mtimeMs
-  for (let i = 0; i < 200 && statSync(join(path, 'lock')).mtimeMs === before; i += 1)
-    await new Promise((resolve) => setTimeout(resolve, 50))
+  await eventually(() => statSync(join(path, 'lock')).mtimeMs !== before)
   t.ok(statSync(join(path, 'lock')).mtimeMs > before)
   await close(journal)
 })

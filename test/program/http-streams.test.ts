@@ -259,8 +259,7 @@ test('resumes /events by the last event id, and reports what is lost', async (t)
   await until(() => live.text() !== '')
   // Long enough for each write to arrive before its end, on a busy machine too.
   for (let i = 0; i < ends; i += 1) await post(port, `/counters/end${i}`, { increment: 1, expire: Date.now() + 4_000 })
-  while ((await read<{ found: number }>(port, '/names?search=end')).found > 0)
-    await new Promise((resolve) => setTimeout(resolve, 50))
+  await until(async () => (await read<{ found: number }>(port, '/names?search=end')).found === 0)
   // A name is unlisted at its end, but its event follows with the next sweep.
   await until(() => new RegExp(`event: expire\ndata: .*"end${ends - 1}"`).test(live.text()))
   const late = events(t, port, '/events', { 'last-event-id': before })

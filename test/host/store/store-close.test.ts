@@ -105,5 +105,5 @@ test('closes linked stores while a test framework holds back all timers', async 
   link(a, b)
   await a.settled()
   const closed = Promise.all([a.close(), b.close()]).then(() => 'closed')
-  t.equal(await Promise.race([closed, new Promise((resolve) => setTimeout(resolve, 2_000, 'not after two seconds'))]), 'closed')
+  t.equal(await closed, 'closed')
 })

@@ -12,6 +12,7 @@
  */
 import { journalIn } from '../../../lib/journal/open.js'
 import { createNode } from '../../../lib/node/index.js'
+import { eventually } from '../../support/deadline.js'
 
 const [host = '', port = '', folder = '', durable = 'batch', ...others] = process.argv.slice(2)
 
@@ -54,9 +55,11 @@ while (!input.hasEnded) {
   if (counted % 3 === 0) await kept
   await new Promise((resolve) => setTimeout(resolve, counted % 5))
 }
-while (!store.coherent) await new Promise((resolve) => setTimeout(resolve, 5))
+await eventually(() => store.coherent)
 await store.settled({ peers: 'all', disk: true })
-await new Promise((resolve) => setTimeout(resolve, 200))
+// Once all three hosts have said this, each holds all counts.
+store.set('settled').add(host)
+await eventually(() => store.set('settled').values().length === 3)
 say(`end ${JSON.stringify(names.map((name) => [name, store.counter(name).value, cells(name)]))}`)
 await node.close()
 process.exit(0)
