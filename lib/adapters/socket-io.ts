@@ -27,6 +27,18 @@ export type AdapterOptions = {
  *
  * @throws GossipError `ERR_OPTION`, also if Socket.IO is older than 4.5, and from `new Server` with
  * `connectionStateRecovery`.
+ * @example
+ * ```js
+ * import { Server } from 'socket.io'
+ * import { createNode } from 'pull-gossip/node'
+ * import { createAdapter } from 'pull-gossip/socket.io'
+ *
+ * const node = createNode({ host: 'web1' }) // Add `listen` and `connect` for other servers.
+ * const io = new Server({ adapter: createAdapter(node) })
+ * io.emit('news', 'for the clients of all servers')
+ * console.log(await io.of('/').adapter.serverCount()) // prints: 1
+ * await node.close()
+ * ```
  */
 export function createAdapter<E extends EventMap<E>>(node: GossipNode<E>, options: AdapterOptions = {}): typeof Adapter {
   check('the first argument of createAdapter', ['a node of createNode', (value) => hasCalls(value, ['channel'])], node)

@@ -44,6 +44,18 @@ const waitMsDefault = 5_000
  *
  * Rejects with `ERR_LOCKED` if a running process keeps the journal open, `ERR_JOURNAL` for a newer
  * format, `ERR_DISK` for a system error, or `ERR_OPTION`.
+ *
+ * @example
+ * ```ts
+ * import { createStore } from 'pull-gossip'
+ * import { openJournal } from 'pull-gossip/journal'
+ *
+ * const store = createStore({ host: 'alpha', journal: await openJournal('alpha-data') })
+ * store.counter('starts').increment()
+ * await store.settled({ disk: true })
+ * console.log(store.counter('starts').value) // prints: 1
+ * await store.close()
+ * ```
  */
 export async function openJournal(folder: string, options: JournalOptions = {}): Promise<Journal> {
   return (await openLocked(folder, options)).journal

@@ -42,6 +42,18 @@ export type BusPeer = {
  * Creates a bus that listens and dials.
  *
  * @throws GossipError `ERR_OPTION` for an unknown or invalid option.
+ * @example
+ * ```ts
+ * import { createBus } from 'pull-gossip/node'
+ *
+ * const shop = createBus({ host: 'shop' }).listen(4000, '127.0.0.1')
+ * const mailer = createBus({ host: 'mailer', replay: true })
+ * mailer.connect(4000, '127.0.0.1')
+ * const heard = new Promise((resolve) => mailer.once('order', resolve))
+ * shop.emit('order', { id: 1 })
+ * console.log(await heard) // prints: { id: 1 }
+ * await Promise.all([shop.end(), mailer.end()])
+ * ```
  */
 export function createBus<E extends EventMap<E> = AnyEvents>(options: NodeBusOptions = {}): NodeBus<E> {
   checkOptions(options, nodeBusRules, 'createBus')

@@ -29,11 +29,37 @@ export const nodePlatform: Platform = {
  *
  * @throws GossipError `ERR_OPTION` for an unknown or invalid option; `ERR_PEERS` if `connect`
  * exceeds `outboundMax`; `ERR_LOCKED`, `ERR_JOURNAL` or `ERR_DISK` for an unusable journal.
+ * @example
+ * ```ts
+ * import { createNode } from 'pull-gossip/node'
+ *
+ * const alpha = createNode({ host: 'alpha', listen: 'tcp://127.0.0.1:4000' })
+ * const beta = createNode({ host: 'beta', connect: 'tcp://127.0.0.1:4000' })
+ * beta.store.counter('calls').increment()
+ * await beta.store.settled()
+ * console.log(alpha.store.counter('calls').value) // prints: 1
+ * await Promise.all([alpha.close(), beta.close()])
+ * ```
  */
 export function createNode<S = never>(
   options: NodeOptions | WithSigned<NodeOptions>,
   ...none: OnlySchema<S>
 ): GossipNode<AnyEvents, Extract<S, Schema>>
+/**
+ * Creates a node whose bus has the events `E`, and whose store has the names `S`.
+ *
+ * @example
+ * ```ts
+ * import { createNode } from 'pull-gossip/node'
+ *
+ * const alpha = createNode({ host: 'alpha', listen: 'tcp://127.0.0.1:4000' })
+ * const beta = createNode({ host: 'beta', connect: 'tcp://127.0.0.1:4000' })
+ * beta.store.counter('calls').increment()
+ * await beta.store.settled()
+ * console.log(alpha.store.counter('calls').value) // prints: 1
+ * await Promise.all([alpha.close(), beta.close()])
+ * ```
+ */
 export function createNode<E extends EventMap<E> = AnyEvents, S extends Schema = Schema>(
   options: NodeOptions | WithSigned<NodeOptions>
 ): GossipNode<E, S>

@@ -29,6 +29,20 @@ const excluded = {
  * Resolves with the group of a secret, for the option `group`. The text may be a whole link.
  *
  * Rejects with `ERR_OPTION` unless the text has one secret, and in a page without WebCrypto.
+ *
+ * @example
+ * ```ts
+ * import { createStore, link } from 'pull-gossip'
+ * import { createSecret, openGroup } from 'pull-gossip/private'
+ *
+ * const group = await openGroup(await createSecret())
+ * const [ann, bob] = [createStore({ host: 'k3f9', group }), createStore({ host: 'x71c', group })]
+ * link(ann, bob)
+ * ann.set('list').add('milk')
+ * await ann.settled()
+ * console.log(bob.set('list').values()) // prints: [ 'milk' ]
+ * await Promise.all([ann.close(), bob.close()])
+ * ```
  */
 export function openGroup(secret: string | { readonly href: string }): Promise<Group> {
   return openGroupWith(secret, async (keys) => nodeCipher(keys) ?? webCipher(keys))

@@ -43,6 +43,17 @@ export type Rooms<Opened extends Closable = Store> = AnyRooms<Opened>
  * Opens the rooms of a host. No room is loaded yet. `S` tells the compiler the rooms' names and values.
  *
  * Rejects with `ERR_OPTION`, with `ERR_LOCKED` if another process or tab has them open, or with `ERR_DISK`.
+ *
+ * @example
+ * ```ts
+ * import { createRooms } from 'pull-gossip/rooms'
+ *
+ * const rooms = await createRooms({ host: 'pub', journal: 'pub-rooms' })
+ * const lunch = await rooms.open('lunch')
+ * lunch.counter('soup').increment()
+ * console.log(rooms.names()) // prints: [ 'lunch' ]
+ * await rooms.close()
+ * ```
  */
 export function createRooms<S extends Schema = Schema>(options: AnyRoomsOptions): Promise<Rooms<Store<S>>> {
   return startRooms(options, {

@@ -15,6 +15,17 @@ import type { BusOptions, SharedBusOptions } from './options.js'
  * `pull-gossip/node`.
  *
  * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
+ * @example
+ * ```ts
+ * import { createBus, link } from 'pull-gossip'
+ *
+ * const [shop, mailer] = [createBus({ host: 'shop' }), createBus({ host: 'mailer' })]
+ * link(shop, mailer)
+ * const heard = new Promise((resolve) => mailer.once('order', resolve))
+ * shop.emit('order', { id: 1 })
+ * console.log(await heard) // prints: { id: 1 }
+ * await Promise.all([shop.end(), mailer.end()])
+ * ```
  */
 export function createBus<E extends EventMap<E> = AnyEvents>(options: OwnOrShared<BusOptions, SharedBusOptions> = {}): Bus<E> {
   const shared = sharedCoreOf(options, busFactory)

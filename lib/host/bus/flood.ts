@@ -23,6 +23,17 @@ import type { AnyFloodOptions, FloodOptions, MessageOptions } from './flood-opti
  * Creates a flood. With the option `gossip`, it shares a log and streams with other readers.
  *
  * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
+ * @example
+ * ```ts
+ * import { createFlood, link } from 'pull-gossip'
+ *
+ * const alpha = createFlood({ host: 'alpha' })
+ * const beta = createFlood({ host: 'beta', onMessage: (message) => console.log(message) })
+ * link(alpha, beta)
+ * alpha.append('hello')
+ * await alpha.settled() // prints: hello
+ * await Promise.all([alpha.close(), beta.close()])
+ * ```
  */
 export function createFlood<Message = Json>(options: AnyFloodOptions<Message> = {}): Flood<Message> {
   return new Flood<Message>(options)

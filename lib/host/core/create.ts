@@ -17,6 +17,17 @@ import { access, audits, bounds, events, journals, members, nodes, values } from
  * back what it wrote before the restart, and new writes add to that.
  *
  * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
+ * @example
+ * ```ts
+ * import { createBus, createGossip, createStore } from 'pull-gossip'
+ *
+ * const gossip = createGossip({ host: 'alpha' })
+ * const [store, bus] = [createStore({ gossip }), createBus({ gossip })]
+ * store.counter('orders').increment()
+ * bus.emit('order', { id: 1 }) // A stream of `gossip` carries both.
+ * console.log(store.host) // prints: alpha
+ * await gossip.close()
+ * ```
  */
 export function createGossip(given: CoreOptions | WithSigned<CoreOptions>): Core {
   const options = given as CoreOptions

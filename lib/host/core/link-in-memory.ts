@@ -9,7 +9,21 @@ import type { StreamOptions } from './options.js'
 /** An object that creates streams: a store, a flood, a bus, or their shared core. */
 export type Linkable = { readonly host: string; createStream(options: StreamOptions): Duplex<Frame, unknown> }
 
-/** Connects two hosts, which then expect each other. Returns a function that cuts the link. */
+/**
+ * Connects two hosts, which then expect each other. Returns a function that cuts the link.
+ *
+ * @example
+ * ```ts
+ * import { createStore, link } from 'pull-gossip'
+ *
+ * const [alpha, beta] = [createStore({ host: 'alpha' }), createStore({ host: 'beta' })]
+ * link(alpha, beta)
+ * alpha.counter('calls').increment()
+ * await alpha.settled()
+ * console.log(beta.counter('calls').value) // prints: 1
+ * await Promise.all([alpha.close(), beta.close()])
+ * ```
+ */
 export function link(a: Linkable, b: Linkable): () => void {
   for (const one of [a, b] as Partial<Linkable>[]) {
     if (typeof one?.createStream !== 'function') throw misuse(`link joins two stores, floods, buses or cores, not ${shown(one)}`)

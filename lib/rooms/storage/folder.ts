@@ -36,6 +36,17 @@ const endings = ['journal.new', 'journal.damaged', 'journal']
  * apply to every room. A path as the option `journal` of `createRooms` uses the defaults.
  *
  * @throws GossipError `ERR_OPTION`
+ * @example
+ * ```ts
+ * import { createRooms, journalsInFolder } from 'pull-gossip/rooms'
+ *
+ * const journal = journalsInFolder('synced-rooms', { durable: 'sync' })
+ * const rooms = await createRooms({ host: 'pub', journal })
+ * const lunch = await rooms.open('lunch')
+ * lunch.counter('soup').increment()
+ * console.log(rooms.names()) // prints: [ 'lunch' ]
+ * await rooms.close()
+ * ```
  */
 export function journalsInFolder(path: string, options: JournalOptions = {}): RoomJournals {
   const { durable = 'batch' } = options
