@@ -18,6 +18,7 @@ type Channel = {
   postMessage(data: Question | Answer): void
   close(): void
 }
+declare const globalThis: Partial<EventTarget>
 declare const BroadcastChannel: new(name: string) => Channel
 
 const pauseMs = 50
@@ -26,7 +27,7 @@ const pauseMs = 50
 const unansweredMin = 4
 
 /** A holder that answers has this long to close its rooms. */
-const closingMsMax = 10_000
+const closingMsMax = 5_000
 
 function channelOf(lock: RoomsLock): Channel {
   return new BroadcastChannel(`tabs ${lock.name}`)
@@ -43,15 +44,23 @@ export async function askForLock(lock: RoomsLock, from: From): Promise<boolean> 
 
 /** Answers other tabs, and calls `giveWay` for each question that it grants. Returns a function that ends this. */
 export function answerTabs(lock: RoomsLock, giveWay: () => void): () => void {
-  const channel = channelOf(lock)
+  const [channel, listening] = [channelOf(lock), new AbortController()]
+  let isFrozen = false
+  for (const type of ['freeze', 'resume']) {
+    globalThis.addEventListener?.(type, () => void (isFrozen = type === 'freeze'), { signal: listening.signal, capture: true })
+  }
   channel.onmessage = ({ data }) => {
     // A tab that wakes gets the questions of tabs that may be gone.
     if (!('at' in data) || Date.now() - data.at > silenceMs) return
     const isKept = !data.isUrgent && isVisible()
-    channel.postMessage({ asker: data.asker, isKept })
+    // Chromium may pass messages to a frozen tab, whose close can then wait for a timer.
+    if (!isFrozen) channel.postMessage({ asker: data.asker, isKept })
     if (!isKept) giveWay()
   }
-  return () => channel.close()
+  return () => {
+    listening.abort()
+    channel.close()
+  }
 }
 
 async function ask(lock: RoomsLock, from: From): Promise<boolean> {

@@ -99,9 +99,13 @@ export class PageJournals implements RoomJournals {
     return ends.filter((end) => /^([\w.!~*'()-]|%[2-7][\dA-F])+$/.test(end)).map(decodeURIComponent)
   }
 
-  #use<T>(name: string, use: (database: FencedDatabase) => Promise<T>): Promise<T> {
+  async #use<T>(name: string, use: (database: FencedDatabase) => Promise<T>): Promise<T> {
     const database = new FencedDatabase(this.#databaseOf(name), this.lock)
-    return coded(database.open().then(() => use(database)).finally(() => database.disconnect()))
+    try {
+      return await coded(database.open().then(() => use(database)))
+    } finally {
+      await database.disconnect()
+    }
   }
 
   /** An encoded name has no slash, so the prefix `a` shares no database with the prefix `a/b`. */

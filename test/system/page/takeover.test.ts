@@ -31,11 +31,13 @@ function click(tab: Page, text: string, selector = 'button'): Promise<void> {
   return holds(tab, `${element}?.textContent === '${text}' && (${element}.click(), true)`)
 }
 
-/** Makes a tab behave as in the first moments after a freeze: it has heard neither of questions nor of a theft. */
+/** Keeps questions from a tab, and the news of a theft until it resumes. Chromium tells both even to a frozen tab. */
 const deafen = `{
   BroadcastChannel = class { postMessage() {} close() {} }
   const request = navigator.locks.request.bind(navigator.locks)
-  navigator.locks.request = (...given) => request(...given).catch(() => new Promise(() => {}))
+  navigator.locks.request = (...given) => request(...given).catch((error) => {
+    return new Promise((_, reject) => document.addEventListener('resume', () => reject(error)))
+  })
 }`
 
 for (const kind of ['chromium', 'firefox'] as const) {
@@ -73,7 +75,9 @@ for (const kind of ['chromium', 'firefox'] as const) {
 
 test('takes, drops and renames the rooms of a frozen tab, which works again when it wakes', { skip }, async (t) => {
   const [site, browser] = await Promise.all([Site.start(t), browserOf(t, 'chromium')])
-  const first = await tabAt(browser, `${site.url}plain`)
+  const first = await tabAt(browser, site.url)
+  await first.evaluateOnNewDocument(deafen)
+  await first.goto(`${site.url}plain`)
   await click(first, '0', 'main')
   for (const name of ['gone', 'old', 'lunch'])
     await first.evaluate(`use('${name}', (store) => void store.set('s').add('text of ${name}'))`)
@@ -85,6 +89,7 @@ test('takes, drops and renames the rooms of a frozen tab, which works again when
   t.equal(await second.evaluate(soup), 12)
   await second.evaluate("rooms.drop('gone').then(() => rooms.rename('old', 'new'))")
   t.doesNotMatch(String(await second.evaluate('stored()')), /text of gone/)
+  t.equal(await second.evaluate(databases), 5, 'only empties the databases that the frozen tab has open')
   await second.reload()
   t.deepEqual(await second.evaluate('start({ takeover: true }).then(() => rooms.names().sort())'), ['lunch', 'new'])
   await wake(first)
