@@ -88,7 +88,9 @@ export class RoomsLock {
     heldByPage.delete(this)
     this.#listening.abort()
     await this.#retaking
-    await this.#release?.()
+    const released = this.#release?.()
+    // A browser that has taken the lock without a word may not confirm its release either.
+    if (this.lost === null) await released
   }
 
   async #take(): Promise<void> {

@@ -31,13 +31,11 @@ function click(tab: Page, text: string, selector = 'button'): Promise<void> {
   return holds(tab, `${element}?.textContent === '${text}' && (${element}.click(), true)`)
 }
 
-/** Keeps questions from a tab, and the news of a theft until it resumes. Chromium tells both even to a frozen tab. */
+/** Keeps questions and the news of a theft from a tab. Chromium would pass questions even to a frozen one. */
 const deafen = `{
   BroadcastChannel = class { postMessage() {} close() {} }
   const request = navigator.locks.request.bind(navigator.locks)
-  navigator.locks.request = (...given) => request(...given).catch((error) => {
-    return new Promise((_, reject) => document.addEventListener('resume', () => reject(error)))
-  })
+  navigator.locks.request = (...given) => request(...given).catch(() => new Promise(() => {}))
 }`
 
 for (const kind of ['chromium', 'firefox'] as const) {
