@@ -1,5 +1,5 @@
 /**
- * Measures what pages load, and writes it in kB into docs/whole-store.md ("What a page loads") and README.md. Each line of that table names what its
+ * Measures what pages load, and writes it in kB into docs/whole-store.md ("Bundle size") and README.md. Each line of that table names what its
  * page imports.
  *
  *     node scripts/page-sizes.mjs            writes both
