@@ -22,7 +22,7 @@ export const streamLimits = [
 
 /** The limits that only rooms have. */
 export type OwnRoomLimits = {
-  /** Rooms in memory. `open` may exceed it; other rooms then still get one place for each 32. */
+  /** Rooms in memory. `open` may exceed it; rooms that are not open can then still use 1/32 of this number. */
   openMax: number
   /** Bytes of all rooms in memory, counted like `bytesMax`. `open` may exceed it. */
   loadedBytesMax: number
@@ -45,8 +45,8 @@ export type OwnRoomLimits = {
   /** Sessions that one end of a stream has opened. Further rooms take turns. */
   sessionsMax: number
   /**
-   * Sessions of open rooms that have caught up, and no longer count toward `sessionsMax`; for all
-   * peers together. None if you set only `sessionsMax`.
+   * Once an open room has caught up, its session counts toward this limit instead of `sessionsMax`.
+   * The limit is for all peers together. It is 0 if you set only `sessionsMax`.
    */
   keptMax: number
   /** Rooms that the peer of one stream may create. A higher `wantsMax` raises the default. */
