@@ -39,6 +39,19 @@ export type LevelOptions = {
  *
  * Rejects with `ERR_LOCKED` if a journal of this process uses the database, `ERR_JOURNAL` for a
  * newer or unknown format, `ERR_DISK` if the database cannot be read, or `ERR_OPTION`.
+ *
+ * @example
+ * ```ts
+ * import { MemoryLevel } from 'memory-level'
+ * import { createStore } from 'pull-gossip'
+ * import { openLevel } from 'pull-gossip/level'
+ *
+ * const store = createStore({ host: 'alpha', journal: await openLevel(new MemoryLevel()) })
+ * store.counter('starts').increment()
+ * await store.settled({ disk: true })
+ * console.log(store.counter('starts').value) // prints: 1
+ * await store.close()
+ * ```
  */
 export async function openLevel(db: LevelDatabase, options: LevelOptions = {}): Promise<Journal> {
   checkKeys(options, ['durable', 'boot', 'limits'], 'openLevel')

@@ -44,6 +44,16 @@ export function newHost(): string {
  *
  * Rejects with `ERR_LOCKED` while the journal is open in this page or another, `ERR_DISK` if the
  * browser allows no storage, `ERR_JOURNAL` for a newer format.
+ *
+ * @example
+ * ```ts
+ * import { createNode, openJournal } from 'pull-gossip/browser'
+ *
+ * const node = createNode({ journal: await openJournal('clicks'), connect: '/gossip' })
+ * const clicks = node.store.counter('clicks')
+ * clicks.increment()
+ * console.log(clicks.value) // prints: 1
+ * ```
  */
 export async function openJournal(name: string): Promise<PageJournal> {
   if (typeof name !== 'string' || name === '') throw misuse(`a journal needs a name, not ${shown(name)}`)

@@ -21,6 +21,18 @@ const chunkEntries = 1_000
 /**
  * Keeps rooms in a database or sublevel that nothing else writes to. The options are those of
  * `openLevel`, and apply to every room. The caller closes the database after the rooms.
+ *
+ * @example
+ * ```ts
+ * import { MemoryLevel } from 'memory-level'
+ * import { createRooms, journalsInLevel } from 'pull-gossip/rooms'
+ *
+ * const rooms = await createRooms({ host: 'pub', journal: journalsInLevel(new MemoryLevel()) })
+ * const lunch = await rooms.open('lunch')
+ * lunch.counter('soup').increment()
+ * console.log(rooms.names()) // prints: [ 'lunch' ]
+ * await rooms.close()
+ * ```
  */
 export function journalsInLevel(db: LevelDatabase, options: LevelOptions = {}): RoomJournals {
   return {
