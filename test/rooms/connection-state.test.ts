@@ -6,8 +6,9 @@ import { replicate } from '../../lib/adapters/stream/index.js'
 import { ignore, type Source } from '../../lib/base/pull.js'
 import type { RoomsConnection } from '../../lib/rooms/index.js'
 import { Pipe } from '../../lib/sim/pipe.js'
-import { namesOf } from './hand.js'
+import { namesOf, rejection } from './hand.js'
 import { hour, minute, second, World, type Host } from './world.js'
+import { Wire } from './world/wire.js'
 
 /** Each way takes 50 ms, and carries 100 kB a second. A dial fails while the server is down. */
 function dial(world: World, client: Host, server: Host): RoomsConnection {
@@ -118,3 +119,94 @@ test('tells how much has arrived while a long join runs', async (t) => {
   t.ok(steps.length >= 4, steps.join())
   t.deepEqual(status.value, { connected: true, synced: true, error: null })
 })
+
+test('gives authorize the address, and withdraws its right at a review', async (t) => {
+  const world = new World()
+  const barred = new Set<string | null>()
+  const ann = await world.start({ host: 'ann', options: () => ({ authorize: ({ id }) => ({ write: !barred.has(id) }) }) })
+  const pub = await world.start('pub')
+  dial(world, ann, pub)
+  const count = (await ann.open()).counter('n')
+  await pub.add(1)
+  await world.run(second)
+  barred.add('net://pub')
+  ann.rooms.review()
+  await pub.add(4)
+  await world.run(second)
+  t.equal(count.value, 1)
+})
+
+for (const state of ['down', 'far away']) {
+  test(`is not coherent while a room is empty, when one peer is empty too and the other is ${state}`, async (t) => {
+    const { world, ann } = await connected()
+    const full = await world.start('full')
+    await full.add(5)
+    if (state === 'down') {
+      await world.wait(full.close())
+      dial(world, ann, full)
+    } else world.connect(ann, full, { latencyMs: second })
+    const store = await ann.open()
+    t.notOk(await world.until(() => store.coherent, 2 * second))
+    if (state === 'down') await full.start()
+    t.ok(await world.until(() => store.coherent, minute))
+    t.equal(store.counter('n').value, 5)
+  })
+}
+
+test('settles the first write of an empty room when a second pub is down', async (t) => {
+  const { world, ann } = await connected()
+  dial(world, ann, world.host('spare'))
+  const store = await ann.open()
+  await world.run(minute)
+  store.counter('n').increment()
+  t.deepEqual([await world.wait(store.settled({ timeoutMs: 300 })), store.coherent], [['pub'], true])
+})
+
+test('settles with one pub when a second one has no place for the room', async (t) => {
+  const { world, ann } = await connected()
+  const spare = await world.start({ host: 'spare', limits: { openMax: 1 } })
+  await spare.open('other')
+  dial(world, ann, spare)
+  const store = await ann.open()
+  store.counter('n').increment()
+  t.deepEqual(await world.wait(store.settled({ timeoutMs: 20 * second }).catch(String)), ['pub'])
+})
+
+test('is neither coherent nor settled through a peer on the same device when the pub is lost', async (t) => {
+  const world = new World()
+  const [ann, tab, pub] = [await world.start('ann'), await world.start('tab'), await world.start('pub')]
+  const endOf = ({ name, process, rooms }: Host) => ({
+    name,
+    process,
+    stream: rooms.streams.create({ want: true, allow: true, isLocal: true })
+  })
+  const local = new Wire(world.clock, endOf(ann), endOf(tab), {})
+  const wire = world.connect(ann, pub, { client: { want: true, id: 'pub' } })
+  const store = await ann.open()
+  await world.run(second)
+  wire.cut()
+  store.counter('n').increment()
+  t.equal(await world.wait(rejection(store.settled({ peers: 1, timeoutMs: second }))), 'ERR_TIMEOUT')
+  t.deepEqual([local.isUp, await tab.storedCount(), store.coherent], [true, 1, false])
+})
+
+for (const state of ['idle', 'used by another host']) {
+  test(`delivers more rooms at close than the pub's openMax when the pub is ${state}`, async (t) => {
+    const world = new World()
+    const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', limits: { openMax: 3 } })]
+    const stores = await world.wait(Promise.all(namesOf(12).map((name) => ann.rooms.open(name))))
+    if (state !== 'idle') {
+      const bob = await world.start('bob')
+      world.connect(bob, pub)
+      for (const name of namesOf(3, 'b')) await bob.open(name)
+      await world.run(100)
+    }
+    let undelivered = 0
+    for (const store of stores) store.on('undelivered', () => (undelivered += 1)).counter('n').increment()
+    world.connect(ann, pub)
+    await world.wait(ann.close())
+    let sum = 0
+    for (const name of namesOf(12)) sum += await pub.use((store) => store.counter('n').value, name)
+    t.deepEqual([sum, undelivered], [12, 0])
+  })
+}

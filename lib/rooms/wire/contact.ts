@@ -11,7 +11,7 @@ import type { Link } from './link.js'
  * | `unwanted` | is not asked for this room |
  * | `awaited` | has greeted, or is dialled for the first time |
  * | `refusing` | does not allow the room, or fails to serve it |
- * | `away` | is dialled again, or has not met the room and does not answer |
+ * | `away` | is dialled again, or has not met the room and does not answer or has long had no place for it |
  * | `gone` | has lost its stream, and is not dialled |
  */
 export type Standing = 'unwanted' | 'awaited' | 'refusing' | 'away' | 'gone'
@@ -60,6 +60,7 @@ export class Contact {
     const { wanting, isAnswering } = link
     if (wanting.sessionOf(name)?.hasRun === true || wanting.standIns.has(name)) return 'awaited'
     if (wanting.isUnavailable(name)) return 'refusing'
-    return isAnswering ? 'awaited' : 'away'
+    const isFull = wanting.isStalled(name) && wanting.reasonOf(name) === 'busy'
+    return isAnswering && !isFull ? 'awaited' : 'away'
   }
 }

@@ -4,44 +4,59 @@
  * A room expects each peer that is `awaited` (contact.ts). If there is none, it expects those that it
  * has lost. So a room without its only pub is not `coherent`, and a spare pub that is down holds up no
  * `settled()`. Until a peer has said its name, its stream's `id` stands for it.
+ *
+ * An empty room also expects the peers that are `away`, until it has met each. They may have its data.
  */
-import type { Core } from '../../host/core/core.js'
+import type { LoadedStore } from '../loaded-store.js'
 import type { Contact, Standing } from './contact.js'
 
-type Known = { standing: Standing; host: string | null }
+/** `isMet`: the room has been in sync with this peer. */
+type Known = { standing: Standing; host: string | null; isMet: boolean }
 
 export class ExpectedPeers {
   readonly #known = new Map<Contact, Known>()
   #expected: string[] = []
   /** Whether the room has been in sync with any of these peers. */
   #hasArrived = false
+  /** Whether the room is empty, and a peer that it has not met may have data. Its first change needs a review. */
+  isBlank = true
 
-  constructor(private readonly name: string, private readonly core: Core) {}
+  constructor(private readonly name: string, private readonly store: LoadedStore) {}
 
   /** A room that `isClosing` forgets no peer, so that `undelivered` names it. */
   review(contacts: Iterable<Contact>, isClosing: boolean): void {
     for (const contact of new Set([...this.#known.keys(), ...contacts])) this.#update(contact, isClosing)
+    const unmet = this.#unmet()
     if (this.#known.size + this.#expected.length === 0) return
     const awaited = [...this.#known].filter(([, { standing }]) => standing === 'awaited')
-    const chosen = awaited.length > 0 ? awaited : this.lost()
+    const chosen = [...awaited.length > 0 ? awaited : this.lost(), ...unmet]
     for (const [contact, { standing }] of this.#known) {
       if (standing === 'gone' && !chosen.some(([one]) => one === contact)) this.#known.delete(contact)
     }
     const joining = awaited.filter(([contact]) => this.#isJoining(contact))
     const [before, now] = [new Set(this.#expected), new Set(chosen.map(labelOf))]
     this.#expected = [...now]
-    this.core.coherence.exchange(
+    this.store.core.coherence.exchange(
       [...now].filter((whom) => !before.has(whom)),
       [...before].filter((whom) => !now.has(whom)),
       new Map(joining.map((entry) => [labelOf(entry), entry[0].id]))
     )
-    this.core.reviewPeers()
+    this.store.core.reviewPeers()
+  }
+
+  /** The peers that may have the data of an empty room. The user's `expect` replaces them. */
+  #unmet(): [Contact, Known][] {
+    if (!this.isBlank) return []
+    const { core, isEmpty } = this.store
+    const unmet = [...this.#known].filter(([, { standing, isMet }]) => !isMet && (standing === 'awaited' || standing === 'away'))
+    this.isBlank = isEmpty && (unmet.length > 0 || !this.#hasArrived)
+    return this.isBlank && core.coherence.named.size === 0 ? unmet : []
   }
 
   /** The lost peers that nothing replaces. The user's `expect` does, and so does a visitor, unless the peer is dialled. */
   private lost(): [Contact, Known][] {
-    if (this.core.coherence.named.size > 0) return []
-    const hasVisitor = this.core.peers().some(({ host, synced }) => synced && !this.#expected.includes(host))
+    if (this.store.core.coherence.named.size > 0) return []
+    const hasVisitor = this.store.syncedHosts.some((host) => !this.#expected.includes(host))
     const lost = [...this.#known].filter(([{ dialling }, { standing }]) =>
       !hasVisitor || (dialling !== null && standing !== 'gone')
     )
@@ -55,8 +70,9 @@ export class ExpectedPeers {
     const standing = isClosing && before !== undefined ? before.standing : contact.standingIn(this.name)
     if (standing === 'unwanted' || (standing === 'gone' && before === undefined)) return void this.#known.delete(contact)
     const session = contact.link?.wanting?.sessionOf(this.name)
-    this.#hasArrived ||= session?.isLive === true
-    this.#known.set(contact, { standing, host: session?.host ?? before?.host ?? null })
+    const isMet = before?.isMet === true || session?.isLive === true
+    this.#hasArrived ||= isMet
+    this.#known.set(contact, { standing, host: session?.host ?? before?.host ?? null, isMet })
   }
 
   #isJoining({ link }: Contact): boolean {

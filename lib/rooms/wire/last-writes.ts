@@ -34,7 +34,9 @@ export function deliverLastWrites(stream: RoomsStream, { places, time, limits }:
       giveUpAt = time.now() + patienceMs
       end.openDue()
     }
-    return time.now() >= giveUpAt
+    const lateMs = time.now() - giveUpAt
+    // A full peer has a place only when another room's turn is over.
+    return lateMs >= limits.turnMs || (lateMs >= 0 && ![...goal.left].some((name) => end.reasonOf(name) === 'busy'))
   }
   end.finish(goal.left)
   const timeoutMs = Math.max(limits.timeoutMs, patienceMs)

@@ -105,6 +105,7 @@ export class Streams {
   changed(name: string): void {
     this.#context.watchers.tell(name)
     for (const end of this.#wanting) end.news(name)
+    if (this.#expected.get(name)?.isBlank === true) this.reviewPeers(name)
   }
 
   /** A room may have been created or removed. */
@@ -142,9 +143,10 @@ export class Streams {
   }
 
   #watchPeers(name: string): void {
-    const core = this.#context.places.find(name)?.store?.core
-    if (core === undefined || core.isClosed) return
-    this.#expected.set(name, new ExpectedPeers(name, core))
+    const store = this.#context.places.find(name)?.store
+    if (store?.core.isClosed !== false) return
+    const { core } = store
+    this.#expected.set(name, new ExpectedPeers(name, store))
     core.attach({ close: () => void this.#expected.delete(name) })
     for (const event of ['connect', 'sync', 'disconnect'] as const) core.on(event, () => this.reviewPeers(name))
   }

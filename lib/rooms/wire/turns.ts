@@ -42,6 +42,10 @@ export class Turns {
     return this.#attempts.size >= this.#width
   }
 
+  get isReserved(): boolean {
+    return this.#lastRooms !== null
+  }
+
   reserveFor(names: ReadonlySet<string>): void {
     this.#lastRooms = names
   }

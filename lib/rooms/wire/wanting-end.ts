@@ -26,6 +26,9 @@ import { WantList } from './want-list.js'
 const retryMsMin = 10
 const retryMsMax = 500
 
+/** A closing host asks a busy peer again after this time. */
+const closingPauseMs = 100
+
 /** A room with a stand-in needs sessions only for its audits, and gets one after so many times `idleMs`. */
 const standInRests = 60
 
@@ -224,7 +227,16 @@ export class WantingEnd {
     task.lengthenPause(channel.hasRun && !hasAdvanced ? time.now() - since : null)
     this.#fail(task, obstacle, channel.error, hasAdvanced ? time.now() : since, () => {
       this.#owe(task, Math.min(task.pauseMs, places.isHeld(task.name) ? turnMs : Infinity) * (0.5 + random()))
+      if (obstacle === 'busy' && this.#turns.isReserved) this.#makeWayFor(task)
     })
+  }
+
+  /** Frees places at a full peer while the host closes: the delivered rooms need their sessions no more. */
+  #makeWayFor(task: Task): void {
+    this.#owe(task, closingPauseMs)
+    for (const { channel } of [...this.#attempts.values()]) {
+      if (!channel.isShut && !this.#turns.isOpenTo(channel.name) && channel.isDone()) channel.shut()
+    }
   }
 
   /** Notes slow sessions, reports those that cannot finish, and forgets the obstacles of held rooms that are in sync. */
