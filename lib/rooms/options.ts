@@ -21,7 +21,7 @@ export type RoomOptions = Omit<CoreOptions, 'host' | 'journal' | 'restored' | 't
 export type RoomsOptions = Pick<CoreOptions, 'host' | 'restored' | 'time' | 'now' | 'random'> & {
   /** Where the rooms are kept: a folder in Node, a name of IndexedDB in a page, other journals, or PostgreSQL. */
   journal: string | RoomJournals | SharedStorage
-  /** Returns a room's store options. Called at each load of the room. May be async. */
+  /** Returns a room's store options. Called at each load of the room, and at `review`. May be async. */
   options?: ((name: string) => RoomOptions | undefined | PromiseLike<RoomOptions | undefined>) | undefined
   /** Overrides of the rooms' limits. */
   limits?: GivenRoomLimits | undefined

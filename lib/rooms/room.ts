@@ -64,7 +64,8 @@ export class Room {
   #loading: Promise<Load> | null = null
   #wasHeld = false
   #hasNews = false
-  #stopWaiting: (error: Error) => void = ignore
+  /** Set while `options` has not answered. */
+  #stopWaiting: ((error: Error) => void) | null = null
 
   constructor(readonly name: string, private readonly context: RoomContext, private readonly listener: RoomListener) {
     this.digest = context.loader.digest(name)
@@ -135,16 +136,27 @@ export class Room {
     this.listener.changed(this)
   }
 
+  /** Resolves with the checked result of the user's `options`. Only one call may wait at a time. */
+  async askOptions(): Promise<RoomOptions> {
+    const options = await this.#callOptions() ?? {}
+    checkRoomOptions(this.name, options)
+    // The user may change the same object before a review.
+    return { ...options }
+  }
+
+  noteAccess(access: Pick<RoomOptions, 'authorize' | 'key'>): void {
+    this.options = { ...this.options, ...access }
+  }
+
   /** Closes the room. Its remaining sessions first send what their peers lack. */
   close(): Promise<void> {
-    if (this.phase === 'options') this.#stopWaiting(this.#closedError())
+    this.#stopWaiting?.(this.#closedError())
     this.phase = 'gone'
     return this.#loading === null ? Promise.resolve() : this.context.loader.unload(this.name, this.#loading, this.#wasHeld)
   }
 
   async #load(): Promise<LoadedStore> {
-    this.options = await this.#askOptions() ?? {}
-    checkRoomOptions(this.name, this.options)
+    this.options = await this.askOptions()
     this.#checkFrames()
     this.#advance('journal', () => (this.#loading = this.context.loader.load(this.name, this.options)))
     const { store } = await (this.#loading as Promise<Load>).finally(this.#reportIfSlow())
@@ -178,7 +190,7 @@ export class Room {
     return time.after(slowMs, () => report('error', new GossipError('ERR_TIMEOUT', problem), this.name), true)
   }
 
-  #askOptions(): Promise<RoomOptions | undefined> {
+  #callOptions(): Promise<RoomOptions | undefined> {
     const { given: { options }, time, limits: { optionsMs } } = this.context
     let cancel: () => void = ignore
     return new Promise<RoomOptions | undefined>((resolve, reject) => {
@@ -187,7 +199,10 @@ export class Room {
       if (options !== undefined) cancel = time.after(optionsMs, () => reject(new GossipError('ERR_TIMEOUT', problem)))
       // The user's function may call the rooms, which must know this room by then.
       Promise.resolve().then(() => options?.(this.name)).then(resolve, reject)
-    }).finally(() => cancel())
+    }).finally(() => {
+      this.#stopWaiting = null
+      cancel()
+    })
   }
 
   #watch(store: LoadedStore): void {

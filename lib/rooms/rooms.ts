@@ -17,6 +17,7 @@ import { Loader, type RoomLoader } from './loader.js'
 import { checkRenaming, checkRoomName, checkStreamOptions, pageOf } from './options.js'
 import type { Closable, ListOptions, Platform, RoomsOptions, RoomsStreamOptions } from './options.js'
 import { Releases } from './releases.js'
+import { RightsReview } from './rights-review.js'
 import { RoomCache } from './room-cache.js'
 import { slowMs, type Room, type RoomContext } from './room.js'
 import type { RoomIndex } from './storage/room-index.js'
@@ -70,6 +71,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   readonly loader: RoomLoader
   private readonly warnings: Warnings
   private readonly releases = new Releases()
+  private readonly rightsReview: RightsReview = new RightsReview(this)
   /** @internal Undefined until the first client. */
   protected clients: Clients | undefined
   private closing: Promise<void> | null = null
@@ -194,7 +196,8 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
 
   /**
    * Asks `allow`, `want` and each room's `authorize` again, and compares the digests. Call it after a
-   * change of rights, follows or placement. With a name, it covers only that room, which also gets its
+   * change of rights, follows or placement. Rooms in memory take `authorize` and `key` from a new call of
+   * `options`. With a name, it covers only that room, which gets all its
    * `options` again unless it is open. The clients of that room must dial again.
    *
    * @throws GossipError `ERR_OPTION`
@@ -210,7 +213,11 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       this.clients?.dismiss(name)
       this.forgetOptions(name)
     }
-    for (const room of name === undefined ? this.places.rooms() : [this.places.find(name)]) room?.store?.core.reauthorize()
+    for (const room of name === undefined ? this.places.rooms() : [this.places.find(name)]) {
+      if (room === undefined) continue
+      room.store?.core.reauthorize()
+      this.rightsReview.begin(room)
+    }
   }
 
   /**

@@ -3,7 +3,10 @@
  */
 import test from 'tape'
 import type { Authorize } from '../../index.js'
+import type { RoomOptions } from '../../lib/rooms/index.js'
+import { person } from '../signed/hosts.js'
 import { Hand } from './hand.js'
+import { pair, signedBy, signer } from './stories/story.js'
 import { minute, second, World } from './world.js'
 
 test("gives authorize the stream's id at both ends", async (t) => {
@@ -55,3 +58,96 @@ for (const name of [undefined, 'lunch']) {
     t.deepEqual([hand.heard('shut'), pub.rooms.statistics().sessions], [[[-1, null, 'forbidden']], 0])
   })
 }
+
+for (const name of [undefined, 'lunch']) {
+  for (const state of ['open', 'closed']) {
+    const key = 'the key of all members'.repeat(2)
+    const withdrawals: Record<string, () => RoomOptions> = {
+      'returns another authorize': () => ({ key, authorize: () => false }),
+      'returns another key': () => ({ key: `new ${key}` }),
+      fails: () => {
+        throw new Error('the database is down')
+      }
+    }
+    for (const [what, withdrawn] of Object.entries(withdrawals)) {
+      test(`shuts a peer out at review(${name ?? ''}) when options ${what}, and the room is ${state}`, async (t) => {
+        const world = new World()
+        let isMember = true
+        const ann = await world.start({ host: 'ann', options: () => ({ key }) })
+        const pub = await world.start({ host: 'pub', optionsMs: 50, options: () => (isMember ? { key } : withdrawn()) })
+        world.connect(ann, pub)
+        const count = (await ann.open()).counter('n')
+        await pub.add(4)
+        if (state === 'open') await pub.open()
+        await world.run(second)
+        isMember = false
+        pub.rooms.review(name)
+        await world.run(100)
+        count.increment()
+        await world.run(3 * second)
+        if (what === 'fails') t.match(String(pub.errors), /the database is down/)
+        isMember = true
+        t.equal(await pub.storedCount(), 4)
+        if (what !== 'fails') pub.rooms.review(name)
+        await world.run(10 * second)
+        t.equal(await pub.storedCount(), 5)
+      })
+    }
+  }
+}
+
+for (const moment of ['load', 'review']) {
+  test(`takes the latest rights when they change while options answers an earlier ${moment}`, async (t) => {
+    const world = new World()
+    let isMember = true
+    const options = async (): Promise<RoomOptions> => {
+      const write = isMember
+      await pub.process.sleep(second)
+      return { authorize: () => ({ write }) }
+    }
+    const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', options })]
+    const opening = pub.rooms.open('lunch')
+    if (moment === 'review') await world.wait(opening).then(() => pub.rooms.review())
+    await world.run(100)
+    isMember = false
+    pub.rooms.review()
+    await world.run(3 * second)
+    world.connect(ann, pub)
+    await ann.add(1)
+    await world.run(second)
+    t.equal((await opening).counter('n').value, 0)
+  })
+}
+
+test('renews the rights of an open signed room, and lets the signed of that call follow', async (t) => {
+  const world = new World()
+  let [write, mine] = [false, signedBy(person('pub'), [])]
+  const options = (): RoomOptions => {
+    const rights = { write }
+    mine = signedBy(person('pub'), [])
+    return { signed: mine, authorize: () => rights }
+  }
+  const [ann, pub] = await pair(world, signer('ann', person('ann'), 'all'), { host: 'pub', options })
+  const count = (await pub.open()).counter('n')
+  await ann.add(4)
+  write = true
+  pub.rooms.review()
+  await world.run(second)
+  mine.follow(person('ann').id)
+  await world.run(5 * second)
+  t.deepEqual([count.value, [...mine.by(count).value.values()], mine.usage().size], [4, [4], 1])
+})
+
+test('hides a write that follows review() in the same turn, when options answers at once', async (t) => {
+  const world = new World()
+  let given: RoomOptions = {}
+  const [ann, pub] = await pair(world, 'ann', { host: 'pub', options: () => given })
+  const [here, there] = [(await ann.open()).counter('n'), (await pub.open()).counter('n')]
+  there.increment()
+  await world.run(second)
+  given = { authorize: () => ({ read: false }) }
+  pub.rooms.review()
+  there.increment(4)
+  await world.run(minute)
+  t.equal(here.value, 1)
+})

@@ -20,6 +20,8 @@ export interface SignedPart {
   open(replica: Replica, options: CoreOptions): Signing
   /** @internal Called once the core is complete. */
   attach(core: Core): void
+  /** @internal Until this one has a store, its calls also act on the store of `serving`. */
+  forwardTo(serving: SignedPart | undefined): void
 }
 
 /** The options of a signed host: `signed` and `net` take the place of `host`. */

@@ -77,6 +77,25 @@ for (const version of [6, 8]) {
     t.throws(() => lunch.counter('n').increment(), /ERR_CLOSED/)
   })
 
+  test(`gives authorize the identity, and withdraws its right at a review, in secret-stack ${version}`, { skip }, async (t) => {
+    const barred = new Set<string | null>()
+    const pub = await carrying(
+      await bare(t, { version }),
+      { allow: true },
+      {},
+      { authorize: ({ id }) => ({ write: !barred.has(id) }) }
+    )
+    const ann = await carrying(await bare(t, { version }), { want: true })
+    const lunch = await ann.rooms.open('lunch')
+    await Promise.all([add(ann, 'lunch', 1), dial(ann, pub)])
+    await counted(pub, 'lunch', 1)
+    barred.add(ann.id)
+    pub.rooms.review()
+    await add(ann, 'lunch', 4)
+    await until('the write was refused', () => lunch.doubts()[0]?.why === 'refused')
+    t.equal((await pub.rooms.open('lunch')).counter('n').value, 1)
+  })
+
   test(`holds data back while a peer sleeps, and goes on when it wakes, in secret-stack ${version}`, { skip }, async (t) => {
     const limits = { pingMs: 200, timeoutMs: 1_500, closeMs: 50, backoffMsMax: 1_000 }
     const pub = await carrying(await bare(t, { version, timers: {} }), { allow: true }, limits)

@@ -1,0 +1,74 @@
+/**
+ * Gives a room in memory the `authorize` and `key` that `options` returns now.
+ *
+ * `options` may have read the rights at the load, and a room can stay in memory for months. Its other
+ * results cannot change without a load.
+ */
+import { ignore } from '../base/pull.js'
+import type { Core } from '../host/core/core.js'
+import { isGroupRoom } from '../host/core/layer.js'
+import type { Room } from './room.js'
+import type { Rooms } from './rooms.js'
+
+/** After `options` has failed, it is called again in this interval. */
+const retryMs = 5_000
+
+export class RightsReview {
+  /** The rooms that wait for `options`, each with whether a later review has outdated that call. */
+  readonly #asking = new Map<Room, boolean>()
+  /** The rooms that admit no peer because `options` has failed, each with a function that cancels its retry. */
+  readonly #locked = new WeakMap<Room, () => void>()
+
+  constructor(private readonly rooms: Rooms) {}
+
+  begin(room: Room): void {
+    const isAsking = this.#asking.has(room)
+    this.#asking.set(room, isAsking)
+    if (!isAsking) void this.#run(room)
+  }
+
+  async #run(room: Room): Promise<void> {
+    const store = room.store ?? await room.ready.catch(ignore)
+    do {
+      this.#asking.set(room, false)
+      this.#locked.get(room)?.()
+      if (store === undefined || this.#isGone(room) || hasFixedRights(room)) break
+      await this.#renew(room, store.core).catch((error: unknown) => this.#lock(room, store.core, error))
+    } while (this.#asking.get(room) === true)
+    this.#asking.delete(room)
+  }
+
+  async #renew(room: Room, core: Core): Promise<void> {
+    const { authorize, key, signed } = await room.askOptions()
+    if (this.#isGone(room)) return
+    // The application may keep the `signed` of its last call, for `follow`.
+    signed?.forwardTo(room.options.signed)
+    const hasNewKey = core.layer === undefined && JSON.stringify(key) !== JSON.stringify(room.options.key)
+    if (!hasNewKey && authorize === room.options.authorize && !this.#locked.has(room)) return
+    core.setAccess(hasNewKey ? { authorize, key } : { authorize })
+    room.noteAccess({ authorize, key })
+    // The peers have proved only the old key.
+    if (hasNewKey) { for (const visit of [...room.visits]) visit.shut() }
+    if (this.#locked.delete(room) || hasNewKey) this.rooms.streams.changed(room.name)
+  }
+
+  /** The rights are unknown, so the room admits no peer, as after a failed load. */
+  #lock(room: Room, core: Core, error: unknown): void {
+    const { rooms } = this
+    if (this.#isGone(room)) return
+    if (room.canGo) return rooms.places.putAway(room)
+    const wasLocked = this.#locked.has(room)
+    this.#locked.set(room, rooms.time.after(retryMs, () => this.begin(room), true))
+    core.setAccess({ authorize: () => false })
+    if (!wasLocked) rooms.report('error', error, room.name)
+  }
+
+  #isGone(room: Room): boolean {
+    return room.phase === 'gone' || this.rooms.isClosed
+  }
+}
+
+/** A group's key never changes, so its many reviews need no call of `options`. */
+function hasFixedRights({ name, options }: Room): boolean {
+  return isGroupRoom(name) && options.authorize === undefined
+}
