@@ -3,7 +3,7 @@
  */
 import { useRoom, useValue } from 'pull-gossip/react'
 import { useEffect, useState } from 'react'
-import { ask, Form, remove, sentenceOf, tell } from './widgets.jsx'
+import { ask, Form, remove, sentenceOf, tell, textOf } from './widgets.jsx'
 
 export function Group({ groups, group, user, show }) {
   const { id, state, error } = group
@@ -12,7 +12,7 @@ export function Group({ groups, group, user, show }) {
   if (store === null) return null
   return (
     <main className="group">
-      <h2>{String(title ?? 'Waiting for the group…')}</h2>
+      <h2>{textOf(title ?? 'Waiting for the group…')}</h2>
       {['gone', 'full'].includes(state) && (
         <p role="alert" className="notice">
           <b>This group is {state}.</b> {sentenceOf(error)}
@@ -62,7 +62,7 @@ function Chat({ store, user }) {
         <ul data-empty="No messages yet.">
           {rows.toReversed().map(({ name, value }) => (
             <li key={name} className={value?.by === user ? 'own' : ''}>
-              <b>{String(value?.by)}</b> <bdi>{String(value?.text)}</bdi>
+              <b>{textOf(value?.by)}</b> <bdi>{textOf(value?.text)}</bdi>
             </li>
           ))}
         </ul>
@@ -87,7 +87,7 @@ function Members({ groups, group: { id, link, ticket, state, isOwner }, store, s
   const renew = () =>
     relink('Free space?', 'The chat is deleted, and the list stays.', async () => {
       await store.deleteAll({ prefix: 'chat/' })
-      show(await groups.renew(id))
+      show(await groups.renew(id, { discard: true }))
     }).catch(tell)
   const leave = async () => {
     if (await ask('Leave the group?', 'This device forgets the group.', 'Leave'))

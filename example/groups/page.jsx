@@ -8,7 +8,7 @@ import { useEffect, useState } from 'react'
 import { createRoot } from 'react-dom/client'
 import { Group } from './group.jsx'
 import { upgrade } from './upgrade.js'
-import { ask, Form, remove, tell } from './widgets.jsx'
+import { ask, Form, remove, tell, textOf } from './widgets.jsx'
 
 function App({ groups }) {
   const [user, setUser] = useStored('user')
@@ -82,7 +82,7 @@ function Tab({ groups, id, isShown, show }) {
   const isGone = useValue(groups.list).some((group) => group.id === id && group.state === 'gone')
   return (
     <li>
-      <button aria-current={isShown} onClick={() => show(id)}>{String(title ?? '…')}{isGone && ' (gone)'}</button>
+      <button aria-current={isShown} onClick={() => show(id)}>{textOf(title ?? '…')}{isGone && ' (gone)'}</button>
     </li>
   )
 }
@@ -121,7 +121,7 @@ async function start() {
 
   async function confirmMove(id) {
     const store = await groups.open(id)
-    const title = store.register('title').value ?? 'your group'
+    const title = textOf(store.register('title').value ?? 'your group')
     await store.close()
     const text = 'Whoever made the link will read the whole group. Only go on if it came from a member who stays.'
     return ask(`Move “${title}” to this link?`, text, 'Move')

@@ -9,15 +9,13 @@ import { replicate } from 'pull-gossip/stream'
 import pull from 'pull-stream'
 import { endMovedGroups, oldTicketOf } from './upgrade-pub.js'
 
-const roomsMax = 1000
-
-export const pub = await createPub({ host: 'pub', journal: 'data', tickets: oldTicketOf })
+export const pub = await createPub({ host: 'pub', journal: 'data', tickets: oldTicketOf, admittedMax: 1000 })
 await endMovedGroups(pub)
 
 /** Each browser draws a key, and so any visitor may create groups. A public pub looks up its own login here. */
 export function ownerOf({ url }) {
   const key = new URLSearchParams(url.split('?')[1]).get('key')
-  return key && pub.rooms.names().length < roomsMax ? createHash('sha256').update(key).digest('hex').slice(0, 32) : undefined
+  return key ? createHash('sha256').update(key).digest('hex').slice(0, 32) : undefined
 }
 
 export const serve = (socket, request) => replicate(pub, socket, { owner: ownerOf(request) })

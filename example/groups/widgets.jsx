@@ -40,6 +40,9 @@ export function ask(title, text, yes) {
   })
 }
 
+/** Any member can write any value. One that broke the page would outlast that member's removal. */
+export const textOf = (value) => (typeof value === 'string' ? value : JSON.stringify(value))
+
 export const sentenceOf = (error) => error.message.replace(/^ERR_\w+: (.)/, (_, first) => first.toUpperCase())
 
 export const tell = (error) => void ask('That did not work', sentenceOf(error))
