@@ -53,9 +53,14 @@ export class PubRequests {
     await this.#change(['admit', ticketIn(ticket)])
   }
 
-  /** Retires a room, and admits the ticket's room in its place. Only this stream may then use the old room. */
-  async replace(room: string, ticket: string, how: Replacement): Promise<void> {
-    await this.#change([how, checked(room), ticketIn(ticket)])
+  /**
+   * Retires a room, and admits the ticket's room in its place. Only this stream may then use the old room.
+   * A repeated request may find that room released, so that nothing can be fetched.
+   */
+  async replace(room: string, ticket: string, how: Replacement): Promise<{ isReleased: boolean }> {
+    const [word] = await this.#ask([how, checked(room), ticketIn(ticket)])
+    if (word !== 'done' && word !== 'released') throw errorOf(word)
+    return { isReleased: word === 'released' }
   }
 
   /** Lets the pub delete a room that was replaced. */

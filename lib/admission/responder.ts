@@ -139,7 +139,7 @@ export class Responder implements Extension {
       if (this.#isEnded) return
       this.#replaced.set(room, asker)
       this.stream.link.review(room)
-      answer('done')
+      answer((admissions.rules.ledger.room(room)?.data ?? 'kept') === 'kept' ? 'done' : 'released')
     }
     if (admissions.isShared) rooms.time.after(admissions.spreadMs, finish, true)
     else finish()

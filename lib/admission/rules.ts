@@ -66,7 +66,9 @@ export class Rules {
   replace(asker: string | null, room: string, fresh: Candidate, how: Replacement): Change | null {
     const old = this.#owned(asker, room)
     const state = how === 'move' ? 'moved' : 'renewed'
-    if (old.state === state && old.next === fresh.room) return null
+    // Only a device's backup repeats a renewal that was uploaded. A second copy would double the counts.
+    const isCopied = how === 'renew' && fresh.isStored
+    if (old.state === state && old.next === fresh.room && !isCopied) return null
     if (!this.isServed(room)) throw refused('retired')
     if (this.#isKnown(fresh.room, fresh.isStored)) throw refused('taken')
     // Even an owner above a lowered quota has the spare room, and so can remove a member.

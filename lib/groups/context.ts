@@ -136,6 +136,6 @@ export class Jobs {
 export function groupsClosed(): GossipError {
   return new GossipError(
     'ERR_CLOSED',
-    'the groups are closed, or were erased; the call did nothing more. Call createGroups again.'
+    'the groups are closed, or were erased; the call did nothing more. Reload the page, or call createGroups again.'
   )
 }

@@ -30,7 +30,7 @@ export interface Device {
   isVisible(): boolean
   /** Calls `listener` whenever `isVisible` may have changed, until `close`. */
   watch(listener: () => void): void
-  /** Takes a secret out of the address bar. */
+  /** Takes a link out of the address bar, if its secret begins with this text. */
   hide(secret: string): void
   close(): Promise<void>
 }

@@ -1,29 +1,35 @@
 /**
  * Records a move or a renewal, and waits for its end. `pub/moves.ts` carries it out, in any tab.
  */
-import { refused, type Replacement } from '../admission/messages.js'
+import type { Replacement } from '../admission/messages.js'
 import { GossipError } from '../base/errors.js'
 import { createSecret } from '../private/secret.js'
 import { checkSpace, groupIn, type GroupRow } from './catalog.js'
 import { invitationOf } from './link.js'
 import { goneError } from './list.js'
+import { timeoutMsDefault, type RemovalOptions } from './options.js'
 import { checkCopyable } from './pub/copy.js'
 import type { Tab } from './tab.js'
 
 /** Resolves with the group in its new room, once that is uploaded or full. */
-export async function replaceRoom(tab: Tab, id: string, how: Replacement, timeoutMs: number): Promise<GroupRow> {
+export async function replaceRoom(tab: Tab, id: string, how: Replacement, options: RemovalOptions): Promise<GroupRow> {
+  const { timeoutMs = timeoutMsDefault, discard = false } = options
   const { context } = tab
-  const room = await record(tab, id, how, timeoutMs)
+  const room = await record(tab, id, how, { timeoutMs, discard })
+  let refusal: Error | undefined
+  const stopWatching = tab.member?.moves.watch(room, (error) => (refusal = error))
+  const cause = (): Error | null => tab.conditions()(context.catalog.find(room) ?? groupIn(context.catalog.value, id)).error
   return context.until(() => {
     const next = context.catalog.value.groups.find((group) => group.room === room || group.former.includes(room))
     if (next !== undefined) return (next.replaced.length === 0 || ['full', 'gone'].includes(tab.conditions()(next).state)) && next
     if (groupIn(context.catalog.value, id).move?.room === room) return false
-    throw tab.member?.moves.refusals.get(id) ?? refused('retired')
-  }, { timeoutMs, outcome: 'the work goes on by itself, and groups.list will have the new link' })
+    throw refusal ??
+      new GossipError('ERR_RIGHT', 'the pub has refused the new room, or another move came first; this call changed nothing.')
+  }, { timeoutMs, outcome: 'the work goes on by itself, and groups.list will have the new link', cause }).finally(stopWatching)
 }
 
 /** Resolves with the new room's name. A second call joins the first, as after a double click. */
-async function record(tab: Tab, id: string, how: Replacement, timeoutMs: number): Promise<string> {
+async function record(tab: Tab, id: string, how: Replacement, { timeoutMs, discard }: RemovalOptions): Promise<string> {
   const { catalog } = tab.context
   const { room, secret } = await invitationOf(await createSecret())
   await catalog.refresh()
@@ -32,7 +38,7 @@ async function record(tab: Tab, id: string, how: Replacement, timeoutMs: number)
     const isAnswered = member.pub.visit?.answers.has(group.room) === true
     return !tab.lock.isTaken && member.own.journal.isReady(group.room) && (isAnswered || group.move !== null) && member
   }, { timeoutMs, outcome: 'nothing was changed' })
-  if (how === 'renew') await own.journal.use(groupIn(catalog.value, id).room, checkCopyable)
+  if (how === 'renew' && discard !== true) await own.journal.use(groupIn(catalog.value, id).room, checkCopyable)
   return own.update((draft) => {
     if (how === 'renew') checkSpace(draft)
     return (movable(groupIn(draft, id), how).move ??= { how, room, secret, slot: own.journal.slot }).room

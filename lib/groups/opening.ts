@@ -27,17 +27,21 @@ export async function openStore(tab: Tab, removal: Removal, id: string): Promise
 
 /** Each write of a store begins with `checkOpen`. */
 function guarded(store: GroupStore, { context: { catalog } }: Tab, removal: Removal, id: string): GroupStore {
-  const checkStore = store.checkOpen.bind(store)
   let contents: Contents | undefined
   let group: GroupRow | undefined
   const checkOpen = (): void => {
-    checkStore()
+    if (store.isClosed) throw closedError()
     if (contents !== catalog.value) [contents, group] = [catalog.value, catalog.find(id)]
     if (group === undefined || removal.isRemoving(group)) throw pausedError('removed from this device')
     if (group.gone !== null) throw goneError(group.gone)
     if (group.move?.how === 'renew') throw pausedError('renewed')
   }
   return Object.assign(store, { checkOpen })
+}
+
+function closedError(): GossipError {
+  const remedy = 'A move or another tab closes it too: open the group again at the event reopen.'
+  return new GossipError('ERR_CLOSED', `this store of the group is closed; nothing was written. ${remedy}`)
 }
 
 function pausedError(what: string): GossipError {

@@ -40,9 +40,9 @@ export type PubCallOptions = {
   timeoutMs?: number | undefined
 }
 
-/** The options of `leave` and `erase`. */
+/** The options of `leave`, `erase` and `renew`. */
 export type RemovalOptions = PubCallOptions & {
-  /** Whether writes that the pub lacks may be destroyed. Default: false. */
+  /** Whether unsent writes may be destroyed, or a renewal may leave other kinds behind. Default: false. */
   discard?: boolean | undefined
 }
 

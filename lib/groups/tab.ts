@@ -4,6 +4,7 @@
  * A tab takes the lowest journal that no visible tab has. So a phone has one journal, and each
  * further window has one more.
  */
+import { GossipError } from '../base/errors.js'
 import type { Filling } from '../host/core/history-watch.js'
 import { emptyContents, type Contents, type GroupRow } from './catalog.js'
 import { busyMs, Context, groupsClosed, idleMs, Jobs, type Deadline, type Notice } from './context.js'
@@ -87,7 +88,7 @@ export class Tab {
       const [member, failure] = [this.member, this.#jobs.failureOf('take')]
       if (member === null && failure !== null) throw failure
       return member !== null && condition(member)
-    }, deadline && { cause: () => this.member?.pub.failure ?? null, ...deadline })
+    }, deadline && { ...deadline, cause: () => deadline.cause?.() ?? this.#whyUnconnected() })
   }
 
   /** Like `until`, but a hidden tab takes a journal too. */
@@ -159,6 +160,13 @@ export class Tab {
 
   get #isInUse(): boolean {
     return this.#demands > 0 || this.context.device.isVisible()
+  }
+
+  #whyUnconnected(): Error | null {
+    const pub = this.member?.pub
+    if (pub === undefined) return new GossipError('ERR_LOCKED', 'another tab has the groups, until this tab is shown.')
+    if (pub.connection !== null || pub.visit !== null) return pub.failure
+    return new GossipError('ERR_OPTION', 'no stream leads to a pub: pass the option connect, or pipe createStream().')
   }
 
   #isCurrent({ epoch, isErasing }: Contents): boolean {

@@ -288,8 +288,8 @@ function probe(stream: RoomsStream, time: Time, { probeMs }: Limits): void {
   }, true)
 }
 
-/** Returns the error of the first room that waiting alone may not bring in sync. */
-function obstacleOf(pending: PendingRoom[], end: WantingEnd): SessionError | null {
+/** @internal Returns the error of the first room that waiting alone may not bring in sync. */
+export function obstacleOf(pending: PendingRoom[], end: WantingEnd): SessionError | null {
   for (const { name, reason, error } of pending) {
     const problem = `room ${shown(name)} is not in sync`
     if (reason === 'forbidden')

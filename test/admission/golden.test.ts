@@ -25,7 +25,8 @@ const exchanges = [
   [['ask', 5, token, 'check', first, first], ['answer', 5, 'moved', true]],
   [['ask', 6, token, 'release', first, 'a later field'], ['answer', 6, 'done']],
   [['ask', 7, null, 'end', second], ['answer', 7, 'token']],
-  [['ask', 8, null, 'a later verb'], ['answer', 8, 'unsupported']]
+  [['ask', 8, null, 'a later verb'], ['answer', 8, 'unsupported']],
+  [['ask', 9, token, 'move', first, ticket], ['answer', 9, 'released']]
 ]
 
 test('gives the released answers when it has a released file, and gets released requests', async (t) => {

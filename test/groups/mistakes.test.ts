@@ -1,10 +1,12 @@
 /**
- * Plants mistakes that apps have made with groups, and checks that a story finds each.
+ * Plants mistakes that apps have made with groups, and bugs of admission. Checks that a story finds each.
  * test/system/page/groups-tabs.test.ts plants two more, in the names of a browser's databases.
  */
 import { mock } from 'node:test'
 import test from 'tape'
 import { Pub } from '../../lib/admission/pub.js'
+import { Responder } from '../../lib/admission/responder.js'
+import { Rules } from '../../lib/admission/rules.js'
 import { Catalog, groupIn, moveTo, newGroup, type Contents } from '../../lib/groups/catalog.js'
 import { Groups } from '../../lib/groups/groups.js'
 import { invitationOf, readLink } from '../../lib/groups/link.js'
@@ -47,7 +49,7 @@ const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]>
   ],
   'a move fetches nothing after the replacement': [
     'keeps a saved write that only the pub has when the group moves',
-    () => plant(Moves.prototype, (one) => one['fetch'], async () => {})
+    () => plant(Moves.prototype, (one) => one['fetch'], async () => true)
   ],
   'the secret is stored after the admission': [
     'keeps the new secret when the answer is lost, and the next tab has no token',
@@ -88,6 +90,35 @@ const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]>
   'the author stays the same after a move': [
     'keeps later adds when the removed member has planted a clear',
     () => plant(RoomIndex.prototype, (one) => one['rename'], (_, right, from, to) => right(from, to))
+  ],
+  'a pub goes on serving a replaced room': [
+    'shuts a removed member out before the move is finished',
+    () => plant(Responder.prototype, (one) => one['allows'], (self, _, room) => {
+      return self['context'].admissions.rules.ticketOf(room) !== undefined
+    })
+  ],
+  'a pub replaces a room twice': [
+    'lets one of two moves win when two devices of the owner move at once',
+    () => plant(Rules.prototype, (one) => one['isRetired'], () => false)
+  ],
+  "a pub confirms a link without comparing the group's id": [
+    'refuses old, forged and unconfirmed links',
+    () => plant(Rules.prototype, (one) => one['stateOf'], (self, right, id, room, isStored) => {
+      return right(self.ledger.room(room)?.id ?? id, room, isStored)
+    })
+  ],
+  'a pub releases the old room with the replacement': [
+    'keeps a saved write that only the pub has when the group moves',
+    () => plant(Rules.prototype, (one) => one['replace'], (_, right, ...request) => {
+      const change = right(...request)
+      return change && { ...change, rooms: change.rooms?.map((one) => (one.next === null ? one : { ...one, data: 'released' })) }
+    })
+  ],
+  'a pub lets an uploaded renewal be repeated': [
+    "doubles no count when a device's backup repeats a renewal",
+    () => plant(Rules.prototype, (one) => one['replace'], (_, right, asker, room, fresh, how) => {
+      return right(asker, room, { ...fresh, isStored: false }, how)
+    })
   ],
   'all tabs share one channel': [
     'sends few messages between six windows, and keeps four journals when they close',

@@ -64,6 +64,7 @@ test('refuses a secret in any other place than join, and never quotes it', async
   for (const options of wrong) t.match(await failureOf(createGroups({ folder, ...options })), refusal)
   const groups = await createGroups({ folder })
   t.teardown(() => groups.close())
+  t.match(await failureOf(Reflect.apply(groups['create'], groups, [secret]) as Promise<string>), refusal, 'create')
   for (const call of ['open', 'ready', 'move', 'renew', 'end', 'leave'] as const) {
     t.match(await failureOf(groups[call](secret)), refusal, call)
   }

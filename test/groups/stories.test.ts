@@ -6,7 +6,7 @@ import { slow } from '../support/slow.js'
 import { stories } from './stories/index.js'
 import { play } from './world/world.js'
 
-const long = /hundred reloads|six windows|the last group|each damaged link|has filled/
+const long = /hundred reloads|six windows|the last group|each damaged link|has filled|without a pause/
 
 for (const [name, story] of Object.entries(stories)) {
   test(

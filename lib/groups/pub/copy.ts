@@ -49,5 +49,6 @@ function expiryOf({ expire }: { expire: Until | null }): WriteOptions {
 function numbersOf(store: GroupStore, { kind, name }: Omit<Entry, 'value'>): Numbers<unknown> {
   const counter = store.gossip.kinds.counters.find((one) => one.kind === kind)
   if (counter !== undefined) return counter.numbers
-  throw misuse(`renew copies counters, registers and sets, but ${shown(name)} is of the kind ${shown(kind)}`)
+  const problem = `renew copies counters, registers and sets, but ${shown(name)} is of the kind ${shown(kind)}`
+  throw misuse(`${problem}: { discard: true } leaves it behind`)
 }

@@ -7,7 +7,8 @@
  * 4. The catalog names the new room. Each journal then renames the old one. A renewal copies first.
  * 5. Once the new room is uploaded, the pub may delete the old one.
  */
-import { GossipError } from '../../base/errors.js'
+import { refusalOf } from '../../admission/messages.js'
+import { GossipError, isGossipError } from '../../base/errors.js'
 import { moveTo, newGroup, type Contents, type GroupRow, type Move } from '../catalog.js'
 import type { Context } from '../context.js'
 import type { GroupStore } from '../device.js'
@@ -20,13 +21,23 @@ import { markSent, type SentWrites } from './sent-writes.js'
 
 type Parts = { own: OwnJournal; pub: PubLink; siblings: Siblings; sent: SentWrites }
 
+/** The pub's word that it forbids the old room may be from before the replacement, but not for this long. */
+const forbiddenMsMax = 1_000
+
 export class Moves {
-  /** For each group, why the pub has refused its last move. */
-  readonly refusals = new Map<string, Error>()
+  /** The calls that wait for a move. A refusal that reaches none is reported. */
+  readonly #callers = new Set<{ room: string; onRefusal(refusal: Error): void }>()
   /** The groups whose move runs. A renewal's copy can outlast its stream. */
   readonly #running = new Set<string>()
 
   constructor(private readonly context: Context, private readonly parts: Parts) {}
+
+  /** Calls `onRefusal` if the pub refuses the move to `room`. Returns a function that ends this. */
+  watch(room: string, onRefusal: (refusal: Error) => void): () => void {
+    const caller = { room, onRefusal }
+    this.#callers.add(caller)
+    return () => void this.#callers.delete(caller)
+  }
 
   failureOf({ move }: GroupRow): Error | null {
     return move === null ? null : this.parts.pub.visit?.jobs.failureOf(`move ${move.room}`) ?? null
@@ -50,11 +61,15 @@ export class Moves {
 
   async #advance(visit: Visit, group: GroupRow, move: Move): Promise<void> {
     const next = await invitationOf(move.secret)
-    const refusal = await refusalIn(visit.requests.replace(group.room, next.ticket, move.how))
+    const replacing = visit.requests.replace(group.room, next.ticket, move.how)
+    const refusal = await refusalIn(replacing)
     if (refusal !== null) return this.#abandon(visit, group, move, refusal)
-    const { journal } = this.parts.own
+    const { own: { journal }, siblings } = this.parts
     if (!this.#isRecorded(move)) return
-    await journal.use(group.room, (store) => this.fetch(visit, group, move, store))
+    if ((await replacing).isReleased)
+      this.context.report(lostError('the pub has deleted the old room before this device fetched it'), group.id)
+    else if (!await journal.use(group.room, (store) => this.fetch(visit, group, move, store))) return
+    if (move.how === 'renew') await this.#until(visit, move, () => siblings.coverage()(group.room))
     if (!this.#isRecorded(move)) return
     if (move.how === 'renew') return journal.use(group.room, (store) => this.#renew(group, move, store))
     await this.#finish(move, (row) => {
@@ -63,33 +78,44 @@ export class Moves {
     })
   }
 
-  /** Only a session that begins after the replacement shows all that the room will ever hold. */
-  private async fetch({ stream }: Visit, { id, room }: GroupRow, move: Move, store: GroupStore): Promise<void> {
-    const { context, parts: { pub, siblings } } = this
+  /**
+   * Resolves with false if the pub forbids the room. The repeated replacement then tells why.
+   *
+   * Only a session that begins after the replacement shows all that the room will ever hold.
+   */
+  private async fetch(visit: Visit, { id, room }: GroupRow, move: Move, store: GroupStore): Promise<boolean> {
+    const { context, parts: { pub } } = this
     const isSibling = (peer: string): boolean => context.catalog.value.journals.some(({ host }) => host === peer)
     const fetchedFrom = () => store.peers().find(({ host, connected, synced }) => connected && synced && !isSibling(host))
+    const isForbidden = (): boolean => visit.stream.link.wanting?.reasonOf(room) === 'forbidden'
+    const patientUntil = context.time.now() + forbiddenMsMax
     pub.restart(room)
-    await context.until(() => {
-      if (!pub.isOpen(stream)) throw new GossipError('ERR_RESET', 'the stream to the pub ended; the move goes on with the next.')
-      if (!this.#isRecorded(move)) return true
-      return fetchedFrom() !== undefined && (move.how === 'move' || siblings.coverage()(room))
-    })
+    await this.#until(visit, move, () => fetchedFrom() !== undefined || (isForbidden() && context.time.now() >= patientUntil))
+    const peer = fetchedFrom()
+    if (peer === undefined) return false
     // Waiting for invalid changes would let a member block the move.
-    const codes = Object.keys(fetchedFrom()?.refused ?? {})
-    if (codes.length === 0) return
+    const codes = Object.keys(peer.refused)
     if (codes.includes('disk'))
       throw new GossipError('ERR_DISK', 'this device could not store the old room; the move is tried again.')
-    const problem = `this device refuses changes of the old room as ${codes.join(' and ')}; only other members' copies keep them.`
-    context.report(new GossipError('ERR_LOST', problem), id)
+    if (codes.length > 0) context.report(lostError(`this device refuses changes of the old room as ${codes.join(' and ')}`), id)
+    return true
+  }
+
+  /** Also resolves if the move is no longer recorded. */
+  async #until({ stream }: Visit, move: Move, condition: () => boolean): Promise<void> {
+    await this.context.until(() => {
+      if (this.parts.pub.isOpen(stream)) return !this.#isRecorded(move) || condition()
+      throw new GossipError('ERR_RESET', 'the stream to the pub ended; the move goes on with the next.')
+    })
   }
 
   async #renew({ id }: GroupRow, move: Move, old: GroupStore): Promise<void> {
     const { own: { journal }, sent } = this.parts
     const next = await invitationOf(move.secret)
-    const written = sent.writtenIn(old)
+    const written = sent.writtenIn(old.gossip)
     const errors = await journal.fill(move, (fresh) => copyValues(old, fresh))
     await this.#finish(move, (row, { groups }) => {
-      groups.push(newGroup({ ...next, isOwner: true, replaced: [...row.replaced, row.room] }))
+      groups.push(newGroup({ ...next, isCreator: true, isOwner: true, replaced: [...row.replaced, row.room] }))
       Object.assign(row, { gone: 'renewed', move: null, replaced: [] })
       if (errors.length === 0) markSent(row, written)
     })
@@ -103,7 +129,9 @@ export class Moves {
   async #abandon({ requests, answers }: Visit, { id, room }: GroupRow, move: Move, refusal: Error): Promise<void> {
     const { state } = await requests.check(move.how === 'move' ? id : move.room, move.room)
     if (state === 'current') throw refusal
-    this.refusals.set(id, refusal)
+    const callers = [...this.#callers].filter((caller) => caller.room === move.room)
+    for (const caller of callers) caller.onRefusal(refusal)
+    if (callers.length === 0) this.context.report(abandonedError(refusal), id)
     answers.delete(room)
     await this.#finish(move, (row, { journals }) => {
       row.move = null
@@ -132,4 +160,14 @@ export class Moves {
       if (group !== undefined) change(group, draft)
     })
   }
+}
+
+function lostError(problem: string): GossipError {
+  return new GossipError('ERR_LOST', `${problem}; only other members' copies keep the writes that this device lacks.`)
+}
+
+function abandonedError(cause: Error): Error {
+  if (!isGossipError(cause) || refusalOf(cause) === 'retired') return cause
+  const problem = 'the pub has refused a move or renewal, so the old link still works.'
+  return new GossipError(cause.code, `${problem} ${cause.message}`, { cause })
 }

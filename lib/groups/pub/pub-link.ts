@@ -4,7 +4,7 @@
 import { refusalOf, type Standing } from '../../admission/messages.js'
 import { PubRequests } from '../../admission/requests.js'
 import { misuse } from '../../base/errors.js'
-import type { RoomsConnection } from '../../rooms/connect.js'
+import { obstacleOf, type RoomsConnection } from '../../rooms/connect.js'
 import type { PendingRoom } from '../../rooms/events.js'
 import type { RoomsStreamOptions } from '../../rooms/options.js'
 import type { RoomsStream } from '../../rooms/wire/rooms-stream.js'
@@ -71,6 +71,13 @@ export class PubLink {
     return (room) => (visit !== null && this.#wants(room) ? pending.get(room) ?? null : 'unwanted')
   }
 
+  /** Why waiting alone may not bring a room in sync. A forbidden room has no error here: the pub's answer explains it. */
+  errorOf(pending: PendingRoom | null): Error | null {
+    const end = this.visit?.stream.link.wanting
+    if (pending === null || end == null || pending.reason === 'forbidden') return null
+    return pending.error ?? obstacleOf([pending], end)
+  }
+
   /** Ends a room's session, and begins another. */
   restart(room: string): void {
     this.#want(room, false)
@@ -133,7 +140,8 @@ export class PubLink {
         const { replaced } = groupIn(draft, id)
         if (!replaced.includes(old)) replaced.push(old)
       })
-      return requests.replace(old, ticket, 'move')
+      await requests.replace(old, ticket, 'move')
+      return
     }
   }
 
@@ -150,6 +158,6 @@ export class PubLink {
 }
 
 /** Resolves with the pub's refusal of a request, or with null. Rejects if the outcome is unknown. */
-export function refusalIn(request: Promise<void>): Promise<Error | null> {
+export function refusalIn(request: Promise<unknown>): Promise<Error | null> {
   return request.then(() => null, (error: Error) => (refusalOf(error) === null ? Promise.reject(error) : error))
 }

@@ -3,6 +3,7 @@
  */
 import { linkStories } from './links.js'
 import { moveStories } from './moves.js'
+import { obstacleStories } from './obstacles.js'
 import { tabStories } from './tabs.js'
 
-export const stories = { ...linkStories, ...moveStories, ...tabStories }
+export const stories = { ...linkStories, ...moveStories, ...obstacleStories, ...tabStories }

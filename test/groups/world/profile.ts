@@ -70,7 +70,8 @@ export class SimTab implements Device {
   readonly groups: Groups
   readonly started: Promise<unknown>
   readonly errors: unknown[] = []
-  readonly hide = ignore
+  /** The text in the address bar. */
+  address = ''
   readonly #sockets: Socket[] = []
   #isVisible = true
   #onUse: () => void = ignore
@@ -191,6 +192,10 @@ export class SimTab implements Device {
       }
     }
     return { post, close: () => void profile.listeners.delete(own) }
+  }
+
+  hide(secret: string): void {
+    if (this.address.includes(secret)) this.address = ''
   }
 
   isVisible(): boolean {
