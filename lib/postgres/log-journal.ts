@@ -38,6 +38,10 @@ export class LogJournal implements Journal {
 
   constructor(readonly name: string, private readonly context: LogContext) {}
 
+  get isStored(): boolean {
+    return this.#room?.log.isPresent === true
+  }
+
   load(): void {}
 
   write(_: readonly Entry[], done: Done): void {

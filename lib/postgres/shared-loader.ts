@@ -106,6 +106,10 @@ export class SharedLoader implements RoomLoader, Sharing {
     await this.journals.get(name)?.refresh()
   }
 
+  isStored(name: string): boolean {
+    return this.journals.get(name)?.isStored === true
+  }
+
   async keep(name: string): Promise<void> {
     this.#context.feed.hurry()
     await this.journals.get(name)?.keep()

@@ -9,6 +9,8 @@ export type SharedStorage = { readonly isShared: true }
 export interface Sharing {
   /** Resolves when a room in memory has all that was stored before this call, or has had to close. */
   refresh(name: string): Promise<void>
+  /** Whether a loaded room existed in the storage at its last read or write. */
+  isStored(name: string): boolean
   /** Makes a loaded room exist for all servers, even while it is empty. */
   keep(name: string): Promise<void>
   /**

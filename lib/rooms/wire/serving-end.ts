@@ -54,9 +54,9 @@ export class ServingEnd implements Watcher {
   /** Gives a new channel of the peer its room, or shuts it. */
   accept(channel: Channel): void {
     const { name } = channel
-    const { places, time, limits: { sessionsMax } } = this.context
+    const { loader, places, time, limits: { sessionsMax } } = this.context
     must(!this.#channels.has(name), 'open of rooms: that room has a channel')
-    const refusal = this.#watch(name) ?? this.#countCreation(name)
+    const refusal = this.#watch(name) ?? (loader.has(name) || places.find(name) !== undefined ? null : this.#countCreation(name))
     if (refusal !== null) return channel.shut(refusal)
     const isLoad = places.find(name) === undefined
     const waitMs = isLoad ? this.pace.waitMs(time.now()) : 0
@@ -143,9 +143,8 @@ export class ServingEnd implements Watcher {
   /** Notes a room that the peer is about to create, or returns why it cannot. */
   #countCreation(name: string): 'limit' | null {
     const { loader, places, limits: { createdMax, roomsMax } } = this.context
-    if (loader.has(name) || places.find(name) !== undefined) return null
     const created = this.#created ??= new Set()
-    if ((created.has(name) || created.size < createdMax) && places.countAll() < roomsMax) {
+    if ((created.has(name) || created.size < createdMax) && (loader.shared !== null || places.countAll() < roomsMax)) {
       created.add(name)
       return null
     }
@@ -171,9 +170,12 @@ export class ServingEnd implements Watcher {
 
   #enter(channel: Channel): void {
     this.#delays.delete(channel)
-    const room = this.context.places.take(channel.name)
+    const [{ name }, { places, loader: { shared } }] = [channel, this.context]
+    const room = places.take(name)
+    // Only the load tells whether a shared storage has the room.
+    const refusal = (): 'limit' | null => (shared?.isStored(name) === false ? this.#countCreation(name) : null)
     if (room === null) this.#turnAway(channel)
-    else if (!channel.isShut) channel.enter(room)
+    else if (!channel.isShut) channel.enter(room, refusal)
   }
 
   #turnAway(channel: Channel): void {

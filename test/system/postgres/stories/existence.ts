@@ -17,6 +17,18 @@ export const existence = {
     assert.equal(await b.exists('a'), true)
   },
 
+  async 'lets a stream create createdMax rooms, and use any number of stored ones'(fleet) {
+    const [a, b, user] = [await fleet.server(), await fleet.server({ limits: { createdMax: 2 } }), await fleet.user()]
+    const stored = ['old1', 'old2', 'old3']
+    for (const name of stored) await add(a, 'x', name)
+    fleet.dial(user, b)
+    for (const name of ['old1', 'new1', 'new2', 'new3', 'old2', 'old3']) {
+      await add(user, 'y', name)
+      await fleet.sleep(1_000)
+    }
+    assert.deepEqual([await a.list(), await elements(a, 'old3')], [['new1', 'new2', ...stored], 'x,y'])
+  },
+
   async 'rejects an opening whose room cannot be created'(fleet) {
     const server = await fleet.server()
     atEach(server, 'create_room', broken)
