@@ -12,7 +12,7 @@ export class AdmissionTable implements AdmissionStorage {
   constructor(private readonly database: Database) {}
 
   async read(from: number): Promise<string[]> {
-    const text = `select body from ${this.database.schema}.admissions where number >= $1 order by number limit $2`
+    const text = `select body from ${this.database.schema}.read_admissions($1, $2) body`
     for (const records: string[] = [];;) {
       const rows = await this.database.query<{ body: string }>(text, [from + records.length, pageMax])
       for (const { body } of rows) records.push(body)

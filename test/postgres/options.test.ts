@@ -32,6 +32,7 @@ test('refuses a wrong source without showing it', (t) => {
     '',
     `"${url}"`,
     'password=hush',
+    url.replace('hush', 'hush%cd'),
     url.replace('postgres', 'mysql'),
     { connectionString: url },
     new pg.Client(url)
@@ -59,4 +60,11 @@ test('refuses an old PostgreSQL, and a URL in place of a folder', async (t) => {
   t.equal(await rejection(createRooms({ host: 'pub', journal: roomsInPostgres({ query }) })), 'ERR_OPTION')
   const message = await createRooms({ host: 'pub', journal: url }).then(() => '', String)
   t.ok(/ERR_OPTION.*roomsInPostgres/.test(message) && !/hush/.test(message), message)
+})
+
+test('refuses a pool that parses booleans or integers in its own way', async (t) => {
+  for (const own of [{ installed: 't' }, { release: '15' }, { release: 15n }]) {
+    const query = async () => ({ rows: [{ release: 15, encoding: 'UTF8', installed: true, ...own }] })
+    t.match(await createRooms({ host: 'pub', journal: roomsInPostgres({ query }) }).then(() => '', String), /ERR_OPTION.*parse/)
+  }
 })

@@ -72,6 +72,9 @@ export class Database {
         exists (select from pg_tables where schemaname = $1 and tablename = 'schema_version') as installed`,
       [name]
     ) as [Found]
+    // The text 'f' would count as true, and hide a restore.
+    if (typeof installed !== 'boolean' || typeof release !== 'number')
+      throw misuse('the pool must parse boolean and integer as pg does by default: pass a Pool with the usual parsers')
     if (release < releaseMin)
       throw misuse(`PostgreSQL (${label}) is of version ${release}, and rooms need ${releaseMin} or later`)
     if (encoding !== 'UTF8' && encoding !== 'SQL_ASCII') {

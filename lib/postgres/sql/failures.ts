@@ -24,7 +24,7 @@ const remedies: readonly (readonly [RegExp, GossipErrorCode, string])[] = [
   [/does not support SSL/, 'ERR_CERTIFICATE', 'Turn on TLS at the database, or remove sslmode from the URL.'],
   [/^53100/, 'ERR_DISK', "Free space on the database's disk."],
   [/^53300/, 'ERR_DISK', 'Raise max_connections, or use a pooler.'],
-  [/^55P03/, 'ERR_DISK', 'End the transaction that locks the tables.'],
+  [/^55P03/, 'ERR_DISK', 'Let the restore or transaction end that locks the tables.'],
   [/^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN)|timeout/i, 'ERR_DISK', 'Check that the database runs, and its address.']
 ]
 

@@ -17,11 +17,25 @@ export type OpenPool = PostgresPool & { end(): Promise<void> }
  * @throws GossipError `ERR_OPTION`
  */
 export function labelOf(source: string | PostgresPool): string {
-  if (typeof source === 'string') return labelOfUrl(source.trim())
+  if (typeof source === 'string') return labelOfUrl(escaped(source))
   if (!hasCalls(source, ['query'])) throw misuse('roomsInPostgres needs a URL as a string, or a Pool of the package pg')
   // A write inside the application's transaction would be confirmed before its commit.
   if ('connectionParameters' in source) throw misuse('roomsInPostgres needs a Pool of pg, not a single Client')
   return "the application's pool"
+}
+
+/** Escapes spaces, and each % that begins no escape. If `pg` finds one, it escapes the other escapes again. */
+function escaped(url: string): string {
+  return url.trim().replace(/ |%(?![\da-f]{2})/gi, encodeURIComponent)
+}
+
+function canDecode(text: string): boolean {
+  try {
+    decodeURIComponent(text)
+    return true
+  } catch {
+    return false
+  }
 }
 
 function labelOfUrl(text: string): string {
@@ -29,11 +43,11 @@ function labelOfUrl(text: string): string {
   const url = [text, text.replace('@/', '@localhost/')].filter((one) => URL.canParse(one)).map((one) => new URL(one))[0]
   // An unescaped sign ends the password early, and the rest would be shown as a host or path.
   if (
-    !/^postgres(ql)?:\/\//i.test(text) || url === undefined ||
+    !/^postgres(ql)?:\/\//i.test(text) || url === undefined || !canDecode(text) ||
     /@/.test([url.pathname, url.hash, ...url.searchParams.keys()].join())
   ) {
     throw misuse(
-      'the URL of PostgreSQL must be like postgres://USER:PASSWORD@HOST/DATABASE. In a password, write / ? # as %2F %3F %23'
+      'the URL of PostgreSQL must be like postgres://USER:PASSWORD@HOST/DATABASE. In a password, write / ? # % as %2F %3F %23 %25'
     )
   }
   return (url.searchParams.get('host') ?? url.host) + url.pathname
@@ -49,7 +63,7 @@ export async function openPool(source: string | PostgresPool, max: number, timeo
   }
   const { Pool } = await loadPg()
   const pool = new Pool({
-    connectionString: source.trim(),
+    connectionString: escaped(source),
     fallback_application_name: 'pull-gossip',
     max,
     connectionTimeoutMillis: timeoutMs,
@@ -67,7 +81,9 @@ async function loadPg(): Promise<Pick<typeof import('pg'), 'Pool'>> {
     return (await import('pg')).default
   } catch (cause) {
     const [problem = ''] = (cause as Error).message.split('\n')
-    const remedy = /^Cannot find (module|package) 'pg'/.test(problem) ? 'npm install pg' : `it failed to load: ${problem}`
+    const remedy = /^Cannot find (module|package) 'pg'/.test(problem)
+      ? 'npm install pg, with --global if pull-gossip is global'
+      : `it failed to load: ${problem}`
     throw new GossipError('ERR_OPTION', `PostgreSQL needs the package pg: ${remedy}; nothing was opened.`, { cause })
   }
 }

@@ -3,6 +3,9 @@
  *
  * Each function is called in a statement of its own, and leaves nothing in the session. So a pooler
  * may switch connections, and a frozen server keeps no row locked.
+ *
+ * Each wait for a lock has a timeout here. After a timeout of the driver, its connection would go on
+ * waiting, and a long restore would use up all connections.
  */
 
 /** Raise it with any change of the tables, the functions, or the format of rows (`rows/row.ts`). */
@@ -18,7 +21,7 @@ perform pg_advisory_xact_lock(hashtext('pull-gossip'), hashtext('${name}'));
 if exists (select from pg_tables where schemaname = '${name}' and tablename = 'schema_version') then return; end if;
 -- "if not exists" would need the right to create schemas in any case.
 if not exists (select from pg_namespace where nspname = '${name}') then create schema ${s}; end if;
-${tables(s)}${guards(s)}${reading(s)}${writing(s)}${closing(s)}
+${tables(s)}${guards(s)}${reading(s)}${listing(s)}${writing(s)}${closing(s)}
 end $install$`
 }
 
@@ -61,10 +64,13 @@ create table ${s}.admissions (number integer primary key, body text not null);
 
 const guards = (s: string): string => `
 -- Fails unless the tables are current, and the caller's clock agrees. A null clock is not checked.
-create function ${s}.check_fit(clock_ms float8) returns void language plpgsql stable as $$
+-- Call it before any use of the tables.
+create function ${s}.check_fit(clock_ms float8) returns void language plpgsql stable set lock_timeout = '1s' as $$
 declare ahead float8 = clock_ms / 1000 - extract(epoch from clock_timestamp());
 begin
   if pg_is_in_recovery() then raise 'it is a standby: connect to the primary'; end if;
+  -- Locks the tables, so that no restore replaces them after this check.
+  perform from ${s}.log, ${s}.rooms where false;
   -- pg_restore creates the keys after the rows. A snapshot from before its commit sees neither.
   if (select count(*) from pg_class where oid in (to_regclass('${s}.log_pkey'), to_regclass('${s}.rooms_pkey'))) < 2 then
     raise 'its tables lack their primary keys, as during a restore: let pg_restore finish';
@@ -74,7 +80,7 @@ begin
   end if;
 end $$;
 
--- Makes this transaction durable. A driver's timeout would leave its connection waiting for a lock.
+-- Makes this transaction durable, and bounds its waits.
 create function ${s}.prepare_write() returns void language plpgsql as $$
 begin
   perform set_config('lock_timeout', '1s', true);
@@ -92,22 +98,26 @@ const reading = (s: string): string => `
 create function ${s}.read(r text, anchor bigint, anchor_token text, is_all boolean, clock_ms float8)
 returns table (n bigint, t text, b text, dropped integer, present boolean, anchored boolean) language plpgsql stable as $$
 declare
-  is_anchored boolean = ${s}.has_anchor(r, anchor, anchor_token);
-  known bigint = case when is_anchored and not is_all then anchor else 0 end;
+  is_anchored boolean;
+  known bigint;
 begin
   perform ${s}.check_fit(clock_ms);
+  is_anchored = ${s}.has_anchor(r, anchor, anchor_token);
+  known = case when is_anchored and not is_all then anchor else 0 end;
   return query select number, token, body, drops, is_present, is_anchored
     from ${s}.rooms left join ${s}.log on log.room = r and number > known where rooms.room = r order by number;
 end $$;
 
 -- Returns the rooms with rows that the snapshot "since" did not see, in whatever order they were committed.
 -- The epoch changes at a restart, at a recovery from a crash, and when the table is replaced.
-create function ${s}.poll(since pg_snapshot, clock_ms float8, out snapshot text, out epoch text, out heads text)
-language plpgsql stable set enable_seqscan = off set plan_cache_mode = force_generic_plan set jit = off as $$
+create function ${s}.poll(since pg_snapshot, clock_ms float8, out snapshot text, out epoch text, out heads text,
+  out version integer) language plpgsql stable
+set lock_timeout = '1s' set enable_seqscan = off set plan_cache_mode = force_generic_plan set jit = off as $$
 declare seen pg_snapshot = pg_current_snapshot();
 begin
   perform ${s}.check_fit(clock_ms);
   snapshot = seen;
+  select max(number) into version from ${s}.schema_version;
   select concat_ws(' ', extract(epoch from pg_postmaster_start_time()), extract(epoch from stats_reset),
     pg_relation_filenode(to_regclass('${s}.log'))) into epoch from pg_stat_bgwriter;
   select json_agg(json_build_array(room, token)) into heads from (
@@ -121,13 +131,41 @@ begin
 end $$;
 `
 
+const listing = (s: string): string => `
+create function ${s}.list(after_room text, count_max bigint) returns table (name text) language plpgsql stable as $$
+begin
+  perform ${s}.check_fit(null);
+  return query select room from ${s}.rooms where is_present and room > after_room order by room limit count_max;
+end $$;
+
+create function ${s}.digests(names text[]) returns table (name text, stored text) language plpgsql stable as $$
+begin
+  perform ${s}.check_fit(null);
+  return query select room, digest from ${s}.rooms where is_present and room = any (names);
+end $$;
+
+create function ${s}.sizes(names text[]) returns table (name text, bytes bigint) language plpgsql stable as $$
+begin
+  perform ${s}.check_fit(null);
+  return query select room, (select sum(octet_length(body)) from ${s}.log where log.room = rooms.room)
+    from ${s}.rooms where is_present and room = any (names);
+end $$;
+
+-- It is not stable, so that it sees the rows of a restore for which it has waited.
+create function ${s}.read_admissions(first_number integer, count_max integer) returns setof text
+language plpgsql set lock_timeout = '1s' as $$
+begin
+  return query select body from ${s}.admissions where number >= first_number order by number limit count_max;
+end $$;
+`
+
 const writing = (s: string): string => `
 -- Appends each line of "bodies" as a row, and returns the new head. Returns null if the caller must read first.
 -- The purposes "scrub" and "shrink" are compactions: they also delete the rows up to the anchor.
 create function ${s}.append(r text, anchor bigint, anchor_token text, known_drops integer, t text, bodies text,
   purpose text, clock_ms float8) returns bigint language plpgsql as $$
 declare
-  state ${s}.rooms;
+  state record;
   added bigint;
 begin
   perform ${s}.prepare_write(), ${s}.check_fit(clock_ms);

@@ -71,7 +71,7 @@ export class Tables {
   async poll(since: string | null, now: number): Promise<News> {
     const s = this.#schema
     const [{ snapshot, epoch, heads, version }] = await this.database.poll(
-      `select *, (select max(number) from ${s}.schema_version) as version from ${s}.poll($1, $2)`,
+      `select * from ${s}.poll($1, $2)`,
       [since, this.#clock(now)]
     ) as [{ snapshot: string; epoch: string; heads: string | null; version: number }]
     checkVersion(version, s)
@@ -98,34 +98,23 @@ export class Tables {
 
   /** Returns the digests of those rooms that exist. The digest '' equals nothing. */
   async digests(rooms: readonly string[]): Promise<Map<string, string>> {
-    const found = await this.#select<{ room: string; digest: string | null }>('room, digest', 'room = any ($1)', rooms)
-    return new Map(found.map(({ room, digest }) => [room, digest ?? '']))
+    const found = await this.#call<{ name: string; stored: string | null }>('digests', rooms)
+    return new Map(found.map(({ name, stored }) => [name, stored ?? '']))
   }
 
   async list(after: string, limit: number): Promise<string[]> {
-    return (await this.#select<{ room: string }>('room', 'room > $1 order by room limit $2', after, limit)).map(({ room }) =>
-      room
-    )
+    return (await this.#call<{ name: string }>('list', after, limit)).map(({ name }) => name)
   }
 
   async count(): Promise<number> {
-    return Number((await this.#select<{ count: Big }>('count(*)', 'true'))[0]?.count)
+    const [found] = await this.database.query<{ count: Big }>(`select count(*) from ${this.#schema}.rooms where is_present`)
+    return Number(found?.count)
   }
 
   /** Returns the bytes of the logs of those rooms that exist, before compression. */
   async sizes(rooms: readonly string[]): Promise<Map<string, number>> {
-    const bytes = `(select sum(octet_length(body)) from ${this.#schema}.log where log.room = rooms.room) as bytes`
-    const found = await this.#select<{ room: string; bytes: Big | null }>(`room, ${bytes}`, 'room = any ($1)', rooms)
-    return new Map(found.map(({ room, bytes }) => [room, Number(bytes)]))
-  }
-
-  /** Selects from the rooms that exist. The check runs once, also if the table is empty. */
-  #select<Row>(columns: string, condition: string, ...values: unknown[]): Promise<Row[]> {
-    const s = this.#schema
-    return this.database.query(
-      `select ${columns} from ${s}.rooms where ${s}.check_fit(null)::text = '' and is_present and ${condition}`,
-      values
-    )
+    const found = await this.#call<{ name: string; bytes: Big | null }>('sizes', rooms)
+    return new Map(found.map(({ name, bytes }) => [name, Number(bytes)]))
   }
 
   #call<Row>(name: string, ...values: unknown[]): Promise<Row[]> {

@@ -8,8 +8,10 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import pg from 'pg'
 import test, { type Test } from 'tape'
-import type { GossipError } from '../../../index.js'
+import type { GossipError, Store } from '../../../index.js'
+import { createPub } from '../../../lib/admission/index.js'
 import { roomsInPostgres, type PostgresPool } from '../../../lib/postgres/index.js'
+import type { SharedRooms } from '../../../lib/postgres/shared-rooms.js'
 import { createRooms, type Rooms, type RoomsOptions } from '../../../lib/rooms/index.js'
 import { rejection } from '../../rooms/hand.js'
 import { Site } from '../../rooms/tenants.js'
@@ -105,6 +107,16 @@ test('names the cause, and not the password, when it cannot start', { skip }, as
   await failsWith(t, urlOf(password), 'app', /^ERR_JOURNAL.*Update pull-gossip/)
 })
 
+test('takes a password with signs as it was typed', { skip }, async (t) => {
+  const cluster = await sharedCluster()
+  const place = `127.0.0.1:${cluster.port}/postgres`
+  cluster.write('pg_hba.conf', 'host all odd 127.0.0.1/32 scram-sha-256\nhost all test 127.0.0.1/32 trust')
+  await cluster.sql("create user odd superuser password 'a/b+c d%'; select pg_reload_conf()")
+  for (const url of [`odd:a%2Fb+c d%@${place}`, `odd:a%2Fb%2Bc%20d%25@${place}`, `odd@${place}?password=a/b%2Bc%20d%`]) {
+    t.equal(await rejection(start(t, `postgres://${url}`, 'odd')), null, url)
+  }
+})
+
 test('connects by TLS only if it trusts the certificate', { skip: skip || skipTls }, async (t) => {
   const cluster = await sharedCluster()
   const url = `postgres://test:${password}@localhost:${cluster.port}/postgres?sslmode=verify-full`
@@ -176,6 +188,30 @@ test('stores other rooms, and piles up no connections, while a transaction locks
   await locker.end()
   const other = await start(t, cluster.url, 'locked')
   for (const i of stores.keys()) await eventually(async () => await elements(other, `r${i}`) === 'x')
+})
+
+test('leaves no connection waiting while a restore locks all tables', { skip }, async (t) => {
+  const cluster = await sharedCluster()
+  const pub = await createPub({ host: 'pub', journal: roomsInPostgres(cluster.url, { schema: 'held' }) })
+  t.teardown(() => pub.close())
+  pub.rooms.on('error', () => {})
+  const [rooms, locker] = [await start(t, cluster.url, 'held') as SharedRooms<Store>, await cluster.connect()]
+  await rooms.open('loaded')
+  await locker.query('begin; lock held.log, held.schema_version, held.rooms, held.authors, held.admissions')
+  const calls = {
+    poll: rooms.feed.poll(),
+    load: rooms.open('r'),
+    read: rooms.open('loaded'),
+    exists: rooms.exists('r'),
+    list: rooms.list(),
+    sizes: rooms.sizes(['r']),
+    admissions: pub.owners()
+  }
+  // Only a timeout of the database itself ends the wait there.
+  await Promise.all(
+    Object.entries(calls).map(async ([name, call]) => t.match(await call.then(() => '', String), /lock timeout/, name))
+  )
+  await locker.end()
 })
 
 test('confirms no write, and still reads, while the disk of the tables is full', { skip }, async (t) => {

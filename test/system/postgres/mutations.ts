@@ -168,6 +168,10 @@ export const mutations: Record<string, [Patch, foundBy: keyof typeof stories]> =
     replace('whether polls have a break', () => () => false),
     'refills a closed room from a connected user'
   ],
+  'a restore may end between the check and the read': [
+    inSql('perform from', '-- perform from'),
+    'loads no empty room when its read has waited for a restore in one transaction'
+  ],
   'half a restore is served': [inSql('))) < 2', '))) < 0'), 'tells no user that it is synced in the middle of pg_restore'],
   'a stale server keeps its users': [
     replace('what a stale server does', () => () => {}),

@@ -2,7 +2,7 @@
  * Stories of a database that returns from a backup.
  */
 import assert from 'node:assert/strict'
-import { add, atNext, broken, direct, groupRoom, inRoom, type Story } from '../fleet.js'
+import { add, atNext, broken, direct, elements, groupRoom, inRoom, type Story } from '../fleet.js'
 
 export const restores = {
   async 'refills the log when the same number names another row'(fleet) {
@@ -77,6 +77,27 @@ export const restores = {
     await fleet.holdFor(restore('--section=data', '--section=post-data'))
     await dial.synced()
     assert.equal(store.set('s').has('x'), true)
+  },
+
+  async 'loads no empty room when its read has waited for a restore in one transaction'(fleet) {
+    const server = await fleet.server()
+    await add(await fleet.server(), 'x')
+    const restorer = await fleet.holdFor(fleet.cluster.connect())
+    const run = (text: string) => fleet.holdFor(restorer.query(text))
+    await run(`begin; set search_path = ${fleet.schema}`)
+    for (const table of ['log', 'rooms']) {
+      await run(`create table saved (like ${table} including defaults); insert into saved table ${table};
+        drop table ${table}; alter table saved rename to ${table}`)
+    }
+    await run('alter table log add primary key (room, number); alter table rooms add primary key (room)')
+    atNext(server, 'read', async (send) => {
+      const commit = restorer.query(`do $$ begin for i in 1..500 loop
+        exit when exists (select from pg_locks where not granted); perform pg_sleep(0.01);
+      end loop; end $$; commit`)
+      const [answer] = await Promise.all([send(), fleet.holdFor(commit.finally(() => restorer.end()))])
+      return answer
+    })
+    assert.equal(await elements(server).catch(() => elements(server)), 'x')
   },
 
   async "lets a group's members mend a log that has lost a box"(fleet) {

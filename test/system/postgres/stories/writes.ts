@@ -67,7 +67,7 @@ export const writes = {
     const [a, b, user] = [await fleet.server(), await fleet.server({ polls: true }), await fleet.user()]
     await elements(user)
     await fleet.sleep(2_000)
-    atNext(b, 'rooms', async (send) => {
+    atNext(b, 'digests', async (send) => {
       const digests = await send()
       await add(a, 'x')
       await fleet.sleep(1_000)
