@@ -10,6 +10,7 @@ import { isLive, isSame, type Change } from '../../../lib/protocol/log/change.js
 import { Log } from '../../../lib/protocol/log/log.js'
 import { sha256 } from '../../../lib/base/sha256.js'
 import { bytesOf, exceeds, isWellFormed } from '../../../lib/base/utf8.js'
+import { heapAfterGc } from '../../support/gc.js'
 import { character, holds } from '../../support/property.js'
 
 type Write = { kind: string; name: string; part: string; by: number; late: boolean; again: boolean }
@@ -429,5 +430,36 @@ test('computes the same SHA-256 as the platform', (t) => {
   t.equal(sha256(million), platform(million), 'a million bytes')
   const view = new Uint8Array(new ArrayBuffer(300), 7, 100).fill(3)
   t.equal(sha256(view), platform(view), 'a view of something larger')
+  t.end()
+})
+
+/** A log in which four authors have written `count` names in turn. Each body is the name's number. */
+function logOf(count: number): Log {
+  const log = new Log([0, 0])
+  for (let i = 0; i < count; i += 1) {
+    const author = log.meet(`h${i % 4}~1`) as Author
+    log.put(author, 2 * i + 1, log.names.add('register', `n${i}`), '', null, i, i % 4, undefined)
+  }
+  return log
+}
+
+test('takes little memory when it has few changes', (t) => {
+  const before = heapAfterGc()
+  const logs = Array.from({ length: 500 }, () => logOf(10))
+  const bytes = (heapAfterGc() - before) / logs.length
+  t.ok(bytes < 16_000, `${Math.round(bytes)} bytes`)
+  t.end()
+})
+
+test('keeps every change when its tables grow', (t) => {
+  for (const count of [6, 7, 16, 17, 512, 513, 768, 769, 1_024, 1_025]) {
+    const log = logOf(count)
+    const wrong = Array.from({ length: count }, (_, i) => i).filter((i) => {
+      const author = log.author(`h${i % 4}~1`) as Author
+      const isFoundBySeq = author.liveAt(2 * i + 1)?.name.text === `n${i}`
+      return !isFoundBySeq || log.names.find('register', `n${i}`)?.find(author, '')?.body !== i
+    })
+    t.deepEqual(wrong, [], `${count} changes`)
+  }
   t.end()
 })
