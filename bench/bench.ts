@@ -55,6 +55,13 @@ export class Bench {
     return false
   }
 
+  /** Gives the processes named `name` the Node that `canRun` has found for a rival. */
+  shareNode(rival: string, name: string): void {
+    const path = this.nodes.get(rival) ?? process.execPath
+    this.nodes.set(name, path)
+    if (path !== process.execPath) this.remarks.push(`${name} ran on the same Node as ${rival}`)
+  }
+
   /** Starts a host of a system. */
   start(system: SystemName, name: string): Promise<Host> {
     return this.fork('system', name, system)

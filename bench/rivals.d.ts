@@ -266,3 +266,21 @@ declare module '@automerge/automerge-repo' {
 declare module '@automerge/automerge-repo-storage-nodefs' {
   export const NodeFSStorageAdapter: new(folder: string) => object
 }
+
+declare module '@hocuspocus/server' {
+  export const Server: new(options: object) => { httpServer: import('node:http').Server }
+}
+
+declare module '@hocuspocus/extension-sqlite' {
+  export const SQLite: new(options: { database: string }) => object
+}
+
+declare module '@hocuspocus/provider' {
+  export const HocuspocusProviderWebsocket: new(options: object) => object
+  export class HocuspocusProvider {
+    constructor(options: { name: string; websocketProvider: object })
+    readonly document: import('yjs').Doc
+    attach(): void
+    on(event: 'synced', tell: () => void): void
+  }
+}
