@@ -25,6 +25,12 @@ const excluded = {
   generation: 'a group moves to a new secret, and is not renewed'
 } as const
 
+/** The calls that a group refuses, each with its message. */
+const lacking = {
+  rekey: "a group's key is its ticket, so it has no rekey: move the group to a new secret",
+  prove: 'a group has no audits, so it has neither prove nor read({ peers })'
+} as const
+
 /**
  * Resolves with the group of a secret, for the option `group`. The text may be a whole link.
  *
@@ -111,6 +117,9 @@ export class Group extends Shown implements GroupPart {
         const gauge = new PubGauge(core)
         anchors.watch(session, gauge)
         return new BoxedSession(session, this.keys().boxes, gauge, (message) => anchors.hear(message))
+      },
+      check: (call) => {
+        throw misuse(lacking[call])
       },
       isBusy: () => anchors.isBusy,
       isSettled: () => anchors.ready().then(() => anchors.isSettled)

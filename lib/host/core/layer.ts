@@ -35,6 +35,8 @@ export interface GroupPart {
 export interface Layer {
   /** Called for each new session, before its first frame. */
   wrap(session: Session): SessionLayer
+  /** Throws if the layer rules out this call. */
+  check(call: 'rekey' | 'prove'): void
   /** Whether the layer may soon write or ask, so that a session should not end yet. */
   isBusy(): boolean
   /** Whether the layer needs no session, if a peer holds the same changes. It works after `close`. */
