@@ -5,6 +5,7 @@ import pull from 'pull-stream'
 import test from 'tape'
 import { link } from '../../index.js'
 import { doneIn } from '../support/clock.js'
+import { storeAt } from '../support/stores.js'
 import { Club, type Tap, type Wired } from './groups.js'
 
 test('replicates all kinds through a pub that holds only boxes', async (t) => {
@@ -165,4 +166,18 @@ test("refuses a pub's export at a member, which gets the values from a pub that 
   await next.importFrom(lines)
   club.visit(bob, next)
   t.deepEqual(bob.set('list').values(), ['tea'])
+})
+
+test("refuses a member's export at its pub, and takes it at a member and at an ordinary store", async (t) => {
+  const club = await Club.open()
+  const [ann, pub] = [club.member('ann'), club.pub()]
+  ann.set('list').add('tea')
+  const lines: string[] = []
+  await doneIn(club.clock, 100, ann.exportTo(pull.drain((line: string) => void lines.push(line))))
+  t.match(await pub.importFrom(lines).then(() => '', String), /ERR_IMPORT.*not at a pub/)
+  t.equal(pub.statistics().cells, 0)
+  for (const store of [club.member('bob'), storeAt(club.clock, 'plain')]) {
+    await store.importFrom(lines)
+    t.deepEqual(store.set('list').values(), ['tea'])
+  }
 })
