@@ -27,7 +27,7 @@ export class BoxedSession implements SessionLayer {
     private readonly gauge: PubGauge,
     private readonly onMessage: (message: Parsed) => void
   ) {
-    this.#sealer = new Sealer(boxes, session.replica.limits, new EventRing(gauge))
+    this.#sealer = new Sealer(boxes, session.replica.limits, new EventRing(gauge, session.replica.clock))
     this.#opener = new Opener(boxes, session.replica.limits)
     this.#clocks = new ClockCheck(session, gauge, (key) => this.#opener.numbers.idOfKey(key))
   }

@@ -5,6 +5,9 @@
  * check edits the pub's vectors into those of a host that can read: it takes such writes out, and
  * counts them as refused with `skew`. It also takes out a write that has arrived expired, which the
  * anchor behind it would cover.
+ *
+ * The pub's time alone causes only the event `refused`, because the wrong clock may be the pub's.
+ * A pub could also try out times, and learn the stamps from what the member sends again.
  */
 import type { Author } from '../protocol/log/author.js'
 import type { Change } from '../protocol/log/change.js'
@@ -30,6 +33,10 @@ export class ClockCheck {
   readonly #checkedTo = new Map<Author, Seq>()
   /** The writes whose stamps are in the future. */
   #early: Write[] = []
+  /** Those of `#early` for which a reader, or this host's own clock, agrees with the pub. */
+  #refused: Write[] = []
+  #hasReaderAgreed = false
+  #hasWarned = false
   /** How many writes the session counts as refused with `skew`. */
   #count = 0
   /** A refusal makes the store rewrite its early registers, which must lose against newer values. */
@@ -64,7 +71,7 @@ export class ClockCheck {
 
   /** Call at each ping, because time alone ends a refusal. */
   review(): void {
-    if (this.#count + this.#hidden.length === 0) return
+    if (this.#count + this.#early.length + this.#hidden.length === 0) return
     const { session } = this
     if (this.#check()) session.takeRefusals(this.#refusals())
     session.replica.listener.acknowledge(session)
@@ -77,8 +84,27 @@ export class ClockCheck {
 
   /** Returns whether `#count` has changed. */
   #check(): boolean {
-    const { peer, replica, replica: { own } } = this.session
+    const { peer, replica } = this.session
     const before = this.#count
+    this.#findEarly()
+    const early = this.#early
+    this.#hasReaderAgreed = early.length > 0 && (this.#hasReaderAgreed || this.doesReaderAgree())
+    this.#refused = early.filter(({ author, seq }) => this.#hasReaderAgreed || this.isEarly(author.liveAt(seq), replica.clock()))
+    for (const write of this.#refused) this.#withdraw(write)
+    const hindered = this.#hindered()
+    for (const write of this.#hidden) if (!includes(hindered, write)) peer?.show(write.author, write.seq)
+    this.#hidden = this.#hidden.filter((write) => includes(hindered, write))
+    if (!this.#isCaughtUp) return false
+    this.#count = this.#refused.length || Number(this.#pubNow === null && this.#isReported())
+    if (early.length > 0 && !this.#hasWarned) {
+      this.#hasWarned = true
+      if (this.#count === 0) replica.listener.refused(this.session, 'skew', early.length, 'peer')
+    }
+    return this.#count !== before
+  }
+
+  #findEarly(): void {
+    const { replica, replica: { own } } = this.session
     const early = this.#early = this.#early.filter(({ author, seq }) => this.isEarly(author.liveAt(seq)))
     if (!this.#checkedTo.has(own)) this.#checkedTo.set(own, 0)
     for (const [author, checkedTo] of this.#checkedTo) {
@@ -91,13 +117,22 @@ export class ClockCheck {
     }
     if (early.length > 0 && this.#pubNow !== null && isAnotherAhead(replica, this.#pubNow)) {
       this.#isPubOutvoted = true
-      return this.#check()
+      this.#findEarly()
     }
-    const hindered = this.#hindered()
-    for (const write of this.#hidden) if (!includes(hindered, write)) peer?.show(write.author, write.seq)
-    this.#hidden = this.#hidden.filter((write) => includes(hindered, write))
-    if (this.#isCaughtUp) this.#count = early.length || Number(this.#pubNow === null && this.#isReported())
-    return this.#count !== before
+  }
+
+  private doesReaderAgree(): boolean {
+    return isReportedAsEarly(this.session.replica)
+  }
+
+  /** Takes back an acknowledgement that has reached the session. A vector alone cannot lower an entry. */
+  #withdraw(write: Write): void {
+    const { peer } = this.session
+    const { author, seq } = write
+    const held = peer?.held(author)
+    if (peer === null || held?.covers(seq) !== true) return
+    peer.refollow((id) => id === author.id)
+    peer.state(this.hide({ key: author.id, have: held.have, dots: held.ranges() }, write))
   }
 
   #isReported(): boolean {
@@ -108,17 +143,17 @@ export class ClockCheck {
   }
 
   /** Without the pub's time, a stamp shows as early once this host's clock is corrected. */
-  private isEarly(change: Change | undefined): boolean {
+  private isEarly(change: Change | undefined, now = this.#pubNow): boolean {
     const { replica } = this.session
     if (change === undefined) return false
-    return (replica.kind(change.name.kind).aheadMs?.(change.body, this.#pubNow ?? replica.clock()) ?? 0) > 0
+    return (replica.kind(change.name.kind).aheadMs?.(change.body, now ?? replica.clock()) ?? 0) > 0
   }
 
   #hindered(): Write[] {
     const { log, clock } = this.session.replica
     const late = this.#late === null ? undefined : log.author(this.#late[0])?.liveAt(this.#late[1])
-    if (late === undefined || momentOf(late.expire) <= clock()) return this.#early
-    return [...this.#early, { author: late.author, seq: late.seq }]
+    if (late === undefined || momentOf(late.expire) <= clock()) return this.#refused
+    return [...this.#refused, { author: late.author, seq: late.seq }]
   }
 
   #refusals(): ReadonlyMap<string, number> {

@@ -36,7 +36,7 @@ export class PubGauge {
     if (percent === this.#percent || percent < fillingPercent) return
     this.#percent = percent
     const message = `the group of "${replica.own.host}" uses ${percent} % of its pub's bytesMax ${max}. ` +
-      'At the limit, the pub refuses writes. Deleting frees little there: raise the limit at the pub, or move the group.'
+      'At the limit, the pub refuses writes. Deleting frees little there: raise the limit at the pub, or renew the group.'
     history.report({ limit: 'bytesMax', max, used, history: Math.min(used, history.statistics().historyBytes), message }, used)
   }
 

@@ -15,8 +15,9 @@ import { openGroup, pubOptions } from '../../lib/private/index.js'
 import { Sealer } from '../../lib/private/sealer.js'
 import { Secret } from '../../lib/private/secret.js'
 import { webCipher } from '../../lib/private/web-cipher.js'
+import type { Ask } from '../../lib/protocol/wire/message.js'
 import { kinds, marksIn, writeAllKinds } from './clear-text.js'
-import { Club, secretOf } from './groups.js'
+import { Club, secretOf, type Wired } from './groups.js'
 import { Town } from './town.js'
 
 const secret = secretOf('family')
@@ -128,6 +129,49 @@ test("has no name, value or secret on the wire or on the pub's disk when rooms a
   t.ok(marksIn(diskOf(bob)).includes('CLEARTEXT') && town.pub.disk.contains('"box"') && sent.includes('"box"'))
   for (const text of [secret.slice(8, 51), group.ticket.slice(8)]) {
     t.notOk(sent.includes(text) || [ann, town.pub].some(({ disk }) => disk.contains(text)))
+  }
+})
+
+test('sends the same for a register as for a counter when the pub tells a wrong time', async (t) => {
+  const shapes = []
+  for (const write of [(store: Store) => store.register('n').write(1), (store: Store) => store.counter('n').increment()]) {
+    const club = await Club.open()
+    const [ann, pub] = [club.member('ann'), club.pub()]
+    const sent: unknown[] = []
+    const up = (message: Wired): void => void sent.push([Object.keys(message), message.q])
+    const down = (message: Wired): Wired => ('gauge' in message ? { ...message, gauge: [0, 0, 1] } : message)
+    write(ann)
+    club.visit(ann, pub, { up, down })
+    // Another digest makes the hosts exchange their vectors.
+    ann.counter('other').increment()
+    club.visit(ann, pub, { up, down })
+    shapes.push(sent)
+  }
+  t.deepEqual(shapes[0], shapes[1])
+})
+
+test('names in a repair only boxes that the pub holds, also when the member filters', async (t) => {
+  for (const isFiltered of [false, true]) {
+    const club = await Club.open()
+    const [ann, pub] = [club.member('ann'), club.pub()]
+    const bob = club.member('bob', { authorize: () => ({ write: true, read: !isFiltered || (({ name }) => name !== 'own') }) })
+    const countFor = (store: Store, name: string, minutes: number): void => {
+      store.counter(name).increment(1, { expire: store.now() + minutes * 60_000 })
+    }
+    countFor(bob, 'guests', 60)
+    club.visit(bob, pub)
+    countFor(ann, 'guests', 600)
+    club.connect(ann, pub)
+    club.clock.run(2 * 3_600_000)
+    countFor(bob, 'own', 60)
+    const asked: string[] = []
+    const up = (message: Wired): void => {
+      if ('w' in message) asked.push(...(message as Ask).n?.map(([, name]) => name) ?? [])
+    }
+    club.connect(bob, pub, { up })
+    club.clock.run(10_000)
+    const unknown = asked.filter((name) => pub.explain(name).length === 0)
+    t.deepEqual([bob.counter('guests').value, asked.length > 0, unknown], [2, !isFiltered, []])
   }
 })
 

@@ -7,6 +7,7 @@ import { limits } from '../../lib/base/limits.js'
 import { pubOptions } from '../../lib/private/index.js'
 import { boxBytesMax } from '../../lib/private/sizes.js'
 import { doneIn } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { FakePeer, storeAt } from '../support/stores.js'
 import { Club, type Visit } from './groups.js'
 
@@ -70,7 +71,17 @@ test('refuses boxes and clear changes beyond the bound of a room, and tells the 
   t.throws(() => pubOptions(club.group.ticket, { bytesMax: 0 }), /ERR_OPTION/)
 })
 
-test('lets one member fill a whole room, also one beyond the default share of an author', async (t) => {
+test('lets one member fill a whole room of the default size', slow, async (t) => {
+  const club = await Club.open()
+  const [ann, pub] = [club.member('ann'), club.pub()]
+  for (const store of [pub, ann]) store.on('filling', () => {})
+  for (let i = 0; i < 1_000; i += 1) ann.register(`page/${i}`).write('x'.repeat(15_000))
+  club.connect(ann, pub)
+  club.clock.run(5_000)
+  t.deepEqual([Math.round(pub.statistics().bytes / 2 ** 20), ann.peers()[0]?.obstacle], [32, 'refused'])
+})
+
+test('raises the share of an author for a room that is too large to fill in a test', async (t) => {
   const club = await Club.open()
   const bytesMax = 2 * limits.authorBytesMax
   const { authorBytesMax, unknownBytesMax } = pubOptions(club.group.ticket, { bytesMax }).limits

@@ -19,10 +19,12 @@ const authorsMax = 256
 /** The most cells in an exchange of the names that expire. */
 const expiringCellsMax = 256
 
-/** All changes, or those of the expiring names that this host holds. */
-export type Scope = 'all' | 'expiring'
+/** All changes, those of all expiring names, or those of the expiring names that this session has brought. */
+export type Scope = 'all' | 'expiring' | 'arrived'
 
 export class Exchange {
+  /** The end of the log when the session began. */
+  readonly #beganAt: number
   #differs = false
   /** The residues of the last look for which all changes have been exchanged. */
   #tried = new Set<number>()
@@ -35,6 +37,7 @@ export class Exchange {
 
   /** `onGreet` is called before the peer's first change, and `onSync` when the session is in sync. */
   constructor(private readonly session: Session, onGreet: () => void, onSync: () => void) {
+    this.#beganAt = session.replica.log.end
     const audit: SessionAudit = {
       ...noAudit,
       features: [gaugeFeature],
@@ -71,11 +74,12 @@ export class Exchange {
     return this.#scope !== null
   }
 
-  /** Returns false, and does nothing, if the expiring names are none or too many. */
+  /** Returns false, and does nothing, if the session cannot send, or the expiring names are none or too many. */
   begin(scope: Scope): boolean {
     const { session, session: { replica } } = this
+    if (!session.sends) return false
     if (scope === 'all') this.#authors = [...replica.log.everyAuthor()]
-    else this.#names = this.expiringNames().map(({ kind, text }) => [kind, text])
+    else this.#names = this.expiringNames(scope).map(({ kind, text }) => [kind, text])
     if (!this.#hasRequests) return false
     this.#scope = scope
     session.repeats.allowResend()
@@ -109,17 +113,30 @@ export class Exchange {
     this.session.replica.listener.differ(this.session, 1)
   }
 
-  /** A request must not tell the peer of a name that it may not read. */
-  private expiringNames(): Name[] {
+  /** A request names only what the peer could get by asking for all changes. */
+  private expiringNames(scope: Scope): Name[] {
     const { withholds, replica: { log, limits } } = this.session
     const names: Name[] = []
     let left = Math.min(expiringCellsMax, limits.asksMax)
-    for (const name of withholds ? [] : log.names) {
+    const readable = withholds ? [] : log.names
+    for (const name of scope === 'arrived' ? this.#arrivedNames() : readable) {
       if (endsAt(name) === Infinity || name.isEmpty || isHiddenKind(name.kind)) continue
       left -= name.someCells(left + 1).length
       if (left < 0) return []
       names.push(name)
     }
+    return names
+  }
+
+  /** A host that began with nothing has dropped nothing. */
+  #arrivedNames(): Set<Name> {
+    const { session, session: { replica: { log, sessions } } } = this
+    const names = new Set<Name>()
+    if (this.#beganAt === 0) return names
+    log.arrivals.after(this.#beganAt, ({ name, from }) => {
+      if (endsAt(name) < Infinity && sessions.of(from) === session) names.add(name)
+      return true
+    })
     return names
   }
 

@@ -19,7 +19,12 @@ const cellsMax = 1_000
 const emptyBase: Base = { last: 0, forever: /* @__PURE__ */ textOf({ low: 0, high: 0 }), ladder: [[0, 0, 0]] }
 
 /** `differences` has an item for each anchor that could be compared; null for one that matches. */
-export type Estimate = { readonly differences: readonly (Difference | null)[]; readonly isExact: boolean }
+export type Estimate = {
+  readonly differences: readonly (Difference | null)[]
+  readonly isExact: boolean
+  /** Whether the names that expire were compared too. */
+  readonly hasLadder: boolean
+}
 
 export class OfflineWrites {
   /** Whether this host has written since it was last in sync, as far as it knows. */
@@ -30,7 +35,7 @@ export class OfflineWrites {
   constructor(private readonly replica: Replica) {
     const { log, own, nameRules } = replica
     this.#isAhead = nameRules.lastWrite > replica.reportableUpto(own)
-    const base = this.#isAhead ? anchorsIn(log).get(own)?.base : null
+    const base = anchorsIn(log).get(own)?.base
     if (base != null) this.#names = this.#namesAfter(base.last)
   }
 
@@ -50,14 +55,18 @@ export class OfflineWrites {
 
   /** Call when a session is in sync. Returns null if nothing was written before it. */
   end(found: Comparison): Estimate | null {
-    if (!this.#isAhead && !found.hasWritten) return null
     const { own } = found
+    // A room that was unloaded since its writes does not know that it is ahead. Only the anchors show it.
+    const anchors = own?.base == null ? [] : found.anchorsAt(own.base.last)
+    const isAhead = this.#isAhead || found.hasWritten || (anchors.length > 0 && found.lacksAnchor)
     const isExact = this.#names !== null
     this.#isAhead = false
     this.#names = null
-    if (own?.base == null || found.hasWritten) return { differences: [], isExact }
+    if (!isAhead) return null
+    if (own?.base == null || found.hasWritten) return { differences: [], isExact, hasLadder: false }
     const { base } = own
-    return { differences: found.anchorsAt(base.last).map((anchor) => found.differenceWithout(anchor, base, own)), isExact }
+    const hasLadder = base.ladder !== null && anchors.some(({ ladder }) => ladder !== null)
+    return { differences: anchors.map((anchor) => found.differenceWithout(anchor, base, own)), isExact, hasLadder }
   }
 
   private baseOf(found: Comparison): Base | null {

@@ -5,7 +5,7 @@ import type { Mistake } from './mistake.js'
 import { replace } from './spots.js'
 
 const extended = 'repairs a name of two hours that was extended while a member was away'
-const early = 'is not settled until the pub has reached the time of a write'
+const early = 'is not settled until the time of a write has come, when a reader refuses it'
 
 export const repairMistakes: readonly Mistake[] = [
   {
@@ -17,6 +17,11 @@ export const repairMistakes: readonly Mistake[] = [
       })]
   },
   { name: 'each repair exchanges all', story: extended, patches: [replace('the names of a small exchange', () => () => [])] },
+  {
+    name: 'a member without a comparable anchor asks for nothing',
+    story: 'repairs an extended name when no anchor can be compared',
+    patches: [replace('the names of a small exchange', () => () => [])]
+  },
   {
     name: 'an offline anchor has no base',
     story: 'fills a hole when each member writes a name of its own at each start',
@@ -52,6 +57,16 @@ export const repairMistakes: readonly Mistake[] = [
   },
   { name: 'stamps are not checked', story: early, patches: [replace('whether a write is early', () => () => false)] },
   { name: 'an early write is settled', story: early, patches: [replace('the vector without a write', () => (entry) => entry)] },
+  {
+    name: "the pub's time alone refuses a write",
+    story: "is settled when the pub's clock is behind, and is warned until a second member shows that",
+    patches: [replace('whether a reader agrees', () => () => true)]
+  },
+  {
+    name: 'an event replaces a recent one',
+    story: 'delivers each event of a burst when the room is a third full',
+    patches: [replace('whether a cell of a ring is free', () => () => true)]
+  },
   {
     name: 'a pub tells no figures',
     story: 'tells writers and readers once when half of the room is used',

@@ -42,8 +42,8 @@ export const obstacleStories = {
     return [ann, await circle.pub()]
   }),
 
-  'is not settled until the pub has reached the time of a write': {
-    right: { codes: ['skew'], settled: [false, true], obstacle: null },
+  'is not settled until the time of a write has come, when a reader refuses it': {
+    right: { codes: ['skew'], settled: [false, true], pending: [1, 0], obstacle: null },
     async play(circle) {
       const [ann, pub] = [await circle.member('ann', { aheadMs: 3 * minute }), await circle.pub()]
       const store = await ann.open(circle.room)
@@ -52,10 +52,15 @@ export const obstacleStories = {
       store.on('refused', ({ code }) => codes.add(code))
       circle.connect(ann, pub)
       say(20)(store)
+      await circle.call(await circle.member('bob'), pub)
       void store.settled().then(() => isSettled = true)
-      const settled = []
-      for (const ms of [minute, 2 * minute]) settled.push(await circle.world.run(ms).then(() => isSettled))
-      return { codes: [...codes], settled, obstacle: store.peers()[0]?.obstacle ?? null }
+      const [settled, pending]: [boolean[], number[]] = [[], []]
+      for (const ms of [minute, 2 * minute]) {
+        await circle.world.run(ms)
+        settled.push(isSettled)
+        pending.push(ann.rooms.pending().length)
+      }
+      return { codes: [...codes], settled, pending, obstacle: store.peers()[0]?.obstacle ?? null }
     }
   },
 
@@ -72,14 +77,22 @@ export const obstacleStories = {
     }
   },
 
-  "has no obstacle when a second member shows that the pub's clock is behind": {
-    right: ['refused', null, null],
+  "is settled when the pub's clock is behind, and is warned until a second member shows that": {
+    right: ['ann skew', 'ann settled', 'bob settled', 'ann settled'],
     async play(circle) {
       const [ann, bob] = [await circle.member('ann'), await circle.member('bob')]
       const pub = await circle.pub('pub', { aheadMs: -hour })
-      const obstacles = []
-      for (const member of [ann, bob, ann]) obstacles.push((await circle.call(member, pub, { during: say(1) })).obstacle)
-      return obstacles
+      const seen: unknown[] = []
+      const during = (store: Store): void => {
+        store.on('refused', ({ code }) => seen.push(`${store.host} ${code}`))
+        say(1)(store)
+        store.settled().then(() => seen.push(`${store.host} settled`), () => {})
+      }
+      for (const member of [ann, bob, ann]) {
+        const { obstacle, pending } = await circle.call(member, pub, { during })
+        seen.push(...pending, ...obstacle === null ? [] : [obstacle])
+      }
+      return seen
     }
   },
 
@@ -126,6 +139,24 @@ export const obstacleStories = {
         seen.push([...alarms])
       }
       return seen
+    }
+  },
+
+  'delivers each event of a burst when the room is a third full': {
+    right: 200,
+    async play(circle) {
+      const [ann, bob] = [await circle.member('ann'), await circle.member('bob')]
+      const pub = await circle.pub('pub', {}, { limits: { bytesMax: 500_000 } })
+      for (const { rooms } of [ann, bob]) rooms.on('filling', () => {})
+      const [from, to] = await circle.world.wait(Promise.all([ann.rooms.open(circle.room), bob.rooms.open(circle.room)]))
+      const bus = createBus({ gossip: from.gossip })
+      let heard = 0
+      createBus({ gossip: to.gossip }).on('pointer', () => heard += 1)
+      say(220)(from)
+      await circle.meet([ann, bob], pub)
+      for (let i = 0; i < 200; i += 1) bus.emit('pointer', i)
+      await circle.world.run(5 * second)
+      return heard
     }
   },
 

@@ -12,14 +12,22 @@ const hasRice = (store: Store): boolean => store.set('list').has('rice')
 const noteOwn = (store: Store): unknown => store.register(`seen/${store.host}`).write(store.now())
 const noteShared = (store: Store): unknown => store.counter('starts').increment()
 
+async function writeAndUnload(circle: Circle, member: Host): Promise<void> {
+  await circle.use(member, noteOwn)
+  await circle.world.run(10 * minute)
+}
+
 async function withList(circle: Circle): Promise<[Host, Host, Host]> {
   const [ann, bob, pub] = await circle.three()
   await circle.call(ann, pub, { during: (store) => ['milk', 'rice', 'tea'].forEach((one) => store.set('list').add(one)) })
   return [ann, bob, pub]
 }
 
-/** Ann extends a counter while Bob is away. `others` names expire at other times. */
-function extendedWhileAway(lifeMs: number, others = 0): Story {
+/**
+ * Ann extends a counter while Bob is away. `others` names expire at other times. Bob opens his room
+ * `loads` times for an offline write.
+ */
+function extendedWhileAway(lifeMs: number, others = 0, loads = 0): Story {
   return {
     right: { count: 101, hasExchangedAll: false },
     async play(circle) {
@@ -33,6 +41,7 @@ function extendedWhileAway(lifeMs: number, others = 0): Story {
       await circle.world.run(lifeMs - 5 * minute)
       await circle.call(ann, pub, { during: count(1) })
       await circle.world.run(lifeMs / 3)
+      for (let i = 0; i < loads; i += 1) await writeAndUnload(circle, bob)
       await circle.call(bob, pub)
       return { count: await bob.storedCount(circle.room), hasExchangedAll: circle.hasExchanged }
     }
@@ -56,6 +65,7 @@ export const visitStories = {
   'repairs a name of a month that was extended while a member was away': extendedWhileAway(30 * day),
   'repairs a name of two hours that was extended while a member was away': extendedWhileAway(2 * hour),
   'repairs an extended name among many that expire': extendedWhileAway(12 * hour, 40),
+  'repairs an extended name when no anchor can be compared': extendedWhileAway(12 * hour, 0, 2),
 
   'fills a hole when each member writes a name of its own at each start': withWritesAtEachStart(noteOwn, 1),
   'fills a hole when all members write one name at each start': withWritesAtEachStart(noteShared, 2),
@@ -63,6 +73,19 @@ export const visitStories = {
     store.set('here').clear()
     store.set('here').add(store.host)
   }, 8),
+
+  'fills a hole when the room was unloaded after an offline write': {
+    right: true,
+    async play(circle) {
+      const [ann, bob, pub] = await withList(circle)
+      await circle.call(bob, pub, { before: noteOwn, down: withholding('ann', 2, 4) })
+      for (const member of [ann, bob]) {
+        await writeAndUnload(circle, member)
+        await circle.call(member, pub)
+      }
+      return circle.stored(bob, hasRice)
+    }
+  },
 
   'fills a hole after a write and a restart, although its author never returns': {
     right: true,
