@@ -136,17 +136,21 @@ test('gives authorize the address, and withdraws its right at a review', async (
   t.equal(count.value, 1)
 })
 
-for (const state of ['down', 'far away']) {
+for (const state of ['down', 'far away', 'failing']) {
   test(`is not coherent while a room is empty, when one peer is empty too and the other is ${state}`, async (t) => {
     const { world, ann } = await connected()
-    const full = await world.start('full')
+    let isFailing = false
+    const full = await world.start({ host: 'full', options: () => (isFailing ? Promise.reject(new Error('no database')) : {}) })
     await full.add(5)
+    await world.run(minute)
+    isFailing = state === 'failing'
     if (state === 'down') {
       await world.wait(full.close())
       dial(world, ann, full)
-    } else world.connect(ann, full, { latencyMs: second })
+    } else world.connect(ann, full, { latencyMs: isFailing ? 10 : second })
     const store = await ann.open()
     t.notOk(await world.until(() => store.coherent, 2 * second))
+    isFailing = false
     if (state === 'down') await full.start()
     t.ok(await world.until(() => store.coherent, minute))
     t.equal(store.counter('n').value, 5)

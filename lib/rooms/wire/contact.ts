@@ -10,8 +10,8 @@ import type { Link } from './link.js'
  * |---|---|
  * | `unwanted` | is not asked for this room |
  * | `awaited` | has greeted, or is dialled for the first time |
- * | `refusing` | does not allow the room, or fails to serve it |
- * | `away` | is dialled again, or has not met the room and does not answer or has long had no place for it |
+ * | `refusing` | does not allow the room |
+ * | `away` | is dialled again, or has not met the room and is silent, full, or fails to serve it |
  * | `gone` | has lost its stream, and is not dialled |
  */
 export type Standing = 'unwanted' | 'awaited' | 'refusing' | 'away' | 'gone'
@@ -59,8 +59,9 @@ export class Contact {
     if (link?.wanting?.list.has(name) !== true) return 'unwanted'
     const { wanting, isAnswering } = link
     if (wanting.sessionOf(name)?.hasRun === true || wanting.standIns.has(name)) return 'awaited'
-    if (wanting.isUnavailable(name)) return 'refusing'
-    const isFull = wanting.isStalled(name) && wanting.reasonOf(name) === 'busy'
+    const reason = wanting.reasonOf(name)
+    if (wanting.isUnavailable(name)) return reason === 'forbidden' ? 'refusing' : 'away'
+    const isFull = wanting.isStalled(name) && reason === 'busy'
     return isAnswering && !isFull ? 'awaited' : 'away'
   }
 }
