@@ -5,8 +5,8 @@
  * results cannot change without a load.
  */
 import { ignore } from '../base/pull.js'
-import type { Core } from '../host/core/core.js'
 import { isGroupRoom } from '../host/core/layer.js'
+import type { LoadedStore } from './loaded-store.js'
 import type { Room } from './room.js'
 import type { Rooms } from './rooms.js'
 
@@ -33,19 +33,20 @@ export class RightsReview {
       this.#asking.set(room, false)
       this.#locked.get(room)?.()
       if (store === undefined || this.#isGone(room) || hasFixedRights(room)) break
-      await this.#renew(room, store.core).catch((error: unknown) => this.#lock(room, store.core, error))
+      await this.#renew(room, store).catch((error: unknown) => this.#lock(room, store, error))
     } while (this.#asking.get(room) === true)
     this.#asking.delete(room)
   }
 
-  async #renew(room: Room, core: Core): Promise<void> {
+  async #renew(room: Room, store: LoadedStore): Promise<void> {
     const { authorize, key, signed } = await room.askOptions()
     if (this.#isGone(room)) return
     // The application may keep the `signed` of its last call, for `follow`.
     signed?.forwardTo(room.options.signed)
-    const hasNewKey = core.layer === undefined && JSON.stringify(key) !== JSON.stringify(room.options.key)
+    const hasNewKey = store.core.layer === undefined && JSON.stringify(key) !== JSON.stringify(room.options.key)
     if (!hasNewKey && authorize === room.options.authorize && !this.#locked.has(room)) return
-    core.setAccess(hasNewKey ? { authorize, key } : { authorize })
+    if (hasNewKey) store.setKey(key)
+    store.setAuthorize(authorize)
     room.noteAccess({ authorize, key })
     // The peers have proved only the old key.
     if (hasNewKey) { for (const visit of [...room.visits]) visit.shut() }
@@ -53,13 +54,13 @@ export class RightsReview {
   }
 
   /** The rights are unknown, so the room admits no peer, as after a failed load. */
-  #lock(room: Room, core: Core, error: unknown): void {
+  #lock(room: Room, store: LoadedStore, error: unknown): void {
     const { rooms } = this
     if (this.#isGone(room)) return
     if (room.canGo) return rooms.places.putAway(room)
     const wasLocked = this.#locked.has(room)
     this.#locked.set(room, rooms.time.after(retryMs, () => this.begin(room), true))
-    core.setAccess({ authorize: () => false })
+    store.setAuthorize(() => false)
     if (!wasLocked) rooms.report('error', error, room.name)
   }
 

@@ -54,6 +54,11 @@ export class Turns {
     return this.#lastRooms?.has(name) ?? true
   }
 
+  /** The sessions that a closing host needs no more. Each keeps a place at the peer. */
+  deliveredAmong(attempts: Iterable<Attempt>): Attempt[] {
+    return [...attempts].filter(({ channel }) => !channel.isShut && !this.isOpenTo(channel.name) && channel.isDone())
+  }
+
   begin(attempt: Attempt): void {
     this.#attempts.add(attempt)
   }

@@ -227,16 +227,10 @@ export class WantingEnd {
     task.lengthenPause(channel.hasRun && !hasAdvanced ? time.now() - since : null)
     this.#fail(task, obstacle, channel.error, hasAdvanced ? time.now() : since, () => {
       this.#owe(task, Math.min(task.pauseMs, places.isHeld(task.name) ? turnMs : Infinity) * (0.5 + random()))
-      if (obstacle === 'busy' && this.#turns.isReserved) this.#makeWayFor(task)
+      if (obstacle !== 'busy' || !this.#turns.isReserved) return
+      this.#owe(task, closingPauseMs)
+      for (const { channel } of this.#turns.deliveredAmong(this.#attempts.values())) channel.shut()
     })
-  }
-
-  /** Frees places at a full peer while the host closes: the delivered rooms need their sessions no more. */
-  #makeWayFor(task: Task): void {
-    this.#owe(task, closingPauseMs)
-    for (const { channel } of [...this.#attempts.values()]) {
-      if (!channel.isShut && !this.#turns.isOpenTo(channel.name) && channel.isDone()) channel.shut()
-    }
   }
 
   /** Notes slow sessions, reports those that cannot finish, and forgets the obstacles of held rooms that are in sync. */
