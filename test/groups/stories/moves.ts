@@ -36,6 +36,18 @@ export const moveStories = {
     assert.deepEqual([...ann.errors, ...eve.errors], [])
   },
 
+  async "saves, moves and erases when the pub's clock is an hour behind"(world) {
+    await world.startPub({ now: () => world.clock.date() - 3_600_000 })
+    const { ann, id } = await world.family()
+    await ann.use(id, (store) => store.register('title').write('Shopping'))
+    await ann.groups.ready(id)
+    assert.equal(ann.row(id).state, 'saved')
+    const link = await ann.groups.move(id)
+    await ann.groups.erase()
+    const bob = await world.member('bob', link)
+    assert.equal(await bob.use(id, (store) => store.register('title').value), 'Shopping')
+  },
+
   async 'keeps a saved write that only the pub has when the group moves'(world) {
     const { ann, id, link } = await world.family()
     const bob = await world.member('bob', link)
