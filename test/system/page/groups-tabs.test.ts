@@ -43,10 +43,9 @@ async function startSite(t: Test): Promise<{ url: string; isOnline: boolean }> {
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const site = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`, isOnline: false }
-  new WebSocketServer({ server }).on(
-    'connection',
-    (socket) => site.isOnline ? replicate(pub, socket, { owner: 'ann' }) : socket.terminate()
-  )
+  // It refuses before the handshake. After a reset right behind it, a tab that freezes blocks all of Chromium's dials to this port.
+  const sockets = new WebSocketServer({ server, verifyClient: () => site.isOnline })
+  sockets.on('connection', (socket) => replicate(pub, socket, { owner: 'ann' }))
   t.teardown(() => pub.close().finally(() => server.close()))
   return site
 }
