@@ -32,7 +32,7 @@ export class RightsReview {
     do {
       this.#asking.set(room, false)
       this.#locked.get(room)?.()
-      if (store === undefined || this.#isGone(room) || hasFixedRights(room)) break
+      if (store === undefined || this.#isGone(room)) break
       await this.#renew(room, store).catch((error: unknown) => this.#lock(room, store, error))
     } while (this.#asking.get(room) === true)
     this.#asking.delete(room)
@@ -56,7 +56,7 @@ export class RightsReview {
   /** The rights are unknown, so the room admits no peer, as after a failed load. */
   #lock(room: Room, store: LoadedStore, error: unknown): void {
     const { rooms } = this
-    if (this.#isGone(room)) return
+    if (this.#isGone(room) || isGuardedByTicket(room)) return
     if (room.canGo) return rooms.places.putAway(room)
     const wasLocked = this.#locked.has(room)
     this.#locked.set(room, rooms.time.after(retryMs, () => this.begin(room), true))
@@ -69,7 +69,7 @@ export class RightsReview {
   }
 }
 
-/** A group's key never changes, so its many reviews need no call of `options`. */
-function hasFixedRights({ name, options }: Room): boolean {
+/** Whether only its ticket guards a room. `options` fails once an application has forgotten the group, which is no fault. */
+function isGuardedByTicket({ name, options }: Room): boolean {
   return isGroupRoom(name) && options.authorize === undefined
 }

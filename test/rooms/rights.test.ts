@@ -1,13 +1,16 @@
 /**
  * Tests that a room's `authorize` learns who the peer is, and that `review` withdraws rights.
  */
+import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import type { Authorize } from '../../index.js'
-import type { RoomOptions } from '../../lib/rooms/index.js'
+import { createSecret, openGroup, pubOptions } from '../../lib/private/index.js'
+import { createRooms, journalsInLevel, type RoomOptions } from '../../lib/rooms/index.js'
 import { person } from '../signed/hosts.js'
 import { Hand } from './hand.js'
 import { pair, signedBy, signer } from './stories/story.js'
 import { minute, second, World } from './world.js'
+import { eventually } from '../support/deadline.js'
 
 test("gives authorize the stream's id at both ends", async (t) => {
   const world = new World()
@@ -150,4 +153,30 @@ test('hides a write that follows review() in the same turn, when options answers
   there.increment(4)
   await world.run(minute)
   t.equal(here.value, 1)
+})
+
+test("applies a first authorize at review when the room is a group's", async (t) => {
+  const group = await openGroup(await createSecret())
+  let rights: RoomOptions = {}
+  const start = async (host: string, options: () => RoomOptions) => {
+    const rooms = await createRooms({ host, options, journal: journalsInLevel(new MemoryLevel()) })
+    t.teardown(() => rooms.close())
+    return rooms.on('stalled', () => {})
+  }
+  const [ann, pub] = [
+    await start('ann', () => ({ group })),
+    await start('pub', () => ({ ...pubOptions(group.ticket), ...rights }))
+  ]
+  const [up, down] = [ann.createStream({ want: true }), pub.createStream({ allow: true })]
+  up.sink(down.source)
+  down.sink(up.source)
+  const store = await ann.open(group.room)
+  await eventually(() => store.coherent)
+  let isAsked = false
+  rights = { authorize: () => ({ read: isAsked = true, write: false }) }
+  pub.review()
+  await eventually(() => isAsked)
+  store.counter('n').increment()
+  t.ok(await eventually(() => store.peers()[0]?.obstacle != null), 'the writer sees that the pub takes no writes')
+  up.source(true, () => {})
 })
