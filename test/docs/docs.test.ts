@@ -25,9 +25,12 @@ const languages = ['ts', 'sh', 'text']
 const checkedElsewhere: Record<string, string[]> = {
   'docs/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
   'docs/budgets.md': ['js'], // the same
+  'docs/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
   'docs/frameworks.md': ['js'], // test/system/runtimes, React only: the other frameworks take minutes to build
   'docs/http.md': ['html'], // test/system/page/reconnects.test.ts
   'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
+  'docs/postgres.md': ['js'], // test/system/postgres/manual.test.ts
+  'docs/private.md': ['jsx'], // test/system/frameworks
   'docs/recipes.md': ['python'], // python.test.ts
   'docs/leaderboard.md': ['js', 'jsx', 'html'], // test/system/runtimes/leaderboard.test.ts
   'docs/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
