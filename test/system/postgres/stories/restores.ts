@@ -94,7 +94,7 @@ export const restores = {
       const commit = restorer.query(`do $$ begin for i in 1..500 loop
         exit when exists (select from pg_locks where not granted); perform pg_sleep(0.01);
       end loop; end $$; commit`)
-      const [answer] = await Promise.all([send(), fleet.holdFor(commit.finally(() => restorer.end()))])
+      const [answer] = await Promise.all([send(), fleet.holdFor(commit.then(() => restorer.end()))])
       return answer
     })
     assert.equal(await elements(server).catch(() => elements(server)), 'x')
