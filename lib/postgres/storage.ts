@@ -53,6 +53,7 @@ export class PostgresStorage {
   /** @internal `createRooms` calls it. */
   async startRooms<Store extends Closable>(given: RoomsOptions, platform: ServingPlatform<Store>): Promise<Rooms<Store>> {
     if (given.restored === true) throw unsupported('option restored', 'they notice a restored database by themselves')
+    if (given.limits?.roomsMax !== undefined) throw unsupported('limit roomsMax', "limit a user's rooms with allow")
     const { settings } = this
     const tables = new Tables(await this.connect(), settings.checksClock)
     try {

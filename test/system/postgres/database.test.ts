@@ -144,6 +144,7 @@ test('refuses the calls and options that need a storage of one server', { skip }
   for (const call of calls) t.equal(thrown(call), 'ERR_OPTION', String(call))
   t.equal(await rejection(rooms.rename('a', 'b')), 'ERR_OPTION')
   t.equal(await rejection(start(t, url, 'calls', { restored: true })), 'ERR_OPTION')
+  t.equal(await rejection(start(t, url, 'calls', { limits: { roomsMax: 10 } })), 'ERR_OPTION')
   t.equal((await rooms.open('usual')).gossip.limits.bytesMax, 64 << 20)
   t.deepEqual(
     [await rejection(rooms.open(`${256 << 20}`)), await rejection(rooms.open(`${(256 << 20) + 1}`))],
