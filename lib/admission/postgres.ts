@@ -22,11 +22,6 @@ export class AdmissionTable implements AdmissionStorage {
 
   /** Fails in the middle of a restore, while the table has no primary key. */
   async append(index: number, record: string): Promise<void> {
-    const { schema } = this.database
-    await this.database.query(
-      `insert into ${schema}.admissions (number, body) select $1::integer, $2::text from ${schema}.prepare_write()
-        where $1::integer = (select coalesce(max(number) + 1, 0) from ${schema}.admissions) on conflict (number) do nothing`,
-      [index, record]
-    )
+    await this.database.query(`select ${this.database.schema}.append_admission($1, $2)`, [index, record])
   }
 }

@@ -160,6 +160,14 @@ end $$;
 `
 
 const writing = (s: string): string => `
+-- Does nothing unless the number is the next one.
+create function ${s}.append_admission(next_number integer, next_body text) returns void language plpgsql as $$
+begin
+  perform ${s}.prepare_write();
+  insert into ${s}.admissions (number, body) select next_number, next_body
+    where next_number = (select coalesce(max(number) + 1, 0) from ${s}.admissions) on conflict (number) do nothing;
+end $$;
+
 -- Appends each line of "bodies" as a row, and returns the new head. Returns null if the caller must read first.
 -- The purposes "scrub" and "shrink" are compactions: they also delete the rows up to the anchor.
 create function ${s}.append(r text, anchor bigint, anchor_token text, known_drops integer, t text, bodies text,

@@ -241,3 +241,15 @@ test('confirms no write, and still reads, while the disk of the tables is full',
   await cluster.sql('drop schema filled cascade')
   await cluster.sql('drop tablespace small')
 })
+
+test('leaves no connection waiting when a token is issued while its table is locked for writes', { skip }, async (t) => {
+  const cluster = await sharedCluster()
+  const pub = await createPub({ host: 'pub', journal: roomsInPostgres(cluster.url, { schema: 'tokens' }) })
+  t.teardown(() => pub.close())
+  const locker = await cluster.connect()
+  await locker.query('begin; lock tokens.admissions in share mode')
+  t.match(await pub.issueToken('ann').catch(String), /lock timeout/)
+  await locker.query('rollback')
+  await locker.end()
+  t.deepEqual(await pub.owners(), [], 'the refused call has changed nothing')
+})
