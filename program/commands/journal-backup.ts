@@ -4,9 +4,9 @@
  * Each file only grows or is replaced whole, so any copy of it is valid. But a plain copy of the
  * folder misses a room that is renamed meanwhile. So this lists the rooms again until none has left.
  */
-import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { open, writeFile } from 'node:fs/promises'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { admissionFileName } from '../../lib/admission/file.js'
 import { Folder, makeFolder } from '../../lib/journal/file/folder.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
@@ -19,8 +19,11 @@ const passesMax = 100
 /** Creates the folder `to`, which appears only when it is complete and on the disk. */
 export async function backUpJournal(folder: string, { to }: { to: string }): Promise<void> {
   if (!existsSync(join(folder, 'journal'))) throw noJournalError(folder)
-  if (lstatSync(to, { throwIfNoEntry: false }) !== undefined) {
+  if (existsSync(to)) {
     throw new Failure(`${to} exists already; it was left as it is. Give --to a new folder.`, exits.usage)
+  }
+  if (isInside(folder, to)) {
+    throw new Failure(`${to} is inside the folder that a restore replaces; nothing was copied. Choose another.`, exits.usage)
   }
   const part = `${resolve(to)}.${Math.random().toString(36).slice(2, 8)}.part`
   try {
@@ -39,6 +42,11 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
     if (existsSync(part)) rmSync(part, { recursive: true, maxRetries: 3 })
     throw new Failure(`cannot back up ${folder}: ${messageOf(error)}.`)
   }
+}
+
+function isInside(folder: string, path: string): boolean {
+  const way = relative(folder, path)
+  return !isAbsolute(way) && way.split(sep)[0] !== '..'
 }
 
 async function copyCatalog(from: string, to: string): Promise<void> {

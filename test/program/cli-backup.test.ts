@@ -17,6 +17,8 @@ test('copies a running store without its lock, and replaces no folder', async (t
   t.deepEqual([readdirSync(join(copy, '..')), readdirSync(copy)], [['monday'], ['journal']])
   t.equal(statSync(copy).mode, statSync(data).mode, 'the copy is as private as the original')
   t.match((await run(['journal', 'backup', data, '--to', copy])).err, /exists already/)
+  t.match((await run(['journal', 'backup', data, '--to', join(data, 'in')])).err, /is inside/)
+  t.match((await run(['journal', 'backup', data, '--to', join(copy, 'journal', 'x')])).err, /cannot back up/)
   host.signal('SIGTERM')
   await host.end
   await hosted(t, 'alpha', '--journal', copy, '--restored')
