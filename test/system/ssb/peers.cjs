@@ -6,9 +6,13 @@ const { once } = require('node:events')
 const { generate, loadOrCreateSync } = require('ssb-keys')
 
 const caps = { shs: Buffer.alloc(32, 'test').toString('base64') }
-const connections = {
-  incoming: { net: [{ scope: 'device', transform: 'shs', port: 0, host: '127.0.0.1' }] },
-  outgoing: { net: [{ transform: 'shs' }] }
+
+/** For port 0, multiserver draws an ephemeral port itself, which another socket may have. So callers name a free one. */
+function connectionsAt(port) {
+  return {
+    incoming: { net: [{ scope: 'device', transform: 'shs', port, host: '127.0.0.1' }] },
+    outgoing: { net: [{ transform: 'shs' }] }
+  }
 }
 
 async function listening(peer) {
@@ -17,23 +21,24 @@ async function listening(peer) {
 }
 
 /** The plugin comes first, because the order of the plugins must not matter. */
-function app(plugin, config) {
+function app(plugin, config, port) {
+  const connections = connectionsAt(port)
   const others = ['ssb-db2', 'ssb-db2/compat', 'ssb-friends', 'ssb-ebt', 'ssb-replication-scheduler', 'ssb-conn']
   const stack = require('secret-stack-6')({ caps, connections }).use([plugin, ...others.map((name) => require(name))])
   return stack({ conn: { autostart: false }, timers: {}, db2: { flushDebounce: 20 }, ...config })
 }
 
-function bare(plugins, { version = 8, ...config }) {
-  const all = { caps, connections, ...config }
+function bare(plugins, { version = 8, ...config }, port) {
+  const all = { caps, connections: connectionsAt(port), ...config }
   return listening(
     version === 8 ? require('secret-stack')({}).use(plugins)({ global: all }) : require('secret-stack-6')({}).use(plugins)(all)
   )
 }
 
-module.exports = {
+module.exports = (freePort) => ({
   generate,
   loadOrCreateSync,
-  app,
-  bare,
-  scuttlebutt: (plugin, config) => listening(app(plugin, config))
-}
+  app: async (plugin, config) => app(plugin, config, await freePort()),
+  bare: async (plugins, config) => bare(plugins, config, await freePort()),
+  scuttlebutt: async (plugin, config) => listening(app(plugin, config, await freePort()))
+})

@@ -14,6 +14,7 @@ import type { Identity, SsbKeys } from '../../../lib/signed/index.js'
 import { lack } from '../../support/lack.js'
 import { until } from '../../support/nodes.js'
 import { scratchFolder } from '../../support/scratch.js'
+import { freePort } from '../../support/loopback.js'
 
 type Done<Result = void> = (error: Error | null, result: Result) => void
 type Rpc = {
@@ -41,7 +42,7 @@ export type Peer = {
 type Peers = {
   generate(curve?: string, seed?: undefined, format?: string): SsbKeys
   loadOrCreateSync(path: string): SsbKeys
-  app(plugin: Plugin, config: object): Peer
+  app(plugin: Plugin, config: object): Promise<Peer>
   bare(plugins: Plugin[], config: object): Promise<Peer>
   scuttlebutt(plugin: Plugin, config: object): Promise<Peer>
 }
@@ -52,7 +53,7 @@ const isInstalled = existsSync(new URL('node_modules/ssb-conn', import.meta.url)
 export const skip = lack(
   isInstalled ? null : 'the packages of test/system/ssb are not installed: npm ci --prefix test/system/ssb'
 )
-export const ssb = (isInstalled ? createRequire(import.meta.url)('./peers.cjs') : null) as Peers
+export const ssb = (isInstalled ? createRequire(import.meta.url)('./peers.cjs')(freePort) : null) as Peers
 export const net = 'lunch'
 export const folder = scratchFolder()
 
@@ -75,7 +76,7 @@ export async function relayTo(t: Test, address: string): Promise<{ address: stri
   return { address: address.replace(`:${port}~`, `:${(server.address() as AddressInfo).port}~`), sockets }
 }
 
-export async function started(t: Test, starting: Peer | Promise<Peer>): Promise<Started> {
+export async function started(t: Test, starting: Promise<Peer>): Promise<Started> {
   const peer = await starting
   let stopped: Promise<void> | null = null
   const stop = (): Promise<void> => (stopped ??= new Promise((resolve) => peer.close(true, () => resolve())))
