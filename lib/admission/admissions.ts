@@ -14,7 +14,7 @@ const leaseMs = 2_000
 /** The time for a write that a server took at the end of its lease to reach the rooms' storage. */
 const marginMs = 1_000
 
-/** Gets each change after the first read. Null: the storage has lost changes, and the ledger was built anew. */
+/** Gets each change after the first read. Null: the storage has lost changes, and the ledger was rebuilt. */
 export type Watcher = (change: Change | null) => void
 
 export class Admissions {

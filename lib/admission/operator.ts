@@ -36,7 +36,7 @@ export class Operator {
     this.admissions = admissions
   }
 
-  /** Resolves with a new token, of which the pub keeps only a hash. It replaces the owner's former token. */
+  /** Resolves with a new token, which replaces the owner's former one. The pub keeps only its hash. */
   async issueToken(owner: string, quota: GivenQuota = {}): Promise<string> {
     const [token, bounds] = [createToken(), boundsIn(quota)]
     await this.changeOwner(owner, (entry) => ({ ...entry, tokenHash: hashOf(token), quota: { ...entry.quota, ...bounds } }))
