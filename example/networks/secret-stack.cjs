@@ -6,6 +6,7 @@
 'use strict'
 const { randomBytes } = require('node:crypto')
 const { once } = require('node:events')
+const { createServer } = require('node:net')
 const SecretStack = require('secret-stack')
 const pull = require('pull-stream')
 // As installed: require('pull-gossip').
@@ -37,8 +38,17 @@ const gossip = {
 
 const Stack = SecretStack({ global: { caps: { shs: Buffer.alloc(32, 'calls').toString('base64') } } }).use(gossip)
 
+/** For port 0, secret-stack draws a random port, which may be taken. */
+async function freePort() {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address()
+  await once(server.close(), 'close')
+  return port
+}
+
 async function start() {
-  const incoming = { net: [{ scope: 'device', transform: 'shs', port: 0, host: '127.0.0.1' }] }
+  const incoming = { net: [{ scope: 'device', transform: 'shs', port: await freePort(), host: '127.0.0.1' }] }
   const peer = Stack({ global: { seed: randomBytes(32), connections: { incoming, outgoing: { net: [{ transform: 'shs' }] } } } })
   await once(peer, 'multiserver:listening')
   return { peer, store: peer.gossip.store() }
