@@ -2,6 +2,7 @@
  * Builds the manual as a site with search. The README's list of parts is the sidebar.
  */
 import { readFileSync } from 'node:fs'
+import { miniSearch } from './search.mjs'
 
 const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8')
 const sidebar = [...readme.matchAll(/^(\d\. )\*\*(.*):\*\*\n((?: {3}.*\n)+)/gm)].map(([, number, title, links], i) => ({
@@ -31,7 +32,7 @@ export default {
   // Without `attrs`, braces in the text stay text.
   markdown: { anchor: { slugify }, attrs: { disable: true }, config: linkReadme },
   themeConfig: {
-    search: { provider: 'local', options: { detailedView: true } },
+    search: { provider: 'local', options: { detailedView: true, miniSearch } },
     outline: [2, 3],
     nav: [{ text: 'Troubleshooting', link: '/docs/explain' }, { text: 'Changelog', link: '/CHANGELOG' }],
     sidebar
