@@ -22,12 +22,15 @@ function linkReadme(markdown) {
   markdown.normalizeLink = (url) => normalizeLink(url.replace(/^(\.\.\/)?README\.md/, '/index.md'))
 }
 
+/** Fits more of a table on a phone's screen. */
+const narrowTables = '@media (max-width: 480px) { .vp-doc table :is(td, th) { padding: 6px; font-size: 13px; line-height: 20px } }'
+
 // oxlint-disable-next-line no-restricted-exports -- VitePress reads only a default export.
 export default {
   title: 'pull-gossip',
   description: 'A replicated store for Node and browsers, over a duplex pull-stream',
   srcDir: 'pages',
-  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  head: [['link', { rel: 'icon', href: 'data:,' }], ['style', {}, narrowTables]],
   ignoreDeadLinks: 'localhostLinks',
   // Without `attrs`, braces in the text stay text.
   markdown: { anchor: { slugify }, attrs: { disable: true }, config: linkReadme },
