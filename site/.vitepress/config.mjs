@@ -23,7 +23,8 @@ function linkReadme(markdown) {
 }
 
 /** Fits more of a table on a phone's screen. */
-const narrowTables = '@media (max-width: 480px) { .vp-doc table :is(td, th) { padding: 6px; font-size: 13px; line-height: 20px } }'
+const narrowTables =
+  '@media (max-width: 480px) { .vp-doc table :is(td, th) { padding: 6px; font-size: 13px; line-height: 20px } }'
 
 // oxlint-disable-next-line no-restricted-exports -- VitePress reads only a default export.
 export default {
