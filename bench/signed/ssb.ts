@@ -4,6 +4,7 @@
 import { once, type EventEmitter } from 'node:events'
 import { createRequire } from 'node:module'
 import { promisify } from 'node:util'
+import { freePort } from '../loopback.js'
 import { changesOf, Received, type Network } from './member.js'
 
 type Done = (error: Error | null) => void
@@ -23,14 +24,16 @@ const stack = (require('secret-stack') as (config: object) => Stack)({
 for (const plugin of ['ssb-db2', 'ssb-db2/compat/ebt', 'ssb-ebt']) stack.use(require(plugin))
 const { generate } = require('ssb-keys') as { generate: () => object }
 
-const connections = {
-  incoming: { net: [{ scope: 'device', transform: 'shs', port: 0, host: '127.0.0.1' }] },
+/** For port 0, multiserver draws a random port, which may be taken. */
+const connectionsAt = (port: number): object => ({
+  incoming: { net: [{ scope: 'device', transform: 'shs', port, host: '127.0.0.1' }] },
   outgoing: { net: [{ transform: 'shs' }] }
-}
+})
 
 export const network: Network = () => {
   let author: string | null = null
   return async (path) => {
+    const connections = connectionsAt(await freePort())
     // By default each single change would wait 250 ms, which costs no CPU but the bench's time.
     const peer = stack({ keys: generate(), path, connections, timers: {}, db2: { addBatchThrottle: 5 } })
     await once(peer, 'multiserver:listening')

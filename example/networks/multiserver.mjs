@@ -4,7 +4,9 @@
  *     npm ci --prefix example/networks && node --import tsx example/networks/multiserver.mjs
  */
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { createRequire } from 'node:module'
+import { createServer } from 'node:net'
 // As installed: 'pull-gossip' and 'pull-gossip/stream'.
 import { createStore } from '../../index.ts'
 import { replicate } from '../../lib/adapters/stream/index.ts'
@@ -17,15 +19,25 @@ const shs = require('multiserver/plugins/shs')
 /** The network: who does not know it gets no answer. */
 const appKey = Buffer.alloc(32, 'calls')
 
-function serverOf(seed) {
+/** For port 0, multiserver draws a random port, which may be taken. */
+async function freePort() {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address()
+  await once(server.close(), 'close')
+  return port
+}
+
+function serverOf(seed, port) {
   return MultiServer([[
-    net({ scope: 'device', port: 0, host: '127.0.0.1' }),
+    net({ scope: 'device', port, host: '127.0.0.1' }),
     shs({ seed, appKey, auth: (_, cb) => cb(null, true), timeout: 10_000 })
   ]])
 }
 
 const [alpha, beta] = ['alpha', 'beta'].map((host) => createStore({ host }))
-const [server, client] = [randomBytes(32), randomBytes(32)].map(serverOf)
+const client = serverOf(randomBytes(32))
+const server = serverOf(randomBytes(32), await freePort())
 const stop = server.server((connection) => replicate(alpha, connection), null, () => {
   client.client(server.stringify('device'), (error, connection) => {
     if (error) throw error

@@ -1,5 +1,5 @@
 /**
- * Runs the program of docs/secret-stack.md on free ports, with the built package and the versions that the page names.
+ * Runs the program of docs/secret-stack.md as it is printed, with the built package and the versions that the page names.
  */
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -13,7 +13,6 @@ import { deadlineMs } from '../../support/deadline.js'
 import { until } from '../../support/nodes.js'
 import { openToday } from '../../support/released.js'
 import { bare, dial, folder, skip } from './support.js'
-import { freePort } from '../../support/loopback.js'
 
 function codeOf(path: string, heading: string, language: string): string {
   return pageOf(path).blocks.find((block) => block.heading === heading && block.language === language)?.text ?? 'missing'
@@ -29,9 +28,7 @@ test('prints what the manual says at a first and a second start, and ends by its
     symlinkSync(installed, join(project, 'node_modules', name), 'junction')
   }
   const code = codeOf('docs/secret-stack.md', 'A whole program', 'js')
-  // peers.cjs says why port 0 can fail.
-  const ports = JSON.stringify([await freePort(), await freePort()])
-  writeFileSync(join(project, 'app.cjs'), `const ports = ${ports}\n${code.replace('port: 0', 'port: ports.pop()')}`)
+  writeFileSync(join(project, 'app.cjs'), code)
   for (const start of ['first', 'second']) {
     const ran = await promisify(execFile)(process.execPath, ['app.cjs'], { cwd: project, timeout: deadlineMs })
     t.equal(ran.stdout, /\/\/ prints: (.*\n)/.exec(code)?.[1], `the ${start} start`)
