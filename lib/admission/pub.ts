@@ -9,6 +9,7 @@ import type { SharedRooms } from '../postgres/shared-rooms.js'
 import { pubOptions } from '../private/pub.js'
 import { checkRoomsOptions, type RoomOptions, type RoomsOptions, type RoomsStreamOptions } from '../rooms/options.js'
 import type { Rooms } from '../rooms/rooms.js'
+import { isSharedStorage } from '../rooms/start.js'
 import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
 import { Admissions } from './admissions.js'
 import { AdmissionFile } from './file.js'
@@ -117,7 +118,7 @@ export async function startPub(given: CreatePubOptions, createRooms: (options: R
 function admissionsIn(place: AdmissionStorage | RoomsOptions['journal']): (rooms: Rooms) => AdmissionStorage {
   if (typeof place === 'string') return () => new AdmissionFile(place)
   if ('append' in place) return () => place
-  if ('isShared' in place) return (rooms) => new AdmissionTable((rooms as SharedRooms).database)
+  if (isSharedStorage(place)) return (rooms) => new AdmissionTable((rooms as SharedRooms).database)
   throw misuse('a pub with this journal needs the option admissions: a folder, or your own storage')
 }
 
@@ -137,7 +138,7 @@ function checkPubOptions(options: CreatePubOptions): void {
     { ...ofRooms, quota: null, admittedMax: whole, tickets: call, storeLimits: null, admissions },
     'createPub'
   )
-  if (typeof options.admissions === 'string' && 'isShared' in Object(options.journal))
+  if (typeof options.admissions === 'string' && isSharedStorage(options.journal))
     throw misuse('servers that share their rooms must share their admissions: leave out the option admissions')
   withLimits(options.storeLimits)
   if ('bytesMax' in (options.storeLimits ?? {})) throw misuse("a pub's bytesMax belongs into the option quota")

@@ -1,6 +1,7 @@
 /**
  * Starts the rooms of a host on any platform. The entries for Node and for pages call it.
  */
+import { hasCalls } from '../base/option-rules.js'
 import { withRoomLimits } from './limits.js'
 import { checkRoomsOptions, type AnyRoomsOptions, type Closable, type RoomsOptions } from './options.js'
 import { Rooms, type ServingPlatform } from './rooms.js'
@@ -12,6 +13,11 @@ type Starter = SharedStorage & {
   startRooms<Store extends Closable>(options: RoomsOptions, platform: ServingPlatform<Store>): Promise<Rooms<Store>>
 }
 
+/** An application's own journals may have a field `isShared` too. */
+export function isSharedStorage(journal: unknown): journal is SharedStorage {
+  return hasCalls(journal, ['startRooms'])
+}
+
 /** Rejects with `ERR_OPTION`, or as the opening of a journal does. */
 export async function startRooms<Store extends Closable>(
   options: AnyRoomsOptions,
@@ -19,7 +25,7 @@ export async function startRooms<Store extends Closable>(
 ): Promise<Rooms<Store>> {
   checkRoomsOptions(options)
   const { journal, restored } = options
-  if (typeof journal !== 'string' && 'isShared' in journal) return (journal as Starter).startRooms({ ...options }, platform)
+  if (isSharedStorage(journal)) return (journal as Starter).startRooms({ ...options }, platform)
   const limits = withRoomLimits(options.limits)
   const index = await RoomIndex.open(typeof journal === 'string' ? platform.journalsIn(journal) : journal, { restored })
   const rooms = new Rooms({ ...options }, limits, index, platform)

@@ -6,7 +6,7 @@ import { ClassicLevel } from 'classic-level'
 import { MemoryLevel } from 'memory-level'
 import { createStore } from '../../../index.js'
 import { openLevel } from '../../../lib/journal/level/index.js'
-import { journalsInLevel } from '../../../lib/rooms/index.js'
+import { createRooms, journalsInLevel } from '../../../lib/rooms/index.js'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { folder } from '../../journal/journal-files.js'
@@ -77,4 +77,12 @@ test("removes a room's values from classic-level's files when it is renamed and 
   await ann.close()
   await db.close()
   t.notOk(hasSecret())
+})
+
+test("opens rooms when the application's own journals have a field isShared", async (t) => {
+  const journal = Object.assign(journalsInLevel(new MemoryLevel()), { isShared: true })
+  const rooms = await createRooms({ host: 'pub', journal })
+  await rooms.open('lunch')
+  t.deepEqual(rooms.names(), ['lunch'])
+  await rooms.close()
 })
