@@ -16,7 +16,13 @@ const [project = root, folder = join(root, 'api')] = process.argv.slice(2).map((
 const manifest = join(project, 'package.json')
 
 /** The files of classes that no entry exports, but whose members public classes inherit, such as `createStream`. */
-const bases = ['lib/base/emitter', 'lib/host/core/attached', 'lib/host/store/handles/expiring', 'lib/node/packets/messenger']
+const bases = [
+  'lib/admission/operator',
+  'lib/base/emitter',
+  'lib/host/core/attached',
+  'lib/host/store/handles/expiring',
+  'lib/node/packets/messenger'
+]
 
 /** Returns the declaration file of each entry, by the name of its report. */
 function readEntries() {

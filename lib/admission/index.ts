@@ -5,7 +5,7 @@ import { createRooms } from '../rooms/index.js'
 import { startPub, type CreatePubOptions, type Pub } from './pub.js'
 
 export type { Quota } from './ledger.js'
-export type { GivenQuota, Operator, Owner } from './operator.js'
+export type { GivenQuota, Owner } from './operator.js'
 export type { CreatePubOptions, Pub, PubStreamOptions } from './pub.js'
 export type { AdmissionStorage } from './storage.js'
 
