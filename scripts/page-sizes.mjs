@@ -22,6 +22,7 @@ const sources = {
   createClient: 'client/index',
   createRooms: 'rooms/page/index',
   allParts: 'rooms/page/index',
+  takeover: 'rooms/page/index',
   createGroups: 'groups/page/index',
   openGroup: 'private/index'
 }

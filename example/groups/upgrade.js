@@ -5,14 +5,14 @@
  */
 import { createGroups } from 'pull-gossip/groups'
 import { openGroup } from 'pull-gossip/private'
-import { createRooms } from 'pull-gossip/rooms'
+import { createRooms, takeover } from 'pull-gossip/rooms'
 
 export async function upgrade(journal) {
   if (localStorage.getItem('upgraded')) return
   const opened = new Map()
   const options = (room) => (opened.has(room) ? { group: opened.get(room) } : {})
   const withRooms = async (work) => {
-    const rooms = await createRooms({ journal, options, takeover: true })
+    const rooms = await createRooms({ journal, options, takeover })
     return work(rooms).finally(() => rooms.close())
   }
   const entries = await withRooms(async (rooms) => (rooms.has('device') ? read(rooms, opened) : null))

@@ -7,7 +7,7 @@ import type { Schema } from '../base/schema.js'
 import { createCore } from '../host/core/create.js'
 import { createStore, type Store } from '../host/store/store.js'
 import { RoomClients } from './clients/room-clients.js'
-import type { AnyRoomsOptions, Closable } from './options.js'
+import type { AnyRoomsOptions, Closable, Takeover } from './options.js'
 import { processNetwork } from './process-network.js'
 import type { Rooms as AnyRooms } from './rooms.js'
 import { startRooms } from './start.js'
@@ -25,7 +25,8 @@ export type {
   RoomOptions,
   RoomRule,
   RoomsOptions,
-  RoomsStreamOptions
+  RoomsStreamOptions,
+  Takeover
 } from './options.js'
 export { allParts, type RoomParts } from './parts.js'
 export type { OpenRoom, Rooms as AnyRooms, RoomsStatistics } from './rooms.js'
@@ -38,6 +39,12 @@ export type { RoomsStream } from './wire/rooms-stream.js'
 
 /** The rooms of a host, as `createRooms` returns them. `Opened` is the type of a room's store. */
 export type Rooms<Opened extends Closable = Store> = AnyRooms<Opened>
+
+/**
+ * Lets the tab in use take a page's rooms from other tabs: `createRooms({ journal, takeover })`.
+ * Without this option, a second tab gets `ERR_LOCKED`. The option has no effect in Node.
+ */
+export const takeover: Takeover = { name: 'takeover' }
 
 /**
  * Opens the rooms of a host. No room is loaded yet. `S` tells the compiler the rooms' names and values.

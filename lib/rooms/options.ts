@@ -27,9 +27,12 @@ export type RoomsOptions = Pick<CoreOptions, 'host' | 'restored' | 'time' | 'now
   limits?: GivenRoomLimits | undefined
   /** Features that a page loads only on request. Node has them all. */
   parts?: RoomParts | undefined
-  /** In a page: whether the tab in use takes the rooms from other tabs, instead of `ERR_LOCKED`. Node has no tabs. */
-  takeover?: boolean | undefined
+  /** In a page: with the import `takeover`, the tab in use takes the rooms from other tabs. */
+  takeover?: Takeover | undefined
 }
+
+/** The type of the import `takeover`. */
+export type Takeover = { readonly name: 'takeover' }
 
 /** The argument of `createRooms`, in Node and in pages. */
 export type AnyRoomsOptions = Omit<RoomsOptions, 'host'> & {
@@ -97,9 +100,13 @@ export function checkRoomsOptions(options: AnyRoomsOptions): asserts options is 
     'a path, or an object with the functions open and remove',
     (value) => (typeof value === 'string' ? value !== '' : hasCalls(value, ['open', 'remove']) || hasCalls(value, ['startRooms']))
   ]
+  const takeover: Rule = [
+    "the import takeover of 'pull-gossip/rooms'",
+    (value) => isObject(value) && value['name'] === 'takeover'
+  ]
   checkOptions(
     options,
-    { host: null, journal: null, options: call, restored, limits, parts: null, takeover: flag, time, now, random },
+    { host: null, journal: null, options: call, restored, limits, parts: null, takeover, time, now, random },
     'createRooms'
   )
   check('host', hostName, options.host)

@@ -2,25 +2,22 @@
  * Public API of `pull-gossip/rooms` in pages and workers. Bundlers choose it by the export condition
  * `browser`. It has the types of Node's entry (`../index.ts`).
  */
-import { misuse } from '../../base/errors.js'
 import type { AnyRoomsOptions } from '../options.js'
 import type { Rooms } from '../rooms.js'
 import { PageJournals } from './journals.js'
 import { checkPageOptions, startInPage, startStored } from './start.js'
-import { createTabRooms } from './tab-rooms.js'
+import type { takeover } from './tab-rooms.js'
 
 export { roomLimits } from '../limits.js'
 export { allParts } from '../parts.js'
 export { journalsInLevel } from '../storage/level.js'
+export { takeover } from './tab-rooms.js'
 
 /** Opens the rooms of a page. With a name as `journal`, `host` defaults to a name that is stored there. */
 export async function createRooms(given: AnyRoomsOptions): Promise<Rooms> {
   checkPageOptions(given)
   const { journal } = given
-  if (given.takeover === true) {
-    if (typeof journal === 'string' && 'document' in globalThis) return createTabRooms({ ...given, journal })
-    throw misuse('the option takeover needs a tab, and a name as journal: leave it out in a worker, and with other journals')
-  }
+  if (given.takeover !== undefined) return (given.takeover as typeof takeover).start(given)
   if (typeof journal !== 'string') return startInPage(given)
   const journals = new PageJournals(journal)
   await journals.waitForLock()

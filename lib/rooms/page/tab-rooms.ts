@@ -5,7 +5,7 @@
  * starts new rooms, as a reload would. `TabRooms` passes the application's calls to the latest ones.
  */
 import { Emitter } from '../../base/emitter.js'
-import { closedError, GossipError, isGossipError, shown } from '../../base/errors.js'
+import { closedError, GossipError, isGossipError, misuse, shown } from '../../base/errors.js'
 import { ignore } from '../../base/pull.js'
 import { realTime } from '../../base/time.js'
 import { turnOf } from '../../base/turns.js'
@@ -13,7 +13,14 @@ import { Waiters } from '../../base/wait.js'
 import type { CloseOptions } from '../../host/core/options.js'
 import type { ConnectOptions, RoomsAddress } from '../connect.js'
 import type { PendingRoom, Report, RoomsEvents } from '../events.js'
-import { checkRenaming, checkRoomName, type Closable, type ListOptions, type RoomsStreamOptions } from '../options.js'
+import {
+  checkRenaming,
+  checkRoomName,
+  type AnyRoomsOptions,
+  type Closable,
+  type ListOptions,
+  type RoomsStreamOptions
+} from '../options.js'
 import { Releases } from '../releases.js'
 import type { OpenRoom, Rooms, RoomsStatistics } from '../rooms.js'
 import { Warnings } from '../warnings.js'
@@ -30,10 +37,16 @@ const passedEvents: Record<PassedEvent, true> = { change: true, filling: true, f
 /** This page's latest rooms of each journal. A hot reload runs a module again, and closes nothing of its first run. */
 const latest = /* @__PURE__ */ new Map<string, Promise<TabRooms>>()
 
+/** The option's value brings this code along, so that other pages do not load it. */
+export const takeover = { name: 'takeover', start: createTabRooms } as const
+
 /** Resolves once this tab has the rooms. A hidden tab leaves them to a visible one, and waits until it is used. */
-export function createTabRooms(options: StoredRoomsOptions): Promise<Rooms> {
-  const starting = startAfter(latest.get(options.journal), options)
-  latest.set(options.journal, starting)
+function createTabRooms(given: AnyRoomsOptions): Promise<Rooms> {
+  const { journal } = given
+  if (typeof journal !== 'string' || !('document' in globalThis))
+    throw misuse('the option takeover needs a tab, and a name as journal: leave it out in a worker, and with other journals')
+  const starting = startAfter(latest.get(journal), { ...given, journal })
+  latest.set(journal, starting)
   // They lack only the inner members of `Rooms`. A test compares the public ones.
   return starting as Promise<unknown> as Promise<Rooms>
 }

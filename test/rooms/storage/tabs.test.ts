@@ -7,7 +7,7 @@ import test, { type Test } from 'tape'
 import { RoomHold, type Opened } from '../../../lib/adapters/react-room.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import type { Rooms } from '../../../lib/rooms/index.js'
-import { createRooms } from '../../../lib/rooms/page/index.js'
+import { createRooms, takeover } from '../../../lib/rooms/page/index.js'
 import { takeRooms } from '../../../lib/rooms/page/take.js'
 import { defineGlobals, PageStorage } from '../../journal/page-storage.js'
 import { rejected } from '../../journal/places.js'
@@ -21,9 +21,9 @@ function pageOf(t: Test): { storage: PageStorage; use: () => void } {
   return { storage: new PageStorage(t), use: () => void window.dispatchEvent(new Event('keydown')) }
 }
 
-async function start(takeover = true, journal = 'ann'): Promise<Rooms> {
+async function start(hasTakeover = true, journal = 'ann'): Promise<Rooms> {
   await turn()
-  return await createRooms({ journal, takeover }) as Rooms
+  return await createRooms({ journal, takeover: hasTakeover ? takeover : undefined }) as Rooms
 }
 
 async function otherTab(): Promise<Rooms> {
@@ -97,14 +97,22 @@ test('leaves the rooms to the last of several starts in one page', async (t) => 
   await all[2].close()
 })
 
+test('names the import when takeover is another value', async (t) => {
+  pageOf(t)
+  for (const value of [true, false, null, {}]) {
+    const problem = await createRooms({ journal: 'ann', takeover: value as never }).then(() => '', String)
+    t.match(problem, /the import takeover of 'pull-gossip\/rooms'/)
+  }
+})
+
 test('refuses takeover in a worker', async (t) => {
   t.equal(await rejected(start()), 'ERR_OPTION')
 })
 
-for (const takeover of [false, true]) {
-  test(`drops and renames a room in the turn in which its component goes, with takeover ${takeover}`, async (t) => {
+for (const hasTakeover of [false, true]) {
+  test(`drops and renames a room in the turn in which its component goes, with takeover ${hasTakeover}`, async (t) => {
     pageOf(t)
-    const rooms = await start(takeover)
+    const rooms = await start(hasTakeover)
     const shown: (Opened<Store> | null)[] = []
     const hold = new RoomHold(rooms, 'lunch', (opened) => shown.push(opened))
     await eventually(() => shown.length > 0)

@@ -14,8 +14,8 @@ import { browserOf, freeze, holds, skipFirefox, tabAt, wake } from './tabs.js'
 const { project: old, why } = openRelease('0.5.0')
 const skip = skipBrowser || lack(why)
 
-const script = `import { createRooms } from 'pull-gossip/rooms'
-  Object.assign(globalThis, {
+const script = `import * as entry from 'pull-gossip/rooms'
+  Object.assign(globalThis, entry, {
     errors: [],
     noise: (bytes) => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(bytes)))),
     async start(more) {
@@ -54,7 +54,7 @@ test('takes over from a frozen page of 0.5.0, also when a tab is left while it p
   const stored = await first.evaluate('start().then(() => chat(1200, 150))') as object
   await freeze(first)
   const second = await tabAt(browser, `${origin}/today`)
-  await second.evaluate(`start({ takeover: true }).then(() => new Promise((onPacking) => {
+  await second.evaluate(`start({ takeover }).then(() => new Promise((onPacking) => {
     const { put } = IDBObjectStore.prototype
     IDBObjectStore.prototype.put = function (value, key) {
       if (key === 'pack 15') {
@@ -69,7 +69,7 @@ test('takes over from a frozen page of 0.5.0, also when a tab is left while it p
   await second.reload()
   const left = await second.evaluate('records()') as number
   t.ok(left > 100 && left < 1_000, `${left} records after the first step`)
-  t.deepEqual(await second.evaluate('start({ takeover: true }).then(() => chat(1))'), { ...stored, names: 1_201 })
+  t.deepEqual(await second.evaluate('start({ takeover }).then(() => chat(1))'), { ...stored, names: 1_201 })
   t.ok(await second.evaluate('records()') as number < 40)
   await wake(first)
   await holds(first, "errors.includes('ERR_LOCKED')")

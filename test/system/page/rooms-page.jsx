@@ -6,7 +6,7 @@ import { createRoot } from 'react-dom/client'
 import { query } from 'pull-gossip/browser'
 import { openGroup } from 'pull-gossip/private'
 import { useRoom, useValue } from 'pull-gossip/react'
-import { allParts, createRooms } from 'pull-gossip/rooms'
+import { allParts, createRooms, takeover } from 'pull-gossip/rooms'
 import { signed } from 'pull-gossip/signed'
 
 /** The pub's port changes at each start. */
@@ -87,4 +87,4 @@ function render() {
   )
 }
 
-Object.assign(globalThis, { allParts, createRooms, join, query, render, start, stored, use })
+Object.assign(globalThis, { allParts, createRooms, join, query, render, start, stored, takeover, use })

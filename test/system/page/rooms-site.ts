@@ -41,7 +41,7 @@ async function bundleOnce(): Promise<Pages> {
     ...await pagesOf('/', page),
     ...await pagesOf(
       '/plain',
-      `${page}\nawait start({ takeover: true })\nconst button = document.querySelector('main')\n${plain}`
+      `${page}\nawait start({ takeover })\nconst button = document.querySelector('main')\n${plain}`
     ),
     ...await pagesOf('/manual', manual),
     '/other': { type: 'text/html', text: '<!doctype html>other' }

@@ -15,7 +15,7 @@ const databases = 'indexedDB.databases().then(({ length }) => length)'
 
 async function user(browser: Parameters<typeof tabAt>[0], site: Site): Promise<Page> {
   const tab = await tabAt(browser, site.url)
-  await tab.evaluate('start({ takeover: true })')
+  await tab.evaluate('start({ takeover })')
   return tab
 }
 
@@ -46,7 +46,7 @@ for (const kind of ['chromium', 'firefox'] as const) {
     const { room, ticket } = await openGroup(secret)
     const member = async (before = '', journal = 'ann'): Promise<Page> => {
       const tab = await tabAt(browser, site.url)
-      await tab.evaluate(`${before}; join('${secret}').then(() => start({ takeover: true, journal: '${journal}' }))`)
+      await tab.evaluate(`${before}; join('${secret}').then(() => start({ takeover, journal: '${journal}' }))`)
       await choose(tab, room)
       return tab
     }
@@ -89,7 +89,7 @@ test('takes, drops and renames the rooms of a frozen tab, which works again when
   t.doesNotMatch(String(await second.evaluate('stored()')), /text of gone/)
   t.equal(await second.evaluate(databases), 5, 'only empties the databases that the frozen tab has open')
   await second.reload()
-  t.deepEqual(await second.evaluate('start({ takeover: true }).then(() => rooms.names().sort())'), ['lunch', 'new'])
+  t.deepEqual(await second.evaluate('start({ takeover }).then(() => rooms.names().sort())'), ['lunch', 'new'])
   await wake(first)
   await click(first, '12', 'main')
   t.deepEqual(await first.evaluate("use('new', (store) => store.set('s').value)"), ['text of old'])
@@ -116,7 +116,7 @@ test('counts each write once, as one author, through twenty tabs and reloads', {
   }
   for (let i = 0; i < reloads; i += 1) {
     await first.reload()
-    await first.evaluate(`start({ takeover: true }).then(() => ${add(1)})`)
+    await first.evaluate(`start({ takeover }).then(() => ${add(1)})`)
   }
   await first.evaluate("connection.ready().then(() => start({ journal: 'bob' }))")
   const fetched = "use('lunch', async (s) => (await connection.ready(), [s.counter('soup').value, s.statistics().authors]))"

@@ -1,0 +1,48 @@
+/**
+ * Tests that a page's bundle has no code of the features that the page does not import.
+ */
+import { fileURLToPath } from 'node:url'
+import { build } from 'esbuild'
+import test from 'tape'
+
+const root = fileURLToPath(new URL('../..', import.meta.url))
+
+/** The files of each feature. */
+const features = {
+  rooms: /^lib\/rooms\//,
+  handover: /^lib\/rooms\/page\/(handover|tab|take)\.ts/,
+  takeover: /^lib\/rooms\/page\/tab-/,
+  encryption: /^lib\/private\//,
+  groups: /^lib\/groups\//,
+  admission: /^lib\/admission\//,
+  pub: /^lib\/admission\/(?!(messages|requests|token)\.ts)/,
+  postgres: /^lib\/postgres\//,
+  signed: /^lib\/(signed\/|protocol\/signed\/summaries)/,
+  server: /^lib\/(client\/server|rooms\/clients|journal\/file)\//
+}
+
+const pages: [names: string, folder: string, expected: (keyof typeof features)[]][] = [
+  ['createClient', 'client', []],
+  ['createNode, createStore, openJournal', 'node/browser', []],
+  ['createRooms', 'rooms/page', ['rooms']],
+  ['createRooms, allParts', 'rooms/page', ['rooms']],
+  ['createRooms, takeover', 'rooms/page', ['rooms', 'handover', 'takeover']],
+  ['openGroup', 'private', ['encryption']],
+  ['createGroups', 'groups/page', ['rooms', 'handover', 'encryption', 'groups', 'admission']]
+]
+
+/** Returns the files whose code is left after tree shaking. */
+async function filesIn(contents: string): Promise<string[]> {
+  const options = { absWorkingDir: root, format: 'esm', bundle: true, minify: true, write: false, metafile: true } as const
+  const { metafile } = await build({ ...options, target: 'es2022', stdin: { contents, resolveDir: root, loader: 'ts' } })
+  const inputs = Object.values(metafile.outputs).flatMap((output) => Object.entries(output.inputs))
+  return inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => file)
+}
+
+for (const [names, folder, expected] of pages) {
+  test(`bundles no other feature when a page imports ${names}`, async (t) => {
+    const files = await filesIn(`export { ${names} } from './lib/${folder}/index.js'`)
+    const found = Object.entries(features).filter(([, pattern]) => files.some((file) => pattern.test(file)))
+    t.deepEqual(found.map(([feature]) => feature), expected)
+  })
+}
