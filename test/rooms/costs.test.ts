@@ -2,8 +2,10 @@
  * Tests that the work of rooms does not grow with the number of rooms that are not involved.
  */
 import test from 'tape'
+import pull from 'pull-stream'
 import { namesOf } from './hand.js'
 import { minute, second, World } from './world.js'
+import { messageOf } from './world/wire.js'
 
 test('takes under 50 bytes a room at an idle reconnect, and asks about no other room at a write', async (t) => {
   const world = new World()
@@ -25,4 +27,19 @@ test('takes under 50 bytes a room at an idle reconnect, and asks about no other 
   await ann.add(1, 'new')
   await world.run(2 * minute)
   t.deepEqual([[...asked].sort(), wire.sessions.sort()], Array(2).fill(['family/1', 'family/2', 'new']))
+})
+
+test('pings idle clients together, before any of them pings, when they have connected at different times', async (t) => {
+  const world = new World()
+  const pub = await world.start('pub')
+  const [ofPub, ofClients] = [[] as number[], [] as number[]]
+  const noting = (times: number[]) => pull.through((frame) => messageOf(frame)[0] === 'ping' && times.push(world.clock.now()))
+  for (const name of namesOf(50)) {
+    world.connect(await world.start(name), pub, { latencyMs: 100, toClient: noting(ofPub), toServer: noting(ofClients) })
+    await world.run(97)
+  }
+  await world.run(minute)
+  t.ok(ofPub.length >= 50 * 10, `${ofPub.length} pings`)
+  t.ok(new Set(ofPub).size <= 2 * 60, `at ${new Set(ofPub).size} instants`)
+  t.deepEqual(ofClients, [])
 })

@@ -289,11 +289,18 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     this.#arm()
   }
 
-  /** An end that only receives must ping too: on a slow link, the peer's pings wait behind its other frames. */
+  /**
+   * An end that only receives must ping too: on a slow link, the peer's pings wait behind its other frames.
+   *
+   * The end that serves rounds the time up, so that it wakes once for many streams. Waking costs more than a ping.
+   */
   get #pingAt(): number {
     const { pingMs, timeoutMs } = this.hostLimits
-    const slackMs = this.link.isYielding ? Math.min(pingMs, timeoutMs - pingMs) * slackShare : 0
-    return Math.max(Math.min(this.heardAt, this.#saidAt) + slackMs, this.#pingedAt) + pingMs
+    const slackMs = Math.min(pingMs, timeoutMs - pingMs) * slackShare
+    const quietAt = Math.min(this.heardAt, this.#saidAt)
+    if (this.link.isYielding) return Math.max(quietAt + slackMs, this.#pingedAt) + pingMs
+    const stepMs = slackMs / 2
+    return Math.ceil((Math.max(quietAt, this.#pingedAt) + pingMs) / stepMs) * stepMs
   }
 
   /** Moves an alarm that would soon wake the process for nothing. */
