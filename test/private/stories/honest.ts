@@ -142,6 +142,28 @@ export const honestStories = {
     }
   },
 
+  'sends the anchor with a write when only an anchor has arrived in the last second': {
+    right: [2, 2],
+    async play(circle) {
+      const [ann, bob, pub] = await circle.three()
+      const seen: Box[] = []
+      circle.connect(ann, pub, { up: recording(seen) })
+      circle.connect(bob, pub)
+      const [store, other] = [await ann.open(circle.room), await bob.open(circle.room)]
+      await circle.world.run(5 * second)
+      // The anchor of Bob's second write follows it after a second.
+      for (const ms of [second / 10, 1.5 * second]) {
+        other.counter('n').increment()
+        await circle.world.run(ms)
+      }
+      store.counter('n').increment()
+      await circle.world.run(second / 2)
+      const atOnce = seen.length
+      await circle.world.run(minute)
+      return [atOnce, seen.length]
+    }
+  },
+
   'sends its anchor when it closes right after a write': {
     right: 2,
     async play(circle) {
