@@ -42,6 +42,8 @@ export type Recognized = {
   messageBytesMax?: number
   /** Whether the option `messageBytesMax` can only lower that default. */
   isCapped?: boolean
+  /** Whether the connection yields bytes and coded errors, and splits large writes by itself. */
+  isBytes?: boolean
 }
 
 /** The largest message that all browsers carry over a data channel. */
@@ -89,7 +91,7 @@ function match(carrier: unknown, channel: string | null): Recognized | null {
   if (!has(carrier, 'send', 'close', 'addEventListener')) return null
   if ('writableNeedsDrain' in carrier) return { take: driven(libp2p) }
   if (typeof readyState === 'number') {
-    return { take: () => (readyState > 1 ? closed() : ofWebSocket(carrier as unknown as WebSocketLike)) }
+    return { take: () => (readyState > 1 ? closed() : ofWebSocket(carrier as unknown as WebSocketLike)), isBytes: true }
   }
   if (typeof readyState !== 'string') return null
   if (carrier['ordered'] === false || isLimit(carrier['maxRetransmits']) || isLimit(carrier['maxPacketLifeTime'])) {

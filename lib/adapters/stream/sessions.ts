@@ -35,6 +35,8 @@ type Attempt = {
   isReplaced?: boolean
 }
 
+type Wrap = (inner: Connection) => Connection
+
 /** Returns the core of a store, flood or bus; null for a user's own object with `createStream`. */
 export function coreOf(store: Linkable): Core | null {
   return [store, (store as { core?: unknown }).core].find((one) => has(one, 'attach', 'open')) as Core | undefined ?? null
@@ -69,7 +71,7 @@ export class Sessions implements Keeper {
   readonly #backoff: Backoff
   #attempt: Attempt
   #line: Line | null = null
-  #wrap = (inner: Connection): Connection => inner
+  #wrap: Wrap | null = null
   #isStopped = false
   /** If the peer may have ended the last session, it gets this time to close the line too. */
   #graceMs = 0
@@ -95,7 +97,7 @@ export class Sessions implements Keeper {
   }
 
   /** Pipes the first session. `wrap` is applied to each connection. */
-  start(carrier: Connection | Line, wrap: (inner: Connection) => Connection): void {
+  start(carrier: Connection | Line, wrap: Wrap | null): void {
     this.#wrap = wrap
     this.#giveUp = null
     if (!(carrier instanceof Line)) return this.#pipe(carrier)
@@ -176,7 +178,7 @@ export class Sessions implements Keeper {
 
   #pipe(inner: Connection): void {
     const attempt = this.#attempt
-    const connection = attempt.connection = this.#wrap(inner)
+    const connection = attempt.connection = this.#wrap?.(inner) ?? inner
     if (attempt.stream === null) return connection.destroy()
     if (attempt.isOver) this.#releaseLater(connection)
     pipeFrames(attempt.stream, connection, this.#limits)
