@@ -5,7 +5,7 @@ import { misuse } from '../../base/errors.js'
 import { textOf } from '../../base/json.js'
 import { CounterKind } from '../../protocol/kinds/counter.js'
 import { OwnCounterKind } from '../../protocol/kinds/own-counter.js'
-import { bigintOf } from '../../protocol/kinds/bigint.js'
+import { bigint, bigintOf } from '../../protocol/kinds/bigint.js'
 import type { Numbers } from '../../protocol/kinds/numbers.js'
 import { limits } from '../../base/limits.js'
 import type { Limits } from '../../base/limits.js'
@@ -14,7 +14,8 @@ import { call, check, type Rule } from '../../base/option-rules.js'
 
 /** Creates a host's counter kinds: `integer`, `bigint`, and one for each entry of `numbers`. */
 export function countersOf(bounds: Limits, numbers: readonly Numbers<unknown>[]): Counters {
-  const counters = [...plainCounters(), new CounterKind<unknown>(bigintOf(bounds.digitsMax))]
+  const large = bounds.digitsMax === limits.digitsMax ? bigint : bigintOf(bounds.digitsMax)
+  const counters = [...plainCounters(), new CounterKind<unknown>(large)]
   for (const one of numbers) {
     checkNumbers(one)
     if (counters.some(({ numbers: { name } }) => name === one.name)) throw misuse(`two numbers are called "${one.name}"`)

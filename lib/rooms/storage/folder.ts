@@ -14,7 +14,7 @@ import { GossipError, isGossipError, wrongOption } from '../../base/errors.js'
 import { withLimits } from '../../base/limits.js'
 import { realTime } from '../../base/time.js'
 import { warn } from '../../base/warn.js'
-import { FileJournal } from '../../journal/file/file.js'
+import { FileJournal, type FileJournalOptions } from '../../journal/file/file.js'
 import { Folder } from '../../journal/file/folder.js'
 import { retryHeld } from '../../journal/file/held.js'
 import type { Lock } from '../../journal/file/lock.js'
@@ -77,34 +77,23 @@ export function fileOf(name: string): string {
 
 class RoomFiles {
   readonly #turns = new FileTurns()
-  readonly #boot = bootOf()
+  readonly #options: FileJournalOptions
   /** After a seized lock: the rooms that have a new file, which the former owner cannot reach. */
   readonly #renewed = new Set<string>()
   #nextTurn: Promise<void> | null = null
 
-  constructor(private readonly path: string, private readonly lock: Lock, private readonly options: JournalOptions) {
+  constructor(private readonly path: string, private readonly lock: Lock, { durable = 'batch', limits: given }: JournalOptions) {
+    const limits = withLimits({ ...given, journalBytesMin: given?.journalBytesMin ?? roomBytesMin })
+    this.#options = { durable, boot: bootOf(), limits, after: realTime.after, lock }
     if (existsSync(path)) lock.keepSpace()
   }
 
   open(name: string): Promise<Journal> {
     this.lock.keepSpace()
     return this.#attempt(`the journal of the room "${name}" cannot be opened`, () => {
-      const { lock, options: { durable = 'batch', limits } } = this
+      const { lock } = this
       const disk = this.#diskOf(name)
-      const journal = new FileJournal(disk, {
-        durable,
-        boot: this.#boot,
-        limits: withLimits({ ...limits, journalBytesMin: limits?.journalBytesMin ?? roomBytesMin }),
-        after: realTime.after,
-        lock: {
-          seized: lock.seized && !this.#renewed.has(name),
-          get lost() {
-            return lock.lost
-          },
-          check: () => lock.check(),
-          renewDue: () => lock.renewDue()
-        }
-      })
+      const journal = new FileJournal(disk, { ...this.#options, isRenewed: this.#renewed.has(name) })
       journal.onClose = () => {
         if (lock.seized && disk.hasRenamed) this.#renewed.add(name)
       }
