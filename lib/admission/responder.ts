@@ -3,6 +3,7 @@
  *
  * The stream reads on only after a request is decided. So each stream causes one at a time.
  */
+import { LazyMap } from '../base/lazy.js'
 import { isCount } from '../base/limits.js'
 import { isGroupRoom } from '../host/core/layer.js'
 import { roomOf } from '../private/secret.js'
@@ -42,7 +43,7 @@ const fieldsByVerb: ReadonlyMap<unknown, readonly ((value: unknown) => boolean)[
 
 export class Responder implements Extension {
   /** The rooms that this stream has replaced, and may still fetch. */
-  readonly #replaced = new Map<string, Asker>()
+  readonly #replaced = new LazyMap<string, Asker>()
   #isEnded = false
 
   constructor(private readonly stream: RoomsStream, private readonly context: ResponderContext) {

@@ -13,6 +13,7 @@
  * An event is lost if no peer has it, if it arrives after its expiry, or if it leaves the log
  * before delivery.
  */
+import type { LazyMap } from '../../base/lazy.js'
 import { startOf } from '../log/author-age.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
@@ -27,7 +28,7 @@ import { noEvent, progressFrom, type Progress, type Topic } from './topic.js'
 /** The part of `EventBuffer` that a delivery uses. */
 type DeliveryHost = {
   readonly metAt: number | null
-  readonly deliveries: Map<Topic, Delivery>
+  readonly deliveries: LazyMap<Topic, Delivery>
   readonly stragglers: Stragglers
   trimSoon(): void
 }

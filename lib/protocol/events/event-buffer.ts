@@ -13,6 +13,7 @@
  * An *arrival* is the position of a change in this host's log: 1, 2, 3… over all authors. A
  * *reader* is a local subscriber of a topic.
  */
+import { LazyMap, LazySet } from '../../base/lazy.js'
 import { topicOf } from '../kinds/event.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
@@ -37,7 +38,7 @@ export class EventBuffer {
   /** Holds the events of all topics that have no `Topic` of their own. */
   private readonly unread = new Topic(this.replica, null, this.topics)
   /** The delivery of each topic that has readers. */
-  readonly deliveries = new Map<Topic, Delivery>()
+  readonly deliveries = new LazyMap<Topic, Delivery>()
   readonly stragglers = new Stragglers(() => this.claimed(null))
   /**
    * Whether this host is writing its events again for a new life (see `beginAnew`). Readers have
@@ -45,7 +46,7 @@ export class EventBuffer {
    */
   #isRewriting = false
   /** Emitters that wait until `mayEmit` is true or they are closed. */
-  readonly #waiters = new Set<{ isOver: () => boolean; resolve: () => void }>()
+  readonly #waiters = new LazySet<{ isOver: () => boolean; resolve: () => void }>()
   /**
    * When this host first received a peer's version vector; null until then. Events in that vector
    * count as emitted before the readers started.

@@ -17,6 +17,7 @@
  *     s["topic","author"]   [seq, until]: the author's events were dropped up to `seq`. The topic
  *                           is null for events without a reader.
  */
+import { LazyMap } from '../../base/lazy.js'
 import { eventKind, topicOf } from '../kinds/event.js'
 import type { Author } from '../log/author.js'
 import { isSame, type Change } from '../log/change.js'
@@ -83,11 +84,11 @@ export class Topic {
    * missed. An author is missing here if its latest event has expired, even if earlier events have
    * not.
    */
-  readonly latest = new Map<Author, Change>()
+  readonly latest = new LazyMap<Author, Change>()
   /**
    * By author id: the sequence number up to which events were dropped. They are not stored again.
    */
-  readonly droppedTo = new Map<string, Seq>()
+  readonly droppedTo = new LazyMap<string, Seq>()
   /** The number up to which this host's own events were dropped. */
   ownDroppedTo = 0
   /**
@@ -113,7 +114,7 @@ export class Topic {
    * The read progress by author id. It is kept after the log forgets the author, because the author
    * may emit again.
    */
-  readonly progress = new Map<string, Progress>()
+  readonly progress = new LazyMap<string, Progress>()
 
   /**
    * `all` lists this host's topics. The first one has the `name` null, and collects the events of

@@ -5,6 +5,7 @@
  * But the clock may be ahead. So the old changes stay in the journal, and return if the clock is set
  * back (clock-setback.ts). They are removed once it is trusted.
  */
+import { LazyMap, LazySet } from '../../base/lazy.js'
 import { CounterKind } from '../kinds/counter.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
@@ -29,9 +30,9 @@ type Dropped = { change: Incoming; rest: unknown }
 
 export class SetAside {
   /** The journal's entries of the letter `d`. */
-  readonly entries = new Map<string, string>()
+  readonly entries = new LazyMap<string, string>()
   /** The keys of the names that have had entries since there were none. */
-  readonly #names = new Set<string>()
+  readonly #names = new LazySet<string>()
   #cancel: (() => void) | null = null
 
   constructor(

@@ -6,6 +6,7 @@
  * times. So each batch and each rewrite has one more entry, the *redo record*. It repeats all such
  * entries that no complete batch has yet. The end of the next complete batch removes it.
  */
+import { LazyMap } from '../../base/lazy.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Replica } from '../replica/replica.js'
@@ -19,7 +20,7 @@ export class Transactions {
   /** The number of calls of `add`. */
   added = 0
   /** The entries that no complete batch has yet, with the value of `added` at their last update. */
-  readonly #open = new Map<string, { getEntries: () => Entry[]; added: number }>()
+  readonly #open = new LazyMap<string, { getEntries: () => Entry[]; added: number }>()
   #records = 0
 
   /** `getEntries` is called for each record. It replaces an earlier function with the same `id`. */

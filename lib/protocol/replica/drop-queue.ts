@@ -6,6 +6,7 @@
  * It still counts toward the limits, so each new change makes space for itself (`makeSpace`). If a limit
  * would refuse a change all the same, the caller must `flush`, and check again.
  */
+import { LazyMap } from '../../base/lazy.js'
 import { atOnce, sliceSteps, type Work } from '../../base/slices.js'
 import type { LaterDrops } from '../kinds/kind.js'
 import type { Change } from '../log/change.js'
@@ -27,7 +28,7 @@ export class DropQueue implements LaterDrops {
   /** A field, because it is read for each change. */
   isEmpty = true
   /** By the id of their name, the rows of the waiting changes. No list is empty. */
-  readonly #waiting = new Map<number, number[]>()
+  readonly #waiting = new LazyMap<number, number[]>()
   /**
    * By block and row, the arrival of each waiting change, or 0. The row may hold a newer change by
    * now, or none. Filling a Map would take as long as the rest of a large clear.

@@ -4,13 +4,14 @@
  *
  * A mentioned author is not forgotten, even if it has no changes left.
  */
+import { LazyMap } from '../../base/lazy.js'
 import type { Author } from '../log/author.js'
 
 type Mentioned = ReadonlyMap<string, unknown>
 
 export class Mentions {
   /** How many bodies mention an author, by its id. */
-  private readonly counts = new Map<string, number>()
+  private readonly counts = new LazyMap<string, number>()
 
   has(author: Author): boolean {
     return this.counts.has(author.id)

@@ -8,6 +8,7 @@
  * Waiting changes form two generations, so one timer serves them all. The timer runs for the older
  * generation. Once the peer has acknowledged that one, the younger generation takes its place.
  */
+import { LazySet } from '../../base/lazy.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Seq } from '../log/seq-set.js'
@@ -27,7 +28,7 @@ const claimMs = 5_000
 
 export class HeldBack {
   /** The authors whose changes the peer has asked to hold back. */
-  readonly authors = new Set<Author>()
+  readonly authors = new LazySet<Author>()
   /** The generations that wait, the older one first. */
   private generations: Generation[] = []
   /** When the older generation is overdue. */

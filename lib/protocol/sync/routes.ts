@@ -18,6 +18,7 @@
  *
  * A wrong route costs time or copies, never a change. Networks without a cycle have no routes.
  */
+import { LazyMap } from '../../base/lazy.js'
 import type { Author } from '../log/author.js'
 import type { Session } from './session.js'
 
@@ -37,11 +38,11 @@ const assumedOffer = 1_000
 const offerMax = 1_000_000
 
 export class Routes {
-  readonly #routes = new Map<Author, Route>()
+  readonly #routes = new LazyMap<Author, Route>()
   /**
    * The sessions that lie on a cycle, or lead from an author to one. Only these exchange numbers.
    */
-  readonly #exchanges = new Map<Session, Exchange>()
+  readonly #exchanges = new LazyMap<Session, Exchange>()
 
   /** Call when a session has brought a new change. Starts a route if the author has none. */
   arrived(author: Author, session: Session): void {

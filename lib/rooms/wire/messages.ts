@@ -3,6 +3,7 @@
  *
  * The layer's own frames have the field `$`. All others belong to the current channel's session.
  */
+import type { LazySet } from '../../base/lazy.js'
 import { isCount } from '../../base/limits.js'
 import { isList, isToken, must } from '../../protocol/wire/checks.js'
 import type { Frame } from '../../protocol/wire/message.js'
@@ -86,7 +87,7 @@ function isDigest(digest: unknown): digest is string | null {
 }
 
 /** Removes the first names of a set, and returns them: as many as fit into a message. */
-export function takeNames(set: Set<string>): string[] {
+export function takeNames(set: LazySet<string>): string[] {
   const names: string[] = []
   for (const name of set) {
     set.delete(name)

@@ -5,6 +5,7 @@
  * `allow` is asked before anything else. So a stranger's answers do not depend on which rooms exist,
  * and it causes no load.
  */
+import { LazyMap, LazySet } from '../../base/lazy.js'
 import { must } from '../../protocol/wire/checks.js'
 import type { Channel, ShutReason } from './channel.js'
 import type { StreamContext } from './context.js'
@@ -25,8 +26,8 @@ export class ServingEnd implements Watcher {
   /** The rooms that did not exist when the peer opened them; null before the first. */
   #created: Set<string> | null = null
   /** Cancels the delay of a channel's load. */
-  readonly #delays = new Map<Channel, () => void>()
-  readonly #toWake = new Set<string>()
+  readonly #delays = new LazyMap<Channel, () => void>()
+  readonly #toWake = new LazySet<string>()
   /** Whether a room was refused since the peer was last asked for its list. */
   #hasRefused = false
   #isEnded = false

@@ -3,6 +3,7 @@
  *
  * It works through the names in portions, so a host with many rooms stays responsive.
  */
+import { LazySet } from '../../base/lazy.js'
 import { must } from '../../protocol/wire/checks.js'
 import type { StreamContext } from './context.js'
 import { namesMax, takeNames } from './messages.js'
@@ -28,7 +29,7 @@ export interface ListListener {
 
 export class WantList {
   readonly #wanted = new Set<string>()
-  readonly #toSend = new Set<string>()
+  readonly #toSend = new LazySet<string>()
   /** The messages that the peer has not answered, oldest first. */
   readonly #unanswered: { names: string[]; digests: (string | null)[] }[] = []
   /** The names that the current pass has not reached, last first. */
