@@ -3,7 +3,12 @@
  * of released versions are in test/release/deletion.test.ts.
  */
 import test from 'tape'
+import { link } from '../../index.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { Shelf } from '../../lib/sim/journal.js'
+import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
+import { storeAt } from '../support/stores.js'
 import { deletionHistory } from './deletions.js'
 import { find } from './mutations.js'
 import { deletionMutations } from './mutations/deletion.js'
@@ -48,7 +53,31 @@ test("keeps an add that a peer's clear covers between two forks", (t) => {
 
 test('is wrong only as documented when a peer has deleted all that a backup lacks', (t) => {
   t.deepEqual(faultsIn(knownSeeds(456, 673, 1895), histories['a copy deletes before it meets a peer']), [])
+  t.deepEqual(faultsIn(knownSeeds(92), histories['partitions last for a year']), [])
   t.deepEqual(faultsIn(knownSeeds(5827), histories['journals are put back, copied and exported']), [])
+  t.end()
+})
+
+testOnce('needs `restored` to keep a new add when a peer has deleted all that a backup lacks', (t) => {
+  for (const restored of [true, false]) {
+    const [clock, shelf] = [new Clock(), new Shelf(new Chance(1))]
+    const [before, peer] = [storeAt(clock, 'a', { journal: shelf.open(clock) }), storeAt(clock, 'b')]
+    link(before, peer)
+    before.counter('calls').increment()
+    clock.run(1_000)
+    const backup = shelf.copy()
+    before.set('tags').add('deleted')
+    clock.run(1_000)
+    peer.delete({ kind: 'set', name: 'tags' })
+    void before.close()
+    clock.run(1_000)
+    shelf.putBack(backup, true)
+    const after = storeAt(clock, 'a', { journal: shelf.open(clock), restored })
+    for (const element of ['first', 'second']) after.set('tags').add(element)
+    link(after, peer)
+    clock.run(1_000)
+    for (const store of [after, peer]) t.deepEqual(store.set('tags').values().sort(), restored ? ['first', 'second'] : ['second'])
+  }
   t.end()
 })
 
