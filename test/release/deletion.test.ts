@@ -17,6 +17,8 @@ import { Clock } from '../support/clock.js'
 import { forEachRelease, isAtLeast } from '../support/released.js'
 import { storeAt } from '../support/stores.js'
 
+const minute = 60_000
+
 forEachRelease('deletion beside hosts', (project, version) => {
   // That version deletes too: see expiring-markers.test.ts.
   if (isAtLeast(version, '0.4.0')) return
@@ -25,6 +27,29 @@ forEachRelease('deletion beside hosts', (project, version) => {
     const { createStore: createOld } = await project.load<typeof Main>('.')
     const seeds = seedsOf(40, 2)
     t.deepEqual(faultsIn(seeds, (seed) => deletionHistory(seed, { createOld, expires: seed % 2 === 0 })), [], toldOf(seeds))
+  })
+
+  testOnce(`forwards an extended counter's markers only when ${version} is connected at the earlier expiry`, async (t) => {
+    const { createStore } = await project.load<typeof Main>('.')
+    for (const isConnected of [true, false]) {
+      const clock = new Clock()
+      const [today, guest] = [storeAt(clock, 'today'), storeAt(clock, 'guest')]
+      const old = createStore({ host: 'old', time: clock, now: clock.date })
+      const cut = link(today, old)
+      today.counter('votes').increment(10, { expire: clock.date() + minute })
+      today.delete({ kind: 'counter', name: 'votes' })
+      clock.run(1_000)
+      today.counter('votes').increment(1, { expire: clock.date() + 60 * minute })
+      clock.run(isConnected ? minute : 1_000)
+      cut()
+      clock.run(40 * minute)
+      link(guest, old)
+      clock.run(1_000)
+      t.equal(guest.counter('votes').value, isConnected ? 1 : 11)
+      link(guest, today)
+      clock.run(minute)
+      t.deepEqual([guest, today].map((store) => store.counter('votes').value), [1, 1])
+    }
   })
 
   testOnce(`reconnects once, and is coherent, when a register is deleted beside a node of ${version}`, async (t) => {
