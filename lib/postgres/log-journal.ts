@@ -19,7 +19,7 @@ export class LogJournal implements Journal {
   readonly durable = 'sync'
   readonly doubt = 'other servers write to this room too'
   readonly damaged = false
-  readonly isShared = true
+  readonly isLogOfServers = true
   source: Source | null = null
   onFault: ((error: Error) => void) | null = null
   /** Null before `fill`, and if that has failed. */
