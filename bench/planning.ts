@@ -100,6 +100,19 @@ const lines: readonly Line[] = [
     ours: 'ours',
     others: { NATS: 'NATS', Redis: 'Redis' }
   },
+  ofPub('CPU of a pub for a message, with its heartbeats: 600 users in groups of four', 'ms', '600', 'a message, ms of CPU'),
+  ofPub('The same with 6,000 users', 'ms', '6,000', 'a message, ms of CPU'),
+  ofPub('CPU of a pub with 6,000 idle users', 'ms a second', '6,000', 'an idle second, ms of CPU'),
+  ofPub('Heap of that pub for a user', 'kB', '6,000', 'a user, kB'),
+  ofPub('Heap of that pub for an empty room in memory', 'kB', '6,000', 'a loaded room, kB'),
+  {
+    what: 'CPU of a browser to fetch, decrypt and store a group of 30,000 messages',
+    row: 'join',
+    unit: 'ms',
+    ours: 'a group: join',
+    others: { 'yjs, which encrypts nothing,': 'yjs: join' }
+  },
+  { what: 'CPU of a browser to reload them', row: 'join', unit: 'ms', ours: 'a group: reload', others: { yjs: 'yjs: reload' } },
   {
     what: 'Start of the program, until its first answer',
     row: 'start',
@@ -108,6 +121,11 @@ const lines: readonly Line[] = [
     others: { NATS: 'NATS: until its first answer', Redis: 'Redis: until its first answer' }
   }
 ]
+
+function ofPub(what: string, unit: string, users: string, part: string): Line {
+  const subjectOf = (system: string): string => `${users} users: ${system}, ${part}`
+  return { what, row: 'pub', unit, ours: subjectOf('ours'), others: { Hocuspocus: subjectOf('Hocuspocus') } }
+}
 
 /** Returns the table in Markdown, and its machines. A figure that was not measured is left out. */
 export function planningOf(results: readonly Result[]): string {
