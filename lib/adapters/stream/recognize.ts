@@ -54,16 +54,17 @@ const taken = /* @__PURE__ */ new WeakSet<object>()
 
 /**
  * `channel` names the channel if the carrier is shared through Protomux; null refuses such a carrier.
+ * `bytesMax` is the option `messageBytesMax`, for a connection that splits its writes by itself.
  *
  * @throws GossipError `ERR_OPTION` if the carrier is of no known kind, or cannot be used.
  */
-export function recognize(carrier: unknown, channel: string | null): Recognized {
-  const recognized = match(carrier, channel)
+export function recognize(carrier: unknown, channel: string | null, bytesMax?: number): Recognized {
+  const recognized = match(carrier, channel, bytesMax)
   if (recognized === null) throw unknownKind(carrier, channel)
   return recognized
 }
 
-function match(carrier: unknown, channel: string | null): Recognized | null {
+function match(carrier: unknown, channel: string | null, bytesMax?: number): Recognized | null {
   if (!isObject(carrier)) return null
   // Each driver declares the part of the carrier that it uses.
   const driven = (driver: (carrier: never, events: Events) => Driver) => () =>
@@ -91,7 +92,7 @@ function match(carrier: unknown, channel: string | null): Recognized | null {
   if (!has(carrier, 'send', 'close', 'addEventListener')) return null
   if ('writableNeedsDrain' in carrier) return { take: driven(libp2p) }
   if (typeof readyState === 'number') {
-    return { take: () => (readyState > 1 ? closed() : ofWebSocket(carrier as unknown as WebSocketLike)), isBytes: true }
+    return { take: () => (readyState > 1 ? closed() : ofWebSocket(carrier as unknown as WebSocketLike, bytesMax)), isBytes: true }
   }
   if (typeof readyState !== 'string') return null
   if (carrier['ordered'] === false || isLimit(carrier['maxRetransmits']) || isLimit(carrier['maxPacketLifeTime'])) {

@@ -163,6 +163,24 @@ test('splits frames at messageBytesMax', async (t) => {
   t.equal(Math.max(...sizes), 1_000)
 })
 
+test('sends no larger message than messageBytesMax when a WebSocket gathers small frames', async (t) => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
+  await once(server, 'listening')
+  const [store, options] = [createStore({ host: 'alpha' }), { messageBytesMax: 10 }]
+  for (const send of [
+    (socket: WebSocket) => replicate(store, socket, options),
+    (socket: WebSocket) => pull(pull.values([new Uint8Array(7), new Uint8Array(25)]), connectionOf(socket, options).sink)
+  ]) {
+    send(new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`))
+    const [socket] = await once(server, 'connection') as [WebSocket]
+    const [first] = await once(socket, 'message') as [Buffer]
+    t.equal(first.length, 10)
+    socket.terminate()
+  }
+  await store.close()
+  server.close()
+})
+
 test('splits frames for simple-peer as for a data channel', (t) => {
   const sizes: number[] = []
   const peer = Object.assign(new PassThrough(), {
