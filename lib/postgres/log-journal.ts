@@ -153,8 +153,8 @@ export class LogJournal implements Journal {
   }
 
   async #store(log: RoomLog, core: Core): Promise<void> {
-    if (core.replica.erasures !== this.#erasures) log.reviewFollows()
-    this.#erasures = core.replica.erasures
+    if (core.replica.erasures.count !== this.#erasures) log.reviewFollows()
+    this.#erasures = core.replica.erasures.count
     const hasAppended = await log.append()
     if (this.#mustExist && !log.isPresent) await log.create()
     // A success would make the room writable again.

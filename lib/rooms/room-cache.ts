@@ -258,7 +258,7 @@ export class RoomCache {
     const { room, bytes, changedAt, hasReturned } = place
     const { warmMs, openMax, loadedBytesMax } = this.context.limits
     const isFree = this.size <= openMax / 2 && this.bytes <= loadedBytesMax / 2
-    const isWorthIt = (hasReturned || bytes >= largeBytes) && room.store?.isScrubDue === false
+    const isWorthIt = (hasReturned || bytes >= largeBytes) && room.store?.hasDeleted === false
     if (isFree && isWorthIt && now < changedAt + warmMs)
       return this.#checkAt(place, changedAt + warmMs)
     if (changedAt > -Infinity) this.#departed.set(room.name, now)

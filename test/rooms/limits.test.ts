@@ -274,3 +274,15 @@ test("keeps a group's room in memory for warmMs when it has a message every few 
   t.deepEqual(await chat({ idleMs: roomLimits.idleMs }), [5, 5], 'not with an explicit idleMs')
   t.deepEqual(await chat({ openMax: 1 }), [5, 5], 'not without free places')
 })
+
+test('keeps a chat in memory for warmMs when its messages expire, but not after a deletion', async (t) => {
+  const { world, pub } = await pubOf({ limits: { warmMs: undefined } })
+  for (const post of namesOf(15)) {
+    await pub.use((store) => store.register(post).write('soup?', { expire: store.now() + 5 * minute }))
+    await world.run(4 * minute)
+  }
+  t.deepEqual([pub.disk.loads.length, pub.disk.loaded.length], [2, 1])
+  await pub.use((store) => store.delete({ kind: 'register', name: 'r14' }))
+  await world.run(roomLimits.idleMs + second)
+  t.deepEqual(pub.disk.loaded, [])
+})

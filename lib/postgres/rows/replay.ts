@@ -65,7 +65,7 @@ export class Replay {
     const [seq, text, part, body, expire = null, , place = 0] = line
     const [kind, known] = [replica.kind(run.kind), this.#expiries.endOf(line)]
     // The core would add the line of an ended use to the name's present use.
-    if (this.hasEnded(run.kind, known)) return replica.noteErasure()
+    if (this.hasEnded(run.kind, known)) return replica.erasures.note()
     const [from, verdict] = [author === replica.own ? fromLog : 0, run.seal && { field: run.seal, place }]
     const change: Incoming = {
       author,
@@ -90,7 +90,7 @@ export class Replay {
       throw new Error(`it holds ${run.kind} ${shown(text)}, whose ${outcome} the option 'limits' or 'numbers' does not allow`)
     }
     ledger.heldOf(author).note(seq, replica.limits.rangesMax)
-    if (outcome === 'past') replica.noteErasure()
+    if (outcome === 'past') replica.erasures.note()
     else if (outcome === 'kept' && log.end === arrival) ledger.noteStored(arrival)
     else this.#compareWithCell(change)
   }

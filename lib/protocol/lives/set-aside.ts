@@ -188,7 +188,7 @@ export class SetAside {
   #remove(key: string): void {
     this.entries.delete(key)
     if (this.entries.size === 0) this.#names.clear()
-    this.replica.noteErasure()
+    this.replica.erasures.note(true)
     this.writer.removeLast(key)
   }
 }

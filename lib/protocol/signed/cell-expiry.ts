@@ -80,7 +80,7 @@ export class CellExpiry {
   #dropExpired(cells: readonly Change[]): void {
     const { replica, replica: { signing, writer } } = this
     for (const cell of cells) if (identityIn(cell.author.id) === signing?.identity) writer?.aside.keepCell(cell)
-    dropAndReport(replica, cells)
+    dropAndReport(replica, cells, true)
   }
 
   /** Sweeps for as long as the search of a large name would take. Mostly that saves the search. */
@@ -107,10 +107,10 @@ export class CellExpiry {
 }
 
 /** Drops cells, and then tells the listeners of each of their names. */
-export function dropAndReport(replica: Replica, cells: readonly Change[]): void {
+export function dropAndReport(replica: Replica, cells: readonly Change[], isExpired = false): void {
   const names = new Map(cells.map(({ name }) => [name.id, name]))
   for (const cell of cells) finishClear(replica, cell)
-  for (const cell of cells) if (isLive(cell)) replica.drop(cell)
+  for (const cell of cells) if (isLive(cell)) replica.drop(cell, isExpired)
   for (const name of names.values()) if (name.isHeld) replica.removeEmpty(name)
   for (const name of names.values()) {
     const { id, kind, text } = name
