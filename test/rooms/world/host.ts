@@ -25,6 +25,8 @@ export type HostOptions = Pick<RoomsOptions, 'limits' | 'options'> & {
   optionsMs?: number
   /** Whether the storage has the method `sizeOf`. Default false. */
   hasSizes?: boolean
+  /** The `createRooms` of a released version. */
+  create?: typeof createRooms
 }
 
 export type StartOptions = { restored?: boolean }
@@ -78,12 +80,13 @@ export class Host {
     const { clock, chance } = this.world
     const { host, options: given, optionsMs = 0 } = this.options
     // Most stories need their rooms closed after a minute.
-    const limits = { warmMs: 1, ...this.options.limits }
+    const { create = createRooms } = this.options
+    const limits = { ...create === createRooms && { warmMs: 1 }, ...this.options.limits }
     const time = this.#process = new Process(clock)
     const now = (): number => clock.date() + (this.options.aheadMs ?? 0)
     const options = optionsMs === 0 ? given : (name: string) => time.sleep(optionsMs).then(() => given?.(name) ?? {})
     const journal = this.disk.journalsOf(time)
-    const rooms = await createRooms({ host, limits, options, restored, journal, time, now, random: () => chance.next() })
+    const rooms = await create({ host, limits, options, restored, journal, time, now, random: () => chance.next() })
     rooms.on('error', (error) => void this.errors.push(error))
     for (const event of ['forbidden', 'stalled'] as const) rooms.on(event, (row) => void this.obstacles.push(row))
     if (time.isRunning) this.#rooms = rooms

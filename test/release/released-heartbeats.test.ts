@@ -1,0 +1,30 @@
+/**
+ * Connects idle rooms with those of released versions, over slow links.
+ */
+import test from 'tape'
+import { minute, World } from '../rooms/world.js'
+import { forEachRelease, isAtLeast } from '../support/released.js'
+
+forEachRelease('heartbeats of rooms', (project, version) => {
+  if (!isAtLeast(version, '0.5.0')) return
+
+  for (const old of ['ann', 'pub']) {
+    test(`stays coherent at both ends when ${old} is of ${version}, and a round trip takes up to 9 s`, async (t) => {
+      const { createRooms } = await project.load<typeof import('../../lib/rooms/index.js')>('./rooms')
+      for (const latencyMs of [10, 1_000, 1_900, 2_500, 3_600, 4_000, 4_500]) {
+        const world = new World()
+        const start = (host: string, peer: string) =>
+          world.start({ host, options: () => ({ expect: [peer] }), ...host === old && { create: createRooms } })
+        const [ann, pub] = [await start('ann', 'pub'), await start('pub', 'ann')]
+        world.connect(ann, pub, { latencyMs })
+        const stores = [await ann.open(), await pub.open()]
+        stores[0]?.counter('n').increment()
+        await world.run(minute)
+        let alarms = 0
+        for (const store of stores) store.on('incoherent', () => (alarms += 1))
+        await world.run(5 * minute)
+        t.deepEqual([alarms, ...stores.map(({ coherent }) => coherent)], [0, true, true], `${latencyMs} ms each way`)
+      }
+    })
+  }
+})
