@@ -38,6 +38,20 @@ export const obstacleStories = {
     assert.match(next.errors.join(), /ERR_FULL.*old link still works.*dailyMax/)
   },
 
+  async 'shows the progress of a long join only until it is in sync'(world) {
+    const { ann, id, link } = await world.family()
+    const store = await ann.groups.open(id)
+    for (let i = 0; i < 150; i += 1) store.register(`post/${i}`).write('x'.repeat(2_000))
+    await ann.groups.ready(id)
+    const options = () => ({ limits: { changesPerSecondMax: 230, changesBurstMax: 10 } })
+    const { groups, groups: { status } } = await (await world.person('eve')).tab({ options })
+    const syncedStates = new Set<boolean>()
+    status.subscribe(() => status.value.progress && syncedStates.add(status.value.synced))
+    await groups.ready(await groups.join(link))
+    await world.sleep(1_000)
+    assert.deepEqual([...syncedStates], [false])
+  },
+
   async 'shuts a removed member out before the move is finished'(world) {
     const { ann, id, link } = await world.family()
     const eve = await world.member('eve', link)
