@@ -19,6 +19,7 @@ import { hexOf } from '../../host/core/random-ids.js'
 import { keyRange, openDatabase, readRange, transact, type Database, type Store } from '../../journal/level/databases.js'
 import { newHost } from '../../journal/level/indexed-db.js'
 import type { RoomsLock } from './rooms-lock.js'
+import { hasSpareSpace } from './spare-space.js'
 import { requestLock, type HeldLock, type Release } from './web-locks.js'
 
 const version = 2
@@ -125,6 +126,11 @@ export class FencedDatabase {
       await this.disconnect()
       throw error
     }
+  }
+
+  /** Resolves with whether the quota has space for a write that can wait. */
+  async hasSpareSpace(): Promise<boolean> {
+    return hasSpareSpace(this.#connected())
   }
 
   async disconnect(): Promise<void> {

@@ -2,7 +2,8 @@
  * The journal of a page's room, or of its index: packs in a fenced database.
  *
  * Format 1 has a record for each entry. Opening a journal packs these *loose* entries, some in each
- * transaction. If one fails, the rest stay in use beside the packs until a later opening.
+ * transaction. If one fails, or little space is free, the rest stay in use beside the packs until
+ * a later opening.
  */
 import { ignore } from '../../base/pull.js'
 import { atOnce, type Work } from '../../base/slices.js'
@@ -113,12 +114,14 @@ export class PackedJournal implements Journal {
     if (packs.size < records.size && this.#database.canWrite) await this.#packLoose().catch(ignore)
   }
 
+  /** Each step needs spare space, because Chromium frees the space of deleted records only much later. */
   async #packLoose(): Promise<void> {
     let step: Entry[] = []
     let chars = 0
     // They are in the order of their keys, and one deletion of a range costs far less than many of keys.
     for (const [key, value] of this.#loose) {
       if (chars >= stepChars) {
+        if (!await this.#database.hasSpareSpace()) return
         const range = keyRange(this.#loosePrefix + (step[0]?.[0] ?? ''), this.#loosePrefix + key)
         await this.#write(step, [range])
         step = []
@@ -127,7 +130,7 @@ export class PackedJournal implements Journal {
       step.push([key, value])
       chars += key.length + value.length
     }
-    await this.#write(step, [keyRange(firstDataKey, packPrefix)])
+    if (await this.#database.hasSpareSpace()) await this.#write(step, [keyRange(firstDataKey, packPrefix)])
   }
 
   /** `looseRanges` must cover the loose records of the entries. By default, each is deleted singly. */

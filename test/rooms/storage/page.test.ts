@@ -118,6 +118,27 @@ test('opens and renames format 1 without space to pack it, packs it later, and t
   t.deepEqual([await rejected(journals.open('chat')), storage.openCount], ['ERR_JOURNAL', 0], 'refuses a newer format')
 })
 
+test('stops packing format 1 when the browser reports little space, and goes on when it reports much', async (t) => {
+  const storage = new PageStorage(t)
+  await storeInOldFormat(many)
+  const [journals, whole] = [await tabOf(storage), textOf(Object.fromEntries(many))]
+  /** Each estimate takes the next of `freeBytes`. After the last one, it rejects. */
+  const recordsAfter = async (...freeBytes: number[]): Promise<number> => {
+    const estimate = async (): Promise<object> =>
+      freeBytes.length > 0 ? { usage: 1e9, quota: 1e9 + Number(freeBytes.shift()) } : Promise.reject(new TypeError('unknown'))
+    Object.assign(Reflect.get(globalThis, 'navigator') as object, { storage: { estimate } })
+    t.ok(textOf(await stored(journals)) === whole)
+    return recordsOf(storage).size
+  }
+  storage.puts = 0
+  await recordsAfter(1e6)
+  await recordsAfter()
+  t.equal(storage.puts, 0, 'tries no write')
+  const left = await recordsAfter(1e9, 1e6)
+  t.ok(left > 100 && left < 2_000, `${left} records after the first step`)
+  t.ok(await recordsAfter(1e9) < 40)
+})
+
 for (const writes of [0, 1, 2, 3]) {
   test(`refuses all calls of a tab that has not heard of the theft after its ${writes} writes`, async (t) => {
     const storage = new PageStorage(t)

@@ -89,6 +89,8 @@ test('opens a room of 0.5.0 that has no space to be packed, and drops a room whe
   await holds(tab, 'chat(10, 5000).then(() => navigator.storage.estimate()).then(({ usage }) => usage > 1.3e6)')
   const stored = await tab.evaluate('chat(0)')
   await tab.evaluate('rooms.close()')
+  // The page now trusts Chromium's estimate, which is too high. So a step of the packing fails.
+  await tab.evaluateOnNewDocument("Object.defineProperty(navigator, 'userAgent', { value: 'other' })")
   await tab.goto(`${origin}/today`)
   for (const visit of ['first', 'second']) {
     await tab.reload()
@@ -104,6 +106,28 @@ test('opens a room of 0.5.0 that has no space to be packed, and drops a room whe
     await setTimeout(3_000)
     return await tab.evaluate('start().then(() => chat(20)).then(() => true, () => false)') as boolean
   })
+})
+
+test('keeps a room of 0.5.0 writable when little space is free, and packs it when much is', { skip }, async (t) => {
+  const [origin, browser] = await Promise.all([originOf(t), browserOf(t, 'chromium')])
+  const tab = await tabAt(browser, `${origin}/old`)
+  const session = await tab.createCDPSession()
+  const usage = async (): Promise<number> => (await session.send('Storage.getUsageAndQuota', { origin })).usage
+  await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 2_000_000 })
+  await tab.evaluate('start()')
+  while (await usage() < 1.5e6) await tab.evaluate('chat(10, 5000)')
+  await tab.evaluate('rooms.close()')
+  const before = await usage()
+  const visit = async (): Promise<unknown> => {
+    await tab.goto(`${origin}/today`)
+    return tab.evaluate('start().then(() => chat(1)).then(() => rooms.close()).then(() => errors, (error) => [error.code])')
+  }
+  for (const count of [1, 2, 3]) t.deepEqual(await visit(), [], `visit ${count}`)
+  const grown = await usage() - before
+  t.ok(grown < 150_000, `${grown} bytes more`)
+  await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 100_000_000 })
+  t.deepEqual([await visit(), await tab.evaluate("records('loose')")], [[], 0], 'is packed')
+  t.ok(await usage() < 10_000_000, 'the checks for space have stored nothing')
 })
 
 test('stores nothing of a write whose record exceeds the quota in Firefox', { skip: skipFirefox || lack(why) }, async (t) => {
