@@ -2,7 +2,7 @@
  * Plays random histories of a group in rooms, and compares the members with a model.
  */
 import test from 'tape'
-import { seedsOf, toldOf } from '../sim/seeds.js'
+import { seedsOf, testOnce, toldOf } from '../sim/seeds.js'
 import { slow } from '../support/slow.js'
 import { days } from './world/days.js'
 import { history } from './world/history.js'
@@ -25,3 +25,7 @@ for (const [sort, lies] of Object.entries({ honest: [], withholding: withholds, 
     t.deepEqual(faults.slice(0, 10), [], toldOf(seeds))
   })
 }
+
+testOnce('exchanges no more than the names that expire when only these have differed at an honest pub', slow, async (t) => {
+  for (const seed of [4, 26, 32]) t.deepEqual(await days([], seed), [], `seed ${seed}`)
+})

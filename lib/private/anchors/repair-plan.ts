@@ -58,8 +58,10 @@ export class RepairPlan {
     const { residue, isInExpiring } = difference
     const hasReturned = residue === this.suspicion?.[0]
     if (!isExact && !hasReturned) return this.#countVisit(residue) ?? (isInExpiring ? 'expiring' : null)
-    this.suspicion = [residue, 0, true]
-    return isInExpiring && !hasReturned ? 'expiring' : 'all'
+    // Names that expire also differ at an honest pub, and their exchange may mend only the other member.
+    const isSure = !isInExpiring || hasReturned
+    this.suspicion = [residue, 0, isSure]
+    return isSure ? 'all' : 'expiring'
   }
 
   #countVisit(residue: number): 'all' | null {
