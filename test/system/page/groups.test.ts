@@ -12,7 +12,7 @@ import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
 import { installed, startExample } from './example.js'
-import { opened, picture } from './opened.js'
+import { expectOutage, opened, picture } from './opened.js'
 
 const hasReact = existsSync(join(root, 'test/system/runtimes/node_modules/react-dom'))
 const skip = noChromium || lack(hasReact ? null : 'React is not installed: npm ci --prefix test/system/runtimes')
@@ -27,8 +27,6 @@ const texts = {
   unsent: 'green tea',
   news: 'birthday cake for Eve'
 }
-
-const killedHost = /ERR_CONNECTION_|ERR_EMPTY_RESPONSE|closed before receiving a handshake/
 
 async function enter(page: Page, label: string, text: string): Promise<void> {
   await page.getByRole('textbox', { name: label }).fill(text)
@@ -49,7 +47,7 @@ async function lists(page: Page, ...items: string[]): Promise<void> {
 
 /** Opens the page in a new profile, and adds its frames and requests to `traffic`. */
 async function person(t: Test, name: string, link: string, traffic: string[]): Promise<Page> {
-  const page = await opened(t, new URL(link).origin, killedHost)
+  const page = await opened(t, new URL(link).origin)
   await page.goto('about:blank')
   page.on(
     'request',
@@ -108,6 +106,7 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   const box = await ann.locator('td:last-child').first().textContent() ?? 'no box'
   t.ok(await pictures(ann, 'groups'), 'the page fits 360 px')
 
+  expectOutage(ann, bob, eve)
   await first.stop('SIGKILL')
   const disks = [diskOf(first.folder)]
   for (const [page, item] of [[eve, offline], [bob, unsent]] as const) {
@@ -184,7 +183,7 @@ test('draws the progress when a newcomer joins a long chat', { skip }, async (t)
   const store = await ann.open(id)
   for (let i = 1_000; i < 9_000; i += 1) store.register(`chat/${i}`).write({ by: 'Ann', text: `Message ${i}` })
   await ann.ready(id, { timeoutMs: deadlineMs })
-  const bob = await opened(t, url, killedHost)
+  const bob = await opened(t, url)
   await bob.setViewportSize({ width: 360, height: 740 })
   await enter(bob, 'Your name', 'Bob')
   // On a fast machine the bar is gone before a poll sees it.
@@ -213,6 +212,7 @@ test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip ||
   await press(ann, 'Make a new link')
   await says(ann, 'The group has moved')
   const link = await linkOf(ann)
+  expectOutage(ann, eve)
   await old.stop()
   await says(ann, 'Offline')
   await enter(ann, 'New item', unsent)

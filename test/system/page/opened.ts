@@ -10,17 +10,32 @@ import { profileOf } from '../../support/browser.js'
 
 const pictures = fileURLToPath(new URL('../../../.ci/pictures/', import.meta.url))
 
-/** A stopped host ends its streams and causes 503 responses. The browser logs both as errors. */
-const stoppedHost = /status of 503|ERR_INCOMPLETE_CHUNKED|ERR_CONNECTION_REFUSED/
+/**
+ * What Chromium logs about a host that stops. The words depend on how far the connection had come:
+ * not accepted yet, accepted, asked, or answered.
+ */
+const lostHost = new RegExp([
+  'ERR_CONNECTION_(REFUSED|RESET|CLOSED)',
+  'ERR_SOCKET_NOT_CONNECTED',
+  'ERR_EMPTY_RESPONSE|closed before receiving a handshake',
+  'status of 503|ERR_INCOMPLETE_CHUNKED'
+].join('|'))
 
-/** Opens a page. Any error in it but the `expected` fails the test, including a violation of its security policy. */
-export async function opened(t: Test, url: string, expected = stoppedHost): Promise<Page> {
+const mayLoseHost = new WeakSet<Page>()
+
+/** Lets these pages log lost connections from now on. Call it before their host stops. */
+export function expectOutage(...pages: Page[]): void {
+  for (const page of pages) mayLoseHost.add(page)
+}
+
+/** Opens a page. Any error in it fails the test, including a violation of its security policy. */
+export async function opened(t: Test, url: string): Promise<Page> {
   const context = await profileOf(t, { viewport: { width: 1240, height: 1000 }, reducedMotion: 'no-preference' })
   const page = await context.newPage()
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
   page.on('console', (message) => {
-    if (message.type() === 'error' && !expected.test(message.text()))
-      t.fail(`the page logged an error: ${message.text()}`)
+    const isExpected = mayLoseHost.has(page) && lostHost.test(message.text())
+    if (message.type() === 'error' && !isExpected) t.fail(`the page logged an error: ${message.text()}`)
   })
   page.on('request', (request) => {
     if (!request.url().startsWith(url)) t.fail(`the page asked for ${request.url()}`)

@@ -12,7 +12,7 @@ import { hosted, listening, program, run } from '../../support/built.js'
 import { holds, skip } from '../../support/chromium.js'
 import { Program } from '../../support/program.js'
 import { events, post, served, until } from '../../support/requests.js'
-import { flag, opened, picture } from './opened.js'
+import { expectOutage, flag, opened, picture } from './opened.js'
 import { scratchFolder } from '../../support/scratch.js'
 
 /** A folder with some text to count. */
@@ -54,6 +54,7 @@ test('five hosts appear; a link is cut by a click and the flag turns; it is heal
   await flag(page, 'coherent')
   await cable(page, 'live')
 
+  expectOutage(page)
   await page.getByRole('button', { name: 'Kill δ' }).click()
   await page.getByRole('button', { name: 'Restart δ' }).waitFor()
   await page.waitForSelector('.host.down[data-host="δ"]')
