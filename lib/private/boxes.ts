@@ -19,7 +19,7 @@ const padBytes = 32
 export type Content = [kind: string, name: string, part: string, body: unknown]
 
 /** What a change keeps in clear. Its box opens only with these. */
-export type Place = { author: string; seq: Seq; said: Expire }
+export type BoxAddress = { author: string; seq: Seq; said: Expire }
 
 export class Boxes {
   constructor(private readonly cipher: Cipher) {}
@@ -34,18 +34,18 @@ export class Boxes {
     return part === '' ? '' : this.cipher.hash(JSON.stringify([kind, name, part]))
   }
 
-  seal(content: Content, place: Place): Soon<string> {
+  seal(content: Content, place: BoxAddress): Soon<string> {
     const clear = this.padded(JSON.stringify(content))
     const bound = this.boundOf(place)
     return this.cipher.seal(clear, bound, this.nonceSeedOf(bound, clear))
   }
 
   /** Returns null unless a member has sealed the box for this place. */
-  open(box: string, place: Place): Soon<Content | null> {
+  open(box: string, place: BoxAddress): Soon<Content | null> {
     return after(this.cipher.open(box, this.boundOf(place)), (clear) => (clear === null ? null : contentOf(clear)))
   }
 
-  private boundOf({ author, seq, said }: Place): string {
+  private boundOf({ author, seq, said }: BoxAddress): string {
     return JSON.stringify([author, seq, said])
   }
 

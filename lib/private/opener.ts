@@ -8,13 +8,13 @@ import type { Limits } from '../base/limits.js'
 import { latest, type Expire } from '../protocol/log/expire-time.js'
 import type { Parsed } from '../protocol/wire/parse.js'
 import { AuthorNumbers } from './author-numbers.js'
-import { boxKind, type Boxes, type Content, type Place } from './boxes.js'
+import { boxKind, type Boxes, type Content, type BoxAddress } from './boxes.js'
 import { after, all, type Soon } from './cipher.js'
 
 type Of<Type extends Parsed['type']> = Extract<Parsed, { type: Type }>
 
 /** A received change. `content` is null for a bad box. */
-export type Opened = Place & { content: Content | null }
+export type Opened = BoxAddress & { content: Content | null }
 
 export class Opener {
   readonly numbers = new AuthorNumbers(this.limits.authorsMax)
@@ -68,7 +68,7 @@ export class Opener {
   }
 
   /** A change in clear counts as a bad box. */
-  private contentOf({ kind, bodies }: Of<'change'>, i: number, place: Place): Soon<Content | null> {
+  private contentOf({ kind, bodies }: Of<'change'>, i: number, place: BoxAddress): Soon<Content | null> {
     const box = bodies[i]
     return kind === boxKind && typeof box === 'string' ? this.boxes.open(box, place) : null
   }

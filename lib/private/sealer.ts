@@ -10,7 +10,7 @@ import { eventKind } from '../protocol/kinds/event.js'
 import type { Ask, Bye, Changes, Frame, Have, Hello, KeyProof, Message, Ping } from '../protocol/wire/message.js'
 import { parseBodies } from '../protocol/wire/unparsed.js'
 import { AuthorNumbers } from './author-numbers.js'
-import { boxKind, type Boxes, type Content, type Place } from './boxes.js'
+import { boxKind, type Boxes, type Content, type BoxAddress } from './boxes.js'
 import { after, all, type Soon } from './cipher.js'
 import type { Address, EventRing } from './event-ring.js'
 
@@ -83,7 +83,7 @@ export class Sealer {
     return addresses.map(([kind, name], i) => (name === addresses[i - 1]?.[1] ? hash : hash = this.boxes.nameOf(kind, name)))
   }
 
-  private changesOf({ s, k, q, n, p, e, c }: Changes): [Content, Place][] {
+  private changesOf({ s, k, q, n, p, e, c }: Changes): [Content, BoxAddress][] {
     const author = typeof s === 'number' ? this.numbers.idOf(s, null) : this.numbers.idOf(...s)
     let seq = 0
     return q.map((step, i) => {

@@ -17,7 +17,7 @@ import type { JournalWriter, JournalWriterOptions } from '../persistence/writer.
 import type { Incoming } from '../replica/incoming.js'
 import type { Replica } from '../replica/replica.js'
 
-type Place = [kind: string, text: string, part: string, author: string, seq: Seq]
+type AsideKey = [kind: string, text: string, part: string, author: string, seq: Seq]
 
 /**
  * `known` is the expiry of the change's name, which was over at `overAt`. `rest` is the part of a
@@ -44,7 +44,7 @@ export class SetAside {
   /** Takes the entries that the journal had at the start. */
   restore(entries: Iterable<readonly [key: string, value: string]>): void {
     for (const [key, value] of entries) {
-      const [kind, text] = JSON.parse(key.slice(1)) as Place
+      const [kind, text] = JSON.parse(key.slice(1)) as AsideKey
       this.entries.set(key, value)
       this.#names.add(nameKey({ kind, text }))
     }
@@ -118,7 +118,7 @@ export class SetAside {
   }
 
   #add({ name, part, author, seq }: Change, content: Content): void {
-    const place: Place = [name.kind, name.text, part, author.id, seq]
+    const place: AsideKey = [name.kind, name.text, part, author.id, seq]
     const [key, value] = [`d${JSON.stringify(place)}`, JSON.stringify(content)]
     this.entries.set(key, value)
     this.writer.note(key, () => value)
@@ -129,7 +129,7 @@ export class SetAside {
     const { replica } = this
     const [overAt, known, expire, body, rest = body] = JSON.parse(value) as Content
     if (!replica.clockSetback.isEarly(replica.clock(), overAt)) return []
-    const [kindName, text, part, id, seq] = JSON.parse(key.slice(1)) as Place
+    const [kindName, text, part, id, seq] = JSON.parse(key.slice(1)) as AsideKey
     const [kind, author] = [replica.kind(kindName), replica.log.meet(id) as Author]
     this.#remove(key)
     return [{ change: { author, seq, kind, text, part, expire, known, body, from: 0, repairs: null, permit: null }, rest }]
