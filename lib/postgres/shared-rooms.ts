@@ -34,11 +34,11 @@ export class SharedRooms<Store extends Closable = Closable> extends Rooms<Store>
     this.tables = context.tables
     this.feed = context.feed
     this.feed.start({
-      hasUsers: () => this.streams.open.size > 0 || this.places.rooms().some(({ holds }) => holds > 0),
+      hasUsers: () => this.streams.open.size > 0 || this.cache.rooms().some(({ holds }) => holds > 0),
       polled: (heads, isBreak) => this.takeNews(heads, isBreak),
       failed: (error, isFirst) => {
         // If the database returns from a backup, an idle room may have the only copy of some writes.
-        for (const room of this.places.rooms()) room.use()
+        for (const room of this.cache.rooms()) room.use()
         if (isFirst) onError(error)
       },
       stale: (error) => this.sendUsersAway(error)
@@ -120,7 +120,7 @@ export class SharedRooms<Store extends Closable = Closable> extends Rooms<Store>
   }
 
   private takeHead(name: string, token: string): void {
-    const [journal, room] = [this.loader.journals.get(name), this.places.find(name)]
+    const [journal, room] = [this.loader.journals.get(name), this.cache.find(name)]
     if (journal === undefined) return this.streams.changed(name)
     // The watchers are told after the read, because a session that ends during it has not covered the rows.
     void journal.notice(token, room !== undefined && room.holds + room.visits.size > 0).then(() => this.streams.changed(name))

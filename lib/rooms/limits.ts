@@ -36,7 +36,7 @@ export type OwnRoomLimits = {
    * change. Half of `openMax` and `loadedBytesMax` must be free. Off if you set only `idleMs`.
    */
   warmMs: number
-  /** A room with a peer's session keeps its place in memory at least this long. */
+  /** A room with a peer's session stays in memory at least this long. */
   turnMs: number
   /** The time that `options` may take for a room. */
   optionsMs: number
@@ -65,7 +65,7 @@ export type OwnRoomLimits = {
   queuedMax: number
   /** Clients of all rooms together, also those that wait for a load. */
   allClientsMax: number
-  /** Rooms that have clients. Keep it below `openMax`, so that places remain for streams. */
+  /** Rooms that have clients. Keep it below `openMax`, so that space remains for streams. */
   clientRoomsMax: number
 }
 

@@ -57,7 +57,7 @@ export class RightsReview {
   #lock(room: Room, store: LoadedStore, error: unknown): void {
     const { rooms } = this
     if (this.#isGone(room) || isGuardedByTicket(room)) return
-    if (room.canGo) return rooms.places.putAway(room)
+    if (room.canGo) return rooms.cache.putAway(room)
     const wasLocked = this.#locked.has(room)
     this.#locked.set(room, rooms.time.after(retryMs, () => this.begin(room), true))
     store.setAuthorize(() => false)

@@ -1,7 +1,7 @@
 /**
  * Decides which rooms are in memory, and when each is put away.
  *
- * Nobody waits for a place: a room that may go makes way at once, or else the request is refused.
+ * No request waits for space: a room that may go makes way at once, or else the request is refused.
  * The candidates stand in queues, so that no event looks at all rooms.
  */
 import { Deadlines, type Due } from '../base/deadline-heap.js'
@@ -22,12 +22,12 @@ const spareShare = 1 / 32
 const largeBytes = 256 << 10
 
 /** `bytes` is the room's part of the total, and `at` the next check for idleness. */
-type Place = Due & { readonly room: Room; bytes: number; changedAt: number; readonly hasReturned: boolean }
+type Entry = Due & { readonly room: Room; bytes: number; changedAt: number; readonly hasReturned: boolean }
 
 export class RoomCache {
   readonly counts = { loads: 0, evictions: 0, failures: 0 }
   bytes = 0
-  readonly #places = new Map<string, Place>()
+  readonly #entries = new Map<string, Entry>()
   /** The rooms that may go, with the start of their turn, oldest first. */
   readonly #turns = new Map<Room, number>()
   /** The loaded ones among them without a session. */
@@ -39,7 +39,7 @@ export class RoomCache {
   readonly #loading = new Set<Room>()
   /** The last rooms that were put away as idle after a change, each with that time. */
   readonly #departed = new Map<string, number>()
-  readonly #idle = new Deadlines<Place>()
+  readonly #idle = new Deadlines<Entry>()
   readonly #alarm: Alarm
   /** The room that the application has opened or closed last. */
   #latest = ''
@@ -51,11 +51,11 @@ export class RoomCache {
   }
 
   get size(): number {
-    return this.#places.size
+    return this.#entries.size
   }
 
   rooms(): Room[] {
-    return [...this.#places.values()].map(({ room }) => room)
+    return [...this.#entries.values()].map(({ room }) => room)
   }
 
   /** Counts the rooms at this host, with those that are being created. */
@@ -66,7 +66,7 @@ export class RoomCache {
 
   /** Returns a room that is in memory, or is being loaded. */
   find(name: string): Room | undefined {
-    return this.#places.get(name)?.room
+    return this.#entries.get(name)?.room
   }
 
   isHeld(name: string): boolean {
@@ -79,9 +79,9 @@ export class RoomCache {
 
   /** Returns a room for a session, and begins its load if needed. Returns null if it gets no place. */
   take(name: string): Room | null {
-    const hasPlace = this.#places.has(name) || this.#makeSpace(1)
+    const hasSpace = this.#entries.has(name) || this.#makeSpace(1)
     // Making space runs listeners, which may have opened this room, or closed all.
-    return hasPlace && !this.#isClosed ? this.find(name) ?? this.#add(name) : null
+    return hasSpace && !this.#isClosed ? this.find(name) ?? this.#add(name) : null
   }
 
   /** Returns a room for the application, which must release it. It gets a place even above the limits. */
@@ -156,7 +156,7 @@ export class RoomCache {
     const room = new Room(name, this.context, this.#listener)
     const hasReturned = room.usedAt < (this.#departed.get(name) ?? -Infinity) + this.context.limits.warmMs
     this.#departed.delete(name)
-    this.#places.set(name, { room, bytes: 0, changedAt: -Infinity, hasReturned, at: 0, heapIndex: -1 })
+    this.#entries.set(name, { room, bytes: 0, changedAt: -Infinity, hasReturned, at: 0, heapIndex: -1 })
     this.#file(room)
     return room
   }
@@ -170,18 +170,18 @@ export class RoomCache {
 
   /** Returns whether the room had a place. */
   #remove(room: Room): boolean {
-    const place = this.#placeOf(room)
-    if (place === undefined) return false
-    this.#places.delete(room.name)
-    this.bytes -= place.bytes
-    this.#idle.remove(place)
+    const entry = this.#entryOf(room)
+    if (entry === undefined) return false
+    this.#entries.delete(room.name)
+    this.bytes -= entry.bytes
+    this.#idle.remove(entry)
     for (const queue of [this.#turns, this.#unused, this.#ours, this.#held, this.#loading]) queue.delete(room)
     return true
   }
 
-  #placeOf(room: Room): Place | undefined {
-    const place = this.#places.get(room.name)
-    return place?.room === room ? place : undefined
+  #entryOf(room: Room): Entry | undefined {
+    const entry = this.#entries.get(room.name)
+    return entry?.room === room ? entry : undefined
   }
 
   readonly #listener: RoomListener = {
@@ -198,26 +198,26 @@ export class RoomCache {
       this.#makeSpace(0, this.find(this.#latest))
     },
     changed: (room) => {
-      const place = this.#placeOf(room)
-      if (place !== undefined) place.changedAt = room.usedAt
+      const entry = this.#entryOf(room)
+      if (entry !== undefined) entry.changedAt = room.usedAt
       this.#weigh(room)
       this.onChange(room.name)
     }
   }
 
   #weigh(room: Room): void {
-    const place = this.#placeOf(room)
-    if (place === undefined) return
+    const entry = this.#entryOf(room)
+    if (entry === undefined) return
     const bytes = room.store?.bytes ?? 0
-    this.bytes += bytes - place.bytes
-    place.bytes = bytes
+    this.bytes += bytes - entry.bytes
+    entry.bytes = bytes
     this.#makeSpace(0, room)
   }
 
   /** Puts a room into the queues that fit its state. It keeps its position in those that have it. */
   #file(room: Room): void {
-    const place = this.#placeOf(room)
-    if (place === undefined) return
+    const entry = this.#entryOf(room)
+    if (entry === undefined) return
     const { time, limits: { idleMs } } = this.context
     const { canGo, visits, peerVisits } = room
     const canClose = canGo && room.phase === 'loaded'
@@ -228,39 +228,39 @@ export class RoomCache {
     include(this.#unused, room, canClose && visits.size === 0)
     include(this.#ours, room, canClose && visits.size > 0 && peerVisits === 0)
     // Only the end that has opened a session ends it for idleness.
-    if (canClose && (visits.size === 0 || visits.size > peerVisits)) this.#checkAt(place, room.usedAt + idleMs)
-    else this.#idle.remove(place)
+    if (canClose && (visits.size === 0 || visits.size > peerVisits)) this.#checkAt(entry, room.usedAt + idleMs)
+    else this.#idle.remove(entry)
   }
 
-  #checkAt(place: Place, at: number): void {
-    this.#idle.set(place, at)
+  #checkAt(entry: Entry, at: number): void {
+    this.#idle.set(entry, at)
     this.#alarm(at)
   }
 
   #ring(): void {
     const now = this.context.time.now()
-    for (const place of this.#idle.dueAt(now)) if (place.heapIndex >= 0) this.#checkIdle(place, now)
+    for (const entry of this.#idle.dueAt(now)) if (entry.heapIndex >= 0) this.#checkIdle(entry, now)
     this.#alarm(this.#idle.first?.at ?? Infinity)
   }
 
-  #checkIdle(place: Place, now: number): void {
-    const { room } = place
+  #checkIdle(entry: Entry, now: number): void {
+    const { room } = entry
     const { idleMs } = this.context.limits
     const overMs = now - room.usedAt - idleMs
     if (overMs < 0 || !room.canGo) return this.#file(room)
     for (const visit of [...room.visits]) if (visit.isOurs && (visit.isDone() || overMs >= unfinishedMs)) visit.shut()
-    if (room.visits.size === 0 && room.canGo) this.#retire(place, now)
-    else if (place.heapIndex >= 0) this.#checkAt(place, now + Math.min(recheckMs, idleMs))
+    if (room.visits.size === 0 && room.canGo) this.#retire(entry, now)
+    else if (entry.heapIndex >= 0) this.#checkAt(entry, now + Math.min(recheckMs, idleMs))
   }
 
   /** Puts an idle room away, unless memory is free and another load is likely or costly. */
-  #retire(place: Place, now: number): void {
-    const { room, bytes, changedAt, hasReturned } = place
+  #retire(entry: Entry, now: number): void {
+    const { room, bytes, changedAt, hasReturned } = entry
     const { warmMs, openMax, loadedBytesMax } = this.context.limits
     const isFree = this.size <= openMax / 2 && this.bytes <= loadedBytesMax / 2
     const isWorthIt = (hasReturned || bytes >= largeBytes) && room.store?.hasDeleted === false
     if (isFree && isWorthIt && now < changedAt + warmMs)
-      return this.#checkAt(place, changedAt + warmMs)
+      return this.#checkAt(entry, changedAt + warmMs)
     if (changedAt > -Infinity) this.#departed.set(room.name, now)
     if (this.#departed.size > openMax) this.#departed.delete(this.#departed.keys().next().value as string)
     this.putAway(room)

@@ -64,7 +64,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   /** @internal */
   readonly random: (() => number) | undefined
   /** @internal */
-  readonly places: RoomCache
+  readonly cache: RoomCache
   /** @internal */
   readonly streams: Streams
   /** @internal */
@@ -97,11 +97,11 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       (name) => this.streams.listed(name)
     )
     const context: RoomContext = { given, time: this.time, limits, loader: this.loader, report: this.report }
-    this.places = new RoomCache(context, (name) => {
+    this.cache = new RoomCache(context, (name) => {
       this.streams.changed(name)
       this.report('change', name)
     })
-    this.streams = new Streams(context, this.places, limits)
+    this.streams = new Streams(context, this.cache, limits)
   }
 
   /** @internal */
@@ -118,7 +118,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   async open(name: string): Promise<OpenRoom<Store>> {
     checkRoomName(name)
     this.checkOpen(`room ${shown(name)} was not opened`)
-    const room = this.places.hold(name)
+    const room = this.cache.hold(name)
     try {
       const { core } = await room.ready
       this.checkOpen(`room ${shown(name)} was not opened`)
@@ -126,7 +126,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       this.streams.opened(name)
       return store
     } catch (error) {
-      this.places.release(room)
+      this.cache.release(room)
       throw error
     }
   }
@@ -183,7 +183,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       if (!hasFrom) throw misuse(`there is no room ${shown(from)} to rename`)
       if (hasTo) throw misuse(`there is a room ${shown(to)} already: drop it first, or choose another name`)
     }
-    if ([from, to].some((name) => this.places.find(name)?.store?.isUnwritable === true)) {
+    if ([from, to].some((name) => this.cache.find(name)?.store?.isUnwritable === true)) {
       throw new GossipError(
         'ERR_DISK',
         'a room has changes that its journal cannot store; nothing was renamed. Mend the disk first.'
@@ -208,12 +208,12 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     // A peer that has lost its right must hear of that, rather than of an ordinary end.
     for (const stream of this.streams.open) stream.link.review(name)
     this.streams.reviewPeers(name)
-    if (name === undefined) this.places.cool()
+    if (name === undefined) this.cache.cool()
     else {
       this.clients?.dismiss(name)
       this.forgetOptions(name)
     }
-    for (const room of name === undefined ? this.places.rooms() : [this.places.find(name)]) {
+    for (const room of name === undefined ? this.cache.rooms() : [this.cache.find(name)]) {
       if (room === undefined) continue
       room.store?.core.reauthorize()
       this.rightsReview.begin(room)
@@ -260,17 +260,17 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   }
 
   statistics(): RoomsStatistics {
-    const { places, streams: { open, refusals } } = this
+    const { cache, streams: { open, refusals } } = this
     return {
       rooms: this.loader.names().length,
-      loaded: places.size,
-      held: places.rooms().filter(({ holds }) => holds > 0).length,
-      bytes: places.bytes,
+      loaded: cache.size,
+      held: cache.rooms().filter(({ holds }) => holds > 0).length,
+      bytes: cache.bytes,
       streams: open.size,
       sessions: [...open].reduce((sum, { link }) => sum + link.sessions, 0),
       clients: this.clients?.size ?? 0,
       refusals,
-      ...places.counts
+      ...cache.counts
     }
   }
 
@@ -311,7 +311,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   private async end(): Promise<void> {
     this.report('close')
     this.clients?.close()
-    for (const room of this.places.rooms()) {
+    for (const room of this.cache.rooms()) {
       room.tellNews()
       room.store?.core.freeze()
     }
@@ -319,7 +319,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     if (delivery !== null) await delivery
     this.streams.stop()
     const stopWaiting = this.time.after(slowMs, () => this.loader.giveUpOpening())
-    const failure = await this.places.close()
+    const failure = await this.cache.close()
     await this.streams.close()
     await this.loader.close().catch((error: unknown) => {
       this.report('error', error, null)
@@ -344,7 +344,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       closing = core.isClosed ? core.close() : core.settled({ disk: true }).then(ignore)
       // This also handles a rejection. The event `error` has the failure too.
       room.stayUntil(closing)
-      this.places.release(room)
+      this.cache.release(room)
       return closing
     }
     return Object.assign(store, { gossip: core, close })
@@ -352,10 +352,10 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
 
   /** Puts a room away, so that its next load asks for its options. */
   private forgetOptions(name: string): void {
-    const room = this.places.find(name)
+    const room = this.cache.find(name)
     if (room?.holds !== 0 || room.store?.isUnwritable === true) return
     if (room.saving !== null) return void room.saving.then(() => this.forgetOptions(name))
-    this.places.putAway(room)
+    this.cache.putAway(room)
     // Its sessions may have ended as finished, but only under the old options.
     this.streams.changed(name)
   }
@@ -364,10 +364,10 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   private vacate(names: string[], outcome: string): void {
     for (const name of names) checkRoomName(name)
     this.checkOpen(outcome)
-    const held = names.find((name) => (this.places.find(name)?.holds ?? 0) > (this.clients?.holdsOf(name) ?? 0))
+    const held = names.find((name) => (this.cache.find(name)?.holds ?? 0) > (this.clients?.holdsOf(name) ?? 0))
     if (held !== undefined)
       throw new GossipError('ERR_LOCKED', `room ${shown(held)} is open; ${outcome}. Close its stores first.`)
     for (const name of names) this.clients?.dismiss(name)
-    for (const room of names.flatMap((name) => this.places.find(name) ?? [])) this.places.putAway(room)
+    for (const room of names.flatMap((name) => this.cache.find(name) ?? [])) this.cache.putAway(room)
   }
 }

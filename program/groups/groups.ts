@@ -84,7 +84,7 @@ export class Groups {
 
   /** Why the storage, or one room's journal, cannot be used; or null. */
   get fault(): Error | null {
-    const core = this.rooms.places.rooms().find(({ store }) => store?.isUnwritable === true)?.store?.core
+    const core = this.rooms.cache.rooms().find(({ store }) => store?.isUnwritable === true)?.store?.core
     return this.storage.faultOf(this.rooms) ?? this.pub.admissions.fault ?? (core && journalOf(core)?.failure) ?? null
   }
 
@@ -92,7 +92,7 @@ export class Groups {
   review({ removed }: TicketChange): void {
     this.#suspects = null
     this.rooms.review()
-    for (const name of removed) if (this.rooms.places.find(name) !== undefined) this.rooms.review(name)
+    for (const name of removed) if (this.rooms.cache.find(name) !== undefined) this.rooms.review(name)
   }
 
   /** Resolves with all rooms, the largest first. Callers at the same time share one result. */
@@ -161,7 +161,7 @@ export class Groups {
 
   /** Notes the held bytes of a room in memory. Returns whether it is in memory. */
   #weigh(name: string): boolean {
-    const bytes = this.rooms.places.find(name)?.store?.bytes
+    const bytes = this.rooms.cache.find(name)?.store?.bytes
     if (bytes === undefined) return false
     this.#heldBytes.set(name, bytes)
     const full = this.#fullAt.get(name)

@@ -52,11 +52,11 @@ function pubMetrics(add: Add, groups: Groups, inbound: Inbound): void {
   add('rooms_refused_changes_total', 'Changes that rooms have refused, by code.', ['code'], () => {
     return [...refused].map(([code, value]) => ({ labels: { code }, value }))
   })
-  add('rooms_loaded', 'Rooms in memory.', [], () => one(rooms.places.size))
-  add('rooms_held_bytes', 'Bytes of memory that all loaded rooms use.', [], () => one(rooms.places.bytes))
-  add('rooms_loads_total', 'Loads of rooms.', [], () => one(rooms.places.counts.loads))
-  add('rooms_failures_total', 'Loads of rooms that have failed.', [], () => one(rooms.places.counts.failures))
-  add('rooms_evictions_total', 'Rooms that left memory early, for lack of space.', [], () => one(rooms.places.counts.evictions))
+  add('rooms_loaded', 'Rooms in memory.', [], () => one(rooms.cache.size))
+  add('rooms_held_bytes', 'Bytes of memory that all loaded rooms use.', [], () => one(rooms.cache.bytes))
+  add('rooms_loads_total', 'Loads of rooms.', [], () => one(rooms.cache.counts.loads))
+  add('rooms_failures_total', 'Loads of rooms that have failed.', [], () => one(rooms.cache.counts.failures))
+  add('rooms_evictions_total', 'Rooms that left memory early, for lack of space.', [], () => one(rooms.cache.counts.evictions))
   add('rooms_refusals_total', 'Rooms that peers have asked for in vain.', [], () => one(rooms.streams.refusals))
   add('room_held_max_bytes', 'Bytes of memory that each room may take: the limit bytesMax.', [], () => one(groups.bytesMax))
 }

@@ -80,7 +80,7 @@ async function roomsOf(groups: Groups, request: Request): Promise<Answer> {
     bytesMax: groups.bytesMax,
     tickets: all.filter(({ hasTicket, isRetired }) => hasTicket && !isRetired).length,
     peers: groups.rooms.streams.open.size,
-    loaded: groups.rooms.places.size,
+    loaded: groups.rooms.cache.size,
     diskBytes: all.reduce((sum, { diskBytes }) => sum + diskBytes, 0),
     found: found.length,
     rows: found.slice(0, limit).map((

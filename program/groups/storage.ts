@@ -75,7 +75,7 @@ export class PubFolder implements PubStorage {
     const sizes = new Map<string, number>()
     for (const room of rooms.names()) {
       const size = this.#closedSizes.get(room) ?? { bytes: await this.sizeOf(room), at: Date.now() }
-      if (rooms.places.find(room) === undefined) this.#closedSizes.set(room, size)
+      if (rooms.cache.find(room) === undefined) this.#closedSizes.set(room, size)
       sizes.set(room, size.bytes)
     }
     return sizes

@@ -58,7 +58,7 @@ export class RoomClients implements Clients {
   }
 
   #tenantOf(name: string): Tenant | undefined {
-    const room = this.rooms.places.find(name)
+    const room = this.rooms.cache.find(name)
     return room && this.#tenants.get(room)
   }
 
@@ -84,8 +84,8 @@ export class RoomClients implements Clients {
       ? this.#exceededBy(name)
       : refusedError('ERR_RIGHT', 'the room does not exist (open it first, or accept with create: true)')
     if (refusal !== null) return this.#refuse(name, client, refusal)
-    if (this.rooms.places.find(name) === undefined) this.#pace.count(this.rooms.time.now())
-    const room = this.rooms.places.take(name)
+    if (this.rooms.cache.find(name) === undefined) this.#pace.count(this.rooms.time.now())
+    const room = this.rooms.cache.take(name)
     if (room === null) return this.#refuse(name, client, fullError('openMax or loadedBytesMax'))
     const tenant = this.#tenants.get(room) ?? new Tenant(this.rooms, room, !isKnown, (counted) => this.#count(counted))
     this.#tenants.set(room, tenant)
@@ -98,11 +98,11 @@ export class RoomClients implements Clients {
   }
 
   #exceededBy(name: string): GossipError | null {
-    const { limits, places, time } = this.rooms
+    const { limits, cache, time } = this.rooms
     if (this.size >= limits.allClientsMax) return fullError('allClientsMax')
     if ((this.#tenantOf(name)?.size ?? 0) > 0) return null
     if (this.#inUse.size >= limits.clientRoomsMax) return fullError('clientRoomsMax')
-    return places.find(name) === undefined && this.#pace.waitMs(time.now()) > 0 ? fullError('allLoadsPerSecondMax') : null
+    return cache.find(name) === undefined && this.#pace.waitMs(time.now()) > 0 ? fullError('allLoadsPerSecondMax') : null
   }
 
   #count(tenant: Tenant): void {

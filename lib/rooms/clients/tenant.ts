@@ -70,7 +70,7 @@ export class Tenant {
     this.#isStarted = true
     for (const connection of this.#waiting.splice(0)) this.#admit(connection)
     room.leave(this.#visit)
-    if (this.isNew && room.canGo && room.visits.size === 0) rooms.places.putAway(room)
+    if (this.isNew && room.canGo && room.visits.size === 0) rooms.cache.putAway(room)
   }
 
   /** A member would show the group's data in clear, and a pub would take writes that are not boxed. */
@@ -116,7 +116,7 @@ export class Tenant {
     this.isHolding = (this.#server?.size ?? 0) > 0
     this.onSize(this)
     if (this.isHolding === wasHolding) return
-    if (wasHolding) return rooms.places.release(room)
+    if (wasHolding) return rooms.cache.release(room)
     room.hold()
     // The room reports a failure, and tries again.
     rooms.loader.shared?.keep(room.name).catch(ignore)

@@ -11,7 +11,7 @@ import type { LoadPace } from './load-pace.js'
 import type { Watchers } from './watchers.js'
 
 export type StreamContext = RoomContext & {
-  readonly places: RoomCache
+  readonly cache: RoomCache
   readonly watchers: Watchers
   /** The pace of all streams together. */
   readonly pace: LoadPace

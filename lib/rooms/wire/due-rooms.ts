@@ -15,7 +15,7 @@ export class DueRooms {
   /** For each queue, the turns that others have had since its last one. */
   #passed = [0, 0, 0]
 
-  constructor(private readonly places: RoomCache, private readonly turnMs: number) {}
+  constructor(private readonly cache: RoomCache, private readonly turnMs: number) {}
 
   /** When the next room is due. */
   get nextAt(): number {
@@ -63,7 +63,7 @@ export class DueRooms {
   }
 
   #fitting({ name }: Task): Deadlines<Task> {
-    const room = this.places.find(name)
+    const room = this.cache.find(name)
     return this.#queues[room === undefined ? 2 : room.holds === 0 ? 1 : 0]
   }
 }

@@ -13,12 +13,12 @@ import type { RoomsStream } from './rooms-stream.js'
 const pollMs = 10
 
 /** Returns null if the rooms can close at once. Ends a stream whose peer is too slow. Never rejects. */
-export function deliverLastWrites(stream: RoomsStream, { places, time, limits }: StreamContext): Promise<void> | null {
+export function deliverLastWrites(stream: RoomsStream, { cache, time, limits }: StreamContext): Promise<void> | null {
   const end = stream.link.wanting
   if (end === null) return null
   const canArrive = (name: string): boolean =>
     end.reasonOf(name) !== null && !end.isUnavailable(name) && end.sessionOf(name)?.hindrance() == null
-  const written = places.rooms().filter(({ store }) => store?.hasOwnWrites === true)
+  const written = cache.rooms().filter(({ store }) => store?.hasOwnWrites === true)
   const uncompared = new Set(end.list.unanswered())
   for (const { name } of written) if (uncompared.has(name)) end.hold(name)
   const owing = written.filter(({ name }) => canArrive(name))

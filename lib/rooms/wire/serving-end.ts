@@ -55,11 +55,11 @@ export class ServingEnd implements Watcher {
   /** Gives a new channel of the peer its room, or shuts it. */
   accept(channel: Channel): void {
     const { name } = channel
-    const { loader, places, time, limits: { sessionsMax } } = this.context
+    const { loader, cache, time, limits: { sessionsMax } } = this.context
     must(!this.#channels.has(name), 'open of rooms: that room has a channel')
-    const refusal = this.#watch(name) ?? (loader.has(name) || places.find(name) !== undefined ? null : this.#countCreation(name))
+    const refusal = this.#watch(name) ?? (loader.has(name) || cache.find(name) !== undefined ? null : this.#countCreation(name))
     if (refusal !== null) return channel.shut(refusal)
-    const isLoad = places.find(name) === undefined
+    const isLoad = cache.find(name) === undefined
     const waitMs = isLoad ? this.pace.waitMs(time.now()) : 0
     if (this.#channels.size - this.#keptCount >= sessionsMax || waitMs > delayMsMax) return this.#turnAway(channel)
     this.#channels.set(name, channel)
@@ -123,7 +123,7 @@ export class ServingEnd implements Watcher {
   }
 
   private isSame(name: string, digest: string): boolean {
-    return digest !== '' && digest === this.context.places.digest(name)
+    return digest !== '' && digest === this.context.cache.digest(name)
   }
 
   /** Notes that the peer wants a room, or returns why it cannot have it. */
@@ -143,9 +143,9 @@ export class ServingEnd implements Watcher {
 
   /** Notes a room that the peer is about to create, or returns why it cannot. */
   #countCreation(name: string): 'limit' | null {
-    const { loader, places, limits: { createdMax, roomsMax } } = this.context
+    const { loader, cache, limits: { createdMax, roomsMax } } = this.context
     const created = this.#created ??= new Set()
-    if ((created.has(name) || created.size < createdMax) && (loader.shared !== null || places.countAll() < roomsMax)) {
+    if ((created.has(name) || created.size < createdMax) && (loader.shared !== null || cache.countAll() < roomsMax)) {
       created.add(name)
       return null
     }
@@ -171,8 +171,8 @@ export class ServingEnd implements Watcher {
 
   #enter(channel: Channel): void {
     this.#delays.delete(channel)
-    const [{ name }, { places, loader: { shared } }] = [channel, this.context]
-    const room = places.take(name)
+    const [{ name }, { cache, loader: { shared } }] = [channel, this.context]
+    const room = cache.take(name)
     // Only the load tells whether a shared storage has the room.
     const refusal = (): 'limit' | null => (shared?.isStored(name) === false ? this.#countCreation(name) : null)
     if (room === null) this.#turnAway(channel)

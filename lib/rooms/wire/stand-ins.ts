@@ -9,7 +9,7 @@ import type { WantingEnd } from './wanting-end.js'
 export class StandIns {
   readonly #byName = new Map<string, StandIn>()
 
-  constructor(private readonly places: RoomCache, private readonly end: Pick<WantingEnd, 'news' | 'sessionOf'>) {}
+  constructor(private readonly cache: RoomCache, private readonly end: Pick<WantingEnd, 'news' | 'sessionOf'>) {}
 
   get(name: string): StandIn | undefined {
     return this.#byName.get(name)
@@ -26,9 +26,9 @@ export class StandIns {
   /** Takes over the session of a channel that is being shut, if its room is held. */
   adopt(channel: Channel): void {
     const { name } = channel
-    if (!this.places.isHeld(name) || this.has(name)) return
+    if (!this.cache.isHeld(name) || this.has(name)) return
     const standIn = channel.leaveStandIn({
-      spoke: () => (this.places.isHeld(name) ? this.end.news(name) : this.get(name)?.end()),
+      spoke: () => (this.cache.isHeld(name) ? this.end.news(name) : this.get(name)?.end()),
       ended: () => {
         this.#byName.delete(name)
         this.end.sessionOf(name)?.setHidden(false)

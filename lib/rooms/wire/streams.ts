@@ -37,11 +37,11 @@ export class Streams {
   #unfinished = 0
   #onIdle: () => void = ignore
 
-  constructor(context: RoomContext, places: RoomCache, private readonly limits: Limits) {
+  constructor(context: RoomContext, cache: RoomCache, private readonly limits: Limits) {
     const { host, random } = context.given
     this.#context = {
       ...context,
-      places,
+      cache,
       watchers: new Watchers(),
       kept: new Set(),
       reviewPeers: (name) => this.reviewPeers(name),
@@ -143,7 +143,7 @@ export class Streams {
   }
 
   #watchPeers(name: string): void {
-    const store = this.#context.places.find(name)?.store
+    const store = this.#context.cache.find(name)?.store
     if (store?.core.isClosed !== false) return
     const { core } = store
     this.#expected.set(name, new ExpectedPeers(name, store))

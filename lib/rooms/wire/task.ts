@@ -16,14 +16,14 @@ const longPauseMsMax = 600_000
 /** A room counts as stalled once it has made no progress for this time. */
 export const stallMs = 10_000
 
-export type Obstacle = Exclude<PendingReason, 'comparing' | 'due' | 'syncing'>
+export type StallReason = Exclude<PendingReason, 'comparing' | 'due' | 'syncing'>
 
 export class Task implements Due {
   /** When the next session is due, while the task is in a queue. */
   at = 0
   heapIndex = -1
   /** What ended the last attempt; null if it has succeeded, or there was none. */
-  obstacle: Obstacle | null = null
+  obstacle: StallReason | null = null
   error: SessionError | null = null
   pauseMs = 0
   /** When the first of the failed attempts in a row began. */
@@ -72,7 +72,7 @@ export class Task implements Due {
   }
 
   /** Notes an obstacle of an attempt that began at `since`. */
-  fail(obstacle: Obstacle, error: SessionError | null, since: number): void {
+  fail(obstacle: StallReason, error: SessionError | null, since: number): void {
     const { isRefused } = this
     this.obstacle = obstacle
     this.error = error

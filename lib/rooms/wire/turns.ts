@@ -69,10 +69,10 @@ export class Turns {
 
   /** Asks the peer to keep a session, if its room is held and has caught up. */
   askToKeep(attempt: Attempt | undefined): void {
-    const { places, limits: { keptMax } } = this.context
+    const { cache, limits: { keptMax } } = this.context
     if (attempt === undefined || !this.#attempts.has(attempt) || keptMax === 0) return
     const { name, number, isShut, session } = attempt.channel
-    if (places.isHeld(name) && !isShut && session?.isLive === true) this.outbox.say('keep', number)
+    if (cache.isHeld(name) && !isShut && session?.isLive === true) this.outbox.say('keep', number)
   }
 
   /** Takes the peer's agreement, and returns whether it frees a turn. */
@@ -98,18 +98,18 @@ export class Turns {
    * has had its turn. On a slow link a catch-up gets a longer turn, unless the waiting room is held.
    */
   sessionsToEnd(now: number, isForHeld: boolean, waiting: number): Attempt[] {
-    const { places, limits: { turnMs, sessionsMax } } = this.context
+    const { cache, limits: { turnMs, sessionsMax } } = this.context
     const attempts = [...this.#attempts]
     const finished = attempts.filter(({ channel }) => {
       if (channel.isShut) return false
       if (this.#lastRooms !== null) return !this.#lastRooms.has(channel.name)
-      return !places.isHeld(channel.name) && channel.isDone()
+      return !cache.isHeld(channel.name) && channel.isDone()
     })
     if (finished.length > 0 || attempts.some(({ channel }) => channel.isShut)) return finished
     const served = attempts.filter(({ channel, since }) => now - since >= turnMs && channel.isDone())
     if (served.length > 0) return served.slice(0, Math.max(1, waiting))
     return attempts.filter(({ channel, since }) => {
-      const turns = places.isHeld(channel.name) ? heldUnfinishedTurns : unfinishedTurns
+      const turns = cache.isHeld(channel.name) ? heldUnfinishedTurns : unfinishedTurns
       const stretch = isForHeld || !channel.isCatchingUp() ? 1 : sessionsMax / this.#width
       return now - since >= stretch * turns * turnMs
     }).slice(0, 1)

@@ -134,7 +134,7 @@ export class WantList {
   }
 
   #send(names: string[]): void {
-    const digests = names.map((name) => (this.has(name) ? this.context.places.digest(name) : null))
+    const digests = names.map((name) => (this.has(name) ? this.context.cache.digest(name) : null))
     this.#unanswered.push({ names, digests })
     this.outbox.say('want', names, digests)
   }

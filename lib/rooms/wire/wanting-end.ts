@@ -18,7 +18,7 @@ import type { LoadPace } from './load-pace.js'
 import { verdicts, type Word } from './messages.js'
 import type { Outbox } from './outbox.js'
 import { StandIns } from './stand-ins.js'
-import { stallMs, Task, type Obstacle } from './task.js'
+import { stallMs, Task, type StallReason } from './task.js'
 import { checkMs, isUnfinished, Turns, type Attempt } from './turns.js'
 import { WantList } from './want-list.js'
 
@@ -64,8 +64,8 @@ export class WantingEnd {
     wants: (name: string) => boolean
   ) {
     this.#turns = new Turns(context, carrier.outbox)
-    this.standIns = new StandIns(context.places, this)
-    this.#due = new DueRooms(context.places, context.limits.turnMs)
+    this.standIns = new StandIns(context.cache, this)
+    this.#due = new DueRooms(context.cache, context.limits.turnMs)
     this.#alarm = alarmOf(context.time, () => this.openDue(), true)
     this.#checkAlarm = alarmOf(context.time, () => this.#checkRunning(), true)
     this.list = new WantList(context, carrier.outbox, wants, {
@@ -221,12 +221,12 @@ export class WantingEnd {
   }
 
   private retry({ channel, task, since }: Attempt, reason: string | undefined): void {
-    const { time, places, random, limits: { turnMs } } = this.context
+    const { time, cache, random, limits: { turnMs } } = this.context
     const obstacle = reason === 'busy' || reason === 'failed' ? reason : 'unfinished'
     const hasAdvanced = obstacle === 'unfinished' && channel.progress !== null && task.advance(channel.progress)
     task.lengthenPause(channel.hasRun && !hasAdvanced ? time.now() - since : null)
     this.#fail(task, obstacle, channel.error, hasAdvanced ? time.now() : since, () => {
-      this.#owe(task, Math.min(task.pauseMs, places.isHeld(task.name) ? turnMs : Infinity) * (0.5 + random()))
+      this.#owe(task, Math.min(task.pauseMs, cache.isHeld(task.name) ? turnMs : Infinity) * (0.5 + random()))
       if (obstacle !== 'busy' || !this.#turns.isReserved) return
       this.#owe(task, closingPauseMs)
       for (const { channel } of this.#turns.deliveredAmong(this.#attempts.values())) channel.shut()
@@ -235,12 +235,12 @@ export class WantingEnd {
 
   /** Notes slow sessions, reports those that cannot finish, and forgets the obstacles of held rooms that are in sync. */
   #checkRunning(): void {
-    const { time, places } = this.context
+    const { time, cache } = this.context
     for (const { channel, task, since } of [...this.#attempts.values()]) {
       if (channel.isShut || task.isRefused) continue
       const error = channel.hindrance()
       if (error !== null) this.#fail(task, 'unfinished', error, since)
-      else if (places.isHeld(task.name) && channel.isDone()) task.succeed()
+      else if (cache.isHeld(task.name) && channel.isDone()) task.succeed()
     }
     this.#turns.check(this.#owing.size)
     if (this.#attempts.size > 0 && !this.#isStopped) this.#checkAlarm(time.now() + checkMs)
@@ -249,17 +249,17 @@ export class WantingEnd {
 
   /** A held room returns only after a rest, or a full peer would load rooms without end. */
   #rest(task: Task): void {
-    const { time, places, random, limits: { idleMs } } = this.context
+    const { time, cache, random, limits: { idleMs } } = this.context
     task.succeed()
     const standIn = this.standIns.get(task.name)
     const restMs = standIn === undefined ? idleMs : standInRests * idleMs
-    if (places.isHeld(task.name)) this.#due.add(task, time.now() + restMs * (0.5 + random()))
+    if (cache.isHeld(task.name)) this.#due.add(task, time.now() + restMs * (0.5 + random()))
     else this.#tasks.delete(task.name)
     standIn?.confirm()
   }
 
   /** Only news, or the peer's `again`, bring another attempt. */
-  #refuse(task: Task, obstacle: Obstacle): void {
+  #refuse(task: Task, obstacle: StallReason): void {
     task.lengthenPause(null)
     this.#fail(task, obstacle, null, this.context.time.now(), () => {
       this.#due.remove(task)
@@ -268,7 +268,7 @@ export class WantingEnd {
   }
 
   /** `plan` runs before the user hears of the obstacle, because a listener may call the rooms. */
-  #fail(task: Task, obstacle: Obstacle, error: Error | null, since: number, plan?: () => void): void {
+  #fail(task: Task, obstacle: StallReason, error: Error | null, since: number, plan?: () => void): void {
     const { time, report } = this.context
     task.fail(obstacle, error, since)
     plan?.()
@@ -294,7 +294,7 @@ export class WantingEnd {
   }
 
   #visitIfHeld(name: string): void {
-    if (this.context.places.isHeld(name)) this.news(name)
+    if (this.context.cache.isHeld(name)) this.news(name)
   }
 
   #forget(name: string): void {
@@ -331,8 +331,8 @@ export class WantingEnd {
   /** Opens a due room's session. Returns false if the room must wait. */
   #begin(task: Task, now: number): boolean {
     const { name } = task
-    const { places } = this.context
-    if (!this.#owing.has(task) && !task.isRefused && !places.isHeld(name)) {
+    const { cache } = this.context
+    if (!this.#owing.has(task) && !task.isRefused && !cache.isHeld(name)) {
       this.#forget(name)
       return true
     }
@@ -341,11 +341,11 @@ export class WantingEnd {
       return true
     }
     if (this.#turns.isFull) {
-      for (const { channel } of this.#turns.sessionsToEnd(now, places.isHeld(name), this.#owing.size)) channel.shut()
+      for (const { channel } of this.#turns.sessionsToEnd(now, cache.isHeld(name), this.#owing.size)) channel.shut()
       return false
     }
-    const isLoad = places.find(name) === undefined
-    const room = isLoad && this.carrier.pace.waitMs(now) > 0 ? null : places.take(name)
+    const isLoad = cache.find(name) === undefined
+    const room = isLoad && this.carrier.pace.waitMs(now) > 0 ? null : cache.take(name)
     if (room === null) return false
     if (isLoad) this.carrier.pace.count(now)
     // Making space runs listeners, which may have ended the stream or the task.

@@ -112,7 +112,7 @@ const ofDigests: Mutation[] = [
     foundBy: 'converges at a connect when both ends have written since a restart',
     patches: [replace('whether two digests are the same', () =>
       function(name, digest) {
-        return digest === this['context'].places.digest(name)
+        return digest === this['context'].cache.digest(name)
       })]
   },
   {
@@ -236,7 +236,7 @@ const ofSessions: Mutation[] = [
     patches: [replace('what follows from the shut of a peer', (real) =>
       function(channel, word, reason) {
         real.call(this, channel, word, reason)
-        if (word === true && this['context'].places.isHeld(channel.name)) this.news(channel.name)
+        if (word === true && this['context'].cache.isHeld(channel.name)) this.news(channel.name)
       })]
   },
   {
@@ -244,7 +244,7 @@ const ofSessions: Mutation[] = [
     foundBy: 'delivers the writes of all rooms when a client holds more than it may have sessions',
     patches: [replace('which sessions make way', (real) =>
       function(...args) {
-        return real.apply(this, args).filter(({ channel }) => !this['context'].places.isHeld(channel.name))
+        return real.apply(this, args).filter(({ channel }) => !this['context'].cache.isHeld(channel.name))
       })]
   },
   {
@@ -383,7 +383,7 @@ const ofRights: Mutation[] = [
     foundBy: 1,
     patches: [replace('how a channel of the peer is accepted', (real) =>
       function(channel) {
-        this['context'].places.take(channel.name)
+        this['context'].cache.take(channel.name)
         real.call(this, channel)
       })]
   }
