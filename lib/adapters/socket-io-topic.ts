@@ -2,7 +2,7 @@
  * Carries the messages of one Socket.IO server as events, which reach every host once, by any path.
  * A long message is split into several events.
  *
- * There are two topics, each in order and with its own room for hosts that are cut off. One has the
+ * There are two topics, each in order and with its own space for hosts that are cut off. One has the
  * users' messages. The other has *signals*: heartbeats, requests, answers and volatile messages.
  */
 import type { Core } from '../host/core/core.js'
@@ -63,7 +63,7 @@ export class Topics {
   publish(message: Message, isSignal: boolean): void {
     try {
       const chunks = this.#chunksOf(textOf(message))
-      // A topic makes room only among its own events. If `bufferBytesMax` is low, old messages may
+      // A topic makes space only among its own events. If `bufferBytesMax` is low, old messages may
       // fill all of it, and a signal must replace one of them.
       if ((isSignal && fits(this.#signals, chunks)) || fits(this.#messages, chunks)) return
       const problem = 'this host has no room for a message of Socket.IO, so no other server gets it'
@@ -120,7 +120,7 @@ function textOf(message: Message): string {
   }
 }
 
-/** Emits the chunks. Returns false if there was no room for all of them. */
+/** Emits the chunks. Returns false if there was no space for all of them. */
 function fits(channel: TopicChannel, chunks: readonly Chunk[]): boolean {
   try {
     for (const chunk of chunks) channel.emit(chunk, chunk, 'a message of Socket.IO')

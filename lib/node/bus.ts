@@ -60,7 +60,7 @@ export function createBus<E extends EventMap<E> = AnyEvents>(options: NodeBusOpt
   const { transport = 'tcp', journal, bufferMax, bufferTimeout, replay, echo, ...bus } = options
   const { limits, ...core } = coreOptions({ ...bus, host: hostOf(options) })
   // The bus option `maxPeers` (here `peersMax`) is one limit for links in both directions. So each
-  // direction may use all of it. The node still reserves room for the peers that it dials.
+  // direction may use all of it. The node still reserves space for the peers that it dials.
   const { peersMax } = { ...defaults, ...limits }
   const node = new GossipNode({
     ...core,

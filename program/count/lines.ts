@@ -42,11 +42,11 @@ export class Lines {
     this.length += piece.length
     // If a program keeps its file offset after a truncation, the log starts with a hole of zeros.
     const text = this.keptBytes === 0 ? withoutZeros(piece) : piece
-    const room = this.bytesMax - this.keptBytes
-    if (text.length > room) this.isCut = true
-    if (room <= 0 || text.length === 0) return
-    this.kept.push(text.subarray(0, room))
-    this.keptBytes += Math.min(text.length, room)
+    const space = this.bytesMax - this.keptBytes
+    if (text.length > space) this.isCut = true
+    if (space <= 0 || text.length === 0) return
+    this.kept.push(text.subarray(0, space))
+    this.keptBytes += Math.min(text.length, space)
   }
 
   private line(): Line {

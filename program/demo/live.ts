@@ -72,7 +72,7 @@ export class Live {
   private watch(stream: EventStream): void {
     const sendView = (): void => {
       if (stream.ended) clearInterval(timer)
-      else if (stream.room) stream.tell('view', this.view())
+      else if (stream.hasSpace) stream.tell('view', this.view())
     }
     const timer = setInterval(sendView, viewMs)
     sendView()

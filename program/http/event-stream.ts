@@ -42,7 +42,7 @@ export class EventStream {
 
   constructor(
     private readonly response: ServerResponse,
-    private readonly onRoom: () => void,
+    private readonly onSpace: () => void,
     onEnd: () => void,
     private readonly position: (() => string) | null = null
   ) {
@@ -50,7 +50,7 @@ export class EventStream {
     response.flushHeaders()
     // The heartbeat is a comment, or an id without data. Neither fires an event at the reader.
     this.beat = setInterval(() => {
-      if (this.room) this.send(`${this.id || ':\n'}\n`)
+      if (this.hasSpace) this.send(`${this.id || ':\n'}\n`)
     }, heartbeatMs).unref()
     response.on('close', () => {
       this.ended = true
@@ -59,8 +59,8 @@ export class EventStream {
     })
   }
 
-  /** Whether the reader keeps up. Events written without room are buffered in memory. */
-  get room(): boolean {
+  /** Whether the reader keeps up. Events written without space are buffered in memory. */
+  get hasSpace(): boolean {
     return !this.ended && this.waiting < this.response.writableHighWaterMark
   }
 
@@ -87,10 +87,10 @@ export class EventStream {
     const bytes = Buffer.from(text)
     this.waiting += bytes.length
     this.response.write(bytes, () => {
-      const { room } = this
+      const hadSpace = this.hasSpace
       this.waiting -= bytes.length
       // Continue in a new turn. Otherwise a fast reader would starve the event loop.
-      if (!room && this.room) setImmediate(this.onRoom)
+      if (!hadSpace && this.hasSpace) setImmediate(this.onSpace)
     })
   }
 }

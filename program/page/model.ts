@@ -104,7 +104,7 @@ export function pointsOf(names: readonly string[], area: Point, margin: Point): 
 export type Box = Point & { width: number; height: number }
 
 /**
- * Places each name next to its host, without covering other hosts or names. A name without room is
+ * Places each name next to its host, without covering other hosts or names. A name without space is
  * omitted; the list of peers shows it.
  */
 export function labelled(

@@ -62,7 +62,7 @@ export class Followed {
     }
   }
 
-  /** Returns false if the application's own follows have left no room. */
+  /** Returns false if the application's own follows have left no space. */
   #follow(me: Signed, identity: Identity): boolean {
     try {
       me.follow(identity)

@@ -61,7 +61,7 @@ export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Na
   /**
    * Resolves with the page once the server has sent it. It subscribes until then.
    *
-   * Rejects like `client.ready`; with `ERR_FULL` if the server has no room for another query by
+   * Rejects like `client.ready`; with `ERR_FULL` if the server has no space for another query by
    * value; with `ERR_VERSION` if the server is older than 0.4.0.
    */
   async ready(options: WaitOptions = {}): Promise<Page<T, Name>> {

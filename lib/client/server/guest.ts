@@ -134,7 +134,7 @@ export class Guest implements RowReader {
 
   /**
    * Returns the pieces of the next message, from the current values; none if nothing is new. Returns
-   * null while the connection is full. The guest then asks for a round when it has room again.
+   * null while the connection is full. The guest then asks for a round when it has space again.
    */
   beginRound(): string[] | null {
     this.isInRound = this.socket.isReady

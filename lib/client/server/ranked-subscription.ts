@@ -2,7 +2,7 @@
  * Decides which rows one client is sent of a query by value.
  *
  * Clients with equal queries share a ranking, and each gets the rows that it may read. If too few
- * of them remain, the client gets a ranking of its own. If there is no room for a ranking, or it
+ * of them remain, the client gets a ranking of its own. If there is no space for a ranking, or it
  * went to another visitor, the client is told so once, and gets its rows later.
  */
 import type { Selection } from '../../base/query.js'
@@ -60,7 +60,7 @@ export class RankedSubscription implements Feed {
 
   readonly #markDue = (): void => this.reader.markDue(this)
 
-  /** Returns the rows that the client should have; null during a scan, or if there is no room. */
+  /** Returns the rows that the client should have; null during a scan, or if there is no space. */
   #read(): Ranked[] | null {
     const { reader, selection: { limit } } = this
     if (this.#ranking?.isEnded === true) this.#ranking = null
@@ -83,13 +83,13 @@ export class RankedSubscription implements Feed {
 
   #join(filter: KeyedFilter | undefined): Ranking | null {
     const ranking = this.#ranking = this.rankings.find(this.selection, filter, this.reader.visitor)
-    if (ranking === null) this.#awaitRoom()
+    if (ranking === null) this.#awaitSpace()
     else ranking.listeners.add(this.#markDue)
     this.#isRefused = ranking === null
     return ranking
   }
 
-  #awaitRoom(): void {
+  #awaitSpace(): void {
     if (!this.#isRefused) this.reader.refuse(this, 'ERR_FULL')
     this.#sent = null
     this.rankings.waiting.add(this.#markDue)

@@ -37,16 +37,16 @@ export function hostLimits(given: GivenLimits = {}): Limits {
     ['backoffMsMin', 'backoffMsMax']
   ]
   for (const [limit, other, overhead = 0, times = 1] of pairs) {
-    const room = Math.floor((all[other] - overhead) / times)
-    if (all[limit] <= room) continue
-    if (given[limit] === undefined && room > 0) all[limit] = room
+    const space = Math.floor((all[other] - overhead) / times)
+    if (all[limit] <= space) continue
+    if (given[limit] === undefined && space > 0) all[limit] = space
     else if (given[other] === undefined) all[other] = Math.ceil(all[limit] * times + overhead)
     else {
-      const conflict = `${limit} ${all[limit]} must be below ${other} ${all[other]}, which has room for ${Math.max(0, room)}`
+      const conflict = `${limit} ${all[limit]} must be below ${other} ${all[other]}, which has room for ${Math.max(0, space)}`
       throw misuse(`${conflict}: lower one, or raise the other`)
     }
   }
-  // A frame exceeds `batchBytes` by up to one change, so leave room for the largest change.
+  // A frame exceeds `batchBytes` by up to one change, so leave space for the largest change.
   const largest = Math.max(all.bodyBytesMax, all.removedBytesMax, 2 * all.digitsMax) + around
   all.batchBytes = Math.max(1, Math.min(all.batchBytes, Math.floor((all.frameBytesMax - largest) / escapedBytes)))
   return all

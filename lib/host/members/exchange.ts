@@ -115,7 +115,7 @@ export class Exchange {
     }
   }
 
-  /** Passes the received entries to the list. Those for which it has no room keep waiting. */
+  /** Passes the received entries to the list. Those for which it has no space keep waiting. */
   take(now: number): void {
     for (const [host, entry] of this.#untaken) if (this.list.learn(entry, now)) this.#untaken.delete(host)
   }

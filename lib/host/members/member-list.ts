@@ -41,7 +41,7 @@ export class MemberList {
   #countAt: number
   readonly #entries = new Map<string, MemberEntry>()
   readonly #statuses = new Map<string, MemberStatus>()
-  /** The members that closed or left, oldest first. They make room for new members. */
+  /** The members that closed or left, oldest first. They make space for new members. */
   readonly #ended = new Set<string>()
   /** The members that have a link that is in sync. */
   #linked: ReadonlySet<string> = new Set()
@@ -107,12 +107,12 @@ export class MemberList {
     return this.#statuses.get(host)?.state
   }
 
-  /** Applies an entry from a peer. Returns false if `membersMax` leaves no room for it. */
+  /** Applies an entry from a peer. Returns false if `membersMax` leaves no space for it. */
   learn(entry: MemberEntry, now: number): boolean {
     const known = this.#entries.get(entry.host)
     if (entry.host === this.own.host) this.hearOfSelf(entry, now)
     else if (isNewer(entry, known) && !this.isExpired(entry, now)) {
-      // The list does not need a member that has ended, if it has no room.
+      // The list does not need a member that has ended, if it has no space.
       if (known === undefined && this.#entries.size + 1 >= this.limits.membersMax) {
         if (hasEnded(entry)) return true
         const [oldest] = this.#ended

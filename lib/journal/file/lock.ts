@@ -273,7 +273,7 @@ function create(path: string, text: string): Found | null {
     if (full !== null && fillReserve(path, own, text)) full = null
     if (full === null && place(own, path, text)) return null
     const there = writtenAt(path)
-    // On a full disk, removing a stale lock makes room for the new one.
+    // On a full disk, removing a stale lock makes space for the new one.
     if (full !== null && there === null) throw full
     return { text: read(path) ?? '', writtenAt: there, ageMs: there === null ? 0 : (writtenAt(own) ?? there) - there }
   } finally {

@@ -61,7 +61,7 @@ export class Records {
     return this
   }
 
-  /** Adds entries. Their room is allocated at once, which suffices if they are ASCII. */
+  /** Adds entries. Their space is allocated at once, which suffices if they are ASCII. */
   entries(entries: readonly Entry[]): this {
     let [total, longest] = [0, 0]
     for (const [key, value] of entries) {

@@ -41,11 +41,11 @@ export class Replacement {
    * with later batches.
    *
    * Reading the source starts synchronously, so the caller must `add` every later batch. Rejects if
-   * this file was abandoned. With `leavesRoom`, also rejects before the disk is full.
+   * this file was abandoned. With `leavesSpace`, also rejects before the disk is full.
    */
-  async fill(first: Records, source: Source | null, leavesRoom = false): Promise<void> {
+  async fill(first: Records, source: Source | null, leavesSpace = false): Promise<void> {
     let records = first
-    let checkedBytes = leavesRoom ? 0 : Infinity
+    let checkedBytes = leavesSpace ? 0 : Infinity
     let count = 0
     const sizeBefore = source?.size ?? 0
     for (const [key, value] of source?.entries() ?? []) {
@@ -54,7 +54,7 @@ export class Replacement {
       const { size } = records
       if (size < chunkBytes) continue
       checkedBytes -= size
-      if (checkedBytes < 0) checkedBytes = this.roomFor(size)
+      if (checkedBytes < 0) checkedBytes = this.spaceFor(size)
       await this.file.append(records)
       this.owed = Math.max(0, this.owed - size)
       this.onFilled?.()
@@ -70,10 +70,10 @@ export class Replacement {
   /**
    * Bytes to write before the next check of free space: half of it, since other programs write too.
    */
-  private roomFor(size: number): number {
-    const room = ((this.disk.free?.() ?? Infinity) - spareBytes) / 2
-    if (room < size) throw new Error('the disk has no room for a second file')
-    return room
+  private spaceFor(size: number): number {
+    const space = ((this.disk.free?.() ?? Infinity) - spareBytes) / 2
+    if (space < size) throw new Error('the disk has no room for a second file')
+    return space
   }
 
   /** Adds a batch that went to the old file, and waits until enough live entries are written. */

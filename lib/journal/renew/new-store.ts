@@ -23,7 +23,7 @@ export class NewStore {
   /** The cells that were copied with their authors, because their kind is unknown. */
   copied = 0
   readonly #values: Values
-  /** The new authors, and the index of the first one that has room. */
+  /** The new authors, and the index of the first one that has space. */
   readonly #authors: Author[]
   #current = 0
 
@@ -57,7 +57,7 @@ export class NewStore {
     const expire = name.expiry?.expire ?? null
     for (const [part, bodies] of parts) {
       // Only the author that continues can spend a budget.
-      const first = name.kind === budget.kind ? 0 : this.#firstWithRoom()
+      const first = name.kind === budget.kind ? 0 : this.#firstWithSpace()
       for (const [i, body] of bodies.entries()) {
         const author = this.#authorAt(first + i)
         const seq = author.held.have + 1
@@ -86,7 +86,7 @@ export class NewStore {
     replica.lifetimes.extend(name, known, change, true)
   }
 
-  #firstWithRoom(): number {
+  #firstWithSpace(): number {
     while (this.#authorAt(this.#current).bytes > this.replica.limits.authorBytesMax / 2) this.#current += 1
     return this.#current
   }

@@ -36,7 +36,7 @@ export class Values {
     return null
   }
 
-  /** A counter keeps only its value, so that its totals have room again. */
+  /** A counter keeps only its value, so that its totals have space again. */
   private counter<N>(kind: CounterKind<N>, name: Name): unknown[] {
     const { numbers, numbers: { zero } } = kind
     const isNegative = (n: N): boolean => numbers.compare(n, zero) < 0

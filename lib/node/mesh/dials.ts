@@ -89,14 +89,14 @@ export class MeshDials {
 
   #dialDue(): void {
     const { links: { dial }, core: { limits, time, replica } } = this
-    const room = Math.min(
+    const space = Math.min(
       limits.dialsMax,
       limits.outboundMax - dial.outboundLinks,
-      dial.room,
+      dial.space,
       limits.peersMax - replica.sessions.size
     )
     const isBusy = (host: string): boolean => this.#running.has(host) || !dial.needsLink(host)
-    for (const one of this.#neighbours.due(isBusy, room - this.#running.size, time.now())) this.#start(one)
+    for (const one of this.#neighbours.due(isBusy, space - this.#running.size, time.now())) this.#start(one)
     this.#arm()
   }
 

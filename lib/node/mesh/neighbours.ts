@@ -84,10 +84,10 @@ export class Neighbours {
   }
 
   /**
-   * Returns the dials to start now, at most `room`. `isBusy` says whether a member has a working
+   * Returns the dials to start now, at most `space`. `isBusy` says whether a member has a working
    * link, or a dial in progress.
    */
-  due(isBusy: (host: string) => boolean, room: number, now: number): MemberDial[] {
+  due(isBusy: (host: string) => boolean, space: number, now: number): MemberDial[] {
     if (now < this.deadlineAt) return []
     this.#reviewAt = Infinity
     for (const [uri, until] of this.#restsUntil) if (now >= until) this.#restsUntil.delete(uri)
@@ -99,7 +99,7 @@ export class Neighbours {
     const wanted = allowed.filter(isGood).sort((a, b) => a.rank - b.rank).slice(0, linksKept)
     const sought = now < this.#searchAt ? [] : this.search(allowed.filter((one) => !isGood(one)), wanted.length === 0, now)
     const idle = [...wanted, ...sought].filter(({ host }) => !isBusy(host))
-    return idle.slice(0, Math.max(0, room)).flatMap((one) => this.#dial(one, now) ?? [])
+    return idle.slice(0, Math.max(0, space)).flatMap((one) => this.#dial(one, now) ?? [])
   }
 
   /**

@@ -22,7 +22,7 @@ export type ChannelEvents = Events & {
   error: [error: unknown]
   /** A host sent a packet on this channel. */
   message: [host: string, packet: Json]
-  /** The queue for a host has room again. All channels and `node.send` share that queue. */
+  /** The queue for a host has space again. All channels and `node.send` share that queue. */
   drain: [host: string]
   /**
    * A queued packet did not arrive. If `sent` is true, it may have arrived: the link ended before

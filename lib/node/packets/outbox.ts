@@ -5,7 +5,7 @@
  * as lost.
  */
 import type { Json } from '../../base/json.js'
-import { answersRoom, type Limits } from '../../base/limits.js'
+import { answersSpace, type Limits } from '../../base/limits.js'
 import type { Packet } from '../../protocol/wire/message.js'
 
 /** A packet and its size. All receivers share `frame`, so that it is encoded once. */
@@ -37,15 +37,15 @@ export class PacketOutbox {
   }
 
   /**
-   * Queues a packet, or returns false if there is no room. Pass a new `pending` object each time,
+   * Queues a packet, or returns false if there is no space. Pass a new `pending` object each time,
    * because the queue is a Set.
    *
-   * Answers to questions (`frame.r`) get more room, because the asking host would not learn that
+   * Answers to questions (`frame.r`) get more space, because the asking host would not learn that
    * its answer was dropped.
    */
   put(pending: PendingPacket): boolean {
-    const room = pending.frame.r === undefined ? 1 : answersRoom
-    if (this.#count >= room * this.limits.packetsMax || this.#bytes + pending.bytes > room * this.limits.packetBytesMax) {
+    const space = pending.frame.r === undefined ? 1 : answersSpace
+    if (this.#count >= space * this.limits.packetsMax || this.#bytes + pending.bytes > space * this.limits.packetBytesMax) {
       this.#needsDrain = true
       return false
     }
@@ -71,7 +71,7 @@ export class PacketOutbox {
     if (this.waiting.delete(pending)) this.settle(pending)
   }
 
-  /** Frees the room of a packet that was confirmed or lost. */
+  /** Frees the space of a packet that was confirmed or lost. */
   settle({ bytes }: PendingPacket): void {
     this.#count -= 1
     this.#bytes -= bytes

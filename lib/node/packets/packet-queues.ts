@@ -13,7 +13,7 @@ export class PacketQueues {
 
   constructor(
     private readonly limits: Limits,
-    /** Called when a host's queue has room again, after it refused a packet. */
+    /** Called when a host's queue has space again, after it refused a packet. */
     private readonly onDrain: (host: string) => void
   ) {}
 
@@ -42,7 +42,7 @@ export class PacketQueues {
     return { packet: copy, frame: { m: copy, ...fields }, bytes: bytesOf(text) }
   }
 
-  /** Queues a packet for a host. Returns false if there is no room. */
+  /** Queues a packet for a host. Returns false if there is no space. */
   put(host: string, pending: PendingPacket): boolean {
     const outbox = this.#outboxes.get(host) ?? new PacketOutbox(this.limits, () => this.onDrain(host))
     this.#outboxes.set(host, outbox)

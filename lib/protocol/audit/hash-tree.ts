@@ -95,8 +95,8 @@ export class HashTree {
     positionsMax: number,
     stepMax: number
   ): Generator<void, ReadonlyMap<string, Subtree>, undefined> {
-    const room = { positions: positionsMax }
-    const subtrees = new Map([...addresses].map((address) => [address, new Subtree(address, room)]))
+    const space = { positions: positionsMax }
+    const subtrees = new Map([...addresses].map((address) => [address, new Subtree(address, space)]))
     // For expiring names, an address is a span index, a dot, and a prefix of a position.
     const spans = new Set([...addresses].map((address) => address.slice(0, address.indexOf('.') + 1)))
     const depths = new Set([...addresses].map(depthOf))
@@ -154,8 +154,8 @@ export class Subtree {
    */
   readonly #sums = new Int32Array(2 * 64 * 65)
 
-  /** @param room how many more positions the whole scan may collect */
-  constructor(readonly address: string, private readonly room: { positions: number }) {}
+  /** @param space how many more positions the whole scan may collect */
+  constructor(readonly address: string, private readonly space: { positions: number }) {}
 
   /** Returns the checksum at this address extended by one or two digits. */
   sumOf(more: string): Sum {
@@ -179,17 +179,17 @@ export class Subtree {
       this.#sums[at] = (this.#sums[at] as number) + low
       this.#sums[at + 1] = (this.#sums[at + 1] as number) + high
     }
-    const { positions, room } = this
+    const { positions, space } = this
     const known = positions?.get(position)
     if (known !== undefined) {
       known.low = (known.low + low) | 0
       known.high = (known.high + high) | 0
       if (!known.items.some(({ name, part }) => name.id === item.name.id && part === item.part)) known.items.push(item)
-    } else if (positions !== null && room.positions > 0) {
-      room.positions -= 1
+    } else if (positions !== null && space.positions > 0) {
+      space.positions -= 1
       positions.set(position, { low, high, items: [item] })
     } else {
-      room.positions += positions?.size ?? 0
+      space.positions += positions?.size ?? 0
       this.positions = null
     }
   }

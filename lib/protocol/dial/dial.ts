@@ -90,7 +90,7 @@ export class Dial<Connection = unknown> {
   }
 
   /** The number of further links that fit under `peersMax`. Each kept host has a reserved one. */
-  get room(): number {
+  get space(): number {
     const meshLinks = [...this.pairs.values()].filter(({ host, chosen }) => chosen?.member != null && !this.keeps(host))
     return this.limits.peersMax - this.#inbound.size - this.dialler.outboundCount - meshLinks.length
   }
@@ -255,7 +255,8 @@ export class Dial<Connection = unknown> {
 
   #accepted(connection: Connection, address: string | null, now: number): void {
     const limit = this.#isClosed ? 'peersMax' : this.#inbound.exceededBy(address, now)
-    if (limit !== null || this.room <= 0) return this.request({ type: 'refuse', connection, address, limit: limit ?? 'peersMax' })
+    if (limit !== null || this.space <= 0)
+      return this.request({ type: 'refuse', connection, address, limit: limit ?? 'peersMax' })
     const link = this.createLink(null, address, null)
     this.#inbound.add(link)
     this.request({ type: 'open', link, connection })

@@ -257,7 +257,7 @@ export class EventBuffer {
 
   /**
    * Whether the emitter may continue. Fewer than `max` events must be `unsent`. If the last emit
-   * failed for lack of room, that event must fit now.
+   * failed for lack of space, that event must fit now.
    */
   mayEmit(topic: Topic): boolean {
     return this.unsent(topic) < topic.max && (topic.refused === 0 || this.makeSpace(topic, topic.refused))
@@ -283,7 +283,7 @@ export class EventBuffer {
     }
   }
 
-  /** Makes room for one more event with a body of this size. Returns false if it does not fit. */
+  /** Makes space for one more event with a body of this size. Returns false if it does not fit. */
   makeSpace(topic: Topic, bodyBytes: number): boolean {
     const bytes = eventBytes + bodyBytes
     if (this.isFull(bytes)) this.trim(topic, bytes)
@@ -398,7 +398,7 @@ export class EventBuffer {
   }
 
   /**
-   * Makes room for events from peers, starting with the topic `first`. Drops the oldest events even
+   * Makes space for events from peers, starting with the topic `first`. Drops the oldest events even
    * if a peer lacks them, then the authors' latest events.
    */
   private force(first: Topic): void {

@@ -97,7 +97,7 @@ export class Topic {
    */
   unsent = { servedTo: NaN, count: 0 }
   /**
-   * Size in bytes of the event that this host last failed to emit for lack of room; 0 after a
+   * Size in bytes of the event that this host last failed to emit for lack of space; 0 after a
    * successful emit.
    */
   refused = 0

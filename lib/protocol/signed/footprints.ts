@@ -3,7 +3,7 @@
  *
  * An honest identity can outgrow its share in two ways. A deletion may take more than it frees, and
  * a single cell may keep a whole seal. The host has one *reserve* for that, on top of `bytesMax`. So
- * neither takes the room of another identity's share.
+ * neither takes the space of another identity's share.
  */
 import { spareFor } from '../../base/limits.js'
 import { CounterKind } from '../kinds/counter.js'

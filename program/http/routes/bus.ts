@@ -106,7 +106,7 @@ class BusReader {
   }
 
   private sendPending(): void {
-    while (this.stream.room && (this.lost > 0 || this.at < this.heard.count)) {
+    while (this.stream.hasSpace && (this.lost > 0 || this.at < this.heard.count)) {
       if (this.lost > 0) this.stream.tell('skipped', { events: this.lost })
       this.lost = 0
       if (this.at === this.heard.count) return

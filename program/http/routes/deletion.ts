@@ -76,7 +76,7 @@ async function deleteSelected(watch: Watch, request: Request, selection: Selecti
   const { store } = watch.node
   const { name, text, kind } = selection
   if (note?.isWritten === true) return { json: { deleted: 0, ...doubted(store), repeated: true } }
-  // The dry run refuses a note without room before anything is deleted.
+  // The dry run refuses a note without space before anything is deleted.
   together(store, () => (store.trial === undefined ? undefined : note?.write()))
   const deleted = name === null
     ? await store.deleteAll({ prefix: text, kind: kind ?? undefined })

@@ -142,7 +142,7 @@ export function viewRoute(watch: Watch, enter: () => () => void): Route {
         let above = aboveIn(last, watch.heard.run, here())
         let sent = { content: '', at: 0 }
         const sendView = (): void => {
-          if (!stream.room) return
+          if (!stream.hasSpace) return
           const view = viewOf(watch, above, writer)
           const content = JSON.stringify({ ...view, at: 0 })
           // The page draws each snapshot. It needs a few equal ones, to know that the host is there.

@@ -20,7 +20,7 @@ test('yields to the event loop when a long stream is read quickly', async (t) =>
   const response = swift()
   let told = 0
   const go = (): void => {
-    for (; stream.room && told < 20_000; told += 1) stream.tell('change', { name: 'x'.repeat(100) })
+    for (; stream.hasSpace && told < 20_000; told += 1) stream.tell('change', { name: 'x'.repeat(100) })
     if (told === 20_000) response.destroy()
   }
   const ended = once(response, 'close')

@@ -5,7 +5,7 @@
  * which is repeated needs no new scan.
  *
  * Each ranking is charged to one visitor that asked for it. A visitor with at least two fewer takes
- * over the charge of a ranking that it shares. When all are in use, it takes the room of a ranking
+ * over the charge of a ranking that it shares. When all are in use, it takes the space of a ranking
  * instead. So a few visitors cannot keep the others out, and a popular ranking is the last to end.
  */
 import { GossipError } from '../../../base/errors.js'
@@ -66,7 +66,7 @@ export class Rankings {
     this.#end(keyOf(selection, filter))
   }
 
-  /** The error for a query for which `find` has no room. */
+  /** The error for a query for which `find` has no space. */
   full(): GossipError {
     const problem = `rankingsMax ${this.core.limits.rankingsMax} different queries by value are in use`
     return new GossipError('ERR_FULL', `${problem}; this query was not begun. End another one, or raise the limit.`)
@@ -84,7 +84,7 @@ export class Rankings {
     return null
   }
 
-  /** Returns the last ranking of the visitor with the most, if `asker` may take its room. */
+  /** Returns the last ranking of the visitor with the most, if `asker` may take its space. */
   #surplusKey(asker: Visitor | undefined): string | null {
     const counts = new Map<Visitor, number>()
     let most: { key: string; visitor: Visitor; count: number } | null = null
