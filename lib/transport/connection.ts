@@ -27,6 +27,11 @@ export interface Connection extends Duplex<Uint8Array, Uint8Array | string> {
   readonly client?: 'default' | 'keyless' | undefined
   /** Closes both directions immediately, and discards unsent data. */
   destroy(error?: Error): void
+  /**
+   * Sends at once what the transport holds back until the end of this task.
+   * @internal
+   */
+  sendGathered?(): void
 }
 
 /** A connection of a custom transport. Without `destroy`, aborting its source closes it. */

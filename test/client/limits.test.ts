@@ -48,10 +48,12 @@ edge('clientBytesMax', 'so many bytes may wait for slow clients, and beyond it t
 })
 
 edge('clientPercentMax', 'changed values take so much of the time, and the server rests for the remainder', async (t) => {
-  for (const clientPercentMax of [50, 20]) {
+  // The time goes into building a message, or into sending it over a WebSocket.
+  for (const [clientPercentMax, readMs, sendMs] of [[50, 100, 0], [20, 100, 0], [50, 0, 100], [20, 0, 100]] as const) {
     const world = new World()
-    const read = (): boolean => (server.busyMs += 100) > 0
+    const read = (): boolean => (server.busyMs += readMs) >= 0
     const server: Server = world.server('a', { limits: { clientPercentMax }, authorize: () => ({ read }) })
+    server.sendMs = sendMs
     await world.run(10)
     const page = world.page()
     page.watch(page.client.counter('x'))

@@ -6,6 +6,7 @@ import type { Abort, SourceCallback } from '../../lib/base/pull.js'
 import { pump } from '../../lib/base/pump.js'
 import type { Time } from '../../lib/base/time.js'
 import type { Connection } from '../../lib/transport/connection.js'
+import { duplexOf } from '../../lib/transport/websocket.js'
 
 /** One end of a wire. It receives null when the other end has closed. */
 export class End {
@@ -129,4 +130,21 @@ export function connectionOf(end: End, more: Partial<Connection> = {}): SimConne
     }
   }
   return connection
+}
+
+/** Carries a wire through the real WebSocket transport. Each message that it sends calls `onSend`. */
+export function webSocketOf(end: End, onSend: () => void): Connection {
+  const listeners = new Map<string, (event: never) => void>()
+  end.onData = (data) => listeners.get(data === null ? 'close' : 'message')?.({ data, code: 1006, reason: '' } as never)
+  return duplexOf({
+    binaryType: '',
+    readyState: 1,
+    bufferedAmount: 0,
+    addEventListener: (type: string, listener: (event: never) => void) => listeners.set(type, listener),
+    close: () => end.close(),
+    send(data) {
+      onSend()
+      end.send(data)
+    }
+  })
 }

@@ -13,7 +13,7 @@ import type { Time } from '../../lib/base/time.js'
 import type { EventSource } from '../../lib/base/wake.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import { Storage, type User } from './storage.js'
-import { connectionOf, wire, type End, type SimConnection } from './wire.js'
+import { connectionOf, webSocketOf, wire, type End, type SimConnection } from './wire.js'
 
 export class World {
   readonly clock = new VirtualClock()
@@ -90,6 +90,8 @@ export class Server {
   readonly warnings: string[] = []
   /** Time that only this server's timers have seen pass, as while it computes. */
   busyMs = 0
+  /** If set, later connections are WebSockets, and sending a message keeps the server busy this long. */
+  sendMs = 0
   /** How far this server's clock is ahead. */
   skewMs = 0
   /** The connections of clients, the newest last. */
@@ -160,7 +162,7 @@ export class Server {
     const connection = connectionOf(far, more)
     this.#ends = [...this.#ends.filter(({ isClosed }) => !isClosed), far]
     if (more.client !== undefined) this.connections.push(connection)
-    this.#accept(connection, address)
+    this.#accept(this.sendMs > 0 ? { ...webSocketOf(far, () => this.busyMs += this.sendMs), ...more } : connection, address)
     return near
   }
 

@@ -88,6 +88,8 @@ export class ClientSocket {
     for (const piece of pieces) this.unsentLength += piece.length
     this.#pieces = pieces.reverse()
     this.#serve()
+    // The rounds measure this call, and rest in proportion.
+    this.connection.sendGathered?.()
   }
 
   /** Sends a bye, if there is a reason and the client reads, and closes the connection. */
