@@ -52,7 +52,8 @@ export class BoxedSession implements SessionLayer {
     if (message.type === 'ping') this.#clocks.review()
     if (message.type !== 'have') return message
     if (message.gauge !== undefined) this.gauge.take(message.gauge)
-    return this.#clocks.edit({ ...message, refused: message.refused && withoutAnchors(this.session, message.refused) })
+    const { refused } = message
+    return this.#clocks.edit(refused === null ? message : { ...message, refused: withoutAnchors(this.session, refused) })
   }
 
   /** If the work fails, the session ends, and `done` gets null. */

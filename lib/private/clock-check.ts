@@ -65,7 +65,9 @@ export class ClockCheck {
     this.#refusedByPub = have.refused ?? this.#refusedByPub
     this.#isCaughtUp ||= have.claim !== null || have.partial
     const hasChanged = this.#check()
-    const stated = this.#hindered().reduce((entries, write) => entries.map((entry) => this.hide(entry, write)), have.stated)
+    const hindered = this.#hindered()
+    if (!hasChanged && hindered.length === 0 && have.refused === null) return have
+    const stated = hindered.reduce((entries, write) => entries.map((entry) => this.hide(entry, write)), have.stated)
     return { ...have, stated, refused: hasChanged || have.refused !== null ? this.#refusals() : null }
   }
 
