@@ -6,9 +6,11 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { Worker } from 'node:worker_threads'
 import test from 'tape'
 import { createStore, type Store } from '../../index.js'
+import { realTime } from '../../lib/base/time.js'
 import { check, openJournal } from '../../lib/journal/index.js'
 import { Lock } from '../../lib/journal/file/lock.js'
 import { nameOwner } from '../../lib/journal/file/owner.js'
@@ -203,7 +205,11 @@ test(
     const path = folder()
     const begin = async (): Promise<Store> =>
       createStore({ host: 'alpha', journal: await openJournal(path), limits: { diskRetryMs: 10 } })
-    const former = await begin()
+    // A suspended process runs no timers. Its next sync or renewal would notice the loss before the write below.
+    const timers = mock.method(realTime, 'after', () => () => {})
+    const opening = openJournal(path)
+    timers.mock.restore()
+    const former = createStore({ host: 'alpha', journal: await opening, limits: { diskRetryMs: 10 } })
     former.on('error', () => {})
     former.counter('x').increment(1)
     await former.settled({ disk: true })
