@@ -19,7 +19,7 @@ const padBytes = 32
 export type Content = [kind: string, name: string, part: string, body: unknown]
 
 /** What a change keeps in clear. Its box opens only with these. */
-export type BoxAddress = { author: string; seq: Seq; said: Expire }
+export type ClearFields = { author: string; seq: Seq; said: Expire }
 
 export class Boxes {
   constructor(private readonly cipher: Cipher) {}
@@ -34,18 +34,18 @@ export class Boxes {
     return part === '' ? '' : this.cipher.hash(JSON.stringify([kind, name, part]))
   }
 
-  seal(content: Content, place: BoxAddress): Soon<string> {
+  seal(content: Content, fields: ClearFields): Soon<string> {
     const clear = this.padded(JSON.stringify(content))
-    const bound = this.boundOf(place)
+    const bound = this.boundOf(fields)
     return this.cipher.seal(clear, bound, this.nonceSeedOf(bound, clear))
   }
 
-  /** Returns null unless a member has sealed the box for this place. */
-  open(box: string, place: BoxAddress): Soon<Content | null> {
-    return after(this.cipher.open(box, this.boundOf(place)), (clear) => (clear === null ? null : contentOf(clear)))
+  /** Returns null unless a member has sealed the box with these clear fields. */
+  open(box: string, fields: ClearFields): Soon<Content | null> {
+    return after(this.cipher.open(box, this.boundOf(fields)), (clear) => (clear === null ? null : contentOf(clear)))
   }
 
-  private boundOf({ author, seq, said }: BoxAddress): string {
+  private boundOf({ author, seq, said }: ClearFields): string {
     return JSON.stringify([author, seq, said])
   }
 

@@ -8,7 +8,7 @@
 import { bytesOf } from '../base/utf8.js'
 import { momentOf } from '../protocol/log/expire-time.js'
 import { cellBytes } from '../protocol/replica/quota.js'
-import { boxBytesFor, type Content, type BoxAddress } from './boxes.js'
+import { boxBytesFor, type Content, type ClearFields } from './boxes.js'
 import { hashDigits } from './cipher.js'
 import type { PubGauge } from './pub-gauge.js'
 
@@ -40,7 +40,7 @@ export class EventRing {
   constructor(private readonly gauge: PubGauge, private readonly clock: () => number) {}
 
   /** Returns null while the event may have a cell of its own. Events of like size share a ring. */
-  addressOf(event: Content, { author, seq, said }: BoxAddress): Address | null {
+  addressOf(event: Content, { author, seq, said }: ClearFields): Address | null {
     const { gauge, gauge: { used, max } } = this
     const bytes = cellBytes + 2 * (2 * hashDigits + boxBytesFor(bytesOf(JSON.stringify(event))))
     if (used < roomyShare * max) {

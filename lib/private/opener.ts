@@ -2,19 +2,19 @@
  * Builds the messages that a member's session gets: boxes become changes, and all other messages
  * are rebuilt from a list of fields.
  *
- * The peer may be a dishonest pub. Only the content of a box, and its place, are authentic.
+ * The peer may be a dishonest pub. Only the content of a box, and its clear fields, are authentic.
  */
 import type { Limits } from '../base/limits.js'
 import { latest, type Expire } from '../protocol/log/expire-time.js'
 import type { Parsed } from '../protocol/wire/parse.js'
 import { AuthorNumbers } from './author-numbers.js'
-import { boxKind, type Boxes, type Content, type BoxAddress } from './boxes.js'
+import { boxKind, type Boxes, type Content, type ClearFields } from './boxes.js'
 import { after, all, type Soon } from './cipher.js'
 
 type Of<Type extends Parsed['type']> = Extract<Parsed, { type: Type }>
 
 /** A received change. `content` is null for a bad box. */
-export type Opened = BoxAddress & { content: Content | null }
+export type Opened = ClearFields & { content: Content | null }
 
 export class Opener {
   readonly numbers = new AuthorNumbers(this.limits.authorsMax)
@@ -61,16 +61,16 @@ export class Opener {
     let seq = 0
     const changes = message.seqs.map((step, i) => {
       seq += step
-      const place = { author, seq, said: message.expires?.said[i] ?? null }
-      return after(this.contentOf(message, i, place), (content): Opened => ({ ...place, content }))
+      const fields = { author, seq, said: message.expires?.said[i] ?? null }
+      return after(this.contentOf(message, i, fields), (content): Opened => ({ ...fields, content }))
     })
     return after(all(changes), (opened) => this.byKind(message, opened))
   }
 
   /** A change in clear counts as a bad box. */
-  private contentOf({ kind, bodies }: Of<'change'>, i: number, place: BoxAddress): Soon<Content | null> {
+  private contentOf({ kind, bodies }: Of<'change'>, i: number, fields: ClearFields): Soon<Content | null> {
     const box = bodies[i]
-    return kind === boxKind && typeof box === 'string' ? this.boxes.open(box, place) : null
+    return kind === boxKind && typeof box === 'string' ? this.boxes.open(box, fields) : null
   }
 
   /** Bad boxes get a message too, which the session counts, refuses and reports. */

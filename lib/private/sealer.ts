@@ -10,7 +10,7 @@ import { eventKind } from '../protocol/kinds/event.js'
 import type { Ask, Bye, Changes, Frame, Have, Hello, KeyProof, Message, Ping } from '../protocol/wire/message.js'
 import { parseBodies } from '../protocol/wire/unparsed.js'
 import { AuthorNumbers } from './author-numbers.js'
-import { boxKind, type Boxes, type Content, type BoxAddress } from './boxes.js'
+import { boxKind, type Boxes, type Content, type ClearFields } from './boxes.js'
 import { after, all, type Soon } from './cipher.js'
 import type { Address, EventRing } from './event-ring.js'
 
@@ -62,8 +62,8 @@ export class Sealer {
   private boxed(message: Changes): Soon<Changes> {
     const { s, k, q, p, e } = message
     const changes = this.changesOf(message)
-    const addresses = changes.map(([content, place]): Address => {
-      return (k === eventKind ? this.ring?.addressOf(content, place) : null) ?? [k, content[1], content[2]]
+    const addresses = changes.map(([content, fields]): Address => {
+      return (k === eventKind ? this.ring?.addressOf(content, fields) : null) ?? [k, content[1], content[2]]
     })
     const parts = addresses.map((address) => this.boxes.partOf(...address))
     const columns = all([all(this.namesOf(addresses)), all(parts), all(changes.map((change) => this.boxes.seal(...change)))])
@@ -83,7 +83,7 @@ export class Sealer {
     return addresses.map(([kind, name], i) => (name === addresses[i - 1]?.[1] ? hash : hash = this.boxes.nameOf(kind, name)))
   }
 
-  private changesOf({ s, k, q, n, p, e, c }: Changes): [Content, BoxAddress][] {
+  private changesOf({ s, k, q, n, p, e, c }: Changes): [Content, ClearFields][] {
     const author = typeof s === 'number' ? this.numbers.idOf(s, null) : this.numbers.idOf(...s)
     let seq = 0
     return q.map((step, i) => {

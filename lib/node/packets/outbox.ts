@@ -5,7 +5,7 @@
  * as lost.
  */
 import type { Json } from '../../base/json.js'
-import { answersSpace, type Limits } from '../../base/limits.js'
+import { answersFactor, type Limits } from '../../base/limits.js'
 import type { Packet } from '../../protocol/wire/message.js'
 
 /** A packet and its size. All receivers share `frame`, so that it is encoded once. */
@@ -44,8 +44,8 @@ export class PacketOutbox {
    * its answer was dropped.
    */
   put(pending: PendingPacket): boolean {
-    const space = pending.frame.r === undefined ? 1 : answersSpace
-    if (this.#count >= space * this.limits.packetsMax || this.#bytes + pending.bytes > space * this.limits.packetBytesMax) {
+    const factor = pending.frame.r === undefined ? 1 : answersFactor
+    if (this.#count >= factor * this.limits.packetsMax || this.#bytes + pending.bytes > factor * this.limits.packetBytesMax) {
       this.#needsDrain = true
       return false
     }

@@ -2,7 +2,7 @@
  * Stories about what a pub can learn from the bytes that it gets.
  */
 import { limits } from '../../../lib/base/limits.js'
-import { Boxes, type Content, type BoxAddress } from '../../../lib/private/boxes.js'
+import { Boxes, type Content, type ClearFields } from '../../../lib/private/boxes.js'
 import { nonceBytes, type Cipher } from '../../../lib/private/cipher.js'
 import { openGroup } from '../../../lib/private/index.js'
 import { nodeCipher } from '../../../lib/private/node-cipher.js'
@@ -50,7 +50,7 @@ export const constructionStories = {
     async play() {
       const boxes = await openBoxes()
       const place = { author: 'ann~1', seq: 1, said: null }
-      const changes: [Content, BoxAddress][] = [
+      const changes: [Content, ClearFields][] = [
         [['counter', 'n', '', 1], place],
         [['counter', 'n', '', 2], place],
         [['counter', 'n', '', 1], { ...place, seq: 2 }]
