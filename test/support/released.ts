@@ -19,7 +19,14 @@ import { lack } from './lack.js'
 import { linkFolder } from './link-folder.mjs'
 import { inThread } from './thread.js'
 
-const commits = { '0.1.0': '2a93db0', '0.2.0': '5b305c7c', '0.3.0': '14af238f', '0.4.0': '5b2ed81f', '0.5.0': '76a6811f' }
+const commits = {
+  '0.1.0': '2a93db0',
+  '0.2.0': '5b305c7c',
+  '0.3.0': '14af238f',
+  '0.4.0': '5b2ed81f',
+  '0.5.0': '76a6811f',
+  '0.6.0': '174065a2'
+}
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
 // An npm started by npm would take its settings for this project as its own.
