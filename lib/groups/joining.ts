@@ -2,6 +2,7 @@
  * Follows a link: adds its group, or moves a group of this device to the link's room.
  */
 import type { Standing } from '../admission/messages.js'
+import type { PubRequests } from '../admission/requests.js'
 import { misuse, type GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { checkSpace, moveTo, newGroup, type Contents } from './catalog.js'
@@ -19,7 +20,7 @@ export async function join(tab: Tab, invitation: Invitation, timeoutMs: number):
   // A room that `createRooms` has written must open offline, and also if the pub has retired it.
   const isStored = id === room && (await tab.demand(({ own }) => own.journal)).otherRooms.includes(room)
   const deadline = { timeoutMs, outcome: 'nothing was changed. Follow the link again when you are online' }
-  if (!isStored) checkStanding(invitation, await tab.ask(({ requests }) => requests.check(id, room), deadline))
+  if (!isStored) await tab.ask(({ requests }) => checkAtPub(requests, invitation, from), deadline)
   if (from !== undefined) {
     // A new window's journal is empty at first, and the question may show the group's title.
     await tab.demand(({ own, siblings }) => own.journal.isPrepared && siblings.coverage()(from), deadline).catch(ignore)
@@ -42,6 +43,22 @@ function knownId({ groups }: Contents, { id, room }: Invitation): string | null 
   if (same.id !== id && id !== room) return null
   if (same.gone !== null && same.gone !== 'unlisted') throw oldLink()
   return same.id
+}
+
+/**
+ * Rejects with `ERR_LINK` unless the pub confirms the link, and a move away from this device's room `from`.
+ *
+ * At a pub that has lost the group, a removed member can admit the first room again, and move that.
+ * The rooms of an id form one chain, and only a holder of a room's ticket can put the room into it.
+ */
+async function checkAtPub(requests: PubRequests, invitation: Invitation, from: string | undefined): Promise<void> {
+  const { id, room } = invitation
+  checkStanding(invitation, await requests.check(id, room))
+  if (from === undefined) return
+  const { state } = await requests.check(id, from)
+  if (state === 'moved') return
+  const remedy = 'If you trust its sender, leave the group, and follow the link again.'
+  throw linkError("the pub knows of no move from this device's room, so the link may be forged", remedy)
 }
 
 /** A group's first room may still wait for its admission. Any later one needs the pub's word. */

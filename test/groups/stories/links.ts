@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict'
 import { groupsMax, type Contents } from '../../../lib/groups/catalog.js'
 import { createSecret } from '../../../lib/private/index.js'
+import { byHand, forge } from '../world/by-hand.js'
 import type { Story } from '../world/world.js'
 
 const secretOf = (link: string): string => link.slice(link.indexOf('secret1-'))
@@ -89,6 +90,23 @@ export const linkStories = {
     await assert.rejects(careful.groups.join(next), { code: 'ERR_LINK' })
     assert.deepEqual(shown, ['milk'], 'a new window can show the group in its question')
     assert.deepEqual([careful.row(id).link, cem.groups.list.value], [link, []])
+  },
+
+  async "refuses a removed member's link when the pub has lost the group"(world) {
+    const { ann, id, link } = await world.family()
+    const { ticket } = ann.row(id)
+    const bob = await world.member('bob', link)
+    const next = await ann.groups.move(id)
+    await bob.groups.ready(await bob.groups.join(next))
+    ann.crash()
+    await world.startPub()
+    const forged = await forge(link)
+    await byHand(world, 'eve', async (requests) => {
+      await requests.admit(ticket)
+      await requests.replace(id, forged.ticket, 'move')
+    })
+    await assert.rejects(bob.groups.join(forged.link), { code: 'ERR_LINK' })
+    assert.equal(bob.row(id).link, next)
   },
 
   async 'keeps one group when a member has missed two moves, and a newcomer sends the link'(world) {
