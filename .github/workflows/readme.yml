@@ -1,4 +1,4 @@
-# Runs the README's two commands on each system. .ci/run has all other checks, and needs Debian.
+# Runs the README's two commands, types and lint on each system. .ci/run has all other checks, and needs Debian.
 name: README commands
 
 on:
@@ -30,3 +30,4 @@ jobs:
       - run: npm ci
       - run: npm start
       - run: npm test
+      - run: npm run check

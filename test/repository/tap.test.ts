@@ -4,7 +4,7 @@
 import test from 'tape'
 
 // By its address: what is compiled elsewhere does not have it beside itself.
-const { begins, readAlone, readTogether } = await import(
+const { begins, readAlone, readEnded, readTogether } = await import(
   new URL('../runner/tap.mjs', import.meta.url).href
 ) as typeof import('../runner/tap.mjs')
 
@@ -26,7 +26,20 @@ test('a file passes and names the missing requirement when all its tests were sk
 test('counts no skipped or left-out test as passed, and names the reason of a skip inside a test', (t) => {
   const all = `TAP version 13\n# left out\n# a disk fills\nok 1 one\nok 2 nothing can be mounted # SKIP\n${summary(2)}`
   const [result] = readAlone(['test/a.test.ts'], { ...ended, all })
-  t.deepEqual([result?.passed, result?.skipped, result?.leftOut, result?.lacks], [1, 1, 1, ['nothing can be mounted']])
+  t.deepEqual([result?.passed, result?.skipped, result?.leftOut, result?.lacks], [0, 1, 1, ['nothing can be mounted']])
+  t.end()
+})
+
+test('counts a test once when it has several assertions', (t) => {
+  const all = `# one\n# running\nok 1\nok 2\n# two\n# running\nok 3\nnot ok 4\nnot ok 5${summary(5, 2)}`
+  const [result] = readAlone(['test/a.test.ts'], { ...ended, all, code: 1 })
+  t.deepEqual([result?.passed, result?.failed], [1, 1])
+  t.end()
+})
+
+test('reports a file of a shared process as soon as the next file begins', (t) => {
+  const out = '# test/a.test.ts\n# at 10 ms\nnot ok 1 one\n# test/b.test.ts\n# at 30 ms\nok 2 two\n'
+  t.deepEqual(readEnded({ out, err: '' }).map(({ name, failed, ms }) => [name, failed, ms]), [['test/a.test.ts', 1, 20]])
   t.end()
 })
 

@@ -21,8 +21,10 @@ function kill(child) {
   }
 }
 
-/** The deadline restarts with each file that shares the process. */
-export function run({ command, args = [], shell = false, env }) {
+const text = (chunks) => Buffer.concat(chunks).toString()
+
+/** Each file that shares the process restarts the deadline, and `onFile` then gets the output so far. */
+export function run({ command, args = [], shell = false, env, onFile }) {
   const startedAt = performance.now()
   return new Promise((resolve) => {
     const child = spawn(command, args, { cwd: root, env, shell, detached: hasGroups, stdio: ['ignore', 'pipe', 'pipe'] })
@@ -36,14 +38,15 @@ export function run({ command, args = [], shell = false, env }) {
     const hear = (chunk, ...lists) => lists.forEach((list) => list.push(chunk))
     child.stdout.on('data', (chunk) => {
       hear(chunk, all, out)
-      if (begins(chunk)) timer.refresh()
+      if (!begins(chunk)) return
+      timer.refresh()
+      onFile?.({ out: text(out), err: text(err) })
     })
     child.stderr.on('data', (chunk) => hear(chunk, all, err))
     child.on('error', (error) => hear(Buffer.from(`${error.message}\n`), all, err))
     child.on('close', (code) => {
       clearTimeout(timer)
       children.delete(child)
-      const text = (chunks) => Buffer.concat(chunks).toString()
       resolve({ all: text(all), out: text(out), err: text(err), code, late, ms: Math.round(performance.now() - startedAt) })
     })
   })

@@ -24,8 +24,8 @@ const started = [
   'test/sim/run.ts'
 ]
 
-/** Compiles all of it into a new folder within `place`; gives that folder. */
-export async function compile(root, place) {
+/** Compiles these test files into a new folder within `place`, and returns that folder. */
+export async function compile(root, place, tests) {
   const folder = realpathSync(mkdtempSync(join(place, 'compiled-')))
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction')
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
@@ -42,9 +42,6 @@ export async function compile(root, place) {
   }
   const tape = join(folder, 'tape/index.cjs')
   await build({ ...shared, entryPoints: ['test/runner/tape.cjs'], outfile: tape })
-  const tests = readdirSync(join(root, 'test'), { recursive: true }).filter((path) =>
-    path.endsWith('.test.ts') && !path.includes('node_modules')
-  ).map((path) => join('test', path))
   await build({
     ...ours,
     entryPoints: [...tests, ...started, ...measured(root)],

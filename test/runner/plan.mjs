@@ -2,7 +2,8 @@
  * Decides which test files run, and in which processes. A file's folder says what it needs.
  */
 import { readdirSync, readFileSync } from 'node:fs'
-import { join, sep } from 'node:path'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -11,8 +12,10 @@ export const root = fileURLToPath(new URL('../..', import.meta.url))
 const heavyFolders = ['system', 'release', 'program', 'docs']
 /** The other folders mostly compute, except these: they meet sockets and files, which differ between versions of Node. */
 const systemPaths = /^test\/(adapters|journal|transport|node(?!\/mesh))\//
-/** Processes that the quick tests share. */
-const groupsMax = 4
+/** Each process takes up to a gigabyte, and optimizes the library again. Beyond eight cores, more gain little. */
+export const cores = Math.min(availableParallelism(), 8)
+/** Processes that the quick tests share. One more than cores, because tests also wait. */
+const groupsMax = cores + 1
 /** Files whose slow tests share a process. More would leave a processor idle at the end of a run. */
 const groupFilesMax = 6
 
@@ -25,11 +28,13 @@ export const isCrowded = (file) => file.startsWith('test/system/crowded/')
 export const playsHistories = (file) => textOf(file).includes("/seeds.js'")
 const hasSlowTests = (file) => textOf(file).includes("/slow.js'")
 
-export function testFiles() {
-  return readdirSync(join(root, 'test'), { recursive: true })
-    .filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules'))
-    .map((name) => `test/${name.split(sep).join('/')}`)
-    .sort()
+/** Returns the test files below a folder. It does not enter others' packages, which would take seconds. */
+export function testFiles(folder = 'test') {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`
+    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : testFiles(path)
+    return path.endsWith('.test.ts') ? [path] : []
+  }).sort()
 }
 
 /**
@@ -59,8 +64,12 @@ function grouped(files, partOf) {
   return jobs
 }
 
-/** Most files take less time than a process takes to start, and to compile the library. */
+/**
+ * Most files take less time than a process takes to start, and to compile the library. All processes
+ * work through the folders in one order, so the results come folder by folder.
+ */
 function shared(files, part) {
-  const groups = Array.from({ length: groupsMax }, (_, i) => files.filter((_, j) => j % groupsMax === i))
+  const ordered = files.toSorted((a, b) => (folderOf(b) === 'base') - (folderOf(a) === 'base'))
+  const groups = Array.from({ length: groupsMax }, (_, i) => ordered.filter((_, j) => j % groupsMax === i))
   return groups.filter((group) => group.length > 0).map((group) => ({ files: group, part, isShared: true }))
 }

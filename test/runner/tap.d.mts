@@ -15,5 +15,6 @@ type End = { err: string; ms: number; code: number | null; late: boolean }
 
 export function begins(chunk: unknown): boolean
 export function readAlone(names: readonly string[], end: End & { all: string }): Result[]
+export function readEnded(output: { out: string; err: string }): Result[]
 export function readTogether(names: readonly string[], end: End & { out: string }): (Result | null)[]
 export function reason(end: { code: number | null; late: boolean }): string

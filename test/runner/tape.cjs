@@ -7,8 +7,8 @@ const { clearTimeout, setTimeout } = require('node:timers')
 const tape = require('tape')
 
 const { PART: part } = process.env
-/** A quick test that takes longer is named at the end of the run. */
-const quickMsMax = 3_000
+/** A quick test that takes longer is named at the end of a run with `--verbose`. */
+const quickMsMax = 1_000
 /** A test without the option `timeout` fails after this time. It exceeds the deadline of a wait, whose error says more. */
 const timeoutMs = { quick: 120_000, other: 420_000 }
 
@@ -18,7 +18,10 @@ function test(...args) {
   if (isSlow ? part === 'quick' : part === 'slow' || (part === 'histories' && isOnce)) return tape('left out', (t) => t.end())
   const one = tape(...args)
   let startedAt = 0
-  one.once('prerun', () => (startedAt = performance.now()))
+  one.once('prerun', () => {
+    startedAt = performance.now()
+    one.comment('running')
+  })
   if (args.every((arg) => arg?.timeout === undefined)) one.once('prerun', () => limit(one))
   one.once('end', () => {
     const ms = Math.round(performance.now() - startedAt)

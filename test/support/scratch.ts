@@ -10,7 +10,8 @@ import { join } from 'node:path'
 
 const folders: string[] = []
 
-process.once('exit', () => {
+// tape's own listener calls `process.exit`, after which no other listener runs.
+process.prependOnceListener('exit', () => {
   for (const folder of folders) {
     try {
       rmSync(folder, { recursive: true, force: true })
