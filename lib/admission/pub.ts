@@ -5,17 +5,16 @@ import { misuse } from '../base/errors.js'
 import { withLimits, type GivenLimits } from '../base/limits.js'
 import { call, checkOptions, hasCalls, whole, type Rule } from '../base/option-rules.js'
 import { ignore } from '../base/pull.js'
-import type { SharedRooms } from '../postgres/shared-rooms.js'
 import { pubOptions } from '../private/pub.js'
 import { checkRoomsOptions, type RoomOptions, type RoomsOptions, type RoomsStreamOptions } from '../rooms/options.js'
 import type { Rooms } from '../rooms/rooms.js'
 import { isSharedStorage } from '../rooms/start.js'
+import type { Sharing } from '../rooms/storage/shared.js'
 import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
 import { Admissions } from './admissions.js'
 import { AdmissionFile } from './file.js'
 import type { Refusal } from './messages.js'
 import { boundsIn, checkOwner, Operator, type GivenQuota } from './operator.js'
-import { AdmissionTable } from './postgres.js'
 import { Responder } from './responder.js'
 import { defaultQuota, type Rules } from './rules.js'
 import type { AdmissionStorage } from './storage.js'
@@ -118,7 +117,7 @@ export async function startPub(given: CreatePubOptions, createRooms: (options: R
 function admissionsIn(place: AdmissionStorage | RoomsOptions['journal']): (rooms: Rooms) => AdmissionStorage {
   if (typeof place === 'string') return () => new AdmissionFile(place)
   if ('append' in place) return () => place
-  if (isSharedStorage(place)) return (rooms) => new AdmissionTable((rooms as SharedRooms).database)
+  if (isSharedStorage(place)) return (rooms) => (rooms.loader.shared as Sharing).admissions
   throw misuse('a pub with this journal needs the option admissions: a folder, or your own storage')
 }
 

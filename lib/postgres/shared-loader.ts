@@ -16,12 +16,16 @@ import type { Sharing } from '../rooms/storage/shared.js'
 import { Comparisons } from './comparisons.js'
 import { LogJournal } from './log-journal.js'
 import type { LogContext } from './room-log.js'
+import { AdmissionTable } from './sql/admission-table.js'
 
-/** The default and the highest `bytesMax` of a room. One statement must carry a whole room. */
-const [usualBytesMax, highestBytesMax] = [64 << 20, 256 << 20]
+const usualBytesMax = 64 << 20
+
+/** The highest `bytesMax` of a room. One statement must carry a whole room. */
+export const highestBytesMax = 256 << 20
 
 export class SharedLoader implements RoomLoader, Sharing {
   readonly shared: Sharing = this
+  readonly admissions: AdmissionTable
   /** The journals of the rooms whose first read has begun. */
   readonly journals = new Map<string, LogJournal>()
   readonly #work = new NameQueues()
@@ -35,6 +39,7 @@ export class SharedLoader implements RoomLoader, Sharing {
     private readonly createCore: (options: CoreOptions) => Core,
     onError: (error: unknown) => void
   ) {
+    this.admissions = new AdmissionTable(context.tables.database)
     this.#clock = new HostClock(given.time ?? realTime, given.now ?? Date.now)
     this.#context = { ...context, slicer: this.#clock.slicer }
     this.#comparisons = new Comparisons(context.tables, onError)

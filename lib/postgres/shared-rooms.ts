@@ -13,7 +13,6 @@ import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
 import type { Feed } from './feed.js'
 import type { LogContext } from './room-log.js'
 import { SharedLoader, unsupported } from './shared-loader.js'
-import type { Database } from './sql/database.js'
 import type { News, Tables } from './sql/tables.js'
 
 /** @internal */
@@ -48,10 +47,6 @@ export class SharedRooms<Store extends Closable = Closable> extends Rooms<Store>
   /** Why this server is not ready for users; null if it is. */
   get fault(): Error | null {
     return this.feed.fault
-  }
-
-  get database(): Database {
-    return this.tables.database
   }
 
   /** The stored bytes of those rooms that exist. */

@@ -5,8 +5,16 @@
 /** A storage that several servers share, for the option `journal`. `roomsInPostgres` returns one. */
 export type SharedStorage = { readonly isShared: true }
 
+/** An append-only list of records that all servers see. `AdmissionStorage` describes the calls. */
+export interface SharedList {
+  read(from: number): Promise<string[]>
+  append(index: number, record: string): Promise<void>
+}
+
 /** What sessions and clients must ask of a shared storage, because other servers write to it too. */
 export interface Sharing {
+  /** The place for a pub's admissions, beside the rooms. */
+  readonly admissions: SharedList
   /** Resolves when a room in memory has all that was stored before this call, or has had to close. */
   refresh(name: string): Promise<void>
   /** Whether a loaded room existed in the storage at its last read or write. */

@@ -2,13 +2,13 @@
  * Keeps admissions in the table `admissions` of the rooms' database. Its primary key decides between
  * servers that append at once.
  */
-import type { Database } from '../postgres/sql/database.js'
-import type { AdmissionStorage } from './storage.js'
+import type { SharedList } from '../../rooms/storage/shared.js'
+import type { Database } from './database.js'
 
 /** Records in one answer, so that a long list meets no timeout. */
 const pageMax = 10_000
 
-export class AdmissionTable implements AdmissionStorage {
+export class AdmissionTable implements SharedList {
   constructor(private readonly database: Database) {}
 
   async read(from: number): Promise<string[]> {
