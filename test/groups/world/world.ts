@@ -16,6 +16,9 @@ import { Thread } from './thread.js'
 
 export type Story = (world: World) => Promise<void>
 
+/** What a pub has stored: the records of its admissions, and its rooms. */
+export type Backup = { records: string[]; databases: Storage['databases'] }
+
 /** A story that takes longer hangs. */
 const storyMsMax = 20 * 60_000
 
@@ -26,6 +29,7 @@ export class World {
   /** All that members have sent to the pub. */
   heard = ''
   #pub: Pub | null = null
+  #stored: Backup = { records: [], databases: new Map() }
 
   constructor(readonly chance: Chance) {}
 
@@ -34,21 +38,35 @@ export class World {
     return this.#pub
   }
 
-  /** Starts an empty pub, in place of any former one. */
-  async startPub(options: Partial<CreatePubOptions> = {}): Promise<void> {
+  /** Starts a pub in place of any former one. Without a backup, it is empty. */
+  async startPub(options: Partial<CreatePubOptions> = {}, backup?: Backup): Promise<void> {
     const { thread: time, clock, random } = this
     await this.#pub?.close()
-    const journal = new Storage().journalsOf(time)
+    const storage = new Storage()
+    const admissions = admissionsInMemory()
+    admissions.records.push(...backup?.records ?? [])
+    for (const [name, entries] of backup?.databases ?? []) storage.databases.set(name, new Map(entries))
+    this.#stored = { records: admissions.records, databases: storage.databases }
     this.#pub = await createPub({
       host: 'pub',
-      journal,
-      admissions: admissionsInMemory(),
+      journal: storage.journalsOf(time),
+      admissions,
       time,
       now: clock.date,
       random,
       ...options
     })
     this.#pub.rooms.on('filling', ignore)
+  }
+
+  backUp(): Backup {
+    return structuredClone(this.#stored)
+  }
+
+  /** Restores the pub's rooms and their admissions, or else empties it. All tokens stay valid. */
+  async losePub(backup: Backup = { records: [], databases: new Map() }): Promise<void> {
+    const tokens = new Set(this.#stored.records.filter((record) => record.includes('"owners"')))
+    await this.startPub({ restored: true }, { ...backup, records: [...backup.records, ...tokens] })
   }
 
   /** A person with a token, who confirms each move. */
