@@ -8,7 +8,8 @@ import type { WorkerOptions } from './worker.js'
 type MessageOf<Type extends HostMessage['type']> = Extract<HostMessage, { type: Type }>
 
 export type ChildCallbacks = {
-  onNote: (text: string) => void
+  /** A detail is the start or the end of one link. */
+  onNote: (text: string, isDetail?: boolean) => void
   /** Called if the process fails, or ends without being asked to. */
   onLoss: (error: Error) => void
 }
@@ -33,7 +34,7 @@ export class Child {
     })
     child.on('message', (message: HostMessage) => {
       if (message.type === 'progress') this.progress = message.progress
-      if (message.type === 'note' && !this.isEnding) onNote(message.text)
+      if (message.type === 'note' && !this.isEnding) onNote(message.text, message.isDetail)
       for (const listener of this.listeners) listener(message)
     })
   }

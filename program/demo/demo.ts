@@ -11,7 +11,7 @@ import { httpAddress } from '../host/http-address.js'
 import type { Screen } from './report.js'
 import type { WorkerOptions } from './worker.js'
 
-type DemoFlags = { once?: boolean; corpus?: string; pace?: number; http: string }
+type DemoFlags = { once?: boolean; verbose?: boolean; corpus?: string; pace?: number; http: string }
 
 /** Adds `demo`, and the hidden command `demo-host` that runs one of its hosts. */
 export function demoCommand(program: Command): void {
@@ -23,6 +23,7 @@ export function demoCommand(program: Command): void {
         'The exit code is 0 if they are equal, else 1.'
     )
     .addOption(flag('--once', 'run without a page, and compare the results'))
+    .addOption(flag('--verbose', 'with --once, also print each link that begins or ends, and the progress'))
     .addOption(flag('--corpus <folder>', 'the folder with the READMEs and LICENSEs; by default node_modules, if it exists'))
     .addOption(numberFlag('--pace <n>', 'words per second that each host counts; by default 10, with --once 25,000'))
     .addOption(flag('--http <address>', 'the address of the page').default('127.0.0.1:8080'))
@@ -42,14 +43,13 @@ Examples:
   })
 }
 
-async function demo({ once, corpus = defaultCorpus(), pace, http }: DemoFlags): Promise<void> {
+async function demo({ once, verbose = false, corpus = defaultCorpus(), pace, http }: DemoFlags): Promise<void> {
   const { Screen } = await import('./report.js')
-  const screen = new Screen()
+  const screen = new Screen(process.stdout, verbose)
   try {
     if (once === true) {
       const { runOnce } = await import('./once.js')
       process.exitCode = (await runOnce(screen, corpus, pace ?? 25_000)) ? 0 : exits.failed
-      screen.say(`took ${screen.seconds} s`)
     } else {
       await live(screen, corpus, pace ?? 10, http)
     }

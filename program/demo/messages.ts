@@ -30,7 +30,7 @@ export type HostMessage =
   | { type: 'paused'; counted: number; claimedBy: string[] }
   | { type: 'settled' }
   | { type: 'report'; report: Report }
-  | { type: 'note'; text: string }
+  | { type: 'note'; text: string; isDetail?: boolean }
 
 export type Progress = {
   /** The number of files that this process counted, and of their words. */

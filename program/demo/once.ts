@@ -18,7 +18,10 @@ export async function runOnce(screen: Screen, corpus: string, pace: number): Pro
     fail = reject
   })
   failure.catch(() => {})
-  const network = new Network({ pace, onNote: (text) => screen.say(text), onLoss: (error) => fail(error) })
+  const onNote = (text: string, isDetail = false): void => {
+    if (screen.isVerbose || !isDetail) screen.say(text)
+  }
+  const network = new Network({ pace, onNote, onLoss: (error) => fail(error) })
   const timer = setInterval(() => screen.progress(network.running), progressMs)
   const deadline = setTimeout(() => fail(new Error(`not done within ${deadlineMs / 1_000} s.`)), deadlineMs)
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => fail(new Error(`ended by ${signal}.`)))

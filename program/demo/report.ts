@@ -17,7 +17,7 @@ export class Screen {
   private progressAt = this.startedAt
   private isProgressShown = false
 
-  constructor(private readonly out: NodeJS.WriteStream = process.stdout) {}
+  constructor(private readonly out: NodeJS.WriteStream = process.stdout, readonly isVerbose = true) {}
 
   /** Prints an event with the elapsed time. */
   say(text: string): void {
@@ -31,20 +31,20 @@ export class Screen {
     this.out.write(lines.map((line) => `${line}\n`).join(''))
   }
 
-  /** Shows the progress: in one line on a terminal, otherwise as one line per second. */
+  /** Shows the progress: in one line on a terminal, otherwise as one line per second if verbose. */
   progress(hosts: readonly { progress: Progress }[]): void {
     if (hosts.length === 0) return
     const text = progressOf(hosts.map(({ progress }) => progress))
     if (this.out.isTTY) {
       this.out.write(`${eraseLine}${text.slice(0, this.out.columns - 1)}`)
       this.isProgressShown = true
-    } else if (performance.now() >= this.progressAt + plainProgressMs) {
+    } else if (this.isVerbose && performance.now() >= this.progressAt + plainProgressMs) {
       this.progressAt = performance.now()
       this.say(text)
     }
   }
 
-  get seconds(): string {
+  private get seconds(): string {
     return ((performance.now() - this.startedAt) / 1_000).toFixed(1)
   }
 

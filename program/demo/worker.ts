@@ -208,7 +208,7 @@ export class Worker {
     const linked = new Set<string>()
     const noteLoss = (host: string, why: string): void => {
       if (!process.connected || this.store.peers().some((peer) => peer.host === host && peer.connected)) return
-      if (linked.delete(host)) this.send({ type: 'note', text: `${name} lost ${host} (${why})` })
+      if (linked.delete(host)) this.send({ type: 'note', text: `${name} lost ${host} (${why})`, isDetail: true })
     }
     this.store.on('disconnect', (peer, error) => {
       this.pastTraffic.set(peer.host, addTraffic(this.pastTraffic.get(peer.host), peer))
@@ -216,7 +216,7 @@ export class Worker {
       else noteLoss(peer.host, isGossipError(error) ? error.code : error.message)
     })
     this.store.on('sync', ({ host }) => {
-      if (!linked.has(host)) this.send({ type: 'note', text: `${name} is in sync with ${host}` })
+      if (!linked.has(host)) this.send({ type: 'note', text: `${name} is in sync with ${host}`, isDetail: true })
       linked.add(host)
     })
     this.store.on('refused', ({ peer, code, count, by }) => {

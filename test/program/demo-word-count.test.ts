@@ -58,7 +58,7 @@ function pids(out: string): number[] {
 }
 
 test('five processes count alike to the last word, through a cut link and a killed host', async (t) => {
-  const job = new Program(t, program, ...once, '--corpus', corpus(), ...pace)
+  const job = new Program(t, program, ...once, '--verbose', '--corpus', corpus(), ...pace)
   t.deepEqual(await job.end, { code: 0, signal: null }, 'it ended well')
   t.equal(job.err, '', 'nothing went to stderr')
   const story = [
@@ -115,6 +115,7 @@ test('text that grew while it was counted makes the job fail and name the word',
   t.match(job.out, /^DIFFERENT:$/m)
   for (const host of hosts) t.ok(job.out.includes(`${host} counted "planted" 0 times, but the expected count is 1.`), host)
   t.notOk(job.out.includes('EQUAL'))
+  t.ok(job.out.slice(0, job.out.indexOf('\n\n')).split('\n').length <= 24, 'without --verbose, the phases fit a screen')
 })
 
 test('fails the demo and leaves no process when a host dies unexpectedly', async (t) => {
