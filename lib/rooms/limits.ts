@@ -32,9 +32,8 @@ export type OwnRoomLimits = {
    */
   idleMs: number
   /**
-   * A room that has 256 KiB or more, or was needed again within this time, stays in memory this long
-   * after a change, or until its space is needed. Half of `openMax` and `loadedBytesMax` must be free
-   * when it becomes idle. Off if you set only `idleMs`.
+   * How long a room in regular use stays in memory after a change, while memory is free. Off if you
+   * set only `idleMs`.
    */
   warmMs: number
   /** A room with a peer's session stays in memory at least this long. */

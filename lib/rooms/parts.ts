@@ -5,7 +5,7 @@ import { audits, events } from '../host/core/parts.js'
 import { query } from '../host/store/query/live-query.js'
 import { createStore } from '../host/store/store.js'
 
-/** Optional features of rooms in a page. Node has them all. */
+/** Optional features of rooms in a page. Node has them all. Each part is opaque: only pass it on. */
 export type RoomParts = {
   /** From `pull-gossip/browser`: for `store.query`. */
   query?: typeof query | undefined
