@@ -1,5 +1,5 @@
 /**
- * Writes the chart and the figures of the docs from bench.json and runs.json, without measuring:
+ * Writes the chart and the figures of the docs from bench.json, without measuring:
  *
  *     node --import tsx bench/docs.ts
  */

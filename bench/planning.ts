@@ -102,6 +102,8 @@ const lines: readonly Line[] = [
   },
   ofPub('CPU of a pub for a message, with its heartbeats: 600 users in groups of four', 'ms', '600', 'a message, ms of CPU'),
   ofPub('The same with 6,000 users', 'ms', '6,000', 'a message, ms of CPU'),
+  ofPub('CPU of a saturated pub for a message: 600 users', 'ms', '600', 'a message at saturation, ms of CPU'),
+  ofPub('The same with 6,000 users', 'ms', '6,000', 'a message at saturation, ms of CPU'),
   ofPub('CPU of a pub with 6,000 idle users', 'ms a second', '6,000', 'an idle second, ms of CPU'),
   ofPub('Heap of that pub for a user', 'kB', '6,000', 'a user, kB'),
   ofPub('Heap of that pub for an empty room in memory', 'kB', '6,000', 'a loaded room, kB'),

@@ -1,8 +1,7 @@
 /**
  * Saves what rows measured.
  *
- * bench.json has the latest result of each row, with all its figures. runs.json has only the
- * medians that are compared, but of each recorded run on each machine.
+ * bench.json has the latest result of each row, with all its figures.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,8 +9,7 @@ import { renewed } from '../scripts/page.js'
 import { chartOf } from './chart.js'
 import type { Outcome } from './figures.js'
 import { planningOf } from './planning.js'
-import { readRuns, runsFile } from './runs.js'
-import { headlineOf, ratiosOf } from './table.js'
+import { headlineOf, ratiosOf } from './scoreboard.js'
 
 /** The outcome of a row, and how it was measured. */
 export type Result = Outcome & { machine: string; isQuick: boolean; seconds?: number }
@@ -25,12 +23,11 @@ export function save(outcomes: readonly Result[], folder: string): void {
   writeFileSync(join(folder, 'bench.svg'), chartOf(outcomes))
 }
 
-/** Replaces one row in bench.json, adds it to runs.json, and renews the docs. `order` names all rows. */
+/** Replaces one row in bench.json, and renews the docs. `order` names all rows. */
 export function record(result: Result, order: readonly string[]): void {
   const outcomes = [...readResults().filter(({ row }) => row !== result.row), result]
   outcomes.sort((a, b) => order.indexOf(a.row) - order.indexOf(b.row))
   writeJson(fileAt('bench.json'), { outcomes })
-  addToRuns(result)
   renewDocs()
 }
 
@@ -38,11 +35,10 @@ export function record(result: Result, order: readonly string[]): void {
 export function renewDocs(): void {
   const outcomes = readResults()
   writeFileSync(fileAt('bench.svg'), chartOf(outcomes))
+  const parts = { ratios: ratiosOf(outcomes), planning: planningOf(outcomes), headline: headlineOf(outcomes) }
   for (const page of ['scoreboard.md', '../docs/figures.md', '../README.md'].map(fileAt)) {
     let text = readFileSync(page, 'utf8')
-    for (
-      const [name, part] of Object.entries({ ratios: ratiosOf(outcomes), planning: planningOf(outcomes), headline: headlineOf() })
-    ) {
+    for (const [name, part] of Object.entries(parts)) {
       if (text.includes(`<!-- ${name}: `)) text = renewed(text, name, part)
     }
     writeFileSync(page, text)
@@ -51,16 +47,6 @@ export function renewDocs(): void {
 
 function readResults(): Result[] {
   return (JSON.parse(readFileSync(fileAt('bench.json'), 'utf8')) as { outcomes: Result[] }).outcomes
-}
-
-/** The rows of one machine and day are one run. A repeated row begins another, so that no bad figure is lost. */
-function addToRuns({ row, verdicts, machine }: Result): void {
-  const runs = readRuns()
-  const day = new Date().toISOString().slice(0, 10)
-  let run = runs.find((one) => one.machine === machine && one.day === day && !(row in one.medians))
-  if (run === undefined) runs.push(run = { machine, day, medians: {} })
-  run.medians[row] = Object.fromEntries(verdicts.map(({ what, median }) => [what, Number(median.toPrecision(3))]))
-  writeJson(runsFile, runs)
 }
 
 function writeJson(file: string | URL, value: unknown): void {

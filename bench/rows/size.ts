@@ -17,9 +17,7 @@ const pages = {
   'ours, a node': "import { createNode } from '../dist/esm/lib/node/browser/index.js'; globalThis.kept = [createNode]",
   'ours, a store with everything': "import { createStore } from '../dist/esm/index.js'; globalThis.kept = [createStore]",
   'ours, rooms': "import { createRooms } from '../dist/esm/lib/rooms/page/index.js'; globalThis.kept = [createRooms]",
-  'ours, rooms and groups': `import { createRooms } from '../dist/esm/lib/rooms/page/index.js'
-    import { createSecret, openGroup } from '../dist/esm/lib/private/index.js'
-    globalThis.kept = [createRooms, createSecret, openGroup]`,
+  'ours, groups': "import { createGroups } from '../dist/esm/lib/groups/page/index.js'; globalThis.kept = [createGroups]",
   'yjs with y-websocket':
     "import { Doc } from 'yjs'; import { WebsocketProvider } from 'y-websocket'; globalThis.kept = [Doc, WebsocketProvider]",
   'socket.io-client': "import { io } from 'socket.io-client'; globalThis.kept = [io]"
@@ -51,7 +49,7 @@ export async function size(bench: Bench): Promise<Outcome> {
     notes,
     verdicts: [
       ...plain('a client, bytes gzipped', client, atMost(6_000)),
-      ...plain('rooms and groups, bytes gzipped', figures.get('ours, rooms and groups'), atMost(60_000)),
+      ...plain('createGroups, bytes gzipped', figures.get('ours, groups'), atMost(60_000)),
       ...['socket.io-client', 'yjs with y-websocket'].flatMap((name) =>
         ratio(`a client / ${name}`, client, figures.get(name), atMost(1))
       )

@@ -1,0 +1,74 @@
+/**
+ * Writes the recorded results as Markdown: the tables of scoreboard.md, and the README's figures.
+ */
+import { holds, type Verdict } from './figures.js'
+import type { Result } from './results.js'
+import { shown } from './table.js'
+
+/** Finds a ratio to another product. A lower bound, such as raw JSON, is no rival. */
+const rivalPattern = /ours \/ (?!the least|raw JSON|node:http)|\/ (yjs|TinyBase|socket\.io-client|a mere load)/i
+/** In these rows, a ratio without an aim compares rates. In all others, it compares costs. */
+const rowsOfRates = ['store', 'signed']
+
+/** Returns every ratio to a rival, then the project's own aims, then the machines. */
+export function ratiosOf(results: readonly Result[]): string {
+  const machines = new Set(results.map(({ machine }) => machine))
+  return [
+    '### Against rivals',
+    '',
+    '| row | what | ratio | ours is | aim |',
+    '|---|---|---|---|---|',
+    ...results.flatMap(rivalLinesOf),
+    '',
+    '### Other aims',
+    '',
+    '| row | what | measured | aim |',
+    '|---|---|---|---|',
+    ...results.flatMap(aimLinesOf),
+    '',
+    `Measured with ${[...machines].join('; ')}.`,
+    '',
+    ...results.flatMap(({ row, remarks = [] }) => remarks.map((remark) => `- In \`${row}\`, ${remark}.`))
+  ].join('\n')
+}
+
+/** Returns the main figures as a list. */
+export function headlineOf(results: readonly Result[]): string {
+  const ratioOf = (row: string, what: string, rival: string): string[] => {
+    const found = results.find((one) => one.row === row)?.verdicts.find((one) => one.what === what)
+    return found === undefined ? [] : [`${shown(Number(found.median.toPrecision(2)))} × ${rival}`]
+  }
+  const inBulk = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].flatMap((rival) => ratioOf('store', `ours / ${rival}`, rival))
+  const saturated = ratioOf('saturated', 'ours / scuttlebutt, the flooding rival', 'scuttlebutt')
+  return [
+    `- Changes a second from host to host, over TCP: ${inBulk.join(', ')}.`,
+    `- Eight hosts that all write at full speed: ${saturated.join()}.`
+  ].join('\n')
+}
+
+function rivalLinesOf(result: Result): string[] {
+  const verdicts = result.verdicts.filter(({ what }) => rivalPattern.test(what))
+  return linesOf(result, verdicts.map((one) => [one.what, shown(one.median), standingOf(result.row, one), aimOf(one)]))
+}
+
+function aimLinesOf(result: Result): string[] {
+  const verdicts = result.verdicts.filter(({ what, target }) => target !== null && !rivalPattern.test(what))
+  return linesOf(result, verdicts.map((one) => [one.what, shown(one.median), aimOf(one)]))
+}
+
+function linesOf({ row, title }: Result, lines: readonly string[][]): string[] {
+  return lines.map((cells, i) => `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${cells.join(' | ')} |`)
+}
+
+function standingOf(row: string, { median, target }: Verdict): string {
+  const isRate = target === null ? rowsOfRates.includes(row) : target.sense === '>='
+  const isBehind = isRate ? median < 1 : median > 1
+  return isBehind ? '**behind**' : 'ahead'
+}
+
+function aimOf(verdict: Verdict): string {
+  const { target } = verdict
+  if (target === null) return ''
+  const aim = `${target.sense === '>=' ? '≥' : '≤'} ${shown(target.at)}`
+  return holds(verdict) === true ? aim : `${aim}, missed`
+}
