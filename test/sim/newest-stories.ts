@@ -1,0 +1,118 @@
+/**
+ * Scripted histories in which a host joins a chat with the option `newestFirst`.
+ */
+import pull from 'pull-stream'
+import { createBus, createGossip, createStore, type Store, type StoreOptions } from '../../index.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { Club } from '../private/groups.js'
+import { hostOf, person } from '../signed/hosts.js'
+import { Clock } from '../support/clock.js'
+import { join, storeAt } from '../support/stores.js'
+
+export const sorts = ['plain', 'private', 'signed'] as const
+type Sort = (typeof sorts)[number]
+
+/** What a reader holds after a frame of changes. */
+type Step = { count: number; hasNewest: boolean; isCoherent: boolean }
+
+export class Chat {
+  readonly clock = this.club?.clock ?? new Clock()
+  readonly pub = this.club?.pub() ?? this.host('pub')
+  readonly #writers: Store[]
+  readonly #names: string[] = []
+
+  constructor(private readonly sort: Sort, writers: number, readonly club?: Club) {
+    this.#writers = Array.from({ length: writers }, (_, i) => this.host(`writer${i}`))
+  }
+
+  static async open(sort: Sort, writers: number): Promise<Chat> {
+    return new Chat(sort, writers, sort === 'private' ? await Club.open() : undefined)
+  }
+
+  host(name: string, options: Partial<StoreOptions> = {}): Store {
+    if (this.sort === 'signed') return hostOf(this.clock, person(name), options)
+    return this.club?.member(name, options) ?? storeAt(this.clock, name, options)
+  }
+
+  /** Writes messages, which reach the pub after each `turnMessages`. Overwritten writes leave gaps among the seqs. */
+  talk(count: number, { turnMessages = 20, overwriteEvery = 5 } = {}): void {
+    const chance = new Chance(1)
+    for (const writer of this.#writers) join(writer.createStream({ receive: false }), this.pub.createStream())
+    this.clock.run(10)
+    for (let i = 1; i <= count; i += 1) {
+      const writer = chance.pick(this.#writers)
+      this.#names.push(`chat/${i}`)
+      writer.register(`chat/${i}`).write('a message of some words '.repeat(4))
+      if (i % overwriteEvery === 0) writer.register('read').write(i)
+      if (i % turnMessages === 0) this.clock.run(1)
+    }
+    this.clock.run(500)
+  }
+
+  /** Connects a reader to the pub, and cuts the stream after `framesMax` frames of changes. */
+  join(reader: Store, framesMax = Infinity): Step[] {
+    const steps: Step[] = []
+    const up = reader.createStream({ host: this.pub.host })
+    const down = this.pub.createStream()
+    let hasChanges = false
+    const watch = pull.asyncMap((frame: unknown, done: (error: Error | null, frame?: unknown) => void) => {
+      this.clock.after(1, () => {
+        if (hasChanges) steps.push(this.#stepOf(reader))
+        hasChanges = Array.isArray(frame) && 'c' in frame[0]
+        if (steps.length < framesMax) done(null, frame)
+        else up.source(true, () => {})
+      })
+    })
+    down.sink(up.source)
+    up.sink(watch(down.source))
+    this.clock.run(500)
+    return steps
+  }
+
+  #stepOf(reader: Store): Step {
+    const has = (name: string): boolean => reader.register(name).value !== undefined
+    return { count: this.#names.filter(has).length, hasNewest: this.#names.slice(-30).every(has), isCoherent: reader.coherent }
+  }
+}
+
+/** Returns how many changes came twice to a reader whose sessions are cut; `Infinity` if one never came. */
+export function repeatsAfterCuts(overwriteEvery: number, framesMax: number): number {
+  const chat = new Chat('plain', 3)
+  chat.talk(4_500, { overwriteEvery })
+  const reader = chat.host('reader', { newestFirst: true }).on('error', () => {})
+  for (let visit = 0; visit < 15; visit += 1) chat.join(reader, framesMax)
+  return reader.names().length === chat.pub.names().length ? reader.statistics().duplicates : Infinity
+}
+
+/** Of 300 events between messages: what a listening host hears, and what an idle one keeps. Both have space for 20. */
+export function eventsAfterJoin(chat: Chat): { heard: unknown[]; kept: unknown[] } {
+  const { clock, club } = chat
+  const coreOf = (host: string, bufferMax: number) =>
+    createGossip({
+      host,
+      time: clock,
+      now: clock.date,
+      limits: { bufferMax },
+      newestFirst: true,
+      ...club && { group: club.group }
+    })
+  const emitter = coreOf('emitter', 1_000)
+  const bus = createBus({ gossip: emitter })
+  const store = createStore({ gossip: emitter })
+  for (let i = 0; i < 300; i += 1) {
+    bus.emit('tick', i)
+    for (const copy of 'abcde') store.register(`chat/${i}${copy}`).write('a message of some words '.repeat(8))
+  }
+  chat.join(store)
+  const listen = (gossip: typeof emitter): unknown[] => {
+    const events: unknown[] = []
+    createBus({ gossip, replay: true }).on('tick', (i) => events.push(i))
+    clock.run(12_000)
+    return events
+  }
+  const listener = coreOf('listener', 20)
+  const idle = coreOf('idle', 20)
+  const heard = listen(listener)
+  for (const gossip of [listener, idle]) chat.join(createStore({ gossip }))
+  return { heard, kept: listen(idle) }
+}
