@@ -16,6 +16,34 @@ type Extras = {
 /** How the opening of a room has ended. */
 export type Opened<Store> = { rooms: RoomOpener<Store>; name: string } & ({ store: Store } | { error: unknown })
 
+/**
+ * A component's room, for `useSyncExternalStore`. React commits such a change, and runs its cleanups,
+ * in the next microtask. A change of state would wait for a task, and the store is closed by then.
+ */
+export class RoomResult<Store> {
+  #opened: Opened<Store> | null = null
+  #listener: (() => void) | null = null
+
+  /** @param render renders a component that does not subscribe, as in a hidden `Activity` */
+  constructor(private readonly render: () => void) {}
+
+  readonly read = (): Opened<Store> | null => this.#opened
+
+  readonly subscribe = (listener: () => void): () => void => {
+    this.#listener = listener
+    return () => {
+      this.#listener = null
+    }
+  }
+
+  set(opened: Opened<Store> | null): void {
+    if (opened === this.#opened) return
+    this.#opened = opened
+    if (this.#listener === null) this.render()
+    else this.#listener()
+  }
+}
+
 export class RoomHold<Store extends { close(): Promise<void> }> {
   #state: 'held' | 'released' | 'ended' = 'held'
   #opening: Promise<Store>
@@ -70,8 +98,9 @@ export class RoomHold<Store extends { close(): Promise<void> }> {
 
   readonly #reopen = (name: string): void => {
     if (name !== this.name) return
-    void this.#close()
+    // React queues a microtask for its cleanups, which must come before that of the close.
     this.show(null)
+    void this.#close()
     this.#opening = this.#open()
   }
 }

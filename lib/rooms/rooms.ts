@@ -75,6 +75,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   /** @internal Undefined until the first client. */
   protected clients: Clients | undefined
   private closing: Promise<void> | null = null
+  private hasCleanups = false
 
   /** @internal */
   constructor(
@@ -295,6 +296,11 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     this.releases.add(name, released)
   }
 
+  /** @internal A listener of `close` calls it, so that the microtasks queued by then can still write. */
+  expectCleanups(): void {
+    this.hasCleanups = true
+  }
+
   /** @internal Emits an event. A problem without a listener becomes a warning. */
   readonly report: Report = (event, ...args) => {
     if (this.hasListeners(event)) this.emit(event, ...(args as never))
@@ -310,6 +316,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
 
   private async end(): Promise<void> {
     this.report('close')
+    if (this.hasCleanups) await Promise.resolve()
     this.clients?.close()
     for (const room of this.cache.rooms()) {
       room.tellNews()

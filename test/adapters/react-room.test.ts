@@ -39,17 +39,19 @@ class SlowRooms implements RoomOpener<Room> {
   }
 }
 
-/** A component with one state, one ref and one effect. As in StrictMode, it runs its first effect twice. */
+/** A component with states, one ref and one effect. As in StrictMode, it runs its first effect twice. */
 class Component {
-  #state: unknown = null
+  readonly #states: unknown[] = []
   readonly #ref = { current: null }
   #inputs: unknown[] | null = null
   #cleanUp: (() => void) | undefined
 
   render(rooms: RoomOpener<Room> | null, name: string | null): Room | null {
     let commit = (): void => {}
+    let states = 0
     internals.H = {
-      useState: () => [this.#state, (state: unknown) => this.#state = state],
+      useState: (initial: unknown) => this.#stateAt(states++, initial),
+      useSyncExternalStore: (_: unknown, read: () => unknown) => read(),
       useRef: () => this.#ref,
       useEffect: (effect: Effect, inputs: unknown[]) => commit = () => this.#commit(effect, inputs)
     }
@@ -60,6 +62,11 @@ class Component {
     } finally {
       internals.H = null
     }
+  }
+
+  #stateAt(index: number, initial: unknown): [unknown, (state: unknown) => void] {
+    this.#states[index] ??= typeof initial === 'function' ? (initial as () => unknown)() : initial
+    return [this.#states[index], (state) => this.#states.splice(index, 1, state)]
   }
 
   #commit(effect: Effect, inputs: unknown[]): void {

@@ -17,7 +17,7 @@ import type { GroupRooms, GroupStore, TakeFrom } from '../device.js'
 type Keys = Map<string, Pick<GroupRow, 'id' | 'secret'>>
 
 export class HeldJournal {
-  /** Called when the stores of a room were closed without their user. */
+  /** Called when the stores of a room are about to be closed without their user. */
   onInterrupt: (room: string) => void = ignore
   isClosed = false
   /** The current rooms of the groups, as far as they are prepared. */
@@ -38,6 +38,7 @@ export class HeldJournal {
     rooms.on('close', () => {
       this.isClosed = true
       this.#ready.clear()
+      if (!context.isClosed) rooms.expectCleanups()
       for (const room of [...this.#stores.keys()]) this.#closeStores(room).catch((error: unknown) => context.report(error))
       context.reviewIn(0)
     })
@@ -170,9 +171,9 @@ export class HeldJournal {
   async #closeStores(room: string): Promise<void> {
     const stores = [...this.#stores.get(room) ?? []]
     this.#stores.delete(room)
-    const closing = stores.map((opening) => opening.then((store) => store.close(), ignore))
+    // This comes first, so that React's cleanups run before the closes.
     if (stores.length > 0) this.onInterrupt(room)
-    await Promise.all(closing)
+    await Promise.all(stores.map((opening) => opening.then((store) => store.close(), ignore)))
   }
 }
 

@@ -253,8 +253,16 @@ class TabRooms extends Emitter<RoomsEvents> {
   /** Closes the stores, because another tab takes the journal, or has taken it. */
   #pause(): void {
     if (this.isClosed) return
-    const names = new Set(this.#stores.values())
-    for (const [store, name] of this.#stores) {
+    const stores = new Map(this.#stores)
+    for (const connection of this.#connections) connection.follow(this.#rooms)
+    for (const name of new Set(stores.values())) this.emit('reopen', name)
+    // React has queued its cleanups by now, and they may write.
+    this.#rooms.expectCleanups()
+    queueMicrotask(() => this.#closeStores(stores))
+  }
+
+  #closeStores(stores: Map<Closable, string>): void {
+    for (const [store, name] of stores) {
       store.close().catch((cause: unknown) => {
         const problem = `another tab took room ${
           shown(name)
@@ -262,8 +270,6 @@ class TabRooms extends Emitter<RoomsEvents> {
         if (isLocked(cause)) this.#report('error', new GossipError('ERR_LOCKED', problem, { cause }), name)
       })
     }
-    for (const connection of this.#connections) connection.follow(this.#rooms)
-    for (const name of names) this.emit('reopen', name)
   }
 }
 
