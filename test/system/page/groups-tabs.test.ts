@@ -1,23 +1,15 @@
 /**
  * Tests `createGroups` in tabs that are really hidden and frozen, and in windows side by side.
  */
-import { once } from 'node:events'
-import { mkdtempSync } from 'node:fs'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
 import type { Browser, Page } from 'puppeteer-core'
 import test, { type Test } from 'tape'
-import { WebSocketServer } from 'ws'
-import { replicate } from '../../../lib/adapters/stream/index.js'
-import { createPub } from '../../../lib/admission/index.js'
 import { root, skipBrowser } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
-import { scratchFolder } from '../../support/scratch.js'
+import { serveGroups, type Site } from './groups-site.js'
 import { browserOf, freeze, holds, skipFirefox, tabAt, wake } from './tabs.js'
 
-const scratch = scratchFolder()
 const patient = `{ timeoutMs: ${deadlineMs} }`
 const saved = `groups.ready(id(), ${patient}).then(items)`
 const reconnect = "dispatchEvent(new Event('online')), groups.status.value.connected"
@@ -32,22 +24,9 @@ const storedText = `indexedDB.databases().then((all) => Promise.all(all.map(({ n
   }
 })))).then(JSON.stringify)`
 
-/** Serves the page, and a pub that answers once `isOnline` is set. */
-async function startSite(t: Test): Promise<{ url: string; isOnline: boolean }> {
+function startSite(t: Test): Promise<Site> {
   const entryPoints = [join(root, 'test/system/page/groups-page.ts')]
-  const script = buildSync({ entryPoints, bundle: true, minify: true, write: false }).outputFiles[0]?.text
-  const pub = await createPub({ host: 'pub', journal: mkdtempSync(join(scratch, 'pub')) })
-  const server = createServer(({ url }, response) => {
-    const [type, body] = url === '/page.js' ? ['javascript', script] : ['html', '<script src="/page.js"></script>']
-    response.writeHead(200, { 'content-type': `text/${type}; charset=utf-8`, connection: 'close' }).end(body)
-  })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  const site = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`, isOnline: false }
-  // It refuses before the handshake. After a reset right behind it, a tab that freezes blocks all of Chromium's dials to this port.
-  const sockets = new WebSocketServer({ server, verifyClient: () => site.isOnline })
-  sockets.on('connection', (socket) => replicate(pub, socket, { owner: 'ann' }))
-  t.teardown(() => pub.close().finally(() => server.close()))
-  return site
+  return serveGroups(t, buildSync({ entryPoints, bundle: true, minify: true, write: false }).outputFiles[0]?.text)
 }
 
 async function open(browser: Browser, url: string, type: 'tab' | 'window' = 'tab'): Promise<Page> {
