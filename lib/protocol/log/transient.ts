@@ -1,0 +1,15 @@
+/**
+ * Defines *transient* changes, such as the heartbeats of presence. They replicate like all others,
+ * but a group is `saved`, and can be left, while its pub lacks them.
+ *
+ * The mark is part of the name, so it survives a restart, and all tabs and members agree on it.
+ */
+import type { Change } from './change.js'
+import { momentOf } from './expire-time.js'
+
+export const transientSuffix = '~transient'
+
+/** Whether a change expires, and its name ends with `transientSuffix`. */
+export function isTransient({ name, expire }: Change): boolean {
+  return momentOf(expire) < Infinity && name.text.endsWith(transientSuffix)
+}
