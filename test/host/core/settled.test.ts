@@ -3,9 +3,11 @@
  */
 import { setTimeout } from 'node:timers/promises'
 import test from 'tape'
-import { createStore, link, type Store } from '../../../index.js'
+import { createStore, link, type Store, type StoreOptions } from '../../../index.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { Shelf } from '../../../lib/sim/journal.js'
 import { Clock, runPromises } from '../../support/clock.js'
-import { FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
+import { codeOf, FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
 
 /** How much of virtual time passes until a promise is kept; the most that is waited, if it is not. */
 async function msUntil(clock: Clock, promise: Promise<unknown>, mostMs = 1_000): Promise<number> {
@@ -145,4 +147,52 @@ test("waits only for the peers that are and stay connected when peers is 'connec
   mute.stop()
   t.ok(await msUntil(clock, settled, 100) < 100)
   t.deepEqual(await settled, ['b'])
+})
+
+/** Writes 500 notes as `a`, and starts it again as a new author. No peer has them. */
+async function restoredWriter(clock: Clock, options: Partial<StoreOptions> = {}): Promise<Store> {
+  const shelf = new Shelf(new Chance(1), { durable: 'sync' })
+  const first = storeAt(clock, 'a', { journal: shelf.open(clock) })
+  for (let i = 0; i < 500; i += 1) first.register(`note/${i}`).write(i)
+  await msUntil(clock, first.close())
+  return storeAt(clock, 'a', { journal: shelf.open(clock), restored: true, ...options })
+}
+
+test('waits for the writes of an earlier life when the host has become a new author', async (t) => {
+  const clock = new Clock()
+  const a = await restoredWriter(clock)
+  const b = storeAt(clock, 'b')
+  const outcome = a.settled().then((hosts) => [hosts, b.names().length])
+  t.equal(await msUntil(clock, outcome, 100), 100, 'it waits for a peer')
+  link(a, b)
+  await msUntil(clock, outcome)
+  t.deepEqual(await outcome, [['b'], 500])
+})
+
+test('is not settled, and names the peer at close, when that refuses only an earlier life', async (t) => {
+  const clock = new Clock()
+  const a = await restoredWriter(clock)
+  const b = storeAt(clock, 'b', { authorize: () => ({ read: true, write: ({ name }) => name === 'title' }) })
+  const missed: string[] = []
+  a.on('undelivered', (hosts) => missed.push(...hosts))
+  link(a, b)
+  a.register('title').write('new')
+  const outcome = a.settled({ timeoutMs: 500 }).catch(codeOf)
+  await msUntil(clock, outcome)
+  t.equal(b.register('title').value, 'new')
+  t.equal(await outcome, 'ERR_TIMEOUT')
+  await msUntil(clock, a.close(), 5_000)
+  t.deepEqual(missed, ['b'])
+})
+
+test('delivers an earlier life when the host closes in the turn in which it connects', async (t) => {
+  const clock = new Clock()
+  const a = await restoredWriter(clock, { expect: ['b', 'away'] })
+  const b = storeAt(clock, 'b')
+  const missed: string[] = []
+  a.on('undelivered', (hosts) => missed.push(...hosts))
+  link(a, b)
+  await msUntil(clock, a.close(), 5_000)
+  t.equal(b.names().length, 500)
+  t.deepEqual(missed, ['away'])
 })

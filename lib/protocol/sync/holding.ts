@@ -1,0 +1,75 @@
+/**
+ * Answers the question "does that peer have these writes?".
+ *
+ * `settled`, `close`, `ready`, a group's `saved` and `ERR_UNSENT` all rest on `holds`. They differ
+ * only in the writes that they ask about.
+ */
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Seq } from '../log/seq-set.js'
+import { anchorKind } from '../replica/listing.js'
+import type { Replica } from '../replica/replica.js'
+import type { Obstacles } from './obstacle.js'
+import type { Peer } from './peer.js'
+
+/** For each author, the seq of its last write that counts. It stands for all earlier ones too. */
+export type Writes = ReadonlyMap<Author, Seq>
+
+/** A session, or the last known state of a peer that is gone. */
+export type Holder = { readonly peer: Peer | null | undefined; readonly obstacles?: Obstacles }
+
+/** The last live change of each author that `counts`. Authors without one are left out. */
+export function lastWrites(authors: Iterable<Author>, counts: (change: Change) => boolean): Map<Author, Seq> {
+  const writes = new Map<Author, Seq>()
+  for (const author of authors) {
+    const last = author.series.last(counts)
+    if (last) writes.set(author, last.seq)
+  }
+  return writes
+}
+
+/** This host's writes so far, in all its lives. Empty if it has never written. */
+export function ownWrites({ log, own, nameRules: { lastWrite } }: Replica): Writes {
+  const earlier = log.livesOf(own.host).filter((author) => author !== own)
+  const writes = lastWrites(earlier, ({ name }) => name.kind !== anchorKind)
+  if (lastWrite > 0) writes.set(own, lastWrite)
+  return writes
+}
+
+/** Whether a peer has acknowledged the writes, apart from those that have expired or were replaced. */
+export function holds({ peer, obstacles }: Holder, writes: Writes): boolean {
+  for (const [author, seq] of writes) {
+    // A version vector lists no seq above `told`, as when the author's last changes have expired.
+    const isLacking = author.held.missing(peer?.held(author), Math.min(seq, author.told)) > 0
+    if (isLacking && obstacles?.lacksOnlyExpired(author) !== true) return false
+  }
+  return true
+}
+
+/**
+ * The writes that a caller waits for. Later writes do not prolong the wait.
+ *
+ * A fork (lives/fork.ts) moves writes to a new life, and gives their seqs to other changes. So the
+ * writes are listed again when the host's lives change.
+ */
+export class AwaitedWrites {
+  writes: Writes
+  #own: Author
+  #lives: readonly Author[]
+
+  constructor(private readonly replica: Replica, private readonly list: (replica: Replica) => Writes) {
+    this.writes = list(replica)
+    this.#own = replica.own
+    this.#lives = replica.log.livesOf(replica.own.host)
+  }
+
+  /** Call it before each use of `writes`. */
+  followForks(): void {
+    const { own, log } = this.replica
+    const lives = log.livesOf(own.host)
+    if (own === this.#own && lives === this.#lives) return
+    this.writes = this.list(this.replica)
+    this.#own = own
+    this.#lives = lives
+  }
+}
