@@ -10,7 +10,7 @@ export type Quota = {
   roomsMax: number
   /** The memory of each of those rooms, as the limit `bytesMax` counts it. Default: 32 MiB. */
   bytesMax: number
-  /** New rooms within 24 hours, including those of moves and renewals. Default: 100. */
+  /** New rooms within 24 hours, including those of moves and renewals. Moves have a reserve beyond it. Default: 100. */
   dailyMax: number
 }
 
@@ -31,7 +31,7 @@ export type RoomEntry = Readonly<{
   data: 'kept' | 'released' | 'deleted'
 }>
 
-/** One atomic step. Its entries replace those of the same names. `admission` counts toward `dailyMax`. */
+/** One atomic step. Its entries replace those of the same names. With `admission`, each new room counts toward `dailyMax`. */
 export type Change = { owners?: OwnerEntry[]; rooms?: RoomEntry[]; admission?: { owner: string; at: number } }
 
 const format = 1
@@ -69,10 +69,11 @@ export class Ledger {
   }
 
   apply({ owners = [], rooms = [], admission }: Change): void {
+    const added = rooms.filter(({ room }) => !this.#rooms.has(room))
     for (const entry of owners) this.#putOwner(entry)
     for (const entry of rooms) this.#putRoom(entry)
     if (admission === undefined) return
-    this.#admittedAt.set(admission.owner, [...this.admissionsOf(admission.owner, admission.at), admission.at])
+    this.#admittedAt.set(admission.owner, [...this.admissionsOf(admission.owner, admission.at), ...added.map(() => admission.at)])
   }
 
   room(name: string): RoomEntry | undefined {

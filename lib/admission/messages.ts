@@ -3,7 +3,8 @@
  *
  *     ['admits']                                 the pub's first message after `hi`
  *     ['ask', number, token, verb, ...fields]
- *     ['answer', number, word, isOwner]
+ *     ['answer', number, word, isOwner, ...notes]
+ *     ['recheck', room]                          `isOwner` has changed for this member
  */
 import { GossipError, isGossipError, type GossipErrorCode } from '../base/errors.js'
 import { isObject } from '../base/json.js'
@@ -11,9 +12,13 @@ import { isObject } from '../base/json.js'
 /** A move keeps the group's id. A renewal begins a group with a new id. */
 export type Replacement = 'move' | 'renew'
 
+/** The tickets in one `replay`. */
+export const replayedMax = 10
+
 export type Request =
   | ['check', id: string, room: string]
   | ['admit', ticket: string]
+  | ['replay', tickets: string[]]
   | [Replacement, room: string, ticket: string]
   | ['release' | 'end', room: string]
 
@@ -31,8 +36,18 @@ export type Request =
  */
 export const roomStates = ['current', 'unknown', 'moved', 'renewed', 'ended', 'unlisted', 'foreign', 'unsupported'] as const
 
-/** `isOwner`: whether the member that asks may move, renew and end the group. */
-export type Standing = { state: (typeof roomStates)[number]; isOwner: boolean }
+/**
+ * What a pub may add to a room's state.
+ *
+ * | note | meaning |
+ * |---|---|
+ * | `token` | the member has sent a token that is wrong, replaced or withdrawn |
+ * | `listed` | the room is `foreign` only because the operator has listed its ticket, which names no id |
+ */
+export type Note = 'token' | 'listed'
+
+/** `isOwner`: whether the member that asks may move, renew and end the group. `isListed`: the note `listed`. */
+export type Standing = { state: (typeof roomStates)[number]; isOwner: boolean; isListed?: true }
 
 const refusals = {
   unsupported: ['ERR_RIGHT', 'the pub does not take this request', 'Ask its operator to update the pub.'],

@@ -79,6 +79,7 @@ export class Pub extends Operator {
     const { rooms, admissions, upkeep } = this
     const allow = (room: string): boolean => {
       const isAllowed = responder.allows(room)
+      if (isAllowed) responder.reviewOwner(room)
       onRoom(room, isAllowed)
       return isAllowed
     }

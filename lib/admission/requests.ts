@@ -20,6 +20,10 @@ const openMax = 100
 export class PubRequests {
   /** Whether the peer takes requests. Rejects with `ERR_RESET` if the stream ends before that is known. */
   readonly admits: Promise<boolean>
+  /** Called when the pub's answer about a room has changed. */
+  onRecheck: (room: string) => void = ignore
+  /** Whether the last `check` has found the token wrong, replaced or withdrawn. */
+  isTokenInvalid = false
   readonly #token: string | null
   /** The unanswered requests, by number. */
   readonly #open = new Map<unknown, Waiter<readonly unknown[]>>()
@@ -35,17 +39,22 @@ export class PubRequests {
    */
   constructor(private readonly stream: RoomsStream, token?: string) {
     this.#token = token === undefined ? null : tokenIn(token)
-    this.admits = new Promise((resolve, reject) => void (this.#greeting = { resolve, reject }))
+    this.admits = new Promise((resolve, reject) => {
+      this.#greeting = { resolve, reject }
+    })
     this.admits.catch(ignore)
     stream.extend({ receive: (frame) => void this.#receive(frame), end: () => this.#end() })
   }
 
   /** Resolves with what a room is to the group with this id. It needs no token. */
   async check(id: string, room: string): Promise<Standing> {
-    const [word, isOwner] = await this.#ask(['check', checked(id), checked(room)])
+    const [word, isOwner, ...notes] = await this.#ask(['check', checked(id), checked(room)])
     const state = roomStates.find((one) => one === word)
     if (state === undefined) throw errorOf(word)
-    return { state, isOwner: isOwner === true }
+    this.isTokenInvalid = notes.includes('token')
+    const standing: Standing = { state, isOwner: isOwner === true }
+    if (notes.includes('listed')) standing.isListed = true
+    return standing
   }
 
   /** Begins a group, whose id is the ticket's room. A room that is served already keeps its owner. */
@@ -61,6 +70,11 @@ export class PubRequests {
     const [word] = await this.#ask([how, checked(room), ticketIn(ticket)])
     if (word !== 'done' && word !== 'released') throw errorOf(word)
     return { isReleased: word === 'released' }
+  }
+
+  /** Repeats a group's admission and moves in one step, at a pub that has lost them. The oldest ticket comes first. */
+  async replay(tickets: string[]): Promise<void> {
+    await this.#change(['replay', tickets.map((ticket) => ticketIn(ticket))])
   }
 
   /** Lets the pub delete a room that was replaced. */
@@ -81,10 +95,12 @@ export class PubRequests {
   async #ask(request: Request): Promise<readonly unknown[]> {
     if (!await this.admits) return ['unsupported']
     if (this.#isEnded) throw unanswered()
-    const number = ++this.#lastNumber
+    this.#lastNumber += 1
+    const number = this.#lastNumber
     return new Promise((resolve, reject) => {
       const send = (): void => this.stream.say('ask', number, this.#token, ...request)
-      if (this.#open.set(number, { resolve, reject }).size > openMax) this.#unsent.push(send)
+      this.#open.set(number, { resolve, reject })
+      if (this.#open.size > openMax) this.#unsent.push(send)
       else send()
     })
   }
@@ -92,14 +108,17 @@ export class PubRequests {
   #receive(frame: unknown): void {
     // A peer that takes no requests shows that by its second frame, so it must send one.
     if (!this.stream.isGreeted) return this.stream.ping()
-    const message = messageIn(frame)
-    const [type, number] = message
+    const [type, subject, ...words] = messageIn(frame)
     if (type === 'bye') return
     this.#greeting?.resolve(type === 'admits')
     this.#greeting = null
-    if (type !== 'answer') return
-    this.#open.get(number)?.resolve(message.slice(2))
-    if (this.#open.delete(number)) this.#unsent.shift()?.()
+    if (type === 'recheck' && typeof subject === 'string') this.onRecheck(subject)
+    const waiter = type === 'answer' ? this.#open.get(subject) : undefined
+    if (waiter === undefined) return
+    this.#open.delete(subject)
+    waiter.resolve(words)
+    const sendNext = this.#unsent.shift()
+    sendNext?.()
   }
 
   #end(): void {

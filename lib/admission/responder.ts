@@ -11,7 +11,7 @@ import { isToken, must } from '../protocol/wire/checks.js'
 import type { Rooms } from '../rooms/rooms.js'
 import type { Extension, RoomsStream } from '../rooms/wire/rooms-stream.js'
 import type { Admissions } from './admissions.js'
-import { messageIn, refusalOf, type Refusal, type Replacement, type Request } from './messages.js'
+import { messageIn, refusalOf, replayedMax, type Note, type Refusal, type Replacement, type Request } from './messages.js'
 import type { Candidate } from './rules.js'
 import { hashOf } from './token.js'
 
@@ -27,14 +27,20 @@ export type ResponderContext = {
 /** Returns the owner behind a request as of now, because a token can be withdrawn. */
 type Asker = () => string | null
 
-type Answer = (word: string, isOwner?: boolean) => void
+type Answer = (word: string, isOwner?: boolean, ...notes: Note[]) => void
 
 const isRoom = (value: unknown): boolean => typeof value === 'string' && isGroupRoom(value)
 const isTicket = (value: unknown): boolean => typeof value === 'string' && /^ticket1-[\w-]{42}[AEIMQUYcgkosw048]$/.test(value)
 
+function isWay(value: unknown): boolean {
+  if (!Array.isArray(value) || value.length < 2 || value.length > replayedMax) return false
+  return value.every(isTicket) && new Set(value).size === value.length
+}
+
 const fieldsByVerb: ReadonlyMap<unknown, readonly ((value: unknown) => boolean)[]> = new Map([
   ['check', [isRoom, isRoom]],
   ['admit', [isTicket]],
+  ['replay', [isWay]],
   ['move', [isRoom, isTicket]],
   ['renew', [isRoom, isTicket]],
   ['release', [isRoom]],
@@ -44,6 +50,9 @@ const fieldsByVerb: ReadonlyMap<unknown, readonly ((value: unknown) => boolean)[
 export class Responder implements Extension {
   /** The rooms that this stream has replaced, and may still fetch. */
   readonly #replaced = new LazyMap<string, Asker>()
+  /** The rooms that the member takes for its own, and the asker of its last `check`. */
+  readonly #owned = new Set<string>()
+  #checker: Asker | null = null
   #isEnded = false
 
   constructor(private readonly stream: RoomsStream, private readonly context: ResponderContext) {
@@ -55,6 +64,15 @@ export class Responder implements Extension {
     const { rules } = this.context.admissions
     const entry = rules.ledger.room(room)
     return rules.isServed(room) || (entry?.data === 'kept' && entry.owner === this.#replaced.get(room)?.())
+  }
+
+  /** Tells the member if it has gained or lost a room, by a reassignment or a change of its token. */
+  reviewOwner(room: string): void {
+    if (this.#checker === null) return
+    const isOwner = this.context.admissions.rules.ledger.room(room)?.owner === this.#checker()
+    if (isOwner === this.#owned.has(room)) return
+    this.#noteOwner(room, isOwner)
+    this.stream.say('recheck', room)
   }
 
   /** @throws GossipError `ERR_FRAME` */
@@ -69,7 +87,7 @@ export class Responder implements Extension {
     if (fields === undefined) return void answer('unsupported')
     must(fields.every((fits, i) => fits(request[i + 1])), 'request to a pub')
     const asker = this.#askerOf(token)
-    return this.#decide(request as Request, asker, answer).catch((error: unknown) => {
+    return this.#decide(request as Request, token !== null, asker, answer).catch((error: unknown) => {
       const refusal = refusalOf(error)
       if (refusal === null) this.context.onError(error)
       else this.context.onRefusal(refusal, asker())
@@ -99,17 +117,22 @@ export class Responder implements Extension {
     return () => admissions.rules.ledger.holderOf(hash)
   }
 
-  async #decide(request: Request, asker: Asker, answer: Answer): Promise<void> {
+  async #decide(request: Request, hasToken: boolean, asker: Asker, answer: Answer): Promise<void> {
     const { admissions } = this.context
     switch (request[0]) {
       case 'check':
-        return this.#check(request[1], request[2], asker, answer)
+        return this.#check(request, hasToken, asker, answer)
       case 'move':
       case 'renew':
         return this.#replace(request, asker, answer)
       case 'admit': {
         const fresh = await this.#candidateOf(request[1])
         await admissions.change((rules) => rules.admit(asker(), fresh))
+        return answer('done')
+      }
+      case 'replay': {
+        const way = await Promise.all(request[1].map((ticket) => this.#candidateOf(ticket)))
+        await admissions.change((rules) => rules.replay(asker(), way[0] as Candidate, way.slice(1, -1), way.at(-1) as Candidate))
         return answer('done')
       }
       case 'release':
@@ -121,14 +144,26 @@ export class Responder implements Extension {
     }
   }
 
-  async #check(id: string, room: string, asker: Asker, answer: Answer): Promise<void> {
+  async #check([, id, room]: ['check', string, string], hasToken: boolean, asker: Asker, answer: Answer): Promise<void> {
     const { admissions, rooms } = this.context
     const isUnknown = admissions.rules.stateOf(id, room, false) === 'unknown'
     // In this order, a room that another server has just admitted never seems unlisted.
     const isStored = isUnknown && await rooms.exists(room)
     if (isUnknown || admissions.isStale) await admissions.refresh()
     const { rules } = admissions
-    answer(rules.stateOf(id, room, isStored), rules.ledger.room(room)?.owner === asker())
+    const state = rules.stateOf(id, room, isStored)
+    const isOwner = rules.ledger.room(room)?.owner === asker()
+    const notes: Note[] = []
+    if (hasToken && asker() === null) notes.push('token')
+    if (state === 'foreign' && rules.isListedAlone(room)) notes.push('listed')
+    this.#checker = asker
+    this.#noteOwner(room, isOwner)
+    answer(state, isOwner, ...notes)
+  }
+
+  #noteOwner(room: string, isOwner: boolean): void {
+    if (isOwner) this.#owned.add(room)
+    else this.#owned.delete(room)
   }
 
   /** Answers when no server takes writes for the old room any more. The owner then finds all of them. */

@@ -11,6 +11,9 @@ export const defaultQuota: Readonly<Quota> = { roomsMax: 50, bytesMax: defaultBy
 
 const defaultAdmittedMax = 100_000
 
+/** Beyond `dailyMax`, an owner has one move for each group, and at least so many. */
+const spareMovesMin = 10
+
 /** What a pub's operator has set. `listed` returns the ticket of a room that needs no admission. */
 export type Policy = { quota: Quota; admittedMax?: number | undefined; listed(room: string): string | undefined; now(): number }
 
@@ -55,11 +58,16 @@ export class Rules {
     return this.isServed(room) ? 'current' : 'unlisted'
   }
 
+  /** Whether the operator has listed a room's ticket, and the pub knows no earlier room of its group. */
+  isListedAlone(room: string): boolean {
+    return this.policy.listed(room) !== undefined && (this.ledger.room(room)?.id ?? room) === room
+  }
+
   admit(owner: string | null, fresh: Candidate): Change | null {
     if (this.isServed(fresh.room)) return null
     if (this.#isKnown(fresh.room, fresh.isStored)) throw refused('retired')
     if (owner === null) throw refused('token')
-    if (this.#isAtQuota(owner, 0)) throw refused('rooms')
+    this.#checkNewGroup(owner)
     return this.#admission(owner, fresh.room, fresh, [])
   }
 
@@ -69,13 +77,30 @@ export class Rules {
     // Only a device's backup repeats a renewal that was uploaded. A second copy would double the counts.
     const isCopied = how === 'renew' && fresh.isStored
     if (old.state === state && old.next === fresh.room && !isCopied) return null
-    if (!this.isServed(room)) throw refused('retired')
-    if (this.#isKnown(fresh.room, fresh.isStored)) throw refused('taken')
-    // Even an owner above a lowered quota has the spare room, and so can remove a member.
-    const isSpareUsed = this.ledger.keptBy(old.owner).some((entry) => entry.state !== 'current')
-    if (isSpareUsed && this.#isAtQuota(old.owner, 1)) throw refused('rooms')
-    const retired: RoomEntry = { ...old, state, next: fresh.room, ticket: this.ticketOf(room) ?? null }
-    return this.#admission(old.owner, how === 'move' ? old.id : fresh.room, fresh, [retired])
+    this.#checkReplacement(old, [fresh])
+    this.#checkCounts(old.owner, how, 1)
+    return this.#admission(old.owner, how === 'move' ? old.id : fresh.room, fresh, [this.#retired(old, state, fresh)])
+  }
+
+  /**
+   * Does what an admission of `first` and moves through `between` to `last` would do, or nothing.
+   *
+   * Single requests would leave the room of a removed member open between two of them.
+   */
+  replay(asker: string | null, first: Candidate, between: Candidate[], last: Candidate): Change | null {
+    if (asker === null) throw refused('token')
+    if (!this.#isKnown(first.room, first.isStored)) {
+      this.#checkUnknown([...between, last])
+      this.#checkNewGroup(asker)
+      this.#checkCounts(asker, 'move', between.length + 2)
+      return this.#admission(asker, first.room, last, passed([first, ...between], last, first.room, asker))
+    }
+    const old = this.#owned(asker, first.room)
+    if (old.state === 'moved' && this.stateOf(old.id, last.room, last.isStored) === 'current') return null
+    this.#checkReplacement(old, [...between, last])
+    this.#checkCounts(asker, 'move', between.length + 1)
+    const retired = [this.#retired(old, 'moved', between[0] ?? last), ...passed(between, last, old.id, asker)]
+    return this.#admission(asker, old.id, last, retired)
   }
 
   release(asker: string | null, room: string): Change | null {
@@ -113,11 +138,38 @@ export class Rules {
     return entry
   }
 
-  #admission(owner: string, id: string, { room, ticket }: Candidate, retired: RoomEntry[]): Change {
+  #checkUnknown(candidates: Candidate[]): void {
+    if (candidates.some(({ room, isStored }) => this.#isKnown(room, isStored))) throw refused('taken')
+  }
+
+  #checkNewGroup(owner: string): void {
+    if (this.#isAtQuota(owner, 0)) throw refused('rooms')
+    this.#checkCounts(owner, 'admit', 1)
+  }
+
+  #checkReplacement(old: RoomEntry, later: Candidate[]): void {
+    if (!this.isServed(old.room)) throw refused('retired')
+    this.#checkUnknown(later)
+    // Even an owner above a lowered quota has the spare room, and so can remove a member.
+    const isSpareUsed = this.ledger.keptBy(old.owner).some((entry) => entry.state !== 'current')
+    if (isSpareUsed && this.#isAtQuota(old.owner, 1)) throw refused('rooms')
+  }
+
+  /** Refuses `added` more rooms beyond `admittedMax` or `dailyMax`. Each has a reserve, so that owners can still remove members. */
+  #checkCounts(owner: string, how: Replacement | 'admit', added: number): void {
     const { admittedMax = defaultAdmittedMax } = this.policy
-    // A full pub still lets owners remove members.
-    if (this.ledger.size >= admittedMax + (retired.length > 0 ? admittedMax / 10 : 0)) throw refused('full')
-    if (this.admissionsOf(owner) >= this.quotaOf(owner).dailyMax) throw refused('daily')
+    const spareRooms = how === 'admit' ? 0 : Math.ceil(admittedMax / 10)
+    if (this.ledger.size + added > admittedMax + spareRooms) throw refused('full')
+    const groups = this.ledger.keptBy(owner).filter(({ state }) => state === 'current')
+    const spareMoves = how === 'move' ? Math.max(spareMovesMin, groups.length) : 0
+    if (this.admissionsOf(owner) + added > this.quotaOf(owner).dailyMax + spareMoves) throw refused('daily')
+  }
+
+  #retired(old: RoomEntry, state: 'moved' | 'renewed', next: Candidate): RoomEntry {
+    return { ...old, state, next: next.room, ticket: this.ticketOf(old.room) ?? null }
+  }
+
+  #admission(owner: string, id: string, { room, ticket }: Candidate, retired: RoomEntry[]): Change {
     return { rooms: [...retired, current(room, id, owner, ticket)], admission: { owner, at: this.policy.now() } }
   }
 
@@ -133,6 +185,14 @@ export class Rules {
 
 function current(room: string, id: string, owner: string, ticket: string | null): RoomEntry {
   return { room, id, owner, ticket, state: 'current', next: null, data: 'kept' }
+}
+
+/** The entries of the rooms that a replay passes on its way to `last`. They never have data at this pub. */
+function passed(way: Candidate[], last: Candidate, id: string, owner: string): RoomEntry[] {
+  return way.map(({ room }, i) => {
+    const next = way[i + 1] ?? last
+    return { room, id, owner, ticket: null, state: 'moved', next: next.room, data: 'deleted' }
+  })
 }
 
 function released(entry: RoomEntry): RoomEntry {
