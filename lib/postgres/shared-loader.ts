@@ -12,16 +12,13 @@ import { HostClock, loadStore } from '../rooms/loaded-store.js'
 import { coreOptionsOf, type Load, type RoomLoader } from '../rooms/loader.js'
 import { NameQueues } from '../rooms/loads/name-queues.js'
 import type { RoomOptions, RoomsOptions } from '../rooms/options.js'
-import type { Sharing } from '../rooms/storage/shared.js'
+import { highestBytesMax, type Sharing } from '../rooms/storage/shared.js'
 import { Comparisons } from './comparisons.js'
 import { LogJournal } from './log-journal.js'
 import type { LogContext } from './room-log.js'
 import { AdmissionTable } from './sql/admission-table.js'
 
 const usualBytesMax = 64 << 20
-
-/** The highest `bytesMax` of a room. One statement must carry a whole room. */
-export const highestBytesMax = 256 << 20
 
 export class SharedLoader implements RoomLoader, Sharing {
   readonly shared: Sharing = this

@@ -5,6 +5,9 @@
 /** A storage that several servers share, for the option `journal`. `roomsInPostgres` returns one. */
 export type SharedStorage = { readonly isShared: true }
 
+/** The highest `bytesMax` of a room in a shared storage. */
+export const highestBytesMax = 256 << 20
+
 /** An append-only list of records that all servers see. `AdmissionStorage` describes the calls. */
 export interface SharedList {
   read(from: number): Promise<string[]>
