@@ -1,0 +1,51 @@
+/**
+ * Answers questions about registers that their handles cannot answer. Nothing here changes a host.
+ */
+import { highestStamp, type RegisterKind, type Written } from '../../protocol/kinds/register.js'
+import type { Change } from '../../protocol/log/change.js'
+import { markerKindOf } from '../../protocol/log/marker-names.js'
+import { copyOf, scanNames } from '../../protocol/log/name-scan.js'
+import type { Name } from '../../protocol/log/names.js'
+import type { Core } from './core.js'
+
+const kind = 'register'
+const markerKind = /* @__PURE__ */ markerKindOf(kind)
+
+/** Yields the names of all registers in batches, also those of deleted ones. The caller may pause between batches. */
+export function* registerNames(core: Core): Generator<string[], void, undefined> {
+  for (const batch of scanNames(core.replica.log.names, '')) {
+    yield batch.filter((name) => name.kind === kind).map(({ text }) => copyOf(text))
+  }
+}
+
+/** A register's value as JSON; null if it has none. */
+export function registerText(core: Core, name: string): string | null {
+  return (core.replica.kind(kind) as RegisterKind).latest(liveName(core, kind, name))
+}
+
+/** The hosts that have cleared or deleted a register, even if a later write gave it a value again. */
+export function deletersOf(core: Core, name: string): string[] {
+  // `extend` writes an empty cell with the stamp 0, which clears nothing.
+  const clears = cellsOf(core, kind, name).filter((cell) => bodyOf(cell).text === null && bodyOf(cell).stamp > 0)
+  return [...clears, ...cellsOf(core, markerKind, name)].map(({ author }) => author.host)
+}
+
+/** The hosts whose values of a register no deletion has reached. That includes values that have lost. */
+export function writersOf(core: Core, name: string): string[] {
+  const deletedUpto = highestStamp(cellsOf(core, markerKind, name))
+  const values = cellsOf(core, kind, name).filter((cell) => bodyOf(cell).text !== null && bodyOf(cell).stamp > deletedUpto)
+  return values.map(({ author }) => author.host)
+}
+
+function liveName({ replica }: Core, kindName: string, text: string): Name | undefined {
+  const name = replica.nameRules.find(kindName, text)
+  return replica.lifetimes.isLive(name) ? name : undefined
+}
+
+function cellsOf(core: Core, kindName: string, text: string): Change[] {
+  return liveName(core, kindName, text)?.cells() ?? []
+}
+
+function bodyOf(cell: Change): Written {
+  return cell.body as Written
+}

@@ -1,0 +1,8 @@
+/**
+ * Public API of `pull-gossip/records`.
+ */
+export { records } from './open.js'
+export type { InsertOptions, Place, Records } from './records.js'
+export type { InvalidRow, Row } from './row-reader.js'
+export type { Rows } from './rows.js'
+export type { SchemaIssue, StandardSchema } from './schema.js'

@@ -1,0 +1,236 @@
+/**
+ * Implements the handle that `records` returns: it checks each call, and writes the registers of format.ts.
+ */
+import { BoundedMap } from '../base/bounded-map.js'
+import { GossipError, misuse, shown } from '../base/errors.js'
+import type { Json } from '../base/json.js'
+import { isCount } from '../base/limits.js'
+import { check, checkOptions, text, type Rule } from '../base/option-rules.js'
+import { deletersOf, registerText } from '../host/core/inspect-registers.js'
+import { deleteName } from '../host/store/deletion.js'
+import { together } from '../host/store/dry-run.js'
+import type { Until } from '../host/store/handles/handle.js'
+import { stampsPerMs } from '../protocol/kinds/hybrid-clock.js'
+import { identityIn, ownerOf } from '../protocol/signed/identity.js'
+import { isSigned } from '../host/core/inspect.js'
+import { fieldName, idDigits, isReserved, keyedId, movedField, placedField, randomId, stampOf } from './format.js'
+import { Positions } from './positions.js'
+import type { InvalidRow, Row } from './row-reader.js'
+import { Rows, type Source } from './rows.js'
+import { isEqual, isPlainObject, storable, validate, type StandardSchema } from './schema.js'
+import type { StoredRow } from './stored-row.js'
+
+/** A place in a list. */
+export type Place = {
+  /** The ID of the row that follows. Without it, or if that row is gone, the place is the end. */
+  before?: string | null | undefined
+}
+
+/** The options of `insert`. */
+export type InsertOptions = Place & {
+  /** For default rows and imports: all inserts with the same `key` and `time` make one row, at any host. */
+  key?: string | undefined
+  /** With `key`: the row sorts as if it was inserted then, in milliseconds since 1970. Default: 0. */
+  time?: number | undefined
+  /** When the row expires with its edits. Default: by the store's `expireDefault`. */
+  expire?: Until | undefined
+}
+
+/** A window that grows leaves smaller ones behind, so only the latest are cached. */
+const windowsMax = 16
+
+const fieldsRule: Rule = ['a plain object', isPlainObject]
+const beforeRule: Rule = ["a row's id, or null", (value) => value === null || typeof value === 'string']
+const timeRule: Rule = ['whole milliseconds since 1970', (value) => isCount(value) && isCount(value * stampsPerMs)]
+
+/**
+ * A live list of rows. Create it with `records`.
+ *
+ * A write that throws has changed nothing. Its code is `ERR_OPTION` for an invalid argument or row,
+ * `ERR_RIGHT` for another identity's row, or that of a register's `write`.
+ */
+export class Records<Fields, Input = Fields> extends Rows<Fields> {
+  private readonly windows = new BoundedMap<number, Rows<Fields>>(windowsMax)
+  private readonly positions = new Positions()
+
+  /** @internal */
+  constructor(source: Source<Fields>, private readonly schema: StandardSchema | undefined) {
+    super(source, null)
+  }
+
+  /** Returns a window on the last `count` rows, the very last first. Only these rows are read. */
+  newest(count: number): Rows<Fields> {
+    check('the count of newest', ['a whole number', isCount], count)
+    const rows = this.windows.get(count) ?? new Rows(this.source, count)
+    this.windows.set(count, rows)
+    return rows
+  }
+
+  /** Returns a row; undefined if it is unknown, deleted or invalid. */
+  get(id: string): Row<Fields> | undefined {
+    const stored = this.find(id)
+    return stored && this.source.reader.read(stored)
+  }
+
+  /** Lists the rows that are left out because the schema rejects them. `update` and `delete` take their IDs. */
+  invalid(): InvalidRow[] {
+    const { index, list, reader } = this.source
+    index.refresh()
+    return [...list.order.fromLast()].flatMap(({ row }) => reader.readInvalid(row) ?? []).reverse()
+  }
+
+  /** Adds a row, by default at the end, and returns its ID. A keyed row that exists or was deleted stays so. */
+  insert(row: Input, options: InsertOptions = {}): string {
+    checkOptions(options, { before: beforeRule, key: text, time: timeRule, expire: null }, 'insert')
+    const { store, store: { core }, index, list } = this.source
+    const { key, time, expire } = options
+    if (key === undefined && time !== undefined) throw misuse('the option time of insert needs the option key')
+    if (options.before != null) this.checkOrdered()
+    const fields = this.checked(row)
+    const author = isSigned(core) ? identityIn(core.host) : ''
+    this.checkWritable(list.prefix)
+    index.refresh()
+    const digits = key === undefined ? this.issueId() : keyedId(key, time ?? 0)
+    const id = digits + author
+    const name = this.nameOf(id)
+    if (registerText(core, name) !== null || deletersOf(core, name).length > 0) return id
+    const position = this.choosePosition(digits, options)
+    store.register(name).write(position === '' ? fields : { ...fields, [placedField]: position }, { expire })
+    index.publish()
+    return id
+  }
+
+  /** Writes those of the given fields that differ; undefined removes a field. Returns false if the row is gone. */
+  update(id: string, changes: Partial<Fields>): boolean {
+    check('the changes of update', fieldsRule, changes)
+    const stored = this.findWritable(id)
+    if (stored === undefined) return false
+    const merged = stored.merged()
+    if (!isPlainObject(merged)) throw misuse(`the row ${shown(id)} is not an object, so it can only be deleted`)
+    // A changed copy of the row has these two fields.
+    const given = new Map<string, unknown>(Object.entries(changes))
+    if (given.get('id') === id) given.delete('id')
+    if (given.get('$by') === stored.author) given.delete('$by')
+    checkFields(given.keys())
+    const wanted = [...new Map([...Object.entries(merged), ...given])].filter(([, value]) => value !== undefined)
+    const after = this.checked(Object.fromEntries(wanted))
+    const current = validate(this.schema, merged)
+    const before = current.issues ? merged : current.value as object
+    const changed = [...given.keys()].filter((field) => !isEqual(editOf(before, field), editOf(after, field)))
+    this.writeFields(stored, changed.map((field) => [field, editOf(after, field)]))
+    return true
+  }
+
+  /** Moves a row before another, or to the end. Returns false if the row is gone. */
+  move(id: string, place: Place): boolean {
+    checkOptions(place, { before: beforeRule }, 'move')
+    this.checkOrdered()
+    const stored = this.findWritable(id)
+    if (stored === undefined) return false
+    const { low, high } = this.boundsOf(place)
+    const key = this.source.list.keyOf(stored)
+    if (key === low || key === high) return true
+    const position = this.positions.chooseBetween(low, high)
+    this.writeFields(stored, [[movedField, position]])
+    return true
+  }
+
+  /** Deletes a row for good, also against concurrent edits. Returns false if the row was gone. */
+  delete(id: string): boolean {
+    const stored = this.findWritable(id)
+    if (stored === undefined) return false
+    deleteName(this.source.store, 'register', stored.name)
+    this.source.index.publish()
+    return true
+  }
+
+  private nameOf(id: string): string {
+    const { prefix, isTimeline } = this.source.list
+    const name = prefix + id.slice(0, idDigits)
+    return isTimeline ? `${id.slice(idDigits)}/${name}` : name
+  }
+
+  /** Returns a present row, even an invalid one. */
+  private find(id: string): StoredRow | undefined {
+    check("a row's id", text, id)
+    const { store, index } = this.source
+    index.refresh()
+    const stored = index.rowNamed(this.nameOf(id))
+    // The index hears of an expiry a moment late.
+    return stored?.id === id && stored.state === 'present' && registerText(store.core, stored.name) !== null ? stored : undefined
+  }
+
+  private findWritable(id: string): StoredRow | undefined {
+    const stored = this.find(id)
+    this.checkWritable(stored?.name ?? '')
+    return stored
+  }
+
+  private checkWritable(name: string): void {
+    const { store } = this.source
+    store.checkOpen()
+    const owner = isSigned(store.core) ? ownerOf(name) : null
+    if (owner === null || owner === identityIn(store.core.host)) return
+    throw new GossipError('ERR_RIGHT', `only ${owner} can write its rows; nothing was changed. Insert a row of your own.`)
+  }
+
+  private checkOrdered(): void {
+    const { prefix, isTimeline } = this.source.list
+    if (isTimeline) throw misuse(`a timeline is sorted by time: to order your own rows, use the prefix IDENTITY/${prefix}`)
+  }
+
+  /** Returns the fields to store for a row. */
+  private checked(row: unknown): Record<string, Json> {
+    const fields = storable(this.schema, row, 'the row', this.source.store.core.limits.depthMax)
+    check('a row', fieldsRule, fields)
+    checkFields(Object.keys(fields as object))
+    return fields as Record<string, Json>
+  }
+
+  /** The new ID exceeds that of the last row, unless their clocks differ by over `skewMsMax`. */
+  private issueId(): string {
+    const { store, index: { stamps }, list: { order: { last } } } = this.source
+    const now = store.now()
+    const lastStamp = last === undefined ? 0 : stampOf(last.row.digits)
+    const stamp = stamps.issue(now, stamps.aheadMs(lastStamp + 1, now) > 0 ? 0 : lastStamp)
+    return randomId(stamp, store.core.random)
+  }
+
+  /** Chooses the position of a new row; empty if it sorts by its ID. */
+  private choosePosition(digits: string, { before, key }: InsertOptions): string {
+    if (this.source.list.isTimeline || (key !== undefined && before === undefined)) return ''
+    const { low, high } = this.boundsOf({ before })
+    return high === undefined ? this.positions.chooseLast(low, digits) : this.positions.chooseBetween(low, high)
+  }
+
+  /** The sort keys on both sides of a place. */
+  private boundsOf({ before }: Place): { low: string | undefined; high: string | undefined } {
+    const { list } = this.source
+    const next = before == null ? undefined : this.find(before)
+    const high = next && list.keyOf(next)
+    const previous = high === undefined ? list.order.last : list.order.before(high)
+    return { low: previous?.key, high }
+  }
+
+  /** Writes all registers or none. They expire with their row. */
+  private writeFields({ name }: StoredRow, values: readonly [field: string, value: Json][]): void {
+    const { store, index } = this.source
+    const expire = store.register(name).expire ?? (store.expireDefault === null ? undefined : 'never')
+    together(store, () => {
+      for (const [field, value] of values) store.register(fieldName(name, field)).write(value, { expire })
+    })
+    index.publish()
+  }
+}
+
+function checkFields(fields: Iterable<string>): void {
+  const reserved = [...fields].find(isReserved)
+  if (reserved === undefined) return
+  throw misuse(`a row cannot set the field ${shown(reserved)}: "id", "" and names that begin with "$" are reserved`)
+}
+
+/** A field as its register would hold it. */
+function editOf(fields: object, field: string): Json[] {
+  const value = Object.hasOwn(fields, field) ? (fields as Record<string, Json>)[field] : undefined
+  return value === undefined ? [] : [value]
+}

@@ -1,0 +1,54 @@
+/**
+ * Turns stored rows into the objects that users see through one schema, and caches those.
+ */
+import type { Identity } from '../protocol/signed/identity.js'
+import { isPlainObject, validate, type SchemaIssue, type StandardSchema, type Validated } from './schema.js'
+import type { StoredRow } from './stored-row.js'
+
+/** A row of a list. It is the same object until one of its fields changes. */
+export type Row<Fields> = Readonly<Fields> & {
+  readonly id: string
+  /** The proven author. Only the rows of a signed store have it. */
+  readonly $by?: Identity
+}
+
+/** A row that a list leaves out: its stored value, and what is wrong with that. */
+export type InvalidRow = Row<{ value: unknown; issues: readonly SchemaIssue[] }>
+
+type Cached<Fields> = { version: number; text: string | undefined; row: Row<Fields> | undefined }
+
+export class RowReader<Fields> {
+  readonly #cache = new WeakMap<StoredRow, Cached<Fields>>()
+
+  constructor(private readonly schema: StandardSchema | undefined) {}
+
+  /** Returns undefined for an invalid row. */
+  read(stored: StoredRow): Row<Fields> | undefined {
+    const cached = this.#cache.get(stored)
+    if (cached?.version === stored.version) return cached.row
+    const merged = stored.merged()
+    const text = JSON.stringify(merged)
+    const row = cached?.text === text ? cached?.row : this.#rowOf(stored, merged)
+    this.#cache.set(stored, { version: stored.version, text, row })
+    return row
+  }
+
+  /** Returns undefined unless the row is invalid. */
+  readInvalid(stored: StoredRow): InvalidRow | undefined {
+    const value = this.read(stored) === undefined ? stored.merged() : undefined
+    return value === undefined ? undefined : labelled(stored, { value, issues: this.#validate(value).issues ?? [] })
+  }
+
+  #rowOf(stored: StoredRow, merged: unknown): Row<Fields> | undefined {
+    const result = this.#validate(merged)
+    return result.issues ? undefined : labelled(stored, result.value as Fields)
+  }
+
+  #validate(merged: unknown): Validated<unknown> {
+    return isPlainObject(merged) ? validate(this.schema, merged) : { issues: [{ message: 'the row is not an object' }] }
+  }
+}
+
+function labelled<Fields>({ id, author }: StoredRow, fields: Fields): Row<Fields> {
+  return Object.freeze(author === null ? { ...fields, id } : { ...fields, id, $by: author })
+}
