@@ -11,7 +11,9 @@ export type SchemaIssue = {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
 }
 
-export type Validated<Value> = { readonly value: Value; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] }
+export type Validated<Value> = { readonly value: Value; readonly issues?: undefined } | {
+  readonly issues: readonly SchemaIssue[]
+}
 
 /** A schema of any library that implements Standard Schema, such as zod or valibot. It must be synchronous. */
 export type StandardSchema<Input = unknown, Output = Input> = {

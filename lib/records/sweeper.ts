@@ -45,7 +45,9 @@ export class Sweeper {
       if (!isGossipError(cause)) throw cause
       if (this.#isFailing || cause.code === 'ERR_CLOSED') return
       this.#isFailing = true
-      const error = new GossipError(cause.code, `a row is deleted, but its edits stay stored for now: ${cause.message}`, { cause })
+      const error = new GossipError(cause.code, `a row is deleted, but its edits stay stored for now: ${cause.message}`, {
+        cause
+      })
       if (!store.emitError(error)) warn(error.message)
     }
   }

@@ -86,7 +86,17 @@ test('throws and changes nothing when a call is not valid', async (t) => {
   const cycle: Record<string, unknown> = {}
   cycle['self'] = cycle
   const values = [new Date(), NaN, 1n, () => {}, [undefined], cycle, 'x'.repeat(store.core.limits.bodyBytesMax)]
-  const rows = [null, undefined, 'a', [], new Map(), { id: 'x' }, { $at: '0' }, { '': 1 }, ...values.map((bad) => ({ title: 'b', bad }))]
+  const rows = [
+    null,
+    undefined,
+    'a',
+    [],
+    new Map(),
+    { id: 'x' },
+    { $at: '0' },
+    { '': 1 },
+    ...values.map((bad) => ({ title: 'b', bad }))
+  ]
   const places = [null, id, { after: id }, { before: list.get(id) }, { time: 1 }, { key: 1 }, { key: '', time: 2 ** 43 }]
   const calls = [
     ...rows.flatMap((row) => [() => list.insert(row as never), () => list.update(id, row as never)]),

@@ -17,6 +17,7 @@ const features = {
   admission: /^lib\/admission\//,
   pub: /^lib\/admission\/(?!(messages|requests|token)\.ts)/,
   postgres: /^lib\/postgres\//,
+  records: /^lib\/records\//,
   signed: /^lib\/(signed\/|protocol\/signed\/summaries)/,
   server: /^lib\/(client\/server|rooms\/clients|journal\/file)\//
 }
@@ -27,6 +28,7 @@ const pages: [names: string, folder: string, expected: (keyof typeof features)[]
   ['createRooms', 'rooms/page', ['rooms']],
   ['createRooms, allParts', 'rooms/page', ['rooms']],
   ['createRooms, takeover', 'rooms/page', ['rooms', 'handover', 'takeover']],
+  ['records', 'records', ['records']],
   ['openGroup', 'private', ['encryption']],
   ['createGroups', 'groups/page', ['rooms', 'handover', 'encryption', 'groups', 'admission']]
 ]
