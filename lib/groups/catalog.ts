@@ -20,7 +20,14 @@ const format = 1
 export type Vector = Record<string, number>
 
 /** A move or renewal that has not reached its new room. The holder of the journal `slot` continues it. */
-export type Move = { how: Replacement; room: string; secret: string; slot: number }
+export type Move = {
+  how: Replacement
+  room: string
+  secret: string
+  slot: number
+  /** Whether writes that this device cannot take may stay behind. */
+  discard?: boolean
+}
 
 export type Gone = 'moved' | 'renewed' | 'ended' | 'unlisted' | 'foreign'
 
@@ -32,9 +39,13 @@ export type GroupRow = {
   ticket: string
   /** The group's earlier rooms on this device. A journal that has one renames it. */
   former: string[]
+  /** The tickets of `former`, by room. Version 0.6.0 has kept none. */
+  formerTickets?: Record<string, string>
   /** Whether this device asks the pub to admit the group. */
   isCreator: boolean
   isOwner: boolean
+  /** Whether an earlier answer has called this user the owner. */
+  wasOwner?: boolean
   gone: Gone | null
   move: Move | null
   /** The rooms that the pub keeps until this device has uploaded `room`. */
@@ -133,7 +144,18 @@ export function newGroup(fields: Pick<GroupRow, 'id' | 'room' | 'secret' | 'tick
 /** Gives a group its next room, which has acknowledged nothing yet. */
 export function moveTo(group: GroupRow, { room, secret, ticket }: Pick<GroupRow, 'room' | 'secret' | 'ticket'>): void {
   group.former.push(group.room)
+  group.formerTickets = { ...group.formerTickets, [group.room]: group.ticket }
   Object.assign(group, { room, secret, ticket, isCreator: false, gone: null, move: null, sent: {} })
+}
+
+/** Whether a pub has retired the group's room for good. Any other answer may change. */
+export function isRetired({ gone }: GroupRow): boolean {
+  return gone === 'moved' || gone === 'renewed' || gone === 'ended'
+}
+
+/** Whether a pub has ever called this user the group's owner. Such a device brings the group back to a pub. */
+export function hasBeenOwner({ wasOwner = false, isOwner, gone }: GroupRow): boolean {
+  return wasOwner || (isOwner && gone !== 'foreign')
 }
 
 /** All rooms that a journal may have for a group. */

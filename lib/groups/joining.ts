@@ -6,7 +6,7 @@ import type { PubRequests } from '../admission/requests.js'
 import { misuse, type GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { checkSpace, moveTo, newGroup, type Contents } from './catalog.js'
-import { linkError, type Invitation } from './link.js'
+import { linkError, type Invitation } from './invitation.js'
 import type { Tab } from './tab.js'
 
 /** Resolves with the group's id. If it rejects, nothing was changed. */
@@ -52,20 +52,29 @@ function knownId({ groups }: Contents, { id, room }: Invitation): string | null 
  * The rooms of an id form one chain, and only a holder of a room's ticket can put the room into it.
  */
 async function checkAtPub(requests: PubRequests, invitation: Invitation, from: string | undefined): Promise<void> {
-  const { id, room } = invitation
-  checkStanding(invitation, await requests.check(id, room))
+  checkStanding(invitation, await standingOfLink(requests, invitation))
   if (from === undefined) return
-  const { state } = await requests.check(id, from)
+  const { state } = await requests.check(invitation.id, from)
   if (state === 'moved') return
-  const remedy = 'If you trust its sender, leave the group, and follow the link again.'
+  const remedy = 'If you trust its sender, copy the group to keep unsent writes, leave it, and follow the link again.'
   throw linkError("the pub knows of no move from this device's room, so the link may be forged", remedy)
+}
+
+/** A listed ticket names no id. So any id that the pub does not know passes, and such a link moves no group. */
+async function standingOfLink(requests: PubRequests, { id, room }: Invitation): Promise<Standing> {
+  const standing = await requests.check(id, room)
+  if (!standing.isListed) return standing
+  const first = await requests.check(id, id)
+  return first.state === 'unknown' ? requests.check(room, room) : standing
 }
 
 /** A group's first room may still wait for its admission. Any later one needs the pub's word. */
 function checkStanding({ id, room }: Invitation, { state }: Standing): void {
   if (state === 'current' || (id === room && (state === 'unknown' || state === 'unsupported'))) return
   if (['moved', 'renewed', 'ended', 'unlisted'].includes(state)) throw oldLink()
-  throw forgedLink()
+  if (state !== 'unknown') throw forgedLink()
+  const problem = 'the pub does not confirm this link: it is damaged or forged, or the pub has lost the group'
+  throw linkError(problem, "Ask the group's owner to connect, and to send the link again.")
 }
 
 async function confirm({ context: { given: { confirmMove } } }: Tab, id: string): Promise<void> {
@@ -78,7 +87,8 @@ async function confirm({ context: { given: { confirmMove } } }: Tab, id: string)
 /** @param from is the room that the user has agreed to move */
 function add(draft: Contents, invitation: Invitation, from: string | undefined): string {
   const { id, room } = invitation
-  const [group, twin] = [draft.groups.find((one) => one.id === id), draft.groups.find((one) => one.room === room)]
+  const group = draft.groups.find((one) => one.id === id)
+  const twin = draft.groups.find((one) => one.room === room)
   if (group?.room !== from) throw linkError('the group has changed meanwhile', 'Follow the link again.')
   if (twin !== undefined) {
     // The room was joined by its bare secret, before the pub could name its id.

@@ -4,7 +4,7 @@
 import { Listeners } from '../base/emitter.js'
 import { GossipError, type SessionError } from '../base/errors.js'
 import type { Gone, GroupRow } from './catalog.js'
-import { linkOf } from './link.js'
+import { linkOf } from './invitation.js'
 
 /**
  * | state | meaning |
@@ -79,11 +79,11 @@ export function listed(group: GroupRow, linkBase: string | undefined, condition:
 }
 
 const whyGone: Readonly<Record<Gone, [problem: string, remedy: string]>> = {
-  moved: ['the group has moved', 'Ask a member for the new link.'],
-  renewed: ['the group was renewed', 'Join the new group by its link.'],
-  ended: ['the group was ended', 'Copy what you need, and leave it.'],
-  unlisted: ["the pub's operator has removed the group", 'Ask the operator, or ask a member for a new link.'],
-  foreign: ['the pub has this room under another id', 'Ask a member for the whole link.']
+  moved: ['the group has moved', 'Ask a member for the new link. If no device has that link, copy the group into a new one.'],
+  renewed: ['the group was renewed', 'Join the new group by its link. If no device has that link, copy this group.'],
+  ended: ['the group was ended', 'Leave it, or copy it into a new group.'],
+  unlisted: ["the pub's operator has removed the group", 'Ask the operator, or copy the group into a new one.'],
+  foreign: ['the pub has this room under another id', 'Ask a member for the whole link, or copy the group into a new one.']
 }
 
 export function goneError(cause: Gone): GossipError {

@@ -40,9 +40,9 @@ export type PubCallOptions = {
   timeoutMs?: number | undefined
 }
 
-/** The options of `leave`, `erase` and `renew`. */
+/** The options of `leave`, `erase`, `move`, `renew` and `copy`. */
 export type RemovalOptions = PubCallOptions & {
-  /** Whether unsent writes may be destroyed, or a renewal may leave other kinds behind. Default: false. */
+  /** Whether unsent writes may be destroyed, or values that cannot be taken along may stay behind. Default: false. */
   discard?: boolean | undefined
 }
 

@@ -6,23 +6,31 @@
  * 3. This journal fetches all of it. It does not wait to send, because the room may be full.
  * 4. The catalog names the new room. Each journal then renames the old one. A renewal copies first.
  * 5. Once the new room is uploaded, the pub may delete the old one.
+ *
+ * If the pub has lost the old room, steps 2 and 3 are left out, and `replay.ts` brings the new room to the pub.
  */
 import { refusalOf } from '../../admission/messages.js'
 import { GossipError, isGossipError } from '../../base/errors.js'
-import { moveTo, newGroup, type Contents, type GroupRow, type Move } from '../catalog.js'
+import { hasBeenOwner, moveTo, newGroup, type Contents, type GroupRow, type Move } from '../catalog.js'
 import type { Context } from '../context.js'
 import type { GroupStore } from '../device.js'
-import { invitationOf } from '../link.js'
+import { invitationOf } from '../invitation.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
 import type { Siblings } from '../tabs/siblings.js'
 import { copyValues } from './copy.js'
-import { refusalIn, type PubLink, type Visit } from './pub-link.js'
+import type { PubLink, Visit } from './pub-link.js'
+import { refusalIn } from './replay.js'
 import { markSent, type SentWrites } from './sent-writes.js'
 
 type Parts = { own: OwnJournal; pub: PubLink; siblings: Siblings; sent: SentWrites }
 
+type OldRoom = 'kept' | 'deleted' | 'lost'
+
 /** The pub's word that it forbids the old room may be from before the replacement, but not for this long. */
 const forbiddenMsMax = 1_000
+
+/** The refusals of changes that no device need ever take. Waiting for those would let a member block the move. */
+const invalidCodes = ['name', 'part', 'body', 'impostor', 'right', 'signature']
 
 export class Moves {
   /** The calls that wait for a move. A refusal that reaches none is reported. */
@@ -40,7 +48,7 @@ export class Moves {
   }
 
   failureOf({ move }: GroupRow): Error | null {
-    return move === null ? null : this.parts.pub.visit?.jobs.failureOf(`move ${move.room}`) ?? null
+    return move === null ? null : this.parts.pub.visit?.jobs.failureOf(jobOf(move)) ?? null
   }
 
   /** @param isUploaded says whether the pub has all that the device has of a room */
@@ -50,7 +58,7 @@ export class Moves {
     for (const group of this.context.catalog.value.groups) {
       const { id, room, move, replaced } = group
       if (move?.slot === journal.slot && journal.isReady(room) && !this.#running.has(id)) {
-        visit.jobs.start(`move ${move.room}`, id, () => {
+        visit.jobs.start(jobOf(move), id, () => {
           this.#running.add(id)
           return this.#advance(visit, group, move).finally(() => this.#running.delete(id))
         })
@@ -60,15 +68,15 @@ export class Moves {
   }
 
   async #advance(visit: Visit, group: GroupRow, move: Move): Promise<void> {
-    const next = await invitationOf(move.secret)
-    const replacing = visit.requests.replace(group.room, next.ticket, move.how)
-    const refusal = await refusalIn(replacing)
-    if (refusal !== null) return this.#abandon(visit, group, move, refusal)
     const { own: { journal }, siblings } = this.parts
+    const next = await invitationOf(move.secret)
+    const old = await this.#replace(visit, group, move, next.ticket)
+    if (old instanceof Error) return this.#abandon(visit, group, move, old)
     if (!this.#isRecorded(move)) return
-    if ((await replacing).isReleased)
-      this.context.report(lostError('the pub has deleted the old room before this device fetched it'), group.id)
-    else if (!await journal.use(group.room, (store) => this.fetch(visit, group, move, store))) return
+    if (old === 'kept') {
+      const isFetched = await journal.use(group.room, (store) => this.fetch(visit, group, move, store))
+      if (!isFetched) return
+    } else this.context.report(lostError(`the pub has ${old} the old room before this device fetched it`), group.id)
     if (move.how === 'renew') await this.#until(visit, move, () => siblings.coverage()(group.room))
     if (!this.#isRecorded(move)) return
     if (move.how === 'renew') return journal.use(group.room, (store) => this.#renew(group, move, store))
@@ -76,6 +84,16 @@ export class Moves {
       row.replaced.push(row.room)
       moveTo(row, next)
     })
+  }
+
+  /** Resolves with what the pub has of the old room, or with its refusal. */
+  async #replace({ requests }: Visit, group: GroupRow, { how }: Move, ticket: string): Promise<OldRoom | Error> {
+    const replacing = requests.replace(group.room, ticket, how)
+    const refusal = await refusalIn(replacing)
+    if (refusal === null) return (await replacing).isReleased ? 'deleted' : 'kept'
+    // Giving up would bring the old room back to this pub, and with it the removed member.
+    const { state } = await requests.check(group.id, group.room)
+    return state === 'unknown' && hasBeenOwner(group) ? 'lost' : refusal
   }
 
   /**
@@ -93,10 +111,11 @@ export class Moves {
     await this.#until(visit, move, () => fetchedFrom() !== undefined || (isForbidden() && context.time.now() >= patientUntil))
     const peer = fetchedFrom()
     if (peer === undefined) return false
-    // Waiting for invalid changes would let a member block the move.
     const codes = Object.keys(peer.refused)
     if (codes.includes('disk'))
       throw new GossipError('ERR_DISK', 'this device could not store the old room; the move is tried again.')
+    const passing = codes.filter((code) => !invalidCodes.includes(code))
+    if (passing.length > 0 && !move.discard) throw incompleteError(move, passing)
     if (codes.length > 0) context.report(lostError(`this device refuses changes of the old room as ${codes.join(' and ')}`), id)
     return true
   }
@@ -142,7 +161,7 @@ export class Moves {
   async #release({ requests }: Visit, { id, replaced }: GroupRow): Promise<void> {
     for (const room of replaced) {
       const refusal = await refusalIn(requests.release(room))
-      if (refusal !== null) this.context.report(refusal, id)
+      if (refusal !== null && refusalOf(refusal) !== 'unknown') this.context.report(refusal, id)
     }
     await this.parts.own.update(({ groups }) => {
       for (const group of groups) group.replaced = group.replaced.filter((room) => !replaced.includes(room))
@@ -160,6 +179,17 @@ export class Moves {
       if (group !== undefined) change(group, draft)
     })
   }
+}
+
+/** With `discard`, the move is another job, and so does not wait for the pause after a failure. */
+function jobOf({ room, discard }: Move): string {
+  return `move ${room}${discard ? ' discard' : ''}`
+}
+
+function incompleteError({ how }: Move, codes: string[]): GossipError {
+  const problem = `this device refuses saved writes as ${codes.join(' and ')}; the old link is closed, and the pub keeps them.`
+  const remedy = `Raise its limits or correct its clock, and the work goes on. Or call ${how} with { discard: true }.`
+  return new GossipError('ERR_FULL', `${problem} ${remedy}`)
 }
 
 function lostError(problem: string): GossipError {

@@ -1,22 +1,23 @@
 /**
  * Connects a tab's journal to the pub, and finds out how each group stands there.
  */
-import { refusalOf, type Standing } from '../../admission/messages.js'
+import type { Standing } from '../../admission/messages.js'
 import { PubRequests } from '../../admission/requests.js'
-import { misuse } from '../../base/errors.js'
+import { GossipError, misuse } from '../../base/errors.js'
 import { obstacleOf, type RoomsConnection } from '../../rooms/connect.js'
 import type { PendingRoom } from '../../rooms/events.js'
 import type { RoomsStreamOptions } from '../../rooms/options.js'
 import type { RoomsStream } from '../../rooms/wire/rooms-stream.js'
-import { groupIn, type GroupRow } from '../catalog.js'
+import { hasBeenOwner, isRetired, type GroupRow } from '../catalog.js'
 import { Jobs, type Context } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
+import { bringToPub } from './replay.js'
 
 /** The pub is asked again after this time about a room that it does not serve. */
 const askAgainMs = 30_000
 
-/** What the pub has said about a room. `refusal` says why it has not admitted this device's new group. */
+/** What the pub has said about a room. `refusal` says why it does not take the group from this device. */
 export type Answer = Standing & { refusal: Error | null; wasForbidden: boolean; at: number }
 
 /** One stream to the pub, with all that ends with it. */
@@ -27,6 +28,9 @@ export class PubLink {
   readonly connection: RoomsConnection | null = null
   #visit: Visit | null = null
   readonly #wanted = new Set<string>()
+  /** The rooms whose answer the pub has called outdated. */
+  readonly #outdated = new Set<string>()
+  #hasReportedToken = false
 
   constructor(private readonly context: Context, private readonly own: OwnJournal) {
     const { connect, transports } = context.given
@@ -92,8 +96,9 @@ export class PubLink {
     if (visit === null) return
     const forbidden = new Set(visit.stream.pending().filter(({ reason }) => reason === 'forbidden').map(({ name }) => name))
     for (const group of groups) {
-      if (group.move !== null || (group.gone ?? 'unlisted') !== 'unlisted') continue
-      const [last, isForbidden] = [visit.answers.get(group.room), forbidden.has(group.room)]
+      if (group.move !== null || isRetired(group)) continue
+      const last = this.#outdated.has(group.room) ? undefined : visit.answers.get(group.room)
+      const isForbidden = forbidden.has(group.room)
       const isServed = last?.state === 'current' && !isForbidden
       if (last?.wasForbidden === isForbidden && (isServed || time.now() < last.at + askAgainMs)) continue
       visit.jobs.start(`ask ${group.room}`, group.id, () => this.#ask(visit, group, isForbidden))
@@ -116,33 +121,36 @@ export class PubLink {
     this.#visit = { stream, requests, jobs: new Jobs(context, () => !this.isOpen(stream)), answers: new Map() }
     const review = (): void => context.reviewIn(0)
     requests.admits.then(review, review)
+    requests.onRecheck = (room) => {
+      if (this.#wanted.has(room)) this.#outdated.add(room)
+      review()
+    }
   }
 
   async #ask({ requests, answers }: Visit, group: GroupRow, wasForbidden: boolean): Promise<void> {
-    const { id, room, ticket, isCreator, former } = group
-    let standing = await requests.check(id, room)
+    const { id, room } = group
+    this.#outdated.delete(room)
+    let standing = await standingOf(requests, id, room)
     let refusal: Error | null = null
-    if (standing.state === 'unknown' && (isCreator || former.length > 0)) {
-      refusal = await refusalIn(isCreator ? requests.admit(ticket) : this.#repeatMove(requests, group))
-      if (refusal === null) standing = await requests.check(id, room)
-      else if (refusal.message !== answers.get(room)?.refusal?.message) this.context.report(refusal, id)
+    if (standing.state === 'unknown') {
+      await this.record(id, room, standing)
+      refusal = await bringToPub(requests, this.own, group)
+      // Also after a refusal: the owner's other device may have come first.
+      standing = await standingOf(requests, id, room)
     }
+    if (standing.state !== 'unknown') refusal = null
+    if (refusal !== null && refusal.message !== answers.get(room)?.refusal?.message) this.context.report(refusal, id)
+    if (standing.state === 'current' && requests.isTokenInvalid && hasBeenOwner(group)) this.#reportToken()
     await this.record(id, room, standing)
     answers.set(room, { ...standing, refusal, wasForbidden, at: this.context.time.now() })
   }
 
-  /** A pub that was restored from a backup serves a former room. This device never fetches that: removed members can write to it. */
-  async #repeatMove(requests: PubRequests, { id, ticket, former }: GroupRow): Promise<void> {
-    for (const old of former) {
-      const { state, isOwner } = await requests.check(id, old)
-      if (state !== 'current' || !isOwner) continue
-      await this.own.update((draft) => {
-        const { replaced } = groupIn(draft, id)
-        if (!replaced.includes(old)) replaced.push(old)
-      })
-      await requests.replace(old, ticket, 'move')
-      return
-    }
+  #reportToken(): void {
+    if (this.#hasReportedToken) return
+    this.#hasReportedToken = true
+    const problem = "this device's token was replaced or withdrawn; its groups still sync, but it cannot move, renew or end them."
+    const remedy = "Enter the newest token on each of your devices, or ask the pub's operator for one."
+    this.context.report(new GossipError('ERR_RIGHT', `${problem} ${remedy}`, { cause: 'token' }))
   }
 
   /** Stores how a group stands. A retired room stays gone, whatever a pub says later. */
@@ -152,12 +160,16 @@ export class PubLink {
     if (known?.gone === gone && known.isOwner === isOwner) return
     await this.own.update(({ groups }) => {
       const group = groups.find((one) => one.id === id && one.room === room)
-      if (group?.move === null && (group.gone ?? 'unlisted') === 'unlisted') Object.assign(group, { isOwner, gone })
+      if (group?.move !== null || isRetired(group)) return
+      if (hasBeenOwner(group)) group.wasOwner = true
+      group.isOwner = isOwner
+      group.gone = gone
     })
   }
 }
 
-/** Resolves with the pub's refusal of a request, or with null. Rejects if the outcome is unknown. */
-export function refusalIn(request: Promise<unknown>): Promise<Error | null> {
-  return request.then(() => null, (error: Error) => (refusalOf(error) === null ? Promise.reject(error) : error))
+/** How a room of this device stands. A pub knows a moved group whose ticket is listed only by that room's name. */
+export async function standingOf(requests: PubRequests, id: string, room: string): Promise<Standing> {
+  const standing = await requests.check(id, room)
+  return standing.isListed ? { ...await requests.check(room, room), isListed: true } : standing
 }

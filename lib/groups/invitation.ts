@@ -50,6 +50,8 @@ async function invitationIn(given: unknown): Promise<Invitation> {
     return await invitationOf(await readSecret(given))
   } catch (error) {
     if (!isGossipError(error)) throw error
+    // That message is for programmers who have passed a password.
+    if (error.message.includes('createSecret')) throw linkError('this is not a whole link', 'Copy it again, to its very end.')
     throw new GossipError('ERR_LINK', `this is not a whole link: ${error.message.slice(`${error.code}: `.length)}`)
   }
 }
