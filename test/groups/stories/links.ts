@@ -79,6 +79,8 @@ export const linkStories = {
     const next = await ann.groups.move(id)
     const cem = await (await world.person('cem')).tab()
     await world.sleep(2_000)
+    await assert.rejects(bob.groups.join(link.replace(secretOf(link), secretOf(eve.row(ofEve).link))), { code: 'ERR_LINK' })
+    await assert.rejects(bob.groups.join('link1.cut'), { code: 'ERR_LINK', message: /^(?!.*createSecret)/ })
     for (const { groups } of [ann, bob, cem]) await assert.rejects(groups.join(link), { code: 'ERR_LINK', message: /is old/ })
     await assert.rejects((await bob.profile.tab({ confirmMove: undefined })).groups.join(next), { code: 'ERR_OPTION' })
     let shown: string[] = []
