@@ -9,6 +9,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { faults, type Rule } from './layers.js'
+import { slow } from '../support/slow.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -232,7 +233,7 @@ test('reports Node code that the main entry imports', (t) => {
   t.end()
 })
 
-test('finds no fault in lib and program', (t) => {
+test('finds no fault in lib and program', slow, (t) => {
   const paths = ['lib', 'program']
     .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)))
     .filter((path) => path.endsWith('.ts'))

@@ -8,6 +8,7 @@ import { roomLimits } from '../../lib/rooms/index.js'
 import { thrown } from '../support/thrown.js'
 import { alarmsOf, Hand, namesOf, pendingOf, rejection } from './hand.js'
 import { minute, second, World, type HostOptions } from './world.js'
+import { slow } from '../support/slow.js'
 
 const never = (): Promise<never> => new Promise(() => {})
 
@@ -253,7 +254,7 @@ for (const limits of [{ createdMax: 2 }, { roomsMax: 3 }]) {
   })
 }
 
-test("keeps a group's room in memory for warmMs when it has a message every few minutes", async (t) => {
+test("keeps a group's room in memory for warmMs when it has a message every few minutes", slow, async (t) => {
   const group = await openGroup(await createSecret())
   const chat = async (given: HostOptions['limits'], text = 'soup?') => {
     const limits = { warmMs: undefined, ...given }

@@ -6,6 +6,7 @@ import type { Identity } from '../../lib/signed/index.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Clock } from '../support/clock.js'
 import { ann, hostOf, link, person, type Host } from './hosts.js'
+import { slow } from '../support/slow.js'
 
 /** A pub, and 24 identities that have written `like`, `n` and `tags`. */
 function crowd(): { clock: Clock; pub: Host; people: Host[] } {
@@ -30,7 +31,7 @@ function ownValues<Value>(people: readonly Host[], read: (host: Host) => Value |
   }).sort(([a], [b]) => (a < b ? -1 : 1))
 }
 
-test('shows the value of each identity, in order, when many write, clear and delete', (t) => {
+test('shows the value of each identity, in order, when many write, clear and delete', slow, (t) => {
   const seed = Number(process.env['SEED'] ?? 1)
   const [{ clock, pub, people }, chance] = [crowd(), new Chance(seed)]
   const deeds: ((host: Host) => unknown)[] = [

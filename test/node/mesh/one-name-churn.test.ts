@@ -156,7 +156,7 @@ test('stops waiting for a member that is not in DNS when its own address is wron
   t.deepEqual([await pods.settledAt(writer), pods.doubting()], [size - 1, []])
 })
 
-test('dials a member without a link when keep is called', async (t) => {
+test('dials a member without a link when keep is called', slow, async (t) => {
   const pods = await Pods.of(size)
   const [member = ''] = pods.unlinked('h1')
   pods.node('h1').keep(member)

@@ -12,6 +12,7 @@ import { Network } from '../../../lib/sim/index.js'
 import type { SimHost } from '../../../lib/sim/index.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { messagesIn } from '../../../lib/sim/checks/frames.js'
+import { slow } from '../../support/slow.js'
 
 /** What went over a link: all bytes, the messages of audits with their bytes, and changes. */
 type Cost = { bytes: number; words: number; wordBytes: number; changes: number; audits: Audited[] }
@@ -113,7 +114,7 @@ test('a first sync costs as much with audits as without, except for the checksum
   t.end()
 })
 
-test('repairing a host that lost everything costs little more than a first sync', (t) => {
+test('repairing a host that lost everything costs little more than a first sync', slow, (t) => {
   const first = new Pair(count)
   const sync = first.join()
   const lost = first.lose(() => true)

@@ -10,7 +10,7 @@ import { refuses } from '../../support/thrown.js'
 import { cellsOf, chain, fakePeer, said, values } from './sets.js'
 import { slow } from '../../support/slow.js'
 
-test('holds few cells when one host, or two in turn, add and remove an element repeatedly', (t) => {
+test('holds few cells when one host, or two in turn, add and remove an element repeatedly', slow, (t) => {
   for (const others of [[], ['stays']]) {
     const clock = new Clock()
     const [a, b] = chain(clock, 'α', 'β')

@@ -8,6 +8,7 @@ import { blockRows } from '../../../lib/protocol/log/rows.js'
 import { Texts } from '../../../lib/protocol/log/name-texts.js'
 import { heapAfterGc } from '../../support/gc.js'
 import { character, holds } from '../../support/property.js'
+import { slow } from '../../support/slow.js'
 
 const text = fc.string({ unit: character, maxLength: 20 })
 const step = fc.oneof(
@@ -63,7 +64,7 @@ test('packs a block only at every 64th removal when names are added and removed'
   t.end()
 })
 
-test('frees the memory of removed texts when other texts of their block stay', (t) => {
+test('frees the memory of removed texts when other texts of their block stay', slow, (t) => {
   const texts = new Texts()
   const before = heapAfterGc()
   for (let i = 0; i < blockRows; i += 1) write(texts, i, String(i).repeat(10_000).slice(0, 10_000))

@@ -8,6 +8,7 @@ import { cellKey, contentOf } from '../../../lib/protocol/persistence/entries.js
 import type { Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { holds } from '../../support/property.js'
+import { slow } from '../../support/slow.js'
 
 /** A journal that was closed with these entries, and keeps no others. */
 function journalOf(entries: readonly Entry[]): Journal {
@@ -51,7 +52,7 @@ const bodies = [
 const counted = 3
 const author = fc.constantFrom('alpha~1', 'beta~1', ',"",~1', '","~1')
 
-test('restores cells with any names, parts and authors from a journal', async (t) => {
+test('restores cells with any names, parts and authors from a journal', slow, async (t) => {
   const cells = fc.array(
     fc.tuple(kind, text, fc.oneof(fc.constant(''), text), author, fc.nat(bodies.length), fc.constantFrom(null, 0)),
     { maxLength: 30 }

@@ -10,6 +10,7 @@ import type { SetKind } from '../../../lib/protocol/kinds/set.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
+import { slow } from '../../support/slow.js'
 
 const size = 3_000
 
@@ -32,7 +33,7 @@ function clearedAtShare(clock: Clock): [Store, Store] {
   return [a, b]
 }
 
-test('takes a write after a clear when the set had filled the share of its author', (t) => {
+test('takes a write after a clear when the set had filled the share of its author', slow, (t) => {
   const clock = new Clock()
   const [a, b] = clearedAtShare(clock)
   a.set('s').add('new')

@@ -140,7 +140,7 @@ test('does not hold back changes in favour of a peer that filters', (t) => {
   t.end()
 })
 
-test('stops waiting when two hosts each rely on the other for a third host’s changes', (t) => {
+test('stops waiting when two hosts each rely on the other for a third host’s changes', slow, (t) => {
   const network = new Network({ seed: 1 })
   for (const name of ['left', 'right', 'source', 'writer']) network.add(name)
   for (const [one, other] of [['left', 'right'], ['left', 'source'], ['right', 'source'], ['writer', 'source']] as const) {

@@ -8,6 +8,7 @@ import test from 'tape'
 import type { Host } from '../../sim/host.js'
 import type { Link } from '../../sim/link.js'
 import { hello, made, nothing, together, World } from '../../sim/world.js'
+import { slow } from '../../support/slow.js'
 
 function claims(link: Link, from: Host): unknown[] {
   return link.messages(from).filter((message) => 'y' in message)
@@ -175,7 +176,7 @@ test('sends a change together with its expiry and part', (t) => {
   t.end()
 })
 
-test('applies the next claim to vector entries sent during a full pass', (t) => {
+test('applies the next claim to vector entries sent during a full pass', slow, (t) => {
   for (let stop = 1_200; stop < 6_000; stop += 230) {
     const world = new World()
     const [left, right] = [world.host('left', { limits: { batchBytes: 400 } }), world.host('right')]

@@ -81,7 +81,7 @@ function fill(file: string): void {
   }
 }
 
-test('reads all rooms on a full disk, refuses writes, and recovers by itself', async (t) => {
+test('reads all rooms on a full disk, refuses writes, and recovers by itself', slow, async (t) => {
   const disk = smallDisk(t, '512k')
   if (disk === null) return
   const [path, filler] = [join(disk, 'data'), join(disk, 'filler')]
