@@ -120,6 +120,30 @@ test('tells how much has arrived while a long join runs', async (t) => {
   t.deepEqual(status.value, { connected: true, synced: true, error: null })
 })
 
+test('tells how much has arrived, and is not synced, while a join with newestFirst runs', async (t) => {
+  const world = new World()
+  const ann = await world.start({ host: 'ann', options: () => ({ newestFirst: true }) })
+  const pub = await world.start('pub')
+  await pub.use((store) => {
+    for (const name of namesOf(2_000)) {
+      store.register(name).write('a draft')
+      store.register(name).write('x'.repeat(300))
+    }
+  })
+  const { status } = dial(world, ann, pub)
+  const store = await ann.open()
+  const errors: number[] = []
+  status.subscribe(() => {
+    const { progress, synced } = status.value
+    const share = store.names().length / 2_000
+    if (progress !== undefined) errors.push(Math.abs(progress.arrived / progress.total - share))
+    if (share < 1) t.notOk(synced || store.coherent)
+  })
+  await world.run(minute)
+  t.ok(errors.length >= 4 && errors.every((error) => error < 0.01), errors.join())
+  t.ok(status.value.synced)
+})
+
 test('gives authorize the address, and withdraws its right at a review', async (t) => {
   const world = new World()
   const barred = new Set<string | null>()
