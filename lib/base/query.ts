@@ -9,7 +9,7 @@ export type Query = {
   /** Only names that begin with it. Default: all names. */
   prefix?: string | undefined
   /** Only names of this kind. Default: all kinds. */
-  kind?: string | undefined
+  kind?: 'counter' | 'register' | 'set' | (string & {}) | undefined
   /** Default `'name'`. `'value'` needs the kind `'counter'`; equal values are sorted by name. */
   order?: 'name' | 'value' | undefined
   /** Whether the highest come first. Default false. */

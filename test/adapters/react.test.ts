@@ -113,3 +113,30 @@ test('throws ERR_OPTION when it gets a name or a value in place of a handle', (t
   for (const given of ['votes', 0, {}]) t.equal(thrown(() => new Root().render(() => useValue(given as never))), 'ERR_OPTION')
   t.end()
 })
+
+test("renders during the write when an input edits a query's row, so that its caret stays", (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'alpha')
+  const todos = store.query({ prefix: 'todo/' })
+  const root = new Root()
+  root.render(() => useValue(todos).rows[1]?.value)
+  for (const text of ['rope', 'lrope', 'lorope', 'lonrope', 'longrope']) {
+    store.register('todo/1/done').write(false)
+    store.register('todo/1/text').write(text)
+    t.equal(root.shown.at(-1), text)
+    clock.run(0)
+  }
+  t.end()
+})
+
+test('tells React of a few pages only, and of the last one, when a turn has many writes', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'alpha')
+  const all = store.query({ limit: 1_000 })
+  const sizes: number[] = []
+  all.subscribeEagerly(() => sizes.push(all.value.rows.length))
+  for (let i = 0; i < 500; i += 1) store.register(`n${i}`).write(i)
+  clock.run(0)
+  t.deepEqual(sizes, [1, 2, 3, 500])
+  t.end()
+})

@@ -222,3 +222,45 @@ test('agrees with a scan of an unindexed peer after random writes, deletions and
   t.ok(store.names().length > 1_000, 'the index has many chunks')
   t.end()
 })
+
+test('gives a new handle the unchanged rows of an equal query only while that is subscribed', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'alpha')
+  const chat = (): LiveQuery => store.query({ prefix: 'chat/', descending: true })
+  for (const i of [1, 2, 3]) store.register(`chat/${i}`).write([i])
+  const stop = chat().subscribe(() => {})
+  const oldest = settled(clock, chat()).rows[2]
+  store.register('chat/2').write(['edited'])
+  store.register('chat/3').clear()
+  store.register('chat/4').write([4])
+  t.equal(pairsOf(chat().value), 'chat/4=[4] chat/2=["edited"] chat/1=[1]')
+  t.equal(chat().value.rows[2], oldest)
+  stop()
+  t.notEqual(chat().value.rows[2]?.value, oldest?.value)
+  t.end()
+})
+
+test('shows the new name when a register with the same value follows an expired one', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'alpha', { limits: { graceMs: 100, skewMsMax: 10 } })
+  const handle = store.query()
+  for (const name of ['a', 'b', 'c']) {
+    store.register(name).write(true, { expire: clock.date() + 100 })
+    t.equal(pairsOf(settled(clock, handle)), `${name}=true`)
+    clock.run(120_000)
+  }
+  t.end()
+})
+
+test('calls a subscriber once, after the turn, when several rows were written', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'alpha')
+  const handle = store.query()
+  const pages: string[] = []
+  handle.subscribe(() => pages.push(pairsOf(handle.value)))
+  fill(store, 'n', 2)
+  t.deepEqual(pages, [])
+  clock.run(0)
+  t.deepEqual(pages, ['n0=1 n1=2'])
+  t.end()
+})

@@ -14,7 +14,7 @@ import { scanListed, type Named } from '../names.js'
 import { NameFeed } from './name-feed.js'
 import { NameIndex } from './name-index.js'
 import { Rankings } from './rankings.js'
-import { removeSteps } from './sources.js'
+import { removeSteps, type IndexSource } from './sources.js'
 
 /** Up to this many names, a scan is as good as an index. */
 const scannedMax = 2 * blockRows
@@ -41,6 +41,8 @@ export class Catalog {
   readonly guestRankings: Rankings
   /** The subscribed queries by name. Each is called with a touched name under its prefix. */
   readonly byPrefix = new Subscribers<(name: Named) => void>()
+  /** The sources of those queries, by their selections. */
+  readonly watched = new Map<string, IndexSource>()
 
   #expiring: Promise<void> | null = null
   #expiresAgainAt = -Infinity
