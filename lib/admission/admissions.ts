@@ -2,9 +2,13 @@
  * Keeps a process's ledger equal to the stored admissions, and stores changes by compare-and-set.
  */
 import { GossipError } from '../base/errors.js'
+import { encoder } from '../base/json.js'
 import { ignore } from '../base/pull.js'
+import { Queue } from '../base/queue.js'
+import { sha256 } from '../base/sha256.js'
 import { realTime, type Time } from '../base/time.js'
 import { changeIn, Ledger, recordOf, type Change } from './ledger.js'
+import { mergeLost } from './merge.js'
 import { Rules, type Policy } from './rules.js'
 import type { AdmissionStorage } from './storage.js'
 
@@ -14,7 +18,9 @@ const leaseMs = 2_000
 /** The time for a write that a server took at the end of its lease to reach the rooms' storage. */
 const marginMs = 1_000
 
-/** Gets each change after the first read. Null: the storage has lost changes, and the ledger was rebuilt. */
+const hashDigits = 8
+
+/** Gets each change after the first read. Null: lost changes were merged with newer ones, and the ledger was rebuilt. */
 export type Watcher = (change: Change | null) => void
 
 export class Admissions {
@@ -23,9 +29,10 @@ export class Admissions {
   #rules: Rules
   #records: string[] = []
   readonly #watchers: Watcher[] = []
+  readonly #lossWatchers: ((lost: readonly Change[]) => void)[] = []
   #readAt = -Infinity
   /** Reads and changes take turns. */
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #queue = new Queue()
   #nextRead: Promise<void> | null = null
 
   constructor(
@@ -58,38 +65,38 @@ export class Admissions {
     this.#watchers.push(watcher)
   }
 
+  /** `watcher` gets the changes that a restore has removed, before they are stored again. */
+  watchLosses(watcher: (lost: readonly Change[]) => void): void {
+    this.#lossWatchers.push(watcher)
+  }
+
   /** Resolves when the ledger has all that was stored before the call. Waiting callers share one read. */
   refresh(): Promise<void> {
-    return this.#nextRead ??= this.#inTurn(() => {
+    this.#nextRead ??= this.#queue.run(() => {
       this.#nextRead = null
       return this.#read()
     })
+    return this.#nextRead
   }
 
   /** Stores what `decide` returns. If another process has stored a change first, `decide` is called again. */
   change(decide: (rules: Rules) => Change | null): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#queue.run(async () => {
       await this.#read()
       for (let change = decide(this.#rules); change !== null; change = decide(this.#rules)) {
-        const [index, record] = [this.#records.length, recordOf(change)]
+        const index = this.#records.length
+        const record = recordAfter(this.#records.at(-1), change)
         await this.storage.append(index, record)
         await this.#read()
         if (this.#records[index] === record) return
-        if (this.#records.length <= index)
-          throw new GossipError('ERR_DISK', 'the storage of admissions did not keep a record; nothing was changed. Try again.')
+        if (this.#records.length <= index) throw notKeptError()
       }
     })
   }
 
   /** Resolves when the calls so far have ended. */
-  async idle(): Promise<void> {
-    await this.#queue
-  }
-
-  #inTurn(step: () => Promise<void>): Promise<void> {
-    const done = this.#queue.then(step)
-    this.#queue = done.catch(ignore)
-    return done
+  idle(): Promise<void> {
+    return this.#queue.run(() => Promise.resolve())
   }
 
   /** Reads the last known record too, to notice a restored backup. */
@@ -116,16 +123,36 @@ export class Admissions {
     for (const change of changes) this.#tell(change)
   }
 
-  /** Stores again what a restore has removed, unless the storage has got other records since. */
+  /** Stores again what a restore has removed: as it was, or merged with the records that came first. */
   async #recover(): Promise<void> {
+    const kept = commonLength(this.#records, await this.storage.read(0))
+    const lost = this.#records.slice(kept).map(changeIn)
+    for (const watcher of this.#lossWatchers) watcher(lost)
     await copyRecords(this.#records, this.storage)
-    const stored = await this.storage.read(0)
+    let stored = await this.storage.read(0)
     if (beginsWith(stored, this.#records)) return this.#learn(stored.slice(this.#records.length))
+    stored = await this.#appendMerge(stored)
     const ledger = new Ledger()
     for (const record of stored) ledger.apply(changeIn(record))
     this.#records = [...stored]
     this.#rules = new Rules(ledger, this.policy)
     this.#tell(null)
+  }
+
+  /** Resolves with all stored records. A merge is one record, so that no server acts on half of it. */
+  async #appendMerge(stored: string[]): Promise<string[]> {
+    const kept = commonLength(this.#records, stored)
+    const known = this.#records.map(changeIn)
+    const merge = mergeLost(known.slice(0, kept), known.slice(kept), stored.slice(kept).map(changeIn))
+    const record = recordAfter(stored.at(-1), merge)
+    const index = stored.length
+    await this.storage.append(index, record)
+    const all = await this.storage.read(0)
+    if (all.length <= index) throw notKeptError()
+    if (all[index] !== record) return this.#appendMerge(all)
+    // Each poll reads the last record, and a merge can be large.
+    await this.storage.append(index + 1, recordAfter(record, {}))
+    return all
   }
 
   #tell(change: Change | null): void {
@@ -147,6 +174,24 @@ export async function copyRecords(
     onProgress(index + 1, records.length)
   }
   return true
+}
+
+/**
+ * Returns a record with a hash of the one before it. So a command that is repeated after a restore
+ * differs from the lost record at its index, and cannot hide the restore.
+ */
+function recordAfter(last: string | undefined, change: Change): string {
+  const chained = { ...change, after: sha256(encoder.encode(last ?? '')).slice(0, hashDigits) }
+  return recordOf(chained)
+}
+
+function notKeptError(): GossipError {
+  return new GossipError('ERR_DISK', 'the storage of admissions did not keep a record; nothing was changed. Try again.')
+}
+
+function commonLength(ours: readonly string[], theirs: readonly string[]): number {
+  const index = ours.findIndex((record, i) => theirs[i] !== record)
+  return index < 0 ? ours.length : index
 }
 
 function beginsWith(all: readonly string[], first: readonly string[]): boolean {

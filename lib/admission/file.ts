@@ -80,8 +80,8 @@ export class AdmissionFile implements AdmissionStorage {
 
   async #linesFrom(file: FileHandle, from: number): Promise<Line[]> {
     const last = this.#last
-    const lines = (last !== undefined && from >= last.index ? await this.#tail(file, last) : null) ??
-      this.#parse(await bytesFrom(file, 0), 0, 0)
+    const tail = last !== undefined && from >= last.index ? await this.#tail(file, last) : null
+    const lines = tail ?? this.#parse(await bytesFrom(file, 0), 0, 0)
     // A writer may have been killed before its sync. Windows syncs no file that is open for reading.
     if (lines.at(-1)?.index !== last?.index) await file.sync().catch(ignore)
     this.#last = lines.at(-1)
@@ -103,7 +103,10 @@ export class AdmissionFile implements AdmissionStorage {
       const index = Number(digits)
       const isWhole = digits !== undefined && text === lineOf(index, record)
       const isTorn = !isWhole && tornLine.test(text)
-      if (isWhole ? index > next : text === '' ? isAfterBroken : !isTorn) throw this.#damaged(next)
+      const isAfterGap = isWhole && index > next
+      // An empty line shows that the broken line before it was written whole.
+      const isEdited = text === '' ? isAfterBroken : !isWhole && !isTorn
+      if (isAfterGap || isEdited) throw this.#damaged(next)
       if (isWhole && index === next) lines.push({ index, offset: offset + at, record })
       isAfterBroken = isTorn && !text.endsWith('\0')
     }

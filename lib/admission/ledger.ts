@@ -57,6 +57,7 @@ export function changeIn(record: string): Change {
 export class Ledger {
   readonly #rooms = new Map<string, RoomEntry>()
   readonly #owners = new Map<string, OwnerEntry>()
+  readonly #ownerNames = new Set<string>()
   readonly #ownersByHash = new Map<string, string>()
   readonly #keptByOwner = new Map<string, Set<RoomEntry>>()
   readonly #released = new Set<RoomEntry>()
@@ -85,8 +86,9 @@ export class Ledger {
     return this.#owners.get(name) ?? { name, tokenHash: null, quota: {} }
   }
 
-  ownerNames(): string[] {
-    return [...new Set([...this.#owners.keys(), ...this.#keptByOwner.keys()])].sort()
+  /** The people that have, or had, a token, a quota or a group. */
+  get ownerNames(): ReadonlySet<string> {
+    return this.#ownerNames
   }
 
   holderOf(tokenHash: string): string | null {
@@ -112,6 +114,7 @@ export class Ledger {
     if (oldHash !== null) this.#ownersByHash.delete(oldHash)
     if (entry.tokenHash !== null) this.#ownersByHash.set(entry.tokenHash, entry.name)
     this.#owners.set(entry.name, entry)
+    this.#ownerNames.add(entry.name)
   }
 
   #putRoom(entry: RoomEntry): void {
@@ -122,6 +125,10 @@ export class Ledger {
     }
     this.#rooms.set(entry.room, entry)
     if (entry.data === 'released') this.#released.add(entry)
-    if (entry.data === 'kept') this.#keptByOwner.set(entry.owner, (this.#keptByOwner.get(entry.owner) ?? new Set()).add(entry))
+    if (entry.data !== 'kept') return
+    const kept = this.#keptByOwner.get(entry.owner) ?? new Set()
+    kept.add(entry)
+    this.#keptByOwner.set(entry.owner, kept)
+    this.#ownerNames.add(entry.owner)
   }
 }

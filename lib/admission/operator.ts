@@ -4,6 +4,10 @@
  */
 import { misuse, shown } from '../base/errors.js'
 import { check, checkOptions, whole } from '../base/option-rules.js'
+import { forEachInSteps, type Work } from '../base/slices.js'
+import { sortInSteps } from '../base/sort-in-steps.js'
+import { realTime } from '../base/time.js'
+import { inSlices } from '../base/turns.js'
 import { isGroupRoom } from '../host/core/layer.js'
 import type { Admissions } from './admissions.js'
 import type { OwnerEntry, Quota } from './ledger.js'
@@ -38,7 +42,8 @@ export class Operator {
 
   /** Resolves with a new token, which replaces the owner's former one. The pub keeps only its hash. */
   async issueToken(owner: string, quota: GivenQuota = {}): Promise<string> {
-    const [token, bounds] = [createToken(), boundsIn(quota)]
+    const bounds = this.servableBoundsIn(quota)
+    const token = createToken()
     await this.changeOwner(owner, (entry) => ({ ...entry, tokenHash: hashOf(token), quota: { ...entry.quota, ...bounds } }))
     return token
   }
@@ -46,14 +51,14 @@ export class Operator {
   /** Makes an owner's token invalid. The owner's groups go on. */
   withdrawToken(owner: string): Promise<void> {
     return this.changeOwner(owner, (entry, { ledger }) => {
-      if (!ledger.ownerNames().includes(owner)) throw misuse(`the pub has no owner ${shown(owner)}`)
+      if (!ledger.ownerNames.has(owner)) throw misuse(`the pub has no owner ${shown(owner)}`)
       return { ...entry, tokenHash: null }
     })
   }
 
   /** Changes an owner's quota. A lower one deletes nothing. */
   async setQuota(owner: string, quota: GivenQuota): Promise<void> {
-    const bounds = boundsIn(quota)
+    const bounds = this.servableBoundsIn(quota)
     await this.changeOwner(owner, (entry) => ({ ...entry, quota: { ...entry.quota, ...bounds } }))
   }
 
@@ -73,6 +78,8 @@ export class Operator {
     await this.admissions.change((rules) => {
       const entry = rules.ledger.room(room)
       if (entry === undefined) throw misuse(`no owner has the room ${room}: if its ticket is listed, reassign it first`)
+      // A backup may have brought its data back.
+      if (entry.data === 'deleted') return { rooms: [{ ...entry, data: 'released' }] }
       return entry.state === 'current' ? rules.end(entry.owner, room) : rules.release(entry.owner, room)
     })
   }
@@ -80,7 +87,16 @@ export class Operator {
   /** Resolves with all owners, by name. */
   async owners(): Promise<Owner[]> {
     await this.admissions.refresh()
-    return ownersIn(this.admissions.rules)
+    return inSlices(realTime, ownersIn(this.admissions.rules))
+  }
+
+  private servableBoundsIn(quota: GivenQuota): Partial<Quota> {
+    const bounds = boundsIn(quota)
+    const { highestBytesMax } = this.admissions.rules
+    if ((bounds.bytesMax ?? 0) <= highestBytesMax) return bounds
+    throw misuse(
+      `a room in a database can have ${highestBytesMax >> 20}MiB at most: give that, or let the owner renew a full group`
+    )
   }
 
   private async changeOwner(name: string, next: (entry: OwnerEntry, rules: Rules) => OwnerEntry): Promise<void> {
@@ -90,18 +106,21 @@ export class Operator {
 }
 
 /** @internal */
-export function ownersIn(rules: Rules): Owner[] {
-  return rules.ledger.ownerNames().map((name) => {
+export function* ownersIn(rules: Rules): Work<Owner[]> {
+  const names = yield* sortInSteps([...rules.ledger.ownerNames], (a, b) => (a < b ? -1 : 1))
+  const owners: Owner[] = []
+  yield* forEachInSteps(names, 4, (name) => {
     const kept = rules.ledger.keptBy(name)
-    return {
+    owners.push({
       name,
       hasToken: rules.ledger.owner(name).tokenHash !== null,
       quota: rules.quotaOf(name),
       rooms: kept.filter(({ state }) => state === 'current').map(({ room }) => room),
       replacedRooms: kept.filter(({ state }) => state !== 'current').map(({ room }) => room),
       admissions: rules.admissionsOf(name)
-    }
+    })
   })
+  return owners
 }
 
 /** Returns the bounds that are set. @throws GossipError `ERR_OPTION` */

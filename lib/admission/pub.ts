@@ -1,24 +1,25 @@
 /**
  * Implements a pub of private groups: rooms that exist by admission. See docs/pub.md.
  */
-import { misuse } from '../base/errors.js'
+import { GossipError, misuse } from '../base/errors.js'
 import { withLimits, type GivenLimits } from '../base/limits.js'
 import { call, checkOptions, hasCalls, whole, type Rule } from '../base/option-rules.js'
 import { ignore } from '../base/pull.js'
+import { warn } from '../base/warn.js'
 import { pubOptions } from '../private/pub.js'
 import { checkRoomsOptions, type RoomOptions, type RoomsOptions, type RoomsStreamOptions } from '../rooms/options.js'
 import type { Rooms } from '../rooms/rooms.js'
 import { isSharedStorage } from '../rooms/start.js'
-import type { Sharing } from '../rooms/storage/shared.js'
+import { highestBytesMax, type Sharing } from '../rooms/storage/shared.js'
 import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
 import { Admissions } from './admissions.js'
 import { AdmissionFile } from './file.js'
 import type { Refusal } from './messages.js'
 import { boundsIn, checkOwner, Operator, type GivenQuota } from './operator.js'
 import { Responder } from './responder.js'
-import { defaultQuota, type Rules } from './rules.js'
+import { defaultQuota, type Policy, type Rules } from './rules.js'
 import type { AdmissionStorage } from './storage.js'
-import { Upkeep } from './upkeep.js'
+import { sentenceOnStrays, Upkeep } from './upkeep.js'
 
 /** The options of `createPub`. Those that `createRooms` has too mean the same. */
 export type CreatePubOptions = Pick<RoomsOptions, 'host' | 'journal' | 'restored' | 'limits' | 'time' | 'now' | 'random'> & {
@@ -52,6 +53,8 @@ export class Pub extends Operator {
   readonly host: string
   /** The pub's rooms, for their events and statistics. Errors of the admissions are emitted there too. */
   readonly rooms: Rooms
+  /** @internal The stored groups that had neither an admission nor a ticket at the start. */
+  strays: readonly string[] = []
   private readonly upkeep: Upkeep
 
   /** @internal */
@@ -88,6 +91,14 @@ export class Pub extends Operator {
     return stream
   }
 
+  /** @internal An operator who lists tickets may have removed some, so strays are then no error. */
+  async checkStoredRooms(hasTickets: boolean): Promise<void> {
+    this.strays = await this.upkeep.checkStoredRooms()
+    if (hasTickets || this.strays.length === 0) return
+    // The caller first gets to add its listener.
+    this.rooms.time.after(0, () => this.upkeep.report(new GossipError('ERR_JOURNAL', sentenceOnStrays(this.strays))))
+  }
+
   /** Closes the rooms and their streams. Rejects as `rooms.close` does. */
   async close(): Promise<void> {
     try {
@@ -103,15 +114,27 @@ export async function startPub(given: CreatePubOptions, createRooms: (options: R
   checkPubOptions(given)
   const { quota = {}, admittedMax, tickets: listed = () => undefined, storeLimits = {}, admissions: storage, ...ofRooms } = given
   checkRoomsOptions(ofRooms)
-  const policy = { quota: { ...defaultQuota, ...boundsIn(quota) }, admittedMax, listed, now: given.now ?? Date.now }
+  const policy: Policy = {
+    quota: { ...defaultQuota, ...boundsIn(quota) },
+    admittedMax,
+    highestBytesMax: isSharedStorage(given.journal) ? highestBytesMax : undefined,
+    listed,
+    now: given.now ?? Date.now
+  }
+  if (policy.quota.bytesMax > (policy.highestBytesMax ?? Infinity))
+    warn(`a room in a database can have ${highestBytesMax >> 20} MiB at most, so the pub takes that as its bytesMax`)
   const storageOf = admissionsIn(storage ?? given.journal)
   const rooms = await createRooms({ ...ofRooms, options: (room) => optionsOf(room, admissions.rules, storeLimits) })
   const admissions: Admissions = new Admissions(storageOf(rooms), policy, given.time)
-  await admissions.refresh().catch(async (error: unknown) => {
+  try {
+    await admissions.refresh()
+    const pub = new Pub(rooms, admissions)
+    await pub.checkStoredRooms(given.tickets !== undefined)
+    return pub
+  } catch (error) {
     await rooms.close().catch(ignore)
     throw error
-  })
-  return new Pub(rooms, admissions)
+  }
 }
 
 /** Returns a function, because a database's admissions use the connections of the started rooms. */

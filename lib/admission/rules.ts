@@ -15,13 +15,24 @@ const defaultAdmittedMax = 100_000
 const spareMovesMin = 10
 
 /** What a pub's operator has set. `listed` returns the ticket of a room that needs no admission. */
-export type Policy = { quota: Quota; admittedMax?: number | undefined; listed(room: string): string | undefined; now(): number }
+export type Policy = {
+  quota: Quota
+  admittedMax?: number | undefined
+  /** The largest room that the storage can hold. A higher quota counts as this one. */
+  highestBytesMax?: number | undefined
+  listed(room: string): string | undefined
+  now(): number
+}
 
 /** A room that a member asks for. `isStored`: whether the pub has data under that name. */
 export type Candidate = { room: string; ticket: string; isStored: boolean }
 
 export class Rules {
   constructor(readonly ledger: Ledger, private readonly policy: Policy) {}
+
+  get highestBytesMax(): number {
+    return this.policy.highestBytesMax ?? Infinity
+  }
 
   /** The ticket with which a room can be loaded. */
   ticketOf(room: string): string | undefined {
@@ -43,7 +54,8 @@ export class Rules {
   }
 
   quotaOf(owner: string | undefined): Quota {
-    return { ...this.policy.quota, ...owner === undefined ? {} : this.ledger.owner(owner).quota }
+    const quota = { ...this.policy.quota, ...owner === undefined ? {} : this.ledger.owner(owner).quota }
+    return { ...quota, bytesMax: Math.min(quota.bytesMax, this.highestBytesMax) }
   }
 
   admissionsOf(owner: string): number {

@@ -185,7 +185,7 @@ story('keeps a move final when its answer is lost, and when the storage is resto
   t.equal((await pub.owners())[0]?.admissions, 2)
   t.deepEqual(memory.records, all, 'a running pub stores the lost records again')
   memory.records.splice(1, Infinity, '{"format":1}')
-  t.deepEqual((await pub.owners())[0]?.rooms, [], 'unless the storage has others by then')
+  t.deepEqual((await pub.owners())[0]?.rooms, [b.room], 'also behind others')
   t.match(String(town.errors.at(-1)), /ERR_JOURNAL/)
   memory.records.push('{"format":2}')
   t.equal(await outcomeOf(town.pub({ admissions: memory })), 'ERR_JOURNAL')
@@ -205,6 +205,23 @@ story('gives a clear state when the peer takes no requests, or the stream ends',
   eve.wire.say('ask', 0, null, 'admit', 7)
   t.equal(await outcomeOf(eve.stateOf(a)), 'ERR_RESET')
   t.deepEqual([...new Set(await Promise.all(Array.from({ length: 500 }, () => bob.stateOf(a))))], ['unknown'])
+})
+
+test('finds a token when a chat, an editor or a mail has changed it', (t) => {
+  const token = 'token1--ab_cd--efgh__ijklmnopqrstuvwxyz012345678-A'
+  const changed = [
+    token.replaceAll('--', '–'),
+    `${token.replaceAll('--', '—')} is yours`,
+    token.replaceAll('-', '\u2011'),
+    token.replace(/[_-]/g, '\\$&'),
+    token.replaceAll('-', '%2D'),
+    `> ${token.slice(0, 30)}\r\n> ${token.slice(30)}\r\n> Regards`,
+    `_${token}_`
+  ]
+  for (const text of changed) t.equal(tokenIn(text), token, JSON.stringify(text))
+  t.throws(() => tokenIn(`${token}A`), /44 characters/)
+  t.match(Array.from({ length: 50 }, () => createToken().slice(7)).join(''), /^[a-z\d]+$/i, 'new tokens have no such characters')
+  t.end()
 })
 
 story('takes a pasted token, and neither sends nor repeats a secret', async (t, town) => {
