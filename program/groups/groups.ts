@@ -1,10 +1,11 @@
 /**
  * Opens the program's pub, and measures the rooms without loading them.
  */
-import { ownersIn } from '../../lib/admission/operator.js'
 import { startPub, type Pub } from '../../lib/admission/pub.js'
 import type { Rules } from '../../lib/admission/rules.js'
 import { ignore } from '../../lib/base/pull.js'
+import { realTime } from '../../lib/base/time.js'
+import { slicerIn } from '../../lib/base/turns.js'
 import type { Core } from '../../lib/host/core/core.js'
 import { createCore } from '../../lib/host/core/create.js'
 import { journalOf } from '../../lib/host/core/inspect.js'
@@ -17,8 +18,11 @@ import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
 import type { HostFlags } from '../host/run.js'
 import type { Settings } from './flags.js'
 import type { PubLog } from './log.js'
-import type { OwnerRow, RoomState } from './shapes.js'
+import { hostOfRoom } from './room-host.js'
+import type { RoomState } from './shapes.js'
+import { concernsAllRooms } from './storage-faults.js'
 import { PubFolder, storageAt, type PubStorage } from './storage.js'
+import { countServed, keptMsOf, surveyOf, type Survey } from './survey.js'
 import type { TicketChange, Tickets } from './tickets.js'
 import { roomsNear } from './typos.js'
 
@@ -34,10 +38,13 @@ export class Groups {
   /** The bound of a room whose owner has none of its own. */
   readonly bytesMax: number
   readonly rooms: Rooms
+  /** Surveys and searches share one slice in each turn. */
+  readonly slicer = slicerIn(realTime)
   readonly #heldBytes = new Map<string, number>()
   /** The held bytes and the bound of each full room at its last refusal. */
   readonly #fullAt = new Map<string, { bytes: number; bytesMax: number }>()
-  #survey: Promise<RoomState[]> | null = null
+  #survey: Promise<Survey> | null = null
+  #surveyDueAt = 0
   /** The unused rooms of the file, by the rooms that they may be meant to be. */
   #suspects: Promise<Map<string, string>> | null = null
 
@@ -52,6 +59,7 @@ export class Groups {
     this.bytesMax = this.rules.quotaOf(undefined).bytesMax
     pub.rooms.on('change', (name) => this.#weigh(name))
     pub.admissions.watch((change) => log.noteChange(change ?? {}))
+    pub.admissions.watchLosses((lost) => log.noteLosses(lost.length))
   }
 
   /** Rejects as `createPub` does. */
@@ -62,7 +70,13 @@ export class Groups {
       network: processNetwork,
       journalsIn: journalsInFolder,
       createStore,
-      createCore: (given: CoreOptions): Core => groups.#watch(given.net ?? '', createCore(given))
+      createCore(given: CoreOptions): Core {
+        const room = given.net ?? ''
+        const storedHost = storage instanceof PubFolder ? hostOfRoom(storage.place, room) : undefined
+        const core = createCore({ ...given, host: storedHost ?? given.host })
+        groups.#watch(room, core)
+        return core
+      }
     }
     const pub = await startPub({
       ...storage.optionsFor(host),
@@ -84,37 +98,74 @@ export class Groups {
 
   /** Why the storage, or one room's journal, cannot be used; or null. */
   get fault(): Error | null {
-    const core = this.rooms.cache.rooms().find(({ store }) => store?.isUnwritable === true)?.store?.core
-    return this.storage.faultOf(this.rooms) ?? this.pub.admissions.fault ?? (core && journalOf(core)?.failure) ?? null
+    return this.serverFault ?? this.#roomFailures()[0] ?? null
+  }
+
+  /** Why this server cannot serve its members; or null. A fault of one room does not count. */
+  get serverFault(): Error | null {
+    return this.storage.faultOf(this.rooms) ?? this.pub.admissions.fault ?? this.#roomFailures().find(concernsAllRooms) ?? null
+  }
+
+  /** The start's stored groups without an admission or a ticket, except those whose files were deleted. */
+  get strays(): string[] {
+    return this.pub.strays.filter((room) => !(this.storage instanceof PubFolder) || this.rooms.has(room))
   }
 
   /** Tells the members about new rooms, and closes the removed ones. */
   review({ removed }: TicketChange): void {
     this.#suspects = null
+    this.#surveyDueAt = 0
     this.rooms.review()
     for (const name of removed) if (this.rooms.cache.find(name) !== undefined) this.rooms.review(name)
   }
 
-  /** Resolves with all rooms, the largest first. Callers at the same time share one result. */
-  survey(): Promise<readonly RoomState[]> {
-    return this.#survey ??= this.#measure().finally(() => void (this.#survey = null))
+  /** Resolves with all rooms and owners. Callers share one result, at a large pub for some seconds. */
+  survey(): Promise<Survey> {
+    if (this.#survey !== null && performance.now() < this.#surveyDueAt) return this.#survey
+    const keep = (ms: number): void => {
+      this.#surveyDueAt = performance.now() + ms
+    }
+    keep(Infinity)
+    this.#survey = this.#measure()
+    this.#survey.then((survey) => keep(keptMsOf(survey)), () => keep(0))
+    return this.#survey
+  }
+
+  /** Returns the present state of a room. */
+  stateOf(name: string, diskBytes: number): RoomState {
+    const { rooms, tickets, rules } = this
+    this.#weigh(name)
+    return {
+      name,
+      label: tickets.labelOf(name),
+      owner: rules.ledger.room(name)?.owner ?? '',
+      hasTicket: rules.ticketOf(name) !== undefined,
+      isRetired: rules.isRetired(name),
+      isLoaded: rooms.cache.find(name)?.store?.bytes !== undefined,
+      bytesMax: rules.bytesMaxOf(name),
+      diskBytes,
+      heldBytes: this.#heldBytes.get(name) ?? null,
+      peers: rooms.streams.peersOf(name),
+      isFull: this.#fullAt.has(name)
+    }
+  }
+
+  /** Counts the rooms that members may use, by a ticket of the file or by an admission. */
+  countServed(): Promise<number> {
+    return this.slicer.run(countServed(this))
   }
 
   /** Logs it if the file seems to have the ticket of this unknown room, with a typing error. */
   async findTypo(room: string): Promise<void> {
     if (this.tickets.size === 0) return
-    const listed = (await (this.#suspects ??= this.#listSuspects())).get(room)
+    this.#suspects ??= this.#listSuspects()
+    const listed = (await this.#suspects).get(room)
     if (listed !== undefined) this.log.noteTypo(listed, room)
   }
 
-  /** Returns all owners with their part of a survey, the largest first. */
-  ownersOf(survey: readonly RoomState[]): OwnerRow[] {
-    const used = new Map<string, number>()
-    for (const { owner, diskBytes } of survey) used.set(owner, (used.get(owner) ?? 0) + diskBytes)
-    return ownersIn(this.rules).map(({ name, hasToken, rooms, replacedRooms, admissions, quota: { roomsMax, dailyMax } }) => {
-      const diskBytes = used.get(name) ?? 0
-      return { name, hasToken, rooms: rooms.length + replacedRooms.length, roomsMax, admissions, dailyMax, diskBytes }
-    }).sort((a, b) => b.diskBytes - a.diskBytes)
+  #roomFailures(): Error[] {
+    const unwritable = this.rooms.cache.rooms().filter(({ store }) => store?.isUnwritable === true)
+    return unwritable.flatMap(({ store }) => (store && journalOf(store.core)?.failure) ?? [])
   }
 
   async #listSuspects(): Promise<Map<string, string>> {
@@ -136,42 +187,25 @@ export class Groups {
     }
   }
 
-  async #measure(): Promise<RoomState[]> {
+  async #measure(): Promise<Survey> {
     // A failed read shows in `fault`.
-    if (this.pub.admissions.isStale && this.fault === null) await this.pub.admissions.refresh().catch(ignore)
+    if (this.pub.admissions.isStale && this.serverFault === null) await this.pub.admissions.refresh().catch(ignore)
     const sizes = await this.storage.sizesOf(this.rooms)
-    const { rooms, tickets, rules, rules: { ledger } } = this
-    const owned = ledger.ownerNames().flatMap((owner) => ledger.keptBy(owner).map(({ room }) => room))
-    const states = [...new Set([...tickets.rooms(), ...owned, ...sizes.keys()])].map((name) => ({
-      name,
-      label: tickets.labelOf(name),
-      owner: ledger.room(name)?.owner ?? '',
-      hasTicket: rules.ticketOf(name) !== undefined,
-      isRetired: rules.isRetired(name),
-      isLoaded: this.#weigh(name),
-      bytesMax: rules.bytesMaxOf(name),
-      diskBytes: sizes.get(name) ?? 0,
-      heldBytes: this.#heldBytes.get(name) ?? null,
-      peers: rooms.streams.peersOf(name),
-      isFull: this.#fullAt.has(name)
-    }))
-    // The sort is stable, so rooms of equal size stay in the order of the file.
-    return states.sort((a, b) => Number(b.isFull) - Number(a.isFull) || b.diskBytes - a.diskBytes)
+    return this.slicer.run(surveyOf(this, sizes))
   }
 
-  /** Notes the held bytes of a room in memory. Returns whether it is in memory. */
-  #weigh(name: string): boolean {
+  /** Notes the held bytes of a room, if it is in memory. */
+  #weigh(name: string): void {
     const bytes = this.rooms.cache.find(name)?.store?.bytes
-    if (bytes === undefined) return false
+    if (bytes === undefined) return
     this.#heldBytes.set(name, bytes)
     const full = this.#fullAt.get(name)
     if (full !== undefined && (bytes < full.bytes || this.rules.bytesMaxOf(name) > full.bytesMax)) this.#fullAt.delete(name)
-    return true
   }
 
-  #watch(name: string, core: Core): Core {
+  #watch(name: string, core: Core): void {
     if (this.storage instanceof PubFolder) this.storage.forgetSize(name)
-    core.on('connect', () => void this.#weigh(name))
+    core.on('connect', () => this.#weigh(name))
     core.on('writable', () => this.log.noteWritable(name))
     core.on('refused', ({ code, count, by }) => {
       if (by === 'peer') return this.log.noteRefusedBoxes(name, code)
@@ -181,6 +215,5 @@ export class Groups {
       if (!this.#fullAt.has(name)) this.log.noteFull(name, this.rules.bytesMaxOf(name))
       this.#fullAt.set(name, { bytes: this.#heldBytes.get(name) ?? 0, bytesMax: this.rules.bytesMaxOf(name) })
     })
-    return core
   }
 }

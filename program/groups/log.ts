@@ -3,6 +3,7 @@
  */
 import type { Change, RoomEntry } from '../../lib/admission/ledger.js'
 import { refused, type Refusal } from '../../lib/admission/messages.js'
+import { sentenceOnStrays } from '../../lib/admission/upkeep.js'
 import { BoundedMap } from '../../lib/base/bounded-map.js'
 import { isGossipError } from '../../lib/base/errors.js'
 import { isGroupRoom } from '../../lib/host/core/layer.js'
@@ -21,19 +22,23 @@ const namedMax = 5
 const unknownMax = 20
 const hourMs = 3_600_000
 
+/** A lasting state of the server is logged again after this time. */
+const repeatMs = 60_000
+
 /** The errors that concern a room itself, and not one of its sessions. */
 const storageCodes: ReadonlySet<string> = new Set(['ERR_DISK', 'ERR_JOURNAL', 'ERR_OPTION', 'ERR_FULL'])
 
 export class PubLog extends Log {
   readonly #unknown = new BoundedMap<string | null, { since: number; count: number }>(reasonsMax)
+  readonly #saidAt = new Map<string, number>()
 
   /** @param quiet suppresses lines about connections */
   constructor(terminal: Terminal, private readonly tickets: Tickets, private readonly quiet: boolean) {
     super(terminal)
   }
 
-  /** Logs how many rooms the file has. `change` is null at the start. */
-  noteTickets(change: TicketChange | null): void {
+  /** Logs how many rooms the pub serves. `change` is null at the start. */
+  noteTickets(change: TicketChange | null, served: number): void {
     const { size } = this.tickets
     const { added = [], removed = [] } = change ?? {}
     const listed = (rooms: string[], what: string): string => {
@@ -45,11 +50,22 @@ export class PubLog extends Log {
     this.reasons.delete('tickets')
     this.say(
       'tickets',
-      { tickets: size, added: added.length, removed: removed.length, why: null },
-      `it ${change === null ? '' : 'now '}serves ${figure(size)} ${size === 1 ? 'room' : 'rooms'}${listed(added, 'added')}${
+      { tickets: size, served, added: added.length, removed: removed.length, why: null },
+      `it ${change === null ? '' : 'now '}serves ${figure(served)} ${served === 1 ? 'room' : 'rooms'}${listed(added, 'added')}${
         listed(removed, 'closed')
       }`
     )
+  }
+
+  noteStrays(strays: readonly string[]): void {
+    if (strays.length === 0) return
+    const why = sentenceOnStrays(strays)
+    this.say('warning', { why }, why)
+  }
+
+  noteLosses(records: number): void {
+    const text = `the storage lacks the last ${figure(records)} of its admissions, as after a restore: the pub stores them again`
+    this.#sayRarely('restored', 'restored', { records }, text)
   }
 
   noteTypo(listed: string, meant: string): void {
@@ -167,6 +183,13 @@ export class PubLog extends Log {
   end(host: string): void {
     this.ending = true
     if (!this.quiet) this.say('end', {}, `${host} ends`)
+  }
+
+  #sayRarely(topic: string, event: string, fields: object, text: string): void {
+    const now = performance.now()
+    if (now < (this.#saidAt.get(topic) ?? -Infinity) + repeatMs) return
+    this.#saidAt.set(topic, now)
+    this.say(event, fields, text)
   }
 
   /** Returns whether the address may cause another line. */

@@ -8,6 +8,7 @@ import { one, scraperOf, type Add } from '../http/prometheus.js'
 import type { Groups } from './groups.js'
 import type { Inbound } from './inbound.js'
 import { shortNameChars, type RoomState } from './shapes.js'
+import type { Totals } from './survey.js'
 
 const wholeName = new RegExp(`(room="[^"]{${shortNameChars}})[^"]*`, 'g')
 
@@ -40,7 +41,7 @@ function pubMetrics(add: Add, groups: Groups, inbound: Inbound): void {
     [],
     () => one(tickets.fault === null ? 1 : 0)
   )
-  add('owners', 'People that have, or had, a token or a group.', [], () => one(groups.rules.ledger.ownerNames().length))
+  add('owners', 'People that have, or had, a token or a group.', [], () => one(groups.rules.ledger.ownerNames.size))
   add('rooms_admitted', 'Rooms that were ever admitted, toward the limit admittedMax.', [], () => one(groups.rules.ledger.size))
   add('requests_refused_total', 'Requests to admit, move or end a group that were refused, by reason.', ['reason'], () => {
     return [...inbound.refusedRequests].map(([reason, value]) => ({ labels: { reason }, value }))
@@ -62,25 +63,17 @@ function pubMetrics(add: Add, groups: Groups, inbound: Inbound): void {
 }
 
 function roomMetrics(add: Add, groups: Groups): void {
-  const total = (name: string, help: string, value: (room: RoomState) => number): void => {
-    add(name, help, [], async () => one((await groups.survey()).reduce((sum, room) => sum + value(room), 0)))
+  const total = (name: string, help: string, key: keyof Totals): void => {
+    add(name, help, [], async () => one((await groups.survey()).totals[key]))
   }
-  total('rooms', 'Rooms with a ticket, or on the disk.', () => 1)
-  total(
-    'rooms_without_ticket',
-    'Rooms that are on the disk, but neither admitted nor in the tickets file.',
-    ({ hasTicket, isRetired }) => Number(!hasTicket && !isRetired)
-  )
-  total(
-    'rooms_full',
-    'Rooms with a ticket that refuse writes for lack of space.',
-    ({ isFull, hasTicket, isRetired }) => Number(isFull && hasTicket && !isRetired)
-  )
-  total('rooms_disk_bytes', 'Bytes of the files of all rooms.', ({ diskBytes }) => diskBytes)
+  total('rooms', 'Rooms with a ticket, or on the disk.', 'rooms')
+  total('rooms_without_ticket', 'Rooms that are on the disk, but neither admitted nor in the tickets file.', 'withoutTicket')
+  total('rooms_full', 'Rooms with a ticket that refuse writes for lack of space.', 'fullServed')
+  total('rooms_disk_bytes', 'Bytes of the files of all rooms.', 'diskBytes')
   const each = (name: string, help: string, value: (room: RoomState) => number | null): void => {
     add(name, `${help} Only the ${roomSeriesMax} largest rooms are listed.`, ['room'], async () => {
-      return (await groups.survey()).slice(0, roomSeriesMax).flatMap((room) => {
-        const reading = value(room)
+      return (await groups.survey()).rooms.slice(0, roomSeriesMax).flatMap((room) => {
+        const reading = value(groups.stateOf(room.name, room.diskBytes))
         return reading === null ? [] : [{ labels: { room: room.name }, value: reading }]
       })
     })

@@ -15,14 +15,15 @@ import { probeRoute } from '../http/routes/probes.js'
 import type { Groups } from './groups.js'
 import type { Inbound } from './inbound.js'
 import { metricsRoute } from './metrics.js'
-import { shortNameChars, type Problems, type RoomsAnswer } from './shapes.js'
+import { shortNameChars, type Problems, type RoomRow, type RoomsAnswer, type RoomState } from './shapes.js'
 import { PubFolder } from './storage.js'
+import { searchIn } from './survey.js'
 
 export function routesOf(groups: Groups, inbound: Inbound, expiry: () => Expiry | null): Route[] {
   const { host, rooms } = groups
   const since = Date.now()
   return [
-    probeRoute(() => rooms.isClosed, () => groups.fault !== null),
+    probeRoute(() => rooms.isClosed, () => groups.serverFault !== null),
     atPath('health', (request) => {
       const json = { host, coherent: !rooms.isClosed, since, doubts: [], ...problemsOf(groups, request) }
       return { status: rooms.isClosed ? 503 : 200, json }
@@ -53,11 +54,10 @@ function problemsOf({ fault, tickets }: Groups, { isOperator }: Request): Proble
 
 async function statsOf(groups: Groups): Promise<Answer> {
   const { host } = groups
-  const all = await groups.survey()
-  const { size: rooms } = await groups.storage.sizesOf(groups.rooms)
+  const { stored: rooms, full, diskBytes } = (await groups.survey()).totals
   const { loaded, bytes, streams, sessions, loads, evictions, refusals, failures } = groups.rooms.statistics()
-  const sizes = { diskBytes: all.reduce((sum, { diskBytes }) => sum + diskBytes, 0), bytes, roomBytesMax: groups.bytesMax }
-  const counts = { tickets: groups.tickets.size, rooms, full: all.filter(({ isFull }) => isFull).length, loaded }
+  const sizes = { diskBytes, bytes, roomBytesMax: groups.bytesMax }
+  const counts = { tickets: groups.tickets.size, rooms, full, loaded }
   return {
     json: { host, version, journal: true, ...counts, ...sizes, peers: streams, sessions, loads, evictions, refusals, failures }
   }
@@ -65,27 +65,30 @@ async function statsOf(groups: Groups): Promise<Answer> {
 
 async function roomsOf(groups: Groups, request: Request): Promise<Answer> {
   const query = new Query(request.query, ['search', 'limit'])
-  const [search, limit] = [(query.text('search') ?? '').trim().toLowerCase(), query.whole('limit', 100, rowsMax)]
+  const search = (query.text('search') ?? '').trim().toLowerCase()
+  const limit = query.whole('limit', 100, rowsMax)
   const hidesNames = !request.isOperator()
-  const all = await groups.survey()
-  const shown = hidesNames
-    ? all.map((room) => ({ ...room, name: room.name.slice(0, shortNameChars), label: '', owner: '' }))
-    : all
-  const found = shown.filter(({ name, label, owner }) => `${label} ${name} ${owner}`.toLowerCase().includes(search))
-  const owners = hidesNames ? [] : groups.ownersOf(all).filter(({ name }) => name.toLowerCase().includes(search))
+  const survey = await groups.survey()
+  const textOf = ({ name, label, owner }: RoomState): string =>
+    hidesNames ? name.slice(0, shortNameChars) : `${label} ${name} ${owner}`
+  const found = await groups.slicer.run(searchIn(survey.rooms, search, textOf))
+  const owners = hidesNames ? [] : await groups.slicer.run(searchIn(survey.owners, search, ({ name }) => name))
+  const rowOf = ({ name, diskBytes }: RoomState): RoomRow => {
+    const room = groups.stateOf(name, diskBytes)
+    if (hidesNames) return { ...room, name: name.slice(0, shortNameChars), label: '', owner: '' }
+    return groups.storage instanceof PubFolder ? { ...room, file: fileOf(name) } : room
+  }
   const json: RoomsAnswer = {
     host: groups.host,
     ...problemsOf(groups, request),
     hidesNames,
     bytesMax: groups.bytesMax,
-    tickets: all.filter(({ hasTicket, isRetired }) => hasTicket && !isRetired).length,
+    tickets: survey.totals.served,
     peers: groups.rooms.streams.open.size,
     loaded: groups.rooms.cache.size,
-    diskBytes: all.reduce((sum, { diskBytes }) => sum + diskBytes, 0),
+    diskBytes: survey.totals.diskBytes,
     found: found.length,
-    rows: found.slice(0, limit).map((
-      room
-    ) => (hidesNames || !(groups.storage instanceof PubFolder) ? room : { ...room, file: fileOf(room.name) })),
+    rows: found.slice(0, limit).map(rowOf),
     ownersFound: owners.length,
     owners: owners.slice(0, limit)
   }

@@ -52,7 +52,8 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
     await inbound.listen(transports, uris)
     await servers.open(endpoints, log, { socket: routes, http: routes })
     log.announce('journal', groups.storage.place, `its journal is ${groups.storage.place}`)
-    log.noteTickets(null)
+    log.noteStrays(groups.strays)
+    log.noteTickets(null, await groups.countServed())
     await Promise.race([stopped, failed, followTickets(groups, log)])
   } finally {
     exitOnSignal()
@@ -92,7 +93,7 @@ async function followTickets(groups: Groups, log: PubLog): Promise<void> {
       const change = await groups.tickets.renew()
       if (change !== null) {
         groups.review(change)
-        log.noteTickets(change)
+        log.noteTickets(change, await groups.countServed())
       }
     } catch (error) {
       log.noteWrongTickets(messageOf(error))

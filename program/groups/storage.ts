@@ -6,6 +6,8 @@ import { join, resolve } from 'node:path'
 import { AdmissionFile, admissionFileName } from '../../lib/admission/file.js'
 import type { CreatePubOptions } from '../../lib/admission/pub.js'
 import type { AdmissionStorage } from '../../lib/admission/storage.js'
+import { realTime } from '../../lib/base/time.js'
+import { turnOf } from '../../lib/base/turns.js'
 import { withHome } from '../../lib/journal/home.js'
 import type { JournalOptions } from '../../lib/journal/open.js'
 import { roomsInPostgres, type PostgresStorage } from '../../lib/postgres/index.js'
@@ -36,6 +38,9 @@ export interface PubStorage {
 /** The size of a closed room's file is read again after this time. */
 const fileAgeMsMax = 60_000
 
+/** The files that are measured in one turn. */
+const filesAtOnce = 250
+
 /** A database's sizes are kept for so many times the duration of their reading, and at least for `sizesMsMin`. */
 const sizesRatio = 50
 const sizesMsMin = 5_000
@@ -50,7 +55,8 @@ export function storageAt(given: string, options: JournalOptions = {}): PubStora
 export class PubFolder implements PubStorage {
   readonly place: string
   readonly #journal: RoomJournals
-  readonly #closedSizes = new Map<string, { bytes: number; at: number }>()
+  readonly #closedSizes = new Map<string, number>()
+  #closedSizesDueAt = 0
 
   constructor(folder: string, options: JournalOptions) {
     this.place = resolve(withHome(folder))
@@ -71,12 +77,20 @@ export class PubFolder implements PubStorage {
   }
 
   async sizesOf(rooms: Rooms): Promise<Sizes> {
-    for (const [room, { at }] of this.#closedSizes) if (Date.now() - at >= fileAgeMsMax) this.forgetSize(room)
     const sizes = new Map<string, number>()
-    for (const room of rooms.names()) {
-      const size = this.#closedSizes.get(room) ?? { bytes: await this.sizeOf(room), at: Date.now() }
-      if (rooms.cache.find(room) === undefined) this.#closedSizes.set(room, size)
-      sizes.set(room, size.bytes)
+    const measure = async (room: string): Promise<void> => {
+      const bytes = this.#closedSizes.get(room) ?? await this.sizeOf(room)
+      if (rooms.cache.find(room) === undefined) this.#closedSizes.set(room, bytes)
+      sizes.set(room, bytes)
+    }
+    if (performance.now() >= this.#closedSizesDueAt) {
+      this.#closedSizes.clear()
+      this.#closedSizesDueAt = performance.now() + fileAgeMsMax
+    }
+    const names = rooms.names()
+    for (let from = 0; from < names.length; from += filesAtOnce) {
+      await turnOf(realTime)
+      await Promise.all(names.slice(from, from + filesAtOnce).map(measure))
     }
     return sizes
   }
