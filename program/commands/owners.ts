@@ -2,7 +2,7 @@
  * Defines the commands `token` and `group`, for the operator of a pub. `../groups/operate.ts` runs them.
  */
 import type { Command } from 'commander'
-import { flag, numberFlag, textFlag } from '../common/flags.js'
+import { flag, numberFlag, sizeFlag, textFlag } from '../common/flags.js'
 import type { OperatorFlags } from '../groups/operate.js'
 
 const actions = () => import('../groups/operate.js')
@@ -53,6 +53,8 @@ function below(parent: Command, usage: string, example: string): Command {
 function withQuota(command: Command): Command {
   return command
     .addOption(numberFlag('--rooms-max <number>', 'the rooms that this owner may have'))
-    .addOption(numberFlag('--room-bytes-max <bytes>', "the memory of each of those rooms; by default the pub's limit bytesMax"))
+    .addOption(
+      sizeFlag('--room-bytes-max <bytes>', "the memory of each of those rooms, like 64MB; by default the pub's limit bytesMax")
+    )
     .addOption(numberFlag('--daily-max <number>', 'the new rooms that this owner gets within 24 hours'))
 }

@@ -8,6 +8,7 @@ import { distance } from 'fastest-levenshtein'
 import { withLimits, type Limits } from '../../lib/base/limits.js'
 import { isGeneration } from '../../lib/protocol/wire/generation.js'
 import { exits, Failure } from './failure.js'
+import { bytesIn } from './parse-size.js'
 import { ending } from './parse-time.js'
 
 /** The prefix of all variables that correspond to flags. */
@@ -74,7 +75,8 @@ export function limitFlag(): Option {
 export function limitsOf(said: readonly string[] = [], further: readonly string[] = []): Partial<Limits> {
   const limits = Object.fromEntries(said.map((one) => {
     const [, name = '', value = ''] = /^([^=]+)=\s*(.+)$/.exec(one) ?? []
-    const number = limitIn(value.trim(), one)
+    const size = /bytes|queuedMax/i.test(name) ? bytesIn(value) : NaN
+    const number = Number.isNaN(size) ? limitIn(value.trim(), one) : size
     if (name !== '' && !Number.isNaN(number)) return [name.trim(), number]
     const hint = /^\d+$/.test(one) ? ': numbers are written without commas' : ''
     throw new Failure(`--limit takes a name and a number, like cellsMax=1000000, not "${one}"${hint}.`, exits.usage)
@@ -107,6 +109,17 @@ export function numberFlag(flags: string, description: string, min = 1): Option 
       throw new InvalidArgumentError(`It takes a whole number of at least ${min}.`)
     }
     return n
+  })
+}
+
+/** A flag for a number of bytes, with or without a unit. */
+export function sizeFlag(flags: string, description: string): Option {
+  return flag(flags, description).argParser((text) => {
+    const typed = text.trim()
+    if (/^[1-9]\d{0,2}$/.test(typed)) throw new InvalidArgumentError(`Add the unit: ${typed}MB, or ${typed}B if you mean bytes.`)
+    const bytes = /^\d+$/.test(typed) ? Number(typed) : bytesIn(typed)
+    if (Number.isSafeInteger(bytes) && bytes > 0) return bytes
+    throw new InvalidArgumentError('It takes a size above zero, like 32MB, 1.5GiB or 500000.')
   })
 }
 

@@ -3,10 +3,12 @@
  */
 import stringWidth from 'string-width'
 import { Admissions } from '../../lib/admission/admissions.js'
-import { boundsIn, checkOwner, Operator } from '../../lib/admission/operator.js'
+import { boundsIn, checkOwner, Operator, type Owner } from '../../lib/admission/operator.js'
 import { defaultQuota } from '../../lib/admission/rules.js'
+import { highestBytesMax } from '../../lib/rooms/storage/shared.js'
 import { exits, Failure } from '../common/failure.js'
 import { nearest } from '../common/flags.js'
+import { doubtfulBytesMax } from '../common/parse-size.js'
 import { Terminal } from '../common/terminal.js'
 import { bytes, plain, table } from '../common/text.js'
 import { PubFolder, storageAt } from './storage.js'
@@ -22,14 +24,19 @@ export type OperatorFlags = {
 }
 
 export function issueToken(typed: string, flags: OperatorFlags): Promise<void> {
-  const owner = nameIn(typed)
+  checkOwner(visibleOf(nameIn(typed)))
   return operate({ ...flags, canCreate: true }, async (operator, terminal) => {
-    const replaced = (await operator.owners()).some(({ name, hasToken }) => name === owner && hasToken)
+    const owners = await operator.owners()
+    const owner = ownerFor(nameIn(typed), owners.map(({ name }) => name))
+    const replaced = owners.some(({ name, hasToken }) => name === owner && hasToken)
     const token = await operator.issueToken(owner, quotaIn(flags))
     terminal.answer({ owner, token, replaced }, () => token)
+    noteLikeOwners(owner, operator, terminal)
     if (terminal.json) return
     terminal.note(
-      `give this token only to ${owner}; it cannot be shown again${replaced ? '. The former one is invalid now' : ''}`
+      `give this token only to ${owner}; it cannot be shown again${
+        replaced ? '. The former one is invalid now, on all devices of that person' : ''
+      }`
     )
   })
 }
@@ -37,8 +44,10 @@ export function issueToken(typed: string, flags: OperatorFlags): Promise<void> {
 export function listOwners(flags: OperatorFlags): Promise<void> {
   return operate(flags, async (operator, terminal) => {
     // Only the running pub knows its limit bytesMax.
-    const ownBytesOf = (name: string): number | null => operator.admissions.rules.ledger.owner(name).quota.bytesMax ?? null
-    const owners = (await operator.owners()).map((one) => ({ ...one, quota: { ...one.quota, bytesMax: ownBytesOf(one.name) } }))
+    const ownBytesOf = ({ name, quota }: Owner): number | null => {
+      return operator.admissions.rules.ledger.owner(name).quota.bytesMax === undefined ? null : quota.bytesMax
+    }
+    const owners = (await operator.owners()).map((one) => ({ ...one, quota: { ...one.quota, bytesMax: ownBytesOf(one) } }))
     const rows = owners.map(({ name, hasToken, rooms, replacedRooms, admissions, quota }) => [
       plain(name),
       hasToken ? 'valid' : 'none',
@@ -55,6 +64,7 @@ export function withdrawToken(typed: string, flags: OperatorFlags): Promise<void
     const owner = await knownOwner(typed, operator)
     await operator.withdrawToken(owner)
     terminal.answer({ owner }, () => `${plain(owner)} has no token now; the groups go on`)
+    noteLikeOwners(owner, operator, terminal)
   })
 }
 
@@ -70,7 +80,8 @@ export function setQuota(typed: string, flags: OperatorFlags): Promise<void> {
 
 export function reassign(typedRoom: string, typedOwner: string, flags: OperatorFlags): Promise<void> {
   return operate(flags, async (operator, terminal) => {
-    const [room, owner] = [typedRoom.trim(), await knownOwner(typedOwner, operator)]
+    const room = typedRoom.trim()
+    const owner = await knownOwner(typedOwner, operator)
     if (flags.tickets === undefined && operator.admissions.rules.ledger.room(room) === undefined)
       throw new Failure(
         'no owner has that room; nothing was changed. For a group of the tickets file, add --tickets.',
@@ -99,7 +110,15 @@ async function operate(
   const { canCreate = false } = flags
   if (canCreate && storage instanceof PubFolder && storage.isNew)
     terminal.note(`no pub has used ${storage.place} yet: start the pub with the same --journal`)
-  const policy = { quota: defaultQuota, listed: (room: string) => tickets?.ticketOf(room), now: Date.now }
+  const { roomBytesMax = Infinity } = flags
+  if (roomBytesMax < doubtfulBytesMax)
+    terminal.note(`a room of ${roomBytesMax} bytes holds almost nothing: for more, write a size like 32MB`)
+  const policy = {
+    quota: defaultQuota,
+    highestBytesMax: storage instanceof PubFolder ? undefined : highestBytesMax,
+    listed: (room: string) => tickets?.ticketOf(room),
+    now: Date.now
+  }
   await storage.withAdmissions(canCreate, (admissions) => act(new Operator(new Admissions(admissions, policy)), terminal))
 }
 
@@ -110,9 +129,43 @@ function quotaIn({ roomsMax, roomBytesMax: bytesMax, dailyMax }: OperatorFlags):
 /** A typing error must not create an owner. */
 async function knownOwner(typed: string, operator: Operator): Promise<string> {
   const names = (await operator.owners()).map(({ name }) => name)
-  const owner = names.includes(typed) ? typed : nameIn(typed)
+  const owner = ownerFor(typed, names)
   if (names.includes(owner)) return owner
-  throw new Failure(`the pub has no owner "${owner}"${nearest(owner, names)} \`pull-gossip token list\` names all.`, exits.usage)
+  const [like] = namesLike(owner, names)
+  const hint = like === undefined ? nearest(owner, names) : `; did you mean ${like}?`
+  throw new Failure(`the pub has no owner "${owner}"${hint} \`pull-gossip token list\` names all.`, exits.usage)
+}
+
+/** Returns the owner whose name reads the same on a screen, or else the typed name. */
+function ownerFor(typed: string, names: readonly string[]): string {
+  if (names.includes(typed)) return typed
+  const owner = nameIn(typed)
+  if (names.includes(owner)) return owner
+  return names.find((name) => visibleOf(name) === visibleOf(owner)) ?? owner
+}
+
+/** Names that look alike may be two people, as with the ids of a login. So this only warns. */
+function noteLikeOwners(owner: string, operator: Operator, terminal: Terminal): void {
+  const { ledger } = operator.admissions.rules
+  for (const name of namesLike(owner, [...ledger.ownerNames])) {
+    const kept = ledger.owner(name).tokenHash === null ? 'groups' : 'groups and valid token'
+    terminal.note(
+      `warning: "${name}" is another owner, and keeps its ${kept}. If you meant that one, repeat the command with that name`
+    )
+  }
+}
+
+/** Returns the other names that differ only in case, accents, quotes, spaces or invisible characters. */
+function namesLike(owner: string, names: readonly string[]): string[] {
+  const keyOf = (name: string): string =>
+    visibleOf(name).normalize('NFKD').toLowerCase().replace(/[\p{M}\p{Pd}\p{Quotation_Mark} ]/gu, '')
+  const key = keyOf(owner)
+  return names.filter((name) => name !== owner && keyOf(name) === key)
+}
+
+/** Returns a name as a terminal shows it. */
+function visibleOf(name: string): string {
+  return name.replace(/\p{Default_Ignorable_Code_Point}/gu, '').replace(/\s+/g, ' ').trim().normalize()
 }
 
 function nameIn(typed: string): string {
