@@ -31,6 +31,8 @@ type ListenOptions = {
   admit: (request: IncomingMessage) => unknown
   /** As `WebSocketOptions.clients`. */
   clients: boolean | undefined
+  /** As `WebSocketOptions.addressOf`. */
+  addressOf: ((request: IncomingMessage) => string | undefined) | undefined
   secured: SecuredServers
 }
 
@@ -38,7 +40,7 @@ type ListenOptions = {
 export async function listenForWebSockets(
   uri: string,
   url: URL,
-  { given, admit, clients, secured }: ListenOptions,
+  { given, admit, clients, addressOf = clientAddressOf, secured }: ListenOptions,
   accept: Parameters<Transport['listen']>[1],
   refuse: Refuse = () => {}
 ): Promise<Listener> {
@@ -50,7 +52,7 @@ export async function listenForWebSockets(
   const { WebSocketServer } = await loadWs()
   const sockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: limits.frameBytesMax })
   const take = async (socket: WebSocketLike & { protocol: string }, request: IncomingMessage): Promise<void> => {
-    const remoteAddress = clientAddressOf(request)
+    const remoteAddress = addressOf(request)
     // The connection buffers incoming data while `admit` runs.
     const connection = duplexOf(socket)
     const timeout = setTimeout(() => connection.destroy(), limits.helloMs)

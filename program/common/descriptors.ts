@@ -1,7 +1,7 @@
 /**
  * Detects a shortage of file descriptors, and closes lost terminals at exit.
  */
-import { closeSync, openSync } from 'node:fs'
+import { closeSync, openSync, readFileSync } from 'node:fs'
 import { devNull } from 'node:os'
 import { isatty } from 'node:tty'
 
@@ -15,6 +15,15 @@ export function shortage(): Error | null {
     return null
   } catch (error) {
     return ['EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '') ? error as Error : null
+  }
+}
+
+/** Returns how many descriptors this process may open. Infinity where the system does not tell. */
+export function descriptorsMax(): number {
+  try {
+    return Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1] ?? Infinity)
+  } catch {
+    return Infinity
   }
 }
 

@@ -4,9 +4,12 @@
 import { withLimits, type Limits } from '../../lib/base/limits.js'
 import { roomLimits, streamLimits, type GivenRoomLimits } from '../../lib/rooms/limits.js'
 import { databaseUrlIn } from '../common/database-url.js'
+import { descriptorsMax } from '../common/descriptors.js'
 import { exits, Failure } from '../common/failure.js'
 import { limitsOf, variablePrefix } from '../common/flags.js'
+import { doubtfulBytesMax } from '../common/parse-size.js'
 import type { HostFlags } from '../host/run.js'
+import { Proxies } from './proxies.js'
 
 export type Settings = {
   path: string
@@ -18,7 +21,19 @@ export type Settings = {
   rooms: GivenRoomLimits
   /** The limits of each room, and of inbound connections. */
   store: Partial<Limits>
+  /** Null without `--trust-proxy`. */
+  proxies: Proxies | null
+  /** Warnings for the log. */
+  notes: string[]
 }
+
+/** A pub's defaults. Those of a node suit a mesh, where each link carries the whole store. */
+const membersMax = 12_000
+const pendingMax = 1_000
+const allLoadsPerSecondMax = 500
+
+/** The descriptors that connections leave to the journals and to HTTP. */
+const spareDescriptors = 500
 
 const alone = 'a pub of groups dials and expects no host: members dial it'
 const byTicket = "each room's name and key come from its ticket"
@@ -45,6 +60,7 @@ const reasons: Record<keyof HostFlags, string | null> = {
   httpWrite: `${unreadable}; ${bySocket}`,
   httpOrigin: bySocket,
   tickets: null,
+  trustProxy: null,
   host: null,
   listen: null,
   mesh: null,
@@ -66,7 +82,7 @@ const reasons: Record<keyof HostFlags, string | null> = {
 
 /** @throws Failure if a flag is missing, or has no use here. */
 export function settingsOf(flags: HostFlags): Settings {
-  const { tickets: path = '', journal, listen = [], pingMs } = flags
+  const { tickets: path = '', journal, listen = [], trustProxy = [], pingMs } = flags
   for (const name of Object.keys(reasons) as (keyof HostFlags)[]) {
     if (reasons[name] === null || [flags[name] ?? []].flat().length === 0) continue
     const word = name.replace(/[A-Z]/g, '-$&').toLowerCase()
@@ -81,11 +97,31 @@ export function settingsOf(flags: HostFlags): Settings {
     ...Object.keys(roomLimits),
     'admittedMax'
   ])
-  const given = Object.entries({ ...limits, ...pingMs === undefined ? {} : { pingMs } })
+  const defaults = defaultsFor(limits)
+  const given = Object.entries({ ...defaults, ...limits, ...pingMs === undefined ? {} : { pingMs } })
   const rooms = Object.fromEntries(given.filter(([name]) => name in roomLimits || streamLimits.some((one) => one === name)))
   const store = Object.fromEntries(given.filter(([name]) => !(name in roomLimits)))
   withLimits(store)
-  return { path, journal, listen, admittedMax, rooms, store }
+  const proxies = trustProxy.length === 0 ? null : new Proxies(trustProxy)
+  return { path, journal, listen, admittedMax, rooms, store, proxies, notes: notesOn(limits, defaults.inboundMax) }
+}
+
+/** Each member takes a descriptor and a stream, and may keep a room in memory. So one limit raises the others. */
+function defaultsFor({ inboundMax = 0 }: Partial<Limits>) {
+  const members = Math.max(membersMax, inboundMax)
+  const affordable = Math.max(withLimits().inboundMax, descriptorsMax() - spareDescriptors)
+  return { inboundMax: Math.min(members, affordable), streamsMax: members, openMax: members, pendingMax, allLoadsPerSecondMax }
+}
+
+function notesOn({ bytesMax = Infinity, inboundMax }: Partial<Limits>, affordable: number): string[] {
+  const notes: string[] = []
+  if (bytesMax < doubtfulBytesMax)
+    notes.push(`a room of ${bytesMax} bytes holds almost nothing: write a size like --limit bytesMax=32MB`)
+  if (affordable < (inboundMax ?? membersMax))
+    notes.push(
+      `the file descriptors suffice for about ${affordable} members: for more, raise ulimit -n, or LimitNOFILE= of systemd`
+    )
+  return notes
 }
 
 function usage(message: string): Failure {

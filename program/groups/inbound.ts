@@ -9,7 +9,7 @@ import { isGossipError } from '../../lib/base/errors.js'
 import type { Limits } from '../../lib/base/limits.js'
 import { mismatchOf } from '../../lib/node/links/link-refusals.js'
 import { connectionOf, type Transports } from '../../lib/node/links/transports.js'
-import { InboundLimits } from '../../lib/protocol/dial/inbound-limits.js'
+import { InboundLimits, type InboundLimit } from '../../lib/protocol/dial/inbound-limits.js'
 import { pipeFrames } from '../../lib/protocol/wire/pipe.js'
 import type { RoomsStream } from '../../lib/rooms/wire/rooms-stream.js'
 import type { Connection } from '../../lib/transport/connection.js'
@@ -18,23 +18,43 @@ import { turnAway } from '../../lib/transport/turn-away.js'
 import { Failure, messageOf } from '../common/failure.js'
 import type { Groups } from './groups.js'
 import type { PubLog } from './log.js'
+import type { Proxies } from './proxies.js'
 
-/** `peer` is null until the greeting has arrived. */
-type Link = { readonly address: string | null; peer: RoomsStream | null; isMember: boolean }
+type Link = {
+  /** The address for the log. */
+  readonly from: string | null
+  /** The address for the limits. Null for a trusted proxy's own, which all its members would share. */
+  readonly address: string | null
+  /** Null until the greeting has arrived. */
+  peer: RoomsStream | null
+  isMember: boolean
+}
+
+type Limit = InboundLimit | 'streamsMax'
 
 export class Inbound {
   /** The connections that were refused since the start, by limit or reason. */
   readonly refusals = new Map<string, number>()
   /** The members' requests that were refused since the start, by reason. */
   readonly refusedRequests = new Map<string, number>()
-  readonly #limits: InboundLimits
+  readonly #counts: InboundLimits
   readonly #listeners: Listener[] = []
   /** Oldest first. */
   readonly #guests = new Set<Link>()
   #isClosed = false
 
-  constructor(private readonly groups: Groups, limits: Limits, private readonly log: PubLog) {
-    this.#limits = new InboundLimits(limits)
+  constructor(
+    private readonly groups: Groups,
+    private readonly limits: Limits,
+    private readonly proxies: Proxies | null,
+    private readonly log: PubLog
+  ) {
+    this.#counts = new InboundLimits(limits)
+  }
+
+  /** The connections that this server takes. */
+  get peersMax(): number {
+    return Math.min(this.limits.inboundMax, this.groups.rooms.limits.streamsMax)
   }
 
   /** Rejects with a `Failure` if the pub cannot listen at an address. */
@@ -67,12 +87,16 @@ export class Inbound {
       connection.destroy()
       return this.#countRefusal('database', address, fault)
     }
-    const limit = this.#exceededBy(address)
+    const isProxy = address !== null && this.proxies !== null && this.proxies.has(address)
+    if (isProxy) this.log.noteUnforwarded(address)
+    const link: Link = { from: address, address: isProxy ? null : address, peer: null, isMember: false }
+    this.#makeWayFor(link)
+    const limit = this.#exceededBy(link)
     if (limit !== null) {
       turnAway(connection, 'full')
+      this.log.noteLimit(limit, limit === 'streamsMax' ? rooms.limits[limit] : this.limits[limit], address)
       return this.#countRefusal(limit, address)
     }
-    const link: Link = { address, peer: null, isMember: false }
     const stream = pub.createWatchedStream(
       { id: address ?? undefined, onEnd: (error) => this.#ended(link, error) },
       {
@@ -83,48 +107,49 @@ export class Inbound {
         }
       }
     )
-    this.#limits.add(link)
+    this.#counts.add(link)
     stream.watch(() => {
       if (link.peer !== null || !stream.isGreeted || !rooms.streams.open.has(stream)) return
-      this.#limits.countHello(link)
+      this.#counts.countHello(link)
       link.peer = stream
       this.#guests.add(link)
     })
     pipeFrames(stream, connection, rooms.limits)
   }
 
-  /** Returns the limit that refuses one more connection. The oldest guest makes way first. */
-  #exceededBy(address: string | null): string | null {
-    const { streams, limits, time } = this.groups.rooms
-    const exceeded = (): string | null =>
-      this.#limits.exceededBy(address, time.now()) ?? (streams.open.size >= limits.streamsMax ? 'streamsMax' : null)
-    const limit = exceeded()
+  /** Closes the oldest guest if the server is full. */
+  #makeWayFor(link: Link): void {
+    const limit = this.#exceededBy(link)
     const [guest] = this.#guests
-    if (guest === undefined || (limit !== 'inboundMax' && limit !== 'streamsMax')) return limit
-    guest.peer?.close()
-    return exceeded()
+    if (limit === 'inboundMax' || limit === 'streamsMax') guest?.peer?.close()
+  }
+
+  /** Returns the limit that refuses one more connection. */
+  #exceededBy({ address }: Link): Limit | null {
+    const { streams, limits, time } = this.groups.rooms
+    return this.#counts.exceededBy(address, time.now()) ?? (streams.open.size >= limits.streamsMax ? 'streamsMax' : null)
   }
 
   #noteRoom(link: Link, name: string, isAllowed: boolean): void {
     if (isAllowed) {
-      if (!link.isMember) this.log.noteConnect(link.address)
+      if (!link.isMember) this.log.noteConnect(link.from)
       link.isMember = true
       this.#guests.delete(link)
     } else if (!this.groups.rules.isRetired(name)) {
-      this.log.noteUnknownRoom(link.address, name)
+      this.log.noteUnknownRoom(link.from, name)
       this.groups.findTypo(name).catch((error: unknown) => this.log.noteError(error, null))
     }
   }
 
   #ended(link: Link, error: Error | null): void {
-    this.#limits.delete(link)
+    this.#counts.delete(link)
     this.#guests.delete(link)
     const mismatch = mismatchOf(error)
     if (mismatch !== null) {
-      this.#limits.countFault(link.address, this.groups.rooms.time.now())
-      this.#countRefusal(mismatch.why, link.address, mismatch.error)
+      this.#counts.countFault(link.address, this.groups.rooms.time.now())
+      this.#countRefusal(mismatch.why, link.from, mismatch.error)
     }
-    if (link.isMember) this.log.noteDisconnect(link.address, isGossipError(error) ? error : null)
+    if (link.isMember) this.log.noteDisconnect(link.from, isGossipError(error) ? error : null)
   }
 
   #countRefusal(bound: string, address: string | null, error?: Error): void {

@@ -28,9 +28,12 @@ const repeatMs = 60_000
 /** The errors that concern a room itself, and not one of its sessions. */
 const storageCodes: ReadonlySet<string> = new Set(['ERR_DISK', 'ERR_JOURNAL', 'ERR_OPTION', 'ERR_FULL'])
 
+const addressLimits: ReadonlySet<string> = new Set(['inboundAddressMax', 'pendingAddressMax', 'faultsMax'])
+
 export class PubLog extends Log {
   readonly #unknown = new BoundedMap<string | null, { since: number; count: number }>(reasonsMax)
   readonly #saidAt = new Map<string, number>()
+  #hasNotedProxy = false
 
   /** @param quiet suppresses lines about connections */
   constructor(terminal: Terminal, private readonly tickets: Tickets, private readonly quiet: boolean) {
@@ -165,6 +168,22 @@ export class PubLog extends Log {
       { bound, address, why },
       `refused ${address ?? 'a connection'}: ${why ?? bound}`
     )
+  }
+
+  /** Logs that a limit refuses connections, also with `--quiet`. */
+  noteLimit(limit: string, value: number, address: string | null): void {
+    const text = addressLimits.has(limit)
+      ? `${address} is at the limit ${limit}=${value} of one address, and is refused: if it is your proxy, add --trust-proxy ${address}`
+      : `the server is at its limit ${limit}=${value}, and refuses connections: raise it with --limit, or add a server`
+    this.#sayRarely(limit, 'limit', { limit, value, address }, text)
+  }
+
+  noteUnforwarded(proxy: string): void {
+    if (this.#hasNotedProxy) return
+    this.#hasNotedProxy = true
+    const why =
+      `a connection from the proxy ${proxy} has no member's address in X-Forwarded-For: only the server's limits bound such connections`
+    this.say('warning', { why }, why)
   }
 
   /** Logs once for each address and room. A name of another form is left out, because a mistaken program may send a secret there. */

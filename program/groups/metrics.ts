@@ -47,6 +47,7 @@ function pubMetrics(add: Add, groups: Groups, inbound: Inbound): void {
     return [...inbound.refusedRequests].map(([reason, value]) => ({ labels: { reason }, value }))
   })
   add('peers', 'Peers that are connected.', [], () => one(rooms.streams.open.size))
+  add('peers_max', 'Connections that this server takes: the limit inboundMax.', [], () => one(inbound.peersMax))
   add('links_refused_total', 'Inbound links that were refused, by the limit that was reached or the reason.', ['bound'], () => {
     return [...inbound.refusals].map(([bound, value]) => ({ labels: { bound }, value }))
   })

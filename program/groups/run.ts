@@ -6,7 +6,7 @@ import { isGossipError } from '../../lib/base/errors.js'
 import { withLimits } from '../../lib/base/limits.js'
 import { Transports } from '../../lib/node/links/transports.js'
 import { nodeNetwork } from '../../lib/node/network.js'
-import { ws } from '../../lib/transport/ws.js'
+import { ws, type WebSocketOptions } from '../../lib/transport/ws.js'
 import { Failure, messageOf } from '../common/failure.js'
 import { followFileMs } from '../common/limits.js'
 import { Terminal } from '../common/terminal.js'
@@ -20,11 +20,9 @@ import { settingsOf } from './flags.js'
 import { Groups } from './groups.js'
 import { Inbound } from './inbound.js'
 import { PubLog } from './log.js'
+import type { Proxies } from './proxies.js'
 import { routesOf } from './routes.js'
 import { Tickets } from './tickets.js'
-
-/** A connection gets nothing without a ticket. So a page of any origin is no worse than a program. */
-const admitted = { origins: '*', clients: false }
 
 /** Runs a pub until a signal arrives. `notes` are warnings about the flags, for the log. */
 export async function runTicketPub(flags: HostFlags, notes: readonly string[]): Promise<void> {
@@ -32,18 +30,19 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
   const { stopped, lines } = await startProcess(json)
   const settings = settingsOf(flags)
   const endpoints = endpointsOf(flags)
+  const admitted = admittedBehind(settings.proxies)
   const certificates = new Certificates(flags, admitted)
   const transports = new Transports(nodeNetwork, { ws: ws(admitted), ...certificates.transports }, host, undefined)
   const uris = transports.readAll(settings.listen, 'listen')
   const tickets = await Tickets.open(settings.path)
   const log = new PubLog(new Terminal(json, lines), tickets, quiet)
-  for (const why of notes) log.say('warning', { why }, why)
+  for (const why of [...notes, ...settings.notes]) log.say('warning', { why }, why)
   for (const why of mistakesIn(flags)) log.say('certificate', { why }, why)
   log.noteSockets(endpoints.socket)
   logWarnings(log)
   const groups = await Groups.open(flags, settings, tickets, log)
   const failed = failureOf(groups, log)
-  const inbound = new Inbound(groups, withLimits(settings.store), log)
+  const inbound = new Inbound(groups, withLimits(settings.store), settings.proxies, log)
   const servers = new Servers()
   let expiry: Expiry | null = null
   const endUpkeep = startBasicUpkeep(log, certificates, (next) => void (expiry = next))
@@ -67,6 +66,17 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
       endUpkeep()
       await lines.end()
     }
+  }
+}
+
+/** A connection gets nothing without a ticket. So a page of any origin is no worse than a program. */
+function admittedBehind(proxies: Proxies | null): WebSocketOptions {
+  const admitted = { origins: '*', clients: false }
+  if (proxies === null) return admitted
+  return {
+    ...admitted,
+    addressOf: ({ socket: { remoteAddress: peer }, headers }) =>
+      peer && proxies.memberBehind(peer, String(headers['x-forwarded-for'] ?? ''))
   }
 }
 

@@ -1,0 +1,117 @@
+/**
+ * Tests a pub as its operator deploys it: on another machine, behind a proxy, and with typed settings.
+ */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
+import type { Owner } from '../../../lib/admission/index.js'
+import { limitsOf } from '../../../program/common/flags.js'
+import { bytesIn } from '../../../program/common/parse-size.js'
+import { Proxies } from '../../../program/groups/proxies.js'
+import { run, says } from '../../support/built.js'
+import { ask } from '../../support/requests.js'
+import { filesOf, memberOf, newGroup, pubOf, requestsTo } from './pubs.js'
+
+/** Resolves with whether the pub greets each connection. They all stay open. */
+async function greetings(t: Test, address: string, forwarded: string[]): Promise<boolean[]> {
+  const greeted: boolean[] = []
+  for (const header of forwarded) {
+    const socket = new WebSocket(address, { headers: header === '' ? {} : { 'x-forwarded-for': header } })
+    t.teardown(() => socket.terminate())
+    greeted.push(String(await new Promise((resolve) => socket.once('message', resolve))).includes('"hi"'))
+  }
+  return greeted
+}
+
+test('serves all groups when its backups run on machines with other names', async (t) => {
+  const groups = [(await newGroup()).group, (await newGroup()).group]
+  let files = filesOf('')
+  const token = await says(t, ['token', 'issue', 'ann', '--journal', files.journal])
+  for (const [index, group] of groups.entries()) {
+    const { pub, tcp } = await pubOf(t, files, '--host', `machine${index}`)
+    await (await requestsTo(t, tcp, token)).admit(group.ticket)
+    const ann = await memberOf(t, 'ann', group, tcp)
+    ann.store.counter('n').increment(7)
+    await ann.connection.ready()
+    await ann.rooms.close()
+    const next = filesOf('')
+    await says(t, ['journal', 'backup', files.journal, '--to', next.journal])
+    pub.signal('SIGKILL')
+    await pub.end
+    rmSync(files.journal, { recursive: true })
+    files = next
+  }
+  const { pub, tcp } = await pubOf(t, files, '--restored')
+  t.match(pub.out, /serves 2 rooms/)
+  for (const group of groups) {
+    const bob = await memberOf(t, 'bob', group, tcp)
+    bob.store.counter('n').increment()
+    await bob.connection.ready()
+    t.equal(bob.store.counter('n').value, 8)
+  }
+
+  pub.signal('SIGTERM')
+  await pub.end
+  const path = join(files.journal, 'admissions.log')
+  const admissions = readFileSync(path)
+  writeFileSync(path, '')
+  const emptied = await pubOf(t, files)
+  t.match(emptied.pub.out, /2 stored rooms.*admissions\.log/, 'it warns when the admissions are gone')
+  writeFileSync(path, admissions)
+  await emptied.pub.says(/belongs to ann/)
+})
+
+test('limits each member behind a trusted proxy, and says when the server is full', async (t) => {
+  const flags = ['--trust-proxy', '127.0.0.0/8', '--quiet', '--limit', 'inboundAddressMax=1,inboundMax=4']
+  const { pub, ws, port } = await pubOf(t, filesOf(''), ...flags)
+  t.deepEqual(await greetings(t, ws, ['192.0.2.1', '192.0.2.9, 192.0.2.1', '192.0.2.2']), [true, false, true], 'by address')
+  t.deepEqual(await greetings(t, ws, ['', '', '']), [true, true, false], "only the server's limit bounds the proxy itself")
+  await pub.says(/X-Forwarded-For[^]*inboundMax=4/)
+  const { body } = await ask(port, '/metrics')
+  t.match(body, /peers_max\{.* 4$/m)
+  t.match(body, /links_refused_total\{bound="inboundMax".* 1$/m)
+  t.equal((await ask(port, '/ready')).status, 200)
+})
+
+test('believes no forwarded address when another proxy is the trusted one', async (t) => {
+  const { pub, ws } = await pubOf(t, filesOf(''), '--trust-proxy', '192.0.2.200', '--limit', 'inboundAddressMax=1')
+  t.deepEqual(await greetings(t, ws, ['192.0.2.1', '192.0.2.2']), [true, false])
+  await pub.says(/--trust-proxy 127\.0\.0\.1/)
+})
+
+test('finds the member when proxies are chained, add ports, or use IPv6', (t) => {
+  const proxies = new Proxies(['10.0.0.0/8', '[fd00::1] localhost'])
+  const cases = [
+    ['::ffff:10.0.0.5', '192.0.2.9, 192.0.2.1:5000, 10.1.1.1', '192.0.2.1'],
+    ['fd00::1', '[2001:db8::1]:443', '2001:db8::1'],
+    ['::1', '2001:db8::1', '2001:db8::1'],
+    ['10.0.0.5', '192.0.2.9, unknown', '10.0.0.5'],
+    ['fd00::2', '192.0.2.9', 'fd00::2']
+  ] as const
+  for (const [peer, header, member] of cases) t.equal(proxies.memberBehind(peer, header), member)
+  for (const text of ['haproxy', 'true', '10.0.0.5:80', '10.0.0.0/33', '10.0.0.0/', '0.0.0.0/0'])
+    t.throws(() => new Proxies([text]), /--trust-proxy/, text)
+  t.end()
+})
+
+test('takes sizes with units, and refuses those that can mean two things', async (t) => {
+  t.deepEqual(['32MB', ' 32 mb', '32Mi', '1GiB', '1.5G', '32B'].map(bytesIn), [32e6, 32e6, 2 ** 25, 2 ** 30, 1.5e9, 32])
+  for (const text of ['1.000MB', '1,5GB', '-1MB', 'MB', '32Mbit']) t.ok(Number.isNaN(bytesIn(text)), text)
+  t.deepEqual(limitsOf(['bytesMax=64MiB']), { bytesMax: 2 ** 26 })
+  t.throws(() => limitsOf(['timeoutMs=5m']), /--limit/)
+  const { journal } = filesOf('')
+  await says(t, ['token', 'issue', 'ann', '--room-bytes-max', '1GiB', '--journal', journal])
+  t.match((await run(['token', 'quota', 'ann', '--room-bytes-max', '32', '--journal', journal])).err, /32MB/)
+  const { owners } = JSON.parse(await says(t, ['token', 'list', '--json', '--journal', journal])) as { owners: Owner[] }
+  t.equal(owners[0]?.quota.bytesMax, 2 ** 30)
+})
+
+test('replaces the token when a name reads the same, and names the owner when it is only alike', async (t) => {
+  const { journal } = filesOf('')
+  const token = (...words: string[]) => run(['token', ...words, '--json', '--journal', journal])
+  await token('issue', 'ann lee')
+  t.match((await token('issue', 'ann\u200b\u00a0lee')).out, /"owner":"ann lee".*"replaced":true/)
+  t.match((await token('issue', 'Ann Lee')).err, /"ann lee".*valid token/)
+  t.match((await token('withdraw', 'Ann Lee')).err, /"ann lee".*valid token/)
+})
