@@ -7,10 +7,11 @@ import { Admissions } from '../../lib/admission/admissions.js'
 import { Operator } from '../../lib/admission/operator.js'
 import { defaultQuota } from '../../lib/admission/rules.js'
 import { hashOf } from '../../lib/admission/token.js'
+import { pubOptions } from '../../lib/private/index.js'
 import { createRooms, journalsInLevel } from '../../lib/rooms/index.js'
 import { eventually } from '../support/deadline.js'
 import { admissionsInMemory } from './memory.js'
-import { newKeys, Town } from './town.js'
+import { newKeys, Town, type Key } from './town.js'
 
 const roomOf = (letter = ''): string => `group1-${letter.repeat(22)}`
 const keyOf = (letter = '') => ({ room: roomOf(letter), ticket: letter, isStored: false })
@@ -104,7 +105,7 @@ test(
     await ann.end(a.room)
     await eventually(() => admissions.records.length === 4)
     await before.close()
-    await storeRoom(level, a.room)
+    await storeRoom(level, a)
     const pub = await town.pub({ admissions, journal: journalsInLevel(level) })
     await eventually(() => !pub.rooms.has(a.room))
 
@@ -124,7 +125,7 @@ test(
   Town.play(async (t, town) => {
     const [a] = await newKeys()
     const level = new MemoryLevel()
-    await storeRoom(level, a.room)
+    await storeRoom(level, a)
     const pub = await town.pub({ journal: journalsInLevel(level) })
     await eventually(() => town.errors.length > 0)
     t.match(String(town.errors), new RegExp(`ERR_JOURNAL.*${a.room}`))
@@ -132,8 +133,8 @@ test(
   })
 )
 
-async function storeRoom(level: MemoryLevel, room: string): Promise<void> {
-  const rooms = await createRooms({ host: 'pub', journal: journalsInLevel(level), options: () => ({ key: 'k'.repeat(32) }) })
+async function storeRoom(level: MemoryLevel, { room, ticket }: Key): Promise<void> {
+  const rooms = await createRooms({ host: 'pub', journal: journalsInLevel(level), options: () => pubOptions(ticket) })
   const store = await rooms.open(room)
   store.counter('n').increment()
   await rooms.close()
