@@ -1,6 +1,6 @@
 /**
  * Builds the package: plain tsc twice, dist/esm and dist/cjs, each with the package.json that says which of the two it is, and one set of types for both;
- * the modules of dist/esm once more in a few files, dist/node; and the program, dist/cli, which needs none of them.
+ * the modules of dist/esm once more in a few files for Node (node-bundles.mjs); and the program, dist/cli, which needs none of them.
  *
  * The old dist goes first, and a failed build leaves none behind, so that nothing half-built can be packed.
  */
@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path/posix'
 import { fileURLToPath } from 'node:url'
-import { buildSync } from 'esbuild'
+import { bundleForNode } from './node-bundles.mjs'
 import { buildProgram } from './program.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -43,30 +43,6 @@ function shareTypes() {
   }
 }
 
-/**
- * What Node imports: it takes three times as long to load a hundred small files. Bundlers get dist/esm, of which they leave out the files that a page
- * does not need. All entries are built in one go, since what they share must be there once.
- */
-function bundleForNode() {
-  buildSync({
-    absWorkingDir: root,
-    entryPoints: entries().map(({ import: entry }) => ({
-      in: entry.default,
-      out: entry.node.replace(/^\.\/dist\/node\/|\.js$/g, '')
-    })),
-    outdir: 'dist/node',
-    bundle: true,
-    splitting: true,
-    chunkNames: 'part-[hash]',
-    format: 'esm',
-    platform: 'node',
-    target: 'node20.19',
-    packages: 'external',
-    logLevel: 'warning'
-  })
-  writeFileSync(`${root}/dist/node/package.json`, '{"type":"module"}\n')
-}
-
 clean()
 for (const { config, folder, type, more } of builds) {
   const { status, error } = spawnSync(process.execPath, [compiler, '-p', config, ...more], { cwd: root, stdio: 'inherit' })
@@ -79,5 +55,5 @@ for (const { config, folder, type, more } of builds) {
   writeFileSync(`${root}/${folder}/package.json`, `${JSON.stringify({ type, sideEffects: false })}\n`)
 }
 shareTypes()
-bundleForNode()
+await bundleForNode(root, entries())
 buildProgram()

@@ -49,7 +49,7 @@ function filesOf(folder) {
 
 function checkFiles(files) {
   const allowed =
-    /^(dist\/(esm|cjs)\/(lib\/|index\.|package\.json$)|dist\/node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|openapi\.json|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|pull-net\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md)$)/
+    /^(dist\/(esm|cjs)\/(lib\/|index\.|package\.json$)|dist\/(cjs\/)?node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|openapi\.json|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|pull-net\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md)$)/
   assert.deepEqual(
     files.filter((path) => !allowed.test(path) || path.includes('.test.')),
     [],
@@ -118,6 +118,21 @@ function checkErrors(folder) {
   )
 }
 
+/** Prints how many files `require` loads, and whether entries of each size throw the main entry's class of errors. */
+const required = `
+    const { GossipError } = require('pull-gossip')
+    const files = Object.keys(require.cache).length - 1
+    const errorOf = (call) => { try { call() } catch (error) { return error } }
+    const calls = [require('pull-gossip/client').createClient, require('pull-gossip/private').pubOptions, require('pull-gossip/node').createNode]
+    console.log(JSON.stringify({ files, isShared: calls.every((call) => errorOf(() => call(7)) instanceof GossipError) }))`
+
+function checkBundles(folder) {
+  writeFileSync(join(folder, 'required.cjs'), required)
+  const { files, isShared } = JSON.parse(sh('node required.cjs', folder))
+  assert.ok(files <= 6, `require loads ${files} files for the main entry`)
+  assert.ok(isShared, 'an entry has classes of its own')
+}
+
 /** Makes the project one of this type; gives what each entry resolves to there and exports. */
 function load(type, folder) {
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, type }))
@@ -145,7 +160,7 @@ function checkNames(esm, cjs) {
     assert.match(file, /\/dist\/node\//, `${specifier}: import does not get the modules for Node, which share their classes`)
     assert.match(
       cjs[specifier].file.replaceAll('\\', '/'),
-      /\/dist\/cjs\//,
+      /\/dist\/cjs\/node\//,
       `${specifier}: require does not get the CommonJS build`
     )
     assert.ok(names.length > 0, `${specifier} exports nothing`)
@@ -269,6 +284,7 @@ try {
   const esm = load('module', project)
   checkNames(esm, load('commonjs', project))
   checkErrors(project)
+  checkBundles(project)
   checkPageSize(project)
   checkPageRooms(project, esm['pull-gossip/rooms'].names)
   checkPageTypes(project)

@@ -246,10 +246,10 @@ export function openToday(): Project {
 
 function buildInto(project: Project): void {
   mkdirSync(project.path('dist'), { recursive: true })
-  // dist/node has the modules of dist/esm in other files, which are not needed here.
+  // Node's bundles have the modules of dist/esm in other files, which are not needed here.
   writeFileSync(
     project.path('package.json'),
-    readFileSync(join(root, 'package.json'), 'utf8').replaceAll(/^ *"node": "\.\/dist\/node\/.*\n/gm, '')
+    readFileSync(join(root, 'package.json'), 'utf8').replaceAll(/^ *"node": "\.\/dist\/(cjs\/)?node\/.*\n/gm, '')
   )
   const compiler = join(root, 'node_modules/typescript-7/bin/tsc')
   for (

@@ -1,0 +1,104 @@
+/**
+ * Bundles dist/esm for Node, whose cost of loading is mostly by the file: dist/node for `import`, and
+ * the same files in dist/cjs/node for `require`. Pages' bundlers get the single modules instead.
+ *
+ * All entries are built in one go, so each module is in one file, and each class exists once.
+ *
+ * esbuild makes one file for each set of entries that share modules, which gives the main entry over
+ * 50. So each entry imports a whole *tier* here. A tier has those of the main entry's modules that
+ * entries of about the same size need.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { build, transform } from 'esbuild'
+
+const target = { platform: 'node', target: 'node20.19', logLevel: 'warning' }
+
+/** Entries that need less than such a share of the main entry's modules get a smaller tier. */
+const tierShares = [1 / 2, 1 / 12]
+
+/** esbuild exports getters. Plain properties are faster between files, and users' tests can replace them. */
+const plainExports = "module.exports = Object.defineProperty({ ...module.exports }, '__esModule', { value: true })"
+
+/** `entries` are the values of `exports` in package.json, with the main entry first. */
+export async function bundleForNode(root, entries) {
+  entries.forEach(checkEntry)
+  const options = {
+    ...target,
+    absWorkingDir: root,
+    outdir: 'dist/node',
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    packages: 'external',
+    write: false
+  }
+  const modules = entries.map((entry) => entry.import.default.replace('./', ''))
+  const { metafile } = await build({ ...options, entryPoints: modules, metafile: true })
+  const { outputFiles } = await build({
+    ...options,
+    entryPoints: entries.map((entry, i) => ({ in: modules[i], out: basename(entry.import.node, '.js') })),
+    chunkNames: 'part-[hash]',
+    // Otherwise `sideEffects: false` would remove the imports of the tiers.
+    ignoreAnnotations: true,
+    plugins: [importingTiers(root, tiersOf(modules, metafile.inputs))]
+  })
+  for (const folder of ['dist/node', 'dist/cjs/node']) mkdirSync(join(root, folder))
+  writeFileSync(join(root, 'dist/node/package.json'), '{"type":"module"}\n')
+  for (const { path, text } of outputFiles) {
+    writeFileSync(path, text)
+    writeFileSync(join(root, 'dist/cjs/node', basename(path)), await asCommonJs(text))
+  }
+}
+
+/** An entry that `require` took from the single modules would have classes of its own. */
+function checkEntry(entry) {
+  const wanted = `./dist/cjs/node/${basename(entry.import.node)}`
+  if (entry.require.node !== wanted)
+    throw new Error(`package.json: add "node": "${wanted}" to that entry's "require", after "types".`)
+}
+
+/** Returns the tier of each entry's module, and of each module that is imported on demand. */
+function tiersOf(modules, inputs) {
+  const importsOf = (path, kind) =>
+    inputs[path].imports.filter((one) => !one.external && one.kind === kind).map((one) => one.path)
+  const reachedFrom = (path) => {
+    const reached = new Set([path])
+    for (const one of reached) for (const next of importsOf(one, 'import-statement')) reached.add(next)
+    return [...reached]
+  }
+  const core = new Set(reachedFrom(modules[0]))
+  const sharedBy = (path) => reachedFrom(path).filter((one) => core.has(one))
+  const all = [...modules, ...Object.keys(inputs).flatMap((path) => importsOf(path, 'dynamic-import'))]
+  const tiers = new Map(all.map((path) => [path, [modules[0]]]))
+  for (const share of tierShares) {
+    const small = modules.filter((path) => sharedBy(path).length < share * core.size)
+    const tier = [...new Set(small.flatMap(sharedBy))]
+    for (const path of small) tiers.set(path, tier)
+  }
+  return tiers
+}
+
+/** Puts a module before each entry, which imports the tier. Entries import each other, so they must stay as they are. */
+function importingTiers(root, tiers) {
+  const byFile = new Map([...tiers.keys()].map((path) => [resolve(root, path), path]))
+  return {
+    name: 'tiers',
+    setup(hooks) {
+      hooks.onResolve({ filter: /\.js$/ }, ({ kind, path, resolveDir }) => {
+        const module = kind === 'import-statement' ? undefined : byFile.get(resolve(resolveDir, path))
+        return module === undefined ? undefined : { path: module, namespace: 'entry' }
+      })
+      hooks.onLoad({ filter: /./, namespace: 'entry' }, ({ path }) => {
+        const lines = [...tiers.get(path).map((one) => `import './${one}'`), `export * from './${path}'`]
+        return { contents: lines.join('\n'), resolveDir: root }
+      })
+    }
+  }
+}
+
+/** `import()` becomes `require`, which also works in Jest. */
+async function asCommonJs(text) {
+  const { code } = await transform(text, { ...target, format: 'cjs', supported: { 'dynamic-import': false } })
+  return `'use strict';\n${code}${plainExports}\n`
+}
