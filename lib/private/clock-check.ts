@@ -1,7 +1,7 @@
 /**
  * Tells a writer that its clock keeps writes from the other members, in one session.
  *
- * A pub acknowledges a box whose stamp is in the future, although all members refuse it. So this
+ * With `stamps: 'near'`, members refuse a stamp in the future, but a pub acknowledges its box. So this
  * check edits the pub's vectors into those of a host that can read: it takes such writes out, and
  * counts them as refused with `skew`. It also takes out a write that has arrived expired, which the
  * anchor behind it would cover.
@@ -148,7 +148,7 @@ export class ClockCheck {
   private isEarly(change: Change | undefined, now = this.#pubNow): boolean {
     const { replica } = this.session
     if (change === undefined) return false
-    return (replica.kind(change.name.kind).aheadMs?.(change.body, now ?? replica.clock()) ?? 0) > 0
+    return (replica.kind(change.name.kind).aheadMs?.(change.body, now ?? replica.clock(), change.name.text) ?? 0) > 0
   }
 
   #hindered(): Write[] {

@@ -7,7 +7,7 @@ import type { Limits } from '../base/limits.js'
 import type { Core } from '../host/core/core.js'
 import type { GroupPart, Layer } from '../host/core/layer.js'
 import type { LoadOptions } from '../host/core/loader.js'
-import type { CoreOptions } from '../host/core/options.js'
+import { chosenStamps, type CoreOptions } from '../host/core/options.js'
 import { Anchors, checkMember, memberRules } from './anchors/index.js'
 import { BoxedSession } from './boxed-session.js'
 import { Boxes } from './boxes.js'
@@ -101,7 +101,7 @@ export class Group extends Shown implements GroupPart {
     if (roomDigest === 'cells') throw misuse("group excludes roomDigest: 'cells', whose checksum would reveal content")
     checkMember(options)
     this.checkRoom(options)
-    return { ...options, ...memberRules, net: this.room, key: this.ticket, audit: false }
+    return { ...options, ...memberRules, net: this.room, key: this.ticket, audit: false, stamps: chosenStamps(options) ?? 'any' }
   }
 
   /** @internal */

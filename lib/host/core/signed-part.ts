@@ -18,6 +18,8 @@ export interface SignedPart {
   limitsOf(limits: Limits, options: CoreOptions): Limits
   /** @internal */
   open(replica: Replica, options: CoreOptions): Signing
+  /** @internal Whether `stamps: 'any'` applies to a name. */
+  canHaveAnyStamp(name: string): boolean
   /** @internal Called once the core is complete. */
   attach(core: Core): void
   /** @internal Until this one has a store, its calls also act on the store of `serving`. */

@@ -21,7 +21,7 @@ export function isReportedAsEarly(replica: Replica): boolean {
   return [...anchorsIn(log).values()].some((anchor) => anchor.early.some(([id, seq]) => {
     const write = log.author(id)?.liveAt(seq)
     if (write?.author.host !== own.host) return false
-    const waitMsAt = (now: number): number => replica.kind(write.name.kind).aheadMs?.(write.body, now) ?? 0
+    const waitMsAt = (now: number): number => replica.kind(write.name.kind).aheadMs?.(write.body, now, write.name.text) ?? 0
     return waitMsAt(clock() - waitMsAt((minuteOf(anchor) ?? 0) * minuteMs) - 2 * replica.limits.skewMsMax) > 0
   }))
 }

@@ -14,8 +14,17 @@ export const stampsPerMs = 1_024
 /** The greatest stamp that is accepted. */
 export const stampMax: Stamp = Number.MAX_SAFE_INTEGER
 
+/** The start of the year 2240. A later clock counts as this time, so that its stamps can be exceeded. */
+const timeMax = 8_520_336_000_000
+
+/** The first stamp of a moment. */
+export function stampAt(now: number): Stamp {
+  return Math.floor(Math.min(now, timeMax)) * stampsPerMs
+}
+
 export class StampClock {
   private last: Stamp = 0
+  #isExempt: ((name: string) => boolean) | null = null
 
   constructor(private readonly limits: { readonly skewMsMax: number }) {}
 
@@ -24,13 +33,26 @@ export class StampClock {
     // If the clock was set back by more than `skewMsMax`, the last stamp is forgotten. Otherwise
     // peers would refuse all new stamps.
     if (this.aheadMs(this.last, now) > 0) this.last = 0
-    this.last = Math.max(Math.floor(now) * stampsPerMs, this.last + 1, above + 1)
+    this.last = Math.max(stampAt(now), this.last + 1, above + 1)
     return this.last
   }
 
   /** Records an accepted stamp, so that later stamps are greater. */
   witness(stamp: Stamp): void {
     if (stamp > this.last) this.last = stamp
+  }
+
+  /**
+   * Lets some names have any stamp. A far stamp raises only the later stamps of its own name,
+   * because `issue` forgets it.
+   */
+  exempt(isExempt: (name: string) => boolean): void {
+    this.#isExempt = isExempt
+  }
+
+  /** For how many more milliseconds hosts refuse a stamp on a name; 0 if they accept it. */
+  refusedMs(stamp: Stamp, now: number, name: string): number {
+    return this.#isExempt?.(name) === true ? 0 : this.aheadMs(stamp, now)
   }
 
   /** By how many milliseconds a stamp exceeds `now + skewMsMax`; 0 if it does not. */

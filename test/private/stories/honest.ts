@@ -259,8 +259,9 @@ export const honestStories = {
   'rewrites a register from a clock that was ahead, although the pub could not refuse it': {
     right: ['newer', 'newer'],
     async play(circle) {
-      const [ann, bob, pub] = await circle.three()
-      ann.options.aheadMs = 5 * hour
+      const ann = await circle.member('ann', { aheadMs: 5 * hour }, { stamps: 'near' })
+      const bob = await circle.member('bob', {}, { stamps: 'near' })
+      const pub = await circle.pub()
       await circle.use(ann, (store) => store.register('door').write('ahead'))
       await circle.visit(ann, pub)
       ann.options.aheadMs = 0

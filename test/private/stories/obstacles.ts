@@ -16,12 +16,17 @@ function say(count: number): (store: Store) => void {
 /** Makes a pub one of 0.5.0. */
 const withoutGauge = (): Tap => (message) => [{ ...message, gauge: undefined }]
 
+/** Starts a member that refuses stamps from the future, because its app sets `skewMsMax`. */
+function strict(circle: Circle, host: string, aheadMs = 0): Promise<Host> {
+  return circle.member(host, { aheadMs }, { limits: { skewMsMax: minute } })
+}
+
 /** Something keeps some of Ann's messages from Bob. */
 function hindered(obstacle: string, hinder: (circle: Circle) => Promise<[ann: Host, pub: Host]>): Story {
   return {
     right: { obstacle, hasExchanged: false },
     async play(circle) {
-      const [[ann, pub], bob] = [await hinder(circle), await circle.member('bob')]
+      const [[ann, pub], bob] = [await hinder(circle), await strict(circle, 'bob')]
       for (const { rooms } of [ann, bob, pub]) rooms.on('filling', () => {})
       for (const member of [bob, ann, ann]) await circle.call(member, pub, { during: say(10) })
       await circle.call(bob, pub)
@@ -35,7 +40,7 @@ export const obstacleStories = {
     return [await circle.member('ann'), await circle.pub('pub', {}, { limits: { bytesMax: 20_000 } })]
   }),
   'tells the writer, and exchanges nothing, when its clock is ahead': hindered('refused', async (circle) => {
-    return [await circle.member('ann', { aheadMs: hour }), await circle.pub()]
+    return [await strict(circle, 'ann', hour), await circle.pub()]
   }),
   'tells the writer, and exchanges nothing, when it filters what the pub reads': hindered('forbidden', async (circle) => {
     const ann = await circle.member('ann', {}, { authorize: () => ({ write: true, read: ({ name }) => !name.endsWith('/3') }) })
@@ -45,14 +50,14 @@ export const obstacleStories = {
   'is not settled until the time of a write has come, when a reader refuses it': {
     right: { codes: ['skew'], settled: [false, true], pending: [1, 0], obstacle: null },
     async play(circle) {
-      const [ann, pub] = [await circle.member('ann', { aheadMs: 3 * minute }), await circle.pub()]
+      const [ann, pub] = [await strict(circle, 'ann', 3 * minute), await circle.pub()]
       const store = await ann.open(circle.room)
       const codes = new Set<string>()
       let isSettled = false
       store.on('refused', ({ code }) => codes.add(code))
       circle.connect(ann, pub)
       say(20)(store)
-      await circle.call(await circle.member('bob'), pub)
+      await circle.call(await strict(circle, 'bob'), pub)
       void store.settled().then(() => isSettled = true)
       const [settled, pending]: [boolean[], number[]] = [[], []]
       for (const ms of [minute, 2 * minute]) {
@@ -67,8 +72,9 @@ export const obstacleStories = {
   'hears from a reader that its clock is ahead when the pub tells no time': {
     right: ['refused', null],
     async play(circle) {
-      const [ann, bob, pub] = await circle.three()
-      ann.options.aheadMs = hour
+      const ann = await strict(circle, 'ann', hour)
+      const bob = await strict(circle, 'bob')
+      const pub = await circle.pub()
       await circle.call(ann, pub, { down: withoutGauge, during: say(1) })
       await circle.call(bob, pub, { down: withoutGauge })
       const first = await circle.call(ann, pub, { down: withoutGauge })
@@ -80,7 +86,8 @@ export const obstacleStories = {
   "is settled when the pub's clock is behind, and is warned until a second member shows that": {
     right: ['ann skew', 'ann settled', 'bob settled', 'ann settled'],
     async play(circle) {
-      const [ann, bob] = [await circle.member('ann'), await circle.member('bob')]
+      const ann = await strict(circle, 'ann')
+      const bob = await strict(circle, 'bob')
       const pub = await circle.pub('pub', { aheadMs: -hour })
       const seen: unknown[] = []
       const during = (store: Store): void => {
@@ -99,8 +106,9 @@ export const obstacleStories = {
   'is coherent again soon after the report of a reader whose own clock is behind': {
     right: [false, true],
     async play(circle) {
-      const [ann, bob, pub] = await circle.three()
-      bob.options.aheadMs = -24 * hour
+      const ann = await strict(circle, 'ann')
+      const bob = await strict(circle, 'bob', -24 * hour)
+      const pub = await circle.pub()
       const store = await ann.open(circle.room)
       circle.connect(ann, pub, { down: withoutGauge })
       say(1)(store)

@@ -19,7 +19,9 @@ export const clocks: Case[] = [{
   name: 'tells the writer when its clock is an hour ahead, and delivers once that is corrected',
   async play(t, world) {
     let aheadMs = hour
-    const { ann, bob } = await world.pair({ ann: { now: () => world.date() + aheadMs } })
+    const pub = await world.pub()
+    const ann = await world.member('ann', pub, { stamps: 'near', now: () => world.date() + aheadMs })
+    const bob = await world.member('bob', pub, { stamps: 'near' })
     const tariffs = [ann, bob].map(({ store }) => store.register('tariff'))
     ann.store.register('tariff').write('low')
     ann.store.counter('calls').increment()
@@ -34,6 +36,21 @@ export const clocks: Case[] = [{
     await world.runOffline(2 * hour)
     for (const member of [bob, ann]) await member.reconnect()
     for (const { value } of tariffs) t.equal(value, 'high', 'the old value does not come back')
+  }
+}, {
+  name: 'delivers later writes when a register was deleted under a clock that is corrected since',
+  async play(t, world) {
+    let aheadMs = 24 * hour
+    const { ann, bob } = await world.pair({ ann: { now: () => world.date() + aheadMs } })
+    ann.store.register('title').write('draft')
+    ann.store.delete({ kind: 'register', name: 'title' })
+    await world.run(arrivalMs)
+    aheadMs = 0
+    await world.run(70 * second)
+    t.deepEqual(ann.store.register('title').read(), { coherent: true, value: undefined })
+    ann.store.register('title').write('final')
+    await world.run(arrivalMs)
+    for (const { store } of [ann, bob]) t.deepEqual(store.register('title').read(), { coherent: true, value: 'final' })
   }
 }, {
   name: 'shows that writes arrive expired when the clock of the writer is two days behind',

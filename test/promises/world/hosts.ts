@@ -9,7 +9,7 @@ import type { Sort } from './sort.js'
 import type { WorldTime } from './time.js'
 
 /** `now` is the host's clock, and `expect` holds for all its rooms. The others are for `store` alone. */
-export type HostOptions = Pick<RoomOptions, 'authorize' | 'expect' | 'limits' | 'now'>
+export type HostOptions = Pick<RoomOptions, 'authorize' | 'expect' | 'limits' | 'now' | 'stamps'>
 
 type Host = {
   /** Its name in the case, which is the `id` of its peers' streams. */
@@ -101,7 +101,7 @@ function hostOf({ sort }: Setting, label: string, all: Rooms[]): Omit<Host, 'cre
 }
 
 async function optionsOf(setting: Setting, label: string, role: Role, given: HostOptions, room: string): Promise<RoomOptions> {
-  const { authorize, expect, limits } = given
-  const options = { ...await setting.time.holdFor(modes[setting.sort.mode].optionsOf(label, role, room)), expect }
+  const { authorize, expect, limits, stamps } = given
+  const options = { ...await setting.time.holdFor(modes[setting.sort.mode].optionsOf(label, role, room)), expect, stamps }
   return room === setting.rooms.at(-1) ? { ...options, authorize, limits: { ...options.limits, ...limits } } : options
 }

@@ -1,0 +1,38 @@
+/**
+ * Plays random histories of devices with wrong clocks: in groups, plain rooms and signed rooms.
+ */
+import type { RoomOptions } from '../../lib/rooms/index.js'
+import { signed } from '../../lib/signed/index.js'
+import { World, type Host } from '../rooms/world.js'
+import { person } from '../signed/hosts.js'
+import { Circle } from './world/circle.js'
+import { allClocks, testClocks, type Setting } from './world/wrong-clocks.js'
+
+const names = ['ann', 'bob', 'cyd']
+
+async function roomOf(seed: number, optionsOf: (host: string) => Promise<RoomOptions>): Promise<Setting> {
+  const world = new World(seed)
+  const start = (host: string): Promise<Host> => world.start({ host, options: () => optionsOf(host) })
+  const devices: Host[] = []
+  for (const name of names) devices.push(await start(name))
+  return { world, room: 'notes', server: await start('server'), devices, offsets: allClocks }
+}
+
+testClocks("loses no write of a group when its members' clocks are wrong", async (seed) => {
+  const circle = await Circle.open(seed)
+  const devices: Host[] = []
+  for (const name of names) devices.push(await circle.member(name))
+  return { world: circle.world, room: circle.room, server: await circle.pub(), devices, offsets: allClocks }
+})
+
+testClocks("loses no write of a plain room under wrong clocks when all hosts have stamps: 'any'", (seed) => {
+  return roomOf(seed, async () => ({ stamps: 'any' }))
+})
+
+testClocks("loses no write to an owned name under wrong clocks when all hosts have stamps: 'any'", async (seed) => {
+  const setting = await roomOf(seed, async (device) => {
+    const { keys } = person(device === 'server' ? 'server' : 'owner')
+    return { stamps: 'any', signed: await signed({ keys, device, follow: 'all' }) }
+  })
+  return { ...setting, prefix: `${person('owner').id}/` }
+})
