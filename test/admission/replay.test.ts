@@ -6,7 +6,7 @@ import { eventually } from '../support/deadline.js'
 import { admissionsInMemory } from './memory.js'
 import { newKey, newKeys, outcomeOf, Town, type Key } from './town.js'
 
-const story = (name: string, play: Parameters<typeof Town.play>[0]): void => test(name, Town.play(play))
+const story = (name: string, play: Parameters<typeof Town.play>[0]) => test(name, Town.play(play))
 const way = (...keys: Key[]): string[] => keys.map(({ ticket }) => ticket)
 const keysOf = (length: number): Promise<Key[]> => Promise.all(Array.from({ length }, newKey))
 
