@@ -7,17 +7,15 @@
 import type { Replacement } from '../admission/messages.js'
 import { GossipError, misuse, shown } from '../base/errors.js'
 import { isObject } from '../base/json.js'
+import { Queue } from '../base/queue.js'
 import { isGroupRoom } from '../host/core/layer.js'
+import type { Vector } from '../rooms/port/port.js'
 import type { Device } from './device.js'
-import { Queue } from './queue.js'
 
 /** Each change rewrites the whole catalog. */
 export const groupsMax = 1_000
 
 const format = 1
-
-/** For each author, a seq. */
-export type Vector = Record<string, number>
 
 /** A move or renewal that has not reached its new room. The holder of the journal `slot` continues it. */
 export type Move = {
@@ -50,8 +48,10 @@ export type GroupRow = {
   move: Move | null
   /** The rooms that the pub keeps until this device has uploaded `room`. */
   replaced: string[]
-  /** How far the pub has acknowledged this device's authors. */
+  /** This device's writes that a renewal has copied, or that the pub has confirmed to version 0.6.0. */
   sent: Vector
+  /** Set while the pub is known to lack more of this copy than new writes (pub/sent-writes.ts). */
+  isLacking?: true
 }
 
 export type JournalRow = {

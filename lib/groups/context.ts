@@ -3,8 +3,11 @@
  *
  * The parts keep no plans. Each *review* compares the catalog with the present state, and starts the
  * jobs that are due. So a start, a reconnect and a retry all take the same path.
+ *
+ * Nothing polls. Whatever changes that state asks for a review, and so does whatever sets a deadline.
  */
 import { GossipError } from '../base/errors.js'
+import { ignore } from '../base/pull.js'
 import { alarmOf, realTime, type Alarm, type Time } from '../base/time.js'
 import { Waiters } from '../base/wait.js'
 import { hexOf } from '../host/core/random-ids.js'
@@ -12,9 +15,11 @@ import { Catalog } from './catalog.js'
 import type { Device, TabChannel } from './device.js'
 import type { GroupsOptions } from './options.js'
 
-/** The time between reviews while work is under way, and otherwise. */
-export const busyMs = 50
-export const idleMs = 1_000
+/** A review follows a change or a frame after this time, and covers all that came meanwhile. */
+const gatherMs = 50
+
+/** The longest timer. */
+const foreverMs = 0x7fffffff
 
 /** A failed job is repeated after this time. */
 export const retryMs = 10_000
@@ -28,21 +33,23 @@ export interface ContextListener {
   report(error: unknown, id: string | null): void
 }
 
-/** `outcome` says what the timeout has left behind. */
-export type Deadline = { timeoutMs: number | undefined; outcome: string; cause?: () => Error | null }
+/** `outcome` says what the timeout has left behind. `timeoutMs` counts from `startedAt`, or else from the wait's start. */
+export type Deadline = { timeoutMs: number | undefined; outcome: string; cause?: () => Error | null; startedAt?: number }
 
 export class Context {
   readonly time: Time
   readonly catalog: Catalog
   isClosed = false
   readonly #alarm: Alarm
+  /** The instants at which a review is due. The alarm knows only the next. */
+  readonly #deadlines = new Set<number>()
   readonly #waiters: Waiters
   readonly #tabs: TabChannel
 
   constructor(readonly device: Device, readonly given: GroupsOptions, private readonly listener: ContextListener) {
     this.time = given.time ?? realTime
     this.#waiters = new Waiters(this.time)
-    this.#alarm = alarmOf(this.time, () => this.review(), true)
+    this.#alarm = alarmOf(this.time, () => this.#ring(), true)
     this.catalog = new Catalog(device, (isOwn) => {
       if (isOwn) this.tell(['changed'])
       this.review()
@@ -80,6 +87,16 @@ export class Context {
     if (!this.isClosed) this.#alarm(this.time.now() + ms)
   }
 
+  /** Asks for a review after one of many small steps. */
+  readonly reviewSoon = (): void => this.reviewIn(gatherMs)
+
+  /** Asks for a review at an instant, whatever reviews come before. */
+  reviewAt(at: number): void {
+    if (this.isClosed) return
+    this.#deadlines.add(at)
+    this.#alarm(at)
+  }
+
   /** Resolves with the first result of `condition` other than false. Rejects with its error, `ERR_TIMEOUT` or `ERR_CLOSED`. */
   async until<Result>(condition: () => Result | false, deadline?: Deadline): Promise<Result> {
     if (this.isClosed) throw groupsClosed()
@@ -88,7 +105,12 @@ export class Context {
       const problem = `the pub did not finish within ${deadline?.timeoutMs} ms; ${deadline?.outcome}.`
       throw new GossipError('ERR_TIMEOUT', cause === undefined ? problem : `${problem} ${cause.message}`, { cause })
     }
-    return this.#waiters.waitUntil(condition, { timeoutMs: deadline?.timeoutMs, onTimeout, pollMs: busyMs })
+    const now = this.time.now()
+    const { timeoutMs, startedAt = now } = deadline ?? {}
+    const leftMs = timeoutMs === undefined ? undefined : Math.max(0, startedAt + timeoutMs - now)
+    // The alarm does not keep a process running, but a caller that waits must.
+    const release = this.time.after(foreverMs, ignore)
+    return this.#waiters.waitUntil(condition, { timeoutMs: leftMs, onTimeout }).finally(release)
   }
 
   close(): void {
@@ -97,6 +119,15 @@ export class Context {
     this.#alarm(Infinity)
     this.#tabs.close()
     this.#waiters.rejectAll(groupsClosed())
+  }
+
+  #ring(): void {
+    const now = this.time.now()
+    for (const at of this.#deadlines) {
+      if (at <= now) this.#deadlines.delete(at)
+      else this.#alarm(at)
+    }
+    this.review()
   }
 
   #refresh(): void {
@@ -125,6 +156,7 @@ export class Jobs {
     void Promise.resolve().then(work).then(() => this.#failures.delete(key), (error: Error) => {
       if (this.isOver()) return
       this.#failures.set(key, { error, at: context.time.now() })
+      context.reviewAt(context.time.now() + retryMs)
       if (String(error) !== String(last?.error)) context.report(error, id)
     }).finally(() => {
       this.#running.delete(key)

@@ -21,6 +21,10 @@ export interface Device {
   read(): Promise<Versioned>
   /** Stores the catalog on the disk. Resolves with false if another tab has stored this version first. */
   write(version: number, text: string): Promise<boolean>
+  /** Resolves with all receipts (pub/receipts.ts), by their keys. */
+  readReceipts(): Promise<Map<string, string>>
+  /** Stores receipts, and removes those without a text. A crash may lose or cut any of them. */
+  writeReceipts(texts: ReadonlyMap<string, string | null>): Promise<void>
   /**
    * Opens the rooms of the journal with this number; null if its holder keeps it. If another tab takes
    * the journal later, the rooms close, and cannot change it any more.

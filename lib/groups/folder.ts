@@ -2,10 +2,13 @@
  * Keeps groups in a folder of Node. One process has the folder, so there are no other tabs.
  *
  * The folder is that of `createRooms`. The catalog is a journal of one entry, in its folder `groups`.
+ * Each receipt is a file in `groups/receipts`.
  */
-import { chmod, readFile } from 'node:fs/promises'
+import { chmod, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
+import { Queue } from '../base/queue.js'
 import { promiseOf } from '../host/core/journal-closer.js'
 import { hexOf } from '../host/core/random-ids.js'
 import { openLocked } from '../journal/open.js'
@@ -29,6 +32,8 @@ export async function openFolder(path: string): Promise<Device> {
   }
   // Some file systems have no modes.
   await chmod(folder, 0o700).catch(ignore)
+  const receipts = join(folder, 'receipts')
+  const queue = new Queue()
   return {
     read: async () => stored,
     // A rewrite is atomic, and leaves no former secret in the file.
@@ -38,6 +43,8 @@ export async function openFolder(path: string): Promise<Device> {
       stored = { version, text }
       return true
     },
+    readReceipts: () => queue.run(() => readFiles(receipts)),
+    writeReceipts: (texts) => queue.run(() => writeFiles(receipts, texts)),
     // The catalog must never be ahead of the rooms, also after a loss of power.
     take: (_slot, _from, { host = `device-${hexOf(16)}`, ...options }) =>
       createRooms({ ...options, host, journal: journalsInFolder(dirname(folder), { durable: 'sync' }) }),
@@ -45,11 +52,37 @@ export async function openFolder(path: string): Promise<Device> {
     isVisible: () => true,
     watch: ignore,
     hide: ignore,
-    close
+    close: () => queue.run(close)
   }
 }
 
 /** A journal takes a cut entry for an unfinished write. The catalog is only rewritten, so there it is damage. */
 function isCut(folder: string): Promise<boolean> {
   return readFile(join(folder, 'journal')).then((bytes) => bytes.includes(`${key}\n`), () => false)
+}
+
+/** A receipt that cannot be read only confirms nothing. */
+async function readFiles(folder: string): Promise<Map<string, string>> {
+  const texts = new Map<string, string>()
+  const names = await readdir(folder).catch(() => [])
+  for (const name of names.filter((one) => /^[0-9a-f]+$/.test(one))) {
+    const text = await readFile(join(folder, name), 'utf8').catch(() => '')
+    texts.set(Buffer.from(name, 'hex').toString(), text)
+  }
+  return texts
+}
+
+/** The files are named in hexadecimal, because some file systems ignore case. */
+async function writeFiles(folder: string, texts: ReadonlyMap<string, string | null>): Promise<void> {
+  try {
+    await mkdir(folder, { recursive: true })
+    for (const [name, text] of texts) {
+      const path = join(folder, Buffer.from(name).toString('hex'))
+      if (text === null) await rm(path, { force: true })
+      else await writeFile(path, text)
+    }
+  } catch (cause) {
+    const problem = `the pub's confirmation cannot be stored (${(cause as Error).message})`
+    throw new GossipError('ERR_DISK', `${problem}; all writes are kept. Mend the disk.`, { cause })
+  }
 }

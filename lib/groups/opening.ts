@@ -2,6 +2,7 @@
  * Opens a group's store for the application, and refuses the writes that could never be sent.
  */
 import { GossipError } from '../base/errors.js'
+import type { StoreHooks } from '../rooms/port/port.js'
 import { groupIn, type Contents, type GroupRow } from './catalog.js'
 import type { GroupStore } from './device.js'
 import { goneError } from './list.js'
@@ -13,30 +14,34 @@ export async function openStore(tab: Tab, removal: Removal, id: string): Promise
   if (catalog.find(id) === undefined) await catalog.refresh()
   for (;;) {
     const { journal, room } = await tab.until(({ own }) => {
-      const [group, failure] = [groupIn(catalog.value, id), own.jobs.failureOf('prepare')]
+      const group = groupIn(catalog.value, id)
+      const failure = own.jobs.failureOf('prepare')
       if (own.journal.isReady(group.room)) return { journal: own.journal, room: group.room }
       if (failure !== null) throw failure
       return false
     })
     // The group may move, or another tab may take the journal, while the room loads.
     const isCurrent = (): boolean => journal.isReady(room) && catalog.find(id)?.room === room
-    const store = await journal.open(room).catch((error: unknown) => (isCurrent() ? Promise.reject(error) : null))
-    if (store !== null && isCurrent()) return guarded(store, tab, removal, id)
+    const opening = journal.open(room, guardOf(tab, removal, id))
+    const store = await opening.catch((error: unknown) => (isCurrent() ? Promise.reject(error) : null))
+    if (store !== null && isCurrent()) return store
   }
 }
 
-/** Each write of a store begins with `checkOpen`. */
-function guarded(store: GroupStore, { context: { catalog } }: Tab, removal: Removal, id: string): GroupStore {
+/** Each write runs the guard, so it looks the group up only when the catalog has changed. */
+function guardOf({ context: { catalog } }: Tab, removal: Removal, id: string): StoreHooks['guard'] {
   let contents: Contents | undefined
   let group: GroupRow | undefined
-  const checkOpen = (): void => {
+  return (store) => {
     if (store.isClosed) throw closedError()
-    if (contents !== catalog.value) [contents, group] = [catalog.value, catalog.find(id)]
+    if (contents !== catalog.value) {
+      contents = catalog.value
+      group = catalog.find(id)
+    }
     if (group === undefined || removal.isRemoving(group)) throw pausedError('removed from this device')
     if (group.gone !== null) throw goneError(group.gone)
     if (group.move?.how === 'renew') throw pausedError('renewed')
   }
-  return Object.assign(store, { checkOpen })
 }
 
 function closedError(): GossipError {

@@ -2,18 +2,19 @@
  * Implements `ready`: waits until the pub has a group's writes so far. Later writes do not hold that up.
  */
 import { turnOf } from '../base/turns.js'
-import type { RoomSession } from '../rooms/room-session.js'
-import { groupIn, type GroupRow, type Vector } from './catalog.js'
+import type { RoomsPeer } from '../rooms/port/peer.js'
+import type { Vector } from '../rooms/port/port.js'
+import { groupIn, type GroupRow } from './catalog.js'
 import type { Member } from './member.js'
 import { isWithin } from './pub/sent-writes.js'
 import type { Tab } from './tab.js'
 
-/** For each session with the pub: this device's writes when the wait first saw it, and a test of their arrival. */
-type Marks = WeakMap<RoomSession, { written: Vector; isReached: () => boolean }>
+/** This device's writes to a room when the wait first saw a stream, and a test of their arrival. */
+type Mark = { peer: RoomsPeer; room: string; written: Vector; isDelivered: () => boolean }
 
 export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promise<void> {
   const { catalog, time } = tab.context
-  const marks: Marks = new WeakMap()
+  let mark: Mark | null = null
   // Rooms tell of a write only after its turn.
   await Promise.all([turnOf(time), catalog.refresh()])
   await tab.until((member) => {
@@ -21,15 +22,23 @@ export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promi
     const { state, error } = tab.conditions()(group)
     const refusal = member.pub.visit?.answers.get(group.room)?.refusal
     if (error !== null && (state === 'full' || state === 'gone' || error === refusal)) throw error
-    return state === 'saved' || (state === 'syncing' && lacksOnlyLaterWrites(member, group, marks))
+    if (state !== 'syncing' || group.move !== null) return state === 'saved'
+    if (mark?.peer !== member.pub.visit?.peer || mark?.room !== group.room) mark = markOf(member, group)
+    return mark !== null && lacksOnlyLaterWrites(member, mark)
   }, { timeoutMs, outcome: 'the group goes on syncing', cause: () => tab.conditions()(groupIn(catalog.value, id)).error })
 }
 
+/** Null until this journal has the writes of the device's other journals. */
+function markOf({ pub, sent, siblings }: Member, { room }: GroupRow): Mark | null {
+  const peer = pub.visit?.peer
+  const written = sent.writtenTo(room)
+  if (peer === undefined || written === undefined || !siblings.coverage()(room)) return null
+  return { peer, room, written, isDelivered: peer.awaitDelivery(room) }
+}
+
 /** A group is never `saved` while this device writes more often than the pub answers. */
-function lacksOnlyLaterWrites({ pub, sent, siblings }: Member, { room, move }: GroupRow, marks: Marks): boolean {
-  const [session, written] = [pub.visit?.stream.link.wanting?.sessionOf(room), sent.writtenTo(room)]
-  if (session == null || written === undefined || move !== null) return false
-  if (!marks.has(session) && siblings.coverage()(room)) marks.set(session, { written, isReached: session.mark() })
-  const mark = marks.get(session)
-  return mark !== undefined && !isWithin(written, mark.written) && mark.isReached()
+function lacksOnlyLaterWrites({ sent }: Member, { peer, room, written, isDelivered }: Mark): boolean {
+  if (!isDelivered() || !peer.isReceived(room)) return false
+  const hasWrittenSince = !isWithin(sent.writtenTo(room) ?? {}, written)
+  return hasWrittenSince || !peer.survey().isInSync(room)
 }

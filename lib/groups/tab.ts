@@ -3,18 +3,36 @@
  *
  * A tab takes the lowest journal that no visible tab has. So a phone has one journal, and each
  * further window has one more.
+ *
+ * A tab may freeze or crash between any two steps. These invariants hold all the same:
+ *
+ * 1. **Slot.** A journal's number is its place in the catalog. The catalog lists a journal before
+ *    the journal exists, so `erase` finds them all.
+ * 2. **Fence.** One tab at a time can write to a journal. The storage refuses a former tab's writes
+ *    (rooms/page/fenced-database.ts).
+ * 3. **Holder.** A tab enters a random name in its journal's row before the app can write. Its
+ *    background work changes the catalog only while the row has that name (`OwnJournal.update`).
+ * 4. **Collection.** A row loses its holder only when another journal has all its changes on the
+ *    disk. So only a journal with a holder can have the only copy of a write.
+ * 5. **Lock.** No tab becomes a holder during another's `leave` or `erase`, except by stealing the
+ *    lock. The change that removes a group checks the lock, so a theft cancels the removal.
+ * 6. **Epoch.** An `erase` ends the catalog's epoch. A tab of an earlier epoch changes nothing, and closes.
+ * 7. **Order.** The catalog records a move, a drop or an `erase` first, and the journals follow. Any
+ *    later tab finishes the work (`HeldJournal.prepare`, `finishErasing`).
  */
 import { GossipError } from '../base/errors.js'
+import { ignore } from '../base/pull.js'
 import type { Filling } from '../host/core/history-watch.js'
 import { emptyContents, type Contents, type GroupRow } from './catalog.js'
-import { busyMs, Context, groupsClosed, idleMs, Jobs, type Deadline, type Notice } from './context.js'
+import { Context, groupsClosed, Jobs, type Deadline, type Notice } from './context.js'
 import type { Device } from './device.js'
 import { goneError, type Condition } from './list.js'
 import { Member } from './member.js'
 import type { GroupsOptions } from './options.js'
 import type { Visit } from './pub/pub-link.js'
+import { eraseReceipts } from './pub/receipts.js'
 import { HeldJournal } from './tabs/held-journal.js'
-import { Lock } from './tabs/lock.js'
+import { RemovalLock } from './tabs/removal-lock.js'
 import { OwnJournal } from './tabs/own-journal.js'
 
 export interface TabListener {
@@ -30,7 +48,7 @@ export interface TabListener {
 
 export class Tab {
   readonly context: Context
-  readonly lock: Lock
+  readonly lock: RemovalLock
   readonly #jobs: Jobs
   #member: Member | null = null
   /** The catalog's epoch at the start; null before, and during this tab's `erase`. */
@@ -45,7 +63,7 @@ export class Tab {
       hear: (notice) => this.#hear(notice),
       report: (error, id) => listener.report(error, id)
     })
-    this.lock = new Lock(this.context)
+    this.lock = new RemovalLock(this.context)
     this.#jobs = new Jobs(this.context, () => this.context.isClosed)
   }
 
@@ -56,7 +74,11 @@ export class Tab {
 
   async start(): Promise<void> {
     const { context } = this
-    const begin = (draft: Contents): string | null => (draft.isErasing ? null : draft.epoch ??= context.randomName())
+    const begin = (draft: Contents): string | null => {
+      if (draft.isErasing) return null
+      draft.epoch ??= context.randomName()
+      return draft.epoch
+    }
     do {
       this.#epoch = await context.catalog.update(begin)
       if (this.#epoch === null) await this.finishErasing()
@@ -85,7 +107,8 @@ export class Tab {
   /** Like `Context.until`, for a condition that needs a journal. A hidden tab waits until it is used again. */
   until<Result>(condition: (member: Member) => Result | false, deadline?: Deadline): Promise<Result> {
     return this.context.until(() => {
-      const [member, failure] = [this.member, this.#jobs.failureOf('take')]
+      const { member } = this
+      const failure = this.#jobs.failureOf('take')
       if (member === null && failure !== null) throw failure
       return member !== null && condition(member)
     }, deadline && { ...deadline, cause: () => deadline.cause?.() ?? this.#whyUnconnected() })
@@ -95,22 +118,27 @@ export class Tab {
   demand<Result>(condition: (member: Member) => Result | false, deadline?: Deadline): Promise<Result> {
     this.#demands += 1
     this.context.reviewIn(0)
-    return this.until(condition, deadline).finally(() => (this.#demands -= 1))
+    return this.until(condition, deadline).finally(() => {
+      this.#demands -= 1
+    })
   }
 
   /** Sends a repeatable request, on each stream to the pub until one answers. */
   async ask<Result>(request: (visit: Visit, member: Member) => Promise<Result>, deadline: Deadline): Promise<Result> {
-    let asked: Visit | null = null
-    let answer: [Promise<Result>] | false = false
-    const [result] = await this.demand((member) => {
-      const { visit } = member.pub
-      if (answer !== false || visit === null || visit === asked) return answer
-      asked = visit
-      const asking = request(visit, member)
-      asking.then(() => (answer = [asking]), () => member.pub.isOpen(visit.stream) && (answer = [asking]))
-      return false
-    }, deadline)
-    return result
+    const shared = { ...deadline, startedAt: this.context.time.now() }
+    for (;;) {
+      const { member, visit } = await this.demand(
+        (one) => one.pub.visit !== null && { member: one, visit: one.pub.visit },
+        shared
+      )
+      const answer = request(visit, member)
+      await this.#demandEnd(answer, shared)
+      try {
+        return await answer
+      } catch (error) {
+        if (visit.peer.isOpen) throw error
+      }
+    }
   }
 
   /** Runs the change that records an `erase`, and then empties all journals. This tab closes only afterwards. */
@@ -145,17 +173,42 @@ export class Tab {
     const { context, context: { catalog } } = this
     const { epoch, journals } = catalog.value
     const isDue = (contents: Contents): boolean => contents.isErasing && contents.epoch === epoch
-    for (let slot = 0; slot < journals.length && isDue(catalog.value); await catalog.refresh()) {
-      const journal = await HeldJournal.take(context, slot, 'anybody')
-      try {
-        if (journal !== null && isDue(catalog.value)) await journal.dropAll().then(() => (slot += 1))
-      } catch (error) {
-        if (journal?.isClosed !== true) throw error
-      } finally {
-        await journal?.close()
-      }
+    let slot = 0
+    while (slot < journals.length && isDue(catalog.value)) {
+      const isEmptied = await this.#empty(slot, isDue)
+      if (isEmptied) slot += 1
+      await catalog.refresh()
     }
-    await catalog.update((draft) => isDue(draft) && Object.assign(draft, emptyContents()))
+    if (isDue(catalog.value)) await eraseReceipts(context.device)
+    await catalog.update((draft) => {
+      if (isDue(draft)) Object.assign(draft, emptyContents())
+    })
+  }
+
+  /** Drops all rooms of a journal. Resolves with false if another tab has got in the way. */
+  async #empty(slot: number, isDue: (contents: Contents) => boolean): Promise<boolean> {
+    const journal = await HeldJournal.take(this.context, slot, 'anybody')
+    if (journal === null) return false
+    try {
+      if (!isDue(this.context.catalog.value)) return false
+      await journal.dropAll()
+      return true
+    } catch (error) {
+      if (journal.isClosed) return false
+      throw error
+    } finally {
+      await journal.close()
+    }
+  }
+
+  /** Waits until `work` has succeeded or failed. Rejects as `demand` does. */
+  async #demandEnd(work: Promise<unknown>, deadline: Deadline): Promise<void> {
+    let hasEnded = false
+    void work.catch(ignore).then(() => {
+      hasEnded = true
+      this.context.reviewIn(0)
+    })
+    await this.demand(() => hasEnded, deadline)
   }
 
   get #isInUse(): boolean {
@@ -174,16 +227,14 @@ export class Tab {
   }
 
   #review(): void {
-    const { context, context: { catalog } } = this
+    const { catalog } = this.context
+    this.lock.review()
     if (this.#epoch === null) return
     if (!this.#isCurrent(catalog.value)) return this.listener.erased()
     if (this.member?.own.isHolderIn(catalog.value) === false) void this.member.own.journal.close()
     if (this.member !== null) this.member.review(this.lock.isTaken)
     else if (this.#isInUse) this.#jobs.start('take', null, () => this.#take())
     this.listener.publish()
-    const conditionOf = this.conditions()
-    const isBusy = catalog.value.groups.map(conditionOf).some(({ state, error }) => state === 'syncing' && error === null)
-    context.reviewIn(isBusy ? busyMs : idleMs)
   }
 
   #hear(notice: Notice): void {
@@ -192,7 +243,10 @@ export class Tab {
   }
 
   #take(): Promise<void> {
-    return this.#taking ??= this.#takeLowest().finally(() => (this.#taking = null))
+    this.#taking ??= this.#takeLowest().finally(() => {
+      this.#taking = null
+    })
+    return this.#taking
   }
 
   /** A hidden tab takes only the first journal, and only if it is free. */
@@ -202,9 +256,14 @@ export class Tab {
     await this.#member?.own.journal.close()
     for (let slot = 0; this.member === null && (slot === 0 || this.#isInUse); slot += 1) {
       await context.catalog.refresh()
-      if (this.lock.isTaken) slot = await context.until(() => !this.lock.isTaken && 0)
-      // The catalog lists a journal before it exists, so that `erase` finds it.
-      await this.update(({ journals }) => (journals[slot] ??= { host: null, holder: null, drops: [] }))
+      if (this.lock.isTaken) {
+        await context.until(() => !this.lock.isTaken)
+        // The removal has freed other tabs' journals.
+        slot = 0
+      }
+      await this.update(({ journals }) => {
+        journals[slot] ??= { host: null, holder: null, drops: [] }
+      })
       const journal = await HeldJournal.take(context, slot, this.#isInUse ? 'hidden' : 'nobody')
       try {
         if (journal !== null) await this.#claim(journal)

@@ -74,7 +74,12 @@ export class RoomCache {
   }
 
   digest(name: string): string {
-    return this.find(name)?.digest ?? this.context.loader.digest(name)
+    const { loader } = this.context
+    const room = this.find(name)
+    if (room === undefined) return loader.digest(name)
+    // On a shared storage, other servers may have stored more.
+    if (room.digest !== '' || loader.shared !== null) return room.digest
+    return room.store?.presentDigest ?? ''
   }
 
   /** Returns a room for a session, and begins its load if needed. Returns null if it gets no place. */

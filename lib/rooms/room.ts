@@ -86,6 +86,11 @@ export class Room {
     return this.phase === 'options' || (this.phase === 'loaded' && this.store?.isUnwritable === false)
   }
 
+  /** Whether the room has changes of which the listener has not heard yet. */
+  get hasNews(): boolean {
+    return this.#hasNews
+  }
+
   /** Returns the store for a new session. On a shared storage, the room first reads what other servers have stored. */
   fresh(): LoadedStore | Promise<LoadedStore> {
     return this.context.loader.shared?.refresh(this.name).then(() => this.ready) ?? this.store ?? this.ready
@@ -113,7 +118,8 @@ export class Room {
       if (this.saving === saving) this.saving = null
       this.listener.saved(this)
     }
-    const saving = this.saving = saved.then(end, end)
+    const saving = saved.then(end, end)
+    this.saving = saving
   }
 
   enter(visit: Visit): void {
@@ -158,7 +164,9 @@ export class Room {
   async #load(): Promise<LoadedStore> {
     this.options = await this.askOptions()
     this.#checkFrames()
-    this.#advance('journal', () => (this.#loading = this.context.loader.load(this.name, this.options)))
+    this.#advance('journal', () => {
+      this.#loading = this.context.loader.load(this.name, this.options)
+    })
     const { store } = await (this.#loading as Promise<Load>).finally(this.#reportIfSlow())
     this.#advance('loaded', () => this.#watch(store))
     this.listener.loaded(this, false)

@@ -116,14 +116,19 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
    *
    * Rejects with `ERR_OPTION`, `ERR_CLOSED`, the error of `options`, or that of the room's journal.
    */
-  async open(name: string): Promise<OpenRoom<Store>> {
+  open(name: string): Promise<OpenRoom<Store>> {
+    return this.lend(name, ignore)
+  }
+
+  /** @internal Like `open`. Calls `onClose` at the first call of the store's `close`. */
+  async lend(name: string, onClose: () => void): Promise<OpenRoom<Store>> {
     checkRoomName(name)
     this.checkOpen(`room ${shown(name)} was not opened`)
     const room = this.cache.hold(name)
     try {
       const { core } = await room.ready
       this.checkOpen(`room ${shown(name)} was not opened`)
-      const store = this.storeOf(room, core)
+      const store = this.storeOf(room, core, onClose)
       this.streams.opened(name)
       return store
     } catch (error) {
@@ -340,7 +345,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   }
 
   /** Creates a store whose `close` releases the room, and waits until the journal has its writes. */
-  private storeOf(room: Room, core: Core): OpenRoom<Store> {
+  private storeOf(room: Room, core: Core, onClose: () => void): OpenRoom<Store> {
     const store = this.platform.createStore({ gossip: core, expireDefault: room.options.expireDefault })
     const detach = store.close.bind(store)
     let closing: Promise<void> | undefined
@@ -352,6 +357,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       // This also handles a rejection. The event `error` has the failure too.
       room.stayUntil(closing)
       this.cache.release(room)
+      onClose()
       return closing
     }
     return Object.assign(store, { gossip: core, close })

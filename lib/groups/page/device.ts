@@ -29,6 +29,12 @@ declare const globalThis: Partial<EventTarget> & {
 /** More rows than late writers can leave. */
 const rowsMax = 1_000
 
+/** Sorts behind the catalog's versions, where no release looks for those. */
+const receiptPrefix = '~receipt '
+
+/** The highest count that IndexedDB takes. */
+const allRows = 0xffffffff
+
 export class PageDevice implements Device {
   readonly isVisible = isVisible
   readonly #name: string
@@ -59,6 +65,20 @@ export class PageDevice implements Device {
       await transact(database, (store) => store.delete(keyRange('', later.at(-1) ?? key)))
       return later.length === 0
     })
+  }
+
+  async readReceipts(): Promise<Map<string, string>> {
+    const rows = await this.#use((database) => readRange<string>(database, keyRange(receiptPrefix, `${receiptPrefix}~`), allRows))
+    return new Map(rows.map(([key, text]) => [key.slice(receiptPrefix.length), text]))
+  }
+
+  writeReceipts(texts: ReadonlyMap<string, string | null>): Promise<void> {
+    return this.#use((database) => transact(database, (store) => {
+      for (const [key, text] of texts) {
+        if (text === null) store.delete(receiptPrefix + key)
+        else store.put(text, receiptPrefix + key)
+      }
+    }))
   }
 
   /** The first journal has the name that `createRooms` gives it. */

@@ -74,7 +74,7 @@ export class Moves {
     if (old instanceof Error) return this.#abandon(visit, group, move, old)
     if (!this.#isRecorded(move)) return
     if (old === 'kept') {
-      const isFetched = await journal.use(group.room, (store) => this.fetch(visit, group, move, store))
+      const isFetched = await journal.use(group.room, () => this.fetch(visit, group, move))
       if (!isFetched) return
     } else this.context.report(lostError(`the pub has ${old} the old room before this device fetched it`), group.id)
     if (move.how === 'renew') await this.#until(visit, move, () => siblings.coverage()(group.room))
@@ -101,17 +101,16 @@ export class Moves {
    *
    * Only a session that begins after the replacement shows all that the room will ever hold.
    */
-  private async fetch(visit: Visit, { id, room }: GroupRow, move: Move, store: GroupStore): Promise<boolean> {
+  private async fetch(visit: Visit, { id, room }: GroupRow, move: Move): Promise<boolean> {
     const { context, parts: { pub } } = this
-    const isSibling = (peer: string): boolean => context.catalog.value.journals.some(({ host }) => host === peer)
-    const fetchedFrom = () => store.peers().find(({ host, connected, synced }) => connected && synced && !isSibling(host))
-    const isForbidden = (): boolean => visit.stream.link.wanting?.reasonOf(room) === 'forbidden'
+    const { peer } = visit
+    const isForbidden = (): boolean => peer.reasonOf(room) === 'forbidden'
     const patientUntil = context.time.now() + forbiddenMsMax
+    context.reviewAt(patientUntil)
     pub.restart(room)
-    await this.#until(visit, move, () => fetchedFrom() !== undefined || (isForbidden() && context.time.now() >= patientUntil))
-    const peer = fetchedFrom()
-    if (peer === undefined) return false
-    const codes = Object.keys(peer.refused)
+    await this.#until(visit, move, () => peer.fetched(room) !== null || (isForbidden() && context.time.now() >= patientUntil))
+    const codes = peer.fetched(room)?.refused
+    if (codes === undefined) return false
     if (codes.includes('disk'))
       throw new GossipError('ERR_DISK', 'this device could not store the old room; the move is tried again.')
     const passing = codes.filter((code) => !invalidCodes.includes(code))
@@ -121,17 +120,17 @@ export class Moves {
   }
 
   /** Also resolves if the move is no longer recorded. */
-  async #until({ stream }: Visit, move: Move, condition: () => boolean): Promise<void> {
+  async #until({ peer }: Visit, move: Move, condition: () => boolean): Promise<void> {
     await this.context.until(() => {
-      if (this.parts.pub.isOpen(stream)) return !this.#isRecorded(move) || condition()
+      if (peer.isOpen) return !this.#isRecorded(move) || condition()
       throw new GossipError('ERR_RESET', 'the stream to the pub ended; the move goes on with the next.')
     })
   }
 
-  async #renew({ id }: GroupRow, move: Move, old: GroupStore): Promise<void> {
+  async #renew({ id, room }: GroupRow, move: Move, old: GroupStore): Promise<void> {
     const { own: { journal }, sent } = this.parts
     const next = await invitationOf(move.secret)
-    const written = sent.writtenIn(old.gossip)
+    const written = sent.writtenTo(room) ?? {}
     const errors = await journal.fill(move, (fresh) => copyValues(old, fresh))
     await this.#finish(move, (row, { groups }) => {
       groups.push(newGroup({ ...next, isCreator: true, isOwner: true, replaced: [...row.replaced, row.room] }))

@@ -3,11 +3,12 @@
  */
 import type { Standing } from '../../admission/messages.js'
 import { PubRequests } from '../../admission/requests.js'
-import { GossipError, misuse } from '../../base/errors.js'
-import { obstacleOf, type RoomsConnection } from '../../rooms/connect.js'
+import { GossipError, isGossipError, misuse } from '../../base/errors.js'
+import type { RoomsConnection } from '../../rooms/connect.js'
 import type { PendingRoom } from '../../rooms/events.js'
 import type { RoomsStreamOptions } from '../../rooms/options.js'
-import type { RoomsStream } from '../../rooms/wire/rooms-stream.js'
+import type { RoomsPeer, Survey } from '../../rooms/port/peer.js'
+import type { RoomsStream } from '../../rooms/port/port.js'
 import { hasBeenOwner, isRetired, type GroupRow } from '../catalog.js'
 import { Jobs, type Context } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
@@ -21,7 +22,9 @@ const askAgainMs = 30_000
 export type Answer = Standing & { refusal: Error | null; wasForbidden: boolean; at: number }
 
 /** One stream to the pub, with all that ends with it. */
-export type Visit = { stream: RoomsStream; requests: PubRequests; jobs: Jobs; answers: Map<string, Answer> }
+export type Visit = { peer: RoomsPeer; requests: PubRequests; jobs: Jobs; answers: Map<string, Answer> }
+
+const unreached: Survey = { pendingOf: () => null, isDelivered: () => false, isInSync: () => false }
 
 export class PubLink {
   /** Null without the option `connect`. */
@@ -46,17 +49,22 @@ export class PubLink {
   /** Null while the pub does not answer. */
   get visit(): Visit | null {
     const visit = this.#visit
-    const isOpen = visit !== null && visit.stream.isGreeted && this.isOpen(visit.stream)
-    return isOpen && this.connection?.status.value.connected !== false ? visit : null
+    return visit?.peer.isGreeted && this.connection?.status.value.connected !== false ? visit : null
   }
 
   /** Why the pub cannot be reached; null if it can, or if no dial has failed yet. */
   get failure(): Error | null {
-    return this.visit === null ? this.connection?.status.value.error ?? null : null
+    const error = this.visit === null ? this.connection?.status.value.error ?? null : null
+    if (!isGossipError(error) || error.code !== 'ERR_RESET') return error
+    const why = error.message.slice(`${error.code}: `.length)
+    const outcome = 'the pub is out of reach; your changes are kept on this device, and are sent later.'
+    return new GossipError(error.code, `${outcome} The reason: ${why}`, { cause: error.cause })
   }
 
-  isOpen(stream: RoomsStream): boolean {
-    return !this.own.journal.isClosed && this.own.journal.rooms.streams.open.has(stream)
+  /** Whether the first dial, or a new stream, has neither reached the pub nor failed yet. */
+  get isConnecting(): boolean {
+    if (this.visit !== null) return false
+    return this.connection === null ? this.#visit?.peer.isOpen ?? false : this.failure === null
   }
 
   createStream(options: Pick<RoomsStreamOptions, 'id' | 'onEnd'>): RoomsStream {
@@ -64,22 +72,25 @@ export class PubLink {
     const stream = this.own.journal.rooms.createStream({ ...options, want: this.#wants })
     const former = this.#visit
     this.#begin(stream)
-    former?.stream.close()
+    former?.peer.close()
     return stream
   }
 
-  /** Returns what keeps each room from being in sync now: null if nothing does, and `unwanted` if no stream has it. */
-  obstacles(): (room: string) => PendingRoom | 'unwanted' | null {
+  survey(): Survey {
+    return this.visit?.peer.survey() ?? unreached
+  }
+
+  /** Whether the pub says that it has not admitted a room. A pub that takes no requests can only forbid it. */
+  lacksAdmission(room: string): boolean {
     const { visit } = this
-    const pending = new Map(visit?.stream.pending().map((row) => [row.name, row]))
-    return (room) => (visit !== null && this.#wants(room) ? pending.get(room) ?? null : 'unwanted')
+    const state = visit?.answers.get(room)?.state
+    return state === 'unknown' || (state === 'unsupported' && visit?.peer.reasonOf(room) === 'forbidden')
   }
 
   /** Why waiting alone may not bring a room in sync. A forbidden room has no error here: the pub's answer explains it. */
   errorOf(pending: PendingRoom | null): Error | null {
-    const end = this.visit?.stream.link.wanting
-    if (pending === null || end == null || pending.reason === 'forbidden') return null
-    return pending.error ?? obstacleOf([pending], end)
+    if (pending === null || pending.reason === 'forbidden') return null
+    return this.visit?.peer.errorOf(pending) ?? null
   }
 
   /** Ends a room's session, and begins another. */
@@ -94,11 +105,10 @@ export class PubLink {
     for (const room of [...this.#wanted, ...live]) this.#want(room, live.has(room))
     const { visit } = this
     if (visit === null) return
-    const forbidden = new Set(visit.stream.pending().filter(({ reason }) => reason === 'forbidden').map(({ name }) => name))
     for (const group of groups) {
       if (group.move !== null || isRetired(group)) continue
       const last = this.#outdated.has(group.room) ? undefined : visit.answers.get(group.room)
-      const isForbidden = forbidden.has(group.room)
+      const isForbidden = visit.peer.reasonOf(group.room) === 'forbidden'
       const isServed = last?.state === 'current' && !isForbidden
       if (last?.wasForbidden === isForbidden && (isServed || time.now() < last.at + askAgainMs)) continue
       visit.jobs.start(`ask ${group.room}`, group.id, () => this.#ask(visit, group, isForbidden))
@@ -118,7 +128,8 @@ export class PubLink {
   #begin(stream: RoomsStream): void {
     const { context } = this
     const requests = new PubRequests(stream, tokenOf(context.given))
-    this.#visit = { stream, requests, jobs: new Jobs(context, () => !this.isOpen(stream)), answers: new Map() }
+    const peer = this.own.journal.port.watchPeer(stream, context.reviewSoon)
+    this.#visit = { peer, requests, jobs: new Jobs(context, () => !peer.isOpen), answers: new Map() }
     const review = (): void => context.reviewIn(0)
     requests.admits.then(review, review)
     requests.onRecheck = (room) => {
@@ -133,6 +144,8 @@ export class PubLink {
     let standing = await standingOf(requests, id, room)
     let refusal: Error | null = null
     if (standing.state === 'unknown') {
+      const isNew = group.isCreator && !hasBeenOwner(group)
+      if (!isNew) await this.recordLacks(new Map([[room, true]]))
       await this.record(id, room, standing)
       refusal = await bringToPub(requests, this.own, group)
       // Also after a refusal: the owner's other device may have come first.
@@ -143,6 +156,7 @@ export class PubLink {
     if (standing.state === 'current' && requests.isTokenInvalid && hasBeenOwner(group)) this.#reportToken()
     await this.record(id, room, standing)
     answers.set(room, { ...standing, refusal, wasForbidden, at: this.context.time.now() })
+    if (standing.state !== 'current' || wasForbidden) this.context.reviewAt(this.context.time.now() + askAgainMs)
   }
 
   #reportToken(): void {
@@ -151,6 +165,16 @@ export class PubLink {
     const problem = "this device's token was replaced or withdrawn; its groups still sync, but it cannot move, renew or end them."
     const remedy = "Enter the newest token on each of your devices, or ask the pub's operator for one."
     this.context.report(new GossipError('ERR_RIGHT', `${problem} ${remedy}`, { cause: 'token' }))
+  }
+
+  /** Stores for each of these rooms whether the pub lacks a part of it. */
+  recordLacks(lacks: ReadonlyMap<string, boolean>): Promise<void> {
+    return this.own.update(({ groups }) => {
+      for (const group of groups) {
+        if (lacks.get(group.room)) group.isLacking = true
+        else if (lacks.has(group.room)) delete group.isLacking
+      }
+    })
   }
 
   /** Stores how a group stands. A retired room stays gone, whatever a pub says later. */

@@ -6,12 +6,12 @@
  */
 import { GossipError, misuse } from '../../base/errors.js'
 import { ignore } from '../../base/pull.js'
-import type { CloseOptions } from '../../host/core/options.js'
 import { openGroup } from '../../private/group.js'
 import type { RoomOptions } from '../../rooms/options.js'
+import { RoomsPort, type RoomCalls, type StoreHooks } from '../../rooms/port/port.js'
 import { roomsOf, type GroupRow, type Move } from '../catalog.js'
 import type { Context } from '../context.js'
-import type { GroupRooms, GroupStore, TakeFrom } from '../device.js'
+import type { GroupStore, TakeFrom } from '../device.js'
 
 /** The secrets of a journal's rooms. The catalog may forget one while its room still loads. */
 type Keys = Map<string, Pick<GroupRow, 'id' | 'secret'>>
@@ -27,9 +27,10 @@ export class HeldJournal {
   private constructor(
     private readonly context: Context,
     readonly slot: number,
-    readonly rooms: GroupRooms,
+    readonly port: RoomsPort,
     private readonly keys: Keys
   ) {
+    const { rooms } = this
     // The list of groups shows the obstacles, and a tab passes on the alarms of its own journal.
     rooms.on('forbidden', ignore).on('stalled', ignore).on('filling', ignore)
     rooms.on('error', (error, room) => {
@@ -52,9 +53,13 @@ export class HeldJournal {
     const options = (room: string): Promise<RoomOptions> => optionsOf(context, keys, room)
     const rooms = await device.take(slot, from, { host, options, limits, parts, restored, time, now, random })
     if (rooms === null || rooms.isClosed) return null
-    const journal = new HeldJournal(context, slot, rooms, keys)
+    const journal = new HeldJournal(context, slot, new RoomsPort(rooms), keys)
     await catalog.refresh().catch((error: unknown) => journal.close().then(() => Promise.reject(error)))
     return journal
+  }
+
+  get rooms(): RoomCalls {
+    return this.port.calls
   }
 
   readonly isReady = (room: string): boolean => this.#ready.has(room)
@@ -78,7 +83,8 @@ export class HeldJournal {
   /** Drops, renames and creates rooms as the catalog says. Calls must not overlap. */
   async prepare(): Promise<void> {
     const { catalog } = this.context
-    const [{ groups }, drops] = [catalog.value, this.#drops]
+    const { groups } = catalog.value
+    const drops = this.#drops
     const current = new Set(groups.map(({ room }) => room))
     for (const room of this.#ready) if (!current.has(room)) await this.#retire(room)
     for (const room of drops) await this.drop(room)
@@ -95,18 +101,10 @@ export class HeldJournal {
   }
 
   /** Opens a store, which is closed if its room is renamed or dropped. */
-  open(room: string): Promise<GroupStore> {
+  open(room: string, guard?: StoreHooks['guard']): Promise<GroupStore> {
     const stores = this.#stores.get(room) ?? new Set()
     const forget = (): void => void stores.delete(opening)
-    const opening = this.rooms.open(room).then((store) => {
-      const closeStore = store.close.bind(store)
-      const close = (options?: CloseOptions): Promise<void> => {
-        const closing = closeStore(options)
-        forget()
-        return closing
-      }
-      return Object.assign(store, { close })
-    })
+    const opening = this.port.open(room, { guard, onClose: forget })
     opening.catch(forget)
     this.#stores.set(room, stores.add(opening))
     return opening
@@ -123,7 +121,10 @@ export class HeldJournal {
   }
 
   /** Begins a renewal's room anew, and lets `work` fill it. No stream gets it before the catalog names it. */
-  async fill<Result>({ room, secret }: Move, work: (store: GroupStore) => Promise<Result>): Promise<Result> {
+  async fill<Result>(
+    { room, secret }: Pick<Move, 'room' | 'secret'>,
+    work: (store: GroupStore) => Promise<Result>
+  ): Promise<Result> {
     await this.drop(room)
     this.keys.set(room, { id: room, secret })
     return this.use(room, work)
@@ -160,6 +161,7 @@ export class HeldJournal {
     this.#ready.add(room)
     // This also puts a renamed room away. Until then, each load of it begins a new author.
     rooms.review(room)
+    this.context.reviewSoon()
   }
 
   async #retire(room: string): Promise<void> {

@@ -2,11 +2,10 @@
  * Manages the journal in which a tab writes, and *collects* other journals into it.
  */
 import { ignore } from '../../base/pull.js'
-import type { RoomsStream } from '../../rooms/wire/rooms-stream.js'
+import { Queue } from '../../base/queue.js'
 import type { Contents } from '../catalog.js'
 import { Jobs, type Context } from '../context.js'
 import type { TakeFrom } from '../device.js'
-import { Queue } from '../queue.js'
 import { HeldJournal, takenError } from './held-journal.js'
 
 /** So many journals keep their rooms after a collection, so that later tabs continue their authors. */
@@ -38,6 +37,11 @@ export class OwnJournal {
     if (!this.journal.isPrepared) this.jobs.start('prepare', null, () => this.prepare())
   }
 
+  /** Runs work during which no room is renamed or dropped. */
+  exclusive<Result>(work: () => Promise<Result>): Promise<Result> {
+    return this.#queue.run(work)
+  }
+
   prepare(): Promise<void> {
     return this.#queue.run(() => this.journal.prepare())
   }
@@ -66,7 +70,10 @@ export class OwnJournal {
     const { journal, context: { catalog } } = this
     const holder = catalog.value.journals[other.slot]?.holder
     if (!this.isHolderIn(catalog.value)) throw takenError()
-    while (!(journal.isPrepared && other.isPrepared)) await journal.prepare().then(() => other.prepare())
+    while (!(journal.isPrepared && other.isPrepared)) {
+      await journal.prepare()
+      await other.prepare()
+    }
     if (holder !== null) await this.copyFrom(other)
     const isRecorded = await this.update(({ journals, groups }) => {
       const row = journals[other.slot]
@@ -85,23 +92,25 @@ export class OwnJournal {
   }
 
   private async copyFrom(other: HeldJournal): Promise<void> {
-    const { journal } = this
+    const { context, journal } = this
     let failure: Error | null = null
-    const onEnd = (error: Error | null): void => void (failure ??= error ?? takenError())
-    const from = other.rooms.streams.create({ want: other.isReady, whole: true, isLocal: true, onEnd })
-    const to = journal.rooms.streams.create({ allow: journal.isReady, isLocal: true, onEnd })
+    const onEnd = (error: Error | null): void => {
+      failure ??= error ?? takenError()
+      context.reviewIn(0)
+    }
+    const from = other.port.createLocalStream({ want: other.isReady, whole: true, onEnd })
+    const to = journal.port.createLocalStream({ allow: journal.isReady, onEnd })
+    const peer = other.port.watchPeer(from, context.reviewSoon)
     other.rooms.on('stalled', ({ error }) => onEnd(error))
     from.sink(to.source)
     to.sink(from.source)
-    await this.context.until(() => {
+    await context.until(() => {
       if (failure !== null) throw failure
-      return isInSync(from)
-    }).finally(() => from.close())
-    for (const room of journal.rooms.names()) if (journal.isReady(room)) await journal.use(room, ignore)
+      return peer.isEqual
+    }).finally(() => peer.close())
+    for (const room of journal.rooms.names()) {
+      if (journal.isReady(room) && !journal.port.isAtRest(room)) await journal.use(room, ignore)
+    }
     journal.checkHeld()
   }
-}
-
-function isInSync(stream: RoomsStream): boolean {
-  return stream.isSynced && stream.pending().length === 0
 }

@@ -3,7 +3,8 @@
  */
 import { ignore, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump } from '../../base/pump.js'
-import type { RoomsStream } from '../../rooms/wire/rooms-stream.js'
+import type { RoomsPeer } from '../../rooms/port/peer.js'
+import type { RoomsStream } from '../../rooms/port/port.js'
 import type { Context } from '../context.js'
 import type { TabChannel } from '../device.js'
 import type { HeldJournal } from './held-journal.js'
@@ -14,7 +15,8 @@ const bye = ''
 export class SiblingLink {
   isEnded = false
   /** Null until both tabs listen. */
-  stream: RoomsStream | null = null
+  peer: RoomsPeer | null = null
+  #stream: RoomsStream | null = null
   readonly #channel: TabChannel
   readonly #inbox: unknown[] = []
   #openRead: SourceCallback<unknown> | null = null
@@ -25,9 +27,11 @@ export class SiblingLink {
 
   /** The called tab begins. The caller follows at the first frame. */
   begin(): void {
-    const { rooms, isReady, isClosed } = this.journal
+    const { port, isReady, isClosed } = this.journal
     if (isClosed) return this.end()
-    const stream = this.stream = rooms.streams.create({ want: isReady, allow: isReady, isLocal: true, onEnd: () => this.end() })
+    const stream = port.createLocalStream({ want: isReady, allow: isReady, onEnd: () => this.end() })
+    this.#stream = stream
+    this.peer = port.watchPeer(stream, this.context.reviewSoon)
     stream.sink(this.#incoming)
     pump(stream.source, () => this.isEnded, (frame, next) => {
       if (!this.isEnded) this.#channel.post(JSON.stringify(frame))
@@ -40,12 +44,12 @@ export class SiblingLink {
     this.isEnded = true
     this.#channel.post(bye)
     this.#channel.close()
-    this.stream?.source(true, ignore)
+    this.#stream?.source(true, ignore)
     this.context.reviewIn(0)
   }
 
   #receive(frame: unknown): void {
-    if (this.stream === null) this.begin()
+    if (this.#stream === null) this.begin()
     const cb = this.#openRead
     this.#openRead = null
     if (cb === null) this.#inbox.push(frame)

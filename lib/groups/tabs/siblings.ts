@@ -2,6 +2,7 @@
  * Gets the changes of the device's other journals: by a link if their tab is visible, and otherwise
  * by collecting them.
  */
+import type { RoomsPeer, Survey } from '../../rooms/port/peer.js'
 import type { Context } from '../context.js'
 import type { OwnJournal } from './own-journal.js'
 import { SiblingLink } from './sibling-link.js'
@@ -19,24 +20,26 @@ export class Siblings {
 
   /** Returns a test of whether this journal has all that the device's other journals have of a room. */
   coverage(): (room: string) => boolean {
-    const pending = new Set<string>()
+    const linked: { peer: RoomsPeer; survey: Survey }[] = []
     for (const { holder } of this.context.catalog.value.journals) {
       if (holder === null || holder === this.own.holder) continue
-      const link = this.#links.get(holder)
-      if (link?.stream?.isGreeted !== true || link.isEnded) return () => false
-      for (const { name } of link.stream.pending()) pending.add(name)
+      const peer = this.#links.get(holder)?.peer
+      if (!peer?.isGreeted) return () => false
+      linked.push({ peer, survey: peer.survey() })
     }
-    return (room) => !pending.has(room)
+    // What the others lack of this journal does not matter here.
+    return (room) => linked.every(({ peer, survey }) => survey.pendingOf(room) === null || peer.isReceived(room))
   }
 
   review(): void {
     const { catalog: { value: { journals } }, device, time } = this.context
     const holders = new Set(journals.map(({ holder }) => holder))
     for (const [holder, link] of this.#links) {
-      if (!device.isVisible() || (link.stream === null && !holders.has(holder))) link.end()
+      if (!device.isVisible() || (link.peer === null && !holders.has(holder))) link.end()
       if (!link.isEnded) continue
       this.#links.delete(holder)
       this.#dueAt.set(holder, time.now() + patienceMs)
+      this.context.reviewAt(time.now() + patienceMs)
     }
     for (const holder of this.#dueAt.keys()) if (!holders.has(holder)) this.#dueAt.delete(holder)
     journals.forEach(({ holder, drops }, slot) => {
@@ -49,7 +52,7 @@ export class Siblings {
   /** Answers a call. If two tabs call each other, the call of the lower name counts. */
   answer(caller: string, channel: string): void {
     const known = this.#links.get(caller)
-    const isCalling = known?.stream === null && !known.isEnded
+    const isCalling = known?.peer === null && !known.isEnded
     if (this.context.device.isVisible() && !(isCalling && this.own.holder < caller)) this.#link(caller, channel).begin()
   }
 
@@ -58,7 +61,7 @@ export class Siblings {
   }
 
   #isLinked(holder: string | null): boolean {
-    return holder !== null && (this.#links.get(holder)?.stream ?? null) !== null
+    return holder !== null && (this.#links.get(holder)?.peer ?? null) !== null
   }
 
   async #reach(slot: number, holder: string | null): Promise<void> {
@@ -66,6 +69,7 @@ export class Siblings {
     const from = holder === null || this.#dueAt.has(holder) ? 'hidden' : 'nobody'
     if (await own.collect(slot, from) !== null) return
     const dueAt = context.time.now() + patienceMs
+    context.reviewAt(dueAt)
     // Without a holder, another tab is collecting the journal.
     if (holder === null) return void await context.until(() => context.time.now() >= dueAt)
     this.#dueAt.set(holder, dueAt)

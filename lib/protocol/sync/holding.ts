@@ -37,7 +37,7 @@ export function ownWrites({ log, own, nameRules: { lastWrite } }: Replica): Writ
 }
 
 /** Whether a peer has acknowledged the writes, apart from those that have expired or were replaced. */
-export function holds({ peer, obstacles }: Holder, writes: Writes): boolean {
+export function holds({ peer, obstacles }: Holder, writes: Iterable<readonly [Author, Seq]>): boolean {
   for (const [author, seq] of writes) {
     // A version vector lists no seq above `told`, as when the author's last changes have expired.
     const isLacking = author.held.missing(peer?.held(author), Math.min(seq, author.told)) > 0

@@ -10,7 +10,6 @@ import { ignore } from '../../base/pull.js'
 import { realTime } from '../../base/time.js'
 import { turnOf } from '../../base/turns.js'
 import { Waiters } from '../../base/wait.js'
-import type { CloseOptions } from '../../host/core/options.js'
 import type { ConnectOptions, RoomsAddress } from '../connect.js'
 import type { PendingRoom, Report, RoomsEvents } from '../events.js'
 import {
@@ -102,8 +101,10 @@ class TabRooms extends Emitter<RoomsEvents> {
     for (;;) {
       const rooms = this.#rooms.isClosed ? await this.#whenHere() : this.#rooms
       try {
-        const store = await rooms.open(name)
-        if (!rooms.isClosed) return this.#track(store, name)
+        const store: OpenRoom<Closable> = await rooms.lend(name, () => this.#stores.delete(store))
+        if (rooms.isClosed) continue
+        this.#stores.set(store, name)
+        return store
       } catch (error) {
         if (!rooms.isClosed) throw error
       }
@@ -211,17 +212,6 @@ class TabRooms extends Emitter<RoomsEvents> {
     const releasing = this.#releases.of(...names)
     if (releasing !== null) await releasing
     await change(this.#rooms.isClosed ? await this.#whenHere() : this.#rooms)
-  }
-
-  #track(store: OpenRoom<{ close(options?: CloseOptions): Promise<void> }>, name: string): OpenRoom<Closable> {
-    const close = store.close.bind(store)
-    this.#stores.set(store, name)
-    store.close = (options) => {
-      const closing = close(options)
-      this.#stores.delete(store)
-      return closing
-    }
-    return store
   }
 
   #takeBack(): void {

@@ -47,7 +47,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
   readonly #helloAt: number
   readonly #alarm: Alarm
   #alarmAt = Infinity
-  #onProgress: () => void = ignore
+  readonly #watchers: (() => void)[] = []
   #extension: Extension | null = null
   /** Whether the link has ended. Its last frames may still be unsent. */
   #isOver = false
@@ -104,9 +104,9 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     return !this.#isOver && this.link.isGreeted && this.link.wanting?.isSynced !== false
   }
 
-  /** @internal Calls `onProgress` whenever `isGreeted`, `isSynced` or `heardAt` may have changed. */
+  /** @internal Calls `onProgress` whenever `isGreeted`, `isSynced` or `heardAt` may have changed, and at the end. */
   watch(onProgress: () => void): void {
-    this.#onProgress = onProgress
+    this.#watchers.push(onProgress)
   }
 
   /** @internal Call it once, before the stream is piped. */
@@ -144,6 +144,10 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     this.#read = read
     if (this.#ended !== null) return this.#abortRead()
     pump(read, () => this.#isReadEnded, (frame, next) => this.#onFrame(frame, next), (end) => this.#onReadEnd(end))
+  }
+
+  #onProgress(): void {
+    for (const watcher of this.#watchers) watcher()
   }
 
   /** Answers reads while there are frames. A loop, because the reader may read again within its callback. */
@@ -250,6 +254,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     this.#extension?.end()
     setLastFrames()
     this.ends.onEnd(error)
+    this.#onProgress()
     this.#send()
   }
 

@@ -25,6 +25,7 @@ type Listener = { tab: SimTab; name: string; receive(text: string): void }
 
 export class Profile {
   catalog: Versioned = { version: 0, text: null }
+  readonly receipts = new Map<string, string>()
   readonly storages: Storage[] = []
   readonly grants = new Map<number, Grant>()
   readonly listeners = new Set<Listener>()
@@ -160,6 +161,20 @@ export class SimTab implements Device {
       if (version !== this.profile.catalog.version + 1) return false
       this.profile.catalog = { version, text }
       return true
+    })
+  }
+
+  async readReceipts(): Promise<Map<string, string>> {
+    await this.thread.sleep(1)
+    return new Map(this.profile.receipts)
+  }
+
+  writeReceipts(texts: ReadonlyMap<string, string | null>): Promise<void> {
+    return this.thread.store(() => {
+      for (const [key, text] of texts) {
+        if (text === null) this.profile.receipts.delete(key)
+        else this.profile.receipts.set(key, text)
+      }
     })
   }
 

@@ -17,7 +17,7 @@ const silentMs = 1_500
 
 export type LockedUpdate = (change: (draft: Contents) => void) => Promise<void>
 
-export class Lock {
+export class RemovalLock {
   #known: string | null = null
   #heardAt = -Infinity
 
@@ -26,13 +26,19 @@ export class Lock {
   /** Whether a running tab has the lock, perhaps this one. */
   get isTaken(): boolean {
     const { lock } = this.context.catalog.value
-    if (lock !== this.#known) this.hear()
+    return lock !== null && (lock !== this.#known || this.context.time.now() < this.#heardAt + silentMs)
+  }
+
+  /** Takes a new lock in the catalog for its holder's first heartbeat. */
+  review(): void {
+    const { lock } = this.context.catalog.value
+    if (lock !== null && lock !== this.#known) this.hear()
     this.#known = lock
-    return lock !== null && this.context.time.now() < this.#heardAt + silentMs
   }
 
   hear(): void {
     this.#heardAt = this.context.time.now()
+    this.context.reviewAt(this.#heardAt + silentMs)
   }
 
   /** Runs `work` with the lock. Rejects with `ERR_LOCKED` if another tab has it, or steals it. */

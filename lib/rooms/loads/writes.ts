@@ -1,0 +1,103 @@
+/**
+ * Chooses the writes of a room that its user would miss, and asks whether a session's peer has them.
+ */
+import type { Core } from '../../host/core/core.js'
+import type { Change } from '../../protocol/log/change.js'
+import { isTransient } from '../../protocol/log/transient.js'
+import { isDoubtful } from '../../protocol/replica/acceptance.js'
+import { anchorKind, isHiddenKind } from '../../protocol/replica/listing.js'
+import { AwaitedWrites, holds, lastWrites, type Writes } from '../../protocol/sync/holding.js'
+import type { Session } from '../../protocol/sync/session.js'
+
+/** For each author's id, a seq. */
+export type Vector = Record<string, number>
+
+/** `written` has the last data of each chosen author. `isEmpty` means that no author has data. */
+export type Measure = { readonly written: Vector; readonly isEmpty: boolean }
+
+type Counts = (change: Change) => boolean
+
+/** *Data* is what a deleted copy would lose: no event, anchor or transient change. */
+export function isData(change: Change): boolean {
+  return !isHiddenKind(change.name.kind) && !isTransient(change)
+}
+
+export function isDataOrEvent(change: Change): boolean {
+  return change.name.kind !== anchorKind && !isTransient(change)
+}
+
+export function measure(core: Core, isChosen: (host: string) => boolean): Measure {
+  const authors = [...core.replica.log.everyAuthor()]
+  const chosen = authors.filter(({ host }) => isChosen(host))
+  return {
+    written: vectorOf(lastWrites(chosen, isData)),
+    isEmpty: authors.every(({ series }) => series.last(isData) === undefined)
+  }
+}
+
+/** What has passed between the two ends of one session. */
+export class SessionWrites {
+  /** The data that was here when the session began; null until it is needed. */
+  #atBegin: Writes | null = null
+
+  /** @param endAtBegin is where the log ended when the session began */
+  constructor(private readonly session: Session, private readonly endAtBegin: number) {}
+
+  /** Whether nothing lasting keeps this host's writes from the peer. */
+  get canSend(): boolean {
+    return this.session.obstacles.current === null
+  }
+
+  /** Whether this host takes all of the peer's changes that it may have. */
+  get canReceive(): boolean {
+    return !isDoubtful(this.session.refusals.standing(), 'right')
+  }
+
+  /** The codes with which this host refuses changes of the peer. */
+  get refused(): string[] {
+    return [...this.session.refusals.standing().keys()]
+  }
+
+  /** Whether the peer has each change that `counts`, of all authors. */
+  isDelivered(counts: Counts): boolean {
+    return this.#holds(this.#list(counts), counts)
+  }
+
+  /** Asks for an acknowledgement. Returns a test like `isDelivered`, which ignores later writes. */
+  mark(counts: Counts): () => boolean {
+    const awaited = new AwaitedWrites(this.session.replica, () => this.#list(counts))
+    this.session.sender.requestAck()
+    return () => {
+      awaited.followForks()
+      return this.#holds(awaited.writes, counts)
+    }
+  }
+
+  /** Of the data from before this session, the last write of each author that the peer is seen to lack. */
+  lacking(): Vector {
+    if (!this.session.serving) return {}
+    this.#atBegin ??= this.#list((change) => change.arrival <= this.endAtBegin && isData(change))
+    return vectorOf([...this.#atBegin].filter((write) => !holds(this.session, [write])))
+  }
+
+  #list(counts: Counts): Writes {
+    return lastWrites(this.session.replica.log.everyAuthor(), counts)
+  }
+
+  #holds(writes: Writes, counts: Counts): boolean {
+    const { peer, serving } = this.session
+    if (peer === null || !serving || this.#hasDroppedEarly(counts)) return false
+    return holds(this.session, [...writes].filter(([author]) => peer.wants(author)))
+  }
+
+  /** A peer whose clock is ahead acknowledges a write although it has dropped the write as expired. */
+  #hasDroppedEarly(counts: Counts): boolean {
+    const { obstacles, replica: { log, own } } = this.session
+    if (obstacles.current !== 'expired') return false
+    return lastWrites(log.livesOf(own.host), (change) => obstacles.hasExpired(change) && counts(change)).size > 0
+  }
+}
+
+function vectorOf(writes: Iterable<readonly [{ id: string }, number]>): Vector {
+  return Object.fromEntries([...writes].map(([{ id }, seq]) => [id, seq]))
+}
