@@ -1,6 +1,8 @@
 /**
  * Turns stored rows into the objects that users see through one schema, and caches those.
  */
+import { textOf } from '../base/json.js'
+import { limits } from '../base/limits.js'
 import type { Identity } from '../protocol/signed/identity.js'
 import { isPlainObject, validate, type SchemaIssue, type StandardSchema, type Validated } from './schema.js'
 import type { StoredRow } from './stored-row.js'
@@ -26,9 +28,11 @@ export class RowReader<Fields> {
   read(stored: StoredRow): Row<Fields> | undefined {
     const cached = this.#cache.get(stored)
     if (cached?.version === stored.version) return cached.row
-    const merged = stored.merged()
-    const text = JSON.stringify(merged)
-    const row = cached?.text === text ? cached?.row : this.#rowOf(stored, merged)
+    const result = this.#validate(stored.merged())
+    const fresh = result.issues ? undefined : labelled(stored, result.value as Fields)
+    // Texts are compared, because a user may have modified an array inside the cached row.
+    const text = textOf(fresh, Infinity, limits.depthMax)
+    const row = text !== undefined && text === cached?.text ? cached.row : fresh
     this.#cache.set(stored, { version: stored.version, text, row })
     return row
   }
@@ -37,11 +41,6 @@ export class RowReader<Fields> {
   readInvalid(stored: StoredRow): InvalidRow | undefined {
     const value = this.read(stored) === undefined ? stored.merged() : undefined
     return value === undefined ? undefined : labelled(stored, { value, issues: this.#validate(value).issues ?? [] })
-  }
-
-  #rowOf(stored: StoredRow, merged: unknown): Row<Fields> | undefined {
-    const result = this.#validate(merged)
-    return result.issues ? undefined : labelled(stored, result.value as Fields)
   }
 
   #validate(merged: unknown): Validated<unknown> {

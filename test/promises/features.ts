@@ -4,6 +4,7 @@
 import pull from 'pull-stream'
 import { bigint, createBus, createFlood, link, type Store } from '../../index.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/host/store/handles/index.js'
+import { records } from '../../lib/records/index.js'
 import type { RoomOptions } from '../../lib/rooms/index.js'
 import type { Role } from './world/modes.js'
 import { minute } from './world/time.js'
@@ -23,6 +24,25 @@ async function deleteOthersWrite(store: Store, openPeer: OpenPeer): Promise<unkn
   await peer.settled()
   store.delete(calls)
   return store.counter('calls').value === 0 || 'differs'
+}
+
+function useRecords(store: Store): unknown {
+  const list = records(store, 'todo/')
+  const id = list.insert({ done: false })
+  list.update(id, { done: true })
+  list.delete(list.insert({}))
+  return (list.value.length === 1 && list.get(id)?.['done'] === true) || 'differs'
+}
+
+async function moveOthersRecord(store: Store, openPeer: OpenPeer): Promise<unknown> {
+  const list = records(store, 'todo/')
+  const peer = await openPeer('user')
+  const id = records(peer, 'todo/').insert({})
+  link(store, peer)
+  await peer.settled()
+  list.insert({})
+  list.move(id, { before: null })
+  return list.value[1]?.id === id || 'differs'
 }
 
 function deleteExpiringCounter(store: Store): void {
@@ -55,6 +75,8 @@ export const features = {
     { options: { kinds: [slidingWindow] }, use: (store) => store.use(slidingWindow, 'hits').add() }
   ],
   'registers, sets': [{ use: (store) => store.register('motd').write(1) }, { use: (store) => store.set('tags').add('red') }],
+  'records': [{ use: useRecords }],
+  "changing others' records": [{ use: moveOthersRecord }],
   '`bigint`, `numbers`': [
     { use: (store) => store.counter('calls', bigint).increment() },
     { options: { numbers: [{ ...bigint, name: 'cents' }] } }

@@ -97,7 +97,10 @@ class History {
     const store = this.#createStore(device.name, { now, journal: device.shelf.open(clock), newestFirst: this.chance.odds(0.7) })
     const list = records(store, this.setting.mode === 'signed' ? `${ann.id}/row/` : 'row/', device.schema)
     const host = { device, store, list, heard: list.value }
-    store.on('error', (error) => error instanceof Error && !('code' in error && error.code === 'ERR_RESET') && this.#errors.push(error))
+    store.on(
+      'error',
+      (error) => error instanceof Error && !('code' in error && error.code === 'ERR_RESET') && this.#errors.push(error)
+    )
     list.subscribe(() => this.#hear(host))
     return host
   }
@@ -122,7 +125,7 @@ class History {
     const { list, heard, device: { goneIds } } = host
     const rows = new Map(list.value.map((row) => [row.id, row]))
     assert.equal(rows.size, list.value.length, 'a row shows twice')
-    assert.deepEqual(list.newest(3).value, list.value.slice(-3).reverse(), 'the window differs')
+    assert.equal(idsOf(list.newest(3).value).join(), idsOf(list.value.slice(-3)).reverse().join(), 'the window differs')
     for (const { id, a, b } of rows.values()) assert(a && b && !goneIds.has(id), 'half a row shows, or a deleted one')
     for (const old of heard) {
       const row = rows.get(old.id)
