@@ -34,6 +34,9 @@ function forged(frame) {
   if (!Array.isArray(frame)) return frame
   return frame.map((message) => {
     if (message.k !== 'register') return message
-    return { ...message, c: message.c.map((body, i) => (/^@.*\/posts\//.test(message.n[i]) ? body.with(-1, lie) : body)) }
+    return {
+      ...message,
+      c: message.c.map((body, i) => (/^@.*\/posts\//.test(message.n[i]) ? body.with(-1, { text: lie }) : body))
+    }
   })
 }

@@ -47,7 +47,7 @@ const server = createServer(({ method, url }, response) => {
   const file = files.get(path)
   if (path === '/lying') {
     if (method === 'PUT') pub.setLying(query === 'true')
-    if (method === 'PUT' && pub.isLying) bob.post(`Lunch is at ${new Date().toLocaleTimeString('en-GB')}.`)
+    if (method === 'PUT' && pub.isLying) bob.posts.insert({ text: `Lunch is at ${new Date().toLocaleTimeString('en-GB')}.` })
     response.end(String(pub.isLying))
   } else if (file === undefined) response.writeHead(404).end()
   else response.writeHead(200, { 'content-type': `${file.type}; charset=utf-8` }).end(file.body)
@@ -69,9 +69,8 @@ async function play(name) {
   return app
 }
 
-/** Writes a post whose name is the same at each start, so that pages do not get it twice. */
-function say({ store, me }, minute, text) {
-  const name = `${me.identity}/posts/${Date.UTC(2025, 0, 1, 12, minute)}-0`
-  store.register(name).write(text)
-  return name
+/** Writes a post, and returns it. The key makes it the same post at each start, so that pages do not get it twice. */
+function say({ posts }, minute, text) {
+  const id = posts.insert({ text }, { key: text, time: Date.UTC(2025, 0, 1, 12, minute) })
+  return posts.get(id)
 }

@@ -16,7 +16,7 @@ const copies = scratchFolder()
 
 /** Where the examples' other dependencies are installed. */
 const runtimes = 'test/system/runtimes'
-const projects = { esbuild: '', ws: '', 'pull-stream': '', react: runtimes, 'react-dom': runtimes }
+const projects = { esbuild: '', valibot: '', ws: '', 'pull-stream': '', react: runtimes, 'react-dom': runtimes }
 
 export type Example = {
   url: string

@@ -49,4 +49,12 @@ test('shows friends of friends, keeps its key, and refuses the posts that the pu
   await shows(ann, lunch, own, 'Dave I only know Carol here. ♥ 0', carol, `${bob}3`)
   await ann.locator('#people li', { hasText: 'Bob' }).getByRole('button').click()
   await shows(ann, own, 'Dave I only know Carol here. ♥ 0', carol)
+
+  await ann.evaluate(`for (let i = 0; i < 48; i += 1) {
+    document.querySelector('#text').value = 'more'
+    document.querySelector('#say').requestSubmit()
+  }`)
+  await shows(ann, `(Ann more ♥ 0;){48}${own}`, 'Dave [^;]*')
+  await ann.getByRole('button', { name: 'Show older' }).click()
+  await shows(ann, '.*', carol)
 })
