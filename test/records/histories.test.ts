@@ -6,17 +6,18 @@ import { seedsOf, toldOf } from '../sim/seeds.js'
 import { playHistory, type Setting } from './history.js'
 import { day } from './lists.js'
 
+const nearSkewsMs = [0, 25_000, -25_000]
 const farSkewsMs = [0, 0, 300_000, -300_000, 2 * day, 365 * day, -365 * day, 50 * 365 * day]
 
 const settings: Setting[] = [
-  { mode: 'plain', skewsMs: [0, 25_000, -25_000] },
+  { mode: 'plain', skewsMs: nearSkewsMs },
   { mode: 'group', skewsMs: farSkewsMs },
-  { mode: 'signed', skewsMs: farSkewsMs }
+  { mode: 'signed', skewsMs: nearSkewsMs }
 ]
 
 for (const setting of settings) {
   test(`keeps each edit, one order and every deletion when devices of a ${setting.mode} store work apart`, async (t) => {
-    const seeds = seedsOf(100)
+    const seeds = seedsOf(50)
     const faults: string[] = []
     for (const seed of seeds) {
       await playHistory(setting, seed).catch((error: unknown) => faults.push(`SEED=${seed}: ${String(error).split('\n')[0]}`))

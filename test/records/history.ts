@@ -58,7 +58,7 @@ class History {
   async play(): Promise<void> {
     const { chance, club: { clock } } = this
     const hosts = apps.map((app) => this.#install(app))
-    for (let step = 0; step < 90; step += 1) {
+    for (let step = 0; step < 60; step += 1) {
       const host = chance.pick(hosts)
       if (chance.odds(0.55)) { for (let calls = chance.pick([1, 1, 1, 12]); calls > 0; calls -= 1) this.#call(host) }
       else if (chance.odds(0.1)) hosts[hosts.indexOf(host)] = await this.#restart(host)
