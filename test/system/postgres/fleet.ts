@@ -1,5 +1,5 @@
 /**
- * Plays a story: servers and users in this process and in virtual time, on a real PostgreSQL.
+ * Plays a story: servers and users in this process and in virtual time, on PostgreSQL or PGlite.
  *
  * Time advances whenever the story waits for anything but the database. A server polls only when it
  * is told to, unless it has `polls`.
@@ -10,6 +10,7 @@ import assert from 'node:assert/strict'
 import pg from 'pg'
 import type { Store } from '../../../index.js'
 import type { Duplex } from '../../../lib/base/pull.js'
+import type { PostgresPool } from '../../../lib/postgres/index.js'
 import type { SharedRooms } from '../../../lib/postgres/shared-rooms.js'
 import { PostgresStorage, type Settings } from '../../../lib/postgres/storage.js'
 import { createRooms, type OpenRoom, type Rooms, type RoomsOptions } from '../../../lib/rooms/index.js'
@@ -18,7 +19,7 @@ import { modes, type Role } from '../../promises/world/modes.js'
 import { arrivalMs, hour, WorldTime } from '../../promises/world/time.js'
 import { Process } from '../../rooms/world/process.js'
 import { Wire } from '../../rooms/world/wire.js'
-import { sharedCluster, type Cluster } from './cluster.js'
+import { sharedCluster } from './cluster.js'
 
 export type Story = (fleet: Fleet) => Promise<void>
 
@@ -48,14 +49,20 @@ export class Fleet extends WorldTime {
   readonly #hosts: { close(): Promise<void> }[] = []
   readonly #wires: Wire[] = []
 
-  private constructor(readonly cluster: Cluster, private readonly pool: pg.Pool, private readonly admin: pg.PoolClient) {
+  private constructor(private readonly pool: PostgresPool, private readonly admin: PostgresPool) {
     super()
   }
 
   static async play(story: Story): Promise<void> {
-    const cluster = await sharedCluster()
-    pool ??= new pg.Pool({ connectionString: cluster.url, allowExitOnIdle: true })
-    const fleet = new Fleet(cluster, pool, await pool.connect())
+    const { url } = await sharedCluster()
+    pool ??= new pg.Pool({ connectionString: url, allowExitOnIdle: true })
+    const admin = await pool.connect()
+    await Fleet.playOn(story, pool, admin).finally(() => admin.release())
+  }
+
+  /** The servers use `servers`. `admin` is one connection, for the story's own statements. */
+  static async playOn(story: Story, servers: PostgresPool, admin: PostgresPool): Promise<void> {
+    const fleet = new Fleet(servers, admin)
     await fleet.sql(`set search_path = ${fleet.schema}`)
     try {
       await fleet.wait(story(fleet), hour)
@@ -176,7 +183,6 @@ export class Fleet extends WorldTime {
 
   async #close(): Promise<void> {
     await this.sql('rollback; reset search_path')
-    this.admin.release()
     for (const wire of this.#wires) wire.cut()
     await this.isSettledIn(arrivalMs, Promise.allSettled(this.#hosts.map((host) => host.close())))
   }

@@ -2,6 +2,7 @@
  * Stories of a database that returns from a backup.
  */
 import assert from 'node:assert/strict'
+import { sharedCluster } from '../cluster.js'
 import { add, atNext, broken, direct, elements, groupRoom, inRoom, type Story } from '../fleet.js'
 
 export const restores = {
@@ -67,7 +68,7 @@ export const restores = {
   async 'tells no user that it is synced in the middle of pg_restore'(fleet) {
     const [server, user] = [await fleet.server({ polls: true }), await fleet.user()]
     await add(await fleet.server(), 'x')
-    const [store, restore] = [await user.open('r'), await fleet.holdFor(fleet.cluster.dump(fleet.schema))]
+    const [store, restore] = [await user.open('r'), await fleet.holdFor((await sharedCluster()).dump(fleet.schema))]
     await fleet.sql(`drop schema ${fleet.schema} cascade`)
     await fleet.holdFor(restore('--section=pre-data'))
     const dial = fleet.dial(user, server)
@@ -82,7 +83,7 @@ export const restores = {
   async 'loads no empty room when its read has waited for a restore in one transaction'(fleet) {
     const server = await fleet.server()
     await add(await fleet.server(), 'x')
-    const restorer = await fleet.holdFor(fleet.cluster.connect())
+    const restorer = await fleet.holdFor((await sharedCluster()).connect())
     const run = (text: string) => fleet.holdFor(restorer.query(text))
     await run(`begin; set search_path = ${fleet.schema}`)
     for (const table of ['log', 'rooms']) {
