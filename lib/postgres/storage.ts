@@ -4,12 +4,14 @@
 import { isWhole } from '../base/limits.js'
 import { checkOptions, type Rules } from '../base/option-rules.js'
 import { realTime, steady } from '../base/time.js'
+import { warn } from '../base/warn.js'
 import type { Closable, RoomsOptions } from '../rooms/options.js'
 import type { Rooms, ServingPlatform } from '../rooms/rooms.js'
 import { Feed } from './feed.js'
 import { unsupported } from './shared-loader.js'
 import { SharedRooms } from './shared-rooms.js'
 import { Database } from './sql/database.js'
+import { upgrade } from './sql/install.js'
 import { labelOf, type PostgresPool } from './sql/pools.js'
 import { Tables } from './sql/tables.js'
 
@@ -60,11 +62,25 @@ export class PostgresStorage {
       const feed = new Feed(tables, settings, given.time ?? realTime, steady(given.now ?? Date.now))
       await feed.poll()
       await tables.checkRights()
+      await tryUpgrade(tables.database)
       return new SharedRooms(given, platform, { tables, feed, compactBytesMin: settings.compactBytesMin })
     } catch (error) {
       await tables.database.close()
       throw error
     }
+  }
+}
+
+/** A server works with any revision, so a failure does not stop its start. */
+async function tryUpgrade(database: Database): Promise<void> {
+  try {
+    await upgrade(database)
+  } catch (error) {
+    const { cause = error } = error as Error
+    warn(
+      `the schema ${database.schema} in PostgreSQL (${database.label}) was not upgraded: ${(cause as Error).message}. ` +
+        'This server works with its older functions. Run `pull-gossip journal upgrade` as their owner, with the right CREATE'
+    )
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Defines the tables and functions in PostgreSQL, version 1.
+ * Defines the tables and functions in PostgreSQL.
  *
  * Each function is called in a statement of its own, and leaves nothing in the session. So a pooler
  * may switch connections, and a frozen server keeps no row locked.
@@ -8,24 +8,18 @@
  * waiting, and a long restore would use up all connections.
  */
 
-/** Raise it with any change of the tables, the functions, or the format of rows (`rows/row.ts`). */
+/** Raise it only for a change that older servers would misread, as of rows (`rows/row.ts`). They then stop. */
 export const schemaVersion = 1
 
-/** Returns SQL that creates all that is missing. Many servers may run it at once. `name` must need no escapes. */
-export function installSql(name: string): string {
-  const s = `"${name}"`
-  return `
-set transaction isolation level read committed;
-do $install$ begin
-perform pg_advisory_xact_lock(hashtext('pull-gossip'), hashtext('${name}'));
-if exists (select from pg_tables where schemaname = '${name}' and tablename = 'schema_version') then return; end if;
--- "if not exists" would need the right to create schemas in any case.
-if not exists (select from pg_namespace where nspname = '${name}') then create schema ${s}; end if;
-${tables(s)}${guards(s)}${reading(s)}${listing(s)}${writing(s)}${closing(s)}
-end $install$`
+/** Raise it with any change of this file's SQL, and never lower it. `install.ts` says what a revision may change. */
+export const schemaRevision = 2
+
+/** `s` is the schema's name in quotes, here and below. */
+export function functionsSql(s: string): string {
+  return guards(s) + reading(s) + listing(s) + writing(s) + closing(s)
 }
 
-const tables = (s: string): string => `
+export const tablesSql = (s: string): string => `
 create table ${s}.schema_version (number integer primary key);
 insert into ${s}.schema_version values (${schemaVersion});
 
@@ -155,6 +149,10 @@ end $$;
 create function ${s}.read_admissions(first_number integer, count_max integer) returns setof text
 language plpgsql set lock_timeout = '1s' as $$
 begin
+  perform from ${s}.admissions where false;
+  if to_regclass('${s}.admissions_pkey') is null then
+    raise 'its admissions lack their primary key, as during a restore: let pg_restore finish';
+  end if;
   return query select body from ${s}.admissions where number >= first_number order by number limit count_max;
 end $$;
 `
