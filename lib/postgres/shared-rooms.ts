@@ -46,7 +46,7 @@ export class SharedRooms<Store extends Closable = Closable> extends Rooms<Store>
 
   /** Why this server is not ready for users; null if it is. */
   get fault(): Error | null {
-    return this.feed.fault
+    return this.feed.fault ?? this.tables.database.fault
   }
 
   /** The stored bytes of those rooms that exist. */

@@ -10,10 +10,12 @@ import type { Rooms, ServingPlatform } from '../rooms/rooms.js'
 import { Feed } from './feed.js'
 import { unsupported } from './shared-loader.js'
 import { SharedRooms } from './shared-rooms.js'
-import { Database } from './sql/database.js'
+import { Database, usualTimeouts } from './sql/database.js'
 import { upgrade } from './sql/install.js'
-import { labelOf, type PostgresPool } from './sql/pools.js'
+import { labelOf, sourceOf, type PostgresPool } from './sql/pools.js'
 import { Tables } from './sql/tables.js'
+import { DatabaseUrl } from './url/database-url.js'
+import type { TlsMode } from './url/tls-mode.js'
 
 /** The options of `roomsInPostgres`. */
 export type PostgresOptions = {
@@ -24,7 +26,15 @@ export type PostgresOptions = {
 }
 
 /** Users set the first two, and tests all. */
-const defaults = { schema: 'gossip', pollMs: 50, unusedMs: 2_000, staleMs: 5_000, compactBytesMin: 32_000, checksClock: true }
+const defaults = {
+  schema: 'gossip',
+  pollMs: 50,
+  unusedMs: 2_000,
+  staleMs: 5_000,
+  compactBytesMin: 32_000,
+  checksClock: true,
+  ...usualTimeouts
+}
 
 /** @internal */
 export type Settings = typeof defaults
@@ -40,16 +50,22 @@ export class PostgresStorage {
   readonly isShared = true
   /** @internal Names the database, without a password. */
   readonly label: string
+  /** @internal Null for the application's pool. */
+  readonly tls: TlsMode | null
   /** @internal The caller must close the result. A closure, so that no printed object shows the URL. */
   readonly connect: (canCreate?: boolean) => Promise<Database>
   /** @internal */
   readonly settings: Settings
 
   /** @internal */
-  constructor(source: string | PostgresPool, settings: Partial<Settings>) {
+  constructor(given: string | PostgresPool, settings: Partial<Settings>) {
+    const source = sourceOf(given)
+    const url = source instanceof DatabaseUrl ? source : null
     this.label = labelOf(source)
+    this.tls = url?.tls ?? null
     this.settings = { ...defaults, ...settings }
-    this.connect = (canCreate = true) => Database.open(source, this.settings.schema, canCreate)
+    this.connect = (canCreate = true) => Database.open(source, this.settings, canCreate)
+    for (const doubt of url?.doubts ?? []) warn(`the URL of PostgreSQL (${this.label}): ${doubt}`)
   }
 
   /** @internal `createRooms` calls it. */

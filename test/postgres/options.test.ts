@@ -8,10 +8,12 @@ import { roomsInPostgres } from '../../lib/postgres/index.js'
 import { createRooms } from '../../lib/rooms/index.js'
 import { rejection } from '../rooms/hand.js'
 import { thrown } from '../support/thrown.js'
+import { warningsIn } from './warnings.js'
 
 const url = 'postgres://app:hush@127.0.0.1/rooms'
 
 test('takes URLs as people write them, and shows no password', (t) => {
+  warningsIn(t)
   const labels = {
     [` ${url}\r\n`]: '127.0.0.1/rooms',
     'postgresql://app:hush%2F@hush@[::1]:6432/rooms?sslmode=verify-full': '[::1]:6432/rooms',

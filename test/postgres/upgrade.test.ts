@@ -1,5 +1,5 @@
 /**
- * Tests revisions of the schema. test/system/postgres/released.test.ts has a roll-out beside old servers.
+ * Tests revisions of the schema. test/system/fleet/released.test.ts has a roll-out beside old servers.
  */
 import { createHash } from 'node:crypto'
 import test from 'tape'

@@ -6,15 +6,16 @@ import type { SharedList } from '../../rooms/storage/shared.js'
 import type { Database } from './database.js'
 
 /** Records in one answer, so that a long list meets no timeout. */
-const pageMax = 10_000
+const pageMax = 2_000
 
 export class AdmissionTable implements SharedList {
   constructor(private readonly database: Database) {}
 
   async read(from: number): Promise<string[]> {
     const text = `select body from ${this.database.schema}.read_admissions($1, $2) body`
-    for (const records: string[] = [];;) {
-      const rows = await this.database.query<{ body: string }>(text, [from + records.length, pageMax])
+    const records: string[] = []
+    for (;;) {
+      const rows = await this.database.query<{ body: string }>(text, [from + records.length, pageMax], 'admissions')
       for (const { body } of rows) records.push(body)
       if (rows.length < pageMax) return records
     }
@@ -22,6 +23,6 @@ export class AdmissionTable implements SharedList {
 
   /** Fails in the middle of a restore, while the table has no primary key. */
   async append(index: number, record: string): Promise<void> {
-    await this.database.query(`select ${this.database.schema}.append_admission($1, $2)`, [index, record])
+    await this.database.query(`select ${this.database.schema}.append_admission($1, $2)`, [index, record], 'admissions')
   }
 }

@@ -1,82 +1,133 @@
 /**
  * Provides connections to PostgreSQL: from the application's pool, or from a URL with the package `pg`.
  */
+import type { ClientConfig, Pool, PoolClient } from 'pg'
 import { GossipError, misuse } from '../../base/errors.js'
 import { hasCalls } from '../../base/option-rules.js'
 import { ignore } from '../../base/pull.js'
 import { realTime } from '../../base/time.js'
+import { DatabaseUrl } from '../url/database-url.js'
 
 /** What the rooms need of a `Pool` of the package `pg`. */
 export type PostgresPool = { query(text: string, values?: unknown[]): Promise<{ rows: unknown[] }> }
 
-export type OpenPool = PostgresPool & { end(): Promise<void> }
+/** @internal */
+export type Source = DatabaseUrl | PostgresPool
+
+export type OpenPool = PostgresPool & {
+  /** Whether each connection waits for a statement that has timed out. */
+  readonly isStalled: boolean
+  /** Leaves the application's pool open. */
+  end(): Promise<void>
+}
+
+export type PoolOptions = {
+  connectionsMax: number
+  timeoutMs: number
+  /** Resolves with whether the database still works on a statement that has timed out. Never rejects. */
+  hasLateWork(): Promise<boolean>
+}
+
+/** The pause between two calls of `hasLateWork`. */
+const lateCheckMs = 1_000
 
 /**
- * Returns a name of the database for messages. Neither it nor an error shows the password.
- *
- * @throws GossipError `ERR_OPTION`
+ * @internal
+ * @throws GossipError `ERR_OPTION`, which never shows the password.
  */
-export function labelOf(source: string | PostgresPool): string {
-  if (typeof source === 'string') return labelOfUrl(escaped(source))
-  if (!hasCalls(source, ['query'])) throw misuse('roomsInPostgres needs a URL as a string, or a Pool of the package pg')
+export function sourceOf(given: string | PostgresPool): Source {
+  if (typeof given === 'string') return new DatabaseUrl(given)
+  if (!hasCalls(given, ['query'])) throw misuse('roomsInPostgres needs a URL as a string, or a Pool of the package pg')
   // A write inside the application's transaction would be confirmed before its commit.
-  if ('connectionParameters' in source) throw misuse('roomsInPostgres needs a Pool of pg, not a single Client')
-  return "the application's pool"
+  if ('connectionParameters' in given) throw misuse('roomsInPostgres needs a Pool of pg, not a single Client')
+  return given
 }
 
-/** Escapes spaces, and each % that begins no escape. If `pg` finds one, it escapes the other escapes again. */
-function escaped(url: string): string {
-  return url.trim().replace(/ |%(?![\da-f]{2})/gi, encodeURIComponent)
+/** @internal Returns a name of the database for messages, without the password. */
+export function labelOf(source: Source): string {
+  return source instanceof DatabaseUrl ? source.label : "the application's pool"
 }
 
-function canDecode(text: string): boolean {
-  try {
-    decodeURIComponent(text)
-    return true
-  } catch {
-    return false
+/** @internal Returns a pool whose statements fail after `timeoutMs`. It connects on demand. */
+export async function openPool(source: Source, options: PoolOptions): Promise<OpenPool> {
+  const { connectionsMax, timeoutMs } = options
+  if (!(source instanceof DatabaseUrl)) {
+    return { query: (text, values) => within(timeoutMs, source.query(text, values)), isStalled: false, end: async () => {} }
   }
-}
-
-function labelOfUrl(text: string): string {
-  // The URL of a Unix socket may have a user without a host.
-  const url = [text, text.replace('@/', '@localhost/')].filter((one) => URL.canParse(one)).map((one) => new URL(one))[0]
-  // An unescaped sign ends the password early, and the rest would be shown as a host or path.
-  if (
-    !/^postgres(ql)?:\/\//i.test(text) || url === undefined || !canDecode(text) ||
-    /@/.test([url.pathname, url.hash, ...url.searchParams.keys()].join())
-  ) {
-    throw misuse(
-      'the URL of PostgreSQL must be like postgres://USER:PASSWORD@HOST/DATABASE. In a password, write / ? # % as %2F %3F %23 %25'
-    )
+  const pg = await loadPg()
+  const configOf = source.openConfig()
+  // Each connection reads the certificates again, because they may have been renewed.
+  class Client extends pg.Client {
+    constructor(ofPool?: ClientConfig) {
+      super({ ...ofPool, ...configOf() })
+      // A connection that breaks fails its statement too.
+      this.on('error', ignore)
+    }
   }
-  return (url.searchParams.get('host') ?? url.host) + url.pathname
-}
-
-/**
- * Returns a pool whose statements fail after `timeoutMs`. It connects on demand. `end` leaves the
- * application's pool open.
- */
-export async function openPool(source: string | PostgresPool, max: number, timeoutMs: number): Promise<OpenPool> {
-  if (typeof source !== 'string') {
-    return { query: (text, values) => within(timeoutMs, source.query(text, values)), end: () => Promise.resolve() }
-  }
-  const { Pool } = await loadPg()
-  const pool = new Pool({
-    connectionString: escaped(source),
+  const pool = new pg.Pool({
+    Client,
     fallback_application_name: 'pull-gossip',
-    max,
+    max: connectionsMax,
     connectionTimeoutMillis: timeoutMs,
-    query_timeout: timeoutMs,
     allowExitOnIdle: true
   })
   // The pool replaces an idle connection that breaks. A lasting failure fails the next statement.
   pool.on('error', ignore)
-  // Idle connections do not keep the process alive, so the timer must do that until they have ended.
-  return { query: (text, values) => pool.query(text, values), end: () => within(timeoutMs, pool.end()).catch(ignore) }
+  return new OwnPool(pool, options)
 }
 
-async function loadPg(): Promise<Pick<typeof import('pg'), 'Pool'>> {
+class OwnPool implements OpenPool {
+  readonly #pool: Pool
+  /** The connections whose statements have timed out, and have not ended. */
+  readonly #late = new Set<PoolClient>()
+
+  constructor(pool: Pool, private readonly options: PoolOptions) {
+    this.#pool = pool
+  }
+
+  get isStalled(): boolean {
+    return this.#late.size === this.options.connectionsMax
+  }
+
+  async query(text: string, values?: unknown[]): Promise<{ rows: unknown[] }> {
+    const client = await this.#pool.connect()
+    const statement = client.query(text, values)
+    try {
+      const result = await within(this.options.timeoutMs, statement)
+      client.release()
+      return result
+    } catch (error) {
+      // After any error, a new connection may reach a new primary.
+      if (error instanceof Timeout) void this.#closeLate(client, statement)
+      else client.release(true)
+      throw error
+    }
+  }
+
+  /** Idle connections do not keep the process alive, so the timer must do that until they have ended. */
+  end(): Promise<void> {
+    return within(this.options.timeoutMs, this.#pool.end()).catch(ignore)
+  }
+
+  /**
+   * Closes a connection once the database no longer works on its statement.
+   *
+   * A commit that waits for a standby outlives its connection, so replacements would pile up. It
+   * must not be cancelled: its rows would appear, and be confirmed, although the standby lacks them.
+   */
+  async #closeLate(client: PoolClient, statement: Promise<unknown>): Promise<void> {
+    this.#late.add(client)
+    const ended = statement.then(() => true, () => true)
+    let hasEnded = false
+    while (!hasEnded && !this.#pool.ending && await this.options.hasLateWork()) {
+      hasEnded = await within(lateCheckMs, ended).catch(() => false)
+    }
+    this.#late.delete(client)
+    client.release(true)
+  }
+}
+
+async function loadPg(): Promise<Pick<typeof import('pg'), 'Client' | 'Pool'>> {
   try {
     return (await import('pg')).default
   } catch (cause) {
@@ -88,9 +139,11 @@ async function loadPg(): Promise<Pick<typeof import('pg'), 'Pool'>> {
   }
 }
 
+class Timeout extends Error {}
+
 function within<Result>(ms: number, work: Promise<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
-    const cancel = realTime.after(ms, () => reject(new Error(`timeout after ${ms} ms`)))
+    const cancel = realTime.after(ms, () => reject(new Timeout(`timeout after ${ms} ms`)))
     work.then(resolve, reject).finally(cancel)
   })
 }

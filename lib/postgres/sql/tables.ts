@@ -63,27 +63,28 @@ export class Tables {
     now: number
   ): Promise<number | null> {
     const values = [room, anchor.number, anchor.token, anchor.drops, token, bodies.join('\n'), purpose, this.#clock(now)]
-    const [found] = await this.#call<{ append: Big | null }>('append', ...values)
+    const [found] = await this.#write<{ append: Big | null }>('append', ...values)
     return found?.append == null ? null : Number(found.append)
   }
 
   /** Without a snapshot, it returns no heads. */
   async poll(since: string | null, now: number): Promise<News> {
     const s = this.#schema
-    const [{ snapshot, epoch, heads, version }] = await this.database.poll(
+    const [{ snapshot, epoch, heads, version }] = await this.database.query(
       `select * from ${s}.poll($1, $2)`,
-      [since, this.#clock(now)]
+      [since, this.#clock(now)],
+      'polls'
     ) as [{ snapshot: string; epoch: string; heads: string | null; version: number }]
     checkVersion(version, s)
     return { snapshot, epoch, heads: JSON.parse(heads ?? '[]') as News['heads'] }
   }
 
   async create(room: string): Promise<void> {
-    await this.#call('create_room', room)
+    await this.#write('create_room', room)
   }
 
   async drop(room: string): Promise<void> {
-    await this.#call('drop_room', room)
+    await this.#write('drop_room', room)
   }
 
   /** Never repeat it after an error: another server may have taken the author meanwhile. */
@@ -118,7 +119,15 @@ export class Tables {
   }
 
   #call<Row>(name: string, ...values: unknown[]): Promise<Row[]> {
-    return this.database.query(`select * from ${this.#schema}.${name}(${values.map((_, i) => `$${i + 1}`).join()})`, values)
+    return this.database.query(this.#statementOf(name, values), values)
+  }
+
+  #write<Row>(name: string, ...values: unknown[]): Promise<Row[]> {
+    return this.database.write(this.#statementOf(name, values), values)
+  }
+
+  #statementOf(name: string, values: unknown[]): string {
+    return `select * from ${this.#schema}.${name}(${values.map((_, i) => `$${i + 1}`).join()})`
   }
 
   #clock(now: number): number | null {

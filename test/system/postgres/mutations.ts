@@ -44,8 +44,8 @@ const replace = replacerOf({
 function inSql(right: string, wrong: string): Patch {
   if (!installSql('name').includes(right)) throw new Error(`the schema no longer has: ${right}`)
   return replace('how a statement runs', (real) =>
-    function(text, values) {
-      return real.call(this, text.replace(right, wrong), values)
+    function(text, ...rest) {
+      return real.call(this, text.replace(right, wrong), ...rest)
     })
 }
 

@@ -1,0 +1,63 @@
+/**
+ * Finds the parts of a database's URL that libpq or another driver would read differently.
+ *
+ * They cause warnings, and no errors: a deployment may have run with them, and must find its data
+ * where it is. No warning shows a parameter's value, which may hold a password.
+ */
+import { modesByWord, tlsParameters, type Query } from './tls-mode.js'
+
+/** What `pg` reads besides TLS. */
+const used: ReadonlySet<string> = new Set([
+  ...['host', 'port', 'user', 'password', 'options', 'application_name', 'fallback_application_name', 'client_encoding'],
+  ...['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout', 'query_timeout'],
+  ...['sslnegotiation', 'channel_binding']
+])
+
+/** Parameters that ask for what holds anyway, or only label a connection. */
+const met = /^(pgbouncer=true|gssencmode=disable|sslsni=1|target_session_attrs=(read-write|primary)|supa=[\w.-]*)$/
+
+const ofSchema = 'the option schema, or the flag --schema, names the schema. Rooms do not move to another one by themselves'
+
+const advice: readonly (readonly [name: RegExp, text: string])[] = [
+  [/^(schema|currentSchema|search_path)$/i, ofSchema],
+  [/^(dbname|database|db)$/i, "the URL's path names the database"],
+  [/^(hostaddr|service|socket)$/i, 'write the address as the host'],
+  [/^sslcrl/, 'revoked certificates are accepted'],
+  [/ssl|tls|encrypt/i, 'TLS is set by sslmode, sslrootcert, sslcert and sslkey, joined by &']
+]
+
+export function doubtsAbout(text: string, query: Query, env: NodeJS.ProcessEnv): string[] {
+  return [...formDoubts(text, query), ...tlsDoubts(query, env), ...unknownNames(query)]
+}
+
+function* formDoubts(text: string, query: Query): Generator<string> {
+  if (/^\w+:\/\/[^/?]*@[^/?]*@/.test(text)) yield 'psql and pg_dump misread an @ in the user or password: write it as %40'
+  if (text.includes('#')) yield 'all behind the # is ignored: join parameters with &, and write a # as %23'
+  if ([...query.values()].some((value) => /[?;]\w+=/.test(value)))
+    yield 'a second ? or a ; separates no parameters: join them with &'
+  if (query.get('options')?.includes('search_path')) yield `search_path has no effect: ${ofSchema}`
+}
+
+function* tlsDoubts(query: Query, env: NodeJS.ProcessEnv): Generator<string> {
+  const source = query.has('sslmode') ? 'sslmode' : 'PGSSLMODE'
+  const word = query.get('sslmode') ?? (env['PGSSLMODE'] || undefined)
+  if (word !== undefined && !modesByWord.has(word))
+    yield `${source} has an unknown value: write verify-full, no-verify or disable`
+  if (query.get('sslcert') && !query.get('sslkey'))
+    yield "sslcert needs sslkey: the database's authority belongs into sslrootcert"
+  for (const name of ['sslrootcert', 'sslcert', 'sslkey']) {
+    const variable = `PG${name.toUpperCase()}`
+    if (env[variable] && !query.has(name)) yield `${variable} is ignored: add ${name} to the URL`
+  }
+}
+
+function* unknownNames(query: Query): Generator<string> {
+  // An unescaped & makes the rest of a password look like a name.
+  let isBehindPassword = false
+  for (const [name, value] of query) {
+    const isKnown = used.has(name) || tlsParameters.has(name) || met.test(`${name}=${value}`)
+    const [, remedy = 'remove it'] = advice.find(([pattern]) => pattern.test(name)) ?? []
+    if (!isKnown) yield `${isBehindPassword ? 'a parameter behind the password' : name} is not supported: ${remedy}`
+    isBehindPassword ||= /password|pwd/i.test(name)
+  }
+}

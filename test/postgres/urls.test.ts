@@ -1,0 +1,124 @@
+/**
+ * Tests how URLs of databases are read. test/system/postgres/tls.test.ts makes the connections.
+ */
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import pg from 'pg'
+import test from 'tape'
+import { roomsInPostgres } from '../../lib/postgres/index.js'
+import { DatabaseUrl } from '../../lib/postgres/url/database-url.js'
+import type { TlsOptions } from '../../lib/postgres/url/tls-files.js'
+import { Authority, skip } from '../support/certificates.js'
+import { thrown } from '../support/thrown.js'
+import { warningsIn } from './warnings.js'
+
+const url = 'postgres://app:hush@127.0.0.1/rooms'
+const read = (query: string, env = {}): DatabaseUrl => new DatabaseUrl(`${url}?${query}`, env)
+
+/** What a client of `pg` would check. It does not connect. */
+function checksOf(config: pg.ClientConfig): string {
+  const ssl = new pg.Client(config).ssl as TlsOptions | false
+  if (!ssl) return 'no TLS'
+  if (ssl.rejectUnauthorized === false) return 'nothing'
+  return `${ssl.ca ? 'own' : 'public'} authority, ${ssl.checkServerIdentity ? 'any' : 'this'} name`
+}
+
+test('checks certificates as pg 8 does, for each mix of its parameters', { skip }, (t) => {
+  warningsIn(t)
+  const authority = new Authority()
+  authority.of('db')
+  const choices = [
+    ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full', 'no-verify', 'DISABLE', ''].map((word) =>
+      `sslmode=${word}`
+    ),
+    ['ssl=true', 'ssl=1', 'ssl=0', 'ssl=no-verify'],
+    [`sslrootcert=${encodeURIComponent(join(authority.folder, 'ca.pem'))}`],
+    ['uselibpqcompat=true']
+  ]
+  const queries = choices.reduce((heads, tails) => heads.flatMap((head) => [head, ...tails.map((tail) => `${head}&${tail}`)]), [
+    ''
+  ])
+  const valid = queries.filter((query) => !/verify-ca(?!.*sslrootcert).*uselibpq/.test(query))
+  t.deepEqual(
+    valid.filter((query) => checksOf(read(query).openConfig()()) !== checksOf({ connectionString: `${url}?${query}` })),
+    []
+  )
+  t.equal(thrown(() => read('sslmode=verify-ca&uselibpqcompat=true')), 'ERR_OPTION')
+  t.end()
+})
+
+test('turns TLS on, and warns, when a URL asks for it in a way that pg ignores', (t) => {
+  const separators = ['?', ';', '&amp;', '& '].map((sign) => `pgbouncer=true${sign}sslmode=verify-full`)
+  const names = ['sslMode=require', 'ssl-mode=REQUIRED', 'SSL Mode=Require', 'requiressl=1', 'tls=true', 'sslaccept=strict']
+  for (const query of [...separators, ...names, '?sslmode=require', 'application_name=pub?ssl=true']) {
+    t.equal(read(query).tls, 'verify-full', query)
+    t.notDeepEqual(read(query).doubts, [], query)
+  }
+  t.equal(read('ssl=true&sslMode=disable').tls, 'verify-full', 'no such spelling turns it off')
+  t.end()
+})
+
+test('takes the parameters that hosting services print, without a warning', (t) => {
+  const modes = {
+    'sslmode=require&channel_binding=require&options=endpoint%3Dep-1': 'verify-full',
+    'channel_binding=require': 'verify-full',
+    'sslmode=require&supa=base-pooler.x&pgbouncer=true': 'verify-full',
+    'sslmode=require&sslrootcert=system&uselibpqcompat=true': 'verify-full',
+    'ssl=require': 'verify-full',
+    'ssl=false': 'disable',
+    'host=/cloudsql/project:region:name': 'unset'
+  }
+  for (const [query, mode] of Object.entries(modes)) t.deepEqual([read(query).tls, ...read(query).doubts], [mode], query)
+  t.equal(read('', { PGSSLMODE: 'require' }).tls, 'verify-full')
+  t.end()
+})
+
+test('warns of what has no effect, and shows no password', (t) => {
+  const warnings = warningsIn(t)
+  const words = {
+    'schema=staging': /--schema/,
+    'options=-c%20search_path%3Dstaging': /--schema/,
+    'dbname=other': /dbname.*path/,
+    'connect_timeout=10': /connect_timeout/,
+    'sslmode=requrie': /sslmode/,
+    'sslcert=ca.pem': /sslrootcert/,
+    'password=a&hush': /behind the password/,
+    'host=db?password=hush': /&/,
+    'user=app#hush': /%23/
+  }
+  for (const [query, word] of Object.entries(words)) {
+    roomsInPostgres(`${url}?${query}`)
+    t.match(warnings.at(-1) ?? '', word, query)
+    t.doesNotMatch(warnings.splice(0).join(), /hush/)
+  }
+  t.match(new DatabaseUrl(url.replace('hush', 'a@b')).doubts.join(), /%40/)
+  t.match(read('', { PGSSLROOTCERT: 'ca.pem', PGSSLMODE: 'REQUIRE' }).doubts.join(), /PGSSLMODE.*PGSSLROOTCERT/)
+  t.end()
+})
+
+test('refuses a URL with which no connection can work', (t) => {
+  for (const text of [`${url}?ssl=maybe`, `${url};password=hush`, 'postgres://a,b/rooms', 'postgres://a:1,b:2/rooms']) {
+    t.equal(thrown(() => roomsInPostgres(text)), 'ERR_OPTION', text)
+  }
+  t.end()
+})
+
+test('names the address that pg dials when the query or the environment gives it', (t) => {
+  t.equal(read('port=6432').label, '127.0.0.1:6432/rooms')
+  t.equal(new DatabaseUrl('postgres://', { PGHOST: 'db', PGDATABASE: 'app' }).label, 'db/app')
+  t.end()
+})
+
+test('takes a renewed file for a new connection, and the last one while it is missing', { skip }, (t) => {
+  const authority = new Authority()
+  const { cert } = authority.of('db')
+  const file = join(authority.folder, 'ca.pem')
+  const configOf = read(`sslrootcert=${encodeURIComponent(file)}`).openConfig()
+  const first = configOf()
+  writeFileSync(file, cert)
+  const renewed = configOf()
+  t.notDeepEqual(renewed, first)
+  rmSync(file)
+  t.deepEqual(configOf(), renewed)
+  t.end()
+})
