@@ -13,15 +13,17 @@ import { Terminal } from '../common/terminal.js'
 import { figure, plain } from '../common/text.js'
 import { PubDatabase, PubFolder, storageAt, type PubStorage } from '../groups/storage.js'
 
-export type CopyFlags = { host: string; json?: boolean }
+export type CopyFlags = { host: string; schema?: string; json?: boolean }
 
 type Progress = (done: number, total: number) => void
 
 /** The pause between two lines of progress in a log. */
 const noteMs = 5_000
 
-export async function copyJournal(source: string, target: string, { host, json = false }: CopyFlags): Promise<void> {
-  const [from, to, terminal] = [storageAt(source), storageAt(target), new Terminal(json)]
+export async function copyJournal(source: string, target: string, { host, schema, json = false }: CopyFlags): Promise<void> {
+  const from = storageAt(source, { schema })
+  const to = storageAt(target, { schema })
+  const terminal = new Terminal(json)
   const copyRooms = copierOf(from, to, host)
   try {
     const records = await from.withAdmissions(false, (admissions) => admissions.read(0))

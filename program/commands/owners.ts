@@ -2,6 +2,7 @@
  * Defines the commands `token` and `group`, for the operator of a pub. `../groups/operate.ts` runs them.
  */
 import type { Command } from 'commander'
+import { schemaFlag } from '../common/database-url.js'
 import { flag, numberFlag, sizeFlag, textFlag } from '../common/flags.js'
 import type { OperatorFlags } from '../groups/operate.js'
 
@@ -46,6 +47,7 @@ function groupCommands(group: Command): void {
 function below(parent: Command, usage: string, example: string): Command {
   return parent.command(usage)
     .addOption(textFlag('--journal <folder>', "the pub's folder, or its postgres:// URL").makeOptionMandatory())
+    .addOption(schemaFlag())
     .addOption(flag('--json', 'print JSON'))
     .addHelpText('after', `\nExample:\n  $ pull-gossip ${parent.name()} ${example} --journal rooms`)
 }

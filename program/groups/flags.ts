@@ -68,6 +68,7 @@ const reasons: Record<keyof HostFlags, string | null> = {
   tlsKey: null,
   tlsCa: null,
   journal: null,
+  schema: null,
   durable: null,
   restored: null,
   http: null,

@@ -21,7 +21,7 @@ import type { PubLog } from './log.js'
 import { hostOfRoom } from './room-host.js'
 import type { RoomState } from './shapes.js'
 import { concernsAllRooms } from './storage-faults.js'
-import { PubFolder, storageAt, type PubStorage } from './storage.js'
+import { PubFolder, type PubStorage } from './storage.js'
 import { countServed, keptMsOf, surveyOf, type Survey } from './survey.js'
 import type { TicketChange, Tickets } from './tickets.js'
 import { roomsNear } from './typos.js'
@@ -63,8 +63,13 @@ export class Groups {
   }
 
   /** Rejects as `createPub` does. */
-  static async open({ host, durable, restored }: HostFlags, settings: Settings, tickets: Tickets, log: PubLog): Promise<Groups> {
-    const storage = storageAt(settings.journal, { durable, limits: settings.store })
+  static async open(
+    { host, restored }: HostFlags,
+    settings: Settings,
+    storage: PubStorage,
+    tickets: Tickets,
+    log: PubLog
+  ): Promise<Groups> {
     const { bytesMax, ...storeLimits } = settings.store
     const platform = {
       network: processNetwork,

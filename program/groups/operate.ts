@@ -16,6 +16,7 @@ import { Tickets } from './tickets.js'
 
 export type OperatorFlags = {
   journal: string
+  schema?: string
   tickets?: string
   json?: boolean
   roomsMax?: number
@@ -106,7 +107,7 @@ async function operate(
 ): Promise<void> {
   const terminal = new Terminal(flags.json === true)
   const tickets = flags.tickets === undefined ? null : await Tickets.open(flags.tickets)
-  const storage = storageAt(flags.journal)
+  const storage = storageAt(flags.journal, { schema: flags.schema })
   const { canCreate = false } = flags
   if (canCreate && storage instanceof PubFolder && storage.isNew)
     terminal.note(`no pub has used ${storage.place} yet: start the pub with the same --journal`)

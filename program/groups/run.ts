@@ -7,6 +7,7 @@ import { withLimits } from '../../lib/base/limits.js'
 import { Transports } from '../../lib/node/links/transports.js'
 import { nodeNetwork } from '../../lib/node/network.js'
 import { ws, type WebSocketOptions } from '../../lib/transport/ws.js'
+import { withoutDatabases } from '../common/database-url.js'
 import { Failure, messageOf } from '../common/failure.js'
 import { followFileMs } from '../common/limits.js'
 import { Terminal } from '../common/terminal.js'
@@ -16,12 +17,14 @@ import { exitOnSignal, logWarnings, lossOf, startProcess } from '../host/process
 import type { HostFlags } from '../host/run.js'
 import { Servers } from '../host/servers.js'
 import { startBasicUpkeep, warnerOf } from '../host/upkeep.js'
+import { whenDatabaseAnswers } from './database-wait.js'
 import { settingsOf } from './flags.js'
 import { Groups } from './groups.js'
 import { Inbound } from './inbound.js'
 import { PubLog } from './log.js'
 import type { Proxies } from './proxies.js'
 import { routesOf } from './routes.js'
+import { PubDatabase, storageAt } from './storage.js'
 import { Tickets } from './tickets.js'
 
 /** Runs a pub until a signal arrives. `notes` are warnings about the flags, for the log. */
@@ -40,7 +43,9 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
   for (const why of mistakesIn(flags)) log.say('certificate', { why }, why)
   log.noteSockets(endpoints.socket)
   logWarnings(log)
-  const groups = await Groups.open(flags, settings, tickets, log)
+  const storage = storageAt(settings.journal, { schema: flags.schema, durable: flags.durable, limits: settings.store })
+  const groups = await whenDatabaseAnswers(() => Groups.open(flags, settings, storage, tickets, log), log, stopped)
+  if (groups === null) return lines.end()
   const failed = failureOf(groups, log)
   const inbound = new Inbound(groups, withLimits(settings.store), settings.proxies, log)
   const servers = new Servers()
@@ -50,7 +55,9 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
     const routes = routesOf(groups, inbound, () => expiry)
     await inbound.listen(transports, uris)
     await servers.open(endpoints, log, { socket: routes, http: routes })
-    log.announce('journal', groups.storage.place, `its journal is ${groups.storage.place}`)
+    const place = withoutDatabases(storage.place)
+    log.announce('journal', place, `its journal is ${place}`)
+    if (storage instanceof PubDatabase) storage.describeIn(log)
     log.noteStrays(groups.strays)
     log.noteTickets(null, await groups.countServed())
     await Promise.race([stopped, failed, followTickets(groups, log)])

@@ -10,14 +10,16 @@ import { realTime } from '../../lib/base/time.js'
 import { turnOf } from '../../lib/base/turns.js'
 import { withHome } from '../../lib/journal/home.js'
 import type { JournalOptions } from '../../lib/journal/open.js'
-import { roomsInPostgres, type PostgresStorage } from '../../lib/postgres/index.js'
+import { roomsInPostgres, type PostgresOptions, type PostgresStorage } from '../../lib/postgres/index.js'
 import type { SharedRooms } from '../../lib/postgres/shared-rooms.js'
 import { AdmissionTable } from '../../lib/postgres/sql/admission-table.js'
+import type { TlsMode } from '../../lib/postgres/url/tls-mode.js'
 import type { Rooms } from '../../lib/rooms/rooms.js'
 import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
 import type { RoomJournals } from '../../lib/rooms/storage/journals.js'
 import { databaseUrlIn } from '../common/database-url.js'
 import { exits, Failure } from '../common/failure.js'
+import type { Log } from '../host/base-log.js'
 
 type Sizes = ReadonlyMap<string, number>
 type Work<Result> = (admissions: AdmissionStorage) => Promise<Result>
@@ -45,11 +47,19 @@ const filesAtOnce = 250
 const sizesRatio = 50
 const sizesMsMin = 5_000
 
+const tlsTexts: Record<TlsMode, string> = {
+  unset: 'no TLS',
+  disable: 'no TLS',
+  'no-verify': 'TLS, without a check of the certificate',
+  'verify-ca': "TLS, and checks the certificate's authority, but not its name",
+  'verify-full': 'TLS, and checks the certificate'
+}
+
 /** @throws Failure or GossipError for a URL that is not valid. */
-export function storageAt(given: string, options: JournalOptions = {}): PubStorage {
+export function storageAt(given: string, { schema, ...options }: JournalOptions & Pick<PostgresOptions, 'schema'>): PubStorage {
   if (given === '') throw new Failure('a folder or a postgres:// URL is needed, and the text is empty.', exits.usage)
   const url = databaseUrlIn(given)
-  return url === null ? new PubFolder(given, options) : new PubDatabase(roomsInPostgres(url))
+  return url === null ? new PubFolder(given, options) : new PubDatabase(roomsInPostgres(url, { schema }))
 }
 
 export class PubFolder implements PubStorage {
@@ -117,6 +127,13 @@ export class PubDatabase implements PubStorage {
 
   constructor(readonly journal: PostgresStorage) {
     this.place = `PostgreSQL (${journal.label})`
+  }
+
+  /** Logs the schema, and how the connection is protected. */
+  describeIn(log: Log): void {
+    const { schema } = this.journal.settings
+    const tls = this.journal.tls ?? 'unset'
+    log.say('database', { schema, tls }, `it uses the schema ${schema}; its connection to the database has ${tlsTexts[tls]}`)
   }
 
   /** All servers have one name towards members, who then meet the same peer at each dial. */

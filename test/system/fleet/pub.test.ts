@@ -167,6 +167,23 @@ test('is alive but not ready while its database is away, and never shows the pas
   t.notOk([pub.out, pub.err, ...answers.map(({ body }) => body)].join().includes(password))
 })
 
+test('waits for a database that starts late, and says where it stores', { skip }, async (t) => {
+  const cluster = await clusterOf()
+  const place = ['--journal', await newDatabase(), '--schema', 'staging']
+  const flags = ['--tickets', filesOf('').file, '--listen', 'ws://127.0.0.1:0', ...place]
+  await cluster.stop()
+  const pub = new Program(t, program, 'host', ...flags)
+  const stopped = new Program(t, program, 'host', ...flags)
+  for (const one of [pub, stopped]) await one.says(/it waits .*ECONNREFUSED/)
+  stopped.signal('SIGTERM')
+  t.equal((await stopped.end).code, 0)
+  await cluster.start()
+  await pub.says(/schema staging.*no TLS/)
+  await says(t, ['token', 'issue', 'ann', ...place])
+  t.match((await run(['token', 'list', ...place.slice(0, 2)])).err, /no rooms in the schema "gossip"/)
+  t.match(await says(t, ['journal', 'copy', ...place.slice(1), scratchFolder()]), /with tokens/)
+})
+
 test('names the cause, and not the password, when it cannot use a database', { skip: skip || noOpenssl }, async (t) => {
   const [cluster, url, authority] = [await clusterOf(), await newDatabase(), new Authority()]
   const { cert, key } = authority.of('db', { extension: 'subjectAltName=DNS:localhost' })

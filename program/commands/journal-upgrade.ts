@@ -1,0 +1,20 @@
+/**
+ * Runs `pull-gossip journal upgrade`: brings a schema in PostgreSQL to this version's revision.
+ */
+import { roomsInPostgres } from '../../lib/postgres/index.js'
+import { upgrade } from '../../lib/postgres/sql/install.js'
+import { databaseUrlIn } from '../common/database-url.js'
+import { exits, Failure } from '../common/failure.js'
+import { Terminal } from '../common/terminal.js'
+import { plain } from '../common/text.js'
+
+export type UpgradeFlags = { schema?: string; json?: boolean }
+
+export async function upgradeSchema(given: string, { schema, json = false }: UpgradeFlags): Promise<void> {
+  const url = databaseUrlIn(given)
+  if (url === null) throw new Failure('`journal upgrade` takes a postgres:// URL. A folder needs no upgrade.', exits.usage)
+  const database = await roomsInPostgres(url, { schema }).connect(false)
+  const revision = await upgrade(database).finally(() => database.close())
+  const text = `the schema ${database.schema} in PostgreSQL (${database.label}) is current: revision ${revision}`
+  new Terminal(json).answer({ schema: database.schemaName, revision }, () => plain(text))
+}
