@@ -12,6 +12,7 @@ export { Anchors } from './anchors.js'
 export const memberRules: Cautions = {
   resendsUnconfirmed: false,
   movesCopiedWrites: false,
+  sendsOwnLast: true,
   nameRules: (replica) => new MemberNames(replica)
 }
 

@@ -7,7 +7,7 @@ import { ignore } from '../../../lib/base/pull.js'
 import { distinct } from '../../../lib/host/store/handles/index.js'
 import { admissionsInMemory } from '../../admission/memory.js'
 import { Profile, type SimTab } from '../world/profile.js'
-import type { Story } from '../world/world.js'
+import type { Story, World } from '../world/world.js'
 
 async function fill(tab: SimTab, id: string): Promise<void> {
   tab.groups.on('filling', ignore)
@@ -17,7 +17,61 @@ async function fill(tab: SimTab, id: string): Promise<void> {
   await assert.rejects(tab.groups.ready(id), { code: 'ERR_FULL' })
 }
 
+/** Bob saves notes, and logs out. */
+async function saveNotes(world: World, id: string, link: string): Promise<void> {
+  const bob = await world.member('bob', link)
+  bob.groups.on('filling', ignore)
+  await bob.use(id, (store) => {
+    for (let i = 0; i < 40; i += 1) store.register(`note/${i}`).write('See you all on Thursday')
+  })
+  await bob.groups.erase()
+}
+
+function countNotes(tab: SimTab, id: string): Promise<number> {
+  return tab.use(id, (store) => store.names().filter(({ name }) => name.startsWith('note/')).length)
+}
+
+/** Begins a call on a device that has no space for Bob's notes. */
+async function beginWithoutSpace(world: World, call: 'move' | 'renew'): Promise<{ small: SimTab; id: string }> {
+  const { ann, id, link } = await world.family()
+  const small = await ann.profile.tab({ options: () => ({ limits: { cellsMax: 20 } }) })
+  small.groups.on('filling', ignore)
+  await saveNotes(world, id, link)
+  await assert.rejects(small.groups[call](id, { timeoutMs: 5_000 }), { code: 'ERR_TIMEOUT', message: /limits.*discard/ })
+  assert.ok(world.pub.rooms.has(id))
+  return { small, id }
+}
+
 export const moveStories = {
+  async "keeps saved writes before the owner's unsent ones when a full group moves"(world) {
+    await world.startPub({ quota: { bytesMax: 60_000 } })
+    const { ann, id, link } = await world.family()
+    ann.groups.on('filling', ignore)
+    await saveNotes(world, id, link)
+    await fill(ann, id)
+    const cem = await (await world.person('cem')).tab()
+    await cem.groups.on('filling', ignore).join(await ann.groups.move(id))
+    await world.sleep(3_000)
+    assert.deepEqual([await countNotes(cem, id), await cem.items(id)], [40, ['milk']])
+  },
+
+  async 'finishes a move or renewal only when the device has space for all saved writes'(world) {
+    for (const call of ['move', 'renew'] as const) {
+      const { small } = await beginWithoutSpace(world, call)
+      const large = await small.profile.tab()
+      await world.sleep(3_000)
+      const { id = '', link = '' } = large.groups.list.value.at(-1) ?? {}
+      assert.equal(await countNotes(await world.member('cem', link), id), 40)
+    }
+  },
+
+  async 'moves without the writes that the device refuses when the caller says discard'(world) {
+    const { small, id } = await beginWithoutSpace(world, 'move')
+    const link = await small.groups.move(id, { discard: true, timeoutMs: 2_000 })
+    assert.deepEqual(await (await world.member('cem', link)).items(id), ['milk'])
+    assert.match(small.errors.join(), /ERR_LOST/)
+  },
+
   async 'shuts a removed member out, whose copy is then read-only'(world) {
     const { ann, id, link } = await world.family()
     const eve = await world.member('eve', link)
