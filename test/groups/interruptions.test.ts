@@ -65,3 +65,39 @@ for (const call of ['move', 'renew', 'leave', 'erase'] as const) {
     t.deepEqual(failures.slice(0, 5), [], `${seeds.length} of ${count} cases`)
   })
 }
+
+/** Resolves with whether the tab has stopped before the copy was done. */
+async function interruptCopy(world: World, fault: Fault, at: number): Promise<boolean> {
+  const { ann, ann: { profile }, id } = await world.family()
+  let steps = 0
+  const isStopped = await new Promise<boolean>((resolve, reject) => {
+    ann.thread.onStep = () => {
+      steps += 1
+      if (steps !== at) return
+      ann[fault]()
+      resolve(true)
+    }
+    ann.groups.copy(id).then(() => resolve(false), reject)
+  })
+  ann.thread.onStep = ignore
+  await profile.tab()
+  ann.wake()
+  await world.sleep(8_000)
+  const next = await profile.tab()
+  for (const group of next.groups.list.value) assert.deepEqual(await next.savedItems(group.id), ['milk'])
+  await next.groups.erase()
+  assertErased(profile)
+  return isStopped
+}
+
+test('leaves a whole copy or none when a tab stops during copy', slow, async (t) => {
+  for (const fault of ['crash', 'freeze', 'quit'] as const) {
+    let steps = 0
+    for (let isStopped = true; isStopped; steps += 1) {
+      await play(async (world) => {
+        isStopped = await interruptCopy(world, fault, steps + 1)
+      })
+    }
+    t.ok(steps > 3, `${fault} at each of ${steps} steps`)
+  }
+})

@@ -97,6 +97,19 @@ const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]>
       return self['context'].admissions.rules.ticketOf(room) !== undefined
     })
   ],
+  'a replay leaves the first room open': [
+    'brings a moved group to a new pub, where the removed member waits beside a late one',
+    () => plant(Rules.prototype, (one) => one['replay'], (self, right, asker, first, ...later) => {
+      const change = right(asker, first, ...later)
+      return change && { ...change, rooms: [...change.rooms ?? [], ...self.admit(asker, first)?.rooms ?? []] }
+    })
+  ],
+  "a replay takes another owner's room": [
+    'copies a group when the removed member has come first to an empty pub',
+    () => plant(Rules.prototype, (one) => one['replay'], (self, right, asker, first, ...later) => {
+      return right(self.ledger.room(first.room)?.owner ?? asker, first, ...later)
+    })
+  ],
   'a pub replaces a room twice': [
     'lets one of two moves win when two devices of the owner move at once',
     () => plant(Rules.prototype, (one) => one['isRetired'], () => false)

@@ -1,21 +1,21 @@
 /**
- * Copies the live values of a store, with their expiries, for a renewal.
+ * Copies the live values of a store, with their expiries, for a renewal or a copy of a group.
  */
-import { isGossipError, misuse, shown } from '../../base/errors.js'
+import { GossipError, isGossipError, misuse, shown } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import type { Until, WriteOptions } from '../../host/store/handles/handle.js'
 import type { Entry } from '../../host/store/names.js'
 import type { Numbers } from '../../protocol/kinds/numbers.js'
 import type { GroupStore } from '../device.js'
 
-/** @throws GossipError `ERR_OPTION` if the store has a value that a renewal would lose. */
+/** @throws GossipError `ERR_OPTION` if the store has a value that a copy would lose. */
 export function checkCopyable(store: GroupStore): void {
   for (const named of store.names()) if (!['register', 'set'].includes(named.kind)) numbersOf(store, named)
 }
 
 /**
- * Resolves with the errors of the names that could not be copied. The old room is retired by now, so
- * one such name must not stop the others.
+ * Resolves with the errors of the names that could not be copied. A renewal has retired the old
+ * room by now, so one such name must not stop the others.
  */
 export async function copyValues(from: GroupStore, to: GroupStore): Promise<Error[]> {
   const errors: Error[] = []
@@ -28,6 +28,12 @@ export async function copyValues(from: GroupStore, to: GroupStore): Promise<Erro
     }
   }
   return errors
+}
+
+export function leftBehindError(work: 'renewal' | 'copy', errors: Error[]): GossipError {
+  const [cause] = errors
+  const problem = `the ${work} has left ${errors.length} names behind, which stay readable in the old group.`
+  return new GossipError('ERR_OPTION', `${problem} ${cause?.message}`, { cause })
 }
 
 function copy(from: GroupStore, to: GroupStore, { kind, name, value }: Entry): void {
@@ -49,6 +55,6 @@ function expiryOf({ expire }: { expire: Until | null }): WriteOptions {
 function numbersOf(store: GroupStore, { kind, name }: Omit<Entry, 'value'>): Numbers<unknown> {
   const counter = store.gossip.kinds.counters.find((one) => one.kind === kind)
   if (counter !== undefined) return counter.numbers
-  const problem = `renew copies counters, registers and sets, but ${shown(name)} is of the kind ${shown(kind)}`
+  const problem = `renew and copy take counters, registers and sets, but ${shown(name)} is of the kind ${shown(kind)}`
   throw misuse(`${problem}: { discard: true } leaves it behind`)
 }

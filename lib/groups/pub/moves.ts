@@ -17,7 +17,7 @@ import type { GroupStore } from '../device.js'
 import { invitationOf } from '../invitation.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
 import type { Siblings } from '../tabs/siblings.js'
-import { copyValues } from './copy.js'
+import { copyValues, leftBehindError } from './copy.js'
 import type { PubLink, Visit } from './pub-link.js'
 import { refusalIn } from './replay.js'
 import { markSent, type SentWrites } from './sent-writes.js'
@@ -136,11 +136,10 @@ export class Moves {
       groups.push(newGroup({ ...next, isCreator: true, isOwner: true, replaced: [...row.replaced, row.room] }))
       Object.assign(row, { gone: 'renewed', move: null, replaced: [] })
       if (errors.length === 0) markSent(row, written)
+      // The pub will delete those names, so `leave` must not take this copy for a spare one.
+      else if (!move.discard) row.isLacking = true
     })
-    const [cause] = errors
-    if (cause === undefined) return
-    const problem = `the renewal has left ${errors.length} names behind, which stay readable in the old group.`
-    this.context.report(new GossipError('ERR_OPTION', `${problem} ${cause.message}`, { cause }), id)
+    if (errors.length > 0) this.context.report(leftBehindError('renewal', errors), id)
   }
 
   /** An earlier attempt may have succeeded, with a token that this tab lacks. The new secret must then stay. */

@@ -65,6 +65,15 @@ export const moveStories = {
     }
   },
 
+  async 'keeps the old group from a logout when a renewal has left a value behind unasked'(world) {
+    const { ann: { profile }, id } = await world.family()
+    const ann = await profile.tab({ options: (one) => (one === id ? {} : { limits: { bodyBytesMax: 500 } }) })
+    await ann.use(id, (store) => store.register('long').write('x'.repeat(1_000)))
+    await ann.groups.ready(id)
+    await ann.groups.renew(id)
+    await assert.rejects(ann.groups.erase(), { code: 'ERR_UNSENT' })
+  },
+
   async 'moves without the writes that the device refuses when the caller says discard'(world) {
     const { small, id } = await beginWithoutSpace(world, 'move')
     const link = await small.groups.move(id, { discard: true, timeoutMs: 2_000 })
