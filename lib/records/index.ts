@@ -2,6 +2,8 @@
  * Public API of `pull-gossip/records`.
  */
 export { records } from './open.js'
+export { presence } from './presence/open.js'
+export type { Presence } from './presence/presence.js'
 export type { InsertOptions, Place, Records } from './records.js'
 export type { InvalidRow, Row } from './row-reader.js'
 export type { Rows } from './rows.js'

@@ -3,17 +3,19 @@
  */
 import { highestStamp, type RegisterKind, type Written } from '../../protocol/kinds/register.js'
 import type { Change } from '../../protocol/log/change.js'
+import { momentOf } from '../../protocol/log/expire-time.js'
 import { markerKindOf } from '../../protocol/log/marker-names.js'
 import { copyOf, scanNames } from '../../protocol/log/name-scan.js'
 import type { Name } from '../../protocol/log/names.js'
+import { isDoubtful } from '../../protocol/replica/acceptance.js'
 import type { Core } from './core.js'
 
 const kind = 'register'
 const markerKind = /* @__PURE__ */ markerKindOf(kind)
 
-/** Yields the names of all registers in batches, also those of deleted ones. The caller may pause between batches. */
-export function* registerNames(core: Core): Generator<string[], void, undefined> {
-  for (const batch of scanNames(core.replica.log.names, '')) {
+/** Yields the names of registers in batches, also those of deleted ones. The caller may pause between batches. */
+export function* registerNames(core: Core, prefix = ''): Generator<string[], void, undefined> {
+  for (const batch of scanNames(core.replica.log.names, prefix)) {
     yield batch.filter((name) => name.kind === kind).map(({ text }) => copyOf(text))
   }
 }
@@ -21,6 +23,21 @@ export function* registerNames(core: Core): Generator<string[], void, undefined>
 /** A register's value as JSON; null if it has none. */
 export function registerText(core: Core, name: string): string | null {
   return (core.replica.kind(kind) as RegisterKind).latest(liveName(core, kind, name))
+}
+
+/** When a register expires, even a cleared one; `Infinity` for never. Null if it is absent. */
+export function registerExpiry(core: Core, name: string): number | null {
+  const found = liveName(core, kind, name)
+  return found === undefined ? null : momentOf(core.replica.nameRules.endOf(found))
+}
+
+/** Whether any peer has this host's last write of a register, or all peers lack it and refuse changes. */
+export function deliveryOf({ replica }: Core, name: string): 'acknowledged' | 'refused' | 'unknown' {
+  const cell = replica.nameRules.find(kind, name)?.find(replica.own, '')
+  const sessions = [...replica.sessions].filter(({ peer }) => peer !== null)
+  if (cell === undefined || sessions.length === 0) return 'unknown'
+  if (sessions.some(({ peer }) => peer?.covers(cell.author, cell.seq) === true)) return 'acknowledged'
+  return sessions.every(({ refusedByPeer }) => isDoubtful(refusedByPeer)) ? 'refused' : 'unknown'
 }
 
 /** The hosts that have cleared or deleted a register, even if a later write gave it a value again. */

@@ -1,0 +1,179 @@
+/**
+ * Keeps this host's stay at one place: writes the heartbeats, and leaves. Nothing here throws.
+ *
+ * 1. All stores of a host share the stay. The latest call of `here` that has not ended counts.
+ * 2. Heartbeats need a connected peer that does not refuse them. Leaving is always written.
+ * 3. A hidden tab begins no stay: it may have borrowed a spare journal, which has another host.
+ */
+import { GossipError, isGossipError, shown } from '../../base/errors.js'
+import type { Json } from '../../base/json.js'
+import { ignore } from '../../base/pull.js'
+import { warn } from '../../base/warn.js'
+import type { Core } from '../../host/core/core.js'
+import { deliveryOf } from '../../host/core/inspect-registers.js'
+import { isSigned } from '../../host/core/inspect.js'
+import type { BasicStore } from '../../host/store/basic-store.js'
+import { stayName, visitorAt } from './names.js'
+import type { Stays } from './stays.js'
+
+declare const globalThis: Partial<EventTarget> & { document?: { hidden: boolean } }
+
+/** Browsers run the timers of a long-hidden tab once a minute. */
+const beatMs = 60_000
+
+/** Allows for one late heartbeat, and a minute between two clocks. */
+const lifeMs = 180_000
+
+/** A peer does not say which change it refused. By this time it has acknowledged the others. */
+const answerMs = 5_000
+
+const pageEvents = ['pagehide', 'pageshow', 'visibilitychange']
+
+/** One call of `here`. `text` is `who` as JSON. */
+type Call = { store: BasicStore; text: string }
+
+export class OwnStay {
+  readonly visitor: string
+  /** The stay's register; empty before the first call. */
+  name = ''
+  #calls: Call[] = []
+  /** Whether `name` was never written. */
+  #isNameNew = false
+  /** Whether the last heartbeat was left out. */
+  #isOwed = false
+  #isRefused = false
+  #isPageGone = false
+  readonly #reportedCodes = new Set<string>()
+  #cancelTimer: () => void = ignore
+  #stopListening: () => void = ignore
+
+  constructor(
+    private readonly core: Core,
+    private readonly place: string,
+    private readonly stays: Stays,
+    private readonly onChange: () => void
+  ) {
+    this.visitor = visitorAt(place, core.host, isSigned(core))
+  }
+
+  /** This host's `who` as JSON; null while it is not here. */
+  get text(): string | null {
+    return this.#calls.at(-1)?.text ?? null
+  }
+
+  /** Adds a call, and returns a function that ends it. Closing the store ends it too. */
+  add(store: BasicStore, text: string): () => void {
+    const call = { store, text }
+    const end = (): void => {
+      store.lastWrites.delete(end)
+      this.#remove(call)
+    }
+    store.lastWrites.add(end)
+    if (this.#calls.length === 0) this.#listen()
+    this.#calls.push(call)
+    this.#beat()
+    return end
+  }
+
+  #remove(call: Call): void {
+    const isLatest = call === this.#calls.at(-1)
+    this.#calls = this.#calls.filter((other) => other !== call)
+    if (!isLatest) return
+    if (this.#calls.length > 0) return this.#beat()
+    this.#cancelTimer()
+    this.#stopListening()
+    this.#leave(call.store)
+    this.onChange()
+  }
+
+  #beat(): void {
+    const call = this.#calls.at(-1)
+    if (call === undefined) return
+    this.#reviewIn(beatMs)
+    this.#chooseName()
+    this.onChange()
+    this.#isOwed = !this.#canBeat
+    if (this.#isOwed) return
+    this.#isNameNew = false
+    const expire = this.core.clock() + lifeMs
+    this.#tryWrite(call.store, () => call.store.register(this.name).write(JSON.parse(call.text) as Json, { expire }))
+  }
+
+  get #canBeat(): boolean {
+    if (this.#isPageGone || this.#isRefused) return false
+    if (this.#isNameNew && globalThis.document?.hidden === true) return false
+    return this.core.peers().some(({ connected }) => connected)
+  }
+
+  /** Continues this host's live stay, also one from before a reload. */
+  #chooseName(): void {
+    const live = this.stays.latest().get(this.visitor)
+    if (live === undefined && this.#isNameNew) return
+    this.name = live ?? stayName(this.visitor, this.core.clock())
+    this.#isNameNew = live === undefined
+  }
+
+  #leave(store: BasicStore): void {
+    const register = store.register(this.name)
+    if (register.value !== undefined) this.#tryWrite(store, () => register.clear({ expire: register.expire ?? undefined }))
+  }
+
+  #reviewIn(ms: number): void {
+    this.#cancelTimer()
+    this.#cancelTimer = this.core.time.after(ms, () => this.#review(), true)
+  }
+
+  #review(): void {
+    const delivery = deliveryOf(this.core, this.name)
+    if (delivery !== 'unknown') this.#isRefused = delivery === 'refused'
+    if (this.#isRefused) {
+      const remedy = 'The event refused has the reason: allow writes at that place, free space, or correct the clock.'
+      this.#report(this.#calls.at(-1)?.store, 'ERR_RIGHT', `its peers refuse the heartbeats, which have stopped. ${remedy}`)
+    }
+    this.#beat()
+  }
+
+  #listen(): void {
+    const detach = this.core.attach({
+      notify: (event, ..._) => {
+        if (event === 'connect') this.#isRefused = false
+        if (event === 'obstacle') this.#reviewIn(answerMs)
+        // A sync may bring a stay from before a restart, which would hide the present one.
+        if (event === 'sync' && (this.#isOwed || this.stays.latest().get(this.visitor) !== this.name)) this.#beat()
+      }
+    })
+    for (const type of pageEvents) globalThis.addEventListener?.(type, this.#hearPage)
+    this.#stopListening = () => {
+      detach()
+      for (const type of pageEvents) globalThis.removeEventListener?.(type, this.#hearPage)
+      this.#isPageGone = false
+    }
+  }
+
+  readonly #hearPage = ({ type }: Event): void => {
+    if (type !== 'visibilitychange') this.#isPageGone = type === 'pagehide'
+    const call = this.#calls.at(-1)
+    if (this.#isPageGone && call !== undefined) this.#leave(call.store)
+    // The timer may have stood still, as in a frozen tab.
+    else if (globalThis.document?.hidden !== true) this.#beat()
+  }
+
+  #tryWrite(store: BasicStore, write: () => unknown): void {
+    try {
+      write()
+    } catch (error) {
+      if (!isGossipError(error)) return store.reportError(error)
+      // These only say that the store, the group or the stay is ending.
+      if (['ERR_CLOSED', 'ERR_LOCKED', 'ERR_EXPIRED'].includes(error.code)) return
+      this.#report(store, error.code, error.message)
+    }
+  }
+
+  /** Reports each code once. */
+  #report(store: BasicStore | undefined, code: GossipError['code'], reason: string): void {
+    if (this.#reportedCodes.has(code)) return
+    this.#reportedCodes.add(code)
+    const error = new GossipError(code, `others do not see this host at ${shown(this.place)}: ${reason}`)
+    if (store?.emitError(error) !== true) warn(error.message)
+  }
+}

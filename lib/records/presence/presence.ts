@@ -1,0 +1,79 @@
+/**
+ * Implements the handle that `presence` returns: it checks each `who`, also those of peers.
+ */
+import { misuse } from '../../base/errors.js'
+import { Shown } from '../../base/inspectable.js'
+import { flawIn, textOf } from '../../base/json.js'
+import { call, check } from '../../base/option-rules.js'
+import { ignore } from '../../base/pull.js'
+import type { BasicStore } from '../../host/store/basic-store.js'
+import { storable, validate, type StandardSchema } from '../schema.js'
+import type { Entries, Roster } from './roster.js'
+
+/** A live list of who is at a place. Create it with `presence`. */
+export class Presence<Who, Input = Who> extends Shown {
+  /** Nobody. `useValue` of `pull-gossip/react` renders this on a server. */
+  readonly initial: readonly (readonly [name: string, who: Who])[] = Object.freeze([])
+  private list = this.initial
+  /** The entries from which `list` was made. */
+  private entries: Entries | null = null
+
+  /** @internal */
+  constructor(
+    private readonly store: BasicStore,
+    private readonly roster: Roster,
+    private readonly schema: StandardSchema | undefined
+  ) {
+    super()
+  }
+
+  /** An entry for each host or client that is here, sorted by name. It is the same array until they change. */
+  get value(): Presence<Who>['initial'] {
+    this.refresh()
+    return this.list
+  }
+
+  /** The value that `JSON.stringify` shows: the entries. */
+  toJSON(): Presence<Who>['initial'] {
+    return this.value
+  }
+
+  /**
+   * Shows this host as `who`, and returns a function that leaves. Closing the store leaves too. A host
+   * has one entry: that of its latest call which has not left.
+   *
+   * Neither function throws because of the store. The store's event `error` reports failed writes.
+   *
+   * @throws GossipError `ERR_OPTION` if the schema rejects `who`, or a register cannot hold it.
+   */
+  here(who: Input): () => void {
+    const { bodyBytesMax, depthMax } = this.store.core.limits
+    const value = storable(this.schema, who, 'who', depthMax)
+    const text = textOf(value, bodyBytesMax, depthMax)
+    if (text === undefined) throw misuse(flawIn(value, 'who', bodyBytesMax, depthMax))
+    if (this.store.isClosed) return ignore
+    return this.roster.own.add(this.store, text)
+  }
+
+  /**
+   * Calls `listener` after a turn in which the entries have changed. Returns a function that ends the
+   * subscription; closing the store ends it too. Works without `this`.
+   *
+   * @throws GossipError `ERR_OPTION` if `listener` is not a function.
+   */
+  readonly subscribe = (listener: () => void): () => void => {
+    check('a listener', call, listener)
+    const stop = this.roster.listen(() => this.store.call(listener))
+    return this.store.valueListeners.untilClose(stop)
+  }
+
+  private refresh(): void {
+    const entries = this.roster.refresh()
+    if (entries === this.entries) return
+    this.entries = entries
+    this.list = Object.freeze(entries.flatMap(([name, text]) => {
+      const result = validate(this.schema, JSON.parse(text))
+      return result.issues ? [] : [[name, result.value as Who] as const]
+    }))
+  }
+}

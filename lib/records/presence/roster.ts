@@ -1,0 +1,74 @@
+/**
+ * Lists who is at one place, for all handles of a host. A heartbeat that changes nothing calls no listener.
+ */
+import type { Core } from '../../host/core/core.js'
+import { registerText } from '../../host/core/inspect-registers.js'
+import { isEqual } from '../schema.js'
+import { OwnStay } from './own-stay.js'
+import { Stays } from './stays.js'
+
+/** The name of each stay, and its `who` as JSON. */
+export type Entries = readonly (readonly [name: string, text: string])[]
+
+export class Roster {
+  readonly own: OwnStay
+  readonly #stays: Stays
+  readonly #listeners = new Set<() => void>()
+  #entries: Entries = []
+  #isStale = true
+  #isCallDue = false
+
+  constructor(private readonly core: Core, place: string) {
+    this.#stays = new Stays(core, place)
+    this.own = new OwnStay(core, place, this.#stays, () => this.#markStale())
+  }
+
+  /** Takes a name of this place that has changed or expired. */
+  take(name: string): void {
+    this.#stays.take(name)
+    this.#markStale()
+  }
+
+  /** Brings the entries up to date, and returns them: the same array until they change. */
+  refresh(): Entries {
+    const entries = this.#isStale ? this.#read() : this.#entries
+    if (!isEqual(entries, this.#entries)) this.#entries = entries
+    this.#isStale = false
+    return this.#entries
+  }
+
+  /** The listener must not throw. Returns a function that removes it. */
+  listen(listener: () => void): () => void {
+    let told = this.refresh()
+    const tell = (): void => {
+      const entries = this.refresh()
+      if (isEqual(entries, told)) return
+      told = entries
+      listener()
+    }
+    this.#listeners.add(tell)
+    return () => void this.#listeners.delete(tell)
+  }
+
+  /** This host's entry comes from its calls, so it is right also offline. */
+  #read(): Entries {
+    const { core, own } = this
+    const names = this.#stays.latest()
+    names.set(own.visitor, own.name)
+    return [...names.values()].sort().flatMap((name) => {
+      const text = name === own.name ? own.text : registerText(core, name)
+      return text === null ? [] : [[name, text] as const]
+    })
+  }
+
+  /** Listeners are called after the turn. So an effect that leaves and comes back causes no render. */
+  #markStale(): void {
+    this.#isStale = true
+    if (this.#isCallDue) return
+    this.#isCallDue = true
+    this.core.time.soon(() => {
+      this.#isCallDue = false
+      for (const tell of [...this.#listeners]) if (this.#listeners.has(tell)) tell()
+    })
+  }
+}
