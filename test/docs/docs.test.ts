@@ -25,6 +25,7 @@ const languages = ['ts', 'sh', 'text']
 const checkedElsewhere: Record<string, string[]> = {
   'docs/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
   'docs/budgets.md': ['js'], // the same
+  'docs/files.md': ['js'], // test/system/ssb/files.test.ts
   'docs/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
   'docs/frameworks.md': ['js'], // test/system/runtimes, React only: the other frameworks take minutes to build
   'docs/http.md': ['html'], // test/system/page/reconnects.test.ts
