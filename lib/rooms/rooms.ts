@@ -212,7 +212,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     if (name !== undefined) checkRoomName(name)
     if (this.isClosed) return
     // A peer that has lost its right must hear of that, rather than of an ordinary end.
-    for (const stream of this.streams.open) stream.link.review(name)
+    this.streams.reviewRights(name)
     this.streams.reviewPeers(name)
     if (name === undefined) this.cache.cool()
     else {

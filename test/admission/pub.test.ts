@@ -224,6 +224,36 @@ test('finds a token when a chat, an editor or a mail has changed it', (t) => {
   t.end()
 })
 
+for (const [count, isAsked] of [[1, false], [100, false], [101, true]] as const) {
+  story(
+    `${isAsked ? 'asks' : 'spares'} a member with ${count} waiting groups when another group is admitted`,
+    async (t, town) => {
+      const [other, own] = await newKeys()
+      const pub = await town.pub()
+      const ann = await town.owner(pub, 'ann')
+      const names = [...Array.from({ length: count - 1 }, (_, i) => `room${i}`), own.room]
+      const unsent = [['hi', 1, 'member'], ['want', names, names.map(() => '')]]
+      const stream = pub.createStream()
+      stream.sink((abort, cb) => {
+        if (abort) cb(abort)
+        else if (unsent.length > 0) cb(null, { $: unsent.shift() })
+      })
+      let heard = ''
+      const listen = (): void => stream.source(null, (end, frame) => {
+        heard += JSON.stringify(frame)
+        if (!end) listen()
+      })
+      listen()
+      await eventually(() => heard.includes('seen'))
+      await ann.admit(other.ticket)
+      await town.pass(100)
+      t.equal(heard.includes('again'), isAsked)
+      await ann.admit(own.ticket)
+      await eventually(() => heard.includes('again'))
+    }
+  )
+}
+
 story('takes a pasted token, and neither sends nor repeats a secret', async (t, town) => {
   const [[a], secret, token, pub] = [await newKeys(), await createSecret(), createToken(), await town.pub()]
   t.equal(tokenIn(`\ufeff "T${token.slice(1)}"\r\n`), token)

@@ -13,6 +13,8 @@ import type { Watchers } from './watchers.js'
 export type StreamContext = RoomContext & {
   readonly cache: RoomCache
   readonly watchers: Watchers
+  /** The streams whose peers were refused a room. */
+  readonly refused: Watchers
   /** The pace of all streams together. */
   readonly pace: LoadPace
   /** The sessions of all peers that count toward `keptMax`. */

@@ -12,10 +12,13 @@ import type { StreamContext } from './context.js'
 import type { LoadPace } from './load-pace.js'
 import { takeNames, verdicts } from './messages.js'
 import type { Outbox } from './outbox.js'
-import type { Watcher } from './watchers.js'
+import { anyRoom, type Watcher } from './watchers.js'
 
 /** A load over the limit waits this long at most, and is refused otherwise. It is well within `helloMs`. */
 const delayMsMax = 3_000
+
+/** The refused names that a stream remembers. A stranger can invent any number. */
+const refusedMax = 100
 
 export class ServingEnd implements Watcher {
   /** The rooms that the peer wants, and whether it was woken since it last asked for each. */
@@ -28,8 +31,8 @@ export class ServingEnd implements Watcher {
   /** Cancels the delay of a channel's load. */
   readonly #delays = new LazyMap<Channel, () => void>()
   readonly #toWake = new LazySet<string>()
-  /** Whether a room was refused since the peer was last asked for its list. */
-  #hasRefused = false
+  /** The rooms that were refused since the peer was last asked for its list. `anyRoom` stands for further ones. */
+  #refused: Set<string> | null = null
   #isEnded = false
 
   constructor(
@@ -89,19 +92,21 @@ export class ServingEnd implements Watcher {
   tell(name: string): void {
     if (this.#watched.get(name) !== false || this.#channels.has(name)) return
     this.#watched.set(name, true)
-    if (this.#toWake.add(name).size === 1) this.context.time.soon(() => this.#wake())
+    this.#toWake.add(name)
+    if (this.#toWake.size === 1) this.context.time.soon(() => this.#wake())
   }
 
   /** Asks `allow` again for all rooms, and asks the peer for its list. */
   reviewAll(): void {
     for (const name of this.#watched.keys()) if (!this.allows(name)) this.#unwatch(name, 'forbidden')
-    if (this.#watched.size > 0 || this.#hasRefused) this.#askAgain()
+    if (this.#watched.size > 0 || this.#refused !== null) this.#askAgain()
   }
 
   /** Asks `allow` again for one room. The peer is not told a name that it has not asked for. */
   review(name: string): void {
     if (!this.#watched.has(name)) {
-      if (this.#hasRefused && this.allows(name)) this.#askAgain()
+      const wasRefused = this.#refused !== null && (this.#refused.has(name) || this.#refused.has(anyRoom))
+      if (wasRefused && this.allows(name)) this.#askAgain()
     } else if (this.allows(name)) this.tell(name)
     else {
       this.#unwatch(name, 'forbidden')
@@ -112,6 +117,7 @@ export class ServingEnd implements Watcher {
   end(): void {
     this.#isEnded = true
     for (const name of this.#watched.keys()) this.#unwatch(name, null)
+    this.#forgetRefusals()
   }
 
   #verdict(name: string, digest: string | null): string {
@@ -136,7 +142,7 @@ export class ServingEnd implements Watcher {
       return null
     }
     this.#unwatch(name, 'forbidden')
-    this.#hasRefused = true
+    this.#noteRefusal(name)
     this.context.countRefusal()
     return isAllowed ? 'limit' : 'forbidden'
   }
@@ -144,12 +150,13 @@ export class ServingEnd implements Watcher {
   /** Notes a room that the peer is about to create, or returns why it cannot. */
   #countCreation(name: string): 'limit' | null {
     const { loader, cache, limits: { createdMax, roomsMax } } = this.context
-    const created = this.#created ??= new Set()
+    this.#created ??= new Set()
+    const created = this.#created
     if ((created.has(name) || created.size < createdMax) && (loader.shared !== null || cache.countAll() < roomsMax)) {
       created.add(name)
       return null
     }
-    this.#hasRefused = true
+    this.#noteRefusal(name)
     this.context.countRefusal()
     return 'limit'
   }
@@ -163,7 +170,7 @@ export class ServingEnd implements Watcher {
 
   #unwatch(name: string, reason: ShutReason | null): void {
     if (!this.#watched.delete(name)) return
-    this.#hasRefused ||= reason !== null
+    if (reason !== null) this.#noteRefusal(name)
     this.context.watchers.remove(name, this)
     this.#toWake.delete(name)
     this.#channels.get(name)?.shut(reason)
@@ -171,7 +178,8 @@ export class ServingEnd implements Watcher {
 
   #enter(channel: Channel): void {
     this.#delays.delete(channel)
-    const [{ name }, { cache, loader: { shared } }] = [channel, this.context]
+    const { name } = channel
+    const { cache, loader: { shared } } = this.context
     const room = cache.take(name)
     // Only the load tells whether a shared storage has the room.
     const refusal = (): 'limit' | null => (shared?.isStored(name) === false ? this.#countCreation(name) : null)
@@ -184,8 +192,22 @@ export class ServingEnd implements Watcher {
     channel.shut('busy')
   }
 
+  #noteRefusal(name: string): void {
+    if (this.#isEnded) return
+    this.#refused ??= new Set()
+    const key = this.#refused.size < refusedMax ? name : anyRoom
+    if (this.#refused.has(name) || this.#refused.has(key)) return
+    this.#refused.add(key)
+    this.context.refused.add(key, this)
+  }
+
+  #forgetRefusals(): void {
+    for (const name of this.#refused ?? []) this.context.refused.remove(name, this)
+    this.#refused = null
+  }
+
   #askAgain(): void {
-    this.#hasRefused = false
+    this.#forgetRefusals()
     this.outbox.say('again')
   }
 

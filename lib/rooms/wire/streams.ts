@@ -18,7 +18,7 @@ import type { LinkOptions } from './link.js'
 import { LoadPace } from './load-pace.js'
 import { RoomsStream } from './rooms-stream.js'
 import type { WantingEnd } from './wanting-end.js'
-import { Watchers } from './watchers.js'
+import { anyRoom, Watchers } from './watchers.js'
 
 const tokenDigits = 16
 
@@ -43,6 +43,7 @@ export class Streams {
       ...context,
       cache,
       watchers: new Watchers(),
+      refused: new Watchers(),
       kept: new Set(),
       reviewPeers: (name) => this.reviewPeers(name),
       pace: new LoadPace(context.limits.allLoadsPerSecondMax),
@@ -82,6 +83,17 @@ export class Streams {
   expect(contact: Contact): void {
     this.#contacts.add(contact)
     this.reviewPeers()
+  }
+
+  /** Asks `allow` and `want` again. For one room, it visits only the streams that the room concerns. */
+  reviewRights(name: string | undefined): void {
+    if (name === undefined) {
+      for (const { link } of this.open) link.review(undefined)
+      return
+    }
+    const { watchers, refused } = this.#context
+    for (const end of new Set([...watchers.of(name), ...refused.of(name), ...refused.of(anyRoom)])) end.review(name)
+    for (const end of this.#wanting) end.list.consider(name, true)
   }
 
   /** Tells one open room, or all, which peers to expect now. */

@@ -4,7 +4,11 @@
 
 export interface Watcher {
   tell(name: string): void
+  review(name: string): void
 }
+
+/** In place of a name: any room may concern the watcher. No room has this name. */
+export const anyRoom = ''
 
 export class Watchers {
   /** The pairs of a room and a watcher. */
@@ -30,6 +34,12 @@ export class Watchers {
   count(name: string): number {
     const known = this.#byName.get(name)
     return known instanceof Set ? known.size : known === undefined ? 0 : 1
+  }
+
+  of(name: string): Watcher[] {
+    const known = this.#byName.get(name)
+    if (known === undefined) return []
+    return known instanceof Set ? [...known] : [known]
   }
 
   /** Tells each watcher that the room has changed. */
