@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process'
 import { cpSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import pg from 'pg'
 import test, { type Test } from 'tape'
 import { createPub } from '../../../lib/admission/index.js'
 import { roomsInPostgres } from '../../../lib/postgres/index.js'
@@ -78,6 +79,48 @@ test('shares owners with the program when createPub has the same database', { sk
   await pub.issueToken('ann')
   await pub.close()
   t.match(await says(t, ['token', 'list', '--journal', ` "${url}"\r\n`]), /^ann +valid/m)
+})
+
+test('stays ready when one room is locked, but not when it may write no room', { skip }, async (t) => {
+  const cluster = await clusterOf()
+  const url = await newDatabase()
+  const { group } = await newGroup()
+  const { ws, port } = await serverAt(t, url, group.ticket)
+  const ann = await memberOf(t, 'ann', group, ws)
+  const other = new pg.Client(Object.assign(new URL(cluster.url), { pathname: new URL(url).pathname }).href)
+  await other.connect()
+  t.teardown(() => other.end())
+  const statusDuring = async (obstacle: string, cure: string): Promise<number | undefined> => {
+    await other.query(obstacle)
+    ann.store.counter('n').increment()
+    await eventually(async () => (await ask(port, '/health')).body.includes('unwritable'))
+    const { status } = await ask(port, '/ready')
+    await other.query(cure)
+    await eventually(async () => !(await ask(port, '/health')).body.includes('unwritable'))
+    return status
+  }
+  ann.store.counter('n').increment()
+  await ann.connection.ready()
+  t.equal(await statusDuring('begin; select from gossip.rooms for update', 'commit'), 200)
+  t.equal(await statusDuring('revoke insert on gossip.log from gossip', 'grant insert on gossip.log to gossip'), 503)
+})
+
+test('refuses a quota above what a database holds, and serves an owner who has one already', { skip }, async (t) => {
+  const url = await newDatabase()
+  const { group } = await newGroup()
+  const files = filesOf('')
+  const former = await createPub({ host: 'pub', journal: files.journal })
+  const token = await former.issueToken('ann', { bytesMax: 2 ** 30 })
+  await former.close()
+  await says(t, ['journal', 'copy', files.journal, url])
+  const { ws } = await serverAt(t, url)
+  await (await requestsTo(t, ws, token)).admit(group.ticket)
+  const ann = await memberOf(t, 'ann', group, ws)
+  ann.store.counter('n').increment()
+  await ann.connection.ready()
+  const quota = (size: string) => run(['token', 'quota', 'ann', '--room-bytes-max', size, '--journal', url])
+  t.match((await quota(String(2 ** 28 + 1))).err, /256MiB at most/)
+  t.equal((await quota('256MiB')).code, 0)
 })
 
 test('moves a group across two servers, and keeps the move through a restore and a kill', { skip }, async (t) => {
