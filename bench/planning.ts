@@ -116,6 +116,14 @@ const lines: readonly Line[] = [
   },
   { what: 'CPU of a browser to reload them', row: 'join', unit: 'ms', ours: 'a group: reload', others: { yjs: 'yjs: reload' } },
   {
+    what: 'CPU of the page until it has the newest 30 of them, with `newestFirst`',
+    row: 'join',
+    unit: 'ms',
+    ours: 'a group: first screen',
+    others: { yjs: 'yjs: first screen' }
+  },
+  { what: 'CPU of a browser to start with 100 groups, and open one', row: 'device', unit: 'ms', ours: '100 groups: ms of CPU' },
+  {
     what: 'Start of the program, until its first answer',
     row: 'start',
     unit: 'ms',

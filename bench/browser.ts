@@ -1,0 +1,93 @@
+/**
+ * Serves a page to Chromium, and measures the CPU of its visits.
+ */
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { createServer, type IncomingMessage } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { fileURLToPath } from 'node:url'
+import { build } from 'esbuild'
+import type { Browser } from 'puppeteer-core'
+import { WebSocketServer, type WebSocket } from 'ws'
+import { args, executablePath, host } from '../test/support/chromium.js'
+import type { Bench } from './bench.js'
+
+/** A page's script, and the server behind its WebSockets. */
+export type Site = { script: string; accept(socket: WebSocket, request: IncomingMessage): void; close(): unknown }
+
+export type Visited = {
+  result: unknown
+  /** The CPU of all the browser's processes. */
+  cpuMs: number
+  /** If the script has called `alert`, which stops the page: its text, and the renderers' CPU until then. */
+  mark?: { text: string; pageCpuMs: number } | undefined
+}
+
+/** Loads the page anew, with its stored data, and awaits an expression in it. */
+export type Visit = (expression: string) => Promise<Visited>
+
+/** Returns the subjects, or none if there is no Chromium. */
+export function inChromium(bench: Bench, subjects: string[]): string[] {
+  if (executablePath !== '') return subjects
+  bench.remarks.push('all are left out: there is no Chromium. Name one in PULL_GOSSIP_CHROMIUM')
+  return []
+}
+
+/** Runs `use` with a new browser. The site gets a temporary folder. */
+export async function browse<Result>(
+  siteIn: (folder: string) => Promise<Site>,
+  use: (visit: Visit) => Promise<Result>
+): Promise<Result> {
+  const folder = mkdtempSync(`${tmpdir()}/pull-gossip-page-`)
+  const server = createServer()
+  let site: Site | undefined
+  let browser: Browser | undefined
+  try {
+    site = await siteIn(folder)
+    const resolveDir = fileURLToPath(new URL('.', import.meta.url))
+    const { outputFiles } = await build({
+      stdin: { contents: site.script, resolveDir },
+      bundle: true,
+      minify: true,
+      write: false
+    })
+    server.on('request', ({ url }, response) => {
+      response.setHeader('content-type', url === '/' ? 'text/html' : 'text/javascript')
+      response.end(url === '/' ? '<link rel="icon" href="data:,"><script src="/page.js"></script>' : outputFiles[0]?.text)
+    })
+    new WebSocketServer({ server }).on('connection', (socket, request) => site?.accept(socket, request))
+    await once(server.listen(0, host), 'listening')
+    const { launch } = await import('puppeteer-core')
+    browser = await launch({ executablePath, args, userDataDir: `${folder}/profile` })
+    return await use(await visitsOf(browser, `http://${host}:${(server.address() as AddressInfo).port}/`))
+  } finally {
+    await browser?.close()
+    server.close()
+    await site?.close()
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+async function visitsOf(browser: Browser, url: string): Promise<Visit> {
+  const page = await browser.newPage()
+  const tools = await browser.target().createCDPSession()
+  const processes = async () => (await tools.send('SystemInfo.getProcessInfo')).processInfo
+  return async (expression) => {
+    await page.goto(url)
+    const before = new Map((await processes()).map(({ id, cpuTime }) => [id, cpuTime]))
+    const cpuMsOf = async (type?: string): Promise<number> => {
+      const counted = (await processes()).filter((one) => type === undefined || one.type === type)
+      return counted.reduce((sum, { id, cpuTime }) => sum + 1_000 * (cpuTime - (before.get(id) ?? 0)), 0)
+    }
+    let mark: Visited['mark']
+    page.removeAllListeners('dialog').on('dialog', (dialog) => {
+      void cpuMsOf('renderer').then((pageCpuMs) => {
+        mark = { text: dialog.message(), pageCpuMs }
+        return dialog.dismiss()
+      })
+    })
+    const result = await page.evaluate(expression)
+    return { result, cpuMs: await cpuMsOf(), mark }
+  }
+}
