@@ -4,7 +4,7 @@
 import pull from 'pull-stream'
 import { bigint, createBus, createFlood, link, type Store } from '../../index.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/host/store/handles/index.js'
-import { records } from '../../lib/records/index.js'
+import { presence, records } from '../../lib/records/index.js'
 import type { RoomOptions } from '../../lib/rooms/index.js'
 import type { Role } from './world/modes.js'
 import { minute } from './world/time.js'
@@ -24,6 +24,15 @@ async function deleteOthersWrite(store: Store, openPeer: OpenPeer): Promise<unkn
   await peer.settled()
   store.delete(calls)
   return store.counter('calls').value === 0 || 'differs'
+}
+
+async function usePresence(store: Store, openPeer: OpenPeer): Promise<unknown> {
+  const online = presence(store, 'here/')
+  const peer = await openPeer('user')
+  link(store, peer)
+  online.here('Ann')
+  await new Promise<void>(presence(peer, 'here/').subscribe)
+  return presence(peer, 'here/').value[0]?.[1] === 'Ann' || 'differs'
 }
 
 function useRecords(store: Store): unknown {
@@ -77,6 +86,7 @@ export const features = {
   'registers, sets': [{ use: (store) => store.register('motd').write(1) }, { use: (store) => store.set('tags').add('red') }],
   'records': [{ use: useRecords }],
   "changing others' records": [{ use: moveOthersRecord }],
+  'presence': [{ use: usePresence }],
   '`bigint`, `numbers`': [
     { use: (store) => store.counter('calls', bigint).increment() },
     { options: { numbers: [{ ...bigint, name: 'cents' }] } }

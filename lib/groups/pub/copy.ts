@@ -6,6 +6,7 @@ import type { Json } from '../../base/json.js'
 import type { Until, WriteOptions } from '../../host/store/handles/handle.js'
 import type { Entry } from '../../host/store/names.js'
 import type { Numbers } from '../../protocol/kinds/numbers.js'
+import { transientSuffix } from '../../protocol/log/transient.js'
 import type { GroupStore } from '../device.js'
 
 /** @throws GossipError `ERR_OPTION` if the store has a value that a copy would lose. */
@@ -38,7 +39,10 @@ export function leftBehindError(work: 'renewal' | 'copy', errors: Error[]): Goss
 
 function copy(from: GroupStore, to: GroupStore, { kind, name, value }: Entry): void {
   if (kind === 'register') {
-    if (value !== undefined) to.register(name, expiryOf(from.register(name))).write(value as Json)
+    const options = expiryOf(from.register(name))
+    // Such a heartbeat would show a member as present that has not joined the new group.
+    const isTransient = name.endsWith(transientSuffix) && typeof options.expire === 'number'
+    if (value !== undefined && !isTransient) to.register(name, options).write(value as Json)
   } else if (kind === 'set') {
     const set = to.set(name, expiryOf(from.set(name)))
     for (const element of from.set(name).values()) set.add(element)
