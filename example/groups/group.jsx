@@ -1,78 +1,45 @@
 /**
  * Shows one group. Its room is an ordinary store: nothing here encrypts.
  */
-import { useRoom, useValue } from 'pull-gossip/react'
+import { useValue } from 'pull-gossip/react'
 import { useEffect, useState } from 'react'
-import { ask, Form, remove, sentenceOf, tell, textOf } from './widgets.jsx'
+import { Chat } from './chat.jsx'
+import { Todos } from './todos.jsx'
+import { ask, remove, sentenceOf, tell, textOf } from './widgets.jsx'
 
-export function Group({ groups, group, user, show }) {
-  const { id, state, error } = group
-  const store = useRoom(groups, id)
-  const title = useValue(store?.register('title'))
-  if (store === null) return null
+export function Group({ groups, group, store, user, show }) {
+  const title = useValue(store.register('title'))
   return (
     <main className="group">
       <h2>{textOf(title ?? 'Waiting for the group…')}</h2>
-      {['gone', 'full'].includes(state) && (
-        <p role="alert" className="notice">
-          <b>This group is {state}.</b> {sentenceOf(error)}
-        </p>
-      )}
-      <fieldset disabled={state === 'gone'}>
-        <List list={store.set('list')} />
-        <Chat store={store} user={user} />
-      </fieldset>
-      <Members groups={groups} group={group} store={store} show={show} />
+      <Notice groups={groups} group={group} show={show} />
+      <Todos store={store} state={group.state} />
+      <Chat store={store} user={user} isGone={group.state === 'gone'} />
+      <Members groups={groups} group={group} show={show} />
       <Pub groups={groups} ticket={group.ticket} />
     </main>
   )
 }
 
-function List({ list }) {
-  const items = [...useValue(list)].sort((a, b) => a.localeCompare(b))
-  const strike = (item, { currentTarget }) => {
-    // The button is about to vanish, and would take the keyboard's focus with it.
-    currentTarget.closest('section').focus()
-    list.delete(item)
+/** Says why a group is not saved. If the pub does not serve it, this device's data can begin a new group. */
+function Notice({ groups, group: { id, state, error }, show }) {
+  const isStranded = state === 'gone' || ['stranded', 'unknown'].includes(error?.cause)
+  if (!isStranded && state !== 'full') return null
+  const copy = async () => {
+    const text = 'You get a new group with this list and this chat. The others need its link.'
+    if (await ask('Continue in a copy?', text, 'Make a copy')) await groups.copy(id).then(show, tell)
   }
   return (
-    <section className="card" aria-label="List" tabIndex={-1}>
-      <h3>List</h3>
-      <ul className="list" data-empty="Nothing on the list.">
-        {items.map((item) => (
-          <li key={item}>
-            <bdi>{item}</bdi>
-            <button aria-label={`Delete ${item}`} onClick={(event) => strike(item, event)}>×</button>
-          </li>
-        ))}
-      </ul>
-      <Form label="New item" button="Add" maxLength={80} onText={(text) => list.add(text)} />
-    </section>
+    <div role="alert" className="notice row">
+      <p>
+        <b>This group is {state}.</b> {sentenceOf(error)}
+      </p>
+      {isStranded && <button onClick={copy}>Continue in a copy</button>}
+    </div>
   )
 }
 
-function Chat({ store, user }) {
-  const { rows } = useValue(store.query({ prefix: 'chat/', kind: 'register', descending: true, limit: 200 }))
-  // Names sort by time. Any member could write any `by`, or a value that is not text.
-  const send = (text) => store.register(`chat/${Date.now()}-${crypto.randomUUID().slice(0, 8)}`).write({ by: user, text })
-  return (
-    <section className="card" aria-label="Chat">
-      <h3>Chat</h3>
-      <div className="chat" role="log" aria-label="Messages" tabIndex={0}>
-        <ul data-empty="No messages yet.">
-          {rows.toReversed().map(({ name, value }) => (
-            <li key={name} className={value?.by === user ? 'own' : ''}>
-              <b>{textOf(value?.by)}</b> <bdi>{textOf(value?.text)}</bdi>
-            </li>
-          ))}
-        </ul>
-      </div>
-      <Form label="Message" button="Send" maxLength={1000} onText={send} />
-    </section>
-  )
-}
-
-function Members({ groups, group: { id, link, ticket, state, isOwner }, store, show }) {
+function Members({ groups, group: { id, link, ticket, state, isOwner }, show }) {
   const [isCopied, setCopied] = useState(false)
   const copy = () => navigator.clipboard.writeText(link).then(() => setCopied(true), tell)
   /** Asks the user, and then lets `replace` give the group a new link. */
@@ -86,7 +53,9 @@ function Members({ groups, group: { id, link, ticket, state, isOwner }, store, s
   const move = () => relink('Remove a member?', 'Only those who get the new link stay.', () => groups.move(id)).catch(tell)
   const renew = () =>
     relink('Free space?', 'The chat is deleted, and the list stays.', async () => {
-      await store.deleteAll({ prefix: 'chat/' })
+      // The store of the render may have closed during the question.
+      const store = await groups.open(id)
+      await Promise.all(['message/', 'chat/'].map((prefix) => store.deleteAll({ prefix }))).finally(() => store.close())
       show(await groups.renew(id, { discard: true }))
     }).catch(tell)
   const leave = async () => {

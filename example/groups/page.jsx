@@ -3,7 +3,7 @@
  */
 import { query } from 'pull-gossip/browser'
 import { createGroups } from 'pull-gossip/groups'
-import { useRoom, useValue } from 'pull-gossip/react'
+import { Room, useRoom, useValue } from 'pull-gossip/react'
 import { useEffect, useState } from 'react'
 import { createRoot } from 'react-dom/client'
 import { Group } from './group.jsx'
@@ -53,7 +53,11 @@ function App({ groups }) {
         <button className="quiet" onClick={logOut}>Log out</button>
       </nav>
       {group
-        ? <Group key={group.id} groups={groups} group={group} user={user} show={show} />
+        ? (
+          <Room rooms={groups} name={group.id}>
+            {(store) => <Group groups={groups} group={group} store={store} user={user} show={show} />}
+          </Room>
+        )
         : <Welcome title={`Hello, ${user}`} text="Create a group, or open a link that a friend has sent you." />}
     </>
   )
@@ -117,7 +121,8 @@ async function start() {
   // This key stands in for a login: the pub takes its holder for the owner of the groups created here.
   localStorage.setItem('key', localStorage.getItem('key') ?? crypto.randomUUID())
   const connect = `/rooms?key=${localStorage.getItem('key')}`
-  const groups = await createGroups({ journal: 'groups', connect, confirmMove, parts: { query } })
+  const options = () => ({ newestFirst: true })
+  const groups = await createGroups({ journal: 'groups', connect, confirmMove, options, parts: { query } })
 
   async function confirmMove(id) {
     const store = await groups.open(id)

@@ -1,5 +1,5 @@
 /**
- * Provides a form of one field, and the page's dialog.
+ * Provides a form of one field, a row's delete button, and the page's dialog.
  */
 
 /** Passes the entered text to `onText`. If that fails, the text is put back. */
@@ -24,6 +24,15 @@ export function Form({ label, button, onText, ...field }) {
   )
 }
 
+export function DeleteButton({ title, onDelete }) {
+  function click({ currentTarget }) {
+    // The button is about to vanish, and would take the keyboard's focus with it.
+    currentTarget.closest('section').focus({ preventScroll: true })
+    attempt(onDelete)
+  }
+  return <button aria-label={`Delete ${title}`} onClick={click}>×</button>
+}
+
 /** Resolves with whether the user has pressed the button `yes`. */
 export function ask(title, text, yes) {
   const dialog = document.body.appendChild(document.querySelector('template').content.firstElementChild.cloneNode(true))
@@ -41,11 +50,20 @@ export function ask(title, text, yes) {
 }
 
 /** Any member can write any value. One that broke the page would outlast that member's removal. */
-export const textOf = (value) => (typeof value === 'string' ? value : JSON.stringify(value))
+export const textOf = (value) => (typeof value === 'string' ? value : JSON.stringify(value) ?? '')
 
 export const sentenceOf = (error) => error.message.replace(/^ERR_\w+: (.)/, (_, first) => first.toUpperCase())
 
 export const tell = (error) => void ask('That did not work', sentenceOf(error))
+
+/** Tells the user if a write is refused, as on a full disk. */
+export function attempt(write) {
+  try {
+    write()
+  } catch (error) {
+    tell(error)
+  }
+}
 
 /** Calls `leave` or `erase`, and asks the user before it discards unsent writes. */
 export async function remove(call) {

@@ -7,11 +7,12 @@ import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import { createGroups } from '../../../lib/groups/index.js'
+import { records } from '../../../lib/records/index.js'
 import { root, skip as noChromium } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
-import { installed, startExample } from './example.js'
+import { installed, startExample, type Example } from './example.js'
 import { expectOutage, opened, picture } from './opened.js'
 
 const hasReact = existsSync(join(root, 'test/system/runtimes/node_modules/react-dom'))
@@ -80,6 +81,29 @@ async function pictures(page: Page, name: string): Promise<boolean> {
   return isFitting === true
 }
 
+/** Begins and ends with the items `milk` and `markup`. */
+async function editTogether(t: Test, ann: Page, bob: Page): Promise<void> {
+  const { milk, markup } = texts
+  const item = (page: Page, place: number) => page.getByRole('textbox', { name: `Item ${place}` })
+  await item(ann, 1).press('Home')
+  await ann.keyboard.type('cold ')
+  await bob.getByRole('checkbox', { name: `cold ${milk}` }).check()
+  await press(bob, `Move down cold ${milk}`)
+  await item(ann, 1).getByText(markup).waitFor()
+  await ann.getByRole('checkbox', { checked: true }).waitFor()
+  await ann.keyboard.type('fresh ')
+  t.equal(await item(ann, 2).inputValue(), `cold fresh ${milk}`, 'the caret stays while another member ticks and moves the row')
+  await item(ann, 2).fill(milk)
+  await press(bob, `Move up ${milk}`)
+  await item(ann, 1).getByText(milk).waitFor()
+
+  await bob.reload()
+  await bob.getByRole('textbox', { name: 'Message' }).fill('I do')
+  await says(ann, 'Bob Jones is typing')
+  const online = await ann.getByRole('list', { name: 'Online' }).getByRole('listitem').allTextContents()
+  t.deepEqual(online, ['Bob Jones is typing…', 'Eve Brown'])
+}
+
 test('invites, works while the pub is dead, removes a member, and shows the pub no text', { skip }, async (t) => {
   const { title, milk, markup, hello, offline, unsent, news } = texts
   const traffic: string[] = []
@@ -103,6 +127,7 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   await says(eve, hello)
   await ann.getByRole('log').getByText(markup).waitFor()
   await says(ann, /Boxes: [1-9]/)
+  await editTogether(t, ann, bob)
   const box = await ann.locator('td:last-child').first().textContent() ?? 'no box'
   t.ok(await pictures(ann, 'groups'), 'the page fits 360 px')
 
@@ -123,10 +148,12 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   for (const page of [ann, eve]) await lists(page, milk, markup, offline)
   await says(eve, 'In sync')
 
+  await ann.getByRole('textbox', { name: 'Message' }).fill('a draft')
   await press(ann, 'Remove a member')
   await press(ann, 'Make a new link')
   await says(ann, 'The group has a new link')
   await press(ann, 'OK')
+  t.equal(await ann.getByRole('textbox', { name: 'Message' }).inputValue(), 'a draft', 'a draft outlasts the move')
   const newLink = await linkOf(ann)
   await enter(ann, 'New item', news)
   await bob.goto(first.url)
@@ -163,7 +190,7 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   await lists(ann, 'a clock')
 
   disks.push(diskOf(second.folder))
-  const hidden = [...Object.values(texts), 'Ann Smith', 'chat/17', secretOf(link), secretOf(newLink)]
+  const hidden = [...Object.values(texts), 'Ann Smith', 'message/0', '~transient', secretOf(link), secretOf(newLink)]
   const seen = { disk: disks.join(), log: first.log() + second.log(), traffic: traffic.join() }
   for (const [place, bytes] of Object.entries(seen))
     t.deepEqual(hidden.filter((text) => bytes.includes(text)), [], `${place}: none`)
@@ -181,7 +208,7 @@ test('draws the progress when a newcomer joins a long chat', { skip }, async (t)
   t.teardown(() => ann.close())
   const id = await ann.create()
   const store = await ann.open(id)
-  for (let i = 1_000; i < 9_000; i += 1) store.register(`chat/${i}`).write({ by: 'Ann', text: `Message ${i}` })
+  for (let i = 1_000; i < 9_000; i += 1) records(store, 'message/').insert({ by: 'Ann', text: `Message ${i}` })
   await ann.ready(id, { timeoutMs: deadlineMs })
   const bob = await opened(t, url)
   await bob.setViewportSize({ width: 360, height: 740 })
@@ -195,7 +222,18 @@ test('draws the progress when a newcomer joins a long chat', { skip }, async (t)
   await says(bob, 'Message 8999')
   await bob.getByRole('progressbar').waitFor({ state: 'detached' })
   t.match(String(await bob.evaluate('[...texts].join()')), /Fetching [1-9][\d,]* of 8,00\d changes/, 'the bar has advanced')
+  await press(bob, 'Show earlier')
+  await says(bob, 'Message 8900')
+  t.equal(await bob.getByRole('log').getByRole('listitem').count(), 100)
 })
+
+/** Starts today's example with the data and the port of an old one that has stopped. */
+function startAfter(t: Test, old: Example): Promise<Example> {
+  const data = join(installed('groups'), 'data')
+  rmSync(data, { recursive: true, force: true })
+  cpSync(join(old.folder, 'data'), data, { recursive: true })
+  return startExample(t, 'groups', new URL(old.url).port)
+}
 
 const { project, why } = openRelease('0.5.0')
 
@@ -220,10 +258,7 @@ test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip ||
   await lists(ann, milk, unsent)
   for (const page of [ann, eve]) await page.goto('about:blank')
 
-  const data = join(installed('groups'), 'data')
-  rmSync(data, { recursive: true, force: true })
-  cpSync(join(old.folder, 'data'), data, { recursive: true })
-  const today = await startExample(t, 'groups', new URL(old.url).port)
+  const today = await startAfter(t, old)
   for (const page of [ann, eve]) await page.goto(today.url)
   await says(eve, 'This group is gone.')
   await lists(eve, milk)
@@ -233,5 +268,41 @@ test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip ||
   await press(ann, 'Make a new link')
   await says(ann, 'The group has a new link')
   await says(bob, 'This group is gone.')
+  t.doesNotMatch(today.log(), /warning|error/i, 'the pub has not complained')
+})
+
+const sixth = openRelease('0.6.0')
+
+test('opens the lists and chats of 0.6.0, and copies a group that is gone', { skip: skip || lack(sixth.why) }, async (t) => {
+  if (sixth.project === null) return
+  const { title, milk, hello, unsent, news } = texts
+  const old = await startExample(t, 'groups', '0', { project: sixth.project, commit: '174065a2' })
+  const ann = await person(t, 'Ann Smith', old.url, [])
+  await enter(ann, 'New group', title)
+  await enter(ann, 'New item', milk)
+  await enter(ann, 'Message', hello)
+  const bob = await person(t, 'Bob Jones', await linkOf(ann), [])
+  await says(bob, hello)
+  expectOutage(ann, bob)
+  await old.stop()
+  await enter(bob, 'New item', unsent)
+  await bob.reload()
+  await lists(bob, milk, unsent)
+  for (const page of [ann, bob]) await page.goto('about:blank')
+
+  const today = await startAfter(t, old)
+  await Promise.all([ann, bob].map((page) => page.goto(today.url)))
+  await ann.getByRole('checkbox', { name: unsent }).check()
+  await enter(ann, 'Message', news)
+  await says(bob, news)
+  await press(ann, 'Remove a member')
+  await press(ann, 'Make a new link')
+  await press(bob, 'Continue in a copy')
+  await press(bob, 'Make a copy')
+  const eve = await person(t, 'Eve Brown', await linkOf(bob), [])
+  await eve.getByRole('checkbox', { name: unsent, checked: true }).waitFor()
+  await lists(eve, milk, unsent)
+  for (const text of [hello, news]) await says(eve, text)
+  t.deepEqual(await eve.getByRole('log').locator('bdi').allTextContents(), [hello, news])
   t.doesNotMatch(today.log(), /warning|error/i, 'the pub has not complained')
 })

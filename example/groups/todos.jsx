@@ -1,0 +1,61 @@
+/**
+ * Shows a group's to-dos. Members can edit, tick and reorder them at the same time, also offline.
+ */
+import { useValue } from 'pull-gossip/react'
+import { records } from 'pull-gossip/records'
+import { OldItems } from './upgrade-rows.jsx'
+import { attempt, DeleteButton, Form, textOf } from './widgets.jsx'
+
+export function Todos({ store, state }) {
+  const todos = records(store, 'todo/')
+  const rows = useValue(todos)
+  return (
+    <section className="card" aria-label="List" tabIndex={-1}>
+      <h3>List</h3>
+      <fieldset disabled={state === 'gone'}>
+        <ul className="list" data-empty="Nothing on the list.">
+          <OldItems store={store} todos={todos} state={state} />
+          {rows.map((row, index) => <Todo key={row.id} todos={todos} rows={rows} index={index} />)}
+        </ul>
+        <Form label="New item" button="Add" maxLength={80} onText={(title) => todos.insert({ title, done: false })} />
+      </fieldset>
+    </section>
+  )
+}
+
+function Todo({ todos, rows, index }) {
+  const { id, done } = rows[index]
+  const title = textOf(rows[index].title)
+  const update = (fields) => attempt(() => todos.update(id, fields))
+  const moveBefore = (row) => attempt(() => todos.move(id, { before: row?.id }))
+  return (
+    <li>
+      <input
+        type="checkbox"
+        aria-label={title}
+        checked={done === true}
+        onChange={({ target }) => update({ done: target.checked })}
+      />
+      <textarea
+        aria-label={`Item ${index + 1}`}
+        dir="auto"
+        rows={1}
+        maxLength={80}
+        value={title}
+        onChange={({ target }) => update({ title: target.value })}
+        onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()}
+      />
+      <button aria-label={`Move up ${title}`} aria-disabled={index === 0} onClick={() => moveBefore(rows[index - 1] ?? rows[0])}>
+        ↑
+      </button>
+      <button
+        aria-label={`Move down ${title}`}
+        aria-disabled={index === rows.length - 1}
+        onClick={() => moveBefore(rows[index + 2])}
+      >
+        ↓
+      </button>
+      <DeleteButton title={title} onDelete={() => todos.delete(id)} />
+    </li>
+  )
+}
