@@ -9,8 +9,7 @@ import type { Seq } from '../protocol/log/seq-set.js'
 import { isToken } from '../protocol/wire/checks.js'
 import { after, nonceBytes, tagBytes, type Cipher, type Soon } from './cipher.js'
 
-/** The kind of all boxes. No host knows it. */
-export const boxKind = 'box'
+export { boxKind } from '../protocol/kinds/json-body.js'
 
 /** The clear text is padded to a multiple of this, so that a box hides the length of a short value. */
 const padBytes = 32

@@ -8,7 +8,7 @@
  */
 import { exceeds, textOf } from '../../base/json.js'
 import type { Json } from '../../base/json.js'
-import { bytesOf } from '../../base/utf8.js'
+import { bytesOf, memoryOf } from '../../base/utf8.js'
 import type { Kind } from './kind.js'
 
 export class TextKind implements Kind {
@@ -97,5 +97,17 @@ function endOfList(text: string, from: number, depthMax: number): number {
   return -1
 }
 
+/** The kind of encrypted changes. No host knows it. */
+export const boxKind = 'box'
+
 /** A kind that this host does not know. */
-export class UnknownKind extends TextKind {}
+export class UnknownKind extends TextKind {
+  /**
+   * A box is base64, and takes one byte for each character. Reading the text also makes V8 join the
+   * pieces that `JSON.stringify` has returned. Other kinds count as in all releases, because the
+   * hosts of a signed store must agree on what fits.
+   */
+  override weight(kept: unknown): number {
+    return this.kind === boxKind ? memoryOf(kept as string) : super.weight(kept)
+  }
+}

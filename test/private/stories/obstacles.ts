@@ -37,7 +37,7 @@ function hindered(obstacle: string, hinder: (circle: Circle) => Promise<[ann: Ho
 
 export const obstacleStories = {
   'tells the writer, and exchanges nothing, when the pub is full': hindered('refused', async (circle) => {
-    return [await circle.member('ann'), await circle.pub('pub', {}, { limits: { bytesMax: 20_000 } })]
+    return [await circle.member('ann'), await circle.pub('pub', {}, { limits: { bytesMax: 17_000 } })]
   }),
   'tells the writer, and exchanges nothing, when its clock is ahead': hindered('refused', async (circle) => {
     return [await strict(circle, 'ann', hour), await circle.pub()]
@@ -141,7 +141,7 @@ export const obstacleStories = {
       const alarms: string[] = []
       for (const { rooms, name } of members) rooms.on('filling', ({ max }) => alarms.push(`${name} ${max}`))
       const seen = []
-      for (const count of [55, 20]) {
+      for (const count of [65, 25]) {
         await circle.call(members[0], pub, { during: say(count) })
         for (const member of members) await circle.call(member, pub)
         seen.push([...alarms])
