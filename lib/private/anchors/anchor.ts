@@ -38,6 +38,11 @@ export type Holdings = Sums & {
   readonly lasting: string
   /** The last writes of other authors that their own anchors do not name, by author id. */
   readonly unanchored: readonly (readonly [id: string, last: Seq])[]
+  /**
+   * `forever` of the built-in kinds alone, and the kinds that the member holds without knowing them.
+   * Null if it holds only built-in kinds, and in an anchor of 0.6.0.
+   */
+  readonly kinds: readonly [builtIn: string, ...unknown: string[]] | null
 }
 
 /** What a member held when its last write was `last`. */
@@ -63,8 +68,8 @@ export type Anchor = Holdings & Notes & { readonly author: Author; readonly seq:
  * move to a new author.
  */
 export function bodyOf(seq: Seq, last: Seq, holdings: Holdings, { base, suspicion, resent, early }: Notes): string {
-  const { mark, forever, from, lasting, unanchored, ladder, cells } = holdings
-  const notes = [base && [seq - base.last, base.forever, base.ladder], suspicion, resent, early.length > 0 ? early : null]
+  const { mark, forever, from, lasting, unanchored, ladder, cells, kinds } = holdings
+  const notes = [base && [seq - base.last, base.forever, base.ladder], suspicion, resent, early.length > 0 ? early : null, kinds]
   while (notes.at(-1) === null) notes.pop()
   return JSON.stringify([
     seq - last,
@@ -82,7 +87,7 @@ export function bodyOf(seq: Seq, last: Seq, holdings: Holdings, { base, suspicio
 /** Returns undefined for a body that is no anchor. Later versions may add fields. */
 function anchorOf({ author, seq, body }: Change): Anchor | undefined {
   const fields: unknown = JSON.parse(body as string)
-  const [back, mark, forever, from, lasting, unanchored, ladder, cells, base, suspicion, resent, early] = itemsOf(fields)
+  const [back, mark, forever, from, lasting, unanchored, ladder, cells, base, suspicion, resent, early, kinds] = itemsOf(fields)
   if (!isCount(back) || !isCount(from) || !Array.isArray(unanchored) || !unanchored.every(isTextAndCount)) return undefined
   if (typeof mark !== 'string' || typeof forever !== 'string' || typeof lasting !== 'string') return undefined
   return {
@@ -99,8 +104,13 @@ function anchorOf({ author, seq, body }: Change): Anchor | undefined {
     base: baseOf(seq, itemsOf(base)),
     suspicion: suspicionOf(itemsOf(suspicion)),
     resent: isTextAndCount(resent) ? resent : null,
-    early: itemsOf(early).filter(isTextAndCount)
+    early: itemsOf(early).filter(isTextAndCount),
+    kinds: kindsOf(itemsOf(kinds))
   }
+}
+
+function kindsOf([builtIn, ...unknown]: unknown[]): Holdings['kinds'] {
+  return typeof builtIn === 'string' ? [builtIn, ...unknown.filter((kind) => typeof kind === 'string')] : null
 }
 
 function baseOf(seq: Seq, [back, forever, ladder]: unknown[]): Base | null {
@@ -124,6 +134,12 @@ function isTextAndCount(entry: unknown): entry is [string, number] {
 export function anchorsIn({ names }: Log): Map<Author, Anchor> {
   const anchors = names.find(anchorKind, anchorName)?.cells('').flatMap((cell) => anchorOf(cell) ?? []) ?? []
   return new Map(anchors.map((anchor) => [anchor.author, anchor]))
+}
+
+/** This host's anchor in its present life. */
+export function ownAnchorOf({ log, own }: Replica): Anchor | undefined {
+  const cell = log.names.find(anchorKind, anchorName)?.find(own, '')
+  return cell && anchorOf(cell)
 }
 
 /** The seq of this host's last write that is no anchor. */

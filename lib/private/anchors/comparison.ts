@@ -26,6 +26,7 @@ export class Comparison {
   /** Names that expire before this minute are not compared. */
   readonly minute: number
   readonly #forever: string
+  readonly #kinds: Holdings['kinds']
   #holdings: Holdings | undefined
 
   /** `sums` must have counted all. Read the result before the log changes. */
@@ -37,6 +38,7 @@ export class Comparison {
     this.comparable = this.anchors.filter(({ mark }) => mark === this.mark.text)
     this.minute = minuteAfter(replica.clock())
     this.#forever = sums.from(Infinity)
+    this.#kinds = sums.kindsFrom(this.minute)
   }
 
   get holdings(): Holdings {
@@ -49,8 +51,14 @@ export class Comparison {
       from,
       lasting: sums.from(60 * from),
       ladder: sums.ladderFrom(minute),
-      cells: sums.cellsForever
+      cells: sums.cellsForever,
+      kinds: this.#kinds
     }
+  }
+
+  /** The comparable anchors that describe all kinds as this host would. */
+  get alike(): Anchor[] {
+    return this.comparable.filter((anchor) => this.knowsSameKinds(anchor))
   }
 
   /** The comparable anchors of other authors. */
@@ -76,7 +84,7 @@ export class Comparison {
 
   /** Whether no anchor describes this host's content, so that no member could notice a hole. */
   get lacksAnchor(): boolean {
-    return this.comparable.length === 0 && this.mark.text !== ''
+    return this.alike.length === 0 && this.mark.text !== ''
   }
 
   matches(anchor: Anchor): boolean {
@@ -85,7 +93,10 @@ export class Comparison {
 
   /** Also leaves out the names that have expired at `expiredAt`. */
   differenceTo(anchor: Anchor, expiredAt = 0): Difference | null {
-    const { ladder, from, lasting } = anchor
+    const { ladder, from, lasting, kinds } = anchor
+    if (kinds !== null && !this.knowsSameKinds(anchor)) {
+      return differenceBy(lowLaneOf(this.sums.builtInForever) - lowLaneOf(kinds[0]), false)
+    }
     const first = Math.max(this.minute, minuteAfter(expiredAt))
     const difference = this.#differenceOf([anchor], [], first)
     if (anchor.forever !== this.#forever) return difference ?? { residue: 1, isInExpiring: false }
@@ -97,12 +108,20 @@ export class Comparison {
   /** The anchors that would have this host's mark if its last write were `last`. */
   anchorsAt(last: Seq): Anchor[] {
     const text = this.mark.textAt(last)
-    return this.anchors.filter(({ mark }) => mark === text)
+    return this.anchors.filter((anchor) => anchor.mark === text && this.knowsSameKinds(anchor))
   }
 
   /** Like `differenceTo`, for an anchor that lacks this host's writes between `base` and `own`. */
   differenceWithout(anchor: Anchor, base: Base, own: Anchor): Difference | null {
     return this.#differenceOf([anchor, own], [base], this.minute)
+  }
+
+  /** A member that lacks a kind keeps the cells that the others drop as superseded. So their sums differ for good. */
+  private knowsSameKinds({ kinds }: Anchor): boolean {
+    if (kinds === null) return true
+    const theirs = kinds.slice(1)
+    const ours = this.#kinds?.slice(1) ?? []
+    return !theirs.some((kind) => this.replica.knowsKind(kind)) && ours.every((kind) => theirs.includes(kind))
   }
 
   /** Compares this host's checksums with the total of `added`, less that of `subtracted`. */

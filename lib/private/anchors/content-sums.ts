@@ -7,12 +7,14 @@
 import { sliceSteps, type Work } from '../../base/slices.js'
 import { CellChecksums } from '../../protocol/audit/cell-checksums.js'
 import type { Change } from '../../protocol/log/change.js'
+import { addPart, emptyPart, type Part } from '../../protocol/log/hash-lanes.js'
 import type { LogChecksums } from '../../protocol/log/log.js'
+import { unmarked } from '../../protocol/log/marker-names.js'
 import type { Expiry } from '../../protocol/log/name-expiry.js'
 import type { Name } from '../../protocol/log/names.js'
 import { isHiddenKind } from '../../protocol/replica/listing.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import { textOf } from './anchor.js'
+import { textOf, type Holdings } from './anchor.js'
 import { ladderOf, type Ladder } from './ladder.js'
 
 export const minuteMs = 60_000
@@ -20,8 +22,15 @@ export const minuteMs = 60_000
 /** The cells to count before other work has its turn. */
 const portion = sliceSteps / 5
 
+/** The kinds that need no option. */
+const builtInKinds: readonly string[] = ['counter', 'register', 'set']
+
+/** So many kinds get sums of their own. Further ones count with the built-in kinds. */
+const addedKindsMax = 32
+
 export class ContentSums implements LogChecksums {
-  readonly #sums = new CellChecksums(minuteMs, () => 0)
+  readonly #builtIn = newSums()
+  readonly #added = new Map<string, CellChecksums>()
   /** The log position up to which cells are counted. */
   #counted = 0
 
@@ -31,17 +40,29 @@ export class ContentSums implements LogChecksums {
 
   /** The checksum of the names that outlive the start of a minute. Finish `count` in the same turn. */
   from(minute: number): string {
-    return textOf(this.#sums.sumFrom(minute))
+    return textOf(this.#sumFrom(minute))
   }
 
   /** The number of cells that never expire. */
   get cellsForever(): number {
-    return this.#sums.sumFrom(Infinity).cells
+    return this.#sumFrom(Infinity).cells
+  }
+
+  get builtInForever(): string {
+    return textOf(this.#builtIn.sumFrom(Infinity))
+  }
+
+  /** The item `kinds` of an anchor, for the names that outlive the start of a minute. */
+  kindsFrom(minute: number): Holdings['kinds'] {
+    const held = [...this.#added].filter(([, sums]) => sums.sumFrom(minute).cells > 0).map(([kind]) => kind)
+    return held.length === 0 ? null : [this.builtInForever, ...held.filter((kind) => !this.replica.knowsKind(kind))]
   }
 
   ladderFrom(first: number): Ladder {
     const sums = new Map<number, number>()
-    for (const [minute, { low }] of this.#sums.spans) if (minute >= first) sums.set(minute, low)
+    for (const { spans } of this.#all) {
+      for (const [minute, { low }] of spans) if (minute >= first) sums.set(minute, (sums.get(minute) ?? 0) + low)
+    }
     return ladderOf(first, sums)
   }
 
@@ -50,18 +71,25 @@ export class ContentSums implements LogChecksums {
     const { log, dropQueue } = this.replica
     for (;;) {
       yield* dropQueue.work()
-      if (this.#sums.settle(this.#counted, 0, portion) > 0) {
+      let left = portion
+      for (const sums of this.#all) left = sums.settle(this.#counted, 0, left)
+      if (left > 0) {
         if (this.#counted === log.end) break
         if (this.#countSome() < portion) continue
       }
       yield portion
     }
     // This removes the sums of minutes without cells.
-    this.#sums.mark(0, 1)
+    for (const sums of this.#all) sums.mark(0, 1)
   }
 
+  /** Creates the sums of a kind at its first use. */
   of(kind: string): CellChecksums | undefined {
-    return isHiddenKind(kind) ? undefined : this.#sums
+    if (isHiddenKind(kind)) return undefined
+    const base = unmarked(kind)
+    if (builtInKinds.includes(base)) return this.#builtIn
+    if (!this.#added.has(base) && this.#added.size < addedKindsMax) this.#added.set(base, newSums())
+    return this.#added.get(base) ?? this.#builtIn
   }
 
   take(change: Change): void {
@@ -76,6 +104,16 @@ export class ContentSums implements LogChecksums {
     this.of(expiry.name.kind)?.extend(expiry)
   }
 
+  get #all(): CellChecksums[] {
+    return [this.#builtIn, ...this.#added.values()]
+  }
+
+  #sumFrom(minute: number): Part {
+    const total = emptyPart()
+    for (const sums of this.#all) addPart(total, sums.sumFrom(minute))
+    return total
+  }
+
   /** Counts up to one portion of new cells, and returns their number. */
   #countSome(): number {
     const { log } = this.replica
@@ -88,4 +126,8 @@ export class ContentSums implements LogChecksums {
     if (isAll) this.#counted = log.end
     return count
   }
+}
+
+function newSums(): CellChecksums {
+  return new CellChecksums(minuteMs, () => 0)
 }

@@ -11,6 +11,7 @@
 import type { Author } from '../../protocol/log/author.js'
 import { addPart, emptyPart, highOf, lanesOf, lowOf, type Part, type Sum } from '../../protocol/log/hash-lanes.js'
 import type { Seq } from '../../protocol/log/seq-set.js'
+import { isTransient } from '../../protocol/log/transient.js'
 import { isHiddenKind } from '../../protocol/replica/listing.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { byBytes } from '../../base/utf8.js'
@@ -35,7 +36,8 @@ export class Mark {
       const edges = author === undefined ? [] : this.edgesOf(author, last)
       for (const [position, seq] of [last, ...edges].entries()) add(this.#others, position, lanes, seq)
       this.hasGaps ||= edges.length > 0
-      if (last > ((author && anchors.get(author)?.last) ?? 0)) unanchored.push([id, last])
+      const anchored = (author && anchors.get(author)?.last) ?? 0
+      if (last > anchored && !isDeferring(author, anchored, last)) unanchored.push([id, last])
     }
     this.unanchored = unanchored.sort(([a], [b]) => byBytes(lifeIn(b), lifeIn(a))).slice(0, unanchoredMax)
     this.text = this.textAt(lastWriteOf(replica))
@@ -72,6 +74,12 @@ function lastWritesOf(replica: Replica, anchors: ReadonlyMap<Author, Anchor>): M
     for (const [id, last] of unanchored) lasts.set(id, Math.max(last, lasts.get(id) ?? 0))
   }
   return lasts
+}
+
+/** Whether an author's anchor lacks only transient writes. Listing all such authors would bloat each anchor. */
+function isDeferring(author: Author | undefined, anchored: Seq, last: Seq): boolean {
+  if (author?.liveAt(last) === undefined) return false
+  return author.series.after(anchored, (change) => isTransient(change) || isHiddenKind(change.name.kind))
 }
 
 function lifeIn(id: string): string {

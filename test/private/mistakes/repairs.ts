@@ -78,6 +78,26 @@ export const repairMistakes: readonly Mistake[] = [
     patches: [replace('the cell of an event', () => () => null)]
   },
   {
+    name: 'all members answer at once',
+    story: 'lets few readers answer when the writers of crossed writes have left',
+    patches: [replace('the wait before an answer', () => () => 3_000)]
+  },
+  {
+    name: 'each heartbeat gets an anchor',
+    story: 'writes no anchor for ten minutes when members only repeat their heartbeats',
+    patches: [replace('whether a change can wait', () => () => false)]
+  },
+  {
+    name: 'no heartbeat gets an anchor',
+    story: 'repairs the last heartbeat before it expires when a pub has withheld it',
+    patches: [replace('the wait of transient writes', () => () => 600_000)]
+  },
+  {
+    name: 'unknown kinds are compared',
+    story: 'exchanges nothing when a member lacks a lasting kind',
+    patches: [replace('whether kinds are equal', () => () => true)]
+  },
+  {
     name: 'a lone write leaves without its anchor',
     story: 'sends the anchor of a lone write with it, and no other later',
     patches: [replace('the anchor of a lone write', () => () => {})]

@@ -8,6 +8,7 @@ import { Mark } from '../../../lib/private/anchors/mark.js'
 import { MemberNames } from '../../../lib/private/anchors/member-names.js'
 import { OfflineWrites } from '../../../lib/private/anchors/offline-writes.js'
 import { RepairPlan } from '../../../lib/private/anchors/repair-plan.js'
+import { Turn } from '../../../lib/private/anchors/turn.js'
 import { AuthorNumbers } from '../../../lib/private/author-numbers.js'
 import { Boxes } from '../../../lib/private/boxes.js'
 import { ClockCheck } from '../../../lib/private/clock-check.js'
@@ -55,6 +56,10 @@ export const replace = replacerOf({
   'whether an absent member is served': method(RepairPlan, (it) => it.isServed),
   'the names of a small exchange': method(Exchange, (it) => it['expiringNames']),
   'the anchor of a lone write': method(Anchors, (it) => it['accompany']),
+  'the wait before an answer': method(Turn, (it) => it.answerMs),
+  'the wait of transient writes': getter(Turn, (it) => it.deferralMs),
+  'whether a change can wait': method(Anchors, (it) => it['canDefer']),
+  'whether kinds are equal': method(Comparison, (it) => it['knowsSameKinds']),
   'the cell of an event': method(EventRing, (it) => it.addressOf),
   'whether a cell of a ring is free': method(EventRing, (it) => it['take']),
   'whether a reader agrees': method(ClockCheck, (it) => it['doesReaderAgree']),

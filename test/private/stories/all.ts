@@ -2,6 +2,7 @@
  * Lists the stories of groups.
  */
 import { constructionStories } from './construction.js'
+import { costStories } from './costs.js'
 import { forgeryStories } from './forgeries.js'
 import { holeStories } from './holes.js'
 import { honestStories } from './honest.js'
@@ -14,6 +15,7 @@ export const stories = {
   ...holeStories,
   ...visitStories,
   ...obstacleStories,
+  ...costStories,
   ...lifeStories,
   ...forgeryStories,
   ...constructionStories
