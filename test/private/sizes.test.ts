@@ -75,7 +75,7 @@ test('lets one member fill a whole room of the default size', slow, async (t) =>
   const club = await Club.open()
   const [ann, pub] = [club.member('ann'), club.pub()]
   for (const store of [pub, ann]) store.on('filling', () => {})
-  for (let i = 0; i < 1_000; i += 1) ann.register(`page/${i}`).write('x'.repeat(15_000))
+  for (let i = 0; i < 1_800; i += 1) ann.register(`page/${i}`).write('x'.repeat(15_000))
   club.connect(ann, pub)
   club.clock.run(5_000)
   t.deepEqual([Math.round(pub.statistics().bytes / 2 ** 20), ann.peers()[0]?.obstacle], [32, 'refused'])
