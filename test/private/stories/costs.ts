@@ -27,7 +27,7 @@ function beat(store: Store, value = 'here'): void {
   store.register(`${store.host}~transient`).write(value, { expire: store.now() + 3 * minute })
 }
 
-/** Ann beats twice, and then does `last`. The pub keeps the boxes that `isHidden` from Bob, until he connects again. */
+/** Ann beats twice, and then does `last`. The pub keeps the boxes that `isHidden` from Bob for some seconds. */
 async function hideAmongBeats(circle: Circle, last: (store: Store) => unknown, isHidden: (box: Box) => boolean): Promise<Store> {
   const { world } = circle
   const [ann, bob, pub] = await circle.three()
@@ -36,7 +36,7 @@ async function hideAmongBeats(circle: Circle, last: (store: Store) => unknown, i
   let isLying = false
   const down = (): Tap => forBoxes((box) => (isLying && isHidden(box) ? [] : [box]))
   circle.connect(ann, pub)
-  const wire = circle.connect(bob, pub, { down })
+  circle.connect(bob, pub, { down })
   for (let i = 0; i < 2; i += 1) {
     beat(writer)
     await world.run(minute)
@@ -44,8 +44,7 @@ async function hideAmongBeats(circle: Circle, last: (store: Store) => unknown, i
   isLying = true
   await last(writer)
   await world.run(5 * second)
-  wire.cut()
-  circle.connect(bob, pub)
+  isLying = false
   await world.run(100 * second)
   return reader
 }
