@@ -44,7 +44,7 @@ export function broken(cause: unknown): GossipError {
 
 /** Returns the error for a failed dial. */
 export function unreached(cause: unknown): GossipError {
-  return new GossipError('ERR_RESET', `no connection was made (${whyOf(cause)}); nothing was changed.`, { cause })
+  return new GossipError('ERR_RESET', `no connection was made (${whyOf(cause)}); nothing was sent.`, { cause })
 }
 
 /** Returns the message of an error. An AggregateError has none, so its parts are joined. */

@@ -14,7 +14,7 @@ export function dialSocket(uri: string, signal: AbortSignal): Promise<Connection
   // Browsers hide the cause from pages.
   const message = `the server was not reached at ${
     withoutSecrets(uri)
-  }; nothing was changed. See that it runs, and takes WebSockets there.`
+  }; nothing was sent. See that it runs, and takes WebSockets there.`
   const unreached = (cause: unknown): GossipError => new GossipError('ERR_RESET', message, { cause })
   const socket = new WebSocket(uri)
   return new Promise((resolve, reject) => {

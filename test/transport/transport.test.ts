@@ -232,7 +232,7 @@ test('names the reason when no process listens at an address', async (t) => {
   for (const dial of [() => tcp().connect(uri, signal), () => memory().connect('memory://a', signal)]) {
     t.match(
       String(await dial().catch((error: unknown) => error)),
-      /ERR_RESET: no connection was made \((connect ECONNREFUSED .*|no node listens at memory:\/\/a)\); nothing was changed\.$/
+      /ERR_RESET: no connection was made \((connect ECONNREFUSED .*|no node listens at memory:\/\/a)\); nothing was sent\.$/
     )
   }
 })

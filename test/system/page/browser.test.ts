@@ -151,7 +151,7 @@ test('a page reports that its server is unreachable, and what to check', { skip 
   const away = `ws://${host}:${await freePort()}/gossip`
   t.equal(
     await inPage(page, `failure('${away}')`),
-    `ERR_RESET: the server was not reached at ${away}; nothing was changed. See that it runs, and takes WebSockets there.`
+    `ERR_RESET: the server was not reached at ${away}; nothing was sent. See that it runs, and takes WebSockets there.`
   )
 
   // It takes connections, and answers nothing.
