@@ -38,8 +38,10 @@ export class HeldJournal {
     })
     rooms.on('close', () => {
       this.isClosed = true
+      // When the groups close, the rooms deliver the last writes, and the stores hear of `undelivered`.
+      if (context.isClosed) return
       this.#ready.clear()
-      if (!context.isClosed) rooms.expectCleanups()
+      rooms.expectCleanups()
       for (const room of [...this.#stores.keys()]) this.#closeStores(room).catch((error: unknown) => context.report(error))
       context.reviewIn(0)
     })

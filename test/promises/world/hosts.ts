@@ -2,7 +2,9 @@
  * Starts users and pubs, as single stores or as rooms. The cases see no difference.
  */
 import { createStore, type Duplex, type Store } from '../../../index.js'
+import { Groups } from '../../../lib/groups/groups.js'
 import { createRooms, type RoomOptions, type Rooms } from '../../../lib/rooms/index.js'
+import { deviceWith } from './device.js'
 import { journalsInMemory } from './journals.js'
 import { modes, type Role } from './modes.js'
 import type { Sort } from './sort.js'
@@ -36,6 +38,7 @@ export type Setting = { sort: Sort; time: WorldTime; rooms: string[]; onError: (
 
 export async function startUser(setting: Setting, label: string, given: HostOptions): Promise<User> {
   if (setting.sort.openRooms === 0) return startStore(setting, label, 'user', given)
+  if (setting.sort.isDevice) return startGroups(setting, label, given)
   const [rooms] = await startRooms(setting, label, 'user', given) as [Rooms]
   const stores = await Promise.all(setting.rooms.map((name) => rooms.open(name)))
   return {
@@ -73,6 +76,27 @@ async function startStore(setting: Setting, label: string, role: Role, given: Ho
     createStream: ({ host, label: id }) => store.createStream(role === 'user' ? { id, host } : { id, expected: false }),
     review: () => store.reauthorize(),
     close: () => store.close()
+  }
+}
+
+async function startGroups(setting: Setting, label: string, given: HostOptions): Promise<User> {
+  const { time, rooms, onError } = setting
+  const groups = new Groups(deviceWith(rooms, time), {
+    host: label,
+    time: time.clock,
+    now: given.now ?? time.date,
+    options: (room) => optionsOf(setting, label, 'user', given, room)
+  })
+  await groups.on('error', onError).on('filling', () => {}).start()
+  const stores = await Promise.all(rooms.map((id) => groups.open(id)))
+  return {
+    label,
+    host: label,
+    store: stores.at(-1) as Store,
+    stores,
+    createStream: (pub) => groups.createStream({ id: pub.label }),
+    review: () => stores.forEach((store) => store.reauthorize()),
+    close: () => groups.close()
   }
 }
 

@@ -1,6 +1,7 @@
 /**
  * Gives the names and options by which plain stores, signed stores and groups differ.
  */
+import type { Invitation } from '../../../lib/groups/invitation.js'
 import { createSecret, openGroup, pubOptions, type Group } from '../../../lib/private/index.js'
 import type { RoomOptions } from '../../../lib/rooms/index.js'
 import { signed } from '../../../lib/signed/index.js'
@@ -19,10 +20,13 @@ type ModeRules = {
 
 /** All cases share the groups, because deriving keys takes time. */
 const groups = new Map<string, Group>()
+export const invitations: Invitation[] = []
 
 async function groupRooms(count: number): Promise<string[]> {
   while (groups.size < count) {
-    const group = await openGroup(await createSecret())
+    const secret = await createSecret()
+    const group = await openGroup(secret)
+    invitations.push({ id: group.room, room: group.room, secret, ticket: group.ticket })
     groups.set(group.room, group)
   }
   return [...groups.keys()].slice(0, count)

@@ -12,6 +12,8 @@ export type Sort = {
   mode: Mode
   /** The rooms that each user has open. With 0, users and pubs are single stores. */
   openRooms: number
+  /** Whether users open their rooms through `createGroups`. */
+  isDevice?: boolean
   /**
    * Starts the servers of one pub on an empty storage. The first user gets the first server, and so
    * on. Pass all real IO through `time.holdFor`. Default: one server with journals in memory.

@@ -1,0 +1,34 @@
+/**
+ * Simulates a device with one tab, which has joined some groups and has never connected.
+ */
+import { ignore } from '../../../lib/base/pull.js'
+import { emptyContents, newGroup } from '../../../lib/groups/catalog.js'
+import type { Device, Versioned } from '../../../lib/groups/device.js'
+import { createRooms } from '../../../lib/rooms/index.js'
+import { journalsInMemory } from './journals.js'
+import { invitations } from './modes.js'
+import type { WorldTime } from './time.js'
+
+export function deviceWith(rooms: string[], time: WorldTime): Device {
+  const groups = invitations.filter(({ room }) => rooms.includes(room)).map(newGroup)
+  let stored: Versioned = { version: 1, text: JSON.stringify({ ...emptyContents(), groups }) }
+  return {
+    read: async () => stored,
+    async write(version, text) {
+      stored = { version, text }
+      return true
+    },
+    // The device never restarts.
+    readReceipts: async () => new Map(),
+    writeReceipts: async () => {},
+    take(_slot, _from, given) {
+      const options = (room: string) => time.holdFor(Promise.resolve(given.options?.(room)))
+      return createRooms({ ...given, options, journal: journalsInMemory(time.clock) })
+    },
+    channel: () => ({ post: ignore, close: ignore }),
+    isVisible: () => true,
+    watch: ignore,
+    hide: ignore,
+    close: async () => {}
+  }
+}
