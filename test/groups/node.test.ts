@@ -1,7 +1,7 @@
 /**
  * Tests `createGroups` in Node, with real folders and sockets.
  */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import test from 'tape'
@@ -10,6 +10,7 @@ import { createPub } from '../../lib/admission/index.js'
 import { openFolder } from '../../lib/groups/folder.js'
 import { createGroups, type GroupsOptions } from '../../lib/groups/index.js'
 import { createSecret } from '../../lib/private/index.js'
+import { memory } from '../../lib/transport/memory.js'
 import { connect, createServer } from '../../lib/transport/tcp.js'
 import { deadlineMs } from '../support/deadline.js'
 import { scratchFolder } from '../support/scratch.js'
@@ -87,4 +88,42 @@ test('refuses a list of groups that is damaged or newer, also at the second try'
   await device.write(2, '{"format":2}')
   await device.close()
   t.match(await failureOf(createGroups({ folder })), /^ERR_JOURNAL.*format 2/)
+})
+
+test('keeps a group offline when its receipt is damaged, and logs out when that is whole', slow, async (t) => {
+  const folder = join(scratch, 'receipts')
+  const pub = await createPub({ host: 'pub', journal: join(scratch, 'confirming') })
+  t.teardown(() => pub.close())
+  const online = await createGroups({ folder, token: await pub.issueToken('ann') })
+  const up = online.createStream()
+  const down = pub.createStream()
+  up.sink(down.source)
+  down.sink(up.source)
+  const id = await online.create()
+  const store = await online.open(id)
+  store.set('list').add('oat milk')
+  await online.ready(id, patient)
+  await online.close()
+  const receipts = join(folder, 'groups', 'receipts')
+  const file = join(receipts, readdirSync(receipts).join())
+  const whole = readFileSync(file, 'utf8')
+  mkdirSync(join(receipts, '.thumbnails'))
+  const eraseWith = async (text: string): Promise<string> => {
+    writeFileSync(file, text)
+    const groups = await createGroups({ folder })
+    return failureOf(groups.erase({ timeoutMs: 50 })).finally(() => groups.close())
+  }
+  for (const text of ['', whole.slice(0, -9), '\0'.repeat(99), 'null', '{"sent":null}', whole.replace(/:\d+/, ':1e999')]) {
+    t.match(await eraseWith(text), /^ERR_UNSENT/, JSON.stringify(text.slice(0, 14)))
+  }
+  t.equal(await eraseWith(whole), 'no error')
+  t.notOk(existsSync(file), 'the receipt is erased too')
+})
+
+test('says that changes are kept when the pub cannot be reached', async (t) => {
+  const transports = { memory: memory() }
+  const groups = await createGroups({ folder: join(scratch, 'offline'), connect: 'memory://nobody', transports })
+  t.teardown(() => groups.close())
+  await new Promise<void>((resolve) => groups.status.subscribe(resolve))
+  t.match(String(groups.status.value.error), /ERR_RESET.*are kept(?!.*nothing was changed)/)
 })

@@ -201,11 +201,24 @@ test('reports the replica in code above the core', (t) => {
   each(t, ['wall'], {
     'a property': { 'program/http/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
     'in the stream of rooms': { 'lib/rooms/wire/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
-    'in groups': { 'lib/groups/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
+    'in groups': { 'lib/groups/a.ts': 'export const a = (host: { replica: 1 }) => host.replica' },
     'destructured': { 'lib/adapters/a.ts': 'export const a = ({ replica: b }: Record<string, 1>) => b' },
     'in brackets': { 'program/a.ts': "export const a = (core: Record<string, 1>) => core['replica']" }
   })
   each(t, [], { 'in a store': { 'lib/host/store/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' } })
+  t.end()
+})
+
+test('reports groups that go around the port of rooms', (t) => {
+  const groups = (text: string) => ({ 'lib/groups/a.ts': text, 'lib/rooms/wire/b.ts': '', 'lib/rooms/port/b.ts': '' })
+  each(t, ['port'], {
+    'an inner file': groups("import '../rooms/wire/b.js'"),
+    'an inner member': groups('export const a = (rooms: Record<string, 1>) => rooms.cache'),
+    'an assigned method': groups('export const a = (store: object) => Object.assign(store, { close() {} })'),
+    'a replaced method': groups('export const a = (store: { close: 1 }) => { store.close = 1 }'),
+    'a poll': groups('export const a = { pollMs: 50 }')
+  })
+  each(t, [], { 'the port': groups("import '../rooms/port/b.js'") })
   t.end()
 })
 

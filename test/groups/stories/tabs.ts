@@ -8,7 +8,8 @@ import type { Profile, SimTab } from '../world/profile.js'
 import { Storage } from '../world/storage.js'
 import type { Story, World } from '../world/world.js'
 
-export function assertErased({ rooms, catalog }: Profile): void {
+export function assertErased({ rooms, catalog, receipts }: Profile): void {
+  assert.deepEqual([...receipts.keys()], [])
   assert.deepEqual([rooms, catalog.text?.includes('secret1-')], [[], false])
 }
 
