@@ -92,12 +92,12 @@ async function interruptCopy(world: World, fault: Fault, at: number): Promise<bo
 
 test('leaves a whole copy or none when a tab stops during copy', slow, async (t) => {
   for (const fault of ['crash', 'freeze', 'quit'] as const) {
-    let steps = 0
-    for (let isStopped = true; isStopped; steps += 1) {
+    const stops: boolean[] = []
+    while (!stops.includes(false)) {
       await play(async (world) => {
-        isStopped = await interruptCopy(world, fault, steps + 1)
+        stops.push(await interruptCopy(world, fault, stops.length + 1))
       })
     }
-    t.ok(steps > 3, `${fault} at each of ${steps} steps`)
+    t.ok(stops.length > 3, `${fault} at each of ${stops.length - 1} steps`)
   }
 })

@@ -61,7 +61,7 @@ export class Echoes {
 
   /** Whether importers hold the change under this author, and will not move it. */
   #staysExported(seq: Seq): boolean {
-    return !this.replica.movesCopiedWrites && seq > this.writes.since && seq <= this.writes.publishedTo
+    return !this.replica.cautions.movesCopiedWrites && seq > this.writes.since && seq <= this.writes.publishedTo
   }
 
   private forkAt(cut: Seq, cause: Incoming): false {

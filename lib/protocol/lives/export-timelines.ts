@@ -90,8 +90,8 @@ export class ImportedTimelines {
 
   /** Follows an exported timeline through its forks from the timelines that this host knows. */
   private branchesOf(id: string, timeline: Timeline | null, since: Seq): Branch[] {
-    const { log, unconfirmed, movesCopiedWrites } = this.replica
-    const known = movesCopiedWrites ? log.author(id) : undefined
+    const { log, unconfirmed, cautions } = this.replica
+    const known = cautions.movesCopiedWrites ? log.author(id) : undefined
     // If this host has unconfirmed writes of the author, those move instead.
     const shared = known === undefined || unconfirmed?.of(known) !== undefined ? null : sharedBy(timeline, known.timeline, since)
     const cut = Math.max(since, shared?.upto ?? Infinity)
