@@ -47,7 +47,7 @@ export type RoomsEvents = {
   refused: [error: GossipError, name: string | null]
   /** Like `filling` of a store. */
   filling: [alarm: Filling, name: string]
-  /** With `takeover`: another tab has taken the rooms, and this room's stores are closed. `open` waits until they are back. */
+  /** With `takeover`: another tab has taken the rooms, and this room's stores close. `open` waits until they are back. */
   reopen: [name: string]
   /** `close` was called. */
   close: []

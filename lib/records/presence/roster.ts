@@ -10,12 +10,16 @@ import { Stays } from './stays.js'
 /** The name of each stay, and its `who` as JSON. */
 export type Entries = readonly (readonly [name: string, text: string])[]
 
+/** After a jump of the clock, as when a laptop wakes, the core reports expiries late. */
+const freshMs = 1_000
+
 export class Roster {
   readonly own: OwnStay
   readonly #stays: Stays
   readonly #listeners = new Set<() => void>()
   #entries: Entries = []
-  #isStale = true
+  /** When the entries were read; `-Infinity` after a change. */
+  #readAt = -Infinity
   #isCallDue = false
 
   constructor(private readonly core: Core, place: string) {
@@ -31,9 +35,11 @@ export class Roster {
 
   /** Brings the entries up to date, and returns them: the same array until they change. */
   refresh(): Entries {
-    const entries = this.#isStale ? this.#read() : this.#entries
+    const now = this.core.clock()
+    if (Math.abs(now - this.#readAt) < freshMs) return this.#entries
+    const entries = this.#read()
     if (!isEqual(entries, this.#entries)) this.#entries = entries
-    this.#isStale = false
+    this.#readAt = now
     return this.#entries
   }
 
@@ -63,7 +69,7 @@ export class Roster {
 
   /** Listeners are called after the turn. So an effect that leaves and comes back causes no render. */
   #markStale(): void {
-    this.#isStale = true
+    this.#readAt = -Infinity
     if (this.#isCallDue) return
     this.#isCallDue = true
     this.core.time.soon(() => {

@@ -46,18 +46,19 @@ async function prepare(t: Test): Promise<{ rooms: string; groups: string }> {
   const address = `'ws://${host}:${port}'`
   const suspending = `
     import { Suspense, use } from 'react'
+    import { useRoom } from 'pull-gossip/react'
     const waits = new Map()
     function Arrived({ store }) {
       if (!waits.has(store)) waits.set(store, connection.ready())
       use(waits.get(store))
       return 'arrived'
     }
-    function Room() {
+    function Lunch() {
       const store = useRoom(rooms, 'lunch')
       return store && <Arrived store={store} />
     }
     export default function App() {
-      return <main>first <Suspense><Room /></Suspense> <Soup name="lunch" /></main>
+      return <main>first <Suspense><Lunch /></Suspense> <Meal name="lunch" /></main>
     }`
   return {
     rooms: pageIn('rooms.md').replace("'/rooms'", address) + suspending,

@@ -36,7 +36,7 @@ async function bundleOnce(): Promise<Pages> {
   const page = readFileSync(join(root, 'test/system/page/rooms-page.jsx'), 'utf8')
   const manual = `${soup.replace("'/rooms'", "await (await fetch('/pub')).text()")}
     import { createRoot } from 'react-dom/client'
-    createRoot(document.querySelector('main')).render(<Soup name="lunch" />)`
+    createRoot(document.querySelector('main')).render(<Meal name="lunch" />)`
   return {
     ...await pagesOf('/', page),
     ...await pagesOf(
