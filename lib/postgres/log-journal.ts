@@ -56,7 +56,7 @@ export class LogJournal implements Journal {
   }
 
   scrub(done: Done): void {
-    this.#queue(async (log) => void await log.compact('scrub')).finally(() => this.#refill()).then(() => done(null), done)
+    this.#queue((log) => log.scrub()).finally(() => this.#refill()).then(() => done(null), done)
   }
 
   close(done: Done): void {
@@ -167,7 +167,8 @@ export class LogJournal implements Journal {
     try {
       await this.#queue(async (log) => {
         this.#shrinkAt = core.time.now() + Math.min(shrinkPauseMs * 2 ** this.#shrinkFailures, shrinkPauseMsMax)
-        if (await log.compact('shrink')) this.#shrinkAt = -Infinity
+        const isDone = await log.shrink()
+        if (isDone) this.#shrinkAt = -Infinity
       })
       this.#shrinkFailures = 0
     } catch (cause) {

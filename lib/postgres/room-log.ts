@@ -11,6 +11,7 @@ import { hexOf } from '../host/core/random-ids.js'
 import type { Replica } from '../protocol/replica/replica.js'
 import type { Feed } from './feed.js'
 import { carriedRuns } from './rows/carried.js'
+import { DeadLines } from './rows/dead-lines.js'
 import { Ledger } from './rows/ledger.js'
 import { modeIn } from './rows/owner.js'
 import { Packer } from './rows/packer.js'
@@ -114,20 +115,29 @@ export class RoomLog {
     throw this.#contention()
   }
 
-  /** Replaces the log by the live changes. Returns false if a `shrink` has given way to other servers. */
-  async compact(purpose: 'scrub' | 'shrink'): Promise<boolean> {
+  /** Removes the values that have ended from the log, unless another server has done that. */
+  async scrub(): Promise<void> {
+    const { replica, context: { slicer } } = this
+    let dead: DeadLines | undefined
     for (let tries = 0; tries < triesMax; tries += 1) {
-      const beganAt = this.replica.clock()
+      const beganAt = replica.clock()
       const rows = await this.readForCompaction()
-      if (this.#bytes === 0 || (purpose === 'shrink' && !this.isOversized)) return true
-      const followed = [...this.ledger.authors()]
-      const bodies = await this.#packAll(rows)
-      // A jump of the clock, or a `block`, may have removed changes from memory meanwhile.
-      if (this.isLongAgo(beganAt) || followed.some(({ id }) => this.#isUnfollowed(id))) this.expect('all')
-      else if (await this.send(bodies, purpose)) return true
-      if (purpose === 'shrink') return false
+      if (this.#bytes === 0) return
+      // Values that end later get a scrub of their own.
+      dead ??= await slicer.run(DeadLines.find(rows, replica))
+      if (this.#compactionBytes > 0 && await slicer.run(dead.areGoneFrom(rows))) return
+      const isCompacted = await this.#compact(rows, beganAt, 'scrub')
+      if (isCompacted) return
     }
     throw this.#contention()
+  }
+
+  /** Compacts an oversized log. Returns false if it has given way to other servers. */
+  async shrink(): Promise<boolean> {
+    const beganAt = this.replica.clock()
+    const rows = await this.readForCompaction()
+    if (!this.isOversized) return true
+    return this.#compact(rows, beganAt, 'shrink')
   }
 
   async create(): Promise<void> {
@@ -139,6 +149,18 @@ export class RoomLog {
   private async readForCompaction(): Promise<Row[]> {
     this.expect('all')
     return (await this.#read()).parsed
+  }
+
+  /** Replaces the rows, whose read began at `beganAt`, by the live changes. Returns whether it has. */
+  async #compact(rows: readonly Row[], beganAt: number, purpose: 'scrub' | 'shrink'): Promise<boolean> {
+    const followed = [...this.ledger.authors()]
+    const bodies = await this.#packAll(rows)
+    // A jump of the clock, or a `block`, may have removed changes from memory meanwhile.
+    if (this.isLongAgo(beganAt) || followed.some(({ id }) => this.#isUnfollowed(id))) {
+      this.expect('all')
+      return false
+    }
+    return this.send(bodies, purpose)
   }
 
   #packAll(rows: readonly Row[]): Promise<string[]> {

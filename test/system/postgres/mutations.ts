@@ -1,9 +1,11 @@
 /**
  * Lists bugs to plant, in the code or in the SQL, each with the story that finds it.
  */
+import type { Work } from '../../../lib/base/slices.js'
 import { Feed } from '../../../lib/postgres/feed.js'
 import { LogJournal } from '../../../lib/postgres/log-journal.js'
 import { RoomLog } from '../../../lib/postgres/room-log.js'
+import { DeadLines } from '../../../lib/postgres/rows/dead-lines.js'
 import { Expiries } from '../../../lib/postgres/rows/expiries.js'
 import { Packer } from '../../../lib/postgres/rows/packer.js'
 import { Replay } from '../../../lib/postgres/rows/replay.js'
@@ -24,6 +26,7 @@ const replace = replacerOf({
   'what follows a lost anchor': method(RoomLog, (it) => it['forgetLog']),
   'what a compaction reads first': method(RoomLog, (it) => it['readForCompaction']),
   'whether a server has missed expiries': method(RoomLog, (it) => it['hasMissedExpiries']),
+  'whether a scrub is still needed': method(DeadLines, (it) => it.areGoneFrom),
   'what a compaction holds': method(Packer, (it) => it.all),
   'the timeline in a row': method(Packer, (it) => it['timelineOf']),
   'the claims in a row': method(Packer, (it) => it['claims']),
@@ -47,6 +50,11 @@ function inSql(right: string, wrong: string): Patch {
     function(text, ...rest) {
       return real.call(this, text.replace(right, wrong), ...rest)
     })
+}
+
+function* workOf(result: boolean): Work<boolean> {
+  yield 1
+  return result
 }
 
 const carryNothing = replace('what a compaction holds', (real) =>
@@ -117,6 +125,14 @@ export const mutations: Record<string, [Patch, foundBy: keyof typeof stories]> =
   'a compaction trusts memory': [
     replace('what a compaction reads first', () => async () => []),
     "loses nothing when a server's clock is mended before it closes"
+  ],
+  'each server scrubs': [
+    replace('whether a scrub is still needed', () => () => workOf(false)),
+    'compacts once when three servers learn of one deletion'
+  ],
+  'any compaction counts as a scrub': [
+    replace('whether a scrub is still needed', () => () => workOf(true)),
+    'removes a deleted value when two compactions cross'
   ],
   'compactions may cross': [inSql('state.compacted > anchor', 'false'), 'removes a deleted value when two compactions cross'],
   'compactions give way to no append': [

@@ -38,6 +38,33 @@ export const compactions = {
     assert.equal(await fleet.logHas('hush'), false)
   },
 
+  async 'compacts once when three servers learn of one deletion'(fleet) {
+    const servers = [await fleet.server(), await fleet.server(), await fleet.server()] as const
+    await inRoom(servers[0], (store) => store.register('v').write('hush'))
+    await Promise.all(servers.map((server) => server.open('r')))
+    await inRoom(servers[0], (store) => store.delete({ kind: 'register', name: 'v' }))
+    for (const server of servers) {
+      await server.feed.poll()
+      await fleet.sleep(500)
+    }
+    await fleet.sleep(90_000)
+    assert.equal(servers.flatMap(takeCalls).filter((call) => call === 'scrub').length, 1)
+    assert.equal(await fleet.logHas('hush'), false)
+  },
+
+  async 'compacts no second time when another server was faster, and writes go on'(fleet) {
+    const [a, b] = [await fleet.server(), await fleet.server()]
+    const write = (text: string) => inRoom(b, (store) => store.register('v').write(text))
+    await write('hush')
+    await write('second')
+    atNext(a, 'scrub', (send) => inRoom(b, (store) => store.compact()).then(() => write('third')).then(send))
+    await inRoom(a, (store) => store.compact())
+    assert.equal(takeCalls(a).filter((call) => call === 'scrub').length, 1)
+    assert.equal(await fleet.logHas('hush'), false)
+    await inRoom(a, (store) => store.compact())
+    assert.equal(await fleet.logHas('second'), false)
+  },
+
   async 'confirms writes, and adds no copy of the room, while compactions fail'(fleet) {
     const server = await fleet.server()
     const store = await server.open('r')
