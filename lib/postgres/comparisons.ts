@@ -1,6 +1,7 @@
 /**
  * Compares the digests of a peer's rooms with the stored ones, so that equal rooms need no load.
  */
+import { Queue } from '../base/queue.js'
 import { must } from '../protocol/wire/checks.js'
 import { emptyDigest } from '../rooms/loaded-store.js'
 import { verdicts } from '../rooms/wire/messages.js'
@@ -10,17 +11,17 @@ import type { Tables } from './sql/tables.js'
 const waitingMax = 16
 
 export class Comparisons {
-  readonly #askers = new WeakMap<object, { last: Promise<void>; waiting: number }>()
+  readonly #askers = new WeakMap<object, { answers: Queue; waiting: number }>()
 
   constructor(private readonly tables: Tables, private readonly onError: (error: unknown) => void) {}
 
   /** See `Sharing.compare`. */
   add(asker: object, names: string[], digests: (string | null)[], given: string, answer: (verdicts: string) => void): void {
-    const queue = this.#askers.get(asker) ?? { last: Promise.resolve(), waiting: 0 }
+    const queue = this.#askers.get(asker) ?? { answers: new Queue(), waiting: 0 }
     this.#askers.set(asker, queue)
     must(queue.waiting < waitingMax, 'want of rooms: too many are unanswered')
     queue.waiting += 1
-    queue.last = queue.last.then(async () => {
+    queue.answers.run(async () => {
       // If the database fails, the rooms count as different. Their sessions then report the failure.
       const corrected = await this.#correct(names, digests, given).catch(() => given)
       queue.waiting -= 1

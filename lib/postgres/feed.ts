@@ -59,12 +59,15 @@ export class Feed {
 
   /** Polls once. The caller handles a failure. */
   async poll(): Promise<void> {
-    const [last, beganAt, clockAt] = [this.#last, this.time.now(), this.now()]
+    const last = this.#last
+    const beganAt = this.time.now()
+    const clockAt = this.now()
     // A stale server reviews all rooms anyway, and the news of a long absence might never fit a poll's timeout.
     const news = await this.tables.poll(this.staleness === null ? last?.snapshot ?? null : null, clockAt)
     const isBreak = last !== null && this.isBreak(last, news)
     this.#last = news
-    this.#failure = this.staleness = null
+    this.#failure = null
+    this.staleness = null
     this.#staleAt = beganAt + this.settings.staleMs
     this.#listener?.polled(news.heads, isBreak)
     this.polledAt = clockAt

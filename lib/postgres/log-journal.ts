@@ -6,6 +6,7 @@
  */
 import { GossipError, isGossipError, shown } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
+import { Queue } from '../base/queue.js'
 import type { Core } from '../host/core/core.js'
 import type { Done, Entry, Journal, Source } from '../protocol/persistence/journal.js'
 import { RoomLog, type LogContext } from './room-log.js'
@@ -24,8 +25,7 @@ export class LogJournal implements Journal {
   onFault: ((error: Error) => void) | null = null
   /** Null before `fill`, and if that has failed. */
   #room: { core: Core; log: RoomLog } | null = null
-  /** The last job. It never rejects. */
-  #last: Promise<void> = Promise.resolve()
+  readonly #jobs = new Queue()
   /** The read that is queued, and has not begun. */
   #nextRead: Promise<void> | null = null
   #isClosed = false
@@ -55,13 +55,19 @@ export class LogJournal implements Journal {
     }, done)
   }
 
+  noteTurn(kind: string, text: string): void {
+    this.#room?.log.packer.noteTurn(kind, text)
+  }
+
   scrub(done: Done): void {
     this.#queue((log) => log.scrub()).finally(() => this.#refill()).then(() => done(null), done)
   }
 
   close(done: Done): void {
     // The core no longer writes, so this stores what the last read may have found missing.
-    const stored = this.#queue(async (log) => void (log.needsRefill && await log.append()))
+    const stored = this.#queue(async (log) => {
+      if (log.needsRefill) await log.append()
+    })
     this.#isClosed = true
     void stored.catch(ignore).then(() => done(null))
   }
@@ -89,23 +95,23 @@ export class LogJournal implements Journal {
    *
    * A room without users reads only at its next use. It would otherwise never be idle.
    */
-  notice(token: string, hasUsers: boolean): Promise<void> {
+  notice(appendId: string, hasUsers: boolean): Promise<void> {
     const log = this.#room?.log
-    if (log === undefined || log.knows(token)) return this.#last
+    if (log === undefined || log.knows(appendId)) return this.#idle()
     log.expect('rest')
     this.#isDormant = !hasUsers
-    return hasUsers ? this.#read().catch(ignore) : this.#last
+    return hasUsers ? this.#read().catch(ignore) : this.#idle()
   }
 
   /** Compares memory with a log that may have lost rows. A wrong clock may also have dropped names here. */
-  review(): void {
+  compareWithLog(): void {
     const room = this.#room
     room?.log.expect(room.log.packer.hasExpiries ? 'all' : 'rest')
     void this.#flush().catch(ignore)
   }
 
   /** Reads the changes of the authors that this server has begun to follow. */
-  reviewFollows(): void {
+  readNewFollows(): void {
     const log = this.#room?.log
     if (log?.hasNewFollows !== true || log.isBehind) return
     log.expect('all')
@@ -127,18 +133,21 @@ export class LogJournal implements Journal {
     if (!log.isPresent || log.ending !== null || this.context.feed.staleness !== null) return
     const author = spareAuthorOf(core.replica, log)
     // Both only save work, so a failure loses nothing.
-    await this.context.tables.closeRoom(this.name, log.anchor, log.isMirror ? digest : null, author).catch(ignore)
+    await this.context.tables.closeRoom(this.name, log.cursor, log.isMirror ? digest : null, author).catch(ignore)
   }
 
   /** Callers share a read that has not begun. A failure makes the room unwritable, so no user is told `synced`. */
   #read(): Promise<void> {
     if (this.#nextRead !== null) return this.#nextRead
-    void this.#last.then(() => void (this.#nextRead = null))
-    return this.#nextRead = this.#queue((log) => log.read()).then(() => this.#refill(), (error: Error) => {
+    void this.#jobs.run(async () => {
+      this.#nextRead = null
+    })
+    this.#nextRead = this.#queue((log) => log.read()).then(() => this.#refill(), (error: Error) => {
       if (this.#room?.log.ending?.code === 'ERR_CLOSED') return
       this.onFault?.(error)
       throw error
     })
+    return this.#nextRead
   }
 
   #refill(): void {
@@ -153,7 +162,7 @@ export class LogJournal implements Journal {
   }
 
   async #store(log: RoomLog, core: Core): Promise<void> {
-    if (core.replica.erasures.count !== this.#erasures) log.reviewFollows()
+    if (core.replica.erasures.count !== this.#erasures) log.noteUnfollowed()
     this.#erasures = core.replica.erasures.count
     const hasAppended = await log.append()
     if (this.#mustExist && !log.isPresent) await log.create()
@@ -173,19 +182,21 @@ export class LogJournal implements Journal {
       this.#shrinkFailures = 0
     } catch (cause) {
       this.#shrinkFailures += 1
-      const problem = `the log of room ${shown(this.name)} was not compacted, and grows; writes go on. ${
-        (cause as Error).message
-      }`
+      const { message } = cause as Error
+      const problem = `the log of room ${shown(this.name)} was not compacted, and grows; writes go on. ${message}`
       core.emitError(new GossipError('ERR_DISK', problem, { cause }))
     }
     this.#refill()
   }
 
   #queue(job: (log: RoomLog, core: Core) => Promise<void>): Promise<void> {
-    if (this.#isClosed) return this.#last
-    const result = this.#last.then(() => this.#run(job))
-    this.#last = result.catch(ignore)
-    return result
+    if (this.#isClosed) return this.#idle()
+    return this.#jobs.run(() => this.#run(job))
+  }
+
+  /** Resolves when the jobs so far have ended, and never rejects. */
+  #idle(): Promise<void> {
+    return this.#jobs.run(async () => {})
   }
 
   async #run(job: (log: RoomLog, core: Core) => Promise<void>): Promise<void> {

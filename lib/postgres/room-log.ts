@@ -1,7 +1,7 @@
 /**
  * Reads, appends to and compacts the log of one loaded room. The caller runs one call at a time.
  *
- * The *anchor* is the last row that this server has read, and each append needs it. If it is gone,
+ * The *cursor* is the last row that this server has read, and each append needs it. If it is gone,
  * or an append has failed, the server reads the whole log, and appends what that lacks. This one
  * rule covers other servers' compactions, restored backups, and commits whose answer was lost.
  */
@@ -12,12 +12,12 @@ import type { Replica } from '../protocol/replica/replica.js'
 import type { Feed } from './feed.js'
 import { carriedRuns } from './rows/carried.js'
 import { DeadLines } from './rows/dead-lines.js'
-import { Ledger } from './rows/ledger.js'
+import { StoredState } from './rows/stored-state.js'
 import { modeIn } from './rows/owner.js'
 import { Packer } from './rows/packer.js'
 import { Replay } from './rows/replay.js'
 import type { Row } from './rows/row.js'
-import { logStart, type Anchor, type LogPart, type Purpose, type Tables } from './sql/tables.js'
+import { logStart, type LogCursor, type LogPart, type Purpose, type Tables } from './sql/tables.js'
 
 /** What the logs of a server share. A log below `compactBytesMin` is not compacted for its size. */
 export type LogContext = { tables: Tables; feed: Feed; slicer: Slicer; compactBytesMin: number }
@@ -32,7 +32,7 @@ const triesMax = 10
 const absenceMsMin = 10_000
 
 export class RoomLog {
-  anchor: Anchor = logStart
+  cursor: LogCursor = logStart
   /** Whether the room exists for `exists` and `list`. */
   isPresent = false
   /** Whether the log may lack changes that the core counts as stored. */
@@ -40,14 +40,14 @@ export class RoomLog {
   /** Why this load must end without another append; null while it may go on. */
   ending: GossipError | null = null
   readonly packer: Packer
-  private ledger = new Ledger()
+  private stored = new StoredState()
   /** What must be read before the next append. */
   private due: 'nothing' | 'rest' | 'all' = 'all'
   /** Memory has all rows from before this time. Null if it has all that the feed knows of. */
   #behindSince: number | null
   #hasRead = false
-  /** The tokens of this load's appends begin with it. */
-  #tokenPrefix = newTokenPrefix()
+  /** The ids of this load's appends begin with it. */
+  #idPrefix = newIdPrefix()
   #appends = 0
   /** The size of the log, and of the compaction in it. */
   #bytes = 0
@@ -62,9 +62,9 @@ export class RoomLog {
     return this.due !== 'nothing'
   }
 
-  /** Whether memory and the log up to the anchor hold the same. Ask it after the last append. */
+  /** Whether memory and the log up to the cursor hold the same. Ask it after the last append. */
   get isMirror(): boolean {
-    return this.due !== 'all' && !this.needsRefill && this.ledger.unfollowed.size === 0
+    return this.due !== 'all' && !this.needsRefill && this.stored.unfollowed.size === 0
   }
 
   /** Whether the log has doubled since its compaction, and is larger than the room in memory. */
@@ -74,13 +74,13 @@ export class RoomLog {
 
   /** Whether the log has changes of an author that this server has begun to follow. */
   get hasNewFollows(): boolean {
-    for (const author of this.ledger.unfollowed) if (!this.#isUnfollowed(author)) return true
+    for (const author of this.stored.unfollowed) if (!this.#isUnfollowed(author)) return true
     return false
   }
 
   /** Whether this server needs no read for a log that ends with this row. An append finds earlier rows by itself. */
-  knows(token: string): boolean {
-    return token === this.anchor.token || token.startsWith(this.#tokenPrefix)
+  knows(appendId: string): boolean {
+    return appendId === this.cursor.appendId || appendId.startsWith(this.#idPrefix)
   }
 
   /** Makes the next call read the new rows, or all. */
@@ -90,10 +90,10 @@ export class RoomLog {
   }
 
   /** Notes the authors that `block` has removed from memory. */
-  reviewFollows(): void {
-    const { ledger, replica: { signing } } = this
+  noteUnfollowed(): void {
+    const { stored, replica: { signing } } = this
     if (signing === null) return
-    for (const { id } of ledger.authors()) if (!signing.wants(id)) ledger.unfollowed.add(id)
+    for (const { id } of stored.authors()) if (!signing.wants(id)) stored.unfollowed.add(id)
   }
 
   /** Reads what is due. */
@@ -107,10 +107,11 @@ export class RoomLog {
     if (this.isLongAgo(this.context.feed.polledAt)) this.expect('rest')
     for (let tries = 0; tries < triesMax; tries += 1) {
       await this.read()
-      const bodies = await this.#pack(this.packer.missing(this.ledger))
+      const bodies = await this.#pack(this.packer.missing(this.stored))
       this.needsRefill = false
       if (bodies.length === 0) return tries > 0
-      if (await this.send(bodies, 'add') && !this.needsRefill) return true
+      const isInLog = await this.send(bodies, 'add')
+      if (isInLog && !this.needsRefill) return true
     }
     throw this.#contention()
   }
@@ -153,7 +154,7 @@ export class RoomLog {
 
   /** Replaces the rows, whose read began at `beganAt`, by the live changes. Returns whether it has. */
   async #compact(rows: readonly Row[], beganAt: number, purpose: 'scrub' | 'shrink'): Promise<boolean> {
-    const followed = [...this.ledger.authors()]
+    const followed = [...this.stored.authors()]
     const bodies = await this.#packAll(rows)
     // A jump of the clock, or a `block`, may have removed changes from memory meanwhile.
     if (this.isLongAgo(beganAt) || followed.some(({ id }) => this.#isUnfollowed(id))) {
@@ -164,11 +165,11 @@ export class RoomLog {
   }
 
   #packAll(rows: readonly Row[]): Promise<string[]> {
-    const { unfollowed } = this.ledger
+    const { unfollowed } = this.stored
     const carried = carriedRuns(rows, unfollowed, this.replica.clock())
-    this.ledger = new Ledger()
-    for (const { author } of carried) if (unfollowed.has(author)) this.ledger.unfollowed.add(author)
-    return this.#pack(this.packer.all(this.ledger, carried))
+    this.stored = new StoredState()
+    for (const { author } of carried) if (unfollowed.has(author)) this.stored.unfollowed.add(author)
+    return this.#pack(this.packer.all(this.stored, carried))
   }
 
   #pack(work: Work<string[]>): Promise<string[]> {
@@ -178,52 +179,61 @@ export class RoomLog {
     })
   }
 
-  /** Returns whether the rows are in the log. The ledger has them already, so it is void otherwise. */
+  /** Returns whether the rows are in the log. The stored state has them already, so it is void otherwise. */
   private async send(bodies: string[], purpose: Purpose): Promise<boolean> {
-    const { name, anchor, replica, context: { tables } } = this
-    const token = this.#tokenPrefix + (this.#appends += 1).toString(36)
     try {
-      const number = await tables.append(name, anchor, token, bodies, purpose, replica.clock())
-      if (number === null) return this.doubt()
-      if (number !== anchor.number + bodies.length) {
-        const { rows, isAnchored } = await this.#read()
-        return !isAnchored || rows.some((row) => row.token === token) || this.doubt()
-      }
-      this.anchor = { ...anchor, number, token }
-      this.isPresent = true
-      if (purpose !== 'add') this.#bytes = this.#compactionBytes = 0
-      for (const body of bodies) this.#count(body, purpose !== 'add')
-      return true
+      const isInLog = await this.#appendRows(bodies, purpose)
+      if (!isInLog) this.doubt()
+      return isInLog
     } catch (error) {
       this.doubt()
       throw error
     }
   }
 
-  /** Gives up the ledger. A failed append may still be committed later, and must then cause a read. */
-  private doubt(): false {
-    this.#tokenPrefix = newTokenPrefix()
+  async #appendRows(bodies: string[], purpose: Purpose): Promise<boolean> {
+    const { name, cursor, replica, context: { tables } } = this
+    this.#appends += 1
+    const appendId = this.#idPrefix + this.#appends.toString(36)
+    const number = await tables.append(name, cursor, appendId, bodies, purpose, replica.clock())
+    if (number === null) return false
+    if (number !== cursor.number + bodies.length) {
+      // Other servers' rows came first. A read without the cursor compares the whole log with memory.
+      const { rows, hasCursor } = await this.#read()
+      return !hasCursor || rows.some((row) => row.appendId === appendId)
+    }
+    this.cursor = { ...cursor, number, appendId }
+    this.isPresent = true
+    if (purpose !== 'add') this.#resetSize()
+    for (const body of bodies) this.#count(body, purpose !== 'add')
+    return true
+  }
+
+  /** Gives up the stored state. A failed append may still be committed later, and must then cause a read. */
+  private doubt(): void {
+    this.#idPrefix = newIdPrefix()
     this.needsRefill = true
     this.expect('all')
-    return false
   }
 
   async #read(): Promise<LogPart & { parsed: Row[] }> {
-    const { name, anchor, replica, context: { tables, feed, slicer } } = this
-    const [isAll, beganAt] = [this.due === 'all', replica.clock()]
-    const currentAt = this.#behindSince ??= feed.polledAt
+    const { name, cursor, replica, context: { tables, feed, slicer } } = this
+    const isAll = this.due === 'all'
+    const beganAt = replica.clock()
+    this.#behindSince ??= feed.polledAt
+    const currentAt = this.#behindSince
     this.due = 'nothing'
-    const part = await tables.read(name, anchor, isAll, beganAt).catch((error: unknown) => {
+    const part = await tables.read(name, cursor, isAll, beganAt).catch((error: unknown) => {
       this.expect(isAll ? 'all' : 'rest')
       throw error
     })
-    if (this.#hasRead && part.end.drops > anchor.drops) throw this.#end('ERR_CLOSED', 'another server has dropped it')
-    if (isAll || !part.isAnchored) this.forgetLog()
+    if (this.#hasRead && part.end.drops > cursor.drops) this.#end('ERR_CLOSED', 'another server has dropped it')
+    if (isAll || !part.hasCursor) this.forgetLog()
     const parsed = await slicer.run(this.#take(part, currentAt)).catch((cause: Error) => {
-      throw this.ending ??
-        this.#end('ERR_JOURNAL', `${cause.message}. Its log is unchanged: use the options that it was written with`)
+      if (this.ending !== null) throw this.ending
+      this.#end('ERR_JOURNAL', `${cause.message}. Its log is unchanged: use the options that it was written with`)
     })
-    this.anchor = part.end
+    this.cursor = part.end
     this.isPresent = part.isPresent
     this.#hasRead = true
     this.#behindSince = this.isBehind ? beganAt : null
@@ -231,23 +241,25 @@ export class RoomLog {
   }
 
   private forgetLog(): void {
-    this.ledger = new Ledger()
+    this.stored = new StoredState()
     this.needsRefill = this.#hasRead
-    this.#bytes = this.#compactionBytes = 0
+    this.#resetSize()
   }
 
-  *#take({ rows: found, isAnchored }: LogPart, currentAt: number): Work<Row[]> {
+  *#take({ rows: found, hasCursor }: LogPart, currentAt: number): Work<Row[]> {
     const rows: Row[] = []
     for (const { number, body } of found) {
       const row = this.#parse(body)
-      const isUnseen = this.#hasRead && (!isAnchored || number > this.anchor.number)
+      if (row.expiry !== undefined) this.packer.noteExpiries()
+      this.#count(body, row.isCompaction === true)
+      const isUnseen = this.#hasRead && (!hasCursor || number > this.cursor.number)
       if (isUnseen && this.hasMissedExpiries(row, currentAt)) {
-        throw this.#end('ERR_CLOSED', 'this server was away so long that names may have expired unseen. Open it again')
+        this.#end('ERR_CLOSED', 'this server was away so long that names may have expired unseen. Open it again')
       }
       rows.push(row)
       yield 5 + body.length / 100
     }
-    yield* new Replay(this.replica, this.ledger).run(rows)
+    yield* new Replay(this.replica, this.stored).run(rows)
     return rows
   }
 
@@ -257,8 +269,6 @@ export class RoomLog {
     if (row.owner !== packer.owner && modeIn(row.owner) !== modeIn(packer.owner)) {
       throw new Error(`its keys, signed net, group or generation differ: "${row.owner}" wrote it, and this is "${packer.owner}"`)
     }
-    if (row.expiry !== undefined) packer.noteExpiries()
-    this.#count(body, row.isCompaction === true)
     return row
   }
 
@@ -280,13 +290,20 @@ export class RoomLog {
     return this.replica.signing?.wants(author) === false
   }
 
+  #resetSize(): void {
+    this.#bytes = 0
+    this.#compactionBytes = 0
+  }
+
   #count({ length }: string, isCompaction: boolean): void {
     this.#bytes += length + rowBytes
     if (isCompaction) this.#compactionBytes += length + rowBytes
   }
 
-  #end(code: 'ERR_CLOSED' | 'ERR_JOURNAL', reason: string): GossipError {
-    return this.ending = new GossipError(code, `room ${shown(this.name)} cannot stay in memory: ${reason}.`)
+  /** Ends this load for good, and throws why. */
+  #end(code: 'ERR_CLOSED' | 'ERR_JOURNAL', reason: string): never {
+    this.ending = new GossipError(code, `room ${shown(this.name)} cannot stay in memory: ${reason}.`)
+    throw this.ending
   }
 
   #contention(): GossipError {
@@ -295,6 +312,6 @@ export class RoomLog {
 }
 
 /** It never uses the option `random`, because servers with equal seeds must differ here. */
-function newTokenPrefix(): string {
+function newIdPrefix(): string {
   return hexOf(16, undefined)
 }

@@ -106,19 +106,22 @@ export class SharedRooms<Store extends Closable = Closable> extends Rooms<Store>
 
   private takeNews(heads: News['heads'], isBreak: boolean): void {
     for (const journal of this.loader.journals.values()) {
-      if (isBreak) journal.review()
-      else journal.reviewFollows()
+      if (isBreak) journal.compareWithLog()
+      else journal.readNewFollows()
     }
     // Users then compare their digests, and bring back what a restore has lost.
-    if (isBreak) { for (const { link } of this.streams.open) link.serving.reviewAll() }
-    for (const [name, token] of heads) this.takeHead(name, token)
+    if (isBreak) {
+      for (const { link } of this.streams.open) link.serving.reviewAll()
+    }
+    for (const [name, appendId] of heads) this.takeHead(name, appendId)
   }
 
-  private takeHead(name: string, token: string): void {
-    const [journal, room] = [this.loader.journals.get(name), this.cache.find(name)]
+  private takeHead(name: string, appendId: string): void {
+    const journal = this.loader.journals.get(name)
+    const room = this.cache.find(name)
     if (journal === undefined) return this.streams.changed(name)
     // The watchers are told after the read, because a session that ends during it has not covered the rows.
-    void journal.notice(token, room !== undefined && room.holds + room.visits.size > 0).then(() => this.streams.changed(name))
+    void journal.notice(appendId, room !== undefined && room.holds + room.visits.size > 0).then(() => this.streams.changed(name))
   }
 
   /** An unwritable room stays in memory, and ends the streams of its own stores. */

@@ -37,18 +37,20 @@ export async function copyToPostgres(folder: string, storage: PostgresStorage, o
 }
 
 async function copyRoom(tables: Tables, name: string, entries: ReadonlyMap<string, string>): Promise<void> {
-  const [bodies, token] = [rowsOf(entries, Date.now()), hashOf(entries)]
+  const bodies = rowsOf(entries, Date.now())
+  const appendId = hashOf(entries)
   if (bodies[0] === undefined) return tables.create(name)
   for (;;) {
     const { rows, end: { drops } } = await tables.read(name, logStart, true, Date.now())
     // A second copy would count nothing twice, but take space.
-    if (rows.some((row) => row.token === token)) return
+    if (rows.some((row) => row.appendId === appendId)) return
     if (rows[0] !== undefined && modeOf(rows[0].body) !== modeOf(bodies[0])) {
       const problem = `PostgreSQL has a room ${shown(name)} with other keys, or another signed net, group or generation`
       throw new GossipError('ERR_JOURNAL', `${problem}; the copy is incomplete. Drop one of the two, and copy again.`)
     }
     // These rows rely on no earlier ones, so only a drop can refuse them.
-    if (await tables.append(name, { ...logStart, drops }, token, bodies, 'add', Date.now()) !== null) return
+    const head = await tables.append(name, { ...logStart, drops }, appendId, bodies, 'add', Date.now())
+    if (head !== null) return
   }
 }
 

@@ -12,10 +12,11 @@ import { hostName } from '../../host/core/options.js'
 import { lifeOf } from '../../host/core/random-ids.js'
 import { Folder } from '../../journal/file/folder.js'
 import { holderOf, lockedBy } from '../../journal/file/lock.js'
+import { hostIn } from '../../protocol/persistence/raw-entries.js'
 import { ownerOf as identityOf } from '../../protocol/signed/identity.js'
 import { journalsInFolder } from '../../rooms/storage/folder.js'
 import { RoomIndex } from '../../rooms/storage/room-index.js'
-import { hostIn, modeIn } from '../rows/owner.js'
+import { modeIn } from '../rows/owner.js'
 import type { Row } from '../rows/row.js'
 import { logStart, type Tables } from '../sql/tables.js'
 import type { PostgresStorage } from '../storage.js'
@@ -77,7 +78,8 @@ async function writeDraft(tables: Tables, draft: string, options: CopyFromOption
 }
 
 async function copyRooms(tables: Tables, index: RoomIndex, { host, onProgress }: CopyFromOptions): Promise<number> {
-  const [total, ownerFor] = [await tables.count(), ownersOf(host)]
+  const total = await tables.count()
+  const ownerFor = ownersOf(host)
   let done = 0
   for (let names = await tables.list('', pageRooms); names.length > 0; names = await tables.list(names.at(-1) ?? '', pageRooms)) {
     for (const name of names) {

@@ -24,7 +24,8 @@ export class StoppedFolder {
     const index = new Snapshot(path)
     try {
       this.#stampAtStart = this.#stamp()
-      const [rows, filed] = [readRows(index), this.#filedNames()]
+      const rows = readRows(index)
+      const filed = this.#filedNames()
       if (rows === null && filed.length === 0) {
         throw new GossipError(
           'ERR_JOURNAL',
@@ -41,12 +42,16 @@ export class StoppedFolder {
 
   /** @throws GossipError `ERR_JOURNAL` if the room's journal is damaged, missing, or of a newer format. */
   entriesOf(name: string): Map<string, string> {
-    const [file, entries] = [new Folder(this.path).reader(fileOf(name)), new Map<string, string>()]
+    const file = new Folder(this.path).reader(fileOf(name))
+    const entries = new Map<string, string>()
     if (file === null && !this.#withData.has(name)) return entries
     if (file === null) throw this.#lossOf(name, 'missing')
     try {
       checkFormat(file)
-      const { damaged } = scanFile(file, (key, value) => void (value === null ? entries.delete(key) : entries.set(key, value)))
+      const { damaged } = scanFile(file, (key, value) => {
+        if (value === null) entries.delete(key)
+        else entries.set(key, value)
+      })
       if (damaged) throw this.#lossOf(name, 'damaged')
       return entries
     } finally {

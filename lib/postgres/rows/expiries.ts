@@ -9,7 +9,7 @@
 import { forEachInSteps, type Work } from '../../base/slices.js'
 import { latest, type Expire } from '../../protocol/log/expire-time.js'
 import type { Lifetimes } from '../../protocol/replica/lifetime.js'
-import { keyOf, type Line, type Row } from './row.js'
+import { fieldsOf, keyOf, type Line, type Row } from './row.js'
 
 export type Use = { readonly kind: string; readonly text: string; readonly beganAt: number; end: Expire }
 
@@ -23,10 +23,14 @@ export class Expiries {
   /** Call it once, with the rows in the log's order. */
   *fold(rows: readonly Row[]): Work {
     const texts = yield* this.#expiringTexts(rows)
-    for (const { runs, extensions = [], at } of texts.size === 0 ? [] : rows) {
+    if (texts.size === 0) return
+    for (const { runs, extensions = [], at } of rows) {
       for (const { kind, lines } of runs) {
         yield* forEachInSteps(lines, 1, (line) => {
-          if (texts.has(line[1])) this.#useOfLine.set(line, this.extend(kind, line[1], line[5] ?? null, at))
+          const { text, known } = fieldsOf(line)
+          if (!texts.has(text)) return
+          const use = this.extend(kind, text, known, at)
+          this.#useOfLine.set(line, use)
         })
       }
       yield* forEachInSteps(extensions, 1, ([kind, text, end]) => this.extend(kind, text, end, at))
@@ -35,14 +39,19 @@ export class Expiries {
 
   /** The last expiry of the line's use of its name. */
   endOf(line: Line): Expire {
-    return this.#useOfLine.get(line)?.end ?? line[5] ?? null
+    return this.#useOfLine.get(line)?.end ?? fieldsOf(line).known
   }
 
   *#expiringTexts(rows: readonly Row[]): Work<Set<string>> {
     const texts = new Set<string>()
     for (const { runs, extensions = [] } of rows.filter(({ expiry }) => expiry !== undefined)) {
       for (const [, text] of extensions) texts.add(text)
-      for (const { lines } of runs) yield* forEachInSteps(lines, 0.1, (line) => line[5] == null || texts.add(line[1]))
+      for (const { lines } of runs) {
+        yield* forEachInSteps(lines, 0.1, (line) => {
+          const { text, known } = fieldsOf(line)
+          if (known !== null) texts.add(text)
+        })
+      }
     }
     return texts
   }

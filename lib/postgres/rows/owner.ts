@@ -2,16 +2,14 @@
  * Names the host and mode under which rows are written, and compares the modes of two servers.
  */
 import { lifeOf, type Life } from '../../protocol/persistence/entries.js'
+import { hostIn } from '../../protocol/persistence/raw-entries.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { ownerOf as identityOf } from '../../protocol/signed/identity.js'
 
 /** Returns what a journal has as its owner: the host, then `~` and a mode, such as `signed in NET`. */
 export function ownerOf(replica: Replica): string {
-  return (JSON.parse(lifeOf(replica)) as Life)[0] as string
-}
-
-export function hostIn(owner: string): string {
-  return owner.replace(/~.*/s, '')
+  const [owner] = JSON.parse(lifeOf(replica)) as Life
+  return owner as string
 }
 
 /** Returns the part of an owner in which all servers must agree: all but the host's or device's name. */

@@ -6,7 +6,7 @@ import { jsonOf } from '../../protocol/lives/timeline.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import type { Ledger } from './ledger.js'
+import type { StoredState } from './stored-state.js'
 import { ownerOf } from './owner.js'
 import { keyOf, lineText, RowBuilder, type Claim, type Extension, type RowHead, type Run, type RunHead } from './row.js'
 
@@ -19,12 +19,12 @@ export class Packer {
   readonly #turned = new Set<string>()
 
   constructor(private readonly replica: Replica) {
-    const { lifetimes, lifetimes: { onTurn } } = replica
     this.owner = ownerOf(replica)
-    lifetimes.onTurn = (name) => {
-      this.#turned.add(keyOf(name.kind, name.text))
-      onTurn?.(name)
-    }
+  }
+
+  /** Makes the next rows hold this name's expiry, if that has moved. */
+  noteTurn(kind: string, text: string): void {
+    this.#turned.add(keyOf(kind, text))
   }
 
   /** Makes all later rows say that the room has had expiries. */
@@ -36,15 +36,15 @@ export class Packer {
     return this.#hasExpiries
   }
 
-  /** Returns rows with all that the ledger lacks, and enters that there. They may be none. */
-  *missing(ledger: Ledger): Work<string[]> {
+  /** Returns rows with all that the stored state lacks, and enters that there. They may be none. */
+  *missing(stored: StoredState): Work<string[]> {
     const rows = new RowBuilder(() => this.#head())
-    const [claims, extensions] = yield* this.#addChanges(rows, ledger)
+    const [claims, extensions] = yield* this.#addChanges(rows, stored)
     return rows.isEmpty && claims.length + extensions.length === 0 ? [] : rows.end(claims, extensions)
   }
 
-  /** Returns the rows of a compaction: the `carried` runs, and all of memory. `ledger` must be new. */
-  *all(ledger: Ledger, carried: readonly Run[]): Work<string[]> {
+  /** Returns the rows of a compaction: the `carried` runs, and all of memory. `stored` must be new. */
+  *all(stored: StoredState, carried: readonly Run[]): Work<string[]> {
     const rows = new RowBuilder(() => ({ ...this.#head(), isCompaction: true }))
     const copied = new Set<string>()
     for (const run of carried) {
@@ -56,7 +56,8 @@ export class Packer {
         copied.add(key)
       })
     }
-    return rows.end(...yield* this.#addChanges(rows, ledger))
+    const [claims, extensions] = yield* this.#addChanges(rows, stored)
+    return rows.end(claims, extensions)
   }
 
   #head(): RowHead {
@@ -65,28 +66,34 @@ export class Packer {
   }
 
   /** The claims are taken in the same turn as the last change, so they cover no change that is missing. */
-  *#addChanges(rows: RowBuilder, ledger: Ledger): Work<[Claim[], Extension[]]> {
+  *#addChanges(rows: RowBuilder, stored: StoredState): Work<[Claim[], Extension[]]> {
     const { log, dropQueue, lifetimes } = this.replica
     for (;;) {
       let steps = 0
-      const isAll = log.arrivals.after(ledger.cursor, (change) => {
-        const isDue = !ledger.pass(change.arrival) && !dropQueue.has(change) && !lifetimes.isOver(change.name)
-        steps += isDue ? 2 + this.#addChange(rows, ledger, change) / 500 : 0.25
+      const isAll = log.arrivals.after(stored.passedTo, (change) => {
+        const isDue = !stored.has(change.arrival) && !dropQueue.has(change) && !lifetimes.isOver(change.name)
+        stored.pass(change.arrival)
+        if (isDue) {
+          const chars = this.#addChange(rows, stored, change)
+          steps += 2 + chars / 500
+        } else steps += 0.25
         return steps < portionSteps
       })
       if (isAll) break
       yield steps
     }
-    const claims = this.claims(ledger)
-    ledger.passAll(log)
-    return [claims, this.extensions(ledger)]
+    const claims = this.takeClaims(stored)
+    stored.passAll(log)
+    const extensions = this.takeExtensions(stored)
+    return [claims, extensions]
   }
 
   /** Returns the length of the line. */
-  #addChange(rows: RowBuilder, ledger: Ledger, change: Change): number {
+  #addChange(rows: RowBuilder, stored: StoredState, change: Change): number {
     const { replica, replica: { signing } } = this
     const { author, seq, name, part, expire, body } = change
-    const [kind, known] = [replica.kind(name.kind), name.expiry?.expire ?? null]
+    const kind = replica.kind(name.kind)
+    const known = name.expiry?.expire ?? null
     // Every server can seal the changes of the servers' identity again.
     const seal = signing === null || author.id.startsWith(signing.identity) ? undefined : signing.seals.at(change)
     const bodyText = kind.encodeText?.(body) ?? JSON.stringify(kind.encode(body, part))
@@ -95,7 +102,7 @@ export class Packer {
     const headOf = (): RunHead => ({ author: author.id, kind: name.kind, timeline: this.timelineOf(author), seal: field })
     // A seal or a timeline may grow between two slices, and then begins another run.
     rows.add(field ?? `${author.id} ${name.kind} ${author.timeline?.starts.at(-1)?.[0]}`, headOf, line)
-    if (known !== null) ledger.ends.set(keyOf(name.kind, name.text), known)
+    if (known !== null) stored.ends.set(keyOf(name.kind, name.text), known)
     this.#hasExpiries ||= (known ?? expire) !== null
     this.hasEmitted ||= kind.fleeting === true && author === replica.own
     return line.length
@@ -105,20 +112,21 @@ export class Packer {
     return timeline === null ? undefined : jsonOf(timeline)
   }
 
-  private claims(ledger: Ledger): Claim[] {
+  private takeClaims(stored: StoredState): Claim[] {
     const claims: Claim[] = []
-    for (const author of this.replica.log.movedSince(ledger.moves, true)) {
-      const [{ id, held }, stored] = [author, ledger.heldOf(author)]
-      if (held.missing(stored) === 0) continue
+    for (const author of this.replica.log.movedSince(stored.moves, true)) {
+      const { id, held } = author
+      const covered = stored.heldOf(author)
+      if (held.missing(covered) === 0) continue
       claims.push([id, held.have, held.ranges()])
-      stored.raise(held.have)
-      for (const [from, to] of held.ranges()) stored.take(from, to, Infinity)
+      covered.raise(held.have)
+      for (const [from, to] of held.ranges()) covered.take(from, to, Infinity)
     }
     return claims
   }
 
   /** A duplicate can extend a name, and a name extends the markers of its deletion. Neither stores a change. */
-  private extensions({ ends }: Ledger): Extension[] {
+  private takeExtensions({ ends }: StoredState): Extension[] {
     const { log, lifetimes } = this.replica
     const extensions: Extension[] = []
     for (const key of this.#turned) {

@@ -1,5 +1,5 @@
 /**
- * Stores the rows of one read in a room's replica, and notes in the ledger what the log has. It does
+ * Stores the rows of one read in a room's replica, and notes in the stored state what the log has. It does
  * no IO.
  *
  * The changes pass all quotas, because some server has confirmed them.
@@ -14,8 +14,8 @@ import type { Outcome } from '../../protocol/replica/acceptance.js'
 import type { Incoming, Repairs } from '../../protocol/replica/incoming.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { Expiries, type Use } from './expiries.js'
-import type { Ledger } from './ledger.js'
-import { keyOf, type Claim, type Line, type Row, type Run } from './row.js'
+import type { StoredState } from './stored-state.js'
+import { fieldsOf, keyOf, type Claim, type Line, type Row, type Run } from './row.js'
 
 const lineSteps = 4
 
@@ -33,7 +33,7 @@ const replacing: Repairs = { wins: () => true, answerForged: () => false }
 export class Replay {
   readonly #expiries: Expiries
 
-  constructor(private readonly replica: Replica, private readonly ledger: Ledger) {
+  constructor(private readonly replica: Replica, private readonly stored: StoredState) {
     this.#expiries = new Expiries(replica.lifetimes)
   }
 
@@ -51,8 +51,12 @@ export class Replay {
     const timeline = readTimeline(run.timeline)
     for (let at = 0; at < run.lines.length; at += portionSteps) {
       // Follows and authors may change during a pause.
-      if (signing?.wants(run.author) === false) return void this.ledger.unfollowed.add(run.author)
-      const [author, lines] = [log.meet(run.author) as Author, run.lines.slice(at, at + portionSteps)]
+      if (signing?.wants(run.author) === false) {
+        this.stored.unfollowed.add(run.author)
+        return
+      }
+      const author = log.meet(run.author) as Author
+      const lines = run.lines.slice(at, at + portionSteps)
       const { bytes } = replica.quota
       for (const line of lines) this.#takeLine(run, author, timeline, line)
       if (author.series.size === 0 && author.movedAt === 0 && author !== replica.own) log.forget(author)
@@ -61,12 +65,17 @@ export class Replay {
   }
 
   #takeLine(run: Run, author: Author, timeline: Timeline | null, line: Line): void {
-    const { replica, replica: { log }, ledger } = this
-    const [seq, text, part, body, expire = null, , place = 0] = line
-    const [kind, known] = [replica.kind(run.kind), this.#expiries.endOf(line)]
+    const { replica, replica: { log }, stored } = this
+    const { seq, text, part, body, expire, place } = fieldsOf(line)
+    const kind = replica.kind(run.kind)
+    const known = this.#expiries.endOf(line)
     // The core would add the line of an ended use to the name's present use.
-    if (this.hasEnded(run.kind, known)) return replica.erasures.note()
-    const [from, verdict] = [author === replica.own ? fromLog : 0, run.seal && { field: run.seal, place }]
+    if (this.hasEnded(run.kind, known)) {
+      replica.erasures.note()
+      return
+    }
+    const from = author === replica.own ? fromLog : 0
+    const verdict = run.seal && { field: run.seal, place }
     const change: Incoming = {
       author,
       seq,
@@ -89,9 +98,9 @@ export class Replay {
     if (misfits.has(outcome) && kind.fleeting !== true) {
       throw new Error(`it holds ${run.kind} ${shown(text)}, whose ${outcome} the option 'limits' or 'numbers' does not allow`)
     }
-    ledger.heldOf(author).note(seq, replica.limits.rangesMax)
+    stored.heldOf(author).note(seq, replica.limits.rangesMax)
     if (outcome === 'past') replica.erasures.note()
-    else if (outcome === 'kept' && log.end === arrival) ledger.noteStored(arrival)
+    else if (outcome === 'kept' && log.end === arrival) stored.noteStored(arrival)
     else this.#compareWithCell(change)
   }
 
@@ -111,24 +120,27 @@ export class Replay {
     const body = isAudited ? kind.decode(change.body, part) : undefined
     const order = body === undefined ? 0 : compared(kind, part, { expire, body }, cell)
     if (order > 0) replica.learn({ ...change, repairs: replacing })
-    if (order >= 0) this.ledger.noteStored(cell.arrival)
+    if (order >= 0) this.stored.noteStored(cell.arrival)
   }
 
   #takeEnd({ kind, text, end }: Use): void {
-    const { replica: { log, lifetimes }, ledger: { ends } } = this
-    const [name, key] = [log.names.find(kind, text), keyOf(kind, text)]
+    const { replica: { log, lifetimes }, stored: { ends } } = this
+    const name = log.names.find(kind, text)
+    const key = keyOf(kind, text)
     if (end === null || name?.isEmpty !== false || this.hasEnded(kind, end)) return
     lifetimes.extend(name, end, null)
     ends.set(key, latest(end, ends.get(key) ?? null))
   }
 
   #takeClaim([id, have, ranges]: Claim): void {
-    const { replica, ledger } = this
+    const { replica, stored } = this
     const author = replica.log.author(id)
-    if (author === undefined || ledger.unfollowed.has(id) || replica.signing?.wants(id) === false) return
+    if (author === undefined || stored.unfollowed.has(id) || replica.signing?.wants(id) === false) return
     for (const [from, to] of [[1, have] as const, ...ranges]) {
-      ledger.heldOf(author).take(from, to, Infinity)
-      if (author !== replica.own && author.held.take(from, to, replica.limits.rangesMax)) replica.moved(author)
+      stored.heldOf(author).take(from, to, Infinity)
+      if (author === replica.own) continue
+      const hasMoved = author.held.take(from, to, replica.limits.rangesMax)
+      if (hasMoved) replica.moved(author)
     }
     author.held.seeAll()
   }

@@ -12,6 +12,8 @@ import type { SealField } from '../../protocol/wire/message.js'
 /** A change. `known` is its name's expiry at the writing server, and `place` its position in the seal. */
 export type Line = [seq: Seq, text: string, part: string, body: unknown, expire?: Expire, known?: Expire, place?: number]
 
+type LineFields = { seq: Seq; text: string; part: string; body: unknown; expire: Expire; known: Expire; place: number }
+
 /** What the lines of a run share. */
 export type RunHead = {
   author: string
@@ -48,6 +50,10 @@ const rowCharsMax = 128_000
 /** Identifies a name in maps. */
 export function keyOf(kind: string, text: string): string {
   return JSON.stringify([kind, text])
+}
+
+export function fieldsOf([seq, text, part, body, expire = null, known = null, place = 0]: Line): LineFields {
+  return { seq, text, part, body, expire, known, place }
 }
 
 /** Returns the JSON of a line, from that of its body. */

@@ -4,6 +4,8 @@
  * Each function is called in a statement of its own, and leaves nothing in the session. So a pooler
  * may switch connections, and a frozen server keeps no row locked.
  *
+ * The SQL calls a `LogCursor` an anchor, and an `appendId` a token. Stored names cannot change.
+ *
  * Each wait for a lock has a timeout here. After a timeout of the driver, its connection would go on
  * waiting, and a long restore would use up all connections.
  */

@@ -5,21 +5,22 @@ import type { Database } from './database.js'
 import { checkVersion } from './failures.js'
 
 /** The last row that a server has read of a room's log, and the room's count of drops at that time. */
-export type Anchor = { readonly number: number; readonly token: string; readonly drops: number }
+export type LogCursor = { readonly number: number; readonly appendId: string; readonly drops: number }
 
-/** The anchor before the first row. */
-export const logStart: Anchor = { number: 0, token: '', drops: 0 }
+/** The cursor before the first row. */
+export const logStart: LogCursor = { number: 0, appendId: '', drops: 0 }
 
-export type LogRow = { number: number; token: string; body: string }
+/** `appendId` is unique for each append. */
+export type LogRow = { number: number; appendId: string; body: string }
 
-/** `isAnchored` is false if the anchor's row is gone. `rows` is then the whole log. */
-export type LogPart = { rows: LogRow[]; end: Anchor; isAnchored: boolean; isPresent: boolean }
+/** `hasCursor` is false if the cursor's row is gone. `rows` is then the whole log. */
+export type LogPart = { rows: LogRow[]; end: LogCursor; hasCursor: boolean; isPresent: boolean }
 
-/** `scrub` and `shrink` replace the rows up to the anchor. `shrink` gives way to other servers' appends. */
+/** `scrub` and `shrink` replace the rows up to the cursor. `shrink` gives way to other servers' appends. */
 export type Purpose = 'add' | 'scrub' | 'shrink'
 
-/** `heads` has the changed rooms, each with the token of its last row. */
-export type News = { snapshot: string; epoch: string; heads: [room: string, token: string][] }
+/** `heads` has the changed rooms, each with the `appendId` of its last row. */
+export type News = { snapshot: string; epoch: string; heads: [room: string, appendId: string][] }
 
 export type SpareAuthor = { id: string; seq: number }
 
@@ -43,26 +44,26 @@ export class Tables {
       select from ${s}.authors for update`)
   }
 
-  async read(room: string, anchor: Anchor, isAll: boolean, now: number): Promise<LogPart> {
+  async read(room: string, cursor: LogCursor, isAll: boolean, now: number): Promise<LogPart> {
     type Found = { n: Big | null; t: string; b: string | null; dropped: number; present: boolean; anchored: boolean }
-    const found = await this.#call<Found>('read', room, anchor.number, anchor.token, isAll, this.#clock(now))
+    const found = await this.#call<Found>('read', room, cursor.number, cursor.appendId, isAll, this.#clock(now))
     const last = found.at(-1)
-    if (last === undefined) return { rows: [], end: logStart, isAnchored: anchor.number === 0, isPresent: false }
-    const rows = found.flatMap(({ n, t, b }) => (b === null ? [] : [{ number: Number(n), token: t, body: b }]))
-    const end = last.n !== null ? { number: Number(last.n), token: last.t } : last.anchored ? anchor : logStart
-    return { rows, end: { ...end, drops: last.dropped }, isAnchored: last.anchored, isPresent: last.present }
+    if (last === undefined) return { rows: [], end: logStart, hasCursor: cursor.number === 0, isPresent: false }
+    const rows = found.flatMap(({ n, t, b }) => (b === null ? [] : [{ number: Number(n), appendId: t, body: b }]))
+    const end = last.n !== null ? { number: Number(last.n), appendId: last.t } : last.anchored ? cursor : logStart
+    return { rows, end: { ...end, drops: last.dropped }, hasCursor: last.anchored, isPresent: last.present }
   }
 
   /** Stores all rows or none. Returns the number of the last one; null if the caller must read first. */
   async append(
     room: string,
-    anchor: Anchor,
-    token: string,
+    cursor: LogCursor,
+    appendId: string,
     bodies: string[],
     purpose: Purpose,
     now: number
   ): Promise<number | null> {
-    const values = [room, anchor.number, anchor.token, anchor.drops, token, bodies.join('\n'), purpose, this.#clock(now)]
+    const values = [room, cursor.number, cursor.appendId, cursor.drops, appendId, bodies.join('\n'), purpose, this.#clock(now)]
     const [found] = await this.#write<{ append: Big | null }>('append', ...values)
     return found?.append == null ? null : Number(found.append)
   }
@@ -88,8 +89,8 @@ export class Tables {
   }
 
   /** Never repeat it after an error: another server may have taken the author meanwhile. */
-  async closeRoom(room: string, anchor: Anchor, digest: string | null, author: SpareAuthor | null): Promise<void> {
-    await this.#call('close_room', room, anchor.number, anchor.token, digest, author?.id ?? null, author?.seq ?? null)
+  async closeRoom(room: string, cursor: LogCursor, digest: string | null, author: SpareAuthor | null): Promise<void> {
+    await this.#call('close_room', room, cursor.number, cursor.appendId, digest, author?.id ?? null, author?.seq ?? null)
   }
 
   async takeAuthor(room: string, host: string): Promise<SpareAuthor | null> {

@@ -23,14 +23,14 @@ const replace = replacerOf({
   'how a batch is written': method(LogJournal, (it) => it.rewrite),
   'what a session reads first': method(LogJournal, (it) => it.refresh),
   'what follows a failed append': method(RoomLog, (it) => it['doubt']),
-  'what follows a lost anchor': method(RoomLog, (it) => it['forgetLog']),
+  'what follows a lost cursor': method(RoomLog, (it) => it['forgetLog']),
   'what a compaction reads first': method(RoomLog, (it) => it['readForCompaction']),
   'whether a server has missed expiries': method(RoomLog, (it) => it['hasMissedExpiries']),
   'whether a scrub is still needed': method(DeadLines, (it) => it.areGoneFrom),
   'what a compaction holds': method(Packer, (it) => it.all),
   'the timeline in a row': method(Packer, (it) => it['timelineOf']),
-  'the claims in a row': method(Packer, (it) => it['claims']),
-  'the extensions in a row': method(Packer, (it) => it['extensions']),
+  'the claims in a row': method(Packer, (it) => it['takeClaims']),
+  'the extensions in a row': method(Packer, (it) => it['takeExtensions']),
   "a line's expiry": method(Expiries, (it) => it.endOf),
   "a line's use": method(Expiries, (it) => it['extend']),
   'whether a use has ended': method(Replay, (it) => it['hasEnded']),
@@ -58,8 +58,8 @@ function* workOf(result: boolean): Work<boolean> {
 }
 
 const carryNothing = replace('what a compaction holds', (real) =>
-  function(ledger) {
-    return real.call(this, ledger, [])
+  function(stored) {
+    return real.call(this, stored, [])
   })
 
 export const mutations: Record<string, [Patch, foundBy: keyof typeof stories]> = {
@@ -77,31 +77,31 @@ export const mutations: Record<string, [Patch, foundBy: keyof typeof stories]> =
   ],
   'an append skips the rows before it': [
     replace('how rows are appended', (real) =>
-      async function(room, anchor, token, bodies, ...rest) {
-        const number = await real.call(this, room, anchor, token, bodies, ...rest)
-        if (number !== null && anchor.number > 0) Object.assign(anchor, { number: number - bodies.length })
+      async function(room, cursor, appendId, bodies, ...rest) {
+        const number = await real.call(this, room, cursor, appendId, bodies, ...rest)
+        if (number !== null && cursor.number > 0) Object.assign(cursor, { number: number - bodies.length })
         return number
       }),
     'keeps a row that arrives within a compaction'
   ],
-  'an append needs no anchor': [
+  'an append needs no cursor': [
     inSql('known_drops or not', 'known_drops or false and'),
     'deletes no unread row when a restore comes within a compaction'
   ],
   'an anchor has no token': [inSql(' and token = anchor_token', ''), 'refills the log when the same number names another row'],
   'a restored log is not refilled': [
-    replace('what follows a lost anchor', () => () => {}),
+    replace('what follows a lost cursor', () => () => {}),
     'refills the log when the same number names another row'
   ],
   'a failed append counts as committed': [
-    replace('what follows a failed append', () => () => false),
+    replace('what follows a failed append', () => () => {}),
     'counts once when an append fails before, after or long before its commit'
   ],
   'claims are committed before their changes': [
     replace('how rows are appended', (real) =>
-      async function(room, anchor, token, bodies, ...rest) {
-        if (bodies.length > 1) await real.call(this, room, anchor, token, bodies.slice(-1), ...rest)
-        return real.call(this, room, anchor, token, bodies, ...rest)
+      async function(room, cursor, appendId, bodies, ...rest) {
+        if (bodies.length > 1) await real.call(this, room, cursor, appendId, bodies.slice(-1), ...rest)
+        return real.call(this, room, cursor, appendId, bodies, ...rest)
       }),
     'claims no missing change when a server dies within a backlog'
   ],

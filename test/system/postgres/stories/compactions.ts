@@ -43,11 +43,9 @@ export const compactions = {
     await inRoom(servers[0], (store) => store.register('v').write('hush'))
     await Promise.all(servers.map((server) => server.open('r')))
     await inRoom(servers[0], (store) => store.delete({ kind: 'register', name: 'v' }))
-    for (const server of servers) {
-      await server.feed.poll()
-      await fleet.sleep(500)
-    }
-    await fleet.sleep(90_000)
+    for (const server of servers) await server.feed.poll()
+    await fleet.sleep(500)
+    for (const server of servers) await server.close()
     assert.equal(servers.flatMap(takeCalls).filter((call) => call === 'scrub').length, 1)
     assert.equal(await fleet.logHas('hush'), false)
   },

@@ -1,21 +1,21 @@
 /**
- * Records which parts of a room in memory the room's log has. A new ledger assumes that it has none.
+ * Records which parts of a room in memory the room's log has. A new one assumes that it has none.
  */
 import type { Author } from '../../protocol/log/author.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
 import { SeqSet } from '../../protocol/log/seq-set.js'
 
-export class Ledger {
+export class StoredState {
   /** The log has all changes up to this arrival. */
-  cursor = 0
+  passedTo = 0
   /** The log has all updates of the version vector up to this one. */
   moves = 0
   /** The expiries that the log has, by `keyOf`. */
   readonly ends = new Map<string, Expire>()
   /** The authors in the log that this server does not follow. Memory lacks their changes. */
   readonly unfollowed = new Set<string>()
-  /** The arrivals above `cursor` that the log has. */
-  readonly #stored = new Set<number>()
+  /** The arrivals above `passedTo` that the log has. */
+  readonly #later = new Set<number>()
   readonly #held = new Map<Author, SeqSet>()
 
   /** The authors of which the log has changes. */
@@ -31,20 +31,24 @@ export class Ledger {
   }
 
   noteStored(arrival: number): void {
-    if (arrival === this.cursor + 1) this.cursor = arrival
-    else if (arrival > this.cursor) this.#stored.add(arrival)
+    if (arrival === this.passedTo + 1) this.passedTo = arrival
+    else if (arrival > this.passedTo) this.#later.add(arrival)
   }
 
-  /** Moves the cursor to a change. Returns whether the log had that change already. */
-  pass(arrival: number): boolean {
-    this.cursor = arrival
-    return this.#stored.has(arrival)
+  /** Whether the log has a change above `passedTo`. */
+  has(arrival: number): boolean {
+    return this.#later.has(arrival)
+  }
+
+  /** Notes that the log has all changes up to this one. */
+  pass(arrival: number): void {
+    this.passedTo = arrival
   }
 
   /** Notes that the log has all up to this state of the replica's log. */
   passAll({ end, moves }: { end: number; moves: number }): void {
-    this.cursor = end
+    this.passedTo = end
     this.moves = moves
-    this.#stored.clear()
+    this.#later.clear()
   }
 }
