@@ -15,9 +15,8 @@ import type { Done, Journal } from '../../protocol/persistence/journal.js'
 import { databaseOf, keyRange, openDatabase, readRange, resultOf, storageError, transact, writableStore } from './databases.js'
 import type { Database, Store } from './databases.js'
 import { openLevelJournal, type LevelDatabase, type LevelOperation } from './level-journal.js'
+import { watchPageCache } from './page-cache.js'
 import { takeLock } from './page-lock.js'
-
-declare const globalThis: Partial<EventTarget> & { document?: { hidden: boolean } }
 
 type Range = { gte: string; lt: string }
 
@@ -86,20 +85,10 @@ class PageDatabase implements LevelDatabase {
   #unlock: (() => void) | null = null
   /** Set when a page took the lock by force. This page then leaves the lock to other pages. */
   #stolen: GossipError | null = null
-  /** Whether the page is entering the back/forward cache, or is in it. */
-  #isCached = false
+  readonly #isCached = watchPageCache(this.#listening.signal, () => this.#resume())
 
   constructor(name: string) {
     this.#name = name
-    // These listeners capture, so they run before the page's own listeners can write.
-    const options = { signal: this.#listening.signal, capture: true }
-    globalThis.addEventListener?.('pagehide', (event) => {
-      this.#isCached = (event as { persisted?: boolean }).persisted === true
-    }, options)
-    globalThis.addEventListener?.('pageshow', () => this.#resume(), options)
-    globalThis.addEventListener?.('visibilitychange', () => {
-      if (!globalThis.document?.hidden) this.#resume()
-    }, options)
   }
 
   /** Returns the name of the journal's host. A new database gets a new name. */
@@ -181,15 +170,13 @@ class PageDatabase implements LevelDatabase {
 
   #onLockLost(): void {
     this.#release()
-    if (this.#isCached) return
+    if (this.#isCached()) return
     this.#stolen = new GossipError('ERR_LOCKED', 'this page lost the lock of its journal, and stores nothing more. Reload it.')
     this.journal?.onFault?.(this.#stolen)
   }
 
-  /** Safari releases the locks of a page in the back/forward cache, and need not report that. */
+  /** The page is back from the cache, where it may have lost its lock. */
   #resume(): void {
-    if (!this.#isCached) return
-    this.#isCached = false
     this.#stolen = null
     this.#release()
     this.#verify()

@@ -1,11 +1,10 @@
 /**
  * The Web Lock that gives a journal to one page at a time.
  */
-import { GossipError, misuse } from '../../base/errors.js'
+import { GossipError } from '../../base/errors.js'
+import { requestLock } from './web-locks.js'
 
-type Locks = { request(name: string, options: { signal: AbortSignal }, callback: () => Promise<void>): Promise<void> }
 type Channel = { onmessage: (event: { data: number }) => void; postMessage(data: number): void; close(): void }
-declare const navigator: { locks?: Locks }
 declare const globalThis: { document?: { prerendering?: boolean } }
 declare const BroadcastChannel: new(name: string) => Channel
 
@@ -26,10 +25,7 @@ const ownLocks = /* @__PURE__ */ new Set<string>()
  * Takes a lock, and returns the function that releases it. Calls `onLost` if the browser or another
  * page takes the lock away. Rejects with `ERR_LOCKED` if the lock stays taken.
  */
-export async function takeLock(name: string, onLost: () => void): Promise<() => void> {
-  const { locks } = navigator
-  // Browsers offer locks only to pages from HTTPS or localhost.
-  if (locks === undefined) throw misuse('a journal needs HTTPS or localhost')
+export function takeLock(name: string, onLost: () => void): Promise<() => void> {
   return new Promise((resolve, reject) => {
     const waiting = new AbortController()
     const pages = new BroadcastChannel(name)
@@ -37,10 +33,11 @@ export async function takeLock(name: string, onLost: () => void): Promise<() => 
     let isHeld = false
     const timer = setInterval(() => {
       // A prerendered page gets no lock until it is shown.
-      if (globalThis.document?.prerendering) stepsLeft = steps
-      else if (--stepsLeft <= 0) giveUp()
+      const isPrerendered = globalThis.document?.prerendering
+      stepsLeft = isPrerendered ? steps : stepsLeft - 1
+      if (stepsLeft <= 0) giveUp()
       // This page may soon close its first journal: React's StrictMode runs each effect twice.
-      else if (!ownLocks.has(name)) pages.postMessage(0)
+      else if (!isPrerendered && !ownLocks.has(name)) pages.postMessage(0)
     }, stepMs)
     const end = (): void => {
       if (isHeld) ownLocks.delete(name)
@@ -48,8 +45,7 @@ export async function takeLock(name: string, onLost: () => void): Promise<() => 
       clearInterval(timer)
       pages.close()
     }
-    // Chromium ignores an abort while it checks the page's first request. So this does not wait
-    // for the request to fail, and a lock that is granted later is released at once.
+    // This does not wait for the request to fail, which Chromium may delay.
     const giveUp = (): void => {
       end()
       reject(lockedError(name))
@@ -58,18 +54,21 @@ export async function takeLock(name: string, onLost: () => void): Promise<() => 
     pages.onmessage = ({ data }) => {
       stepsLeft -= data
     }
-    locks.request(name, waiting, () => new Promise((release) => {
-      if (waiting.signal.aborted) return release()
+    const onStolen = (): void => {
+      onLost()
+      end()
+    }
+    requestLock(name, { signal: waiting.signal }, onStolen).then((release) => {
+      if (release === null) return giveUp()
       clearInterval(timer)
       isHeld = true
       ownLocks.add(name)
       pages.onmessage = () => pages.postMessage(steps)
       resolve(() => {
         end()
-        release()
+        void release()
       })
-    })).catch((error: unknown) => {
-      if (isHeld) onLost()
+    }, (error: unknown) => {
       end()
       reject(error)
     })

@@ -20,7 +20,7 @@ import { keyRange, openDatabase, readRange, transact, type Database, type Store 
 import { newHost } from '../../journal/level/indexed-db.js'
 import type { RoomsLock } from './rooms-lock.js'
 import { hasSpareSpace } from './spare-space.js'
-import { requestLock, type HeldLock, type Release } from './web-locks.js'
+import { requestLock, type HeldLock, type Release } from '../../journal/level/web-locks.js'
 
 const version = 2
 
@@ -108,7 +108,8 @@ export class FencedDatabase {
     const count = this.#count + 1
     const head = `${this.#writer} ${count}`
     const [lastWriter = ''] = this.#head.split(' ')
-    const [fence, isFirst] = [fencePrefix + lastWriter, lastWriter !== this.#writer]
+    const fence = fencePrefix + lastWriter
+    const isFirst = lastWriter !== this.#writer
     try {
       await transact(this.#connected(), (store) => {
         if (isFirst) this.#begin(store, fence)

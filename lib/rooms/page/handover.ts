@@ -5,7 +5,7 @@
 import { storageError } from '../../journal/level/databases.js'
 import { silenceMs, type RoomsLock } from './rooms-lock.js'
 import { isVisible } from './tab.js'
-import { requestLock, webLocks } from './web-locks.js'
+import { requestLock, webLocks } from '../../journal/level/web-locks.js'
 
 /** The holders that must give way. `unused` is `anybody` while the asking tab is visible, and else `hidden`. */
 export type From = 'nobody' | 'hidden' | 'unused' | 'anybody'
@@ -44,10 +44,13 @@ export async function askForLock(lock: RoomsLock, from: From): Promise<boolean> 
 
 /** Answers other tabs, and calls `giveWay` for each question that it grants. Returns a function that ends this. */
 export function answerTabs(lock: RoomsLock, giveWay: () => void): () => void {
-  const [channel, listening] = [channelOf(lock), new AbortController()]
+  const channel = channelOf(lock)
+  const listening = new AbortController()
   let isFrozen = false
   for (const type of ['freeze', 'resume']) {
-    globalThis.addEventListener?.(type, () => void (isFrozen = type === 'freeze'), { signal: listening.signal, capture: true })
+    globalThis.addEventListener?.(type, () => {
+      isFrozen = type === 'freeze'
+    }, { signal: listening.signal, capture: true })
   }
   channel.onmessage = ({ data }) => {
     // A tab that wakes gets the questions of tabs that may be gone.
@@ -64,7 +67,9 @@ export function answerTabs(lock: RoomsLock, giveWay: () => void): () => void {
 }
 
 async function ask(lock: RoomsLock, from: From): Promise<boolean> {
-  const [channel, asker, beganAt] = [channelOf(lock), Math.random(), performance.now()]
+  const channel = channelOf(lock)
+  const asker = Math.random()
+  const beganAt = performance.now()
   const holder = { isKept: false, heardAt: beganAt, unanswered: 0 }
   channel.onmessage = ({ data }) => {
     if ('at' in data || data.asker !== asker) return

@@ -6,10 +6,9 @@
  */
 import { GossipError } from '../../base/errors.js'
 import { hexOf } from '../../host/core/random-ids.js'
+import { watchPageCache } from '../../journal/level/page-cache.js'
 import { takeLock } from '../../journal/level/page-lock.js'
-import { requestLock, webLocks, type HeldLock, type Release } from './web-locks.js'
-
-declare const globalThis: Partial<EventTarget> & { document?: { hidden: boolean } }
+import { requestLock, webLocks, type HeldLock, type Release } from '../../journal/level/web-locks.js'
 
 /** A tab that does not answer for this long loses its lock to a tab that asks. */
 export const silenceMs = 1_000
@@ -29,22 +28,14 @@ export class RoomsLock {
   #release: Release | null = null
   #retaking: Promise<void> | undefined
   /** Whether the page is entering the back/forward cache, or is in it. */
-  #isCached = false
+  #isCached = (): boolean => false
 
   constructor(readonly name: string) {}
 
   /** Waits for a page that is being left. Rejects with `ERR_LOCKED` if the lock stays taken. */
   async wait(): Promise<void> {
     await this.#take()
-    // These listeners capture, so they run before the page's own listeners can write.
-    const options = { signal: this.#listening.signal, capture: true }
-    globalThis.addEventListener?.('pagehide', (event) => {
-      this.#isCached = (event as { persisted?: boolean }).persisted === true
-    }, options)
-    globalThis.addEventListener?.('pageshow', () => this.#resume(), options)
-    globalThis.addEventListener?.('visibilitychange', () => {
-      if (!globalThis.document?.hidden) this.#resume()
-    }, options)
+    this.#isCached = watchPageCache(this.#listening.signal, () => this.#resume())
   }
 
   /** Takes the lock without waiting, and resolves with whether it has. */
@@ -65,7 +56,8 @@ export class RoomsLock {
     await this.#retaking
     while (this.lost === null) {
       // Only a lock of its own tells a page its id.
-      const [own, askedAt] = [hexOf(16), Date.now()]
+      const own = hexOf(16)
+      const askedAt = Date.now()
       const { held } = await webLocks().request(own, {}, () => webLocks().query())
       const holderOf = (name: string): string | undefined => held.find((one) => one.name === name)?.clientId
       if (holderOf(this.name) !== holderOf(own)) this.lose()
@@ -95,14 +87,12 @@ export class RoomsLock {
 
   async #take(): Promise<void> {
     this.#release = await takeLock(this.name, () => {
-      if (!this.#isCached) this.lose()
+      if (!this.#isCached()) this.lose()
     })
   }
 
-  /** Safari releases the locks of a page in the back/forward cache, and need not report that. */
+  /** The page is back from the cache, where it may have lost its lock. */
   #resume(): void {
-    if (!this.#isCached) return
-    this.#isCached = false
     void this.#release?.()
     this.#retaking = this.#take().catch(() => void this.lose())
     for (const watcher of [...this.#watchers]) watcher()

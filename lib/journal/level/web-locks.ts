@@ -4,7 +4,7 @@
 import { misuse } from '../../base/errors.js'
 import { ignore } from '../../base/pull.js'
 
-type LockOptions = { mode?: 'shared'; ifAvailable?: boolean; steal?: boolean }
+type LockOptions = { mode?: 'shared'; ifAvailable?: boolean; steal?: boolean; signal?: AbortSignal }
 export type HeldLock = { name: string; clientId: string }
 type Locks = {
   request<T>(name: string, options: LockOptions, use: (lock: object | null) => Promise<T> | T): Promise<T>
@@ -20,12 +20,13 @@ export function webLocks(): Locks {
   return navigator.locks
 }
 
-/** Resolves with the function that releases the lock, or with null if `ifAvailable` finds it taken. */
+/** Resolves with the function that releases the lock, or with null if `ifAvailable` finds it taken, or `signal` ends the wait. */
 export function requestLock(name: string, options: LockOptions, onStolen: () => void = ignore): Promise<Release | null> {
   return new Promise((resolve, reject) => {
     let isHeld = false
     const ended = webLocks().request(name, options, (lock) => {
-      if (lock === null) return resolve(null)
+      // Chromium ignores an abort while it checks the page's first request.
+      if (lock === null || options.signal?.aborted) return resolve(null)
       isHeld = true
       return new Promise<void>((release) => resolve(() => {
         isHeld = false
