@@ -1,8 +1,8 @@
 /**
  * Shows the groups and the connection to the application, as handles for `useValue`.
  */
-import { Listeners } from '../base/emitter.js'
 import { GossipError, type SessionError } from '../base/errors.js'
+import { Published } from '../base/published.js'
 import type { Gone, GroupRow } from './catalog.js'
 import { linkOf } from './invitation.js'
 
@@ -43,33 +43,20 @@ export type GroupsHandle<Value> = {
   readonly subscribe: (listener: () => void) => () => void
 }
 
-export class Published<Value> {
-  readonly handle: GroupsHandle<Value>
+/** A published value that is compared by its content. */
+export class Shown<Value> extends Published<Value> {
   #value: Value
-  readonly #listeners = new Listeners()
 
-  constructor(initial: Value, private readonly onError: (error: unknown) => void) {
+  constructor(initial: Value, onError: (error: unknown) => void) {
+    super(initial, { read: () => this.#value, onError })
     this.#value = initial
-    const read = (): Value => this.#value
-    this.handle = {
-      initial,
-      get value() {
-        return read()
-      },
-      subscribe: (listener) => {
-        // Two subscriptions of one listener must end separately.
-        const own = typeof listener === 'function' ? () => listener() : listener
-        this.#listeners.add('change', own)
-        return () => this.#listeners.remove('change', own)
-      }
-    }
   }
 
   /** Calls the listeners if the value differs by content. */
   set(value: Value): void {
     if (isEqual(value, this.#value)) return
     this.#value = Object.freeze(value)
-    this.#listeners.notify(this.handle, 'change', [], this.onError)
+    this.tell()
   }
 }
 

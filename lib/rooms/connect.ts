@@ -1,11 +1,11 @@
 /**
  * Implements `rooms.connect`: keeps one stream of rooms to one address, and tells its state.
  */
-import { Listeners } from '../base/emitter.js'
 import { GossipError, misuse, sessionError, shown, type SessionError } from '../base/errors.js'
 import { isObject } from '../base/json.js'
 import type { Limits } from '../base/limits.js'
 import { checkOptions, span } from '../base/option-rules.js'
+import { Published } from '../base/published.js'
 import { alarmOf, type Alarm, type Time } from '../base/time.js'
 import { turnOf } from '../base/turns.js'
 import { Waiters } from '../base/wait.js'
@@ -75,7 +75,10 @@ export class RoomsConnection {
   /** The state, which lags by 50 ms, and by more while thousands of rooms are pending. */
   readonly status: StatusHandle
   private current = unconnected
-  private readonly listeners = new Listeners()
+  private readonly published = new Published<ConnectionStatus>(unconnected, {
+    read: () => this.current,
+    onError: (thrown) => this.rooms.report('error', thrown, null)
+  })
   private readonly waiters: Waiters
   private readonly redial: Redial<RoomsLink>
   private readonly alarm: Alarm
@@ -100,7 +103,7 @@ export class RoomsConnection {
     const id = typeof uri === 'string' ? withoutSecrets(uri) : 'the server'
     this.waiters = new Waiters(time)
     this.alarm = alarmOf(time, () => this.review())
-    this.status = this.handle()
+    this.status = this.published.handle
     const contact = new Contact(id, {
       wants: rooms.streams.testOf(want),
       hasFailed: () => this.redial.hasFailed,
@@ -191,22 +194,6 @@ export class RoomsConnection {
     if (this.redial.link?.stream.link.wanting?.reasonOf(name) != null) this.publish({ ...this.current, synced: false })
   }
 
-  private handle(): StatusHandle {
-    const read = (): ConnectionStatus => this.current
-    return {
-      initial: unconnected,
-      get value() {
-        return read()
-      },
-      subscribe: (listener) => {
-        // Two subscriptions of one listener must end separately.
-        const own = typeof listener === 'function' ? () => listener() : listener
-        this.listeners.add('change', own)
-        return () => this.listeners.remove('change', own)
-      }
-    }
-  }
-
   private linkOf(stream: RoomsStream): RoomsLink {
     const { time, limits } = this.rooms
     const isLost = (): boolean => time.now() >= stream.link.pulse.silentAt
@@ -218,7 +205,7 @@ export class RoomsConnection {
   private onFailure(failures: number, error: Error | null): void {
     this.reviewSoon()
     this.rooms.streams.reviewPeers()
-    if (failures !== quietFailures || this.listeners.all.size + this.waiters.size > 0) return
+    if (failures !== quietFailures || this.published.hasSubscribers || this.waiters.size > 0) return
     const why = error?.message ?? 'the peer ended the connection.'
     warn(
       `the rooms of "${this.rooms.host}" cannot connect to ${this.redial.uri}: ${why} The connection's status has each failure.`
@@ -265,7 +252,7 @@ export class RoomsConnection {
   private publish(next: ConnectionStatus): void {
     if (areEqual(next, this.current)) return
     this.current = Object.freeze(next)
-    this.listeners.notify(this.status, 'change', [], (thrown) => this.rooms.report('error', thrown, null))
+    this.published.tell()
   }
 
   private closedError(): GossipError {

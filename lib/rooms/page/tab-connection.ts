@@ -1,9 +1,9 @@
 /**
  * Implements `connect` of rooms with the option `takeover`. It dials whenever this tab has the rooms.
  */
-import { Listeners } from '../../base/emitter.js'
 import { GossipError } from '../../base/errors.js'
 import { checkOptions, span } from '../../base/option-rules.js'
+import { Published } from '../../base/published.js'
 import { Waiters } from '../../base/wait.js'
 import { RoomsConnection, type ConnectionStatus, type ConnectOptions, type RoomsAddress, type StatusHandle } from '../connect.js'
 import type { Network } from '../network.js'
@@ -22,7 +22,7 @@ export function elsewhereError(): GossipError {
 export class TabConnection {
   readonly status: StatusHandle
   private current: RoomsConnection
-  private readonly listeners = new Listeners()
+  private readonly published: Published<ConnectionStatus>
   private readonly waiters: Waiters
   private stopForwarding: (() => void) | undefined
   private isClosed = false
@@ -38,14 +38,12 @@ export class TabConnection {
     this.waiters = new Waiters(rooms.time)
     const { initial } = this.current.status
     const paused = Object.freeze({ ...initial, error: elsewhereError() })
-    const read = (): ConnectionStatus => (this.isPaused ? paused : this.current.status.value)
-    this.status = {
-      initial,
-      get value() {
-        return read()
-      },
-      subscribe: (listener) => this.subscribe(listener)
-    }
+    this.published = new Published(initial, {
+      read: () => (this.isPaused ? paused : this.current.status.value),
+      onError: (thrown) => this.rooms.report('error', thrown, null),
+      onSubscribers: () => this.forward()
+    })
+    this.status = this.published.handle
   }
 
   async ready(options: { timeoutMs?: number | undefined } = {}): Promise<void> {
@@ -97,25 +95,14 @@ export class TabConnection {
     return this.rooms.isClosed && !this.isClosed
   }
 
-  private subscribe(listener: () => void): () => void {
-    // Two subscriptions of one listener must end separately.
-    const own = typeof listener === 'function' ? () => listener() : listener
-    this.listeners.add('change', own)
-    this.forward()
-    return () => {
-      this.listeners.remove('change', own)
-      this.forward()
-    }
-  }
-
   /** Subscribes only for subscribers, because a connection without any warns of failed dials. */
   private forward(): void {
     this.stopForwarding?.()
-    this.stopForwarding = this.listeners.all.size === 0 ? undefined : this.current.status.subscribe(() => this.tell())
+    this.stopForwarding = this.published.hasSubscribers ? this.current.status.subscribe(() => this.tell()) : undefined
   }
 
   private tell(): void {
     this.waiters.review()
-    this.listeners.notify(this.status, 'change', [], (thrown) => this.rooms.report('error', thrown, null))
+    this.published.tell()
   }
 }

@@ -1,0 +1,54 @@
+/**
+ * Shows a changing value to the application, as a handle for `useValue`.
+ */
+import { Listeners } from './emitter.js'
+
+export type PublishedHandle<Value> = {
+  readonly value: Value
+  readonly initial: Value
+  readonly subscribe: (listener: () => void) => () => void
+}
+
+export type Publisher<Value> = {
+  /** Returns the same object until the value changes. */
+  read(): Value
+  /** Gets what a subscriber has thrown. */
+  onError(error: unknown): void
+  /** Called after a subscription has begun or ended. */
+  onSubscribers?(): void
+}
+
+export class Published<Value> {
+  readonly handle: PublishedHandle<Value>
+  private readonly listeners = new Listeners()
+
+  constructor(initial: Value, private readonly publisher: Publisher<Value>) {
+    this.handle = {
+      initial,
+      get value() {
+        return publisher.read()
+      },
+      subscribe: (listener) => this.subscribe(listener)
+    }
+  }
+
+  get hasSubscribers(): boolean {
+    return this.listeners.all.size > 0
+  }
+
+  /** Tells the subscribers that the value has changed. */
+  tell(): void {
+    this.listeners.notify(this.handle, 'change', [], (error) => this.publisher.onError(error))
+  }
+
+  private subscribe(listener: () => void): () => void {
+    // Two subscriptions of one listener must end separately.
+    const own = typeof listener === 'function' ? () => listener() : listener
+    this.listeners.add('change', own)
+    this.publisher.onSubscribers?.()
+    return () => {
+      this.listeners.remove('change', own)
+      this.publisher.onSubscribers?.()
+    }
+  }
+}
