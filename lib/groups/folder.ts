@@ -24,7 +24,9 @@ export async function openFolder(path: string): Promise<Device> {
   const close = (): Promise<void> => promiseOf((done) => journal.close(done))
   let stored: Versioned = { version: 0, text: null }
   try {
-    journal.load((_, text) => (stored = { version: 1, text }))
+    journal.load((_, text) => {
+      stored = { version: 1, text }
+    })
     if (journal.damaged || (stored.text === null && await isCut(folder))) throw damagedError()
   } catch (error) {
     await close().catch(ignore)

@@ -282,7 +282,8 @@ function firstOf(rooms: Iterable<Room>, spared: Room | undefined, fits: (room: R
   let count = 0
   for (const room of rooms) {
     if (room !== spared && room.canGo && fits(room)) return room
-    if (++count === searchedMax) break
+    count += 1
+    if (count === searchedMax) break
   }
   return undefined
 }

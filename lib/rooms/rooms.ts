@@ -290,7 +290,9 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     if (this.closing !== null) return this.closing
     let begin: (ending: Promise<void>) => void = ignore
     // Listeners run during the close, and must find the rooms closed.
-    this.closing = new Promise((resolve) => void (begin = resolve))
+    this.closing = new Promise((resolve) => {
+      begin = resolve
+    })
     begin(this.end())
     if (this.hasListeners('error')) this.closing.catch(ignore)
     return this.closing

@@ -69,7 +69,9 @@ export class RoomClients implements Clients {
     if (exceeded !== null) return this.#refuse(name, client, exceeded)
     this.size += 1
     try {
-      const [isKnown] = await Promise.all([rooms.exists(name), shared.refresh(name)]).finally(() => void (this.size -= 1))
+      const [isKnown] = await Promise.all([rooms.exists(name), shared.refresh(name)]).finally(() => {
+        this.size -= 1
+      })
       if (rooms.isClosed) turnAway(client, 'close')
       else this.#place(name, client, canCreate, isKnown)
     } catch (error) {

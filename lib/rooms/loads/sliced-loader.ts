@@ -32,8 +32,10 @@ export class SlicedLoader implements Loader {
   /** Loads the core, and returns the result of `finish`, which it calls before any task of the core. */
   *load<Result>(finish: () => Result): Work<Result> {
     if (this.#load !== null) yield* this.#load
-    const [result, held] = [finish(), this.#held ?? []]
-    this.#load = this.#held = null
+    const result = finish()
+    const held = this.#held ?? []
+    this.#load = null
+    this.#held = null
     for (const run of held) this.hostTime.soon(run)
     return result
   }

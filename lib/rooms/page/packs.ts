@@ -42,8 +42,7 @@ export class Packs {
     const freed = [...changes.keys()]
     const kept: Entry[] = []
     for (const number of freed) forEachEntry(this.#packs.get(number), (key, value) => news.has(key) || kept.push([key, value]))
-    let next = this.#nextNumber
-    packsOf([...kept, ...news]).forEach((pack, i) => changes.set(freed[i] ?? next++, pack))
+    packsOf([...kept, ...news]).forEach((pack, i) => changes.set(freed[i] ?? this.#nextNumber + i - freed.length, pack))
     return changes
   }
 

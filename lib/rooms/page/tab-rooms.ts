@@ -169,7 +169,10 @@ class TabRooms extends Emitter<RoomsEvents> {
     if (this.#closing !== null) return this.#closing
     let begin: (ending: Promise<void>) => void = ignore
     // Listeners run during the close, and must find the rooms closed.
-    const closing = this.#closing = new Promise((resolve) => void (begin = resolve))
+    const closing = new Promise<void>((resolve) => {
+      begin = resolve
+    })
+    this.#closing = closing
     begin(this.#end())
     if (this.hasListeners('error')) closing.catch(ignore)
     return closing
@@ -219,7 +222,9 @@ class TabRooms extends Emitter<RoomsEvents> {
     this.#taking ??= this.#take().catch((error: unknown) => {
       this.#report('error', error, null)
       this.#waiters.rejectAll(error)
-    }).finally(() => void (this.#taking = null))
+    }).finally(() => {
+      this.#taking = null
+    })
   }
 
   async #take(): Promise<void> {

@@ -23,7 +23,8 @@ import { retryHeld, retryHeldSync } from '../../journal/file/held.js'
 import { isSameFile } from '../../journal/file/identity.js'
 import { inMemory } from '../../journal/file/records.js'
 
-const [dataSync, writeAt] = [promisify(fdatasync), promisify(write)]
+const dataSync = promisify(fdatasync)
+const writeAt = promisify(write)
 
 /** Operations that run at once. Each needs a descriptor, and Node has four threads for them. */
 const runningMax = 16

@@ -117,7 +117,8 @@ class RoomFiles {
       if (!existsSync(this.path)) return
       const folder = new Folder(this.path)
       for (const ending of endings) {
-        const [old, fresh] = [prefixOf(from) + ending, prefixOf(to) + ending]
+        const old = prefixOf(from) + ending
+        const fresh = prefixOf(to) + ending
         await retryHeld(() => existsSync(join(this.path, old)) ? folder.rename(old, fresh) : folder.remove(fresh))
       }
       await this.#diskOf(to).sync()
@@ -126,7 +127,8 @@ class RoomFiles {
 
   names(): Promise<string[]> {
     return this.#attempt('the rooms cannot be listed', async () => {
-      const [names, strays]: [string[], string[]] = [[], []]
+      const names: string[] = []
+      const strays: string[] = []
       for (const file of existsSync(this.path) ? await readdir(this.path) : []) {
         const name = nameOf(file)
         if (name !== null) names.push(name)

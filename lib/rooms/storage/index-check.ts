@@ -46,7 +46,9 @@ export async function hasData(journals: RoomJournals, name: string): Promise<boo
   const journal = await journals.open(name)
   try {
     let count = 0
-    journal.load(() => void (count += 1))
+    journal.load(() => {
+      count += 1
+    })
     return count > 0 || journal.damaged
   } finally {
     await promiseOf((done) => journal.close(done))

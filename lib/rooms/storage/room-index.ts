@@ -67,7 +67,9 @@ export class RoomIndex {
       // On a full disk the rooms stay readable, and the next start finds the same doubt. But the
       // user gives `restored` only once.
       if (restored) await index.#flush()
-      else await index.#flush().catch((error: Error) => void (index.trouble ??= error))
+      else await index.#flush().catch((error: Error) => {
+          index.trouble ??= error
+        })
       return index
     } catch (error) {
       journal.source = null
@@ -206,7 +208,8 @@ export class RoomIndex {
     if (this.#isQueued) return this.#last
     this.#isQueued = true
     const write = (): Promise<void> => this.#write()
-    return this.#last = this.#last.then(write, write)
+    this.#last = this.#last.then(write, write)
+    return this.#last
   }
 
   async #write(): Promise<void> {

@@ -34,7 +34,8 @@ export class ExpectedPeers {
       if (standing === 'gone' && !chosen.some(([one]) => one === contact)) this.#known.delete(contact)
     }
     const joining = awaited.filter(([contact]) => this.#isJoining(contact))
-    const [before, now] = [new Set(this.#expected), new Set(chosen.map(labelOf))]
+    const before = new Set(this.#expected)
+    const now = new Set(chosen.map(labelOf))
     this.#expected = [...now]
     this.store.core.coherence.exchange(
       [...now].filter((whom) => !before.has(whom)),

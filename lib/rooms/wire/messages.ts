@@ -17,11 +17,10 @@ export const namesMax = 1_000
 /** One character of `seen`. */
 export const verdicts = { same: '=', differs: '!', forbidden: 'x', limit: '+' } as const
 
-/**
- * What an end says in `shut`. True: the peer has acknowledged all that this end holds. False: try
- * again. Null: refused.
- */
-export type Word = boolean | null
+/** What an end says in `shut`. `done` means that the peer has acknowledged all that this end holds. */
+export const words = { done: true, unfinished: false, refused: null } as const
+
+export type Word = (typeof words)[keyof typeof words]
 
 export type Message =
   | ['hi', version: number, token: string]

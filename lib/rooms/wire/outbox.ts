@@ -40,7 +40,10 @@ export class Outbox {
     const item = this.#items[0]
     if (item === undefined) return null
     if (Array.isArray(item)) return frameOf(this.#items.shift() as Message)
-    if (item.channel.number !== this.#current) return { $: this.#current = item.channel.number }
+    if (item.channel.number !== this.#current) {
+      this.#current = item.channel.number
+      return { $: this.#current }
+    }
     this.#items.shift()
     this.#served = item.channel
     return item.frame

@@ -79,7 +79,8 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
       onProgress: () => this.#onProgress(),
       onPeerEnd: () => this.#end(null, () => this.link.outbox.clear())
     })
-    this.#saidAt = this.#pingedAt = this.heardAt
+    this.#saidAt = this.heardAt
+    this.#pingedAt = this.heardAt
     this.#helloAt = this.heardAt + hostLimits.helloMs
     // The event loop first reads the sockets, whose frames may have arrived while the process was busy.
     this.#alarm = alarmOf(time, () => time.soon(() => this.#tick()))
@@ -170,7 +171,8 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
       this.#saidAt = this.context.time.now()
       cb(null, frame)
     } else {
-      cb(this.#ended ??= true)
+      this.#ended ??= true
+      cb(this.#ended)
       this.#finish()
     }
     return true
@@ -189,7 +191,10 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
 
   #onFrame(frame: unknown, next: () => void): void {
     const { time } = this.context
-    if (this.#isOver) return this.#discarded++ < discardedMax ? next() : void time.after(spanMsMin, next)
+    if (this.#isOver) {
+      this.#discarded += 1
+      return this.#discarded <= discardedMax ? next() : void time.after(spanMsMin, next)
+    }
     this.link.pulse.hear(time.now())
     const waiting = this.#guarded(() => this.#extension?.receive(frame))
     if (waiting === undefined) this.#pass(frame, next)

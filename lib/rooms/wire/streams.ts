@@ -50,7 +50,9 @@ export class Streams {
       // The hosts of a simulation may have equal seeds.
       token: sha256(encoder.encode(host + hexOf(tokenDigits, random))).slice(0, tokenDigits),
       random: random ?? Math.random,
-      countRefusal: () => void (this.refusals += 1)
+      countRefusal: () => {
+        this.refusals += 1
+      }
     }
   }
 
@@ -63,7 +65,8 @@ export class Streams {
     const stream = new RoomsStream(this.#context, this.limits, options, {
       onEnd: (error) => this.#ended(stream, options, error),
       onDone: () => {
-        if (--this.#unfinished === 0) this.#onIdle()
+        this.#unfinished -= 1
+        if (this.#unfinished === 0) this.#onIdle()
       }
     })
     this.#unfinished += 1
@@ -151,7 +154,9 @@ export class Streams {
   /** Ends all streams, and resolves when their peers have too, or after `closeMs`. */
   close(): Promise<void> {
     for (const stream of this.open) stream.close()
-    return this.#unfinished === 0 ? Promise.resolve() : new Promise((resolve) => void (this.#onIdle = resolve))
+    return this.#unfinished === 0 ? Promise.resolve() : new Promise((resolve) => {
+      this.#onIdle = resolve
+    })
   }
 
   #watchPeers(name: string): void {

@@ -54,10 +54,13 @@ export class Task implements Due {
   }
 
   succeed(): void {
-    this.obstacle = this.error = null
+    this.obstacle = null
+    this.error = null
     this.pauseMs = 0
-    this.#failingSince = this.#lagMin = Infinity
-    this.#isReported = this.#hasAdvanced = false
+    this.#failingSince = Infinity
+    this.#lagMin = Infinity
+    this.#isReported = false
+    this.#hasAdvanced = false
   }
 
   /** Returns whether an unfinished session has come further than the earlier ones. The next then follows soon. */
@@ -91,6 +94,7 @@ export class Task implements Due {
   takeReport(now: number): boolean {
     const mayPass = this.obstacle === 'busy' || this.obstacle === 'unfinished'
     if (this.#isReported || (mayPass && now - this.#failingSince < stallMs)) return false
-    return this.#isReported = true
+    this.#isReported = true
+    return true
   }
 }

@@ -15,7 +15,7 @@ import type { Channel } from './channel.js'
 import type { StreamContext } from './context.js'
 import { DueRooms } from './due-rooms.js'
 import type { LoadPace } from './load-pace.js'
-import { verdicts, type Word } from './messages.js'
+import { verdicts, words, type Word } from './messages.js'
 import type { Outbox } from './outbox.js'
 import { StandIns } from './stand-ins.js'
 import { stallMs, Task, type StallReason } from './task.js'
@@ -168,9 +168,9 @@ export class WantingEnd {
     this.#plan()
     // The room may have been unwanted meanwhile, and even be wanted again.
     if (this.#tasks.get(name) !== attempt.task) this.news(name)
-    else if (word === null) this.#refuse(attempt.task, reason === 'limit' ? 'limit' : 'forbidden')
+    else if (word === words.refused) this.#refuse(attempt.task, reason === 'limit' ? 'limit' : 'forbidden')
     else {
-      if (this.isFinished(channel.wasDone, word)) this.#rest(attempt.task)
+      if (this.isFinished(channel.wasDone, word === words.done)) this.#rest(attempt.task)
       else this.retry(attempt, channel.reason ?? reason)
       if (attempt.hasLateNews) this.news(name)
     }
@@ -211,8 +211,8 @@ export class WantingEnd {
   }
 
   /** Whether neither end lacks anything, by the words in their `shut`. */
-  private isFinished(ownWord: boolean, peerWord: boolean): boolean {
-    return ownWord && peerWord
+  private isFinished(isDoneHere: boolean, isDoneThere: boolean): boolean {
+    return isDoneHere && isDoneThere
   }
 
   /** This end has already said its word, which does not cover the news. */
