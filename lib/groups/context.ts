@@ -6,9 +6,10 @@
  *
  * Nothing polls. Whatever changes that state asks for a review, and so does whatever sets a deadline.
  */
-import { GossipError } from '../base/errors.js'
+import { GossipError, isGossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { alarmOf, realTime, type Alarm, type Time } from '../base/time.js'
+import { trace } from '../base/trace.js'
 import { Waiters } from '../base/wait.js'
 import { hexOf } from '../host/core/random-ids.js'
 import { Catalog } from './catalog.js'
@@ -67,6 +68,10 @@ export class Context {
 
   randomName(): string {
     return hexOf(16, this.given.random)
+  }
+
+  trace(step: string, ...details: unknown[]): void {
+    trace(this.given, step, ...details)
   }
 
   tell(notice: Notice): void {
@@ -153,7 +158,12 @@ export class Jobs {
     const last = this.#failures.get(key)
     if (this.isOver() || this.#running.has(key) || context.time.now() < (last?.at ?? -Infinity) + retryMs) return
     this.#running.add(key)
-    void Promise.resolve().then(work).then(() => this.#failures.delete(key), (error: Error) => {
+    context.trace('begins', key)
+    void Promise.resolve().then(work).then(() => {
+      context.trace('finishes', key)
+      this.#failures.delete(key)
+    }, (error: Error) => {
+      context.trace('fails', key, isGossipError(error) ? error.code : null)
       if (this.isOver()) return
       this.#failures.set(key, { error, at: context.time.now() })
       context.reviewAt(context.time.now() + retryMs)

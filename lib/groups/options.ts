@@ -13,7 +13,7 @@ import { checkRoomsOptions, type AnyRoomsOptions, type RoomOptions } from '../ro
 export type GroupOptions = Omit<RoomOptions, 'group' | 'net' | 'key' | 'signed' | 'generation' | 'audit' | 'roomDigest'>
 
 /** The options of `createGroups`. Those that rooms have too mean the same. */
-export type GroupsOptions = Pick<AnyRoomsOptions, 'limits' | 'parts' | 'restored' | 'time' | 'now' | 'random'> & {
+export type GroupsOptions = Pick<AnyRoomsOptions, 'limits' | 'parts' | 'debug' | 'restored' | 'time' | 'now' | 'random'> & {
   /** In a page: the name under which IndexedDB keeps the groups. Use one for each user. */
   journal?: string | undefined
   /** In Node: the folder that keeps the groups. Without it, Node has no groups, as a server that renders pages needs. */
@@ -60,6 +60,7 @@ export function checkGroupsOptions(given: GroupsOptions): void {
     confirmMove: call,
     linkBase: text,
     options: call,
+    debug: call,
     host: null,
     limits: null,
     parts: null,

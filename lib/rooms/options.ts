@@ -29,6 +29,8 @@ export type RoomsOptions = Pick<CoreOptions, 'host' | 'restored' | 'time' | 'now
   parts?: RoomParts | undefined
   /** In a page: with the import `takeover`, the tab in use takes the rooms from other tabs. */
   takeover?: Takeover | undefined
+  /** Logs loads, takeovers and the messages about rooms, without values, secrets, tickets or tokens. */
+  debug?: CoreOptions['debug']
 }
 
 /** The type of the import `takeover`. */
@@ -106,7 +108,7 @@ export function checkRoomsOptions(options: AnyRoomsOptions): asserts options is 
   ]
   checkOptions(
     options,
-    { host: null, journal: null, options: call, restored, limits, parts: null, takeover, time, now, random },
+    { host: null, journal: null, options: call, restored, limits, parts: null, takeover, debug: call, time, now, random },
     'createRooms'
   )
   check('host', hostName, options.host)

@@ -4,6 +4,7 @@
 import { closedError, GossipError, isGossipError, misuse, shown } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import type { Time } from '../base/time.js'
+import { trace } from '../base/trace.js'
 import type { Report } from './events.js'
 import type { RoomLimits } from './limits.js'
 import type { LoadedStore } from './loaded-store.js'
@@ -158,11 +159,13 @@ export class Room {
   close(): Promise<void> {
     this.#stopWaiting?.(this.#closedError())
     this.phase = 'gone'
+    trace(this.context.given, 'puts away', this.name)
     return this.#loading === null ? Promise.resolve() : this.context.loader.unload(this.name, this.#loading, this.#wasHeld)
   }
 
   async #load(): Promise<LoadedStore> {
     this.options = await this.askOptions()
+    trace(this.context.given, 'loads', this.name)
     this.#checkFrames()
     this.#advance('journal', () => {
       this.#loading = this.context.loader.load(this.name, this.options)

@@ -38,6 +38,7 @@ export class HeldJournal {
     })
     rooms.on('close', () => {
       this.isClosed = true
+      context.trace('frees the journal', slot)
       // When the groups close, the rooms deliver the last writes, and the stores hear of `undelivered`.
       if (context.isClosed) return
       this.#ready.clear()
@@ -49,12 +50,13 @@ export class HeldJournal {
 
   /** Resolves with null if the journal's holder keeps it. The catalog is read again, since the journal may be ahead of it. */
   static async take(context: Context, slot: number, from: TakeFrom): Promise<HeldJournal | null> {
-    const { catalog, device, given: { host: firstHost, limits, parts, restored, time, now, random } } = context
+    const { catalog, device, given: { host: firstHost, limits, parts, debug, restored, time, now, random } } = context
     const host = (slot === 0 ? firstHost : undefined) ?? catalog.value.journals[slot]?.host ?? undefined
     const keys: Keys = new Map()
     const options = (room: string): Promise<RoomOptions> => optionsOf(context, keys, room)
-    const rooms = await device.take(slot, from, { host, options, limits, parts, restored, time, now, random })
+    const rooms = await device.take(slot, from, { host, options, limits, parts, debug, restored, time, now, random })
     if (rooms === null || rooms.isClosed) return null
+    context.trace('takes the journal', slot, from)
     const journal = new HeldJournal(context, slot, new RoomsPort(rooms), keys)
     await catalog.refresh().catch((error: unknown) => journal.close().then(() => Promise.reject(error)))
     return journal

@@ -2,6 +2,7 @@
  * Starts rooms that one tab can take from another.
  */
 import { ignore } from '../../base/pull.js'
+import { trace } from '../../base/trace.js'
 import type { AnyRoomsOptions } from '../options.js'
 import type { Rooms } from '../rooms.js'
 import { answerTabs, askForLock, type From } from './handover.js'
@@ -18,13 +19,18 @@ export async function takeRooms(options: StoredRoomsOptions, from: From): Promis
   checkPageOptions(options)
   const journals = new PageJournals(options.journal)
   const { lock } = journals
-  if (!await askForLock(lock, from)) return null
+  const isTaken = await askForLock(lock, from)
+  trace(options, isTaken ? 'gets the lock' : 'leaves the lock to another tab', options.journal)
+  if (!isTaken) return null
   // A tab that asks during the start asks again.
   let giveWay: () => void = ignore
   const stopAnswering = answerTabs(lock, () => giveWay())
   try {
     const rooms = await startStored(options, journals)
-    giveWay = () => closeAtOnce(rooms)
+    giveWay = () => {
+      trace(options, 'gives way to another tab', options.journal)
+      closeAtOnce(rooms)
+    }
     rooms.on('close', () => void rooms.close().then(stopAnswering, stopAnswering))
     lock.watch(giveWay)
     if (lock.lost === null) return rooms

@@ -57,6 +57,15 @@ export function parseMessage(message: unknown): Message | null {
   return message as Message
 }
 
+/** What a log may show of a frame; null for a ping, or a session's frame. An extension's fields may be tokens and tickets. */
+export function traceOf(frame: unknown): unknown[] | null {
+  const message = (frame as { $?: unknown } | null)?.$
+  if (!Array.isArray(message) || !isToken(message[0])) return null
+  const type = message[0]
+  if (type === 'ping' || type === 'pong') return null
+  return Object.hasOwn(validators, type) ? message : [type]
+}
+
 const validators: Record<Message[0], (...fields: unknown[]) => boolean> = {
   hi: (version, token) => isCount(version) && isToken(token),
   want: (names, digests) => areNames(names) && isList(digests, isDigest) && digests.length === names.length,

@@ -9,10 +9,11 @@ import type { Limits } from '../../base/limits.js'
 import { ignore, type Abort, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump, type End } from '../../base/pump.js'
 import { alarmOf, spanMsMin, type Alarm } from '../../base/time.js'
+import { trace } from '../../base/trace.js'
 import type { PendingRoom } from '../events.js'
 import type { StreamContext } from './context.js'
 import { Link, type LinkOptions } from './link.js'
-import type { Message, RoomsFrame } from './messages.js'
+import { traceOf, type Message, type RoomsFrame } from './messages.js'
 
 /** After this many names and frames, other work gets a turn. */
 const stepsMax = 5_000
@@ -147,6 +148,12 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     pump(read, () => this.#isReadEnded, (frame, next) => this.#onFrame(frame, next), (end) => this.#onReadEnd(end))
   }
 
+  #trace(way: '<' | '>', frame: unknown): void {
+    const { given } = this.context
+    const message = given.debug === undefined ? null : traceOf(frame)
+    if (message !== null) trace(given, way, this.link.id, message)
+  }
+
   #onProgress(): void {
     for (const watcher of this.#watchers) watcher()
   }
@@ -169,6 +176,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     this.#openRead = null
     if (frame !== null) {
       this.#saidAt = this.context.time.now()
+      this.#trace('>', frame)
       cb(null, frame)
     } else {
       this.#ended ??= true
@@ -196,6 +204,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
       return this.#discarded <= discardedMax ? next() : void time.after(spanMsMin, next)
     }
     this.link.pulse.hear(time.now())
+    this.#trace('<', frame)
     const waiting = this.#guarded(() => this.#extension?.receive(frame))
     if (waiting === undefined) this.#pass(frame, next)
     else void waiting.then(() => this.#pass(frame, next))

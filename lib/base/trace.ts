@@ -1,0 +1,19 @@
+/**
+ * Passes the steps of rooms and groups to the option `debug`.
+ */
+import { warn } from './warn.js'
+
+type Traced = {
+  readonly host?: string | undefined
+  readonly debug?: (((format: string, ...args: unknown[]) => void) & { readonly enabled?: boolean }) | undefined
+}
+
+/** Logs a step. Never pass a secret, a ticket, a token or a stored value. A peer's text belongs in `details`, which are escaped. */
+export function trace({ host = 'device', debug }: Traced, step: string, ...details: unknown[]): void {
+  if (debug === undefined || debug.enabled === false) return
+  try {
+    debug('%s %s %j', host, step, details)
+  } catch (error) {
+    warn(`the option debug has thrown, and the work goes on: ${String(error)}`)
+  }
+}
