@@ -367,11 +367,13 @@ export class Delivery {
    * Asks each peer once for the events missing before this one. Returns whether an answer is
    * pending.
    */
-  private isAsking(progress: Progress, { author, seq }: Change, by: Session | null): boolean {
+  private isAsking(progress: Progress, event: Change, by: Session | null): boolean {
+    const { author, seq } = event
     if (seq <= progress.askedTo) return progress.unanswered > 0
     progress.askedTo = seq
     const others = [...this.replica.sessions].filter((session) => session !== by)
-    progress.unanswered += askPeers(others, author, progress.seq, seq, () => {
+    const waitMs = this.host.stragglers.answerMsFor(event, this.replica.clock())
+    progress.unanswered += askPeers(others, { author, after: progress.seq, before: seq, waitMs }, () => {
       progress.unanswered -= 1
       if (progress.unanswered === 0 && this.topic.progress.get(author.id) === progress) this.deliver(author, null)
     })

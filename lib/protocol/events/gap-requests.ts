@@ -5,18 +5,23 @@
  * answer to the ping (its *echo*) shows that it has processed the request. Its next *claim*, the
  * report that it has sent all it holds, then completes the request, even if no events came. The end
  * of the session also completes it.
+ *
+ * The author's later events wait meanwhile, so a request has a deadline. A peer that misses one is
+ * *overdue*: it may be lost, or busy. It is not asked again until it has answered.
  */
 import type { Author } from '../log/author.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Frame } from '../wire/message.js'
 import type { Session } from '../sync/session.js'
 
-/** A request for an author's changes between two sequence numbers, both excluded. */
-type GapRequest = {
-  author: Author
-  after: Seq
-  before: Seq
-  done: () => void
+/** An author's changes between two sequence numbers, both excluded, and how long to wait for them. */
+type Gap = { readonly author: Author; readonly after: Seq; readonly before: Seq; readonly waitMs: number }
+
+type GapRequest = Gap & {
+  /** Null once the request was given up. */
+  done: (() => void) | null
+  /** The deadline; null until the session's next tick, because only that tells the time. */
+  endsAt: number | null
   /** The timestamp of the ping that was sent with the request; `Infinity` until then. */
   sentAt: number
 }
@@ -29,10 +34,10 @@ const requestsMax = 256
  * number of peers asked; `done` is called once for each. A peer that has not sent its hello yet is
  * asked after the hello.
  */
-export function askPeers(sessions: readonly Session[], author: Author, after: Seq, before: Seq, done: () => void): number {
-  const asked = sessions.filter(({ receives }) => receives)
+export function askPeers(sessions: readonly Session[], gap: Gap, done: () => void): number {
+  const asked = sessions.filter(({ receives, gapRequests }) => receives && gapRequests?.isOverdue !== true)
   for (const session of asked) {
-    session.openGapRequests(GapRequests).ask(author, after, before, done)
+    session.openGapRequests(GapRequests).ask(gap, done)
     session.wake()
   }
   return asked.length
@@ -49,9 +54,23 @@ export class GapRequests {
 
   constructor(private readonly session: Session) {}
 
-  /** Adds a request. `done` is called when the peer has answered, or is gone. */
-  ask(author: Author, after: Seq, before: Seq, done: () => void): void {
-    this.open.push({ author, after, before, done, sentAt: Infinity })
+  /** Adds a request. `done` is called when the peer has answered, is gone, or is overdue. */
+  ask(gap: Gap, done: () => void): void {
+    this.open.push({ ...gap, done, endsAt: null, sentAt: Infinity })
+  }
+
+  get isOverdue(): boolean {
+    return this.open.some(({ done }) => done === null)
+  }
+
+  /** When `tick` is due. */
+  get deadlineAt(): number {
+    return this.open.reduce((at, { done, endsAt }) => (done === null ? at : Math.min(at, endsAt ?? 0)), Infinity)
+  }
+
+  tick(now: number): void {
+    for (const request of this.open) request.endsAt ??= now + request.waitMs
+    for (const request of this.open.filter(({ endsAt }) => (endsAt ?? Infinity) <= now)) complete(request)
   }
 
   /** The earliest time at which `next` returns a frame; `Infinity` if no request waits. */
@@ -74,6 +93,8 @@ export class GapRequests {
     }))
     const ping = heartbeat.ping(now, true)
     for (const request of due) request.sentAt = ping.t[0]
+    // The stream must set its alarm, also if this frame is the last that the peer reads.
+    this.session.wake()
     return [ask, ping]
   }
 
@@ -91,11 +112,17 @@ export class GapRequests {
   answered(echoedTo: number): void {
     const completed = this.open.filter(({ sentAt }) => sentAt <= echoedTo)
     this.open = this.open.filter(({ sentAt }) => sentAt > echoedTo)
-    for (const { done } of completed) done()
+    for (const request of completed) complete(request)
   }
 
   /** Call when the session ends. */
   end(): void {
     this.answered(Infinity)
   }
+}
+
+function complete(request: GapRequest): void {
+  const { done } = request
+  request.done = null
+  done?.()
 }

@@ -22,6 +22,9 @@ import type { Topic } from './topic.js'
 const quietMs = 1_000
 const waitMsMax = 10_000
 
+/** Peers that are asked after a wait get the rest of `waitMsMax` to answer, but at least this time. */
+const answerMsMin = 2_000
+
 /** Events are missing between the seqs `after` and `before`. `claims` has each peer's latest. */
 type Wait = { after: Seq; before: Seq; claims: Map<Session, () => void> }
 
@@ -30,6 +33,9 @@ export class Stragglers {
   endsAt = Infinity
   #endsAtMax = Infinity
   #waits = new Map<Author, Wait>()
+  #beganAt = 0
+  /** How long the wait has lasted, while `tick` ends it; else 0. */
+  #spentMs = 0
 
   /** `onEnd` is called after a wait, once its claims are believed. */
   constructor(private readonly onEnd: () => void) {}
@@ -68,7 +74,15 @@ export class Stragglers {
   }
 
   tick(now: number): void {
-    if (now >= this.endsAt) this.end()
+    if (now < this.endsAt) return
+    this.#spentMs = now - this.#beganAt
+    this.end()
+    this.#spentMs = 0
+  }
+
+  /** How long an event may still wait for the answers of peers. It must not expire meanwhile. */
+  answerMsFor({ expire }: Change, clock: number): number {
+    return Math.min(Math.max(answerMsMin, waitMsMax - this.#spentMs), (momentOf(expire) - clock) / 2)
   }
 
   /** Ends the wait, if there is one. */
@@ -82,6 +96,7 @@ export class Stragglers {
   }
 
   #prolong(now: number): void {
+    if (this.endsAt === Infinity) this.#beganAt = now
     this.#endsAtMax = Math.min(this.#endsAtMax, now + waitMsMax)
     this.endsAt = Math.min(this.#endsAtMax, now + quietMs)
   }

@@ -10,8 +10,15 @@ export function hasTimeouts({ heartbeat, isReadOpen }: Session): boolean {
 }
 
 export function deadlineOf(session: Session): number {
-  const { heartbeat, replica: { eventBuffer } } = session
-  return Math.min(hasTimeouts(session) ? heartbeat.deadlineAt : Infinity, eventBuffer?.stragglers.endsAt ?? Infinity)
+  const { gapRequests, heartbeat, replica: { eventBuffer } } = session
+  const waitsEndAt = Math.min(eventBuffer?.stragglers.endsAt ?? Infinity, gapRequests?.deadlineAt ?? Infinity)
+  return Math.min(hasTimeouts(session) ? heartbeat.deadlineAt : Infinity, waitsEndAt)
+}
+
+/** Ends the waits for missing events that are due. */
+export function endWaits(session: Session, now: number): void {
+  session.replica.eventBuffer?.stragglers.tick(now)
+  session.gapRequests?.tick(now)
 }
 
 /** Returns the error that ends a session now; null if it may go on. */
