@@ -72,7 +72,14 @@ declare module 'epidemic-broadcast-trees' {
 
 declare module 'yjs' {
   type Transaction = { local: boolean }
+  export class Array<Item> {
+    get(index: number): Item
+    push(items: Item[]): void
+    observeDeep(tell: () => void): void
+  }
   export class Map<Value> {
+    constructor(entries: [string, Value][])
+    toJSON(): unknown
     readonly size: number
     get(key: string): Value | undefined
     set(key: string, value: Value): void
@@ -81,6 +88,7 @@ declare module 'yjs' {
   export class Doc {
     readonly clientID: number
     destroy(): void
+    getArray<Item>(name: string): Array<Item>
     getMap<Value>(name: string): Map<Value>
     transact(run: () => void): void
     on(event: 'update', tell: (bytes: Uint8Array, from: unknown) => void): void
@@ -126,6 +134,11 @@ declare module 'loro-crdt' {
 
 declare module 'tinybase' {
   export type MergeableStore = {
+    getRow(table: string, id: string): unknown
+    getSortedRowIds(table: string, cell: string, isDescending: boolean, offset: number, limit: number): string[]
+    setRow(table: string, id: string, row: object): void
+    setCell(table: string, id: string, cell: string, value: number): void
+    addRowListener(table: string, id: string, tell: () => void): string
     setValue(id: string, value: number): void
     transaction(run: () => void): void
     addValueListener(id: null, tell: (store: MergeableStore, id: string, value: number) => void): string

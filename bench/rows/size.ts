@@ -10,7 +10,7 @@ import { atMost, plain, ratio, type Outcome } from '../figures.js'
 const folder = fileURLToPath(new URL('..', import.meta.url))
 
 /** The code of each page. It keeps what it imports, so that nothing of that is left out. */
-const pages = {
+export const pages = {
   'ours, a client': "import { createClient } from '../dist/esm/lib/client/index.js'; globalThis.kept = [createClient]",
   'ours, a store of counters':
     "import { createSmallStore } from '../dist/esm/lib/host/store/create-small.js'; globalThis.kept = [createSmallStore]",
@@ -23,23 +23,25 @@ const pages = {
   'socket.io-client': "import { io } from 'socket.io-client'; globalThis.kept = [io]"
 }
 
+export async function gzippedBytes(contents: string): Promise<number> {
+  const { outputFiles } = await build({
+    stdin: { contents, resolveDir: folder },
+    bundle: true,
+    minify: true,
+    write: false,
+    platform: 'browser',
+    format: 'esm',
+    target: 'es2022',
+    logLevel: 'silent'
+  })
+  return gzipSync(outputFiles[0]?.contents ?? new Uint8Array(), { level: 9 }).length
+}
+
 export async function size(bench: Bench): Promise<Outcome> {
   const { figures, notes } = await bench.interleaved(
     Object.keys(pages) as (keyof typeof pages)[],
     'bytes gzipped',
-    async (name) => {
-      const { outputFiles } = await build({
-        stdin: { contents: pages[name], resolveDir: folder },
-        bundle: true,
-        minify: true,
-        write: false,
-        platform: 'browser',
-        format: 'esm',
-        target: 'es2022',
-        logLevel: 'silent'
-      })
-      return gzipSync(outputFiles[0]?.contents ?? new Uint8Array(), { level: 9 }).length
-    }
+    (name) => gzippedBytes(pages[name])
   )
   const client = figures.get('ours, a client')
   return {

@@ -12,7 +12,7 @@ const farSkewsMs = [0, 0, 300_000, -300_000, 2 * day, 365 * day, -365 * day, 50 
 const settings: Setting[] = [
   { mode: 'plain', skewsMs: nearSkewsMs },
   { mode: 'group', skewsMs: farSkewsMs },
-  { mode: 'signed', skewsMs: nearSkewsMs }
+  { mode: 'signed', skewsMs: farSkewsMs }
 ]
 
 for (const setting of settings) {

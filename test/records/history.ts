@@ -82,7 +82,7 @@ class History {
     // Short frames let a cut part a row from its edits, and let short catch-ups begin with the newest.
     const options = { ...more, random: () => this.chance.next(), limits: { batchBytes: 500 } }
     if (mode === 'plain') return storeAt(club.clock, name, options)
-    if (mode === 'signed') return hostOf(club.clock, name === 'pub' ? bob : ann, { ...options, device: name })
+    if (mode === 'signed') return hostOf(club.clock, name === 'pub' ? bob : ann, { ...options, device: name, stamps: 'any' })
     return name === 'pub' ? club.pub(options) : club.member(name, options)
   }
 
