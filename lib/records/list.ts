@@ -23,30 +23,28 @@ export class List {
   readonly sweeper = new Sweeper()
   /** Rises whenever a row changes. */
   version = 0
-  readonly #keys = new Map<StoredRow, string>()
   readonly #listeners = new Set<() => void>()
 
   constructor(private readonly core: Core, readonly prefix: string, readonly isTimeline: boolean) {}
 
   get isUnused(): boolean {
-    return this.#keys.size === 0 && this.sweeper.isUnused
+    return this.order.first === undefined && this.sweeper.isUnused
   }
 
-  /** A row's sort key; undefined unless the row is present in this list. */
-  keyOf(row: StoredRow): string | undefined {
-    return this.#keys.get(row)
-  }
-
-  /** Takes a row that has changed. */
-  take(row: StoredRow): void {
-    this.#place(row)
+  /** Takes a row that has changed. `oldKey` was the row's `key` before that. */
+  take(row: StoredRow, oldKey: string | undefined): void {
+    this.version += 1
+    if (row.key !== oldKey) this.#place(row, oldKey)
     this.sweeper.take(row)
   }
 
   /** Sorts those rows of a timeline again that the clock has moved out of the future, or into it. */
   reviewTimes(): void {
     for (const end of ['first', 'last'] as const) {
-      for (let item = this.order[end]; item && item.key !== this.#keyFor(item.row); item = this.order[end]) this.#place(item.row)
+      for (let item = this.order[end]; item && item.key !== this.#keyFor(item.row); item = this.order[end]) {
+        this.version += 1
+        this.#place(item.row, item.key)
+      }
     }
   }
 
@@ -60,22 +58,16 @@ export class List {
     for (const listener of [...this.#listeners]) if (this.#listeners.has(listener)) listener()
   }
 
-  #place(row: StoredRow): void {
-    const old = this.#keys.get(row)
-    const key = this.#keyFor(row)
-    this.version += 1
-    if (key === old) return
-    if (old !== undefined) this.order.delete(old)
-    if (key === undefined) this.#keys.delete(row)
-    else {
-      this.#keys.set(row, key)
-      this.order.add({ key, row })
+  #place(row: StoredRow, oldKey: string | undefined): void {
+    if (oldKey !== undefined) {
+      for (const one of this.isTimeline ? [row.id, futureMark + row.id] : [oldKey]) this.order.delete(one)
     }
+    const key = this.#keyFor(row)
+    if (key !== undefined) this.order.add({ key, row })
   }
 
   #keyFor(row: StoredRow): string | undefined {
-    if (row.state !== 'present') return undefined
-    if (!this.isTimeline) return row.position + row.digits
+    if (!this.isTimeline || row.key === undefined) return row.key
     const isInFuture = stampOf(row.digits) / stampsPerMs > this.core.clock() + aheadMsMax
     return isInFuture ? futureMark + row.id : row.id
   }

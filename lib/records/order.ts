@@ -26,9 +26,9 @@ export class Order<Item extends { readonly key: string }> {
     this.#chunks.splice(chunkIndex + 1, 0, upperHalf)
   }
 
-  /** The order must have an item with that key. */
   delete(key: string): void {
     const { chunk, chunkIndex, index } = this.#find(key)
+    if (chunk[index]?.key !== key) return
     chunk.splice(index, 1)
     if (chunk.length === 0) this.#chunks.splice(chunkIndex, 1)
   }

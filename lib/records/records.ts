@@ -128,8 +128,7 @@ export class Records<Fields, Input = Fields> extends Rows<Fields> {
     const stored = this.findWritable(id)
     if (stored === undefined) return false
     const { low, high } = this.boundsOf(place)
-    const key = this.source.list.keyOf(stored)
-    if (key === low || key === high) return true
+    if (stored.key === low || stored.key === high) return true
     const position = this.positions.chooseBetween(low, high)
     this.writeFields(stored, [[movedField, position]])
     return true
@@ -206,8 +205,7 @@ export class Records<Fields, Input = Fields> extends Rows<Fields> {
   /** The sort keys on both sides of a place. */
   private boundsOf({ before }: Place): { low: string | undefined; high: string | undefined } {
     const { list } = this.source
-    const next = before == null ? undefined : this.find(before)
-    const high = next && list.keyOf(next)
+    const high = before == null ? undefined : this.find(before)?.key
     const previous = high === undefined ? list.order.last : list.order.before(high)
     return { low: previous?.key, high }
   }

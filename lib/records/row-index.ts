@@ -116,20 +116,21 @@ export class RowIndex {
     // Any identity can write a name that has no owner.
     if (author === null && isSigned(this.core)) return
     const row = this.#rows.get(parsed.row) ?? new StoredRow(this.core, parsed.row, author)
+    const oldKey = row.key
     row.review(parsed.field)
     if (row.isEmpty) this.#rows.delete(row.name)
     else this.#rows.set(row.name, row)
     const prefix = row.name.slice(0, -idDigits)
-    this.#enter(row, prefix)
+    this.#enter(prefix, row, oldKey)
     if (author === null) return
     const timeline = prefix.slice(author.length + 1)
     // A name such as EVE/ANN/post/ID must not enter Ann's own list.
-    if (ownerOf(timeline) === null) this.#enter(row, timeline)
+    if (ownerOf(timeline) === null) this.#enter(timeline, row, oldKey)
   }
 
-  #enter(row: StoredRow, prefix: string): void {
+  #enter(prefix: string, row: StoredRow, oldKey: string | undefined): void {
     const list = this.#listOf(prefix)
-    list.take(row)
+    list.take(row, oldKey)
     this.#unpublished.add(list)
   }
 

@@ -3,6 +3,7 @@
  */
 import type { Core } from '../host/core/core.js'
 import { deletersOf, registerText, writersOf } from '../host/core/inspect-registers.js'
+import { copyOf } from '../protocol/log/name-scan.js'
 import type { Identity } from '../protocol/signed/identity.js'
 import { fieldName, idDigits, isPosition, isReserved, movedField, placedField } from './format.js'
 import { isPlainObject } from './schema.js'
@@ -10,8 +11,8 @@ import { isPlainObject } from './schema.js'
 export class StoredRow {
   /** An absent row has expired, or may still arrive. A deletion is final, whatever the stamps. */
   state: 'absent' | 'present' | 'deleted' = 'absent'
-  /** Empty unless the row was placed or moved. */
-  position = ''
+  /** The sort key of positions.ts; undefined unless the row is present. */
+  key: string | undefined = undefined
   /** Rises whenever one of the row's registers changes. */
   version = 0
   /** The fields whose registers hold text; null until there is one. */
@@ -45,7 +46,7 @@ export class StoredRow {
     const inserted = registerText(this.core, this.name)
     if (deletersOf(this.core, this.name).length > 0) this.state = 'deleted'
     else this.state = inserted === null ? 'absent' : 'present'
-    this.position = inserted === null ? '' : this.#positionWith(inserted)
+    this.key = inserted === null || this.state === 'deleted' ? undefined : copyOf(this.#positionWith(inserted) + this.digits)
   }
 
   /** The inserted row with its edits; undefined if it has just expired. A peer may have written any JSON. */
