@@ -14,7 +14,7 @@ import { isSigned } from '../host/core/inspect.js'
 import { watchNames } from '../host/core/watch-names.js'
 import type { BasicStore } from '../host/store/basic-store.js'
 import { StampClock } from '../protocol/kinds/hybrid-clock.js'
-import { scanSteps } from '../protocol/log/name-scan.js'
+import { blockRows } from '../protocol/log/rows.js'
 import { ownerOf } from '../protocol/signed/identity.js'
 import { idDigits, parseName } from './format.js'
 import { List } from './list.js'
@@ -22,6 +22,9 @@ import { StoredRow } from './stored-row.js'
 
 /** The cost of one register, in the steps of base/slices.ts. */
 const nameSteps = 5
+
+/** The cost of finding one batch of registers among names of all kinds. */
+const batchSteps = blockRows / 4
 
 /** The scan begins with more than one slice, so that most apps never see it. */
 const headStartSteps = 2 * sliceSteps
@@ -31,7 +34,8 @@ export class RowIndex {
   readonly stamps: StampClock
   readonly scanned: Promise<void>
   isScanned = false
-  readonly #rows = new Map<string, StoredRow>()
+  /** The rows by name, in many Maps. One Map of 300,000 rows blocks for 60 ms when it grows. */
+  readonly #shards = new Map<string, Map<string, StoredRow>>()
   readonly #lists = new Map<string, List>()
   readonly #noted = new Set<string>()
   readonly #unpublished = new Set<List>()
@@ -61,7 +65,7 @@ export class RowIndex {
 
   /** The row with that register, as of the last refresh. */
   rowNamed(name: string): StoredRow | undefined {
-    return this.#rows.get(name)
+    return this.#shards.get(shardOf(name))?.get(name)
   }
 
   /** Brings all lists up to date. If the scan is still running, this completes it without a pause. */
@@ -96,7 +100,7 @@ export class RowIndex {
   *#scanNames(): Work {
     for (const names of registerNames(this.core)) {
       yield* forEachInSteps(names, nameSteps, (name) => this.#take(name))
-      yield scanSteps
+      yield batchSteps
     }
     this.isScanned = true
     this.#publishSoon()
@@ -115,17 +119,24 @@ export class RowIndex {
     const author = isSigned(this.core) ? ownerOf(name) : null
     // Any identity can write a name that has no owner.
     if (author === null && isSigned(this.core)) return
-    const row = this.#rows.get(parsed.row) ?? new StoredRow(this.core, parsed.row, author)
+    const row = this.rowNamed(parsed.row) ?? new StoredRow(this.core, parsed.row, author)
     const oldKey = row.key
     row.review(parsed.field)
-    if (row.isEmpty) this.#rows.delete(row.name)
-    else this.#rows.set(row.name, row)
+    this.#keepOrForget(row)
     const prefix = row.name.slice(0, -idDigits)
     this.#enter(prefix, row, oldKey)
     if (author === null) return
     const timeline = prefix.slice(author.length + 1)
     // A name such as EVE/ANN/post/ID must not enter Ann's own list.
     if (ownerOf(timeline) === null) this.#enter(timeline, row, oldKey)
+  }
+
+  #keepOrForget(row: StoredRow): void {
+    const shard = shardOf(row.name)
+    const rows = this.#shards.get(shard) ?? new Map<string, StoredRow>()
+    if (row.isEmpty) rows.delete(row.name)
+    else rows.set(row.name, row)
+    this.#shards.set(shard, rows)
   }
 
   #enter(prefix: string, row: StoredRow, oldKey: string | undefined): void {
@@ -139,4 +150,9 @@ export class RowIndex {
     this.#lists.set(prefix, list)
     return list
   }
+}
+
+/** A row's name ends with random digits. */
+function shardOf(name: string): string {
+  return name.slice(-2)
 }
