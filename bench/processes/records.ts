@@ -135,11 +135,15 @@ const deeds = {
     const startMs = cpuMs()
     await subject.open((rows) => shown = rows)
     const openMs = cpuMs() - startMs
+    const openTurnMs = await longestTurn()
+    // This collects the garbage of opening, which counts neither as a turn nor toward the edits.
+    const rowBytes = (heapBytes() - emptyBytes) / size
+    await longestTurn()
     const editUs = await measureEdits((votes) => {
       subject.vote(votes)
       if (shown.length !== windowRows || shown[0]?.votes !== votes) throw new Error('the window does not show an edit')
     })
-    return { openMs, editUs, turnMs: await longestTurn(), rowBytes: (heapBytes() - emptyBytes) / size }
+    return { openMs, editUs, turnMs: Math.max(openTurnMs, await longestTurn()), rowBytes }
   }
 }
 
