@@ -185,6 +185,7 @@ listen pub
   mode http
   bind 127.0.0.1:${port}
   option forwardfor
+  option abortonclose
   timeout connect 3s
   timeout client 60s
   timeout server 60s

@@ -234,6 +234,7 @@ export class PubLog extends Log {
 }
 
 function newsOf({ owner, state, next, data }: RoomEntry): string {
+  if (state === 'ended' && data === 'released') return `of ${owner} will be deleted, because its group has ended`
   if (data !== 'kept') return `of ${owner} ${data === 'deleted' ? 'is deleted' : 'will be deleted'}`
   return state === 'current' ? `belongs to ${owner}` : `of ${owner} was ${state}, and ${next} replaces it`
 }
