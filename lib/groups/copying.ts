@@ -19,10 +19,10 @@ export async function copyGroup(tab: Tab, id: string, options: RemovalOptions): 
   const next = await invitationOf(await createSecret())
   await catalog.refresh()
   for (;;) {
-    const { own, room } = await tab.demand((member) => {
+    const { own, room } = await tab.demand((active) => {
       const group = groupIn(catalog.value, id)
-      const hasAllTabs = member.own.journal.isReady(group.room) && member.siblings.coverage()(group.room)
-      return hasAllTabs && !tab.lock.isTaken && { own: member.own, room: group.room }
+      const hasAllTabs = active.own.journal.isReady(group.room) && active.siblings.coverage()(group.room)
+      return hasAllTabs && !tab.lock.isTaken && { own: active.own, room: group.room }
     }, { timeoutMs, outcome: 'nothing was changed' })
     // A move may rename the room before this work has its turn.
     const errors = await own.exclusive(async () => (own.journal.isReady(room) ? copyRoom(own, room, next, discard) : null))

@@ -18,7 +18,7 @@ export async function replaceRoom(tab: Tab, id: string, how: Replacement, option
   const { context } = tab
   const room = await record(tab, id, how, { timeoutMs, discard })
   let refusal: Error | undefined
-  const stopWatching = tab.member?.moves.watch(room, (error) => {
+  const stopWatching = tab.active?.moves.watch(room, (error) => {
     refusal = error
   })
   const cause = (): Error | null => tab.conditions()(context.catalog.find(room) ?? groupIn(context.catalog.value, id)).error
@@ -40,15 +40,15 @@ async function record(tab: Tab, id: string, how: Replacement, { timeoutMs, disca
   const { catalog } = tab.context
   const { room, secret } = await invitationOf(await createSecret())
   await catalog.refresh()
-  const { own } = await tab.demand((member) => {
+  const { own } = await tab.demand((active) => {
     const group = groupIn(catalog.value, id)
     checkMovable(group, how)
-    if (tab.lock.isTaken || !member.own.journal.isReady(group.room)) return false
-    if (group.move !== null) return member
-    const answer = member.pub.visit?.answers.get(group.room)
+    if (tab.lock.isTaken || !active.own.journal.isReady(group.room)) return false
+    if (group.move !== null) return active
+    const answer = active.pub.connection?.answers.get(group.room)
     if (answer === undefined) return false
     checkAnswer(answer, group, how)
-    return member
+    return active
   }, { timeoutMs, outcome: 'nothing was changed' })
   if (how === 'renew' && !discard) await own.journal.use(groupIn(catalog.value, id).room, checkCopyable)
   return own.update((draft) => {

@@ -5,7 +5,7 @@ import { turnOf } from '../base/turns.js'
 import type { RoomsPeer } from '../rooms/port/peer.js'
 import type { Vector } from '../rooms/port/port.js'
 import { groupIn, type GroupRow } from './catalog.js'
-import type { Member } from './member.js'
+import type { ActiveTab } from './active-tab.js'
 import { isWithin } from './pub/sent-writes.js'
 import type { Tab } from './tab.js'
 
@@ -17,27 +17,27 @@ export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promi
   let mark: Mark | null = null
   // Rooms tell of a write only after its turn.
   await Promise.all([turnOf(time), catalog.refresh()])
-  await tab.until((member) => {
+  await tab.until((active) => {
     const group = groupIn(catalog.value, id)
     const { state, error } = tab.conditions()(group)
-    const refusal = member.pub.visit?.answers.get(group.room)?.refusal
+    const refusal = active.pub.connection?.answers.get(group.room)?.refusal
     if (error !== null && (state === 'full' || state === 'gone' || error === refusal)) throw error
     if (state !== 'syncing' || group.move !== null) return state === 'saved'
-    if (mark?.peer !== member.pub.visit?.peer || mark?.room !== group.room) mark = markOf(member, group)
-    return mark !== null && lacksOnlyLaterWrites(member, mark)
+    if (mark?.peer !== active.pub.connection?.peer || mark?.room !== group.room) mark = markOf(active, group)
+    return mark !== null && lacksOnlyLaterWrites(active, mark)
   }, { timeoutMs, outcome: 'the group goes on syncing', cause: () => tab.conditions()(groupIn(catalog.value, id)).error })
 }
 
 /** Null until this journal has the writes of the device's other journals. */
-function markOf({ pub, sent, siblings }: Member, { room }: GroupRow): Mark | null {
-  const peer = pub.visit?.peer
+function markOf({ pub, sent, siblings }: ActiveTab, { room }: GroupRow): Mark | null {
+  const peer = pub.connection?.peer
   const written = sent.writtenTo(room)
   if (peer === undefined || written === undefined || !siblings.coverage()(room)) return null
   return { peer, room, written, isDelivered: peer.awaitDelivery(room) }
 }
 
 /** A group is never `saved` while this device writes more often than the pub answers. */
-function lacksOnlyLaterWrites({ sent }: Member, { peer, room, written, isDelivered }: Mark): boolean {
+function lacksOnlyLaterWrites({ sent }: ActiveTab, { peer, room, written, isDelivered }: Mark): boolean {
   if (!isDelivered() || !peer.isReceived(room)) return false
   const hasWrittenSince = !isWithin(sent.writtenTo(room) ?? {}, written)
   return hasWrittenSince || !peer.survey().isInSync(room)

@@ -27,9 +27,9 @@ import { emptyContents, type Contents, type GroupRow } from './catalog.js'
 import { Context, groupsClosed, Jobs, type Deadline, type Notice } from './context.js'
 import type { Device } from './device.js'
 import { goneError, type Condition } from './list.js'
-import { Member } from './member.js'
+import { ActiveTab } from './active-tab.js'
 import type { GroupsOptions } from './options.js'
-import type { Visit } from './pub/pub-link.js'
+import type { PubConnection } from './pub/pub-link.js'
 import { eraseReceipts } from './pub/receipts.js'
 import { HeldJournal } from './tabs/held-journal.js'
 import { RemovalLock } from './tabs/removal-lock.js'
@@ -50,7 +50,7 @@ export class Tab {
   readonly context: Context
   readonly lock: RemovalLock
   readonly #jobs: Jobs
-  #member: Member | null = null
+  #active: ActiveTab | null = null
   /** The catalog's epoch at the start; null before, and during this tab's `erase`. */
   #epoch: string | null = null
   /** The calls that need a journal, even if the tab is hidden. */
@@ -68,8 +68,8 @@ export class Tab {
   }
 
   /** Null while this tab has no journal. */
-  get member(): Member | null {
-    return this.#member?.own.journal.isClosed === false ? this.#member : null
+  get active(): ActiveTab | null {
+    return this.#active?.own.journal.isClosed === false ? this.#active : null
   }
 
   async start(): Promise<void> {
@@ -97,7 +97,7 @@ export class Tab {
 
   /** Returns a function that gives the present state of a group. */
   conditions(): (group: GroupRow) => Condition {
-    const conditionOf = this.member?.conditions()
+    const conditionOf = this.active?.conditions()
     return (group) => {
       if (group.gone !== null) return { state: 'gone', error: goneError(group.gone) }
       return conditionOf?.(group) ?? { state: 'waiting', error: this.#jobs.failureOf('take') }
@@ -105,17 +105,17 @@ export class Tab {
   }
 
   /** Like `Context.until`, for a condition that needs a journal. A hidden tab waits until it is used again. */
-  until<Result>(condition: (member: Member) => Result | false, deadline?: Deadline): Promise<Result> {
+  until<Result>(condition: (active: ActiveTab) => Result | false, deadline?: Deadline): Promise<Result> {
     return this.context.until(() => {
-      const { member } = this
+      const { active } = this
       const failure = this.#jobs.failureOf('take')
-      if (member === null && failure !== null) throw failure
-      return member !== null && condition(member)
+      if (active === null && failure !== null) throw failure
+      return active !== null && condition(active)
     }, deadline && { ...deadline, cause: () => deadline.cause?.() ?? this.#whyUnconnected() })
   }
 
   /** Like `until`, but a hidden tab takes a journal too. */
-  demand<Result>(condition: (member: Member) => Result | false, deadline?: Deadline): Promise<Result> {
+  demand<Result>(condition: (active: ActiveTab) => Result | false, deadline?: Deadline): Promise<Result> {
     this.#demands += 1
     this.context.reviewIn(0)
     return this.until(condition, deadline).finally(() => {
@@ -124,19 +124,22 @@ export class Tab {
   }
 
   /** Sends a repeatable request, on each stream to the pub until one answers. */
-  async ask<Result>(request: (visit: Visit, member: Member) => Promise<Result>, deadline: Deadline): Promise<Result> {
+  async ask<Result>(
+    request: (connection: PubConnection, active: ActiveTab) => Promise<Result>,
+    deadline: Deadline
+  ): Promise<Result> {
     const shared = { ...deadline, startedAt: this.context.time.now() }
     for (;;) {
-      const { member, visit } = await this.demand(
-        (one) => one.pub.visit !== null && { member: one, visit: one.pub.visit },
+      const { active, connection } = await this.demand(
+        (one) => one.pub.connection !== null && { active: one, connection: one.pub.connection },
         shared
       )
-      const answer = request(visit, member)
+      const answer = request(connection, active)
       await this.#demandEnd(answer, shared)
       try {
         return await answer
       } catch (error) {
-        if (visit.peer.isOpen) throw error
+        if (connection.peer.isOpen) throw error
       }
     }
   }
@@ -147,7 +150,7 @@ export class Tab {
     this.#epoch = null
     try {
       await record()
-      await this.member?.own.journal.close()
+      await this.active?.own.journal.close()
       await this.finishErasing()
     } finally {
       this.#epoch = epoch
@@ -156,13 +159,13 @@ export class Tab {
   }
 
   async close(): Promise<void> {
-    const { context, member } = this
+    const { context, active } = this
     context.close()
     // A missing record only makes a later `leave` ask for the pub, or for `discard`.
-    await Promise.allSettled([member?.sent.flush(), this.#taking])
+    await Promise.allSettled([active?.sent.flush(), this.#taking])
     try {
-      if (this.member === null) await this.#member?.own.journal.close()
-      else await this.member.own.journal.rooms.close()
+      if (this.active === null) await this.#active?.own.journal.close()
+      else await this.active.own.journal.rooms.close()
     } finally {
       await context.device.close()
     }
@@ -216,9 +219,9 @@ export class Tab {
   }
 
   #whyUnconnected(): Error | null {
-    const pub = this.member?.pub
+    const pub = this.active?.pub
     if (pub === undefined) return new GossipError('ERR_LOCKED', 'another tab has the groups, until this tab is shown.')
-    if (pub.connection !== null || pub.visit !== null) return pub.failure
+    if (pub.dialler !== null || pub.connection !== null) return pub.failure
     return new GossipError('ERR_OPTION', 'no stream leads to a pub: pass the option connect, or pipe createStream().')
   }
 
@@ -231,15 +234,15 @@ export class Tab {
     this.lock.review()
     if (this.#epoch === null) return
     if (!this.#isCurrent(catalog.value)) return this.listener.erased()
-    if (this.member?.own.isHolderIn(catalog.value) === false) void this.member.own.journal.close()
-    if (this.member !== null) this.member.review(this.lock.isTaken)
+    if (this.active?.own.isHolderIn(catalog.value) === false) void this.active.own.journal.close()
+    if (this.active !== null) this.active.review(this.lock.isTaken)
     else if (this.#isInUse) this.#jobs.start('take', null, () => this.#take())
     this.listener.publish()
   }
 
   #hear(notice: Notice): void {
     if (notice[0] === 'busy') this.lock.hear()
-    else if (notice[0] === 'call' && notice[1] === this.member?.own.holder) this.member.siblings.answer(notice[2], notice[3])
+    else if (notice[0] === 'call' && notice[1] === this.active?.own.holder) this.active.siblings.answer(notice[2], notice[3])
   }
 
   #take(): Promise<void> {
@@ -252,9 +255,9 @@ export class Tab {
   /** A hidden tab takes only the first journal, and only if it is free. */
   async #takeLowest(): Promise<void> {
     const { context } = this
-    if (this.member !== null) return
-    await this.#member?.own.journal.close()
-    for (let slot = 0; this.member === null && (slot === 0 || this.#isInUse); slot += 1) {
+    if (this.active !== null) return
+    await this.#active?.own.journal.close()
+    for (let slot = 0; this.active === null && (slot === 0 || this.#isInUse); slot += 1) {
       await context.catalog.refresh()
       if (this.lock.isTaken) {
         await context.until(() => !this.lock.isTaken)
@@ -268,7 +271,7 @@ export class Tab {
       try {
         if (journal !== null) await this.#claim(journal)
       } finally {
-        if (this.member === null) await journal?.close()
+        if (this.active === null) await journal?.close()
       }
     }
   }
@@ -284,7 +287,7 @@ export class Tab {
       return true
     })
     if (!isClaimed || journal.isClosed) return
-    this.#member = new Member(context, new OwnJournal(context, journal, holder))
+    this.#active = new ActiveTab(context, new OwnJournal(context, journal, holder))
     this.#passEventsOf(journal)
   }
 

@@ -18,7 +18,7 @@ import { invitationOf } from '../invitation.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
 import type { Siblings } from '../tabs/siblings.js'
 import { copyValues, leftBehindError } from './copy.js'
-import type { PubLink, Visit } from './pub-link.js'
+import type { PubLink, PubConnection } from './pub-link.js'
 import { refusalIn } from './replay.js'
 import { markSent, type SentWrites } from './sent-writes.js'
 
@@ -48,36 +48,37 @@ export class Moves {
   }
 
   failureOf({ move }: GroupRow): Error | null {
-    return move === null ? null : this.parts.pub.visit?.jobs.failureOf(jobOf(move)) ?? null
+    return move === null ? null : this.parts.pub.connection?.jobs.failureOf(jobOf(move)) ?? null
   }
 
   /** @param isUploaded says whether the pub has all that the device has of a room */
   review(isUploaded: (room: string) => boolean): void {
-    const { own: { journal }, pub: { visit } } = this.parts
-    if (visit === null) return
+    const { own: { journal }, pub: { connection } } = this.parts
+    if (connection === null) return
     for (const group of this.context.catalog.value.groups) {
       const { id, room, move, replaced } = group
       if (move?.slot === journal.slot && journal.isReady(room) && !this.#running.has(id)) {
-        visit.jobs.start(jobOf(move), id, () => {
+        connection.jobs.start(jobOf(move), id, () => {
           this.#running.add(id)
-          return this.#advance(visit, group, move).finally(() => this.#running.delete(id))
+          return this.#advance(connection, group, move).finally(() => this.#running.delete(id))
         })
       }
-      if (replaced.length > 0 && isUploaded(room)) visit.jobs.start(`release ${id}`, id, () => this.#release(visit, group))
+      if (replaced.length > 0 && isUploaded(room))
+        connection.jobs.start(`release ${id}`, id, () => this.#release(connection, group))
     }
   }
 
-  async #advance(visit: Visit, group: GroupRow, move: Move): Promise<void> {
+  async #advance(connection: PubConnection, group: GroupRow, move: Move): Promise<void> {
     const { own: { journal }, siblings } = this.parts
     const next = await invitationOf(move.secret)
-    const old = await this.#replace(visit, group, move, next.ticket)
-    if (old instanceof Error) return this.#abandon(visit, group, move, old)
+    const old = await this.#replace(connection, group, move, next.ticket)
+    if (old instanceof Error) return this.#abandon(connection, group, move, old)
     if (!this.#isRecorded(move)) return
     if (old === 'kept') {
-      const isFetched = await journal.use(group.room, () => this.fetch(visit, group, move))
+      const isFetched = await journal.use(group.room, () => this.fetch(connection, group, move))
       if (!isFetched) return
     } else this.context.report(lostError(`the pub has ${old} the old room before this device fetched it`), group.id)
-    if (move.how === 'renew') await this.#until(visit, move, () => siblings.coverage()(group.room))
+    if (move.how === 'renew') await this.#until(connection, move, () => siblings.coverage()(group.room))
     if (!this.#isRecorded(move)) return
     if (move.how === 'renew') return journal.use(group.room, (store) => this.#renew(group, move, store))
     await this.#finish(move, (row) => {
@@ -87,7 +88,7 @@ export class Moves {
   }
 
   /** Resolves with what the pub has of the old room, or with its refusal. */
-  async #replace({ requests }: Visit, group: GroupRow, { how }: Move, ticket: string): Promise<OldRoom | Error> {
+  async #replace({ requests }: PubConnection, group: GroupRow, { how }: Move, ticket: string): Promise<OldRoom | Error> {
     const replacing = requests.replace(group.room, ticket, how)
     const refusal = await refusalIn(replacing)
     if (refusal === null) return (await replacing).isReleased ? 'deleted' : 'kept'
@@ -101,14 +102,18 @@ export class Moves {
    *
    * Only a session that begins after the replacement shows all that the room will ever hold.
    */
-  private async fetch(visit: Visit, { id, room }: GroupRow, move: Move): Promise<boolean> {
+  private async fetch(connection: PubConnection, { id, room }: GroupRow, move: Move): Promise<boolean> {
     const { context, parts: { pub } } = this
-    const { peer } = visit
+    const { peer } = connection
     const isForbidden = (): boolean => peer.reasonOf(room) === 'forbidden'
     const patientUntil = context.time.now() + forbiddenMsMax
     context.reviewAt(patientUntil)
     pub.restart(room)
-    await this.#until(visit, move, () => peer.fetched(room) !== null || (isForbidden() && context.time.now() >= patientUntil))
+    await this.#until(
+      connection,
+      move,
+      () => peer.fetched(room) !== null || (isForbidden() && context.time.now() >= patientUntil)
+    )
     const codes = peer.fetched(room)?.refused
     if (codes === undefined) return false
     if (codes.includes('disk'))
@@ -120,7 +125,7 @@ export class Moves {
   }
 
   /** Also resolves if the move is no longer recorded. */
-  async #until({ peer }: Visit, move: Move, condition: () => boolean): Promise<void> {
+  async #until({ peer }: PubConnection, move: Move, condition: () => boolean): Promise<void> {
     await this.context.until(() => {
       if (peer.isOpen) return !this.#isRecorded(move) || condition()
       throw new GossipError('ERR_RESET', 'the stream to the pub ended; the move goes on with the next.')
@@ -143,7 +148,7 @@ export class Moves {
   }
 
   /** An earlier attempt may have succeeded, with a token that this tab lacks. The new secret must then stay. */
-  async #abandon({ requests, answers }: Visit, { id, room }: GroupRow, move: Move, refusal: Error): Promise<void> {
+  async #abandon({ requests, answers }: PubConnection, { id, room }: GroupRow, move: Move, refusal: Error): Promise<void> {
     const { state } = await requests.check(move.how === 'move' ? id : move.room, move.room)
     if (state === 'current') throw refusal
     const callers = [...this.#callers].filter((caller) => caller.room === move.room)
@@ -156,7 +161,7 @@ export class Moves {
     })
   }
 
-  async #release({ requests }: Visit, { id, replaced }: GroupRow): Promise<void> {
+  async #release({ requests }: PubConnection, { id, replaced }: GroupRow): Promise<void> {
     for (const room of replaced) {
       const refusal = await refusalIn(requests.release(room))
       if (refusal !== null && refusalOf(refusal) !== 'unknown') this.context.report(refusal, id)

@@ -22,14 +22,14 @@ const askAgainMs = 30_000
 export type Answer = Standing & { refusal: Error | null; wasForbidden: boolean; at: number }
 
 /** One stream to the pub, with all that ends with it. */
-export type Visit = { peer: RoomsPeer; requests: PubRequests; jobs: Jobs; answers: Map<string, Answer> }
+export type PubConnection = { peer: RoomsPeer; requests: PubRequests; jobs: Jobs; answers: Map<string, Answer> }
 
 const unreached: Survey = { pendingOf: () => null, isDelivered: () => false, isInSync: () => false }
 
 export class PubLink {
   /** Null without the option `connect`. */
-  readonly connection: RoomsConnection | null = null
-  #visit: Visit | null = null
+  readonly dialler: RoomsConnection | null = null
+  #connection: PubConnection | null = null
   readonly #wanted = new Set<string>()
   /** The rooms whose answer the pub has called outdated. */
   readonly #outdated = new Set<string>()
@@ -41,20 +41,20 @@ export class PubLink {
     rooms.on('forbidden', () => context.reviewIn(0))
     if (connect === undefined) return
     const address = typeof connect === 'string' ? connect : async () => withoutSecret(await connect())
-    this.connection = rooms.connect(address, { want: this.#wants, transports })
-    this.connection.onStream((stream) => this.#begin(stream))
-    this.connection.status.subscribe(() => context.reviewIn(0))
+    this.dialler = rooms.connect(address, { want: this.#wants, transports })
+    this.dialler.onStream((stream) => this.#begin(stream))
+    this.dialler.status.subscribe(() => context.reviewIn(0))
   }
 
   /** Null while the pub does not answer. */
-  get visit(): Visit | null {
-    const visit = this.#visit
-    return visit?.peer.isGreeted && this.connection?.status.value.connected !== false ? visit : null
+  get connection(): PubConnection | null {
+    const connection = this.#connection
+    return connection?.peer.isGreeted && this.dialler?.status.value.connected !== false ? connection : null
   }
 
   /** Why the pub cannot be reached; null if it can, or if no dial has failed yet. */
   get failure(): Error | null {
-    const error = this.visit === null ? this.connection?.status.value.error ?? null : null
+    const error = this.connection === null ? this.dialler?.status.value.error ?? null : null
     if (!isGossipError(error) || error.code !== 'ERR_RESET') return error
     const why = error.message.slice(`${error.code}: `.length)
     const outcome = 'the pub is out of reach; your changes are kept on this device, and are sent later.'
@@ -63,34 +63,34 @@ export class PubLink {
 
   /** Whether the first dial, or a new stream, has neither reached the pub nor failed yet. */
   get isConnecting(): boolean {
-    if (this.visit !== null) return false
-    return this.connection === null ? this.#visit?.peer.isOpen ?? false : this.failure === null
+    if (this.connection !== null) return false
+    return this.dialler === null ? this.#connection?.peer.isOpen ?? false : this.failure === null
   }
 
   createStream(options: Pick<RoomsStreamOptions, 'id' | 'onEnd'>): RoomsStream {
-    if (this.connection !== null) throw misuse('groups have one pub: use either the option connect, or createStream')
+    if (this.dialler !== null) throw misuse('groups have one pub: use either the option connect, or createStream')
     const stream = this.own.journal.rooms.createStream({ ...options, want: this.#wants })
-    const former = this.#visit
+    const former = this.#connection
     this.#begin(stream)
     former?.peer.close()
     return stream
   }
 
   survey(): Survey {
-    return this.visit?.peer.survey() ?? unreached
+    return this.connection?.peer.survey() ?? unreached
   }
 
   /** Whether the pub says that it has not admitted a room. A pub that takes no requests can only forbid it. */
   lacksAdmission(room: string): boolean {
-    const { visit } = this
-    const state = visit?.answers.get(room)?.state
-    return state === 'unknown' || (state === 'unsupported' && visit?.peer.reasonOf(room) === 'forbidden')
+    const { connection } = this
+    const state = connection?.answers.get(room)?.state
+    return state === 'unknown' || (state === 'unsupported' && connection?.peer.reasonOf(room) === 'forbidden')
   }
 
   /** Why waiting alone may not bring a room in sync. A forbidden room has no error here: the pub's answer explains it. */
   errorOf(pending: PendingRoom | null): Error | null {
     if (pending === null || pending.reason === 'forbidden') return null
-    return this.visit?.peer.errorOf(pending) ?? null
+    return this.connection?.peer.errorOf(pending) ?? null
   }
 
   /** Ends a room's session, and begins another. */
@@ -103,15 +103,15 @@ export class PubLink {
     const { catalog: { value: { groups } }, time } = this.context
     const live = new Set(groups.filter(({ gone }) => gone === null).map(({ room }) => room))
     for (const room of [...this.#wanted, ...live]) this.#want(room, live.has(room))
-    const { visit } = this
-    if (visit === null) return
+    const { connection } = this
+    if (connection === null) return
     for (const group of groups) {
       if (group.move !== null || isRetired(group)) continue
-      const last = this.#outdated.has(group.room) ? undefined : visit.answers.get(group.room)
-      const isForbidden = visit.peer.reasonOf(group.room) === 'forbidden'
+      const last = this.#outdated.has(group.room) ? undefined : connection.answers.get(group.room)
+      const isForbidden = connection.peer.reasonOf(group.room) === 'forbidden'
       const isServed = last?.state === 'current' && !isForbidden
       if (last?.wasForbidden === isForbidden && (isServed || time.now() < last.at + askAgainMs)) continue
-      visit.jobs.start(`ask ${group.room}`, group.id, () => this.#ask(visit, group, isForbidden))
+      connection.jobs.start(`ask ${group.room}`, group.id, () => this.#ask(connection, group, isForbidden))
     }
   }
 
@@ -121,7 +121,7 @@ export class PubLink {
     if (this.#wanted.has(room) === isWanted) return
     if (isWanted) this.#wanted.add(room)
     else this.#wanted.delete(room)
-    if (!isWanted) this.#visit?.answers.delete(room)
+    if (!isWanted) this.#connection?.answers.delete(room)
     if (this.own.journal.isReady(room)) this.own.journal.rooms.review(room)
   }
 
@@ -129,7 +129,7 @@ export class PubLink {
     const { context } = this
     const requests = new PubRequests(stream, tokenOf(context.given))
     const peer = this.own.journal.port.watchPeer(stream, context.reviewSoon)
-    this.#visit = { peer, requests, jobs: new Jobs(context, () => !peer.isOpen), answers: new Map() }
+    this.#connection = { peer, requests, jobs: new Jobs(context, () => !peer.isOpen), answers: new Map() }
     const review = (): void => context.reviewIn(0)
     requests.admits.then(review, review)
     requests.onRecheck = (room) => {
@@ -138,7 +138,7 @@ export class PubLink {
     }
   }
 
-  async #ask({ requests, answers }: Visit, group: GroupRow, wasForbidden: boolean): Promise<void> {
+  async #ask({ requests, answers }: PubConnection, group: GroupRow, wasForbidden: boolean): Promise<void> {
     const { id, room } = group
     this.#outdated.delete(room)
     let standing = await standingOf(requests, id, room)

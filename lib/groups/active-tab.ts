@@ -17,7 +17,7 @@ import { Siblings } from './tabs/siblings.js'
 /** The refusals of a pub that has no space for a room's changes. */
 const spaceRefusals: readonly unknown[] = ['room', 'share', 'unknown', 'authors']
 
-export class Member {
+export class ActiveTab {
   readonly siblings: Siblings
   readonly pub: PubLink
   readonly sent: SentWrites
@@ -51,8 +51,8 @@ export class Member {
     const isCovered = this.siblings.coverage()
     return (group) => {
       const { room, move, replaced } = group
-      if (pub.visit === null) return { state: 'waiting', error: pub.failure }
-      const answer = pub.visit.answers.get(room)
+      if (pub.connection === null) return { state: 'waiting', error: pub.failure }
+      const answer = pub.connection.answers.get(room)
       const isInSync = survey.isInSync(room)
       const pending = isInSync ? null : survey.pendingOf(room)
       // A move does not wait to send, so a full room is not in its way.
@@ -69,7 +69,7 @@ export class Member {
   /** Returns the new rooms of which the pub has all that the device had at some time after the move. */
   #followUploads(): Set<string> {
     const uploaded = new Set<string>()
-    const peer = this.pub.visit?.peer
+    const peer = this.pub.connection?.peer
     if (peer === undefined) return uploaded
     const survey = peer.survey()
     const isCovered = this.siblings.coverage()
