@@ -22,18 +22,20 @@ import type { AdmissionStorage } from './storage.js'
 import { sentenceOnStrays, Upkeep } from './upkeep.js'
 
 /** The options of `createPub`. Those that `createRooms` has too mean the same. */
-export type CreatePubOptions = Pick<RoomsOptions, 'host' | 'journal' | 'restored' | 'limits' | 'time' | 'now' | 'random'> & {
-  /** The quota of each owner that has none of its own. */
-  quota?: GivenQuota | undefined
-  /** The rooms that the pub admits in its whole life, because it remembers each. Moves get a tenth more. Default: 100,000. */
-  admittedMax?: number | undefined
-  /** Returns the ticket of a room that is served without an admission. After a change, call `pub.rooms.review()`. */
-  tickets?: ((room: string) => string | undefined) | undefined
-  /** Overrides of the limits of each room's store, such as `bodyBytesMax`. `bytesMax` belongs into `quota`. */
-  storeLimits?: Omit<GivenLimits, 'bytesMax'> | undefined
-  /** Where admissions are kept: a folder, or your own storage. Default: the folder or database of `journal`. */
-  admissions?: string | AdmissionStorage | undefined
-}
+export type CreatePubOptions =
+  & Pick<RoomsOptions, 'host' | 'journal' | 'restored' | 'limits' | 'debug' | 'time' | 'now' | 'random'>
+  & {
+    /** The quota of each owner that has none of its own. */
+    quota?: GivenQuota | undefined
+    /** The rooms that the pub admits in its whole life, because it remembers each. Moves get a tenth more. Default: 100,000. */
+    admittedMax?: number | undefined
+    /** Returns the ticket of a room that is served without an admission. After a change, call `pub.rooms.review()`. */
+    tickets?: ((room: string) => string | undefined) | undefined
+    /** Overrides of the limits of each room's store, such as `bodyBytesMax`. `bytesMax` belongs into `quota`. */
+    storeLimits?: Omit<GivenLimits, 'bytesMax'> | undefined
+    /** Where admissions are kept: a folder, or your own storage. Default: the folder or database of `journal`. */
+    admissions?: string | AdmissionStorage | undefined
+  }
 
 /** The options of `pub.createStream`. */
 export type PubStreamOptions = Pick<RoomsStreamOptions, 'id' | 'onEnd'> & {
@@ -155,7 +157,7 @@ function checkPubOptions(options: CreatePubOptions): void {
     'a path, or an object with the functions read and append',
     (value) => (typeof value === 'string' ? value !== '' : hasCalls(value, ['read', 'append']))
   ]
-  const ofRooms = { host: null, journal: null, restored: null, limits: null, time: null, now: null, random: null }
+  const ofRooms = { host: null, journal: null, restored: null, limits: null, debug: null, time: null, now: null, random: null }
   checkOptions(
     options,
     { ...ofRooms, quota: null, admittedMax: whole, tickets: call, storeLimits: null, admissions },
