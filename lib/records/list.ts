@@ -8,7 +8,7 @@ import type { Core } from '../host/core/core.js'
 import { stampsPerMs } from '../protocol/kinds/hybrid-clock.js'
 import { stampOf } from './format.js'
 import { Order } from './order.js'
-import type { StoredRow } from './stored-row.js'
+import type { SortKeys, StoredRow } from './stored-row.js'
 import { Sweeper } from './sweeper.js'
 
 /** A timeline believes a row's time up to this far ahead. That covers a wrong time zone. */
@@ -31,10 +31,11 @@ export class List {
     return this.order.first === undefined && this.sweeper.isUnused
   }
 
-  /** Takes a row that has changed. `oldKey` was the row's `key` before that. */
-  take(row: StoredRow, oldKey: string | undefined): void {
+  /** Takes a row that has changed. `old` has the row's keys from before that. */
+  take(row: StoredRow, old: SortKeys): void {
+    const which = this.isTimeline ? 'timelineKey' : 'key'
     this.version += 1
-    if (row.key !== oldKey) this.#place(row, oldKey)
+    if (row[which] !== old[which]) this.#place(row, old[which])
     this.sweeper.take(row)
   }
 
@@ -60,15 +61,16 @@ export class List {
 
   #place(row: StoredRow, oldKey: string | undefined): void {
     if (oldKey !== undefined) {
-      for (const one of this.isTimeline ? [row.id, futureMark + row.id] : [oldKey]) this.order.delete(one)
+      this.order.delete(oldKey)
+      this.order.delete(futureMark + oldKey)
     }
     const key = this.#keyFor(row)
     if (key !== undefined) this.order.add({ key, row })
   }
 
-  #keyFor(row: StoredRow): string | undefined {
-    if (!this.isTimeline || row.key === undefined) return row.key
-    const isInFuture = stampOf(row.digits) / stampsPerMs > this.core.clock() + aheadMsMax
-    return isInFuture ? futureMark + row.id : row.id
+  #keyFor({ key, timelineKey }: SortKeys): string | undefined {
+    if (!this.isTimeline || timelineKey === undefined) return key
+    const isInFuture = stampOf(timelineKey) / stampsPerMs > this.core.clock() + aheadMsMax
+    return isInFuture ? futureMark + timelineKey : timelineKey
   }
 }

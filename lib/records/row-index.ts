@@ -18,7 +18,7 @@ import { blockRows } from '../protocol/log/rows.js'
 import { ownerOf } from '../protocol/signed/identity.js'
 import { idDigits, parseName } from './format.js'
 import { List } from './list.js'
-import { StoredRow } from './stored-row.js'
+import { StoredRow, type SortKeys } from './stored-row.js'
 
 /** The cost of one register, in the steps of base/slices.ts. */
 const nameSteps = 5
@@ -120,15 +120,15 @@ export class RowIndex {
     // Any identity can write a name that has no owner.
     if (author === null && isSigned(this.core)) return
     const row = this.rowNamed(parsed.row) ?? new StoredRow(this.core, parsed.row, author)
-    const oldKey = row.key
+    const old = { key: row.key, timelineKey: row.timelineKey }
     row.review(parsed.field)
     this.#keepOrForget(row)
     const prefix = row.name.slice(0, -idDigits)
-    this.#enter(prefix, row, oldKey)
+    this.#enter(prefix, row, old)
     if (author === null) return
     const timeline = prefix.slice(author.length + 1)
     // A name such as EVE/ANN/post/ID must not enter Ann's own list.
-    if (ownerOf(timeline) === null) this.#enter(timeline, row, oldKey)
+    if (ownerOf(timeline) === null) this.#enter(timeline, row, old)
   }
 
   #keepOrForget(row: StoredRow): void {
@@ -139,9 +139,9 @@ export class RowIndex {
     this.#shards.set(shard, rows)
   }
 
-  #enter(prefix: string, row: StoredRow, oldKey: string | undefined): void {
+  #enter(prefix: string, row: StoredRow, old: SortKeys): void {
     const list = this.#listOf(prefix)
-    list.take(row, oldKey)
+    list.take(row, old)
     this.#unpublished.add(list)
   }
 

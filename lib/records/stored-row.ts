@@ -2,17 +2,22 @@
  * Tracks the registers of one row, and merges them. It keeps none of the row's text.
  */
 import type { Core } from '../host/core/core.js'
-import { deletersOf, registerText, writersOf } from '../host/core/inspect-registers.js'
+import { deletersOf, registerStamp, registerText, writersOf } from '../host/core/inspect-registers.js'
+import { stampsPerMs } from '../protocol/kinds/hybrid-clock.js'
 import { copyOf } from '../protocol/log/name-scan.js'
 import type { Identity } from '../protocol/signed/identity.js'
-import { fieldName, idDigits, isPosition, isReserved, movedField, placedField } from './format.js'
+import { fieldName, hex, idDigits, isPosition, isReserved, movedField, placedField, stampDigits, stampOf } from './format.js'
 import { isPlainObject } from './schema.js'
+
+export type SortKeys = Pick<StoredRow, 'key' | 'timelineKey'>
 
 export class StoredRow {
   /** An absent row has expired, or may still arrive. A deletion is final, whatever the stamps. */
   state: 'absent' | 'present' | 'deleted' = 'absent'
   /** The sort key of positions.ts; undefined unless the row is present. */
   key: string | undefined = undefined
+  /** The sort key in a timeline, which begins with a stamp; undefined also without an author. */
+  timelineKey: string | undefined = undefined
   /** Rises whenever one of the row's registers changes. */
   version = 0
   /** The fields whose registers hold text; null until there is one. */
@@ -47,6 +52,7 @@ export class StoredRow {
     if (deletersOf(this.core, this.name).length > 0) this.state = 'deleted'
     else this.state = inserted === null ? 'absent' : 'present'
     this.key = inserted === null || this.state === 'deleted' ? undefined : copyOf(this.#positionWith(inserted) + this.digits)
+    this.timelineKey = this.key === undefined || this.author === null ? undefined : this.#correctedStamp() + this.id
   }
 
   /** The inserted row with its edits; undefined if it has just expired. A peer may have written any JSON. */
@@ -81,6 +87,12 @@ export class StoredRow {
     // Most rows have no position, and need no parsing.
     const placed = inserted.includes(placedField) && (JSON.parse(inserted) as Record<string, unknown>)[placedField]
     return isPosition(placed) ? placed : ''
+  }
+
+  /** The register's stamp if it is far below the ID's, as after the repair of a fast clock; else empty. */
+  #correctedStamp(): string {
+    const stamp = registerStamp(this.core, this.name)
+    return stampOf(this.digits) - stamp > this.core.limits.skewMsMax * stampsPerMs ? hex(stamp, stampDigits) : ''
   }
 
   #holdsText(name: string): boolean {

@@ -4,10 +4,12 @@
 import test from 'tape'
 import { createGossip, createStore, type Store } from '../../index.js'
 import { records } from '../../lib/records/index.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { Shelf } from '../../lib/sim/journal.js'
 import { Club } from '../private/groups.js'
 import { link, meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'
-import { storeAt, storesAt } from '../support/stores.js'
+import { codeOf, storeAt, storesAt } from '../support/stores.js'
 import { cellsOf, day, holdsText, titles } from './lists.js'
 
 const listOf = (store: Store) => records(store, 'row/')
@@ -88,6 +90,25 @@ test('deletes the edits of many deleted rows when their list opens', async (t) =
   }
   listOf(store)
   clock.run(100)
+  t.notOk(holdsText(store, 'secret'))
+})
+
+test("reports once, and deletes a deleted row's edit later, when the disk is full", async (t) => {
+  const clock = new Clock()
+  const shelf = new Shelf(new Chance(1))
+  const codes: string[] = []
+  const store = storeAt(clock, 'ann', { journal: shelf.open(clock) }).on('error', (error) => codes.push(codeOf(error)))
+  const name = `row/${'1'.repeat(30)}`
+  for (const one of [name, `${name}.title`]) store.register(one).write(['secret'])
+  store.delete({ kind: 'register', name })
+  shelf.full = true
+  clock.run(100)
+  listOf(store)
+  clock.run(100)
+  t.deepEqual(codes, ['ERR_DISK'])
+  shelf.full = false
+  clock.run(60_000)
+  listOf(store).insert({})
   t.notOk(holdsText(store, 'secret'))
 })
 

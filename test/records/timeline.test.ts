@@ -85,14 +85,33 @@ test('lists a row as the oldest while it is dated over a day ahead', async (t) =
   const clock = new Clock()
   let skewMs = 0
   const posts = postsOf(hostOf(clock, ann, { now: () => clock.date() + skewMs }))
-  posts.insert({ title: 'day' }, { key: '', time: clock.date() + day })
-  posts.insert({ title: 'beyond' }, { key: '', time: clock.date() + day + 1 })
-  posts.insert({ title: 'a' })
+  const post = (title: string, aheadMs: number): void => {
+    skewMs = aheadMs
+    posts.insert({ title })
+  }
+  post('day', day)
+  post('beyond', day + 1)
+  post('a', 0)
   t.equal(titles(posts), 'beyond a day')
-  skewMs = 2 * day
-  posts.insert({ title: 'fast' })
+  post('fast', 2 * day)
   t.equal(titles(posts), 'a day beyond fast')
-  skewMs = 1_000
-  posts.insert({ title: 'b' })
+  post('b', 1_000)
   t.equal(titles(posts), 'fast a b day beyond')
+})
+
+test('dates a row by its repair when its author corrects a fast clock', async (t) => {
+  for (let aheadMs of [day / 2, 365 * day]) {
+    const clock = new Clock()
+    const anns = hostOf(clock, ann)
+    const eves = hostOf(clock, eve, { now: () => clock.date() + aheadMs })
+    postsOf(anns).insert({ title: 'a' })
+    postsOf(eves).insert({ title: 'e' })
+    aheadMs = 0
+    clock.run(1_000)
+    link(anns, eves)
+    clock.run(120_000)
+    postsOf(anns).insert({ title: 'b' })
+    clock.run(1_000)
+    for (const store of [anns, eves]) t.equal(titles(postsOf(store)), 'a e b')
+  }
 })

@@ -40,6 +40,11 @@ export function deliveryOf({ replica }: Core, name: string): 'acknowledged' | 'r
   return sessions.every(({ refusedByPeer }) => isDoubtful(refusedByPeer)) ? 'refused' : 'unknown'
 }
 
+/** The stamp of a register's latest write; 0 if it has none. */
+export function registerStamp(core: Core, name: string): number {
+  return highestStamp(cellsOf(core, kind, name))
+}
+
 /** The hosts that have cleared or deleted a register, even if a later write gave it a value again. */
 export function deletersOf(core: Core, name: string): string[] {
   // `extend` writes an empty cell with the stamp 0, which clears nothing.
