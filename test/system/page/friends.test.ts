@@ -4,6 +4,8 @@
 import type { Page } from 'playwright-core'
 import test from 'tape'
 import { holds, skip } from '../../support/chromium.js'
+import { lack } from '../../support/lack.js'
+import { openRelease } from '../../support/released.js'
 import { startExample } from './example.js'
 import { opened, picture } from './opened.js'
 
@@ -58,3 +60,29 @@ test('shows friends of friends, keeps its key, and refuses the posts that the pu
   await ann.getByRole('button', { name: 'Show older' }).click()
   await shows(ann, '.*', carol)
 })
+
+const { project, why } = openRelease('0.6.0')
+
+test(
+  'shows a post once, with its like, when the page of 0.6.0 has stored it',
+  { skip: why === null ? skip : lack(why) },
+  async (t) => {
+    if (project === null) return
+    const old = await startExample(t, 'friends', '0', { project, commit: '174065a2' })
+    const ann = await opened(t, old.url)
+    await ann.getByLabel('Your post').fill('Old')
+    await ann.getByRole('button', { name: 'Post' }).click()
+    await ann.locator('#posts li', { hasText: 'Old' }).getByRole('button').click()
+    const posts = ['Ann Old ♥ 1', 'Carol [^;]*', 'Bob [^;]*']
+    await shows(ann, ...posts)
+    await ann.goto('about:blank')
+    await old.stop()
+
+    const { url } = await startExample(t, 'friends', new URL(old.url).port)
+    for (let visit = 0; visit < 2; visit += 1) {
+      await ann.goto(url)
+      await shows(ann, ...posts)
+      t.equal(await ann.locator('#problem').textContent(), '')
+    }
+  }
+)
