@@ -5,17 +5,17 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import React from 'react'
 import test from 'tape'
-import { useRoom, type RoomOpener } from '../../lib/adapters/react.js'
+import { Room, useRoom, type RoomOpener } from '../../lib/adapters/react.js'
 import { thrown } from '../support/thrown.js'
 
-type Room = { name: string; isOpen: boolean; close(): Promise<void> }
+type Store = { name: string; isOpen: boolean; close(): Promise<void> }
 type Effect = () => (() => void) | undefined
 
 /** A renderer installs its hooks as `H`. */
 const internals = Reflect.get(React, '__CLIENT_INTERNALS_DO_NOT_USE_OR_WARN_USERS_THEY_CANNOT_UPGRADE') as { H: object | null }
 
-class SlowRooms implements RoomOpener<Room> {
-  readonly #stores: Room[] = []
+class SlowRooms implements RoomOpener<Store> {
+  readonly #stores: Store[] = []
   #pending: ((error?: Error) => void)[] = []
 
   /** The names of the stores that were opened, and not closed. */
@@ -23,8 +23,8 @@ class SlowRooms implements RoomOpener<Room> {
     return this.#stores.filter(({ isOpen }) => isOpen).map(({ name }) => name)
   }
 
-  open(name: string): Promise<Room> {
-    const store: Room = { name, isOpen: true, close: async () => void (store.isOpen = false) }
+  open(name: string): Promise<Store> {
+    const store: Store = { name, isOpen: true, close: async () => void (store.isOpen = false) }
     return new Promise((resolve, reject) => this.#pending.push((error) => {
       if (error !== undefined) return reject(error)
       this.#stores.push(store)
@@ -46,7 +46,7 @@ class Component {
   #inputs: unknown[] | null = null
   #cleanUp: (() => void) | undefined
 
-  render(rooms: RoomOpener<Room> | null, name: string | null): Room | null {
+  render(rooms: RoomOpener<Store> | null, name: string | null): Store | null {
     let commit = (): void => {}
     let states = 0
     internals.H = {
@@ -125,5 +125,13 @@ test('leaves no unhandled rejection when its store closes on a full disk', async
 
 test('throws ERR_OPTION when the promise of createRooms was not awaited', (t) => {
   t.equal(thrown(() => new Component().render(Promise.resolve(new SlowRooms()) as never, 'lunch')), 'ERR_OPTION')
+  t.end()
+})
+
+test('throws ERR_OPTION when the child of Room is an element, not a function', (t) => {
+  t.equal(
+    thrown(() => Room({ rooms: new SlowRooms(), name: 'lunch', children: React.createElement('p') as never })),
+    'ERR_OPTION'
+  )
   t.end()
 })

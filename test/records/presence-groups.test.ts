@@ -4,8 +4,10 @@
 import test from 'tape'
 import { presence } from '../../lib/records/index.js'
 import type { SimTab } from '../groups/world/profile.js'
+import type { Storage } from '../groups/world/storage.js'
 import { play } from '../groups/world/world.js'
 import { slow } from '../support/slow.js'
+import { day } from './lists.js'
 
 const minute = 60_000
 const members = Number(process.env['MEMBERS'] ?? 3)
@@ -67,3 +69,36 @@ test('stays saved, and sends little, while all members are present', slow, (t) =
   const hourBytes = 20 * bytes
   t.ok(hourBytes > 0 && hourBytes < 250_000 + 35_000 * members, `${hourBytes} bytes an hour at each of ${members} members`)
 }))
+
+function bytesOf(storages: Pick<Storage, 'databases'>[]): number {
+  return storages.flatMap(({ databases }) => [...databases.values()]).flatMap((entries) => [...entries].flat()).join('').length
+}
+
+test('fills no journal at the pub or at a member through a year of visits', slow, (t) =>
+  play(
+    async (world) => {
+      const { ann, id, link } = await world.family()
+      const bob = await world.member('bob', link)
+      const sizes: { pub: number; member: number }[] = []
+      for (const tab of [ann, bob]) tab.quit()
+      for (let visit = 0; visit < 73; visit += 1) {
+        const tabs = [await ann.profile.tab(), await bob.profile.tab()]
+        for (const tab of tabs) await enter(tab, id)
+        await world.sleep(1.5 * minute)
+        tabs[0]?.quit()
+        tabs[1]?.crash()
+        await world.pub.close()
+        await world.sleep(5 * day)
+        await world.startPub({}, world.backUp())
+        sizes.push({ pub: bytesOf([world.backUp()]), member: bytesOf(bob.profile.storages) })
+      }
+      for (const host of ['pub', 'member'] as const) {
+        const bytes = sizes.map((size) => size[host])
+        // The journals grow a little with each of the first 32 starts.
+    const early = Math.max(...bytes.slice(0, 37))
+        t.ok(Math.max(...bytes) < 1.05 * early, `${host}: ${early} bytes after half a year, and ${bytes.at(-1)} at the end`)
+      }
+    },
+    1,
+    366 * day
+  ))

@@ -105,7 +105,7 @@ export class World {
 }
 
 /** Runs virtual time until the story ends. Rejects with its error. */
-export async function play(story: Story, seed = 1): Promise<void> {
+export async function play(story: Story, seed = 1, msMax = storyMsMax): Promise<void> {
   const world = new World(new Chance(seed))
   const restore = seedCrypto(world.chance)
   const run = { isOver: false }
@@ -113,7 +113,7 @@ export async function play(story: Story, seed = 1): Promise<void> {
   result.catch(ignore)
   try {
     for (await turn(); !run.isOver; await turn()) {
-      if (world.clock.nextAt > storyMsMax) throw new Error('the story hangs')
+      if (world.clock.nextAt > msMax) throw new Error('the story hangs')
       world.clock.runUntil(world.clock.nextAt)
     }
   } finally {

@@ -6,6 +6,7 @@ import { createRoot } from 'react-dom/client'
 import { query } from 'pull-gossip/browser'
 import { createGroups } from 'pull-gossip/groups'
 import { Room, useRoom, useValue } from 'pull-gossip/react'
+import { presence, records } from 'pull-gossip/records'
 import { createRooms, takeover } from 'pull-gossip/rooms'
 
 const { Activity = 'div', StrictMode, useEffect, useState } = React
@@ -16,7 +17,9 @@ addEventListener('error', ({ message }) => {
 
 function Form({ store, id }) {
   const [draft, setDraft] = useState('')
-  useValue(store.query({ prefix: 'note/' }))
+  const online = presence(store, 'here/')
+  useValue(online)
+  useEffect(() => online.here({ draft }))
   useEffect(() => {
     store.counter('effects').increment()
     return () => {
@@ -25,6 +28,22 @@ function Form({ store, id }) {
     }
   }, [store])
   return <input id={id} style={{ margin: '2000px 0' }} value={draft} onChange={({ target }) => setDraft(target.value)} />
+}
+
+function Rows({ store }) {
+  const todos = records(store, 'todo/')
+  const [todo] = useValue(todos)
+  const [note] = useValue(store.query({ kind: 'register', prefix: 'note/' })).rows
+  useEffect(() => {
+    todos.insert({ title: 'rope' }, { key: 'rope' })
+    store.register('note/1').write('rope')
+  }, [store, todos])
+  return (
+    <>
+      {todo && <input id="record" value={todo.title} onChange={({ target }) => todos.update(todo.id, { title: target.value })} />}
+      {note && <input id="query" value={note.value} onChange={({ target }) => store.register(note.name).write(target.value)} />}
+    </>
+  )
 }
 
 function Plain({ rooms, name }) {
@@ -42,13 +61,24 @@ function App({ rooms, first }) {
     <>
       <Room rooms={rooms} name={name} fallback={<p>Opening</p>}>{(store) => <Form store={store} id="kept" />}</Room>
       <Activity mode={mode}>{plain}</Activity>
+      <Room rooms={rooms} name={name}>{(store) => <Rows store={store} />}</Room>
     </>
   )
 }
 
+const groupsOf = (journal) => createGroups({ journal, parts: { query }, connect: '/', confirmMove: () => true })
+
+/** Lets another device move the group, and follows its new link once the group is gone here. */
+async function followMove({ rooms, id } = globalThis) {
+  const other = await groupsOf('other device')
+  await other.ready(await other.join(rooms.list.value[0].link))
+  const gone = new Promise((resolve) => rooms.list.subscribe(() => rooms.list.value[0].state === 'gone' && resolve()))
+  const [link] = await Promise.all([other.move(id), gone])
+  await rooms.join(link)
+}
+
 async function start(sort) {
-  const options = { journal: sort, parts: { query } }
-  const rooms = await (sort === 'rooms' ? createRooms({ ...options, takeover }) : createGroups({ ...options, connect: '/' }))
+  const rooms = await (sort === 'rooms' ? createRooms({ journal: sort, parts: { query }, takeover }) : groupsOf(sort))
   const id = sort === 'rooms' ? 'trip' : rooms.list.value[0]?.id ?? await rooms.create()
   rooms.on('error', ({ code }) => seen.errors.push(code)).on('reopen', () => seen.reopens++)
   Object.assign(globalThis, { rooms, id })
@@ -62,4 +92,4 @@ function render() {
   )
 }
 
-Object.assign(globalThis, { render, seen, start, $: (selector) => document.querySelector(selector) })
+Object.assign(globalThis, { followMove, render, seen, start, $: (selector) => document.querySelector(selector) })

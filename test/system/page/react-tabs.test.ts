@@ -77,6 +77,13 @@ async function suspend(tab: Page): Promise<() => Promise<unknown>> {
   return () => session.send('Debugger.disable')
 }
 
+async function typeAtStart(tab: Page, input: string): Promise<unknown> {
+  await tab.waitForSelector(input, { visible: true })
+  await tab.evaluate(`$('${input}').focus(), $('${input}').setSelectionRange(0, 0)`)
+  await tab.keyboard.type('long ')
+  return tab.evaluate(`$('${input}').value`)
+}
+
 const place = "[$('#kept')?.value, document.activeElement.id, $('#kept')?.selectionStart, scrollY]"
 const keptPlace = ['draft', 'kept', 1, 1900]
 
@@ -100,6 +107,9 @@ for (const run of runs) {
       if (sort === 'rooms') continue
       await tab.evaluate('rooms.ready(id).then(() => rooms.move(id))')
       await check(tab, 2, 'a move')
+      await tab.evaluate('followMove()')
+      await check(tab, 3, "another device's move")
+      for (const input of ['#record', '#query']) t.equal(await typeAtStart(tab, input), 'long rope', `the caret in ${input}`)
     }
   })
 }
