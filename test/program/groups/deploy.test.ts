@@ -10,7 +10,9 @@ import { limitsOf } from '../../../program/common/flags.js'
 import { bytesIn } from '../../../program/common/parse-size.js'
 import { Proxies } from '../../../program/groups/proxies.js'
 import { run, says } from '../../support/built.js'
+import { eventually } from '../../support/deadline.js'
 import { ask } from '../../support/requests.js'
+import { smallDisk } from '../../support/small-disk.js'
 import { filesOf, memberOf, newGroup, pubOf, requestsTo } from './pubs.js'
 
 /** Resolves with whether the pub greets each connection. They all stay open. */
@@ -60,6 +62,20 @@ test('serves all groups when its backups run on machines with other names', asyn
   t.match(emptied.pub.out, /2 stored rooms.*admissions\.log/, 'it warns when the admissions are gone')
   writeFileSync(path, admissions)
   await emptied.pub.says(/belongs to ann/)
+})
+
+test('is not ready while its disk is full', async (t) => {
+  const disk = smallDisk(t, '256k')
+  if (disk === null) return
+  const { group } = await newGroup()
+  const { tcp, port } = await pubOf(t, { ...filesOf(group.ticket), journal: join(disk, 'pub') })
+  const ann = await memberOf(t, 'ann', group, tcp)
+  await ann.connection.ready()
+  t.throws(() => writeFileSync(join(disk, 'filler'), Buffer.alloc(1 << 20)), /ENOSPC/)
+  ann.store.register('note').write('x'.repeat(50_000))
+  await eventually(async () => (await ask(port, '/ready')).status === 503)
+  rmSync(join(disk, 'filler'))
+  await eventually(async () => (await ask(port, '/ready')).status === 200)
 })
 
 test('limits each member behind a trusted proxy, and says when the server is full', async (t) => {
