@@ -134,6 +134,8 @@ export class EventBuffer {
     if (!this.#isRewriting) this.deliveries.get(topic)?.take(event, from)
     // Events pile up during the wait. It ends at half of `bufferBytesMax`, before any is lost.
     if (this.isFull(this.bytes)) this.stragglers.end()
+    // The wait for answers ends at four fifths.
+    if (this.isFull(this.bytes / 4)) { for (const { gapRequests } of this.replica.sessions) gapRequests?.giveUp() }
     if (topic.counted > topic.max || this.isFull()) {
       for (const delivery of this.deliveries.values()) delivery.open()
       this.trim(topic)

@@ -70,7 +70,12 @@ export class GapRequests {
 
   tick(now: number): void {
     for (const request of this.open) request.endsAt ??= now + request.waitMs
-    for (const request of this.open.filter(({ endsAt }) => (endsAt ?? Infinity) <= now)) complete(request)
+    this.giveUp(now)
+  }
+
+  /** Stops waiting for the requests with a deadline up to `at`. */
+  giveUp(at = Infinity): void {
+    for (const request of this.open.filter(({ endsAt }) => (endsAt ?? Infinity) <= at)) complete(request)
   }
 
   /** The earliest time at which `next` returns a frame; `Infinity` if no request waits. */

@@ -4,6 +4,7 @@
 import test from 'tape'
 import { link, type BusOptions } from '../../../index.js'
 import { busAt } from '../../host/bus/buses.js'
+import { plant, replace } from '../../sim/plant.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer } from '../../support/stores.js'
 
@@ -43,6 +44,17 @@ for (const third of ['mute', 'deaf', 'unnamed'] as const) {
     t.end()
   })
 }
+
+test('finds the planted bug: a peer that has missed a deadline is asked again', (t) => {
+  t.teardown(plant([replace('whether a peer is overdue', () => () => false)]))
+  const { clock, heard, miss } = sceneOf('mute')
+  miss('first')
+  clock.run(10_100)
+  miss('second')
+  clock.run(1_100)
+  t.deepEqual(heard(), ['first'])
+  t.end()
+})
 
 test('delivers a short-lived event before it expires when a third peer does not answer', (t) => {
   const { clock, heard, miss } = sceneOf('mute', { bufferTimeout: 4_000 })
