@@ -6,7 +6,7 @@ import { signed } from '../../lib/signed/index.js'
 import { World, type Host } from '../rooms/world.js'
 import { person } from '../signed/hosts.js'
 import { Circle } from './world/circle.js'
-import { allClocks, testClocks, type Setting } from './world/wrong-clocks.js'
+import { allClocks, slowClocks, testClocks, type Setting } from './world/wrong-clocks.js'
 
 const names = ['ann', 'bob', 'cyd']
 
@@ -23,6 +23,10 @@ testClocks("loses no write of a group when its members' clocks are wrong", async
   const devices: Host[] = []
   for (const name of names) devices.push(await circle.member(name))
   return { world: circle.world, room: circle.room, server: await circle.pub(), devices, offsets: allClocks }
+})
+
+testClocks("loses no write of a plain room when its devices' clocks are slow", async (seed) => {
+  return { ...await roomOf(seed, async () => ({})), offsets: slowClocks }
 })
 
 testClocks("loses no write of a plain room under wrong clocks when all hosts have stamps: 'any'", (seed) => {
