@@ -22,6 +22,7 @@
  */
 import { GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
+import type { ClockAlarm } from '../host/core/events.js'
 import type { Filling } from '../host/core/history-watch.js'
 import { emptyContents, type Contents, type GroupRow } from './catalog.js'
 import { Context, groupsClosed, Jobs, type Deadline, type Notice } from './context.js'
@@ -42,6 +43,7 @@ export interface TabListener {
   interrupted(id: string): void
   /** Another tab has erased the groups. */
   erased(): void
+  clock(alarm: ClockAlarm): void
   filling(alarm: Filling, id: string): void
   report(error: unknown, id: string | null): void
 }
@@ -298,6 +300,7 @@ export class Tab {
       if (group !== undefined && this.#isCurrent(catalog.value)) tell(group.id)
     }
     journal.rooms.on('change', () => listener.publish())
+    journal.rooms.on('clock', (alarm) => listener.clock(alarm))
     journal.rooms.on('filling', (alarm, room) => withId(room, (id) => listener.filling(alarm, id)))
     journal.onInterrupt = (room) => withId(room, (id) => listener.interrupted(id))
   }

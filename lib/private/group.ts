@@ -12,6 +12,7 @@ import { Anchors, checkMember, memberRules } from './anchors/index.js'
 import { BoxedSession } from './boxed-session.js'
 import { Boxes } from './boxes.js'
 import type { Cipher, CipherKeys } from './cipher.js'
+import { ClockWatch } from './clock-watch.js'
 import { nodeCipher } from './node-cipher.js'
 import { PubGauge } from './pub-gauge.js'
 import { roomOf, Secret } from './secret.js'
@@ -112,9 +113,10 @@ export class Group extends Shown implements GroupPart {
   /** @internal */
   attach(core: Core): Layer {
     const anchors = new Anchors(core)
+    const clocks = new ClockWatch(core)
     return {
       wrap: (session) => {
-        const gauge = new PubGauge(core)
+        const gauge = new PubGauge(core, clocks.begin())
         anchors.watch(session, gauge)
         return new BoxedSession(session, this.keys().boxes, gauge, (message) => anchors.hear(message))
       },

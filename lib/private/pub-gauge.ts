@@ -18,7 +18,7 @@ export class PubGauge {
   #offsetMs: number | null = null
   #percent = 0
 
-  constructor(private readonly core: Core) {
+  constructor(private readonly core: Core, private readonly onTime: (now: number) => void) {
     this.used = core.replica.quota.bytes
   }
 
@@ -32,6 +32,7 @@ export class PubGauge {
     this.#offsetMs = now - time.now()
     this.used = used
     this.max = max
+    this.onTime(now)
     const percent = Math.floor(100 * used / max)
     if (percent === this.#percent || percent < fillingPercent) return
     this.#percent = percent

@@ -2,6 +2,7 @@
  * Defines what rooms tell their user: events, and the rooms that are not in sync yet.
  */
 import type { GossipError, SessionError } from '../base/errors.js'
+import type { ClockAlarm } from '../host/core/events.js'
 import type { Filling } from '../host/core/history-watch.js'
 
 /**
@@ -47,6 +48,8 @@ export type RoomsEvents = {
   refused: [error: GossipError, name: string | null]
   /** Like `filling` of a store. */
   filling: [alarm: Filling, name: string]
+  /** Like `clock` of a store. */
+  clock: [alarm: ClockAlarm, name: string]
   /** With `takeover`: another tab has taken the rooms, and this room's stores close. `open` waits until they are back. */
   reopen: [name: string]
   /** `close` was called. */

@@ -225,6 +225,7 @@ export class Room {
       if (!isAboutPeer(error)) report('error', error, name)
     })
     store.core.on('filling', (alarm) => report('filling', alarm, name))
+    store.core.on('clock', (alarm) => report('clock', alarm, name))
     store.core.on('writable', () => listener.state(this)).on('unwritable', (error) => {
       listener.state(this)
       report('error', error, name)

@@ -23,8 +23,8 @@ export class Warnings {
     } else if (event === 'refused') {
       const [{ code, message }, name] = args as RoomsEvents['refused']
       this.#warn(event, code, name, message)
-    } else if (event === 'filling') {
-      const [{ message }, name] = args as RoomsEvents['filling']
+    } else if (event === 'filling' || event === 'clock') {
+      const [{ message }, name] = args as RoomsEvents['filling' | 'clock']
       this.#warn(event, event, name, message)
     } else if (event === 'forbidden' || event === 'stalled') {
       const [{ name, stream, reason, error }] = args as RoomsEvents['stalled']

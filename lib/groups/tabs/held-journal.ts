@@ -32,7 +32,7 @@ export class HeldJournal {
   ) {
     const { rooms } = this
     // The list of groups shows the obstacles, and a tab passes on the alarms of its own journal.
-    rooms.on('forbidden', ignore).on('stalled', ignore).on('filling', ignore)
+    rooms.on('forbidden', ignore).on('stalled', ignore).on('filling', ignore).on('clock', ignore)
     rooms.on('error', (error, room) => {
       if (!this.isClosed) context.report(error, keys.get(room ?? '')?.id)
     })

@@ -31,7 +31,14 @@ import { takeRooms, type StoredRoomsOptions } from './take.js'
 type PassedEvent = Exclude<keyof RoomsEvents, 'close' | 'error' | 'reopen'>
 
 /** The compiler notices an event that is missing here. */
-const passedEvents: Record<PassedEvent, true> = { change: true, filling: true, forbidden: true, refused: true, stalled: true }
+const passedEvents: Record<PassedEvent, true> = {
+  change: true,
+  clock: true,
+  filling: true,
+  forbidden: true,
+  refused: true,
+  stalled: true
+}
 
 /** This page's latest rooms of each journal. A hot reload runs a module again, and closes nothing of its first run. */
 const latest = /* @__PURE__ */ new Map<string, Promise<TabRooms>>()

@@ -1,10 +1,11 @@
 /**
  * All stories of groups. Each throws if a promise is broken.
  */
+import { clockStories } from './clocks.js'
 import { linkStories } from './links.js'
 import { lostPubStories } from './lost-pubs.js'
 import { moveStories } from './moves.js'
 import { obstacleStories } from './obstacles.js'
 import { tabStories } from './tabs.js'
 
-export const stories = { ...linkStories, ...lostPubStories, ...moveStories, ...obstacleStories, ...tabStories }
+export const stories = { ...clockStories, ...linkStories, ...lostPubStories, ...moveStories, ...obstacleStories, ...tabStories }
