@@ -84,7 +84,10 @@ export class Responder implements Extension {
     must(isCount(number) && (token === null || isToken(token)), 'request to a pub')
     const answer: Answer = (...words) => this.stream.say('answer', number, ...words)
     const fields = fieldsByVerb.get(request[0])
-    if (fields === undefined) return void answer('unsupported')
+    if (fields === undefined) {
+      answer('unsupported')
+      return undefined
+    }
     must(fields.every((fits, i) => fits(request[i + 1])), 'request to a pub')
     const asker = this.#askerOf(token)
     return this.#decide(request as Request, token !== null, asker, answer).catch((error: unknown) => {

@@ -72,7 +72,7 @@ test('is not ready while its disk is full', async (t) => {
   const ann = await memberOf(t, 'ann', group, tcp)
   await ann.connection.ready()
   t.throws(() => writeFileSync(join(disk, 'filler'), Buffer.alloc(1 << 20)), /ENOSPC/)
-  ann.store.register('note').write('x'.repeat(50_000))
+  ann.store.register('note').write('x'.repeat(15_000))
   await eventually(async () => (await ask(port, '/ready')).status === 503)
   rmSync(join(disk, 'filler'))
   await eventually(async () => (await ask(port, '/ready')).status === 200)
