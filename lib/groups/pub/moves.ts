@@ -72,6 +72,7 @@ export class Moves {
     const { own: { journal }, siblings } = this.parts
     const next = await invitationOf(move.secret)
     const old = await this.#replace(connection, group, move, next.ticket)
+    this.context.trace(`${move.how}: the pub answers`, group.room, old instanceof Error ? refusalOf(old) : old)
     if (old instanceof Error) return this.#abandon(connection, group, move, old)
     if (!this.#isRecorded(move)) return
     if (old === 'kept') {
@@ -116,6 +117,7 @@ export class Moves {
     )
     const codes = peer.fetched(room)?.refused
     if (codes === undefined) return false
+    context.trace(`${move.how}: has fetched`, room, ...codes)
     if (codes.includes('disk'))
       throw new GossipError('ERR_DISK', 'this device could not store the old room; the move is tried again.')
     const passing = codes.filter((code) => !invalidCodes.includes(code))

@@ -148,6 +148,7 @@ export class PubLink {
       if (!isNew) await this.recordLacks(new Map([[room, true]]))
       await this.record(id, room, standing)
       refusal = await bringToPub(requests, this.own, group)
+      this.context.trace('the pub lacks', room, refusal?.cause ?? null)
       // Also after a refusal: the owner's other device may have come first.
       standing = await standingOf(requests, id, room)
     }

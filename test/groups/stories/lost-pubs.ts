@@ -197,6 +197,18 @@ export const lostPubStories = {
     assert.match(ann.errors.join(), /2 names/)
   },
 
+  async 'traces no secret, ticket or token when a group moves and returns to a pub'(world) {
+    const { ann: { profile }, id } = await world.family()
+    const lines: string[] = []
+    const ann = await profile.tab({ debug: (...words: unknown[]) => void lines.push(JSON.stringify(words)) })
+    await ann.groups.move(id)
+    await world.losePub()
+    await connect(world, ann)
+    await ann.groups.ready(id)
+    assert.ok(lines.some((line) => line.includes('move') && line.includes(id)))
+    assert.doesNotMatch(lines.join(), /(secret|ticket|token)1-/)
+  },
+
   async 'tells both owners of a reassignment, and a device whose token was replaced'(world) {
     const { ann, id, link } = await world.family()
     const bob = await world.member('bob', link)

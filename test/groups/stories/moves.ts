@@ -55,6 +55,22 @@ export const moveStories = {
     assert.deepEqual([await countNotes(cem, id), await cem.items(id)], [40, ['milk']])
   },
 
+  async "fetches the old room from the pub when the owner's store has a second peer"(world) {
+    await world.startPub({ storeLimits: { batchBytes: 500 } })
+    const { ann: { profile }, id, link } = await world.family()
+    const cem = await world.member('cem', link)
+    for (const one of [profile, cem.profile]) one.setOnline(false)
+    await saveNotes(world, id, link)
+    const ann = await profile.tab({ options: () => ({ limits: { changesPerSecondMax: 10, changesBurstMax: 2 } }) })
+    const up = (await ann.groups.open(id)).createStream({ onEnd: ignore })
+    const down = (await cem.groups.open(id)).createStream({ onEnd: ignore })
+    up.sink(down.source)
+    down.sink(up.source)
+    await world.sleep(2_000)
+    profile.setOnline(true)
+    assert.equal(await countNotes(await world.member('dan', await ann.groups.move(id)), id), 40)
+  },
+
   async 'finishes a move or renewal only when the device has space for all saved writes'(world) {
     for (const call of ['move', 'renew'] as const) {
       const { small } = await beginWithoutSpace(world, call)
