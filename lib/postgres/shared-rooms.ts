@@ -4,6 +4,7 @@
  */
 import { closedError, GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
+import { trace } from '../base/trace.js'
 import type { ConnectOptions, RoomsAddress, RoomsConnection } from '../rooms/connect.js'
 import { withRoomLimits } from '../rooms/limits.js'
 import { isRoomName, pageOf } from '../rooms/options.js'
@@ -34,8 +35,13 @@ export class SharedRooms<Store extends Closable = Closable> extends Rooms<Store>
     this.feed = context.feed
     this.feed.start({
       hasUsers: () => this.streams.open.size > 0 || this.cache.rooms().some(({ holds }) => holds > 0),
-      polled: (heads, isBreak) => this.takeNews(heads, isBreak),
+      polled: (heads, isBreak) => {
+        if (isBreak) trace(given, 'polls after a break, and compares all rooms')
+        if (heads.length > 0) trace(given, 'polls changes of', heads.map(([name]) => name))
+        this.takeNews(heads, isBreak)
+      },
       failed: (error, isFirst) => {
+        trace(given, 'fails to poll', error.message)
         // If the database returns from a backup, an idle room may have the only copy of some writes.
         for (const room of this.cache.rooms()) room.use()
         if (isFirst) onError(error)

@@ -28,7 +28,7 @@ type Answer = { rows: unknown[] }
 export type Detour = (send: () => Promise<Answer>, call: string) => Promise<Answer>
 
 export type Server = SharedRooms<Store> & { detour: Detour; readonly calls: string[]; readonly errors: Error[] }
-export type ServerOptions = Partial<Pick<RoomsOptions, 'options' | 'limits' | 'now'> & Settings> & { polls?: true }
+export type ServerOptions = Partial<Pick<RoomsOptions, 'options' | 'limits' | 'now' | 'debug'> & Settings> & { polls?: true }
 export type Dial = { readonly isSynced: boolean; synced(): Promise<void>; cut(): void }
 
 export const [groupRoom = ''] = await modes.group.rooms(1)
@@ -77,7 +77,7 @@ export class Fleet extends WorldTime {
   }
 
   async server(
-    { polls, options = optionsOf('pub', 'pub'), limits, now = this.now, ...settings }: ServerOptions = {}
+    { polls, options = optionsOf('pub', 'pub'), limits, now = this.now, debug, ...settings }: ServerOptions = {}
   ): Promise<Server> {
     const extras = { detour: direct, calls: [] as string[], errors: [] as Error[] }
     let server = extras
@@ -89,7 +89,7 @@ export class Fleet extends WorldTime {
     }
     const pace = polls ? { pollMs: 200 } : { pollMs: never, staleMs: never }
     const journal = new PostgresStorage({ query }, { schema: this.schema, ...pace, ...settings })
-    const rooms = this.keep(await createRooms({ host: 'pub', journal, options, limits, now, time: this.clock }))
+    const rooms = this.keep(await createRooms({ host: 'pub', journal, options, limits, now, debug, time: this.clock }))
     rooms.on('error', (error) => extras.errors.push(error as Error)).on('filling', () => {})
     return server = Object.assign(rooms as SharedRooms<Store>, extras)
   }

@@ -2,6 +2,7 @@
  * Stories of polls, and of servers that lose their database.
  */
 import assert from 'node:assert/strict'
+import { format } from 'node:util'
 import { createStore } from '../../../../index.js'
 import { add, atEach, atNext, broken, direct, elements, takeCalls, type Story } from '../fleet.js'
 
@@ -15,6 +16,18 @@ export const polls = {
     await fleet.sleep(1_000)
     await fleet.sql('commit')
     await fleet.soon(() => store.set('s').has('x'))
+  },
+
+  async 'traces the polls that find changes or fail, and no value'(fleet) {
+    const lines: string[] = []
+    const server = await fleet.server({ polls: true, debug: (...words) => lines.push(format(...words)) })
+    await add(await fleet.server(), 'hush', 'lunch')
+    await fleet.sleep(10_000)
+    assert.equal(lines.length, 1)
+    assert.match(lines.join(), /poll.*lunch/)
+    server.detour = broken
+    await fleet.soon(() => /poll.*cut/.test(lines.join()))
+    assert.doesNotMatch(lines.join(), /hush/)
   },
 
   async 'reports each row once while a long transaction is open'(fleet) {
