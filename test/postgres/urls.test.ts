@@ -9,6 +9,7 @@ import { roomsInPostgres } from '../../lib/postgres/index.js'
 import { DatabaseUrl } from '../../lib/postgres/url/database-url.js'
 import type { TlsOptions } from '../../lib/postgres/url/tls-files.js'
 import { Authority, skip } from '../support/certificates.js'
+import { scratchFolder } from '../support/scratch.js'
 import { thrown } from '../support/thrown.js'
 import { warningsIn } from './warnings.js'
 
@@ -75,7 +76,10 @@ test('takes the parameters that hosting services print, without a warning', (t) 
 
 test('warns of what has no effect, and shows no password', (t) => {
   const warnings = warningsIn(t)
+  const empty = join(scratchFolder(), 'ca.pem')
+  writeFileSync(empty, '')
   const words = {
+    [`sslrootcert=${encodeURIComponent(empty)}`]: /empty/,
     'schema=staging': /--schema/,
     'options=-c%20search_path%3Dstaging': /--schema/,
     'dbname=other': /dbname.*path/,

@@ -4,6 +4,7 @@
  * They cause warnings, and no errors: a deployment may have run with them, and must find its data
  * where it is. No warning shows a parameter's value, which may hold a password.
  */
+import { isEmptyFile } from './tls-files.js'
 import { modesByWord, tlsParameters, type Query } from './tls-mode.js'
 
 /** What `pg` reads besides TLS. */
@@ -47,7 +48,9 @@ function* tlsDoubts(query: Query, env: NodeJS.ProcessEnv): Generator<string> {
     yield "sslcert needs sslkey: the database's authority belongs into sslrootcert"
   for (const name of ['sslrootcert', 'sslcert', 'sslkey']) {
     const variable = `PG${name.toUpperCase()}`
-    if (env[variable] && !query.has(name)) yield `${variable} is ignored: add ${name} to the URL`
+    const path = query.get(name)
+    if (path !== undefined && (path === '' || isEmptyFile(path))) yield `${name} or its file is empty, and is ignored`
+    if (path === undefined && env[variable]) yield `${variable} is ignored: add ${name} to the URL`
   }
 }
 

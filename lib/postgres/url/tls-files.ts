@@ -26,6 +26,14 @@ export function readTlsOptions(mode: TlsMode, query: Query): TlsOptions | false 
   return { ...own, ca }
 }
 
+export function isEmptyFile(path: string): boolean {
+  try {
+    return readFileSync(withHome(path)).length === 0
+  } catch {
+    return false
+  }
+}
+
 function readCertificate(name: string, query: Query): Buffer | undefined {
   const pem = readPem(name, query)
   if (pem === undefined) return undefined
