@@ -120,6 +120,7 @@ class Mishaps {
   async #restart(device: Device, clockErrorMs: number): Promise<void> {
     device.tab.crash()
     device.tab = await device.tab.profile.tab({ now: () => this.world.clock.date() + clockErrorMs })
+    device.tab.groups.on('clock', ignore)
   }
 
   async #follow(device: Device): Promise<void> {
