@@ -196,3 +196,24 @@ test('delivers an earlier life when the host closes in the turn in which it conn
   t.equal(b.names().length, 500)
   t.deepEqual(missed, ['away'])
 })
+
+test('keeps waiting for a write when a fork moves it to a new author during the wait', async (t) => {
+  const clock = new Clock()
+  const shelf = new Shelf(new Chance(1), { durable: 'sync' })
+  const b = storeAt(clock, 'b', { authorize: () => ({ read: true, write: ({ name }) => name !== 'late' }) })
+  const startAndWrite = (name: string): Store => {
+    const store = storeAt(clock, 'a', { journal: shelf.open(clock) })
+    store.register(name).write(1)
+    link(store, b)
+    return store
+  }
+  await msUntil(clock, startAndWrite('first').close())
+  const backup = shelf.copy()
+  await msUntil(clock, startAndWrite('forgotten').close())
+  shelf.putBack(backup, true)
+  const a = startAndWrite('late')
+  const outcome = a.settled({ timeoutMs: 500 }).catch(codeOf)
+  await msUntil(clock, outcome)
+  t.equal(a.register('forgotten').value, 1, "another write has taken the late one's seq")
+  t.equal(await outcome, 'ERR_TIMEOUT')
+})
