@@ -80,6 +80,18 @@ test('deletes an edit that crossed a deletion at its writer or the deleter, and 
   }
 })
 
+test("keeps this host's edit, but shows nothing, when its row has not arrived yet", async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'ann')
+  const list = listOf(store)
+  const name = `row/${'1'.repeat(30)}`
+  store.register(`${name}.title`).write(['new'])
+  clock.run(100)
+  t.deepEqual([list.value, list.invalid()], [[], []])
+  store.register(name).write({ title: 'old' })
+  t.equal(titles(list), 'new')
+})
+
 test('deletes the edits of many deleted rows when their list opens', async (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'ann')

@@ -75,6 +75,12 @@ test(
     await ann.locator('#posts li', { hasText: 'Old' }).getByRole('button').click()
     const posts = ['Ann Old ♥ 1', 'Carol [^;]*', 'Bob [^;]*']
     await shows(ann, ...posts)
+    // A page sends only what its journal has.
+    const zoe = await opened(t, old.url)
+    await zoe.getByLabel('An identity').fill(await ann.locator('#identity').textContent() ?? '')
+    await zoe.getByRole('button', { name: 'Add a friend' }).click()
+    await shows(zoe, ...posts)
+    await zoe.close()
     await ann.goto('about:blank')
     await old.stop()
 
