@@ -17,6 +17,9 @@ export const stampMax: Stamp = Number.MAX_SAFE_INTEGER
 /** The start of the year 2240. A later clock counts as this time, so that its stamps can be exceeded. */
 const timeMax = 8_520_336_000_000
 
+/** Stamps after 2243 are always refused. Under a later clock, 0.6.0 issues `stampMax`, which no write exceeds. */
+const exemptTimeMax = 8_646_566_400_000
+
 /** The first stamp of a moment. */
 export function stampAt(now: number): Stamp {
   return Math.floor(Math.min(now, timeMax)) * stampsPerMs
@@ -52,7 +55,7 @@ export class StampClock {
 
   /** For how many more milliseconds hosts refuse a stamp on a name; 0 if they accept it. */
   refusedMs(stamp: Stamp, now: number, name: string): number {
-    return this.#isExempt?.(name) === true ? 0 : this.aheadMs(stamp, now)
+    return this.aheadMs(stamp, this.#isExempt?.(name) === true ? exemptTimeMax : now)
   }
 
   /** By how many milliseconds a stamp exceeds `now + skewMsMax`; 0 if it does not. */

@@ -88,6 +88,8 @@ export class Host {
     const journal = this.disk.journalsOf(time)
     const rooms = await create({ host, limits, options, restored, journal, time, now, random: () => chance.next() })
     rooms.on('error', (error) => void this.errors.push(error))
+    // A story sets a wrong clock on purpose.
+    rooms.on('clock', () => {})
     for (const event of ['forbidden', 'stalled'] as const) rooms.on(event, (row) => void this.obstacles.push(row))
     if (time.isRunning) this.#rooms = rooms
   }
