@@ -136,8 +136,11 @@ story('is not saved when the pub has dropped a write as expired, because a clock
   const { id, link } = await world.family()
   const now = (): number => world.clock.date() - 86_400_000
   const bob = await (await world.person('bob', { now })).tab()
+  bob.groups.on('clock', ignore)
   await bob.groups.ready(await bob.groups.join(link))
-  await bob.use(id, (store) => store.register('draft', { expire: now() + 3_600_000 }).write('text'))
+  await bob.add(id, 'tea')
+  const store = await bob.groups.open(id)
+  store.register('draft', { expire: now() + 3_600_000 }).write('text')
   await assert.rejects(bob.groups.ready(id, { timeoutMs: 3_000 }), { code: 'ERR_TIMEOUT' })
   await world.sleep(60_000)
   await assert.rejects(bob.groups.leave(id), unsent)
