@@ -132,7 +132,7 @@ story('keeps an unsent write when it only expires, or only has a transient name'
   for (const one of [id, other]) await assert.rejects(ann.groups.leave(one), unsent)
 })
 
-story('is not saved when the pub has dropped a write as expired, because a clock is wrong', async (world) => {
+story('minds a draft, but no heartbeat, when the pub drops both as expired under a wrong clock', async (world) => {
   const { id, link } = await world.family()
   const now = (): number => world.clock.date() - 86_400_000
   const bob = await (await world.person('bob', { now })).tab()
@@ -140,6 +140,9 @@ story('is not saved when the pub has dropped a write as expired, because a clock
   await bob.groups.ready(await bob.groups.join(link))
   await bob.add(id, 'tea')
   const store = await bob.groups.open(id)
+  store.register('here~transient', { expire: now() + 7_200_000 }).write('bob')
+  store.counter('jam').increment()
+  await bob.groups.ready(id, { timeoutMs: 3_000 })
   store.register('draft', { expire: now() + 3_600_000 }).write('text')
   await assert.rejects(bob.groups.ready(id, { timeoutMs: 3_000 }), { code: 'ERR_TIMEOUT' })
   await world.sleep(60_000)

@@ -6,7 +6,7 @@
  */
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
-import type { Seq } from '../log/seq-set.js'
+import type { Seq, SeqSet } from '../log/seq-set.js'
 import { anchorKind } from '../replica/listing.js'
 import type { Replica } from '../replica/replica.js'
 import type { Obstacles } from './obstacle.js'
@@ -15,11 +15,14 @@ import type { Peer } from './peer.js'
 /** For each author, the seq of its last write that counts. It stands for all earlier ones too. */
 export type Writes = ReadonlyMap<Author, Seq>
 
+/** Chooses the changes that a question is about. */
+export type Counts = (change: Change) => boolean
+
 /** A session, or the last known state of a peer that is gone. */
 export type Holder = { readonly peer: Peer | null | undefined; readonly obstacles?: Obstacles }
 
 /** The last live change of each author that `counts`. Authors without one are left out. */
-export function lastWrites(authors: Iterable<Author>, counts: (change: Change) => boolean): Map<Author, Seq> {
+export function lastWrites(authors: Iterable<Author>, counts: Counts): Map<Author, Seq> {
   const writes = new Map<Author, Seq>()
   for (const author of authors) {
     const last = author.series.last(counts)
@@ -36,14 +39,34 @@ export function ownWrites({ log, own, nameRules: { lastWrite } }: Replica): Writ
   return writes
 }
 
-/** Whether a peer has acknowledged the writes, apart from those that have expired or were replaced. */
-export function holds({ peer, obstacles }: Holder, writes: Iterable<readonly [Author, Seq]>): boolean {
+/**
+ * Whether a peer has acknowledged the writes, apart from those that have expired or were replaced.
+ * With `counts`, an obstacle may keep other changes between them from the peer.
+ */
+export function holds({ peer, obstacles }: Holder, writes: Iterable<readonly [Author, Seq]>, counts?: Counts): boolean {
   for (const [author, seq] of writes) {
     // A version vector lists no seq above `told`, as when the author's last changes have expired.
-    const isLacking = author.held.missing(peer?.held(author), Math.min(seq, author.told)) > 0
-    if (isLacking && obstacles?.lacksOnlyExpired(author) !== true) return false
+    const top = Math.min(seq, author.told)
+    const held = peer?.held(author)
+    const missing = author.held.missing(held, top)
+    if (missing === 0 || obstacles?.lacksOnlyExpired(author)) continue
+    if (counts === undefined || held === undefined || !obstacles?.current) return false
+    if (missing > countNeedless(author, held, top, counts)) return false
   }
   return true
+}
+
+/** Counts the live changes up to `top` that `held` lacks, until the first of them that `counts`. */
+function countNeedless(author: Author, held: SeqSet, top: Seq, counts: Counts): number {
+  let needless = 0
+  author.series.after(held.have, (change) => {
+    if (change.seq > top) return false
+    if (held.covers(change.seq)) return true
+    if (counts(change)) return false
+    needless += 1
+    return true
+  })
+  return needless
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Change } from '../../protocol/log/change.js'
 import { isTransient } from '../../protocol/log/transient.js'
 import { isDoubtful } from '../../protocol/replica/acceptance.js'
 import { anchorKind, isHiddenKind } from '../../protocol/replica/listing.js'
-import { AwaitedWrites, holds, lastWrites, type Writes } from '../../protocol/sync/holding.js'
+import { AwaitedWrites, holds, lastWrites, type Counts, type Writes } from '../../protocol/sync/holding.js'
 import type { Session } from '../../protocol/sync/session.js'
 
 /** For each author's id, a seq. */
@@ -14,8 +14,6 @@ export type Vector = Record<string, number>
 
 /** `written` has the last data of each chosen author. `isEmpty` means that no author has data. */
 export type Measure = { readonly written: Vector; readonly isEmpty: boolean }
-
-type Counts = (change: Change) => boolean
 
 /** *Data* is what a deleted copy would lose: no event, anchor or transient change. */
 export function isData(change: Change): boolean {
@@ -77,7 +75,7 @@ export class SessionWrites {
   lacking(): Vector {
     if (!this.session.serving) return {}
     this.#atBegin ??= this.#list((change) => change.arrival <= this.endAtBegin && isData(change))
-    return vectorOf([...this.#atBegin].filter((write) => !holds(this.session, [write])))
+    return vectorOf([...this.#atBegin].filter((write) => !holds(this.session, [write], isData)))
   }
 
   #list(counts: Counts): Writes {
@@ -87,10 +85,10 @@ export class SessionWrites {
   #holds(writes: Writes, counts: Counts): boolean {
     const { peer, serving } = this.session
     if (peer === null || !serving || this.#hasDroppedEarly(counts)) return false
-    return holds(this.session, [...writes].filter(([author]) => peer.wants(author)))
+    return holds(this.session, [...writes].filter(([author]) => peer.wants(author)), counts)
   }
 
-  /** A peer whose clock is ahead acknowledges a write although it has dropped the write as expired. */
+  /** A peer acknowledges the writes that it drops as expired, and reports only the one that expires last. */
   #hasDroppedEarly(counts: Counts): boolean {
     const { obstacles, replica: { log, own } } = this.session
     if (obstacles.current !== 'expired') return false
