@@ -18,7 +18,7 @@ export type { AdmissionStorage } from './storage.js'
  * ```ts
  * import { createPub } from 'pull-gossip/pub'
  *
- * const pub = await createPub({ host: 'pub', journal: 'pub' })
+ * const pub = await createPub({ host: 'pub', journal: 'groups-pub' })
  * const token = await pub.issueToken('ann') // Ann passes it to createGroups.
  * console.log(token.slice(0, 7)) // prints: token1-
  * await pub.close()
