@@ -1,12 +1,12 @@
 /**
- * Sends records through hosts of released versions, which know only their registers.
+ * Tests records in the packed package, and through hosts of released versions, which know only their registers.
  */
 import test from 'tape'
 import { records } from '../../lib/records/index.js'
 import { holdsText } from '../records/lists.js'
 import { meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'
-import { forEachRelease } from '../support/released.js'
+import { forEachRelease, openToday } from '../support/released.js'
 import { storesAt } from '../support/stores.js'
 
 forEachRelease('records', (project, version) => {
@@ -25,4 +25,21 @@ forEachRelease('records', (project, version) => {
     t.deepEqual(records(bob, 'todo/').value, [{ id: b, title: 'b' }, { id: a, title: 'A' }])
     t.notOk(holdsText(bob, 'secret'))
   })
+})
+
+test('writes and deletes rows when the store is imported and records are required, or the reverse', async (t) => {
+  const { out, err } = await openToday().run(`
+    import { createRequire } from 'node:module'
+    const loaders = [createRequire(import.meta.url), (entry) => import(entry)]
+    for (const i of [0, 1]) {
+      const { createStore } = await loaders[i]('pull-gossip')
+      const { records } = await loaders[1 - i]('pull-gossip/records')
+      const list = records(createStore({ host: 'ann' }), 'todo/')
+      const ids = ['a', 'b', 'c'].map((title) => list.insert({ title }))
+      for (const id of ids.slice(0, 2)) list.update(id, { title: 'edited' })
+      list.move(ids[0], {})
+      list.delete(ids[1])
+      console.log(list.value.map(({ title }) => title).join())
+    }`)
+  t.deepEqual([out, err], ['c,edited\nc,edited\n', ''])
 })
