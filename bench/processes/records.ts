@@ -16,6 +16,7 @@ const { createKeys, signed } = await built<typeof Signed>('signed')
 
 const windowRows = 50
 const rowsPerAuthor = 30
+const warmUpEdits = 20_000
 
 type Todo = { title: string; votes: number }
 
@@ -106,6 +107,11 @@ export type System = keyof typeof systems
 async function measureEdits(edit: (votes: number) => void): Promise<number> {
   const costsUs: number[] = []
   let votes = 0
+  while (votes < warmUpEdits) {
+    votes += 1
+    edit(votes)
+    await turn()
+  }
   for (let round = 0; round < 15; round += 1) {
     const startMs = cpuMs()
     const first = votes

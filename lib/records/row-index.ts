@@ -26,8 +26,8 @@ const nameSteps = 5
 /** The cost of finding one batch of registers among names of all kinds. */
 const batchSteps = blockRows / 4
 
-/** The scan begins with more than one slice, so that most apps never see it. */
-const headStartSteps = 2 * sliceSteps
+/** The scan begins with an extra slice, so that most apps never see it. */
+const headStartSteps = sliceSteps
 
 export class RowIndex {
   /** Dates new rows. */

@@ -101,6 +101,7 @@ class History {
       'error',
       (error) => error instanceof Error && !('code' in error && error.code === 'ERR_RESET') && this.#errors.push(error)
     )
+    store.on('clock', () => {})
     list.subscribe(() => this.#hear(host))
     return host
   }

@@ -20,7 +20,7 @@ for (const days of [365, 0.1, -0.1, -365]) {
     const pub = club.pub()
     const ann = club.member('ann')
     const bob = club.member('bob')
-    const eve = club.member('eve', { now: () => club.clock.date() + days * day })
+    const eve = club.member('eve', { now: () => club.clock.date() + days * day }).on('clock', () => {})
     const exchange = (): void => [ann, bob, eve, ann, bob].forEach((member) => club.visit(member, pub))
     let title = 0
     for (const apart of [[ann], [eve], [ann, ann, ann, bob, ann, bob], [eve, eve], [bob]]) {
