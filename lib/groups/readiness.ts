@@ -17,7 +17,8 @@ export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promi
   let mark: Mark | null = null
   // Rooms tell of a write only after its turn.
   await Promise.all([turnOf(time), catalog.refresh()])
-  await tab.until((active) => {
+  /** Takes a new mark for each stream and room. Returns whether the wait is over. */
+  const review = (active: ActiveTab): boolean => {
     const group = groupIn(catalog.value, id)
     const { state, error } = tab.conditions()(group)
     const refusal = active.pub.connection?.answers.get(group.room)?.refusal
@@ -25,7 +26,9 @@ export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promi
     if (state !== 'syncing' || group.move !== null) return state === 'saved'
     if (mark?.peer !== active.pub.connection?.peer || mark?.room !== group.room) mark = markOf(active, group)
     return mark !== null && lacksOnlyLaterWrites(active, mark)
-  }, { timeoutMs, outcome: 'the group goes on syncing', cause: () => tab.conditions()(groupIn(catalog.value, id)).error })
+  }
+  const cause = (): Error | null => tab.conditions()(groupIn(catalog.value, id)).error
+  await tab.until(review, { timeoutMs, outcome: 'the group goes on syncing', cause })
 }
 
 /** Null until this journal has the writes of the device's other journals. */

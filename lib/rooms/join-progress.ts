@@ -26,9 +26,14 @@ export class JoinProgress {
       if (session?.isCatchingUp === true) this.#note(name, session.arrival(), now)
     }
     for (const [name, { total }] of this.#fetching) {
-      if (!coming.has(name) && this.#fetching.delete(name)) this.#finished += total
+      if (coming.has(name)) continue
+      this.#fetching.delete(name)
+      this.#finished += total
     }
-    if (coming.size === 0) [this.#finished, this.#showAt] = [0, Infinity]
+    if (coming.size === 0) {
+      this.#finished = 0
+      this.#showAt = Infinity
+    }
     const sumOf = (part: keyof Arrival): number =>
       [...this.#fetching.values()].reduce((sum, one) => sum + one[part], this.#finished)
     return now < this.#showAt ? undefined : Object.freeze({ arrived: sumOf('arrived'), total: sumOf('total') })

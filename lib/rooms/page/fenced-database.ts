@@ -100,7 +100,8 @@ export class FencedDatabase {
   /** Returns the records of data. */
   async read(): Promise<Map<string, unknown>> {
     const records = await this.#read(firstDataKey, '~')
-    return this.#isOldFormat ? records.set(looseKey, this.#head) : records
+    if (this.#isOldFormat) records.set(looseKey, this.#head)
+    return records
   }
 
   /** Resolves when all of `change` is on the disk. If it rejects, nothing was written, and the connection has ended. */

@@ -41,7 +41,11 @@ export class Packs {
     for (const number of this.#unfilled) changes.set(number, null)
     const freed = [...changes.keys()]
     const kept: Entry[] = []
-    for (const number of freed) forEachEntry(this.#packs.get(number), (key, value) => news.has(key) || kept.push([key, value]))
+    for (const number of freed) {
+      forEachEntry(this.#packs.get(number), (key, value) => {
+        if (!news.has(key)) kept.push([key, value])
+      })
+    }
     packsOf([...kept, ...news]).forEach((pack, i) => changes.set(freed[i] ?? this.#nextNumber + i - freed.length, pack))
     return changes
   }

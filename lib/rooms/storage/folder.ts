@@ -142,7 +142,8 @@ class RoomFiles {
 
   /** A start asks for every room. So this uses the cheaper, synchronous call, after a turn. */
   async sizeOf(name: string): Promise<number> {
-    await (this.#nextTurn ??= new Promise<void>((resolve) => realTime.soon(resolve)))
+    this.#nextTurn ??= new Promise<void>((resolve) => realTime.soon(resolve))
+    await this.#nextTurn
     this.#nextTurn = null
     try {
       return statSync(`${this.path}${sep}${prefixOf(name)}journal`, { throwIfNoEntry: false })?.size ?? 0

@@ -69,7 +69,10 @@ export class ExpectedPeers {
   #update(contact: Contact, isClosing: boolean): void {
     const before = this.#known.get(contact)
     const standing = isClosing && before !== undefined ? before.standing : contact.standingIn(this.name)
-    if (standing === 'unwanted' || (standing === 'gone' && before === undefined)) return void this.#known.delete(contact)
+    if (standing === 'unwanted' || (standing === 'gone' && before === undefined)) {
+      this.#known.delete(contact)
+      return
+    }
     const session = contact.link?.wanting?.sessionOf(this.name)
     const isMet = before?.isMet === true || session?.isLive === true
     this.#hasArrived ||= isMet

@@ -16,15 +16,19 @@ export class Goal {
 
   /** Crosses off the rooms that are there, or no longer pending. Returns whether none is left. */
   review(isPending: (name: string) => boolean): boolean {
-    for (const name of this.left) if (!isPending(name) || this.#isAcknowledged(name)) this.left.delete(name)
+    for (const name of this.left) {
+      if (isPending(name)) this.#crossOffIfAcknowledged(name)
+      else this.left.delete(name)
+    }
     return this.left.size === 0
   }
 
-  #isAcknowledged(name: string): boolean {
+  /** The first look at a session fixes which writes its peer must acknowledge. */
+  #crossOffIfAcknowledged(name: string): void {
     const session = this.end.sessionOf(name)
-    if (session === null) return false
+    if (session === null) return
     const isReached = this.#marks.get(session) ?? session.mark()
     this.#marks.set(session, isReached)
-    return isReached()
+    if (isReached()) this.left.delete(name)
   }
 }

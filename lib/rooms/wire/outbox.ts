@@ -39,7 +39,10 @@ export class Outbox {
   next(): RoomsFrame | null {
     const item = this.#items[0]
     if (item === undefined) return null
-    if (Array.isArray(item)) return frameOf(this.#items.shift() as Message)
+    if (Array.isArray(item)) {
+      this.#items.shift()
+      return frameOf(item)
+    }
     if (item.channel.number !== this.#current) {
       this.#current = item.channel.number
       return { $: this.#current }

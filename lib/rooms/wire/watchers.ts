@@ -28,7 +28,8 @@ export class Watchers {
   remove(name: string, watcher: Watcher): void {
     this.size -= 1
     const known = this.#byName.get(name)
-    if (known === watcher || (known instanceof Set && known.delete(watcher) && known.size === 0)) this.#byName.delete(name)
+    if (known instanceof Set) known.delete(watcher)
+    if (known === watcher || (known instanceof Set && known.size === 0)) this.#byName.delete(name)
   }
 
   count(name: string): number {
