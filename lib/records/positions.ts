@@ -6,6 +6,9 @@
  */
 import { hex, stampDigits } from './format.js'
 
+/** The end of a list. Only a malformed row sorts later, and a position after that one may not fit a register. */
+export const endKey = /* @__PURE__ */ 'f'.repeat(100)
+
 export class Positions {
   #low: string | undefined
   #high: string | undefined

@@ -14,7 +14,7 @@ import { stampsPerMs } from '../protocol/kinds/hybrid-clock.js'
 import { identityIn, ownerOf } from '../protocol/signed/identity.js'
 import { isSigned } from '../host/core/inspect.js'
 import { fieldName, idDigits, isReserved, keyedId, movedField, placedField, randomId, stampOf } from './format.js'
-import { Positions } from './positions.js'
+import { endKey, Positions } from './positions.js'
 import type { InvalidRow, Row } from './row-reader.js'
 import { Rows, type Source } from './rows.js'
 import { isEqual, isPlainObject, storable, validate, type StandardSchema } from './schema.js'
@@ -88,11 +88,12 @@ export class Records<Fields, Input = Fields> extends Rows<Fields> {
     if (options.before != null) this.checkOrdered()
     const fields = this.checked(row)
     const author = isSigned(core) ? identityIn(core.host) : ''
-    this.checkWritable(list.prefix)
+    this.checkOwner(list.prefix)
     index.refresh()
     const digits = key === undefined ? this.issueId() : keyedId(key, time ?? 0)
     const id = digits + author
     const name = this.nameOf(id)
+    // An app inserts its default rows at each start, also in a group that has become read-only.
     if (registerText(core, name) !== null || deletersOf(core, name).length > 0) return id
     const position = this.choosePosition(digits, options)
     store.register(name).write(position === '' ? fields : { ...fields, [placedField]: position }, { expire })
@@ -161,13 +162,13 @@ export class Records<Fields, Input = Fields> extends Rows<Fields> {
 
   private findWritable(id: string): StoredRow | undefined {
     const stored = this.find(id)
-    this.checkWritable(stored?.name ?? '')
+    this.source.store.checkOpen()
+    this.checkOwner(stored?.name ?? '')
     return stored
   }
 
-  private checkWritable(name: string): void {
+  private checkOwner(name: string): void {
     const { store } = this.source
-    store.checkOpen()
     const owner = isSigned(store.core) ? ownerOf(name) : null
     if (owner === null || owner === identityIn(store.core.host)) return
     throw new GossipError('ERR_RIGHT', `only ${owner} can write its rows; nothing was changed. Insert a row of your own.`)
@@ -206,7 +207,7 @@ export class Records<Fields, Input = Fields> extends Rows<Fields> {
   private boundsOf({ before }: Place): { low: string | undefined; high: string | undefined } {
     const { list } = this.source
     const high = before == null ? undefined : this.find(before)?.key
-    const previous = high === undefined ? list.order.last : list.order.before(high)
+    const previous = list.order.before(high ?? endKey)
     return { low: previous?.key, high }
   }
 

@@ -3,6 +3,7 @@
  */
 import { createHash } from 'node:crypto'
 import test from 'tape'
+import { limits } from '../../lib/base/limits.js'
 import { createSmallStore } from '../../lib/host/store/create-small.js'
 import { records } from '../../lib/records/index.js'
 import { Clock } from '../support/clock.js'
@@ -204,4 +205,16 @@ test('scans a large store in slices for a window, and at once for any other call
     t.deepEqual(heard, ['4998 4997'])
     t.equal((await list.ready()).length, 4_999)
   }
+})
+
+test('inserts and moves rows when a malformed row has the highest position that fits a register', async (t) => {
+  const { store, list } = start()
+  const first = list.insert({ title: 'a' })
+  const malformed = `todo/${'f'.repeat(30)}`
+  store.register(malformed).write(null)
+  store.register(`${malformed}.`).write('f'.repeat(limits.bodyBytesMax - 2))
+  list.insert({ title: 'b' })
+  list.move(first, { before: null })
+  list.insert({ title: 'c' })
+  t.equal(titles(list), 'b a c')
 })

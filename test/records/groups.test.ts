@@ -1,0 +1,45 @@
+/**
+ * Tests records in real groups that end or are copied, in virtual time.
+ */
+import test from 'tape'
+import { records } from '../../lib/records/index.js'
+import { play } from '../groups/world/world.js'
+import { refuses } from '../support/thrown.js'
+import { titles } from './lists.js'
+
+test('lets a start insert its known default rows when the group is gone', (t) => play(async (world) => {
+  const { ann, id } = await world.family()
+  const list = records(await ann.groups.open(id), 'column/')
+  const insertDefault = (title: string): string => list.insert({ title }, { key: title })
+  const ids = ['kept', 'deleted'].map(insertDefault)
+  list.delete(insertDefault('deleted'))
+  await ann.groups.end(id)
+  t.deepEqual(['kept', 'deleted'].map(insertDefault), ids)
+  refuses(t, () => insertDefault('new'), 'ERR_RIGHT', 'a row that must be written')
+  t.equal(titles(list), 'kept')
+}))
+
+for (const call of ['copy', 'renew'] as const) {
+  test(`keeps the IDs, edits and order of rows after ${call}`, (t) => play(async (world) => {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    const bobs = records(await bob.groups.open(id), 'todo/')
+    const edited = bobs.insert({ title: 'a', note: 'old' })
+    const deleted = bobs.insert({ title: 'b' })
+    const moved = bobs.insert({ title: 'c' })
+    await world.sleep(120_000)
+    const anns = records(await ann.groups.open(id), 'todo/')
+    anns.update(edited, { title: 'A', note: undefined })
+    anns.move(moved, { before: edited })
+    anns.insert({ title: 'd' }, { before: edited })
+    anns.delete(deleted)
+
+    const newId = await ann.groups[call](id)
+    await ann.groups.ready(newId)
+    const eve = await world.member('eve', ann.row(newId).link)
+    const eves = records(await eve.groups.open(newId), 'todo/')
+    t.deepEqual(eves.value, anns.value)
+    eves.insert({ title: 'e' })
+    t.equal(titles(eves), 'c d A e')
+  }))
+}
