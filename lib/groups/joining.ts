@@ -5,9 +5,13 @@ import type { Standing } from '../admission/messages.js'
 import type { PubRequests } from '../admission/requests.js'
 import { misuse, type GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
+import { groupRoomPrefix } from '../host/core/layer.js'
 import { checkSpace, moveTo, newGroup, type Contents } from './catalog.js'
 import { linkError, type Invitation } from './invitation.js'
 import type { Tab } from './tab.js'
+
+/** Two random names share so many signs in a row about once in ten billion pairs. */
+const sharedSignsMin = 8
 
 /** Resolves with the group's id. If it rejects, nothing was changed. */
 export async function join(tab: Tab, invitation: Invitation, timeoutMs: number): Promise<string> {
@@ -60,12 +64,21 @@ async function checkAtPub(requests: PubRequests, invitation: Invitation, from: s
   throw linkError("the pub knows of no move from this device's room, so the link may be forged", remedy)
 }
 
-/** A listed ticket names no id. So any id that the pub does not know passes, and such a link moves no group. */
+/** A listed ticket names no id. So an id that the pub does not know passes, and such a link moves no group. */
 async function standingOfLink(requests: PubRequests, { id, room }: Invitation): Promise<Standing> {
   const standing = await requests.check(id, room)
-  if (!standing.isListed) return standing
+  if (!standing.isListed || isDamagedCopy(id, room)) return standing
   const first = await requests.check(id, id)
   return first.state === 'unknown' ? requests.check(room, room) : standing
+}
+
+/** Until a group moves, its id is its room's name. After a move, the two have nothing in common. */
+function isDamagedCopy(id: string, room: string): boolean {
+  const signs = id.slice(groupRoomPrefix.length).toLowerCase()
+  for (let end = sharedSignsMin; end <= signs.length; end += 1) {
+    if (room.toLowerCase().includes(signs.slice(end - sharedSignsMin, end))) return true
+  }
+  return false
 }
 
 /** A group's first room may still wait for its admission. Any later one needs the pub's word. */

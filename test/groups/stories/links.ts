@@ -94,6 +94,19 @@ export const linkStories = {
     assert.deepEqual([careful.row(id).link, cem.groups.list.value], [link, []])
   },
 
+  async "refuses a link with a damaged id when the operator has listed the group's ticket"(world) {
+    const { ann, id, link } = await world.family()
+    const { ticket } = ann.row(id)
+    await world.startPub({ tickets: (room) => (room === id ? ticket : undefined) })
+    const bob = await (await world.person('bob')).tab()
+    const [, digits = ''] = link.split('.')
+    const typos = [...digits].map((digit, i) => `${digits.slice(0, i)}${digit === 'a' ? 'b' : 'a'}${digits.slice(i + 1)}`)
+    for (const damaged of [...typos, digits.toLowerCase(), digits.toUpperCase(), `${digits.slice(1)}a`]) {
+      await assert.rejects(bob.groups.join(link.replace(digits, damaged)), { code: 'ERR_LINK' })
+    }
+    assert.deepEqual(await bob.savedItems(await bob.groups.join(link)), ['milk'])
+  },
+
   async "refuses a removed member's link when the pub has lost the group"(world) {
     const { ann, id, link } = await world.family()
     const { ticket } = ann.row(id)
