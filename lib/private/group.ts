@@ -8,6 +8,7 @@ import type { Core } from '../host/core/core.js'
 import type { GroupPart, Layer } from '../host/core/layer.js'
 import type { LoadOptions } from '../host/core/loader.js'
 import { chosenStamps, type CoreOptions } from '../host/core/options.js'
+import type { Cautions } from '../protocol/replica/replica-options.js'
 import { Anchors, checkMember, memberRules } from './anchors/index.js'
 import { BoxedSession } from './boxed-session.js'
 import { Boxes } from './boxes.js'
@@ -65,17 +66,18 @@ export async function openGroupWith(text: unknown, cipherOf: (keys: CipherKeys) 
 /** The keys of a group. Any number of stores may use it. A log shows only its room. */
 export class Group extends Shown implements GroupPart {
   /** A hidden function, so that no copy or log of the group has them. `#name` would fail through a proxy. */
-  declare private readonly keys: () => { ticket: string; boxes: Boxes }
+  declare private readonly keys: () => { ticket: string; boxes: Boxes; rules: Cautions }
 
   /** @internal */
   constructor(
     /** The name of the group's room. It tells nothing about the secret. */
     readonly room: string,
     ticket: string,
-    boxes: Boxes
+    boxes: Boxes,
+    rules = memberRules
   ) {
     super()
-    Object.defineProperty(this, 'keys', { value: () => ({ ticket, boxes }) })
+    Object.defineProperty(this, 'keys', { value: () => ({ ticket, boxes, rules }) })
   }
 
   /** What a pub needs to hold the room. Its holder cannot read the group. */
@@ -92,6 +94,12 @@ export class Group extends Shown implements GroupPart {
     return { room: this.room }
   }
 
+  /** @internal Returns the same group, for a device that writes as several hosts. */
+  withOwnHosts(isOwnHost: Cautions['isOwnHost']): Group {
+    const { ticket, boxes, rules } = this.keys()
+    return new Group(this.room, ticket, boxes, { ...rules, isOwnHost })
+  }
+
   /** @internal */
   adapt(options: LoadOptions): CoreOptions {
     const { audit, roomDigest } = options
@@ -102,7 +110,8 @@ export class Group extends Shown implements GroupPart {
     if (roomDigest === 'cells') throw misuse("group excludes roomDigest: 'cells', whose checksum would reveal content")
     checkMember(options)
     this.checkRoom(options)
-    return { ...options, ...memberRules, net: this.room, key: this.ticket, audit: false, stamps: chosenStamps(options) ?? 'any' }
+    const { ticket, rules } = this.keys()
+    return { ...options, ...rules, net: this.room, key: ticket, audit: false, stamps: chosenStamps(options) ?? 'any' }
   }
 
   /** @internal */

@@ -187,8 +187,10 @@ export function takenError(): GossipError {
   return new GossipError('ERR_LOCKED', 'another tab has taken over the groups; this call changed nothing. Try again.')
 }
 
-async function optionsOf({ given }: Context, keys: Keys, room: string): Promise<RoomOptions> {
+async function optionsOf({ given, catalog }: Context, keys: Keys, room: string): Promise<RoomOptions> {
   const found = keys.get(room)
   if (found === undefined) throw misuse('this device has left the group')
-  return { ...await given.options?.(found.id), group: await openGroup(found.secret) }
+  const options = await given.options?.(found.id)
+  const group = await openGroup(found.secret)
+  return { ...options, group: group.withOwnHosts((host) => catalog.value.journals.some((row) => row.host === host)) }
 }

@@ -55,6 +55,22 @@ export const moveStories = {
     assert.deepEqual([await countNotes(cem, id), await cem.items(id)], [40, ['milk']])
   },
 
+  async "keeps saved writes before a second window's unsent ones when a full group moves"(world) {
+    await world.startPub({ quota: { bytesMax: 60_000 } })
+    const { ann, id, link } = await world.family()
+    const window = await ann.profile.window()
+    for (const { groups } of [ann, window]) groups.on('filling', ignore)
+    await window.add(id, 'tea')
+    await window.groups.ready(id)
+    await saveNotes(world, id, link)
+    await fill(window, id)
+    await world.sleep(3_000)
+    const cem = await (await world.person('cem')).tab()
+    await cem.groups.on('filling', ignore).join(await ann.groups.move(id))
+    await world.sleep(3_000)
+    assert.deepEqual([await countNotes(cem, id), await cem.items(id)], [40, ['milk', 'tea']])
+  },
+
   async "fetches the old room from the pub when the owner's store has a second peer"(world) {
     await world.startPub({ storeLimits: { batchBytes: 500 } })
     const { ann: { profile }, id, link } = await world.family()
