@@ -4,7 +4,8 @@
  * The new room is in the journal's `drops` until it is whole. So a crash leaves no part of a copy behind.
  */
 import { createSecret } from '../private/secret.js'
-import { checkSpace, groupIn, newGroup } from './catalog.js'
+import type { ActiveTab } from './active-tab.js'
+import { checkSpace, groupIn, newGroup, type GroupRow } from './catalog.js'
 import { invitationOf, type Invitation } from './invitation.js'
 import { timeoutMsDefault, type RemovalOptions } from './options.js'
 import { checkCopyable, copyValues, leftBehindError } from './pub/copy.js'
@@ -21,15 +22,25 @@ export async function copyGroup(tab: Tab, id: string, options: RemovalOptions): 
   for (;;) {
     const { own, room } = await tab.demand((active) => {
       const group = groupIn(catalog.value, id)
+      if (!discard && isFetching(active, group)) return false
       const hasAllTabs = active.own.journal.isReady(group.room) && active.siblings.coverage()(group.room)
       return hasAllTabs && !tab.lock.isTaken && { own: active.own, room: group.room }
-    }, { timeoutMs, outcome: 'nothing was changed' })
+    }, { timeoutMs, outcome: 'nothing was changed. With { discard: true }, a copy does not wait for the pub' })
     // A move may rename the room before this work has its turn.
     const errors = await own.exclusive(async () => (own.journal.isReady(room) ? copyRoom(own, room, next, discard) : null))
     if (errors === null) continue
     if (errors.length > 0) context.report(leftBehindError('copy', errors), id)
     return next.id
   }
+}
+
+/** Whether writes may be on their way from the pub. A group that was just joined is still empty. */
+function isFetching({ pub }: ActiveTab, { room, gone }: GroupRow): boolean {
+  const peer = pub.connection?.peer
+  if (peer === undefined || gone !== null || peer.fetched(room) !== null) return false
+  const survey = peer.survey()
+  const pending = survey.pendingOf(room)
+  return !survey.isInSync(room) && pending?.reason !== 'forbidden' && pub.errorOf(pending) === null
 }
 
 /** Resolves with the errors of the names that stay behind. */

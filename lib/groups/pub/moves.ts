@@ -168,6 +168,7 @@ export class Moves {
       const refusal = await refusalIn(requests.release(room))
       if (refusal !== null && refusalOf(refusal) !== 'unknown') this.context.report(refusal, id)
     }
+    this.parts.pub.retryOverQuota()
     await this.parts.own.update(({ groups }) => {
       for (const group of groups) group.replaced = group.replaced.filter((room) => !replaced.includes(room))
     })

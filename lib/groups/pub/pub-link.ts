@@ -1,9 +1,10 @@
 /**
  * Connects a tab's journal to the pub, and finds out how each group stands there.
  */
-import type { Standing } from '../../admission/messages.js'
+import { refusalOf, type Standing } from '../../admission/messages.js'
 import { PubRequests } from '../../admission/requests.js'
 import { GossipError, isGossipError, misuse } from '../../base/errors.js'
+import { ignore } from '../../base/pull.js'
 import type { RoomsConnection } from '../../rooms/connect.js'
 import type { PendingRoom } from '../../rooms/events.js'
 import type { RoomsStreamOptions } from '../../rooms/options.js'
@@ -29,9 +30,11 @@ const unreached: Survey = { pendingOf: () => null, isDelivered: () => false, isI
 export class PubLink {
   /** Null without the option `connect`. */
   readonly dialler: RoomsConnection | null = null
+  /** Called at the end of each session, with what the pub still lacks of the data from before it. */
+  onSessionEnd: (room: string, lacking: Vector) => void = ignore
   #connection: PubConnection | null = null
   readonly #wanted = new Set<string>()
-  /** The rooms whose answer the pub has called outdated. */
+  /** The rooms whose answer is outdated. */
   readonly #outdated = new Set<string>()
   #hasReportedToken = false
 
@@ -97,6 +100,13 @@ export class PubLink {
   restart(room: string): void {
     this.#want(room, false)
     this.#want(room, true)
+  }
+
+  /** Asks again for the groups that the quota `roomsMax` has kept out. Call it when a place has become free. */
+  retryOverQuota(): void {
+    for (const [room, { refusal }] of this.connection?.answers ?? []) {
+      if (refusalOf(refusal) === 'rooms') this.#outdated.add(room)
+    }
   }
 
   review(): void {

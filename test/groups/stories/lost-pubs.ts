@@ -184,6 +184,23 @@ export const lostPubStories = {
     assert.deepEqual([await ann.savedItems(fresh), await ann.savedItems(id)], [['milk', 'tea'], ['milk', 'old', 'tea']])
   },
 
+  async 'copies the whole group when the device has only just joined it'(world) {
+    const { link } = await world.family()
+    const bob = await (await world.person('bob')).tab()
+    assert.deepEqual(await itemsOfCopy(world, bob, await bob.groups.join(link)), ['milk'])
+  },
+
+  async 'repeats all moves without a pause when the owner has only the spare room for them'(world) {
+    const { ann, id } = await world.family()
+    const ids = [id, await ann.groups.create(), await ann.groups.create()]
+    for (const one of ids) await ann.groups.ready(one)
+    const backup = world.backUp()
+    for (const one of ids) await ann.groups.move(one)
+    await world.startPub({ restored: true, quota: { roomsMax: ids.length } }, backup)
+    await world.sleep(10_000)
+    assert.deepEqual(ids.map((one) => ann.row(one).state), ['saved', 'saved', 'saved'])
+  },
+
   async 'changes nothing when a copy meets another kind or a limit, unless it may discard'(world) {
     const { ann: { profile }, id } = await world.family()
     const ann = await profile.tab({ options: (one) => (one === id ? { kinds: [distinct] } : { limits: { bodyBytesMax: 500 } }) })
