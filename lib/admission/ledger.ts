@@ -29,6 +29,8 @@ export type RoomEntry = Readonly<{
   next: string | null
   /** A released room is still to be deleted. */
   data: 'kept' | 'released' | 'deleted'
+  /** Set if a replay or a merge has retired the room. No owner has fetched it, or has chosen to delete it. */
+  isUnfetched?: true
 }>
 
 /** One atomic step. Its entries replace those of the same names. With `admission`, each new room counts toward `dailyMax`. */

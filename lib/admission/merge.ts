@@ -74,7 +74,9 @@ function mergeRooms(base: Ledger, lost: Side, newer: Side): RoomEntry[] {
       if (ours.next !== theirs.next) rivals.push(...rivalsOf(theirs, newer, lost))
     }
   }
-  for (const entry of rivals) merged.set(entry.room, { ...entry, state: 'ended', ticket: null, next: null, data: 'released' })
+  for (const entry of rivals) {
+    merged.set(entry.room, { ...entry, state: 'ended', ticket: null, next: null, data: 'released', isUnfetched: true })
+  }
   return [...merged.values()]
 }
 

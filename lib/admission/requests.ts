@@ -54,6 +54,7 @@ export class PubRequests {
     this.isTokenInvalid = notes.includes('token')
     const standing: Standing = { state, isOwner: isOwner === true }
     if (notes.includes('listed')) standing.isListed = true
+    if (notes.includes('unfetched')) standing.isUnfetched = true
     return standing
   }
 

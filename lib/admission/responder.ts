@@ -159,6 +159,7 @@ export class Responder implements Extension {
     const notes: Note[] = []
     if (hasToken && asker() === null) notes.push('token')
     if (state === 'foreign' && rules.isListedAlone(room)) notes.push('listed')
+    if (rules.ledger.room(room)?.isUnfetched) notes.push('unfetched')
     this.#checker = asker
     this.#noteOwner(room, isOwner)
     answer(state, isOwner, ...notes)

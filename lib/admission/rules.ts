@@ -111,8 +111,8 @@ export class Rules {
     if (old.state === 'moved' && this.stateOf(old.id, last.room, last.isStored) === 'current') return null
     this.#checkReplacement(old, [...between, last])
     this.#checkCounts(asker, 'move', between.length + 1)
-    const retired = [this.#retired(old, 'moved', between[0] ?? last), ...passed(between, last, old.id, asker)]
-    return this.#admission(asker, old.id, last, retired)
+    const revived: RoomEntry = { ...this.#retired(old, 'moved', between[0] ?? last), isUnfetched: true }
+    return this.#admission(asker, old.id, last, [revived, ...passed(between, last, old.id, asker)])
   }
 
   release(asker: string | null, room: string): Change | null {
@@ -203,7 +203,7 @@ function current(room: string, id: string, owner: string, ticket: string | null)
 function passed(way: Candidate[], last: Candidate, id: string, owner: string): RoomEntry[] {
   return way.map(({ room }, i) => {
     const next = way[i + 1] ?? last
-    return { room, id, owner, ticket: null, state: 'moved', next: next.room, data: 'deleted' }
+    return { room, id, owner, ticket: null, state: 'moved', next: next.room, data: 'deleted', isUnfetched: true }
   })
 }
 

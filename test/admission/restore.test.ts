@@ -93,6 +93,17 @@ for (const [lost, newer, state] of merges) {
   })
 }
 
+test('marks the room of the losing move as unfetched when a merge ends it', async (t) => {
+  const script = new Script()
+  const server = script.start()
+  await script.play(server, `${backup}, move ann a b`)
+  script.storage.records.length = 2
+  await script.play(script.start(), 'move ann a c')
+  await server.owners()
+  const { ledger } = server.admissions.rules
+  t.deepEqual(['a', 'b', 'c'].filter((letter) => ledger.room(roomOf(letter))?.isUnfetched), ['c'])
+})
+
 test(
   'deletes an ended room again when a backup brings it back',
   Town.play(async (t, town) => {

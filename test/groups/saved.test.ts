@@ -76,6 +76,40 @@ story('keeps the copies of writer and reader when a restored pub has no space fo
   }
 })
 
+story("keeps a reader's copy when the connection ends just as a restored pub shows its lack", async (world) => {
+  const { ann, id, link } = await world.family()
+  const backup = world.backUp()
+  await ann.use(id, (store) => store.register('note').write('x'.repeat(10_000)))
+  await ann.groups.erase()
+  const bob = await world.member('bob', link)
+  bob.profile.setOnline(false)
+  await world.startPub({ restored: true, quota: { bytesMax: 10_000 } }, backup)
+  world.heard = ''
+  bob.thread.onStep = () => world.heard.includes('"c":') && bob.profile.setOnline(false)
+  bob.profile.setOnline(true)
+  await world.sleep(3_000)
+  await assert.rejects((await restartOffline(bob)).groups.erase(), unsent)
+})
+
+story("keeps a late member's copy when the owner has closed a revived room without fetching it", async (world) => {
+  const { ann, id, link } = await world.family()
+  const cem = await world.member('cem', link)
+  const backup = world.backUp()
+  cem.profile.setOnline(false)
+  const next = await ann.groups.move(id)
+  ann.profile.setOnline(false)
+  await world.losePub(backup)
+  cem.profile.setOnline(true)
+  await cem.add(id, 'late')
+  await cem.groups.ready(id)
+  ann.profile.setOnline(true)
+  await world.sleep(3_000)
+  await assert.rejects(cem.groups.erase(), { ...unsent, message: /new link/ })
+  await cem.groups.join(next)
+  await cem.groups.erase()
+  assert.deepEqual(await (await world.member('dan', next)).items(id), ['late', 'milk'])
+})
+
 for (const isOnline of [true, false]) {
   story(`logs out ${isOnline ? 'online' : 'offline'} when only this device refuses changes`, async (world) => {
     const { ann, id, link } = await world.family()

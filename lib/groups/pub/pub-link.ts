@@ -9,7 +9,7 @@ import type { RoomsConnection } from '../../rooms/connect.js'
 import type { PendingRoom } from '../../rooms/events.js'
 import type { RoomsStreamOptions } from '../../rooms/options.js'
 import type { RoomsPeer, Survey } from '../../rooms/port/peer.js'
-import type { RoomsStream } from '../../rooms/port/port.js'
+import type { RoomsStream, Vector } from '../../rooms/port/port.js'
 import { hasBeenOwner, isRetired, type GroupRow } from '../catalog.js'
 import { Jobs, type Context } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
@@ -139,6 +139,7 @@ export class PubLink {
     const { context } = this
     const requests = new PubRequests(stream, tokenOf(context.given))
     const peer = this.own.journal.port.watchPeer(stream, context.reviewSoon)
+    this.own.journal.port.watchSessionEnds(stream, (room, lacking) => this.onSessionEnd(room, lacking))
     this.#connection = { peer, requests, jobs: new Jobs(context, () => !peer.isOpen), answers: new Map() }
     const review = (): void => context.reviewIn(0)
     requests.admits.then(review, review)
@@ -189,7 +190,7 @@ export class PubLink {
   }
 
   /** Stores how a group stands. A retired room stays gone, whatever a pub says later. */
-  async record(id: string, room: string, { state, isOwner }: Standing): Promise<void> {
+  async record(id: string, room: string, { state, isOwner, isUnfetched }: Standing): Promise<void> {
     const gone = state === 'current' || state === 'unknown' || state === 'unsupported' ? null : state
     const known = this.context.catalog.find(id)
     if (known?.gone === gone && known.isOwner === isOwner) return
@@ -199,6 +200,7 @@ export class PubLink {
       if (hasBeenOwner(group)) group.wasOwner = true
       group.isOwner = isOwner
       group.gone = gone
+      if (isUnfetched) group.isLacking = true
     })
   }
 }

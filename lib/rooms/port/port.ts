@@ -3,7 +3,7 @@
  * test/repository/layers.ts keeps them from reaching further.
  */
 import type { Store } from '../../host/store/store.js'
-import { measure, type Measure } from '../loads/writes.js'
+import { measure, type Measure, type Vector } from '../loads/writes.js'
 import type { RoomsStreamOptions } from '../options.js'
 import type { OpenRoom, Rooms } from '../rooms.js'
 import type { RoomsStream } from '../wire/rooms-stream.js'
@@ -67,5 +67,10 @@ export class RoomsPort {
   watchPeer(stream: RoomsStream, onProgress: () => void): RoomsPeer {
     stream.watch(onProgress)
     return new RoomsPeer(this.#rooms, stream)
+  }
+
+  /** Calls `onEnd` at the end of each session of a stream, with the last answer of `RoomsPeer.lacking`. */
+  watchSessionEnds(stream: RoomsStream, onEnd: (name: string, lacking: Vector) => void): void {
+    stream.link.watchShuts(({ name, session }) => onEnd(name, session?.writes.lacking() ?? {}))
   }
 }
