@@ -116,7 +116,6 @@ export function numberFlag(flags: string, description: string, min = 1): Option 
 export function sizeFlag(flags: string, description: string): Option {
   return flag(flags, description).argParser((text) => {
     const typed = text.trim()
-    if (/^[1-9]\d{0,2}$/.test(typed)) throw new InvalidArgumentError(`Add the unit: ${typed}MB, or ${typed}B if you mean bytes.`)
     const bytes = /^\d+$/.test(typed) ? Number(typed) : bytesIn(typed)
     if (Number.isSafeInteger(bytes) && bytes > 0) return bytes
     throw new InvalidArgumentError('It takes a size above zero, like 32MB, 1.5GiB or 500000.')

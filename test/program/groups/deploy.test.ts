@@ -118,9 +118,9 @@ test('takes sizes with units, and refuses those that can mean two things', async
   t.throws(() => limitsOf(['timeoutMs=5m']), /--limit/)
   const { journal } = filesOf('')
   await says(t, ['token', 'issue', 'ann', '--room-bytes-max', '1GiB', '--journal', journal])
-  t.match((await run(['token', 'quota', 'ann', '--room-bytes-max', '32', '--journal', journal])).err, /32MB/)
+  t.match((await run(['token', 'issue', 'bob', '--room-bytes-max', '32', '--journal', journal])).err, /32MB/)
   const { owners } = JSON.parse(await says(t, ['token', 'list', '--json', '--journal', journal])) as { owners: Owner[] }
-  t.equal(owners[0]?.quota.bytesMax, 2 ** 30)
+  t.deepEqual(owners.map(({ quota }) => quota.bytesMax), [2 ** 30, 32])
 })
 
 test('replaces the token when a name reads the same, and names the owner when it is only alike', async (t) => {
