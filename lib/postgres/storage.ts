@@ -15,7 +15,6 @@ import { upgrade } from './sql/install.js'
 import { labelOf, sourceOf, type PostgresPool } from './sql/pools.js'
 import { Tables } from './sql/tables.js'
 import { DatabaseUrl } from './url/database-url.js'
-import type { TlsMode } from './url/tls-mode.js'
 
 /** The options of `roomsInPostgres`. */
 export type PostgresOptions = {
@@ -51,7 +50,7 @@ export class PostgresStorage {
   /** @internal Names the database, without a password. */
   readonly label: string
   /** @internal Null for the application's pool. */
-  readonly tls: TlsMode | null
+  readonly url: DatabaseUrl | null
   /** @internal The caller must close the result. A closure, so that no printed object shows the URL. */
   readonly connect: (canCreate?: boolean) => Promise<Database>
   /** @internal */
@@ -60,12 +59,11 @@ export class PostgresStorage {
   /** @internal */
   constructor(given: string | PostgresPool, settings: Partial<Settings>) {
     const source = sourceOf(given)
-    const url = source instanceof DatabaseUrl ? source : null
+    this.url = source instanceof DatabaseUrl ? source : null
     this.label = labelOf(source)
-    this.tls = url?.tls ?? null
     this.settings = { ...defaults, ...settings }
     this.connect = (canCreate = true) => Database.open(source, this.settings, canCreate)
-    for (const doubt of url?.doubts ?? []) warn(`the URL of PostgreSQL (${this.label}): ${doubt}`)
+    for (const doubt of this.url?.doubts ?? []) warn(`the URL of PostgreSQL (${this.label}): ${doubt}`)
   }
 
   /** @internal `createRooms` calls it. */

@@ -132,7 +132,9 @@ export class PubDatabase implements PubStorage {
   /** Logs the schema, and how the connection is protected. */
   describeIn(log: Log): void {
     const { schema } = this.journal.settings
-    const tls = this.journal.tls ?? 'unset'
+    const asked = this.journal.url?.tls ?? 'unset'
+    const isCheckOff = asked.startsWith('verify-') && process.env['NODE_TLS_REJECT_UNAUTHORIZED'] === '0'
+    const tls = isCheckOff ? 'no-verify' : asked
     log.say('database', { schema, tls }, `it uses the schema ${schema}; its connection to the database has ${tlsTexts[tls]}`)
   }
 

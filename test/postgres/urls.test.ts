@@ -51,7 +51,7 @@ test('checks certificates as pg 8 does, for each mix of its parameters', { skip 
 test('turns TLS on, and warns, when a URL asks for it in a way that pg ignores', (t) => {
   const separators = ['?', ';', '&amp;', '& '].map((sign) => `pgbouncer=true${sign}sslmode=verify-full`)
   const names = ['sslMode=require', 'ssl-mode=REQUIRED', 'SSL Mode=Require', 'requiressl=1', 'tls=true', 'sslaccept=strict']
-  for (const query of [...separators, ...names, '?sslmode=require', 'application_name=pub?ssl=true']) {
+  for (const query of [...separators, ...names, '?sslmode=require', 'application_name=pub?ssl=true', 'channel_binding=require']) {
     t.equal(read(query).tls, 'verify-full', query)
     t.notDeepEqual(read(query).doubts, [], query)
   }
@@ -59,10 +59,17 @@ test('turns TLS on, and warns, when a URL asks for it in a way that pg ignores',
   t.end()
 })
 
+test('gives up no mode that pg would use when a connection fails', (t) => {
+  for (const one of [read('sslmode=require'), read('ssl=true&tls=true'), read('sslMode=require', { PGSSLMODE: 'require' })]) {
+    one.noteTlsFailure('verify-full', 'self-signed certificate')
+    t.equal(one.tls, 'verify-full')
+  }
+  t.end()
+})
+
 test('takes the parameters that hosting services print, without a warning', (t) => {
   const modes = {
-    'sslmode=require&channel_binding=require&options=endpoint%3Dep-1': 'verify-full',
-    'channel_binding=require': 'verify-full',
+    'sslmode=require&options=endpoint%3Dep-1': 'verify-full',
     'sslmode=require&supa=base-pooler.x&pgbouncer=true': 'verify-full',
     'sslmode=require&sslrootcert=system&uselibpqcompat=true': 'verify-full',
     'ssl=require': 'verify-full',
@@ -83,6 +90,8 @@ test('warns of what has no effect, and shows no password', (t) => {
     'schema=staging': /--schema/,
     'options=-c%20search_path%3Dstaging': /--schema/,
     'dbname=other': /dbname.*path/,
+    'sslmode=require&channel_binding=require': /channel_binding/,
+    'pgbouncer=true?sslmode=require': /join them with &$/,
     'connect_timeout=10': /connect_timeout/,
     'sslmode=requrie': /sslmode/,
     'sslcert=ca.pem': /sslrootcert/,

@@ -7,6 +7,7 @@ import { hasCalls } from '../../base/option-rules.js'
 import { ignore } from '../../base/pull.js'
 import { realTime } from '../../base/time.js'
 import { DatabaseUrl } from '../url/database-url.js'
+import { isTlsFailure } from './failures.js'
 
 /** What the rooms need of a `Pool` of the package `pg`. */
 export type PostgresPool = { query(text: string, values?: unknown[]): Promise<{ rows: unknown[] }> }
@@ -55,6 +56,8 @@ export async function openPool(source: Source, options: PoolOptions): Promise<Op
     return { query: (text, values) => within(timeoutMs, source.query(text, values)), isStalled: false, end: async () => {} }
   }
   const pg = await loadPg()
+  // A trial must not replace the application's own check of certificates.
+  if (pg.defaults.ssl) source.endTlsTrials()
   const configOf = source.openConfig()
   // Each connection reads the certificates again, because they may have been renewed.
   class Client extends pg.Client {
@@ -73,7 +76,7 @@ export async function openPool(source: Source, options: PoolOptions): Promise<Op
   })
   // The pool replaces an idle connection that breaks. A lasting failure fails the next statement.
   pool.on('error', ignore)
-  return new OwnPool(pool, options)
+  return new OwnPool(pool, source, options)
 }
 
 class OwnPool implements OpenPool {
@@ -81,7 +84,7 @@ class OwnPool implements OpenPool {
   /** The connections whose statements have timed out, and have not ended. */
   readonly #late = new Set<PoolClient>()
 
-  constructor(pool: Pool, private readonly options: PoolOptions) {
+  constructor(pool: Pool, private readonly url: DatabaseUrl, private readonly options: PoolOptions) {
     this.#pool = pool
   }
 
@@ -90,7 +93,7 @@ class OwnPool implements OpenPool {
   }
 
   async query(text: string, values?: unknown[]): Promise<{ rows: unknown[] }> {
-    const client = await this.#pool.connect()
+    const client = await this.#connect()
     const statement = client.query(text, values)
     try {
       const result = await within(this.options.timeoutMs, statement)
@@ -107,6 +110,16 @@ class OwnPool implements OpenPool {
   /** Idle connections do not keep the process alive, so the timer must do that until they have ended. */
   end(): Promise<void> {
     return within(this.options.timeoutMs, this.#pool.end()).catch(ignore)
+  }
+
+  /** Tries again if the URL has given up the mode of TLS that failed. */
+  #connect(): Promise<PoolClient> {
+    const tried = this.url.tls
+    return this.#pool.connect().catch((error: Error) => {
+      if (isTlsFailure(error)) this.url.noteTlsFailure(tried, error.message)
+      if (this.url.tls === tried) throw error
+      return this.#connect()
+    })
   }
 
   /**
@@ -127,7 +140,7 @@ class OwnPool implements OpenPool {
   }
 }
 
-async function loadPg(): Promise<Pick<typeof import('pg'), 'Client' | 'Pool'>> {
+async function loadPg(): Promise<Pick<typeof import('pg'), 'Client' | 'Pool' | 'defaults'>> {
   try {
     return (await import('pg')).default
   } catch (cause) {

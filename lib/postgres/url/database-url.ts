@@ -2,22 +2,26 @@
  * Checks the URL of a database, and turns it into the settings of `pg`.
  */
 import { misuse } from '../../base/errors.js'
+import { warn } from '../../base/warn.js'
 import { doubtsAbout } from './doubts.js'
 import { readTlsOptions, type TlsOptions } from './tls-files.js'
-import { tlsModeOf, tlsParameters, type Query, type TlsMode } from './tls-mode.js'
+import { tlsModeOf, tlsParameters, tlsTrialsOf, type Query, type TlsMode } from './tls-mode.js'
 
-export type ConnectionConfig = { connectionString: string; ssl: TlsOptions | false | undefined; enableChannelBinding: boolean }
+export type ConnectionConfig = { connectionString: string; ssl: TlsOptions | false | undefined }
 
 /** Only its private fields hold the password, so no printed object shows that. */
 export class DatabaseUrl {
   /** Names the database for messages. */
   readonly label: string
-  readonly tls: TlsMode
   /** A sentence for each part of the URL that may not do what its writer expects. */
   readonly doubts: string[]
   readonly #query: Query
   /** The URL without its parameters of TLS, whose meanings differ between versions of `pg`. */
   readonly #plainText: string
+  /** What `pg` would do with the URL. No connection gets less. */
+  readonly #leastTls: TlsMode
+  /** Safer modes that have not failed yet, the safest first. */
+  #tlsTrials: TlsMode[]
 
   /** @throws GossipError `ERR_OPTION` */
   constructor(given: string, env: NodeJS.ProcessEnv = process.env) {
@@ -26,10 +30,31 @@ export class DatabaseUrl {
     const query = new Map(url.searchParams)
     const others = new URLSearchParams([...query].filter(([name]) => !tlsParameters.has(name)))
     this.label = labelOf(url, query, env)
-    this.tls = tlsModeOf(query, env)
+    this.#leastTls = tlsModeOf(query, env)
+    this.#tlsTrials = tlsTrialsOf(query, this.#leastTls)
     this.doubts = doubtsAbout(text, query, env)
     this.#query = query
     this.#plainText = `${text.replace(/[?#].*/s, '')}?${others}`
+  }
+
+  /** The mode of the next connection. */
+  get tls(): TlsMode {
+    return this.#tlsTrials[0] ?? this.#leastTls
+  }
+
+  /** Gives up a mode, and warns, if that mode is on trial. */
+  noteTlsFailure(mode: TlsMode, why: string): void {
+    if (mode !== this.#tlsTrials[0]) return
+    this.#tlsTrials.shift()
+    const result = this.tls === 'no-verify' ? "the database's certificate is NOT CHECKED" : 'its connections are NOT ENCRYPTED'
+    warn(
+      `the URL of PostgreSQL (${this.label}) asks for TLS without a valid sslmode, and ${mode} has failed: ${why}. ` +
+        `From now on, ${result}. Give the database a trusted certificate, and set sslmode=verify-full`
+    )
+  }
+
+  endTlsTrials(): void {
+    this.#tlsTrials = []
   }
 
   /**
@@ -38,7 +63,6 @@ export class DatabaseUrl {
    * @throws GossipError `ERR_CERTIFICATE` if a file of the URL cannot be used.
    */
   openConfig(): () => ConnectionConfig {
-    const enableChannelBinding = this.#query.get('channel_binding') === 'require'
     let ssl = readTlsOptions(this.tls, this.#query)
     return () => {
       try {
@@ -46,7 +70,7 @@ export class DatabaseUrl {
       } catch {
         // A file is being replaced. Its last content serves meanwhile.
       }
-      return { connectionString: this.#plainText, ssl, enableChannelBinding }
+      return { connectionString: this.#plainText, ssl }
     }
   }
 }

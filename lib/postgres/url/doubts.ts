@@ -10,12 +10,15 @@ import { modesByWord, tlsParameters, type Query } from './tls-mode.js'
 /** What `pg` reads besides TLS. */
 const used: ReadonlySet<string> = new Set([
   ...['host', 'port', 'user', 'password', 'options', 'application_name', 'fallback_application_name', 'client_encoding'],
-  ...['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout', 'query_timeout'],
-  ...['sslnegotiation', 'channel_binding']
+  ...['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout', 'query_timeout', 'sslnegotiation']
 ])
 
 /** Parameters that ask for what holds anyway, or only label a connection. */
-const met = /^(pgbouncer=true|gssencmode=disable|sslsni=1|target_session_attrs=(read-write|primary)|supa=[\w.-]*)$/
+const met =
+  /^(pgbouncer=true|channel_binding=(disable|prefer)|gssencmode=disable|sslsni=1|target_session_attrs=(read-write|primary)|supa=[\w.-]*)$/
+
+/** Finds a further parameter inside a value. */
+const wrongSeparator = /[?;]\w+=/
 
 const ofSchema = 'the option schema, or the flag --schema, names the schema. Rooms do not move to another one by themselves'
 
@@ -23,6 +26,7 @@ const advice: readonly (readonly [name: RegExp, text: string])[] = [
   [/^(schema|currentSchema|search_path)$/i, ofSchema],
   [/^(dbname|database|db)$/i, "the URL's path names the database"],
   [/^(hostaddr|service|socket)$/i, 'write the address as the host'],
+  [/^channel_binding$/, 'remove it, and let sslmode=verify-full protect the login'],
   [/^sslcrl/, 'revoked certificates are accepted'],
   [/ssl|tls|encrypt/i, 'TLS is set by sslmode, sslrootcert, sslcert and sslkey, joined by &']
 ]
@@ -34,7 +38,7 @@ export function doubtsAbout(text: string, query: Query, env: NodeJS.ProcessEnv):
 function* formDoubts(text: string, query: Query): Generator<string> {
   if (/^\w+:\/\/[^/?]*@[^/?]*@/.test(text)) yield 'psql and pg_dump misread an @ in the user or password: write it as %40'
   if (text.includes('#')) yield 'all behind the # is ignored: join parameters with &, and write a # as %23'
-  if ([...query.values()].some((value) => /[?;]\w+=/.test(value)))
+  if ([...query.values()].some((value) => wrongSeparator.test(value)))
     yield 'a second ? or a ; separates no parameters: join them with &'
   if (query.get('options')?.includes('search_path')) yield `search_path has no effect: ${ofSchema}`
 }
@@ -58,7 +62,8 @@ function* unknownNames(query: Query): Generator<string> {
   // An unescaped & makes the rest of a password look like a name.
   let isBehindPassword = false
   for (const [name, value] of query) {
-    const isKnown = used.has(name) || tlsParameters.has(name) || met.test(`${name}=${value}`)
+    const [ownValue] = value.split(wrongSeparator)
+    const isKnown = used.has(name) || tlsParameters.has(name) || met.test(`${name}=${ownValue}`)
     const [, remedy = 'remove it'] = advice.find(([pattern]) => pattern.test(name)) ?? []
     if (!isKnown) yield `${isBehindPassword ? 'a parameter behind the password' : name} is not supported: ${remedy}`
     isBehindPassword ||= /password|pwd/i.test(name)

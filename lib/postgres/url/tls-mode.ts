@@ -31,14 +31,26 @@ const request = /((ssl|tls)[-_ ]?(mode|accept)?|encrypt|channel_binding) *= *(tr
 
 /** @throws GossipError `ERR_OPTION` */
 export function tlsModeOf(query: Query, env: NodeJS.ProcessEnv): TlsMode {
+  return statedModeOf(query) ?? modesByWord.get(env['PGSSLMODE'] ?? '') ?? 'unset'
+}
+
+/**
+ * Returns the modes to try first, if a URL asks for TLS only in a way that `pg` ignores.
+ *
+ * A deployment may have run with such a URL, and without TLS. So the request must not stop it.
+ */
+export function tlsTrialsOf(query: Query, mode: TlsMode): TlsMode[] {
+  const isPlainByDefault = statedModeOf(query) === null && (mode === 'unset' || mode === 'disable')
+  return isPlainByDefault && hasOddRequest(query) ? ['verify-full', 'no-verify'] : []
+}
+
+function statedModeOf(query: Query): TlsMode | null {
   const word = query.get('sslmode')
   if (word) return modeOfWord(word, query)
   if (files.some((name) => query.get(name))) return 'verify-full'
   const ssl = query.get('ssl')
   if (ssl !== undefined) return modeOfSwitch(ssl)
-  if (query.get('sslnegotiation') === 'direct') return 'verify-full'
-  const ofEnvironment = modesByWord.get(env['PGSSLMODE'] ?? '') ?? 'unset'
-  return ofEnvironment !== 'no-verify' && hasOddRequest(query) ? 'verify-full' : ofEnvironment
+  return query.get('sslnegotiation') === 'direct' ? 'verify-full' : null
 }
 
 function modeOfWord(word: string, query: Query): TlsMode {

@@ -1,7 +1,9 @@
 /**
  * Tests the settings of TLS at a database whose certificate names `localhost`, and has a private authority.
  */
+import { execFileSync } from 'node:child_process'
 import { createPrivateKey, X509Certificate } from 'node:crypto'
+import pg from 'pg'
 import test from 'tape'
 import { roomsInPostgres } from '../../../lib/postgres/index.js'
 import { warningsIn } from '../../postgres/warnings.js'
@@ -39,7 +41,7 @@ test('connects as the URL asks, or names a cure that works', { skip: skip || ski
   t.equal(await byName('ssl=false'), 'plain')
   t.match(await byName('', 'strict:hush'), /sslmode=verify-full/)
   t.equal(await byName(`channel_binding=require&sslrootcert=${file}`, 'strict:hush'), 'TLS')
-  for (const query of ['ssl=require', 'sslmode=require', 'sslrootcert=system', 'pgbouncer=true?sslmode=verify-full']) {
+  for (const query of ['ssl=require', 'sslmode=require', 'sslrootcert=system']) {
     t.match(await byName(query), /^ERR_CERTIFICATE.*sslmode=no-verify/, query)
   }
   t.equal(await byName('sslmode=no-verify'), 'TLS')
@@ -65,4 +67,46 @@ test('connects as the URL asks, or names a cure that works', { skip: skip || ski
   const files = `sslrootcert=${file}&sslcert=${cluster.write('own.pem', own.cert)}&sslkey=${cluster.write('own.key', locked)}`
   t.match(await byName(files, 'holder'), /^ERR_CERTIFICATE.*sslpassword/)
   t.equal(await byName(`${files}&sslpassword=hush`, 'holder'), 'TLS')
+})
+
+test('runs and warns when the database cannot meet a request that pg ignores', { skip: skip || skipTls }, async (t) => {
+  const warnings = warningsIn(t)
+  const cluster = await Cluster.start()
+  t.teardown(() => cluster.stop())
+  const misspelt = `${cluster.url}?pgbouncer=true?sslmode=verify-full`
+  const restartWith = async (settings: string): Promise<void> => {
+    await cluster.stop()
+    cluster.write('postgresql.auto.conf', settings)
+    await cluster.start()
+  }
+  t.equal(await outcomeOf(misspelt), 'plain', 'a database without TLS')
+  t.match(warnings.splice(0).join(), /NOT ENCRYPTED/)
+  t.match(await outcomeOf(`${cluster.url}?sslmode=require&sslMode=require`), /^ERR_CERTIFICATE/, 'a proper request holds')
+
+  // No login can be bound to a certificate of this kind.
+  const pem = cluster.write('server.pem', '')
+  execFileSync('openssl', ['req', '-x509', '-newkey', 'ed25519', '-nodes', '-subj', '/CN=db', '-keyout', pem, '-out', pem], {
+    stdio: 'ignore'
+  })
+  await cluster.sql("create user strict superuser password 'hush'; create user plain superuser")
+  cluster.write('pg_hba.conf', 'host all test all trust\nhostssl all strict all scram-sha-256\nhostnossl all plain all trust')
+  await restartWith("ssl = on\nssl_cert_file = 'server.pem'\nssl_key_file = 'server.pem'")
+  t.equal(await outcomeOf(misspelt), 'TLS', 'a self-signed certificate')
+  t.match(warnings.splice(0).join(), /NOT CHECKED/)
+  t.equal(await outcomeOf(misspelt.replace('test@', 'plain@')), 'plain', 'a user that may not use TLS')
+  t.equal(await outcomeOf(`${cluster.url.replace('test@', 'strict:hush@')}?sslmode=no-verify&channel_binding=require`), 'TLS')
+
+  pg.defaults.ssl = { ca: new Authority().of('other').ca }
+  t.match(await outcomeOf(misspelt), /^ERR_CERTIFICATE/, "the application's own check holds")
+  pg.defaults.ssl = false
+
+  const storage = roomsInPostgres(misspelt)
+  const database = await storage.connect()
+  await cluster.stop()
+  await storage.connect().catch(() => {})
+  t.equal(storage.url?.tls, 'no-verify', 'an outage gives up nothing')
+  await restartWith('ssl = off')
+  await Promise.all([1, 2, 3].map(() => database.query('select')))
+  t.equal(storage.url?.tls, 'unset', 'a failover to a database without TLS')
+  await database.close()
 })
