@@ -13,6 +13,9 @@ type Extras = {
   expectRelease?(name: string, released: Promise<void>): void
 }
 
+/** A group that is gone or left refuses writes. But if a cleanup throws, React unmounts the whole page. */
+type HeldStore = { close(): Promise<void>; pauseGuard?(isPaused: boolean): void }
+
 /** How the opening of a room has ended. */
 export type Opened<Store> = { rooms: RoomOpener<Store>; name: string } & ({ store: Store } | { error: unknown })
 
@@ -44,9 +47,11 @@ export class RoomResult<Store> {
   }
 }
 
-export class RoomHold<Store extends { close(): Promise<void> }> {
+export class RoomHold<Store extends HeldStore> {
   #state: 'held' | 'released' | 'ended' = 'held'
   #opening: Promise<Store>
+  /** The store that was shown last. */
+  #store: Store | null = null
 
   /** @param show gets each result, and null when it is no longer valid */
   constructor(
@@ -65,12 +70,14 @@ export class RoomHold<Store extends { close(): Promise<void> }> {
   keep(rooms: unknown, name: unknown): boolean {
     if (this.#state === 'ended' || rooms !== this.rooms || name !== this.name) return false
     this.#state = 'held'
+    this.#store?.pauseGuard?.(false)
     return true
   }
 
   /** Closes the store after the cleanups of child components, which may still write. */
   release(): void {
     this.#state = 'released'
+    this.#store?.pauseGuard?.(true)
     const released = Promise.resolve().then(async () => {
       if (this.#state !== 'released') return
       this.#state = 'ended'
@@ -85,7 +92,9 @@ export class RoomHold<Store extends { close(): Promise<void> }> {
     const { rooms, name } = this
     const opening = rooms.open(name)
     const show = (opened: Opened<Store>): void => {
-      if (this.#state === 'held' && this.#opening === opening) this.show(opened)
+      if (this.#state !== 'held' || this.#opening !== opening) return
+      if ('store' in opened) this.#store = opened.store
+      this.show(opened)
     }
     opening.then((store) => show({ rooms, name, store }), (error: unknown) => show({ rooms, name, error }))
     return opening
@@ -98,6 +107,7 @@ export class RoomHold<Store extends { close(): Promise<void> }> {
 
   readonly #reopen = (name: string): void => {
     if (name !== this.name) return
+    this.#store?.pauseGuard?.(true)
     // React queues a microtask for its cleanups, which must come before that of the close.
     this.show(null)
     void this.#close()

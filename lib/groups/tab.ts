@@ -302,6 +302,10 @@ export class Tab {
     journal.rooms.on('change', () => listener.publish())
     journal.rooms.on('clock', (alarm) => listener.clock(alarm))
     journal.rooms.on('filling', (alarm, room) => withId(room, (id) => listener.filling(alarm, id)))
-    journal.onInterrupt = (room) => withId(room, (id) => listener.interrupted(id))
+    journal.onInterrupt = (room) => {
+      withId(room, (id) => listener.interrupted(id))
+      // A group that was left or erased gets no `reopen`. The list makes a page unmount it before its stores close.
+      listener.publish()
+    }
   }
 }

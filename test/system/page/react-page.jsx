@@ -66,6 +66,12 @@ function App({ rooms, first }) {
   )
 }
 
+function Listed({ groups }) {
+  return useValue(groups.list).map(({ id }) => (
+    <Room key={id} rooms={groups} name={id}>{(store) => <Form store={store} id="listed" />}</Room>
+  ))
+}
+
 const groupsOf = (journal) => createGroups({ journal, parts: { query }, connect: '/', confirmMove: () => true })
 
 /** Lets another device move the group, and follows its new link once the group is gone here. */
@@ -92,4 +98,13 @@ function render() {
   )
 }
 
-Object.assign(globalThis, { followMove, render, seen, start, $: (selector) => document.querySelector(selector) })
+function renderListed() {
+  createRoot(document.body.appendChild(document.createElement('main'))).render(
+    <StrictMode>
+      <h1>Groups</h1>
+      <Listed groups={globalThis.rooms} />
+    </StrictMode>
+  )
+}
+
+Object.assign(globalThis, { followMove, render, renderListed, seen, start, $: (selector) => document.querySelector(selector) })

@@ -137,3 +137,19 @@ test('keeps a draft when a silent tab has lost its journal, but not for another 
     await holds(tab, "$('#kept')?.value === ''")
   }
 })
+
+for (const run of runs.filter(({ kind }) => kind === 'chromium')) {
+  test(`keeps a page of React ${run.version} when a cleanup writes to a group that goes`, { skip: skipOf(run) }, async (t) => {
+    const { browser, url } = await start(t, run)
+    const tab = await tabAt(browser, url)
+    const endings = ['rooms.leave(id)', 'rooms.end(id).then(() => rooms.close())', 'rooms.erase()']
+    for (const [i, ending] of endings.entries()) {
+      await tab.reload()
+      await tab.evaluate(`start('groups${i}').then(renderListed).then(() => rooms.ready(id))`)
+      await tab.waitForSelector('#listed')
+      await tab.evaluate(`seen.cleanups = 0, ${ending}`)
+      await holds(tab, "!$('#listed')")
+      t.deepEqual(await tab.evaluate("[seen.thrown ?? '', seen.cleanups, !!$('h1')]"), ['', 1, true], ending)
+    }
+  })
+}
