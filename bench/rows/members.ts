@@ -29,6 +29,7 @@ const parts = {
   memory: 'resident memory, MB',
   back: 'all have a new write after kill -9, s',
   backCpu: 'CPU of the pub until then, s',
+  pings: 'longest turn of the pings alone, ms',
   scrape: 'longest turn of a scrape and a search, ms',
   admission: 'longest turn of 100 admissions, ms'
 }
@@ -92,19 +93,21 @@ async function measure(site: Site, count: number): Promise<Record<string, number
   }
 }
 
-/** The members stay connected, but are paused, so that their own frames do not count. */
+/** The members stay connected, but are paused, so that their frames do not count. The pub's pings go on. */
 async function measureTurns(site: Site, pub: Host<PubDeeds>, crowds: Host<CrowdDeeds>[]): Promise<Record<string, number>> {
   // The pub shares a survey for some time, and the next scrape must make a new one.
   await setTimeout(site.bench.size(30_000, 3_000))
   for (const crowd of crowds) crowd.signal('SIGSTOP')
   await setTimeout(1_000)
   await pub.do('longestTurn')
+  await setTimeout(6_000)
+  const pingsMs = await pub.do('longestTurn')
   const admitted = await site.metric('rooms_admitted')
   await site.get('rooms?search=owner7')
   const scrapeMs = await pub.do('longestTurn')
   await site.admit(Array.from({ length: 100 }, unusedKey))
   while (await site.metric('rooms_admitted') === admitted) await setTimeout(1_000)
-  return { [parts.scrape]: scrapeMs, [parts.admission]: await pub.do('longestTurn') }
+  return { [parts.pings]: pingsMs, [parts.scrape]: scrapeMs, [parts.admission]: await pub.do('longestTurn') }
 }
 
 /** `secrets` has one entry for each member. */

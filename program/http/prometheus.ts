@@ -1,12 +1,16 @@
 /**
  * Writes metrics in the text format of Prometheus, with those that every host has.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Registry } from 'prom-client'
 import { version } from '../common/version.js'
 import type { Expiry } from '../host/certificates.js'
 
 /** One sample of a metric. */
 type Reading = { labels: Record<string, string>; value: number }
+
+/** The default metrics of prom-client, and ours. */
+type Registries = { ofProcess: Registry; registry: Registry }
 
 /** Adds one metric. */
 export type Add = (name: string, help: string, labelNames: readonly string[], read: () => Reading[] | Promise<Reading[]>) => void
@@ -17,13 +21,15 @@ export function scraperOf(
   expiry: () => Expiry | null,
   define: (add: Add) => void
 ): () => Promise<{ type: string; text: string }> {
-  let made: Promise<Registry> | null = null
-  const make = async (): Promise<Registry> => {
+  let made: Promise<Registries> | null = null
+  const make = async (): Promise<Registries> => {
     const { collectDefaultMetrics, Gauge, Registry } = await import('prom-client')
     const registry = new Registry()
     const add = adder(registry, Gauge)
     registry.setDefaultLabels({ host })
-    collectDefaultMetrics({ register: registry })
+    const ofProcess = new Registry()
+    ofProcess.setDefaultLabels({ host })
+    collectDefaultMetrics({ register: ofProcess })
     add('info', 'Always 1; the label says which version runs.', ['version'], () => [{ labels: { version }, value: 1 }])
     // Without a label, prom-client would report 0 when there is no certificate.
     add(
@@ -35,16 +41,23 @@ export function scraperOf(
       }
     )
     define(add)
-    return registry
+    return { ofProcess, registry }
   }
   return async () => {
     made ??= make().catch((error: unknown) => {
       made = null
       throw error
     })
-    const registry = await made
+    const { ofProcess, registry } = await made
+    const texts: string[] = []
+    // Several of these walk all sockets, so each gets a turn of its own.
+    for (const { name } of ofProcess.getMetricsAsArray()) {
+      await nextTurn()
+      texts.push(await ofProcess.getSingleMetricAsString(name))
+    }
+    texts.push(await registry.metrics())
     // Before the first sample, prom-client writes "Nan", or the largest int64 as the minimum.
-    return { type: registry.contentType, text: (await registry.metrics()).replace(/ (?:Nan|9223372036\.\d+)$/gm, ' NaN') }
+    return { type: registry.contentType, text: texts.join('\n\n').replace(/ (?:Nan|9223372036\.\d+)$/gm, ' NaN') }
   }
 }
 
