@@ -1,7 +1,7 @@
 /**
  * Implements a pub of private groups: rooms that exist by admission. See docs/pub.md.
  */
-import { GossipError, misuse } from '../base/errors.js'
+import { misuse } from '../base/errors.js'
 import { withLimits, type GivenLimits } from '../base/limits.js'
 import { call, checkOptions, hasCalls, whole, type Rule } from '../base/option-rules.js'
 import { ignore } from '../base/pull.js'
@@ -93,12 +93,10 @@ export class Pub extends Operator {
     return stream
   }
 
-  /** @internal An operator who lists tickets may have removed some, so strays are then no error. */
+  /** @internal An operator who lists tickets may have removed some, so strays then cause no warning. */
   async checkStoredRooms(hasTickets: boolean): Promise<void> {
     this.strays = await this.upkeep.checkStoredRooms()
-    if (hasTickets || this.strays.length === 0) return
-    // The caller first gets to add its listener.
-    this.rooms.time.after(0, () => this.upkeep.report(new GossipError('ERR_JOURNAL', sentenceOnStrays(this.strays))))
+    if (!hasTickets && this.strays.length > 0) warn(sentenceOnStrays(this.strays))
   }
 
   /** Closes the rooms and their streams. Rejects as `rooms.close` does. */

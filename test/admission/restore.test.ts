@@ -132,14 +132,18 @@ test(
 )
 
 test(
-  'reports it when it starts with rooms whose admissions are gone',
+  'warns when it starts with rooms whose admissions are gone',
   Town.play(async (t, town) => {
     const [a] = await newKeys()
     const level = new MemoryLevel()
     await storeRoom(level, a)
+    const warnings: string[] = []
+    const hear = ({ message }: Error): void => void warnings.push(message)
+    process.on('warning', hear)
+    t.teardown(() => void process.off('warning', hear))
     const pub = await town.pub({ journal: journalsInLevel(level) })
-    await eventually(() => town.errors.length > 0)
-    t.match(String(town.errors), new RegExp(`ERR_JOURNAL.*${a.room}`))
+    await eventually(() => warnings.some((text) => text.includes(a.room)))
+    t.deepEqual(town.errors, [], 'a listener of errors may end the program')
     t.ok(pub.rooms.has(a.room))
   })
 )
