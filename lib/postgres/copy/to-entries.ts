@@ -35,7 +35,9 @@ function cellsOf(rows: readonly Row[]): RawCell[] {
 function latestTimelines(rows: readonly Row[]): Map<string, TimelineJson> {
   const lastStartOf = (json: TimelineJson | undefined): number => {
     const timeline = readTimeline(json)
-    return timeline === null ? 0 : lastOf(timeline)[1]
+    if (timeline === null) return 0
+    const [, firstSeq] = lastOf(timeline)
+    return firstSeq
   }
   const latest = new Map<string, TimelineJson>()
   for (const { author, timeline } of rows.flatMap(({ runs }) => runs)) {
