@@ -7,7 +7,6 @@
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Seq, SeqSet } from '../log/seq-set.js'
-import { anchorKind } from '../replica/listing.js'
 import type { Replica } from '../replica/replica.js'
 import type { Obstacles } from './obstacle.js'
 import type { Peer } from './peer.js'
@@ -28,14 +27,6 @@ export function lastWrites(authors: Iterable<Author>, counts: Counts): Map<Autho
     const last = author.series.last(counts)
     if (last) writes.set(author, last.seq)
   }
-  return writes
-}
-
-/** This host's writes so far, in all its lives. Empty if it has never written. */
-export function ownWrites({ log, own, nameRules: { lastWrite } }: Replica): Writes {
-  const earlier = log.livesOf(own.host).filter((author) => author !== own)
-  const writes = lastWrites(earlier, ({ name }) => name.kind !== anchorKind)
-  if (lastWrite > 0) writes.set(own, lastWrite)
   return writes
 }
 
@@ -75,12 +66,12 @@ function countNeedless(author: Author, held: SeqSet, top: Seq, counts: Counts): 
  * A fork (lives/fork.ts) moves writes to a new life, and gives their seqs to other changes. So the
  * writes are listed again when the host's lives change.
  */
-export class AwaitedWrites {
-  writes: Writes
+export class AwaitedWrites<List> {
+  writes: List
   #own: Author
   #lives: readonly Author[]
 
-  constructor(private readonly replica: Replica, private readonly list: (replica: Replica) => Writes) {
+  constructor(private readonly replica: Replica, private readonly list: (replica: Replica) => List) {
     this.writes = list(replica)
     this.#own = replica.own
     this.#lives = replica.log.livesOf(replica.own.host)

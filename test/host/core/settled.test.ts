@@ -6,6 +6,7 @@ import test from 'tape'
 import { createStore, link, type Store, type StoreOptions } from '../../../index.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
+import { ann, bob, hostOf } from '../../signed/hosts.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { codeOf, FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
 
@@ -216,4 +217,39 @@ test('keeps waiting for a write when a fork moves it to a new author during the 
   await msUntil(clock, outcome)
   t.equal(a.register('forgotten').value, 1, "another write has taken the late one's seq")
   t.equal(await outcome, 'ERR_TIMEOUT')
+})
+
+test('waits again when more of an earlier life arrives after a peer has confirmed it', async (t) => {
+  const clock = new Clock()
+  const first = storeAt(clock, 'a')
+  const b = storeAt(clock, 'b', { authorize: () => ({ write: ({ name }) => name === 'early' }) })
+  const c = storeAt(clock, 'c')
+  link(first, b)
+  link(first, c)
+  first.register('early').write(1)
+  first.register('late').write(1)
+  await msUntil(clock, first.close(), 5_000)
+  const a = storeAt(clock, 'a')
+  link(a, b)
+  clock.run(100)
+  t.equal(await msUntil(clock, a.settled()), 0)
+  link(a, c)
+  clock.run(100)
+  t.equal(await msUntil(clock, a.settled({ peers: 2 }), 100), 100)
+})
+
+test('waits again when a peer that has confirmed an earlier life stops following', async (t) => {
+  const clock = new Clock()
+  const first = hostOf(clock, ann, { device: 'phone' })
+  const b = hostOf(clock, bob, { follow: [ann] })
+  link(first, b)
+  first.register('title').write(1)
+  await msUntil(clock, first.close(), 5_000)
+  const a = hostOf(clock, ann, { device: 'phone' })
+  link(a, b)
+  clock.run(1_000)
+  t.equal(await msUntil(clock, a.settled({ peers: 1 })), 0)
+  b.me.block(ann.id)
+  clock.run(1_000)
+  t.equal(await msUntil(clock, a.settled({ peers: 1 }), 100), 100)
 })
