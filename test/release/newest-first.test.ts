@@ -2,16 +2,28 @@
  * The option `newestFirst` beside hosts of 0.6.0, which do not know it.
  */
 import test from 'tape'
-import type * as Main from '../../index.js'
-import { link, type Store } from '../../index.js'
+import * as Main from '../../index.js'
+import { link, type Store, type StoreOptions } from '../../index.js'
+import * as Signing from '../../lib/signed/index.js'
 import { Chance } from '../../lib/sim/chance.js'
-import { faultsIn, seedsOf, toldOf } from '../sim/seeds.js'
+import { net, person } from '../signed/hosts.js'
+import { seedsOf, toldOf } from '../sim/seeds.js'
 import { Clock } from '../support/clock.js'
 import { lack } from '../support/lack.js'
 import { openRelease } from '../support/released.js'
-import { storeAt } from '../support/stores.js'
 
 const { project, why } = openRelease('0.6.0')
+
+type Create = (host: string, options: Partial<Omit<StoreOptions, 'host'>>) => Promise<Store>
+
+function plainStores({ createStore }: typeof Main): Create {
+  return async (host, options) => createStore({ ...options, host })
+}
+
+function signedStores({ createStore }: typeof Main, { signed }: typeof Signing): Create {
+  return async (host, options) =>
+    createStore({ ...options, net, signed: await signed({ keys: person(host).keys, follow: 'all' }) })
+}
 
 /** Connects two stores, and cuts the stream once `reader` has got so many frames. */
 function visit(clock: Clock, reader: Store, peer: Store, frames: number): void {
@@ -29,13 +41,13 @@ function visit(clock: Clock, reader: Store, peer: Store, frames: number): void {
 }
 
 /** Old and new hosts pass on the parts of cut catch-ups. Returns the hosts that lack a write in the end. */
-function history(seed: number, createOld: typeof Main.createStore): string[] {
+async function history(seed: number, old: Create, today: Create): Promise<string[]> {
   const clock = new Clock()
   const chance = new Chance(seed)
   const options = { time: clock, now: clock.date, audit: false, limits: { batchBytes: 512 } }
-  const hub = createOld({ host: 'hub', ...options })
-  const others = ['a', 'b', 'c'].map((host) => storeAt(clock, host, { ...options, newestFirst: true }))
-  others.push(createOld({ host: 'old', ...options }))
+  const hub = await old('hub', options)
+  const others = await Promise.all(['a', 'b', 'c'].map((host) => today(host, { ...options, newestFirst: true })))
+  others.push(await old('old', options))
   const stores = [hub, ...others].map((store) => store.on('error', () => {}))
   const count = 600
   for (let i = 1; i <= count; i += 1) {
@@ -50,9 +62,12 @@ function history(seed: number, createOld: typeof Main.createStore): string[] {
   return stores.filter((store) => !isWhole(store)).map(({ host }) => `${host} lacks writes`)
 }
 
-test('loses nothing when hosts of 0.6.0 relay parts of catch-ups', { skip: why !== null && lack(why) }, async (t) => {
-  if (project === null) return
-  const { createStore } = await project.load<typeof Main>('.')
-  const seeds = seedsOf(30, 2)
-  t.deepEqual(faultsIn(seeds, (seed) => history(seed, createStore)), [], toldOf(seeds))
-})
+for (const [sort, creatorOf] of Object.entries({ plain: plainStores, signed: signedStores })) {
+  test(`loses nothing when ${sort} hosts of 0.6.0 relay parts of catch-ups`, { skip: why !== null && lack(why) }, async (t) => {
+    if (project === null) return
+    const old = creatorOf(await project.load<typeof Main>('.'), await project.load<typeof Signing>('./signed'))
+    const seeds = seedsOf(30, 2)
+    t.comment(toldOf(seeds))
+    for (const seed of seeds) t.deepEqual(await history(seed, old, creatorOf(Main, Signing)), [], `seed ${seed}`)
+  })
+}

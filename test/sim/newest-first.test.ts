@@ -2,6 +2,9 @@
  * Plays each sort of random history with catch-ups that begin with the newest changes.
  */
 import test from 'tape'
+import { history as tabsHistory } from '../groups/world/history.js'
+import { mishaps } from '../groups/world/mishaps.js'
+import { play } from '../groups/world/world.js'
 import { history as privateHistory } from '../private/world/history.js'
 import { roomsHistory } from '../rooms/histories/history.js'
 import { signedHistory } from '../signed/history.js'
@@ -34,7 +37,13 @@ const sorts: Record<string, (seed: number) => string[] | Promise<string[]>> = {
   renewals: renewalHistory,
   'signed stores': signedHistory,
   rooms: roomsHistory,
-  'private groups': (seed) => privateHistory(seed % 2 === 0 ? 'honest' : 'lying', seed)
+  'private groups': (seed) => privateHistory(seed % 2 === 0 ? 'honest' : 'lying', seed),
+  'tabs of groups': (seed) => play(tabsHistory, seed).then(() => [], faultsOf),
+  'groups that lose their pub': (seed) => play(mishaps, seed).then(() => [], faultsOf)
+}
+
+function faultsOf(error: unknown): string[] {
+  return [String(error)]
 }
 
 for (const [name, history] of Object.entries(sorts)) {

@@ -3,7 +3,8 @@
  */
 import assert from 'node:assert/strict'
 import { createBus, createStore } from '../../../../index.js'
-import { add, allModes, atEach, atNext, broken, count, elements, inRoom, takeCalls } from '../fleet.js'
+import { modes } from '../../../promises/world/modes.js'
+import { add, allModes, atEach, atNext, broken, count, elements, groupRoom, inRoom, takeCalls } from '../fleet.js'
 import type { Fleet, Story } from '../fleet.js'
 import { journalsInMaps, type Disk } from '../journals.js'
 
@@ -39,6 +40,28 @@ export const writes = {
     store.set('s').add('x')
     await store.settled()
     assert.equal(await fleet.stored(), 'x')
+  },
+
+  async 'sends the newest first from a compacted log, and stores a catch-up in that order'(fleet) {
+    for (const [name, mode] of [['r', modes.plain], ['signed', modes.signed], [groupRoom, modes.group]] as const) {
+      const optionsOf = (host: string, role: 'user' | 'pub') => async () => {
+        return { ...await mode.optionsOf(host, role, name), newestFirst: true, limits: { batchBytes: 2_048 } }
+      }
+      const first = await fleet.server({ options: optionsOf('pub', 'pub') })
+      const writer = await fleet.user({ host: 'ann', options: optionsOf('ann', 'user') })
+      await inRoom(writer, (store) => {
+        for (let i = 1; i <= 200; i += 1) store.register(`chat/${i}`).write(i)
+      }, name)
+      await fleet.visit(writer, first)
+      await inRoom(first, (store) => store.compact(), name)
+      const reader = await fleet.user({ host: 'bob', options: optionsOf('bob', 'user') })
+      const store = await reader.open(name)
+      const arrived: string[] = []
+      store.on('change', (change) => arrived.push(change.name))
+      await fleet.visit(reader, await fleet.server({ options: optionsOf('pub', 'pub') }))
+      assert.equal(arrived.length, 200)
+      assert.ok(arrived.indexOf('chat/200') < 70, `the first frame of ${name} lacks the newest`)
+    }
   },
 
   async 'gives a newcomer all confirmed writes when its server lags'(fleet) {
