@@ -16,7 +16,7 @@ import { isSigned } from '../host/core/inspect.js'
 import { fieldName, idDigits, isReserved, keyedId, movedField, placedField, randomId, stampOf } from './format.js'
 import { endKey, Positions } from './positions.js'
 import type { InvalidRow, Row } from './row-reader.js'
-import { Rows, type Source } from './rows.js'
+import { LiveRows, type Source } from './rows.js'
 import { isEqual, isPlainObject, storable, validate, type StandardSchema } from './schema.js'
 import type { StoredRow } from './stored-row.js'
 
@@ -49,8 +49,8 @@ const timeRule: Rule = ['whole milliseconds since 1970', (value) => isCount(valu
  * A write that throws has changed nothing. Its code is `ERR_OPTION` for an invalid argument or row,
  * `ERR_RIGHT` for another identity's row, or that of a register's `write`.
  */
-export class Records<Fields, Input = Fields> extends Rows<Fields> {
-  private readonly windows = new BoundedMap<number, Rows<Fields>>(windowsMax)
+export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
+  private readonly windows = new BoundedMap<number, LiveRows<Fields>>(windowsMax)
   private readonly positions = new Positions()
 
   /** @internal */
@@ -59,9 +59,9 @@ export class Records<Fields, Input = Fields> extends Rows<Fields> {
   }
 
   /** Returns a window on the last `count` rows, the very last first. Only these rows are read. */
-  newest(count: number): Rows<Fields> {
+  newest(count: number): LiveRows<Fields> {
     check('the count of newest', ['a whole number', isCount], count)
-    const rows = this.windows.get(count) ?? new Rows(this.source, count)
+    const rows = this.windows.get(count) ?? new LiveRows(this.source, count)
     this.windows.set(count, rows)
     return rows
   }

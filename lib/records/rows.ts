@@ -12,7 +12,7 @@ import type { Row, RowReader } from './row-reader.js'
 export type Source<Fields> = { store: BasicStore; index: RowIndex; list: List; reader: RowReader<Fields> }
 
 /** A live array of rows. Pass it to `useValue`, or subscribe to it. */
-export class Rows<Fields> extends Shown {
+export class LiveRows<Fields> extends Shown {
   /** No rows. `useValue` of `pull-gossip/react` renders this on a server. */
   readonly initial: readonly Row<Fields>[] = Object.freeze([])
   private rows = this.initial

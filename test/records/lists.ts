@@ -3,11 +3,11 @@
  */
 import pull from 'pull-stream'
 import type { ChangeView, Store } from '../../index.js'
-import type { Rows } from '../../lib/records/index.js'
+import type { LiveRows } from '../../lib/records/index.js'
 
 export const day = 86_400_000
 
-export function titles(rows: Rows<{ title?: unknown }>): string {
+export function titles(rows: LiveRows<{ title?: unknown }>): string {
   return rows.value.map(({ title }) => title).join(' ')
 }
 
