@@ -2,7 +2,7 @@
  * Runs code that was written for the released versions with today's package: the examples of their docs, and programs that use each call, option and event.
  * The code must print what those docs say, or what it prints with the released package.
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'tape'
@@ -155,6 +155,8 @@ function runExamples(project: Project, version: Version): void {
   })
   if (pages.length === 0) return
   test(`the examples of ${version} print what they did`, async (t) => {
+    // Examples of different releases use this folder for different sorts of pubs.
+    rmSync(join(today.folder, 'pub'), { recursive: true, force: true })
     const { printed, err } = await runGroups(today, pages.map(({ codes }) => codes), 'import')
     t.equal(err, '')
     pages.forEach(({ page, codes }, i) => {
