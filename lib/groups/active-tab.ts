@@ -11,6 +11,7 @@ import { Moves } from './pub/moves.js'
 import { PubLink } from './pub/pub-link.js'
 import { notAdmitted } from './pub/replay.js'
 import { SentWrites } from './pub/sent-writes.js'
+import { ShortFetches } from './pub/short-fetches.js'
 import type { OwnJournal } from './tabs/own-journal.js'
 import { Siblings } from './tabs/siblings.js'
 
@@ -22,6 +23,7 @@ export class ActiveTab {
   readonly pub: PubLink
   readonly sent: SentWrites
   readonly moves: Moves
+  readonly #fetches: ShortFetches
   /** For each stream to the pub, the uploads of the rooms that replace others. */
   readonly #uploads = new WeakMap<RoomsPeer, Map<string, () => boolean>>()
 
@@ -31,6 +33,7 @@ export class ActiveTab {
     this.pub = new PubLink(context, own)
     this.sent = new SentWrites(context, own, this.pub, this.siblings)
     this.moves = new Moves(context, this)
+    this.#fetches = new ShortFetches(context, own.journal)
     own.journal.rooms.on('change', context.reviewSoon).on('close', () => this.siblings.close())
   }
 
@@ -40,6 +43,7 @@ export class ActiveTab {
     this.pub.review()
     if (!isLocked) this.siblings.review()
     this.sent.review()
+    this.#fetches.review(this.pub.connection?.peer)
     const uploaded = this.#followUploads()
     this.moves.review((room) => uploaded.has(room))
   }
@@ -60,7 +64,8 @@ export class ActiveTab {
       if (move !== null) return { state: 'syncing', error: moves.failureOf(group) ?? hindrance }
       if (pub.lacksAdmission(room)) return { state: 'waiting', error: answer?.refusal ?? notAdmitted(group) }
       if (pending !== null && isFull(pending)) return { state: 'full', error: fullError() }
-      const isUploaded = isInSync && answer !== undefined && isCovered(room) && replaced.length === 0
+      const isFetching = isUnderWay(pending) && this.#fetches.covers(pub.connection.peer, room)
+      const isUploaded = (isInSync || isFetching) && answer !== undefined && isCovered(room) && replaced.length === 0
       if (isUploaded && sent.isRecorded(group)) return { state: 'saved', error: null }
       return { state: 'syncing', error: hindrance ?? sent.failureOf(group) }
     }
@@ -84,6 +89,10 @@ export class ActiveTab {
     this.#uploads.set(peer, uploads)
     return uploaded
   }
+}
+
+function isUnderWay(pending: PendingRoom | null): boolean {
+  return pending === null || pending.reason === 'due' || pending.reason === 'syncing'
 }
 
 function isFull({ error }: PendingRoom): boolean {

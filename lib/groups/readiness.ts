@@ -23,7 +23,9 @@ export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promi
     const { state, error } = tab.conditions()(group)
     const refusal = active.pub.connection?.answers.get(group.room)?.refusal
     if (error !== null && (state === 'full' || state === 'gone' || error === refusal)) throw error
-    if (state !== 'syncing' || group.move !== null) return state === 'saved'
+    // A closed group stays `saved` during a short fetch.
+    if (state === 'saved') return active.pub.survey().isInSync(group.room)
+    if (state !== 'syncing' || group.move !== null) return false
     if (mark?.peer !== active.pub.connection?.peer || mark?.room !== group.room) mark = markOf(active, group)
     return mark !== null && lacksOnlyLaterWrites(active, mark)
   }

@@ -155,6 +155,34 @@ story('stays saved in two windows, and logs out offline, when only transient nam
   await (await restartOffline(ann)).groups.erase()
 })
 
+story("shows a closed group as saved during another member's heartbeat, but not during a long fetch", async (world) => {
+  const { ann: { profile }, id, link } = await world.family()
+  const bob = await world.member('bob', link)
+  let loadMs = 300
+  const ann = await profile.tab({ limits: { idleMs: 2_000 }, options: () => world.sleep(loadMs).then(() => ({})) })
+  const states: string[] = []
+  ann.groups.list.subscribe(() => states.push(ann.row(id).state))
+  const statesAfter = async (write: () => Promise<unknown>): Promise<string[]> => {
+    await world.sleep(20_000)
+    states.length = 0
+    await write()
+    await world.sleep(10_000)
+    return states
+  }
+  assert.deepEqual(await statesAfter(() => writeExpiring(world, bob, id, 'here~transient')), [])
+  assert.equal((await statesAfter(() => ann.add(id, 'jam')))[0], 'syncing')
+  loadMs = 1_500
+  await statesAfter(async () => {
+    await bob.add(id, 'oil')
+    await world.sleep(700)
+    const calledAt = world.clock.now()
+    await ann.groups.ready(id)
+    assert.ok(world.clock.now() > calledAt + 500, 'ready waits for the fetch')
+  })
+  loadMs = 5_000
+  assert.deepEqual(await statesAfter(() => bob.add(id, 'tea')), ['syncing', 'saved'])
+})
+
 story('keeps an unsent write when it only expires, or only has a transient name', async (world) => {
   const { ann, id } = await world.family()
   const other = await ann.groups.create()

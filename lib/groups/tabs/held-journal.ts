@@ -19,6 +19,7 @@ type Keys = Map<string, Pick<GroupRow, 'id' | 'secret'>>
 export class HeldJournal {
   /** Called when the stores of a room are about to be closed without their user. */
   onInterrupt: (room: string) => void = ignore
+  onOpen: (room: string) => void = ignore
   isClosed = false
   /** The current rooms of the groups, as far as they are prepared. */
   readonly #ready = new Set<string>()
@@ -68,6 +69,10 @@ export class HeldJournal {
 
   readonly isReady = (room: string): boolean => this.#ready.has(room)
 
+  isOpen(room: string): boolean {
+    return (this.#stores.get(room)?.size ?? 0) > 0
+  }
+
   get isPrepared(): boolean {
     const { groups } = this.context.catalog.value
     return this.#drops.length === 0 && groups.length === this.#ready.size && groups.every(({ room }) => this.isReady(room))
@@ -106,8 +111,12 @@ export class HeldJournal {
 
   /** Opens a store, which is closed if its room is renamed or dropped. */
   open(room: string, guard?: StoreHooks['guard']): Promise<GroupStore> {
+    this.onOpen(room)
     const stores = this.#stores.get(room) ?? new Set()
-    const forget = (): void => void stores.delete(opening)
+    const forget = (): void => {
+      stores.delete(opening)
+      this.context.reviewSoon()
+    }
     const opening = this.port.open(room, { guard, onClose: forget })
     opening.catch(forget)
     this.#stores.set(room, stores.add(opening))
