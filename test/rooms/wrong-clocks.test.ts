@@ -73,3 +73,22 @@ for (const isNewLife of [false, true]) {
     t.deepEqual([await server.stored((store) => store.register('title').value), device.rooms.pending()], ['final', []])
   })
 }
+
+for (const laterAheadMs of [0, -50 * second]) {
+  test(`keeps a later write when a fast device deletes its refused one, and is then ${laterAheadMs} ms ahead`, async (t) => {
+    const { world, device, atDevice, atServer } = await pairOf(async () => ({ audit: false }))
+    device.options.aheadMs = 24 * hour
+    for (const name of ['title', 'note']) atDevice.register(name).write('draft')
+    atServer.register('note').write('seen')
+    await world.run(second)
+    for (const name of ['title', 'note']) atDevice.delete({ kind: 'register', name })
+    await world.run(30 * second)
+    atServer.register('title').write('saved')
+    await world.run(second)
+    device.options.aheadMs = laterAheadMs
+    await world.run(3 * minute)
+    for (const store of [atDevice, atServer]) {
+      t.deepEqual([store.register('title').value, store.register('note').value, store.coherent], ['saved', undefined, true])
+    }
+  })
+}
