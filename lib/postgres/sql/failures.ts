@@ -20,6 +20,7 @@ const starting =
 
 /** Each pattern is tried on the error's code (mostly an SQLSTATE), a space, and its message. */
 const remedies: readonly (readonly [RegExp, GossipErrorCode, string])[] = [
+  [/client password must be/, 'ERR_KEY', 'The password is missing: write it into the URL, or set PGPASSWORD.'],
   [/^28P01|SASL|password authentication failed/, 'ERR_KEY', 'Check the user and the password.'],
   [/^28000.*no encryption|SSL.* required|is insecure/, 'ERR_KEY', 'Set sslmode=verify-full in the URL, or check pg_hba.conf.'],
   [/^28000/, 'ERR_KEY', "Check the user, sslmode, and the database's pg_hba.conf."],

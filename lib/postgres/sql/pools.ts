@@ -65,6 +65,8 @@ export async function openPool(source: Source, options: PoolOptions): Promise<Op
       super({ ...ofPool, ...configOf() })
       // A connection that breaks fails its statement too.
       this.on('error', ignore)
+      // `pg` leaves the socket open when it gives up a login, as for a missing password.
+      this.connection.once('error', () => this.connection.stream.destroy())
     }
   }
   const pool = new pg.Pool({

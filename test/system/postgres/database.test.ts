@@ -86,7 +86,7 @@ test('names the cause, and not the password, when it cannot start', { skip }, as
   )
   await cluster.sql("create database latin encoding 'LATIN1' template template0")
   await failsWith(t, urlOf(`${password}x`), 'app', /^ERR_KEY.*Check the user and the password/)
-  await failsWith(t, urlOf(''), 'app', /^ERR_KEY/)
+  await failsWith(t, urlOf(''), 'app', /^ERR_KEY.*PGPASSWORD/)
   await failsWith(t, urlOf(password, 'typo'), 'app', /^ERR_OPTION.*"typo" does not exist/)
   await failsWith(t, urlOf(password, 'latin'), 'app', /^ERR_OPTION.*UTF8/)
   await failsWith(t, urlOf(password, 'postgres', await freePort()), 'app', /^ERR_DISK.*ECONNREFUSED/)
@@ -105,6 +105,16 @@ test('names the cause, and not the password, when it cannot start', { skip }, as
   }
   await cluster.sql('update app.schema_version set number = 2')
   await failsWith(t, urlOf(password), 'app', /^ERR_JOURNAL.*Update pull-gossip/)
+})
+
+test('leaves no connection open when it has no password to log in with', { skip }, async (t) => {
+  const cluster = await sharedCluster()
+  cluster.write('pg_hba.conf', 'host all mute 127.0.0.1/32 scram-sha-256\nhost all test 127.0.0.1/32 trust')
+  await cluster.sql('select pg_reload_conf()')
+  const sockets = (): number => process.getActiveResourcesInfo().filter((kind) => kind === 'TCPSocketWrap').length
+  const before = sockets()
+  for (let tries = 0; tries < 10; tries += 1) await rejection(start(t, cluster.url.replace('test@', 'mute@'), 'mute'))
+  t.ok(sockets() < before + 5, 'only the last ones may still be closing')
 })
 
 test('takes a password with signs as it was typed', { skip }, async (t) => {
