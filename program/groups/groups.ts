@@ -20,7 +20,7 @@ import type { Settings } from './flags.js'
 import type { PubLog } from './log.js'
 import { hostOfRoom } from './room-host.js'
 import type { RoomState } from './shapes.js'
-import { concernsAllRooms } from './storage-faults.js'
+import { concernsAllRooms, folderFaultOf } from './storage-faults.js'
 import { PubFolder, type PubStorage } from './storage.js'
 import { countServed, keptMsOf, surveyOf, type Survey } from './survey.js'
 import type { TicketChange, Tickets } from './tickets.js'
@@ -58,7 +58,8 @@ export class Groups {
     this.rooms = pub.rooms
     this.bytesMax = this.rules.quotaOf(undefined).bytesMax
     pub.rooms.on('change', (name) => this.#weigh(name))
-    pub.admissions.watch((change) => log.noteChange(change ?? {}))
+    log.learnTokens(this.rules.ledger)
+    pub.admissions.watch((change) => (change === null ? log.learnTokens(this.rules.ledger) : log.noteChange(change)))
     pub.admissions.watchLosses((lost) => log.noteLosses(lost.length))
   }
 
@@ -108,7 +109,9 @@ export class Groups {
 
   /** Why this server cannot serve its members; or null. A fault of one room does not count. */
   get serverFault(): Error | null {
-    return this.storage.faultOf(this.rooms) ?? this.pub.admissions.fault ?? this.#roomFailures().find(concernsAllRooms) ?? null
+    const { storage } = this
+    const ofStorage = storage instanceof PubFolder ? folderFaultOf(storage.place) : storage.faultOf(this.rooms)
+    return ofStorage ?? this.pub.admissions.fault ?? this.#roomFailures().find(concernsAllRooms) ?? null
   }
 
   /** The start's stored groups without an admission or a ticket, except those whose files were deleted. */

@@ -1,7 +1,7 @@
 /**
  * Writes the log of a pub of groups: its tickets and admissions, its rooms' problems, and its connections.
  */
-import type { Change, RoomEntry } from '../../lib/admission/ledger.js'
+import type { Change, Ledger, OwnerEntry, RoomEntry } from '../../lib/admission/ledger.js'
 import { refused, type Refusal } from '../../lib/admission/messages.js'
 import { sentenceOnStrays } from '../../lib/admission/upkeep.js'
 import { BoundedMap } from '../../lib/base/bounded-map.js'
@@ -33,6 +33,7 @@ const addressLimits: ReadonlySet<string> = new Set(['inboundAddressMax', 'pendin
 export class PubLog extends Log {
   readonly #unknown = new BoundedMap<string | null, { since: number; count: number }>(reasonsMax)
   readonly #saidAt = new Map<string, number>()
+  readonly #tokenHashes = new Map<string, string | null>()
   #hasNotedProxy = false
 
   /** @param quiet suppresses lines about connections */
@@ -82,12 +83,14 @@ export class PubLog extends Log {
     this.once('tickets', why, 'tickets', { why }, `the old tickets stay: ${why}`)
   }
 
+  /** Lets later lines tell a new token from a new quota. After a restore, the operator repeats those commands. */
+  learnTokens(ledger: Ledger): void {
+    for (const name of ledger.ownerNames) this.#tokenHashes.set(name, ledger.owner(name).tokenHash)
+  }
+
   /** Logs a change of the admissions, without its tickets and hashes. */
   noteChange({ owners = [], rooms = [] }: Change): void {
-    for (const { name: owner, tokenHash, quota } of owners) {
-      const hasToken = tokenHash !== null
-      this.say('owner', { owner, hasToken, quota }, `${owner} has ${hasToken ? 'a new token or quota' : 'no token'}`)
-    }
+    for (const entry of owners) this.#noteOwner(entry)
     for (const entry of rooms) {
       const { room, owner, state, next, data } = entry
       this.say(
@@ -221,6 +224,15 @@ export class PubLog extends Log {
       this.say('forbidden', { address, room: null }, text)
     }
     return count < unknownMax
+  }
+
+  #noteOwner({ name: owner, tokenHash, quota }: OwnerEntry): void {
+    const hasToken = tokenHash !== null
+    const hasNewToken = hasToken && tokenHash !== this.#tokenHashes.get(owner)
+    this.#tokenHashes.set(owner, tokenHash)
+    const token = hasNewToken ? 'a new token' : hasToken ? 'the same token' : 'no token'
+    const bounds = Object.entries(quota).map(([name, bound]) => `${name}=${bound}`)
+    this.say('owner', { owner, hasToken, hasNewToken, quota }, [`${owner} has ${token}`, ...bounds].join(', '))
   }
 
   #fieldsOf(room: string): { room: string; label: string } {

@@ -11,6 +11,7 @@ import { bytesIn } from '../../../program/common/parse-size.js'
 import { Proxies } from '../../../program/groups/proxies.js'
 import { run, says } from '../../support/built.js'
 import { eventually } from '../../support/deadline.js'
+import { notOnWindows } from '../../support/platform.js'
 import { ask } from '../../support/requests.js'
 import { smallDisk } from '../../support/small-disk.js'
 import { filesOf, memberOf, newGroup, pubOf, requestsTo } from './pubs.js'
@@ -76,6 +77,29 @@ test('is not ready while its disk is full', async (t) => {
   await eventually(async () => (await ask(port, '/ready')).status === 503)
   rmSync(join(disk, 'filler'))
   await eventually(async () => (await ask(port, '/ready')).status === 200)
+})
+
+test('is not ready while it cannot write the folder of its rooms', notOnWindows('has no right to search a folder'), async (t) => {
+  const files = filesOf('')
+  const { port } = await pubOf(t, files)
+  const rooms = join(files.journal, 'rooms')
+  // A file in its place also stops root.
+  rmSync(rooms, { recursive: true, force: true })
+  writeFileSync(rooms, '')
+  t.equal((await ask(port, '/ready')).status, 503)
+  rmSync(rooms)
+  t.equal((await ask(port, '/ready')).status, 200)
+})
+
+test('logs which command an operator must repeat after a restore', async (t) => {
+  const files = filesOf('')
+  const token = (...words: string[]) => says(t, ['token', ...words, '--journal', files.journal])
+  await token('issue', 'ann')
+  const { pub } = await pubOf(t, files)
+  await token('quota', 'ann', '--rooms-max', '70')
+  await token('issue', 'ann')
+  await pub.says(/ann has[^]*ann has/)
+  t.match(pub.out, /same token.*roomsMax=70[^]*new token/)
 })
 
 test('limits each member behind a trusted proxy, and says when the server is full', async (t) => {
