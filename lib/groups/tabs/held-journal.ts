@@ -43,7 +43,7 @@ export class HeldJournal {
       // When the groups close, the rooms deliver the last writes, and the stores hear of `undelivered`.
       if (context.isClosed) return
       this.#ready.clear()
-      rooms.expectCleanups()
+      this.port.expectCleanups()
       for (const room of [...this.#stores.keys()]) this.#closeStores(room).catch((error: unknown) => context.report(error))
       context.reviewIn(0)
     })

@@ -15,7 +15,7 @@ export type { RoomsStream }
 type PublicCall = 'host' | 'on' | 'has' | 'names' | 'drop' | 'rename' | 'review' | 'connect' | 'createStream' | 'close'
 
 /** The calls of rooms that need no port. */
-export type RoomCalls = Pick<Rooms<Store>, PublicCall | 'expectCleanups'>
+export type RoomCalls = Pick<Rooms<Store>, PublicCall>
 
 export type StoreHooks = {
   /** Runs before each write, and throws to refuse it. */
@@ -40,6 +40,11 @@ export class RoomsPort {
     const store = await this.#rooms.lend(name, onClose)
     if (guard !== undefined) store.guardWrites(() => guard(store))
     return store
+  }
+
+  /** Call it in a listener of `close`, so that the microtasks queued by then can still write. */
+  expectCleanups(): void {
+    this.#rooms.expectCleanups()
   }
 
   /** Whether a room is in memory, or is being loaded. */
