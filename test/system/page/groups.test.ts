@@ -227,6 +227,30 @@ test('draws the progress when a newcomer joins a long chat', { skip }, async (t)
   t.equal(await bob.getByRole('log').getByRole('listitem').count(), 100)
 })
 
+test('copies a group when the pub has lost it, and its owner stays away', { skip }, async (t) => {
+  const { title, milk, unsent } = texts
+  const first = await startExample(t, 'groups')
+  const ann = await person(t, 'Ann Smith', first.url, [])
+  await enter(ann, 'New group', title)
+  await enter(ann, 'New item', milk)
+  const bob = await person(t, 'Bob Jones', await linkOf(ann), [])
+  await lists(bob, milk)
+  await ann.goto('about:blank')
+  expectOutage(bob)
+  await first.stop()
+  await enter(bob, 'New item', unsent)
+  rmSync(join(first.folder, 'data'), { recursive: true })
+
+  await startExample(t, 'groups', new URL(first.url).port)
+  await bob.evaluate(`dispatchEvent(new Event('online'))`)
+  await says(bob, 'This group is waiting.')
+  t.ok(await pictures(bob, 'groups-stranded'), 'the page fits 360 px')
+  await press(bob, 'Continue in a copy')
+  await press(bob, 'Make a copy')
+  await bob.getByRole('alert').waitFor({ state: 'detached' })
+  await lists(await person(t, 'Eve Brown', await linkOf(bob), []), milk, unsent)
+})
+
 /** Starts today's example with the data and the port of an old one that has stopped. */
 function startAfter(t: Test, old: Example): Promise<Example> {
   const data = join(installed('groups'), 'data')
