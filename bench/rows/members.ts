@@ -52,7 +52,11 @@ export async function members(bench: Bench): Promise<Outcome> {
   const { figures, notes } = await bench.interleaved(['pub'], '', () =>
     inFolder(async (folder) => {
       const site = new Site(bench, folder, await freePort(), await freePort())
-      return measure(site, count).finally(() => site.end())
+      try {
+        return await measure(site, count)
+      } finally {
+        await site.end()
+      }
     }))
   const verdicts = [
     ...plain(parts.connected, figures.get(`pub: ${parts.connected}`), atLeast(count)),

@@ -52,7 +52,8 @@ async function copyRoom(own: OwnJournal, room: string, next: Invitation, discard
     draft.journals[journal.slot]?.drops.push(next.room)
   })
   const errors = await journal.use(room, (old) => journal.fill(next, (fresh) => copyValues(old, fresh)))
-  if (errors.length > 0 && !discard) throw errors[0]
+  const [firstError] = errors
+  if (firstError !== undefined && !discard) throw firstError
   await own.update((draft) => {
     const row = draft.journals[journal.slot]
     if (journal.isClosed || !row?.drops.includes(next.room)) throw takenError()

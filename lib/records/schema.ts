@@ -25,7 +25,8 @@ export type StandardSchema<Input = unknown, Output = Input> = {
 
 /** @throws GossipError `ERR_OPTION` unless the value is a schema, or undefined. */
 export function checkSchema(schema: unknown): void {
-  if (schema === undefined || hasCalls((schema as Partial<StandardSchema> | null)?.['~standard'], ['validate'])) return
+  const standard = (schema as Partial<StandardSchema> | null | undefined)?.['~standard']
+  if (schema === undefined || hasCalls(standard, ['validate'])) return
   throw wrongOption('a schema', 'a Standard Schema, such as z.object({ … }) of zod', schema)
 }
 

@@ -14,7 +14,11 @@ export async function upgradeSchema(given: string, { schema, json = false }: Upg
   const url = databaseUrlIn(given)
   if (url === null) throw new Failure('`journal upgrade` takes a postgres:// URL. A folder needs no upgrade.', exits.usage)
   const database = await roomsInPostgres(url, { schema }).connect(false)
-  const revision = await upgrade(database).finally(() => database.close())
-  const text = `the schema ${database.schema} in PostgreSQL (${database.label}) is current: revision ${revision}`
-  new Terminal(json).answer({ schema: database.schemaName, revision }, () => plain(text))
+  try {
+    const revision = await upgrade(database)
+    const text = `the schema ${database.schema} in PostgreSQL (${database.label}) is current: revision ${revision}`
+    new Terminal(json).answer({ schema: database.schemaName, revision }, () => plain(text))
+  } finally {
+    await database.close()
+  }
 }

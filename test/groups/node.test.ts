@@ -111,7 +111,11 @@ test('keeps a group offline when its receipt is damaged, and logs out when that 
   const eraseWith = async (text: string): Promise<string> => {
     writeFileSync(file, text)
     const groups = await createGroups({ folder })
-    return failureOf(groups.erase({ timeoutMs: 50 })).finally(() => groups.close())
+    try {
+      return await failureOf(groups.erase({ timeoutMs: 50 }))
+    } finally {
+      await groups.close()
+    }
   }
   for (const text of ['', whole.slice(0, -9), '\0'.repeat(99), 'null', '{"sent":null}', whole.replace(/:\d+/, ':1e999')]) {
     t.match(await eraseWith(text), /^ERR_UNSENT/, JSON.stringify(text.slice(0, 14)))

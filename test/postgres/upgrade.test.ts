@@ -15,7 +15,11 @@ import { warningsIn } from './warnings.js'
 async function listed(schema: string): Promise<string[]> {
   const rooms = await createRooms({ host: 'pub', journal: roomsInPostgres(pglite, { schema }) })
   await rooms.open('r')
-  return rooms.list().finally(() => rooms.close())
+  try {
+    return await rooms.list()
+  } finally {
+    await rooms.close()
+  }
 }
 
 /** Creates a schema of another revision, whose function `list` answers "other". */
@@ -49,7 +53,11 @@ test('warns, and serves with the old functions, until a user may replace them', 
   await pglite.query('create role app; grant usage on schema kept to app; grant all on all tables in schema kept to app')
   const listedByApp = async (): Promise<string[]> => {
     await pglite.query('set role app')
-    return listed('kept').finally(() => pglite.query('reset role'))
+    try {
+      return await listed('kept')
+    } finally {
+      await pglite.query('reset role')
+    }
   }
   t.deepEqual(await listedByApp(), ['other'])
   t.match(warnings.splice(0).join(), /journal upgrade/)

@@ -14,7 +14,7 @@ export function titles(rows: LiveRows<{ title?: unknown }>): string {
 /** All that a store holds, also values that have lost. */
 export function cellsOf(store: Store): ChangeView[] {
   const cells: ChangeView[] = []
-  pull(store.changes() as pull.Source<ChangeView>, pull.drain((cell: ChangeView) => void cells.push(cell)))
+  pull(store.changes(), pull.drain((cell: ChangeView) => void cells.push(cell)))
   return cells
 }
 

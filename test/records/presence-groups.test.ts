@@ -95,7 +95,7 @@ test('fills no journal at the pub or at a member through a year of visits', slow
       for (const host of ['pub', 'member'] as const) {
         const bytes = sizes.map((size) => size[host])
         // The journals grow a little with each of the first 32 starts.
-    const early = Math.max(...bytes.slice(0, 37))
+        const early = Math.max(...bytes.slice(0, 37))
         t.ok(Math.max(...bytes) < 1.05 * early, `${host}: ${early} bytes after half a year, and ${bytes.at(-1)} at the end`)
       }
     },

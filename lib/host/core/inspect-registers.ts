@@ -32,7 +32,8 @@ export function registerExpiry(core: Core, name: string): number | null {
 }
 
 /** Whether any peer has this host's last write of a register, or all peers lack it and refuse changes. */
-export function deliveryOf({ replica }: Core, name: string): 'acknowledged' | 'refused' | 'unknown' {
+export function deliveryOf(core: Core, name: string): 'acknowledged' | 'refused' | 'unknown' {
+  const { replica } = core
   const cell = replica.nameRules.find(kind, name)?.find(replica.own, '')
   const sessions = [...replica.sessions].filter(({ peer }) => peer !== null)
   if (cell === undefined || sessions.length === 0) return 'unknown'

@@ -63,7 +63,7 @@ export function traceOf(frame: unknown): unknown[] | null {
   if (!Array.isArray(message) || !isToken(message[0])) return null
   const type = message[0]
   if (type === 'ping' || type === 'pong') return null
-  return Object.hasOwn(validators, type) ? message : [type]
+  return Object.hasOwn(validators, type) ? message as unknown[] : [type]
 }
 
 const validators: Record<Message[0], (...fields: unknown[]) => boolean> = {

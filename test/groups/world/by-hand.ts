@@ -16,7 +16,11 @@ export async function byHand(world: World, owner: string, ask: (requests: PubReq
   const requests = new PubRequests(up)
   up.sink(down.source)
   down.sink(up.source)
-  await ask(requests).finally(() => rooms.close())
+  try {
+    await ask(requests)
+  } finally {
+    await rooms.close()
+  }
 }
 
 /** Resolves with a link that has the id of `link`, and a new secret. */

@@ -48,7 +48,11 @@ async function newDatabase(name: string): Promise<string> {
 
 async function sqlAt(url: string, text: string): Promise<unknown[]> {
   const database = await postgres.roomsInPostgres(url).connect(false)
-  return database.query(text).finally(() => database.close())
+  try {
+    return await database.query(text)
+  } finally {
+    await database.close()
+  }
 }
 
 test('loses no write, and stops no server of 0.6.0, in a roll-out that begins without CREATE', { skip }, async (t) => {
