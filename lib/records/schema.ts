@@ -11,6 +11,7 @@ export type SchemaIssue = {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
 }
 
+/** What a schema returns: its output, or why it rejects the value. */
 export type Validated<Value> = { readonly value: Value; readonly issues?: undefined } | {
   readonly issues: readonly SchemaIssue[]
 }
