@@ -1,14 +1,28 @@
 /**
  * Plays random histories of devices with wrong clocks: in groups, plain rooms and signed rooms.
  */
+import test from 'tape'
 import type { RoomOptions } from '../../lib/rooms/index.js'
 import { signed } from '../../lib/signed/index.js'
 import { World, type Host } from '../rooms/world.js'
 import { person } from '../signed/hosts.js'
+import { newestEverywhere } from '../sim/newest-everywhere.js'
+import { plant } from '../sim/plant.js'
+import { seedsOf, toldOf } from '../sim/seeds.js'
+import { slow } from '../support/slow.js'
 import { Circle } from './world/circle.js'
-import { allClocks, slowClocks, testClocks, type Setting } from './world/wrong-clocks.js'
+import { allClocks, clockFaults, slowClocks, type Setting } from './world/wrong-clocks.js'
 
 const names = ['ann', 'bob', 'cyd']
+
+function testClocks(name: string, settingOf: (seed: number) => Promise<Setting>): void {
+  test(name, slow, async (t) => {
+    const seeds = seedsOf(20)
+    t.deepEqual(await clockFaults(seeds, settingOf), [], toldOf(seeds))
+    t.teardown(plant([newestEverywhere]))
+    t.deepEqual(await clockFaults(seeds, settingOf), [], 'also when the newest changes come first')
+  })
+}
 
 async function roomOf(seed: number, optionsOf: (host: string) => Promise<RoomOptions>): Promise<Setting> {
   const world = new World(seed)

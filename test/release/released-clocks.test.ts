@@ -1,13 +1,16 @@
 /**
  * Plays random histories of a group with wrong clocks, beside a pub and a member of 0.6.0.
  */
+import test from 'tape'
 import { secretOf } from '../private/groups.js'
 import { Circle } from '../private/world/circle.js'
-import { allClocks, testClocks, type Setting } from '../private/world/wrong-clocks.js'
+import { allClocks, clockFaults, type Setting } from '../private/world/wrong-clocks.js'
+import { seedsOf, toldOf } from '../sim/seeds.js'
 import { lack } from '../support/lack.js'
 import { openRelease } from '../support/released.js'
 
 const { project, why } = openRelease('0.6.0')
+const seeds = seedsOf(20)
 const options = { skip: why !== null && lack(why) }
 
 /** The pub and one member run 0.6.0. `finish` upgrades that member. */
@@ -28,8 +31,11 @@ async function mixedGroup(seed: number): Promise<Required<Omit<Setting, 'prefix'
   return { world, room, server: await circle.pub('pub', { create }), devices, offsets: allClocks, finish }
 }
 
-testClocks('loses no write under wrong clocks once a member of 0.6.0 has upgraded', mixedGroup, options)
+test('loses no write under wrong clocks once a member of 0.6.0 has upgraded', options, async (t) => {
+  t.deepEqual(await clockFaults(seeds, mixedGroup), [], toldOf(seeds))
+})
 
-testClocks('loses no write beside a member of 0.6.0 when clocks are nearly right', async (seed) => {
-  return { ...await mixedGroup(seed), offsets: [0, -20_000], finish: async () => {} }
-}, options)
+test('loses no write beside a member of 0.6.0 when clocks are nearly right', options, async (t) => {
+  const nearlyRight = async (seed: number) => ({ ...await mixedGroup(seed), offsets: [0, -20_000], finish: async () => {} })
+  t.deepEqual(await clockFaults(seeds, nearlyRight), [], toldOf(seeds))
+})

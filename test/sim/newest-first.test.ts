@@ -2,9 +2,11 @@
  * Plays each sort of random history with catch-ups that begin with the newest changes.
  */
 import test from 'tape'
+import { play as clientHistory } from '../client/history.js'
 import { history as tabsHistory } from '../groups/world/history.js'
 import { mishaps } from '../groups/world/mishaps.js'
 import { play } from '../groups/world/world.js'
+import { meshHistory } from '../node/mesh/history.js'
 import { history as privateHistory } from '../private/world/history.js'
 import { roomsHistory } from '../rooms/histories/history.js'
 import { signedHistory } from '../signed/history.js'
@@ -35,6 +37,8 @@ const sorts: Record<string, (seed: number) => string[] | Promise<string[]>> = {
   journals: (seed) => journaled(seed, { audit: false }),
   backups: restoredHistory,
   renewals: renewalHistory,
+  meshes: meshHistory,
+  clients: clientHistory,
   'signed stores': signedHistory,
   rooms: roomsHistory,
   'private groups': (seed) => privateHistory(seed % 2 === 0 ? 'honest' : 'lying', seed),

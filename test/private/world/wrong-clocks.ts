@@ -1,11 +1,8 @@
 /**
  * Plays random writes and deletions of registers, by devices whose clocks are wrong, jump, and are corrected.
  */
-import test from 'tape'
 import type { Store } from '../../../index.js'
 import { hour, minute, second, type Host, type World } from '../../rooms/world.js'
-import { seedsOf, toldOf } from '../../sim/seeds.js'
-import { slow } from '../../support/slow.js'
 
 const year = 365 * 24 * hour
 const errors = [2 * minute, hour, year, 50 * year]
@@ -25,21 +22,18 @@ export type Setting = {
   finish?: () => Promise<void>
 }
 
-/** Adds a test that plays one history for each seed. */
-export function testClocks(name: string, settingOf: (seed: number) => Promise<Setting>, options: test.TestOptions = slow): void {
-  test(name, options, async (t) => {
-    const seeds = seedsOf(20)
-    const faults: string[] = []
-    for (const seed of seeds) {
-      const setting = await settingOf(seed)
-      const history = new ClockHistory(setting)
-      await history.play()
-      await setting.finish?.()
-      await history.check()
-      faults.push(...history.faults.map((fault) => `seed ${seed}: ${fault}`))
-    }
-    t.deepEqual(faults.slice(0, 10), [], toldOf(seeds))
-  })
+/** Plays one history for each seed, and returns the first faults. */
+export async function clockFaults(seeds: readonly number[], settingOf: (seed: number) => Promise<Setting>): Promise<string[]> {
+  const faults: string[] = []
+  for (const seed of seeds) {
+    const setting = await settingOf(seed)
+    const history = new ClockHistory(setting)
+    await history.play()
+    await setting.finish?.()
+    await history.check()
+    faults.push(...history.faults.map((fault) => `seed ${seed}: ${fault}`))
+  }
+  return faults.slice(0, 10)
 }
 
 class ClockHistory {
