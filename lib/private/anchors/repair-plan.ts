@@ -47,9 +47,10 @@ export class RepairPlan {
    * Returns what to exchange at a visit that began with own writes, and has no comparable anchor.
    *
    * Concurrent writes to one name give another residue at each visit, and a hole gives the same.
+   * A member on the other side of a hole finds the opposite residue, and notes it in its anchor.
    * Without new evidence, the number of visits between two exchanges doubles.
    */
-  afterVisit({ differences, isExact }: Estimate): Scope | null {
+  afterVisit({ differences, isExact }: Estimate, anchors: readonly Anchor[]): Scope | null {
     const difference = differences.find((one) => one !== null)
     if (difference === undefined) {
       if (differences.length > 0) this.forget()
@@ -57,7 +58,8 @@ export class RepairPlan {
     }
     const { residue, isInExpiring } = difference
     const hasReturned = residue === this.suspicion?.[0]
-    if (!isExact && !hasReturned) return this.#countVisit(residue) ?? (isInExpiring ? 'expiring' : null)
+    const isConfirmed = !isInExpiring && anchors.some(({ suspicion }) => suspicion?.[0] === -residue >>> 0)
+    if (!isExact && !hasReturned && !isConfirmed) return this.#countVisit(residue) ?? (isInExpiring ? 'expiring' : null)
     // Names that expire also differ at an honest pub, and their exchange may mend only the other member.
     const isSure = !isInExpiring || hasReturned
     this.suspicion = [residue, 0, isSure]

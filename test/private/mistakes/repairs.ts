@@ -36,8 +36,16 @@ export const repairMistakes: readonly Mistake[] = [
     name: 'only exact estimates count',
     story: 'fills a hole when all members write one name at each start',
     patches: [replace('the exchange after a visit', (real) =>
+      function(estimate, anchors) {
+        return estimate.isExact ? real.call(this, estimate, anchors) : null
+      })]
+  },
+  {
+    name: "other members' suspicions are not read",
+    story: 'fills a hole at the first visit after another member has noticed it',
+    patches: [replace('the exchange after a visit', (real) =>
       function(estimate) {
-        return estimate.isExact ? real.call(this, estimate) : null
+        return real.call(this, estimate, [])
       })]
   },
   {

@@ -69,6 +69,7 @@ export const visitStories = {
 
   'fills a hole when each member writes a name of its own at each start': withWritesAtEachStart(noteOwn, 1),
   'fills a hole when all members write one name at each start': withWritesAtEachStart(noteShared, 2),
+  'fills a hole at the first visit after another member has noticed it': withWritesAtEachStart(noteShared, 1),
   'fills a hole when the writes of each start remove each other': withWritesAtEachStart((store) => {
     store.set('here').clear()
     store.set('here').add(store.host)
