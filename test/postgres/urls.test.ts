@@ -48,6 +48,22 @@ test('checks certificates as pg 8 does, for each mix of its parameters', { skip 
   t.end()
 })
 
+test('keeps the checks of a URL when it has sslnegotiation=direct', { skip }, (t) => {
+  const authority = new Authority()
+  authority.of('db')
+  const checks = {
+    '': 'public authority, this name',
+    'sslmode=no-verify': 'nothing',
+    [`sslrootcert=${encodeURIComponent(join(authority.folder, 'ca.pem'))}`]: 'own authority, this name'
+  }
+  for (const [query, expected] of Object.entries(checks)) {
+    const config = read(`sslnegotiation=direct&${query}`).openConfig()()
+    t.equal(checksOf(config), expected, query)
+    t.equal(Reflect.get(new pg.Client(config), 'sslNegotiation'), 'direct')
+  }
+  t.end()
+})
+
 test('turns TLS on, and warns, when a URL asks for it in a way that pg ignores', (t) => {
   const separators = ['?', ';', '&amp;', '& '].map((sign) => `pgbouncer=true${sign}sslmode=verify-full`)
   const names = ['sslMode=require', 'ssl-mode=REQUIRED', 'SSL Mode=Require', 'requiressl=1', 'tls=true', 'sslaccept=strict']

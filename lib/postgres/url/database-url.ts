@@ -7,7 +7,11 @@ import { doubtsAbout } from './doubts.js'
 import { readTlsOptions, type TlsOptions } from './tls-files.js'
 import { tlsModeOf, tlsParameters, tlsTrialsOf, type Query, type TlsMode } from './tls-mode.js'
 
-export type ConnectionConfig = { connectionString: string; ssl: TlsOptions | false | undefined }
+export type ConnectionConfig = {
+  connectionString: string
+  ssl: TlsOptions | false | undefined
+  sslnegotiation: 'postgres' | 'direct' | undefined
+}
 
 /** Only its private fields hold the password, so no printed object shows that. */
 export class DatabaseUrl {
@@ -63,6 +67,8 @@ export class DatabaseUrl {
    * @throws GossipError `ERR_CERTIFICATE` if a file of the URL cannot be used.
    */
   openConfig(): () => ConnectionConfig {
+    // `pg` refuses any other value.
+    const sslnegotiation = this.#query.get('sslnegotiation') as ConnectionConfig['sslnegotiation']
     let ssl = readTlsOptions(this.tls, this.#query)
     return () => {
       try {
@@ -70,7 +76,7 @@ export class DatabaseUrl {
       } catch {
         // A file is being replaced. Its last content serves meanwhile.
       }
-      return { connectionString: this.#plainText, ssl }
+      return { connectionString: this.#plainText, ssl, sslnegotiation }
     }
   }
 }

@@ -10,7 +10,7 @@ import { modesByWord, tlsParameters, type Query } from './tls-mode.js'
 /** What `pg` reads besides TLS. */
 const used: ReadonlySet<string> = new Set([
   ...['host', 'port', 'user', 'password', 'options', 'application_name', 'fallback_application_name', 'client_encoding'],
-  ...['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout', 'query_timeout', 'sslnegotiation']
+  ...['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout', 'query_timeout']
 ])
 
 /** Parameters that ask for what holds anyway, or only label a connection. */

@@ -14,7 +14,15 @@ export type TlsMode = 'unset' | 'disable' | 'no-verify' | 'verify-ca' | 'verify-
 
 const files = ['sslrootcert', 'sslcert', 'sslkey']
 
-export const tlsParameters: ReadonlySet<string> = new Set(['ssl', 'sslmode', 'sslpassword', 'uselibpqcompat', ...files])
+/** `pg` must not find these in a URL. It would replace its option `ssl` with its own reading of them. */
+export const tlsParameters: ReadonlySet<string> = new Set([
+  'ssl',
+  'sslmode',
+  'sslnegotiation',
+  'sslpassword',
+  'uselibpqcompat',
+  ...files
+])
 
 /** The values of `sslmode` and `PGSSLMODE`. */
 export const modesByWord: ReadonlyMap<string, TlsMode> = new Map([
