@@ -5,6 +5,7 @@
 import type { AnyRoomsOptions } from '../options.js'
 import type { Rooms } from '../rooms.js'
 import { PageJournals } from './journals.js'
+import { waitForLock } from './lock-wait.js'
 import { checkPageOptions, startInPage, startStored } from './start.js'
 import type { takeover } from './tab-rooms.js'
 
@@ -20,6 +21,6 @@ export async function createRooms(given: AnyRoomsOptions): Promise<Rooms> {
   if (given.takeover !== undefined) return (given.takeover as typeof takeover).start(given)
   if (typeof journal !== 'string') return startInPage(given)
   const journals = new PageJournals(journal)
-  await journals.waitForLock()
+  await waitForLock(journals)
   return startStored(given, journals)
 }

@@ -3,7 +3,6 @@
  *
  * The index's Web Lock gives all rooms to one tab.
  */
-import { GossipError, shown } from '../../base/errors.js'
 import { ignore } from '../../base/pull.js'
 import { canListDatabases, databaseNames, databaseOf, deleteDatabase, storageError } from '../../journal/level/databases.js'
 import { readRows } from '../storage/index-entries.js'
@@ -23,18 +22,9 @@ export class PageJournals implements RoomJournals {
   /** The rooms that the index listed at the start. */
   #listed = new Set<string>()
 
-  constructor(private readonly prefix: string) {
+  constructor(readonly prefix: string) {
     this.lock = new RoomsLock(this.#databaseOf(''))
     if (canListDatabases()) this.names = () => coded(this.#names())
-  }
-
-  /** Takes the lock, unless another tab keeps it. */
-  waitForLock(): Promise<void> {
-    return this.lock.wait().catch((cause: GossipError) => {
-      if (cause.code !== 'ERR_LOCKED') throw storageError(cause)
-      const problem = `the rooms ${shown(this.prefix)} are open in another tab, or already in this page; nothing was changed.`
-      throw new GossipError('ERR_LOCKED', `${problem} Close them there, or pass the option takeover.`, { cause })
-    })
   }
 
   /** Returns the host name that is stored with the index. */

@@ -6,8 +6,6 @@
  */
 import { GossipError } from '../../base/errors.js'
 import { hexOf } from '../../host/core/random-ids.js'
-import { watchPageCache } from '../../journal/level/page-cache.js'
-import { takeLock } from '../../journal/level/page-lock.js'
 import { requestLock, webLocks, type HeldLock, type Release } from '../../journal/level/web-locks.js'
 
 /** A tab that does not answer for this long loses its lock to a tab that asks. */
@@ -27,15 +25,23 @@ export class RoomsLock {
   readonly #listening = new AbortController()
   #release: Release | null = null
   #retaking: Promise<void> | undefined
-  /** Whether the page is entering the back/forward cache, or is in it. */
-  #isCached = (): boolean => false
 
   constructor(readonly name: string) {}
 
-  /** Waits for a page that is being left. Rejects with `ERR_LOCKED` if the lock stays taken. */
-  async wait(): Promise<void> {
-    await this.#take()
-    this.#isCached = watchPageCache(this.#listening.signal, () => this.#resume())
+  /** Aborts when the lock is released. */
+  get signal(): AbortSignal {
+    return this.#listening.signal
+  }
+
+  async takeWith(take: () => Promise<Release>): Promise<void> {
+    this.#release = await take()
+  }
+
+  /** Takes the lock again, because the page may have lost it without notice. */
+  retakeWith(take: () => Promise<Release>): void {
+    void this.#release?.()
+    this.#retaking = this.takeWith(take).catch(() => void this.lose())
+    for (const watcher of [...this.#watchers]) watcher()
   }
 
   /** Takes the lock without waiting, and resolves with whether it has. */
@@ -83,18 +89,5 @@ export class RoomsLock {
     const released = this.#release?.()
     // A browser that has taken the lock without a word may not confirm its release either.
     if (this.lost === null) await released
-  }
-
-  async #take(): Promise<void> {
-    this.#release = await takeLock(this.name, () => {
-      if (!this.#isCached()) this.lose()
-    })
-  }
-
-  /** The page is back from the cache, where it may have lost its lock. */
-  #resume(): void {
-    void this.#release?.()
-    this.#retaking = this.#take().catch(() => void this.lose())
-    for (const watcher of [...this.#watchers]) watcher()
   }
 }

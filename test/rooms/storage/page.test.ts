@@ -8,6 +8,7 @@ import test from 'tape'
 import { openJournal } from '../../../lib/journal/level/indexed-db.js'
 import type { Entry } from '../../../lib/protocol/persistence/journal.js'
 import { PageJournals } from '../../../lib/rooms/page/journals.js'
+import { waitForLock } from '../../../lib/rooms/page/lock-wait.js'
 import { defineGlobals, PageStorage } from '../../journal/page-storage.js'
 import { close, held, rejected, write } from '../../journal/places.js'
 
@@ -166,7 +167,7 @@ for (const hasOtherWritten of [false, true]) {
     const [storage, window] = [new PageStorage(t), new EventTarget()]
     defineGlobals(t, { addEventListener: window.addEventListener.bind(window) })
     const journals = new PageJournals('ann')
-    await journals.waitForLock()
+    await waitForLock(journals)
     const journal = await journals.open('chat')
     await write(journal, [['a', 'first']])
     window.dispatchEvent(Object.assign(new Event('pagehide'), { persisted: true }))
