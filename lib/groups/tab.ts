@@ -24,14 +24,14 @@ import { GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import type { ClockAlarm } from '../host/core/events.js'
 import type { Filling } from '../host/core/history-watch.js'
-import { emptyContents, type Contents, type GroupRow } from './catalog.js'
+import type { Contents, GroupRow } from './catalog.js'
 import { Context, groupsClosed, Jobs, type Deadline, type Notice } from './context.js'
 import type { Device } from './device.js'
 import { goneError, type Condition } from './list.js'
 import { ActiveTab } from './active-tab.js'
 import type { GroupsOptions } from './options.js'
 import type { PubConnection } from './pub/pub-link.js'
-import { eraseReceipts } from './pub/receipts.js'
+import { finishErasing } from './tabs/erasing.js'
 import { HeldJournal } from './tabs/held-journal.js'
 import { RemovalLock } from './tabs/removal-lock.js'
 import { OwnJournal } from './tabs/own-journal.js'
@@ -83,7 +83,7 @@ export class Tab {
     }
     do {
       this.#epoch = await context.catalog.update(begin)
-      if (this.#epoch === null) await this.finishErasing()
+      if (this.#epoch === null) await finishErasing(context)
     } while (this.#epoch === null)
     await this.#take()
     context.review()
@@ -153,7 +153,7 @@ export class Tab {
     try {
       await record()
       await this.active?.own.journal.close()
-      await this.finishErasing()
+      await finishErasing(this.context)
     } finally {
       this.#epoch = epoch
       this.context.reviewIn(0)
@@ -170,39 +170,6 @@ export class Tab {
       else await this.active.own.journal.rooms.close()
     } finally {
       await context.device.close()
-    }
-  }
-
-  /** Several tabs may do this at once. Each empties a journal only while the same `erase` is still recorded. */
-  private async finishErasing(): Promise<void> {
-    const { context, context: { catalog } } = this
-    const { epoch, journals } = catalog.value
-    const isDue = (contents: Contents): boolean => contents.isErasing && contents.epoch === epoch
-    let slot = 0
-    while (slot < journals.length && isDue(catalog.value)) {
-      const isEmptied = await this.#empty(slot, isDue)
-      if (isEmptied) slot += 1
-      await catalog.refresh()
-    }
-    if (isDue(catalog.value)) await eraseReceipts(context.device)
-    await catalog.update((draft) => {
-      if (isDue(draft)) Object.assign(draft, emptyContents())
-    })
-  }
-
-  /** Drops all rooms of a journal. Resolves with false if another tab has got in the way. */
-  async #empty(slot: number, isDue: (contents: Contents) => boolean): Promise<boolean> {
-    const journal = await HeldJournal.take(this.context, slot, 'anybody')
-    if (journal === null) return false
-    try {
-      if (!isDue(this.context.catalog.value)) return false
-      await journal.dropAll()
-      return true
-    } catch (error) {
-      if (journal.isClosed) return false
-      throw error
-    } finally {
-      await journal.close()
     }
   }
 
