@@ -7,7 +7,7 @@
 import { GossipError, isGossipError } from '../base/errors.js'
 import { groupRoomPrefix, isGroupRoom } from '../host/core/layer.js'
 import { openGroup } from '../private/group.js'
-import { unformatted } from '../private/pasted.js'
+import { otherText, unformatted } from '../private/pasted.js'
 import { readSecret } from '../private/secret.js'
 import { subtleOf } from '../private/web-cipher.js'
 
@@ -50,8 +50,7 @@ async function invitationIn(given: unknown): Promise<Invitation> {
     return await invitationOf(await readSecret(given))
   } catch (error) {
     if (!isGossipError(error)) throw error
-    // That message is for programmers who have passed a password.
-    if (error.message.includes('createSecret')) throw linkError('this is not a whole link', 'Copy it again, to its very end.')
+    if (error.cause === otherText) throw linkError('this is not a whole link', 'Copy it again, to its very end.')
     throw new GossipError('ERR_LINK', `this is not a whole link: ${error.message.slice(`${error.code}: `.length)}`)
   }
 }

@@ -3,13 +3,16 @@
  *
  * No error repeats any of the text, which may be a secret.
  */
-import { misuse, type GossipError } from '../base/errors.js'
+import { GossipError, misuse } from '../base/errors.js'
 
 /** The digits of 32 bytes. The last one holds only four bits. */
 export const keyDigits = 43
 const wholeBytes = /^[\w-]{42}[AEIMQUYcgkosw048]/
 
 export const checkDigits = 6
+
+/** The `cause` of the error for a text with no sign of a secret or ticket. That error advises a programmer. */
+export const otherText = 'other text'
 
 type Sort = 'secret' | 'ticket'
 
@@ -100,7 +103,7 @@ function textOf(given: unknown, sort: Sort): string {
 function digitsIn(text: string, sort: Sort, length: number): string {
   const found = Array.from(text.matchAll(patterns[sort]), ([, digits = '']) => digits.replace(/[^\w-]/g, ''))
   const [digits, other] = new Set(found)
-  if (digits === undefined) throw misuse(whyNone(text, sort))
+  if (digits === undefined) throw noneError(text, sort)
   if (other !== undefined) throw misuse(`the text has several ${sort}s: pass one`)
   if (digits.length !== length) {
     const problem = `the ${sort} is too ${digits.length < length ? 'short' : 'long'}`
@@ -110,12 +113,14 @@ function digitsIn(text: string, sort: Sort, length: number): string {
   return digits
 }
 
-function whyNone(text: string, sort: Sort): string {
-  if (text.trim() === '') return `the ${sort} is empty: pass a string that begins with "${sort}1-"`
-  if (text.includes('[object Promise]')) return `the text has a promise in place of the ${sort}: await it first`
-  if (new RegExp(`${sort}[2-9]-[\\w-]{${keyDigits}}`).test(text)) return `the ${sort} is of a newer version: update pull-gossip`
+function noneError(text: string, sort: Sort): GossipError {
+  if (text.trim() === '') return misuse(`the ${sort} is empty: pass a string that begins with "${sort}1-"`)
+  if (text.includes('[object Promise]')) return misuse(`the text has a promise in place of the ${sort}: await it first`)
+  const isNewer = new RegExp(`${sort}[2-9]-[\\w-]{${keyDigits}}`).test(text)
+  if (isNewer) return misuse(`the ${sort} is of a newer version: update pull-gossip`)
   const source = sort === 'secret'
     ? 'createSecret() makes one, and a password cannot replace it'
     : 'a member has it in group.ticket'
-  return `the text has no ${sort}, which begins with "${sort}1-": ${source}`
+  const problem = `the text has no ${sort}, which begins with "${sort}1-": ${source}`
+  return new GossipError('ERR_OPTION', `${problem}; nothing was changed.`, { cause: otherText })
 }
