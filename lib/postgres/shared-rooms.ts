@@ -1,6 +1,8 @@
 /**
  * Implements the calls in which rooms in PostgreSQL differ from others, and passes the feed's news
  * to the rooms and streams.
+ *
+ * `createRooms` has one result type for all storages. So `names`, `has` and `rename` exist, and fail.
  */
 import { closedError, GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
@@ -60,9 +62,9 @@ export class SharedRooms<Store extends Closable = Closable> extends Rooms<Store>
     return this.tables.sizes(names)
   }
 
-  override async open(name: string): Promise<OpenRoom<Store>> {
+  override async lend(name: string, onClose: () => void): Promise<OpenRoom<Store>> {
     if (this.loader.journals.has(name)) await this.loader.refresh(name)
-    const store = await super.open(name)
+    const store = await super.lend(name, onClose)
     try {
       await this.loader.keep(name)
       return store

@@ -73,7 +73,11 @@ function nextUse(): Promise<void> {
   })
 }
 
-class TabRooms extends Emitter<RoomsEvents> {
+/** The members of `Rooms` that only its own parts and groups use. */
+type Inner = 'time' | 'random' | 'limits' | 'cache' | 'streams' | 'loader' | 'report' | 'lend' | 'expectCleanups'
+
+/** The compiler notices a call of `Rooms` that is missing or different here. `connect` returns its own class. */
+class TabRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 'connect' | keyof Emitter<RoomsEvents>> {
   /** The latest rooms. They are closed while another tab has the journal. */
   #rooms: Rooms
   /** The open stores, with their rooms' names. */
