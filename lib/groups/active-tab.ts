@@ -71,7 +71,7 @@ export class ActiveTab {
     }
   }
 
-  /** Returns the new rooms of which the pub has all that the device had at some time after the move. */
+  /** Follows the upload of each room that replaces another, and returns the finished rooms. Later writes delay no upload. */
   #followUploads(): Set<string> {
     const uploaded = new Set<string>()
     const peer = this.pub.connection?.peer

@@ -211,7 +211,9 @@ export class Tab {
 
   #hear(notice: Notice): void {
     if (notice[0] === 'busy') this.lock.hear()
-    else if (notice[0] === 'call' && notice[1] === this.active?.own.holder) this.active.siblings.answer(notice[2], notice[3])
+    if (notice[0] !== 'call') return
+    const [, to, from, channel] = notice
+    if (to === this.active?.own.holder) this.active.siblings.answer(from, channel)
   }
 
   #take(): Promise<void> {

@@ -80,7 +80,10 @@ export class Sealer {
   /** The elements of a set follow each other, so their name is hashed once. */
   private namesOf(addresses: readonly Address[]): Soon<string>[] {
     let hash: Soon<string> = ''
-    return addresses.map(([kind, name], i) => (name === addresses[i - 1]?.[1] ? hash : hash = this.boxes.nameOf(kind, name)))
+    return addresses.map(([kind, name], i) => {
+      if (name !== addresses[i - 1]?.[1]) hash = this.boxes.nameOf(kind, name)
+      return hash
+    })
   }
 
   private changesOf({ s, k, q, n, p, e, c }: Changes): [Content, ClearFields][] {

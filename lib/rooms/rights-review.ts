@@ -50,7 +50,8 @@ export class RightsReview {
     room.noteAccess({ authorize, key })
     // The peers have proved only the old key.
     if (hasNewKey) { for (const visit of [...room.visits]) visit.shut() }
-    if (this.#locked.delete(room) || hasNewKey) this.rooms.streams.changed(room.name)
+    const wasLocked = this.#locked.delete(room)
+    if (wasLocked || hasNewKey) this.rooms.streams.changed(room.name)
   }
 
   /** The rights are unknown, so the room admits no peer, as after a failed load. */

@@ -87,7 +87,7 @@ export class Room {
     return this.phase === 'options' || (this.phase === 'loaded' && this.store?.isUnwritable === false)
   }
 
-  /** Whether the room has changes of which the listener has not heard yet. */
+  /** Whether the room has changed since it last told its listener. */
   get hasNews(): boolean {
     return this.#hasNews
   }
@@ -195,9 +195,8 @@ export class Room {
   /** A journal cannot be cancelled, so its load goes on. Returns a function that ends the watch. */
   #reportIfSlow(): () => void {
     const { time, report } = this.context
-    const problem = `the journal of room ${
-      shown(this.name)
-    } is not loaded after ${slowMs} ms; the load goes on. Check the storage.`
+    const name = shown(this.name)
+    const problem = `the journal of room ${name} is not loaded after ${slowMs} ms; the load goes on. Check the storage.`
     return time.after(slowMs, () => report('error', new GossipError('ERR_TIMEOUT', problem), this.name), true)
   }
 

@@ -119,7 +119,8 @@ export class HeldJournal {
     }
     const opening = this.port.open(room, { guard, onClose: forget })
     opening.catch(forget)
-    this.#stores.set(room, stores.add(opening))
+    stores.add(opening)
+    this.#stores.set(room, stores)
     return opening
   }
 

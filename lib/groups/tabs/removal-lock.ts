@@ -29,7 +29,7 @@ export class RemovalLock {
     return lock !== null && (lock !== this.#known || this.context.time.now() < this.#heardAt + silentMs)
   }
 
-  /** Takes a new lock in the catalog for its holder's first heartbeat. */
+  /** Counts a new lock in the catalog as its holder's first heartbeat. */
   review(): void {
     const { lock } = this.context.catalog.value
     if (lock !== null && lock !== this.#known) this.hear()

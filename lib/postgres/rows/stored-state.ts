@@ -18,7 +18,7 @@ export class StoredState {
   readonly #later = new Set<number>()
   readonly #held = new Map<Author, SeqSet>()
 
-  /** The authors of which the log has changes. */
+  /** The authors that have changes in the log. */
   authors(): Iterable<Author> {
     return this.#held.keys()
   }

@@ -121,7 +121,8 @@ export class ContentSums implements LogChecksums {
     const isAll = log.arrivals.after(this.#counted, (change) => {
       this.of(change.name.kind)?.put(change)
       this.#counted = change.arrival
-      return ++count < portion
+      count += 1
+      return count < portion
     })
     if (isAll) this.#counted = log.end
     return count

@@ -84,7 +84,8 @@ export class OfflineWrites {
     let count = 0
     const isAll = this.replica.own.series.after(last, ({ name }) => {
       if (!isHiddenKind(name.kind)) names.add(name.text)
-      return ++count < cellsMax
+      count += 1
+      return count < cellsMax
     })
     return isAll ? names : null
   }

@@ -41,7 +41,8 @@ export class Tenant {
 
   add(connection: Connection): void {
     if (this.#isStarted) return this.#admit(connection)
-    if (this.#waiting.push(connection) === 1) {
+    this.#waiting.push(connection)
+    if (this.#waiting.length === 1) {
       this.room.enter(this.#visit)
       this.#start().catch((error: unknown) => {
         this.#turnAway('failed')

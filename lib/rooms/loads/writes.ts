@@ -71,7 +71,7 @@ export class SessionWrites {
     }
   }
 
-  /** Of the data from before this session, the last write of each author that the peer is seen to lack. */
+  /** Each author's last write, if the peer lacks it. Only data from before this session counts. */
   lacking(): Vector {
     if (!this.session.serving) return {}
     this.#atBegin ??= this.#list((change) => change.arrival <= this.endAtBegin && isData(change))

@@ -270,10 +270,9 @@ class TabRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 'conn
   #closeStores(stores: Map<Closable, string>): void {
     for (const [store, name] of stores) {
       store.close().catch((cause: unknown) => {
-        const problem = `another tab took room ${
-          shown(name)
-        } before its last changes were stored; own writes among them are lost.`
-        if (isLocked(cause)) this.#report('error', new GossipError('ERR_LOCKED', problem, { cause }), name)
+        if (!isLocked(cause)) return
+        const problem = `another tab took room ${shown(name)} before its last changes were stored`
+        this.#report('error', new GossipError('ERR_LOCKED', `${problem}; own writes among them are lost.`, { cause }), name)
       })
     }
   }

@@ -87,7 +87,7 @@ export class RoomsPeer {
     return this.#sessionOf(name)?.writes.canSend ?? false
   }
 
-  /** Of the data from before the running session, the last write of each author that the peer is seen to lack. */
+  /** Each author's last write, if the peer lacks it. Only data from before the running session counts. */
   lacking(name: string): Vector {
     return this.#sessionOf(name)?.writes.lacking() ?? {}
   }

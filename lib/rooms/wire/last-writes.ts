@@ -27,7 +27,8 @@ export function deliverLastWrites(stream: RoomsStream, { cache, time, limits }: 
   const patienceMs = owing.reduce((ms, { store }) => Math.max(ms, store?.core.limits.closeMs ?? 0), limits.closeMs)
   const goal = new Goal(end, owing.map(({ name }) => name))
   let giveUpAt = time.now() + patienceMs
-  const isOver = (): boolean => {
+  /** Moves the deadline when a room has arrived. Returns whether the wait is over. */
+  const advance = (): boolean => {
     const { size } = goal.left
     if (goal.review(canArrive)) return true
     if (goal.left.size < size) {
@@ -40,7 +41,7 @@ export function deliverLastWrites(stream: RoomsStream, { cache, time, limits }: 
   }
   end.finish(goal.left)
   const timeoutMs = Math.max(limits.timeoutMs, patienceMs)
-  return new Waiters(time).waitUntil(isOver, { pollMs, timeoutMs, onTimeout: () => true }).then(() => {
+  return new Waiters(time).waitUntil(advance, { pollMs, timeoutMs, onTimeout: () => true }).then(() => {
     if (goal.left.size > 0) stream.close()
   })
 }

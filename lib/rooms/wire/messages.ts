@@ -99,7 +99,8 @@ export function takeNames(set: LazySet<string>): string[] {
   const names: string[] = []
   for (const name of set) {
     set.delete(name)
-    if (names.push(name) === namesMax) break
+    names.push(name)
+    if (names.length === namesMax) break
   }
   return names
 }

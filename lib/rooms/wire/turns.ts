@@ -78,7 +78,8 @@ export class Turns {
   /** Takes the peer's agreement, and returns whether it frees a turn. */
   keep(attempt: Attempt): boolean {
     const { keptMax, sessionsMax } = this.context.limits
-    if (keptMax === 0 || !this.#attempts.delete(attempt)) return false
+    if (keptMax === 0 || !this.#attempts.has(attempt)) return false
+    this.#attempts.delete(attempt)
     if (!attempt.isSlow) this.#width = Math.min(sessionsMax, this.#width + 1)
     return true
   }
