@@ -60,7 +60,7 @@ export class Pub extends Operator {
   private readonly upkeep: Upkeep
 
   /** @internal */
-  constructor(rooms: Rooms, admissions: Admissions) {
+  constructor(rooms: Rooms, admissions: Admissions, private readonly debug: CreatePubOptions['debug']) {
     super(admissions)
     this.host = rooms.host
     this.rooms = rooms
@@ -81,7 +81,7 @@ export class Pub extends Operator {
     checkOptions(options, { owner: null, id: null, onEnd: null }, 'createStream of a pub')
     const { owner, id, onEnd } = options
     if (owner !== undefined) checkOwner(owner)
-    const { rooms, admissions, upkeep } = this
+    const { host, debug, rooms, admissions, upkeep } = this
     const allow = (room: string): boolean => {
       const isAllowed = responder.allows(room)
       if (isAllowed) responder.reviewOwner(room)
@@ -89,7 +89,8 @@ export class Pub extends Operator {
       return isAllowed
     }
     const stream = rooms.createStream({ allow, id, onEnd })
-    const responder = new Responder(stream, { rooms, admissions, owner, onRefusal, onError: (error) => upkeep.report(error) })
+    const onError = (error: unknown): void => upkeep.report(error)
+    const responder = new Responder(stream, { rooms, admissions, traced: { host, debug }, owner, onRefusal, onError })
     return stream
   }
 
@@ -128,7 +129,7 @@ export async function startPub(given: CreatePubOptions, createRooms: (options: R
   const admissions: Admissions = new Admissions(storageOf(rooms), policy, given.time)
   try {
     await admissions.refresh()
-    const pub = new Pub(rooms, admissions)
+    const pub = new Pub(rooms, admissions, given.debug)
     await pub.checkStoredRooms(given.tickets !== undefined)
     return pub
   } catch (error) {

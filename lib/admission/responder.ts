@@ -5,9 +5,11 @@
  */
 import { LazyMap } from '../base/lazy.js'
 import { isCount } from '../base/limits.js'
+import { trace } from '../base/trace.js'
 import { isGroupRoom } from '../host/core/layer.js'
 import { roomOf } from '../private/secret.js'
 import { isToken, must } from '../protocol/wire/checks.js'
+import type { RoomsOptions } from '../rooms/options.js'
 import type { Rooms } from '../rooms/rooms.js'
 import type { Extension, RoomsStream } from '../rooms/wire/rooms-stream.js'
 import type { Admissions } from './admissions.js'
@@ -18,6 +20,7 @@ import { hashOf } from './token.js'
 export type ResponderContext = {
   rooms: Rooms
   admissions: Admissions
+  traced: Pick<RoomsOptions, 'host' | 'debug'>
   /** The owner that the application's login has named. */
   owner: string | undefined
   onRefusal(refusal: Refusal, owner: string | null): void
@@ -82,8 +85,13 @@ export class Responder implements Extension {
     if (message[0] !== 'ask') return this.context.admissions.isStale ? this.#renewLease() : undefined
     const [, number, token, ...request] = message
     must(isCount(number) && (token === null || isToken(token)), 'request to a pub')
-    const answer: Answer = (...words) => this.stream.say('answer', number, ...words)
-    const fields = fieldsByVerb.get(request[0])
+    const [verb] = request
+    const fields = fieldsByVerb.get(verb)
+    const answer: Answer = (...words) => {
+      // The other fields are tickets.
+      if (fields !== undefined) trace(this.context.traced, 'answers', [verb, ...request.filter(isRoom)], words)
+      this.stream.say('answer', number, ...words)
+    }
     if (fields === undefined) {
       answer('unsupported')
       return undefined

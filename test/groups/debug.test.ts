@@ -17,7 +17,16 @@ test('logs rooms, moves and takeovers, and nothing secret, when debug is given',
     await first.groups.move(id)
     await (await profile.tab()).groups.ready(id)
     const log = lines.join('\n')
-    for (const step of [/pub < .*"want"/, /> .*"shut"/, /"ask"/, /loads/, /"move /, /frees/, /takes/])
+    for (const step of [
+      /pub < .*"want"/,
+      /> .*"shut"/,
+      /"ask"/,
+      /pub .*"move","group1-.*"done"/,
+      /loads/,
+      /"move /,
+      /frees/,
+      /takes/
+    ])
       t.ok(step.test(log), `${step}`)
     for (const text of ['secret1-', 'ticket1-', 'oat milk']) t.notOk(log.includes(text), text)
     t.notOk(log.includes(String(profile.options.token)), 'the token')
