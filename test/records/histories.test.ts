@@ -2,24 +2,27 @@
  * Plays random histories of records on each sort of store.
  */
 import test from 'tape'
-import { seedsOf, toldOf } from '../sim/seeds.js'
+import { knownSeeds, seedsOf, toldOf } from '../sim/seeds.js'
 import { playHistory, type Setting } from './history.js'
 import { day } from './lists.js'
 
 const nearSkewsMs = [0, 25_000, -25_000]
 const farSkewsMs = [0, 0, 300_000, -300_000, 2 * day, 365 * day, -365 * day, 50 * 365 * day]
 
-const settings: Setting[] = [
+const settings: (Setting & { known?: number[] })[] = [
   { mode: 'plain', skewsMs: nearSkewsMs },
+  // Refused writes wait for their repair, or for their time.
+  { mode: 'plain', skewsMs: [...nearSkewsMs, 300_000, -300_000], settleMs: 700_000, known: [14, 23, 31] },
   { mode: 'group', skewsMs: farSkewsMs },
   { mode: 'signed', skewsMs: farSkewsMs }
 ]
 
 for (const setting of settings) {
-  test(`keeps each edit, one order and every deletion when devices of a ${setting.mode} store work apart`, async (t) => {
+  const devices = `devices of a ${setting.mode} store work apart, up to ${Math.max(...setting.skewsMs) / 1_000} s ahead`
+  test(`keeps each edit, one order and every deletion when ${devices}`, async (t) => {
     const seeds = seedsOf(50)
     const faults: string[] = []
-    for (const seed of seeds) {
+    for (const seed of new Set([...seeds, ...knownSeeds(...setting.known ?? [])])) {
       await playHistory(setting, seed).catch((error: unknown) => faults.push(`SEED=${seed}: ${String(error).split('\n')[0]}`))
     }
     t.deepEqual(faults, [], toldOf(seeds))

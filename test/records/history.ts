@@ -20,7 +20,7 @@ import { thrown } from '../support/thrown.js'
 import { cellsOf } from './lists.js'
 
 /** In a signed history, all devices have one identity. Each clock jumps among `skewsMs`. */
-export type Setting = { mode: 'plain' | 'group' | 'signed'; skewsMs: number[] }
+export type Setting = { mode: 'plain' | 'group' | 'signed'; skewsMs: number[]; settleMs?: number }
 
 type Field = 'a' | 'b' | 'c'
 type Fields = { [F in Field]?: string | undefined }
@@ -69,7 +69,7 @@ class History {
     }
     for (const host of hosts) host.device.skewMs = 0
     for (const host of hosts) this.#connect(host)
-    clock.run(30_000)
+    clock.run(this.setting.settleMs ?? 30_000)
     const late = this.#install({ name: 'late', fields: ['a', 'b', 'c'] })
     this.#connect(late)
     clock.run(30_000)
@@ -196,7 +196,7 @@ class History {
       const row = records(store, 'row/').get(id) as Fields | undefined
       assert.equal(row === undefined, isDeleted, 'a row is lost, or is back')
       if (row === undefined) assert(!stored.includes(tag), 'deleted text stays')
-      else assert(device.fields.every((field) => allowed[field].has(row[field])), 'an edit is lost')
+      else for (const field of device.fields) assert(allowed[field].has(row[field]), `an edit of ${id}.${field} is lost`)
     }
   }
 
