@@ -5,6 +5,7 @@ import test from 'tape'
 import { secretOf } from '../private/groups.js'
 import { Circle } from '../private/world/circle.js'
 import { allClocks, clockFaults, type Setting } from '../private/world/wrong-clocks.js'
+import type { Host } from '../rooms/world.js'
 import { seedsOf, toldOf } from '../sim/seeds.js'
 import { lack } from '../support/lack.js'
 import { openRelease } from '../support/released.js'
@@ -38,4 +39,21 @@ test('loses no write under wrong clocks once a member of 0.6.0 has upgraded', op
 test('loses no write beside a member of 0.6.0 when clocks are nearly right', options, async (t) => {
   const nearlyRight = async (seed: number) => ({ ...await mixedGroup(seed), offsets: [0, -20_000], finish: async () => {} })
   t.deepEqual(await clockFaults(seeds, nearlyRight), [], toldOf(seeds))
+})
+
+test('repairs the highest stamps of 0.6.0 after an upgrade when the clock is still centuries ahead', options, async (t) => {
+  const { world, room, server, devices, finish } = await mixedGroup(1)
+  const [old, ann] = devices as [Host, Host]
+  old.options.aheadMs = Math.max(...allClocks)
+  await old.use((store) => {
+    for (const name of ['kept', 'deleted']) store.register(name).write('old')
+    store.delete({ kind: 'register', name: 'deleted' })
+  }, room)
+  await finish()
+  const stores = [await old.open(room), await ann.open(room)]
+  for (const device of [old, ann]) world.connect(device, server)
+  await world.run(20_000)
+  stores[1]?.register('deleted').write('ann')
+  await world.run(2_000)
+  for (const store of stores) t.deepEqual([store.register('kept').value, store.register('deleted').value], ['old', 'ann'])
 })

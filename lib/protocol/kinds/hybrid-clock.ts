@@ -35,7 +35,7 @@ export class StampClock {
   issue(now: number, above: Stamp): Stamp {
     // If the clock was set back by more than `skewMsMax`, the last stamp is forgotten. Otherwise
     // peers would refuse all new stamps.
-    if (this.aheadMs(this.last, now) > 0) this.last = 0
+    if (this.aheadMs(this.last, Math.min(now, timeMax)) > 0) this.last = 0
     this.last = Math.max(stampAt(now), this.last + 1, above + 1)
     return this.last
   }
