@@ -19,10 +19,13 @@ const wanted = [
   '--no-allocation-site-pretenuring'
 ]
 
+/** Quick tests run much code, and each piece briefly. There, inlining costs more than it saves. */
+export const briefOptions = ['--no-turbo-inlining']
+
 /** Returns the options that a Node knows. V8 drops some with each version, and Node refuses to start with one that is gone. */
-export function engineOf(node) {
+export function engineOf(node, more = []) {
   const known = execFileSync(node, ['--v8-options'], { encoding: 'utf8' })
-  return wanted.filter((option) => known.includes(`${option.replace('--no-', '--').split('=')[0]} `))
+  return [...wanted, ...more].filter((option) => known.includes(`${option.replace('--no-', '--').split('=')[0]} `))
 }
 
 export const engine = engineOf(process.execPath)

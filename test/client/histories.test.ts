@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { seedsOf, toldOf } from '../sim/seeds.js'
+import { slow } from '../support/slow.js'
 import { play } from './history.js'
 import { sceneOf } from './stories.js'
 
@@ -13,7 +14,7 @@ test('counts no write twice, and loses none silently, when pages, links and serv
   t.deepEqual(faults.slice(0, 10), [], toldOf(seeds))
 })
 
-test('shows the last readable names of each prefix when names come and go at random', async (t) => {
+test('shows the last readable names of each prefix when names come and go at random', slow, async (t) => {
   for (const seed of seedsOf(20)) {
     const canRead = (name: string): boolean => !name.endsWith('3')
     const { world, server, page } = await sceneOf({ authorize: () => ({ read: ({ name }) => canRead(name) }) }, () => ({}), seed)

@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import type { Authorize } from '../../lib/host/core/authority.js'
+import { slow } from '../support/slow.js'
 import { FakeClient, fakeOf } from './fake-client.js'
 import { sceneOf } from './stories.js'
 import { World, type Server } from './world.js'
@@ -59,7 +60,7 @@ test('sends one change to thousands of clients without a rest between its rounds
   t.equal(watchers.filter(({ text }) => text.includes('["x",0,1]')).length, 3_000)
 })
 
-test('searches in several turns when clients list many names that they may not read', async (t) => {
+test('searches in several turns when clients list many names that they may not read', slow, async (t) => {
   const world = new World()
   const [authorize, longestMs] = slowReads(() => server, 0.000_1, false)
   const server: Server = world.server('a', { authorize }, false)

@@ -8,6 +8,7 @@ import test from 'tape'
 import { createClient, type Client } from '../../lib/client/index.js'
 import { budget } from '../../lib/host/store/handles/index.js'
 import { thrown } from '../support/thrown.js'
+import { slow } from '../support/slow.js'
 import { sceneOf } from './stories.js'
 import { World } from './world.js'
 
@@ -225,7 +226,7 @@ test('throws a coded error when it is misused', async (t) => {
   t.deepEqual([client.status.value.pending, await codeOf(client.settled({ timeoutMs: -1 }))], [0, 'ERR_OPTION'])
 })
 
-test('works at its fixed limits, and throws ERR_FULL beyond them', async (t) => {
+test('works at its fixed limits, and throws ERR_FULL beyond them', slow, async (t) => {
   const world = new World()
   const server = world.server('a')
   const page = world.page()

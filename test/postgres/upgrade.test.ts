@@ -8,6 +8,7 @@ import { roomsInPostgres } from '../../lib/postgres/index.js'
 import { functionsSql, schemaRevision, tablesSql } from '../../lib/postgres/sql/schema.js'
 import { createRooms } from '../../lib/rooms/index.js'
 import { rejection } from '../rooms/hand.js'
+import { slow } from '../support/slow.js'
 import { pglite } from './pglite.js'
 import { warningsIn } from './warnings.js'
 
@@ -37,17 +38,17 @@ test('has a new revision when its SQL has changed', (t) => {
   t.end()
 })
 
-test('replaces the functions when they are older', async (t) => {
+test('replaces the functions when they are older', slow, async (t) => {
   await installOther('older', 'null')
   t.deepEqual(await listed('older'), ['r'])
 })
 
-test('keeps the functions when they are newer', async (t) => {
+test('keeps the functions when they are newer', slow, async (t) => {
   await installOther('newer', `'revision ${schemaRevision + 1}'`)
   t.deepEqual(await listed('newer'), ['other'])
 })
 
-test('warns, and serves with the old functions, until a user may replace them', async (t) => {
+test('warns, and serves with the old functions, until a user may replace them', slow, async (t) => {
   const warnings = warningsIn(t)
   await installOther('kept', 'null')
   await pglite.query('create role app; grant usage on schema kept to app; grant all on all tables in schema kept to app')
@@ -66,12 +67,12 @@ test('warns, and serves with the old functions, until a user may replace them', 
   t.deepEqual(warnings, [])
 })
 
-test("replaces no function of an application when it is given that one's schema", async (t) => {
+test("replaces no function of an application when it is given that one's schema", slow, async (t) => {
   await pglite.query("create schema theirs; create function theirs.drop_room(r text) returns void language sql as ''")
   t.equal(await rejection(listed('theirs')), 'ERR_OPTION')
 })
 
-test('reads no admissions when a restore has not filled their table yet', async (t) => {
+test('reads no admissions when a restore has not filled their table yet', slow, async (t) => {
   const pub = await createPub({ host: 'pub', journal: roomsInPostgres(pglite, { schema: 'half' }) })
   t.teardown(() => pub.close())
   pub.rooms.on('error', () => {})

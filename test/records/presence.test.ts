@@ -13,6 +13,7 @@ import { World } from '../promises/world/world.js'
 import { Clock } from '../support/clock.js'
 import { storeAt, storesAt } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
+import { slow } from '../support/slow.js'
 import { cellsOf, day } from './lists.js'
 
 const minute = 60_000
@@ -166,7 +167,7 @@ test('proves the identity of each entry in a signed store', async (t) => {
 
 const seed = Number(process.env['SEED'] ?? 1)
 
-test(`shows no ghost, and keeps no cell, through a year of visits, reloads and crashes (seed ${seed})`, (t) => {
+test(`shows no ghost, and keeps no cell, through a year of visits, reloads and crashes (seed ${seed})`, slow, (t) => {
   const chance = new Chance(seed)
   const clock = new Clock()
   const pub = storeAt(clock, 'pub')

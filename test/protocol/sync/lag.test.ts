@@ -8,6 +8,7 @@ import type { Log } from '../../../lib/protocol/log/log.js'
 import { Schedule } from '../../sim/schedule.js'
 import { seedsOf, toldOf } from '../../sim/seeds.js'
 import { fast, World } from '../../sim/world.js'
+import { slow } from '../../support/slow.js'
 
 /** What the peer lacks of every author. */
 function whole(peer: Peer, log: Log): number {
@@ -17,7 +18,7 @@ function whole(peer: Peer, log: Log): number {
   return lag
 }
 
-test('reports a lag equal to the missing changes of all authors in random histories', (t) => {
+test('reports a lag equal to the missing changes of all authors in random histories', slow, (t) => {
   const seeds = seedsOf(300, 30)
   const wrong: string[] = []
   let counted = 0
