@@ -63,9 +63,11 @@ export class CellLoader {
   /** Stores the queued cells. */
   flush(): void {
     const queued = this.#queued
-    if (queued.length === 0) return
+    const [first] = queued
+    if (first === undefined) return
     this.#queued = []
-    const hashes = this.replica.log.names.prefetch(queued)
+    // Neighbours mostly have one kind. The hash of a text holds for any kind.
+    const hashes = this.replica.log.names.prefetch(first.kind.kind, queued.map(({ text }) => text))
     queued.forEach(({ author, kind, text, value }, i) => this.#restore(author, kind, text, '', value, hashes[i]))
   }
 

@@ -29,7 +29,7 @@ function totalsAfterGarbling({ countsAgain = false, restarts }: Story): number[]
   const learn = replica.learn.bind(replica)
   replica.learn = (change) => {
     replica.learn = learn
-    return learn({ ...change, text: 'gr\ufffd\ufffdße' })
+    return learn({ ...change, text: 'gr\ufffd\ufffdße', textHash: undefined })
   }
   author.store.counter('größe').increment(7)
   restart('after')
