@@ -24,7 +24,7 @@ export type Visited = {
   mark?: { text: string; pageCpuMs: number } | undefined
 }
 
-/** Loads the page anew, with its stored data, and awaits an expression in it. */
+/** Loads the page again, with its stored data, and awaits an expression in it. */
 export type Visit = (expression: string) => Promise<Visited>
 
 /** Returns the subjects, or none if there is no Chromium. */

@@ -108,7 +108,7 @@ const lines: readonly Line[] = [
   ofPub('Heap of that pub for a user', 'kB', '6,000', 'a user, kB'),
   ofPub('Heap of that pub for an empty room in memory', 'kB', '6,000', 'a loaded room, kB'),
   {
-    what: 'CPU of a browser to fetch, decrypt and store a group of 30,000 messages',
+    what: 'CPU of a browser to fetch, decrypt and store a group of 30,000 messages, under a live query',
     row: 'join',
     unit: 'ms',
     ours: 'a group: join',
@@ -123,6 +123,13 @@ const lines: readonly Line[] = [
     others: { yjs: 'yjs: first screen' }
   },
   { what: 'CPU of a browser to start with 100 groups, and open one', row: 'device', unit: 'ms', ours: '100 groups: ms of CPU' },
+  {
+    what: 'CPU until a list of 300,000 records shows its first rows',
+    row: 'records',
+    unit: 'ms',
+    ours: 'ours at 300,000: CPU of the first window, ms',
+    others: { TinyBase: 'TinyBase at 300,000: CPU of the first window, ms', yjs: 'yjs at 300,000: CPU of the first window, ms' }
+  },
   {
     what: 'Start of the program, until its first answer',
     row: 'start',

@@ -61,6 +61,7 @@ function linesOf({ row, title }: Result, lines: readonly string[][]): string[] {
 }
 
 function standingOf(row: string, { median, target }: Verdict): string {
+  if (Math.abs(median - 1) < 0.03) return 'level'
   const isRate = target === null ? rowsOfRates.includes(row) : target.sense === '>='
   const isBehind = isRate ? median < 1 : median > 1
   return isBehind ? '**behind**' : 'ahead'
