@@ -5,7 +5,7 @@
  *
  * The page signs with a key that stays in the browser. Add `?as=other` to its address for a second
  * person. A switch makes the pub forge posts, and the page shows that it refuses them.
- * In a copy of this folder, first run `npm install path/to/pull-gossip-0.6.0.tgz`.
+ * In a copy of this folder, first run `npm install path/to/pull-gossip-0.7.0.tgz`.
  */
 import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
 import { once } from 'node:events'
