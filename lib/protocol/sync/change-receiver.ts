@@ -1,0 +1,140 @@
+/**
+ * Passes the changes that a session receives to the replica, and records each outcome.
+ */
+import type { Kind } from '../kinds/kind.js'
+import type { Author, Timeline } from '../log/author.js'
+import { latest, type Expire } from '../log/expire-time.js'
+import type { Seq } from '../log/seq-set.js'
+import { deletingAuthorOf, isRefusal, type Outcome, type RefusalCode } from '../replica/acceptance.js'
+import type { Parsed } from '../wire/parse.js'
+import type { Peer } from './peer.js'
+import type { Session } from './session.js'
+
+type Changes = Extract<Parsed, { type: 'change' }>
+
+export class ChangeReceiver {
+  constructor(private readonly session: Session) {}
+
+  take(message: Changes, peer: Peer): void {
+    const { session } = this
+    const { replica, counts, refusals, repeats } = session
+    const { number, id, seqs, isForged = false } = message
+    counts.addChangesIn(seqs.length)
+    if (!session.options.receive || session.signed?.ignores(message) === true) return void peer.idOfNumber(number, id)
+    const author = isForged ? null : peer.author(number, id, (called) => deletingAuthorOf(replica, called, message))
+    if (author === null) this.#refuseAll(message, peer, isForged ? 'signature' : 'authors')
+    else this.#changesOf(author, message, peer)
+    if (refusals.unreported.size > 0) {
+      for (const [code, count] of refusals.takeUnreported()) replica.listener.refused(session, code, count, 'us')
+      session.review()
+    }
+    if (repeats.count > 0) repeats.check(session.name, counts.changesIn)
+  }
+
+  #changesOf(author: Author, message: Changes, peer: Peer): void {
+    const { session } = this
+    const { replica } = session
+    const kind = replica.kind(message.kind)
+    const timeline = session.timelines?.hear(author, message.timeline) ?? null
+    // Changes with parts mostly repeat one name, which `find` remembers.
+    const hasManyNames = message.parts === null && message.names.length > 1
+    const hashes = hasManyNames ? replica.log.names.prefetch(kind.kind, message.names) : null
+    let seq = 0
+    for (let i = 0; i < message.seqs.length && session.state === 'open'; i += 1) {
+      seq += message.seqs[i] as number
+      const outcome = this.change(message, i, author, seq, kind, timeline, hashes?.[i])
+      // The peer sent the change, so it holds this seq. The exception is a change that may be
+      // forged (`impostor`, `lacked`): the peer may then lack the real change with that seq.
+      if (outcome !== 'impostor' && outcome !== 'lacked') peer.show(author, seq)
+      if (outcome === 'duplicate' || outcome === 'repeat' || outcome === 'past') session.counts.addDuplicate()
+      if (outcome === 'repeat') session.repeats.add()
+      session.signed?.note(message, i, author, outcome)
+      if (i === message.seqs.length - 1) session.sender.ackSender.receipts.add(author, seq, outcome)
+    }
+    // Forget an author of which nothing was stored. Otherwise a peer could fill the table of
+    // authors with changes that are refused.
+    if (author.series.size === 0 && author.movedAt === 0 && author !== replica.own) {
+      replica.eventBuffer?.forget(author)
+      replica.log.forget(author)
+      peer.markUnknown(author)
+    }
+  }
+
+  /**
+   * Handles the change in row `i` of a message. A refusal is recorded, because the peer may later
+   * claim that this host holds the change.
+   */
+  private change(
+    message: Changes,
+    i: number,
+    author: Author,
+    seq: Seq,
+    kind: Kind,
+    timeline: Timeline | null,
+    textHash?: number
+  ): Outcome {
+    const { kind: kindName, names, parts, expires, bodies } = message
+    const { session } = this
+    const { replica, refusals, number, audit, permit } = session
+    const text = names[i] as string
+    const part = parts === null ? '' : (parts[i] as string)
+    const expire = expires === null ? null : (expires.said[i] as Expire)
+    const known = expires?.known == null ? null : (expires.known[i] as Expire)
+    const outcome = replica.learn({
+      author,
+      seq,
+      kind,
+      text,
+      textHash,
+      part,
+      expire,
+      known,
+      body: bodies[i],
+      from: number,
+      timeline,
+      verdict: session.signed?.verdictOf(message, i),
+      repairs: audit.repairs,
+      permit
+    })
+    if (i === 0) this.#noteRoute(outcome, author, kindName, text, part)
+    if (outcome === 'past') session.sender.ackSender.receipts.addPast(author, seq, latest(expire, known))
+    if (!isRefusal(outcome)) return outcome
+    const fits = outcome !== 'name' && outcome !== 'part'
+    // `hides`: whether the change may have made the peer drop other changes. In a set, a body that
+    // decodes to a number removes nothing. A kind that is unknown here may remove anything.
+    const hides = kind.superseded === undefined ? !replica.knowsKind(kindName) : typeof kind.decode(bodies[i], part) !== 'number'
+    const until = latest(expire, known)
+    const refusal = {
+      author: author.id,
+      seq,
+      kind: kindName,
+      text: fits ? text : '',
+      part: fits ? part : '',
+      until,
+      code: outcome,
+      hides
+    }
+    session.repeats.refuse(refusals.add(refusal))
+    if (outcome === 'impostor') replica.listener.impostor(session, author.id, seq)
+    return outcome
+  }
+
+  /** Tells the routes which session brought a change first. One change of a message is enough. */
+  #noteRoute(outcome: Outcome, author: Author, kind: string, text: string, part: string): void {
+    const { session, session: { replica: { log, sessions } } } = this
+    if (outcome === 'kept') sessions.routes.arrived(author, session)
+    if (outcome !== 'duplicate') return
+    sessions.routes.duplicated(author, session, sessions.of(log.names.find(kind, text)?.find(author, part)?.from ?? 0))
+  }
+
+  /** Refuses changes unread: they are forged, or their author is beyond `authorsMax`. */
+  #refuseAll({ number, id, seqs }: Changes, peer: Peer, code: RefusalCode): void {
+    const { repeats, refusals } = this.session
+    const author = peer.idOfNumber(number, id) ?? ''
+    let seq = 0
+    for (const step of seqs) {
+      seq += step
+      repeats.refuse(refusals.add({ author, seq, kind: '', text: '', part: '', until: null, code, hides: true }))
+    }
+  }
+}
