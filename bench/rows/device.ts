@@ -1,5 +1,5 @@
 /**
- * Measures the start of a page with 10 and with 100 groups, of which it opens one, until all are saved.
+ * Measures the start of a page with 10 and with 100 groups, until all are saved. The page opens one group.
  */
 import type { Bench } from '../bench.js'
 import { browse, inChromium, type Site, type Visit } from '../browser.js'

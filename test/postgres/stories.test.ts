@@ -1,5 +1,5 @@
 /**
- * Plays the stories of rooms in PostgreSQL on PGlite, as far as one connection can.
+ * Plays on PGlite those stories of rooms in PostgreSQL that need only one connection.
  */
 import test from 'tape'
 import { Fleet } from '../system/postgres/fleet.js'

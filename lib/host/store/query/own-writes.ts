@@ -2,7 +2,7 @@
  * Lets a subscription of a query hear this host's writes before the turn ends.
  *
  * React puts an input's old text back after its event, unless it knows the new one by then. That
- * moves the caret. Only the first writes of a turn are told, so that a bulk write reads few pages.
+ * moves the caret. Listeners hear only the first writes of a turn, so that a bulk write reads few pages.
  */
 import { isMarkerKind } from '../../../protocol/log/marker-names.js'
 import type { BasicStore } from '../basic-store.js'
