@@ -15,7 +15,7 @@ import type { Count } from './file-reader.js'
 import type { LogPath } from './input.js'
 import { LogFiles } from './log-files.js'
 import { furtherElsewhere, isOfOtherMachine, owningLog, readPosition } from './other-positions.js'
-import type { Position } from './position.js'
+import { markOf, type Position } from './position.js'
 import { lineTextOf } from './unpack.js'
 
 /** How long an older file must be idle before its last line counts without a line end. */
@@ -112,11 +112,11 @@ export class Counting {
     const start = earlier?.position ?? own ?? ofTarget
     const log = new LogFiles(input, plan, (text) => this.terminal.note(text), start)
     try {
-      await this.poll(log, this.senderOf(log, register, own))
+      await this.poll(log, this.senderOf(log, register, own, earlier?.position ?? null))
     } finally {
       await log.close()
     }
-    const parallel = this.signal.aborted ? null : await furtherElsewhere(client, input, register, start)
+    const parallel = this.signal.aborted ? null : await furtherElsewhere(client, input, register, start, log.position)
     if (parallel !== null) {
       notes.once('parallel', `${parallel.host} counted ${input.path} at the same time: lines count twice. ${oneHostOnly}`)
     }
@@ -130,13 +130,15 @@ export class Counting {
   }
 
   /** Returns a function that sends the batch with the log's position. */
-  private senderOf(log: LogFiles, name: string, stored: Position | null): () => Promise<void> {
+  private senderOf(log: LogFiles, name: string, stored: Position | null, takenOver: Position | null): () => Promise<void> {
+    const origin = takenOver === null ? {} : { continues: markOf(takenOver) }
     let before = stored
     // Without --follow, a full disk or an expired name ends the run. The next run continues.
     const shouldRetry = this.options.follow ? this.isTemporary : isAway
     return async () => {
-      const after = this.batch.isEmpty && before !== null ? null : log.position
-      if (after === null) return
+      const position = this.batch.isEmpty && before !== null ? null : log.position
+      if (position === null) return
+      const after = { ...position, ...origin }
       if (await this.retry(() => this.batch.send({ name, before, after }), shouldRetry, () => this.waitForHost())) before = after
     }
   }

@@ -15,6 +15,7 @@ import {
   filePositionsOf,
   hasFingerprint,
   hasInode,
+  markOf,
   type FilePosition,
   type FilePositions,
   type Position
@@ -37,18 +38,24 @@ function identityOf(register: string): string | null {
   return ownerOf(register.slice('position/'.length))
 }
 
-/** Returns the furthest position of another host, or null if none is ahead of `own`. */
+/**
+ * Returns the furthest position of another host, or null if none is ahead of `own`.
+ *
+ * A host that began at `end`, where this run ended, shares no lines with it and is left out.
+ */
 export async function furtherElsewhere(
   client: Host,
   log: LogPath,
   ownRegister: string,
-  own: Position | null
+  own: Position | null,
+  end: Position | null = null
 ): Promise<{ host: string; position: Position } | null> {
   const id = ownRegister.slice(ownRegister.lastIndexOf('/') + 1)
   let [host, furthest] = ['', own]
   for await (const name of namesOf(client, 'register', id)) {
     const isOther = name !== ownRegister && identityOf(name) === identityOf(ownRegister)
     const position = isOther ? await readPosition(client, name) : null
+    if (end !== null && position?.continues === markOf(end)) continue
     if (position === null || !await isFurther(log, position, furthest)) continue
     host = name.slice('position/'.length, -id.length - 1)
     furthest = furthest === null ? position : merge(position, furthest)

@@ -46,6 +46,8 @@ export type Position = FilePosition & {
   path?: string
   /** The name of the machine or container that counted. */
   machine?: string
+  /** The `markOf` of another host's position, if the run began there. */
+  continues?: string
   /** The older files, newest first. */
   older?: FilePosition[]
 }
@@ -56,13 +58,18 @@ const firstStepBytes = 16
 const stepDigits = 8
 
 export function filePositionsOf(position: Position): FilePositions {
-  const { turn: _turn, since: _since, path: _path, machine: _machine, older = [], ...newest } = position
+  const { turn: _turn, since: _since, path: _path, machine: _machine, continues: _continues, older = [], ...newest } = position
   return [newest, ...older]
 }
 
 /** The number of counted bytes, including a partial last line. */
 export function endOf({ offset, rest }: { offset: number; rest?: PartialLine | null }): number {
   return offset + (rest?.bytes ?? 0)
+}
+
+/** Says briefly where a position ends: in which of the log's files, and after how many bytes. */
+export function markOf(position: Position): string {
+  return `${position.turn ?? 0}/${endOf(position)}`
 }
 
 export function checksum(text: Buffer): string {
