@@ -17,6 +17,9 @@ const roundMs = 10_000
 /** Hocuspocus stores a message within this time, and our pub syncs it. */
 const storeMs = 2_200
 
+/** A pub that syncs no file for this long has synced all. */
+const syncGapMs = 300
+
 const parts = {
   message: 'a message, ms of CPU',
   burst: 'a message in all rooms at once, ms of CPU',
@@ -130,8 +133,11 @@ async function chat(site: Site): Promise<Measured> {
 }
 
 async function saturate(site: Site): Promise<Measured> {
-  const { crowd, denseCount } = site
-  const { cpuMs } = await costOfMessage(site, denseCount, () => stored(crowd.do('saturate', denseCount)))
+  const { server, crowd, denseCount } = site
+  const { cpuMs } = await costOfMessage(site, denseCount, async () => {
+    await stored(crowd.do('saturate', denseCount))
+    await untilSynced(server)
+  })
   return { [parts.saturated]: cpuMs }
 }
 
@@ -140,6 +146,14 @@ async function idle({ server, idleMs }: Site): Promise<Measured> {
   await setTimeout(idleMs)
   const [after, { resident }] = [await server.do('usage'), await server.do('memory')]
   return { [parts.idle]: 1_000 * (after.cpuMs - before.cpuMs) / (after.at - before.at), [parts.resident]: resident / 1e6 }
+}
+
+/** A saturated pub syncs its files for some seconds after the last message. That work is not idle. */
+async function untilSynced(server: Host<Deeds>): Promise<void> {
+  const before = await server.do('usage')
+  await setTimeout(syncGapMs)
+  const after = await server.do('usage')
+  if (after.fsyncs > before.fsyncs) await untilSynced(server)
 }
 
 /** Divides all that the server does during `talk` by the messages. That includes its heartbeats. */
