@@ -117,7 +117,9 @@ function isPreserved(value: object): boolean {
     ? top !== null && Object.getPrototypeOf(top) === null && Object.keys(value).length === value.length
     : top === null
   const hasToJson = typeof (value as { toJSON?: unknown }).toJSON === 'function'
-  return isPlain && !hasToJson && Object.getOwnPropertySymbols(value).length === 0
+  // MobX and Solid keep their state under symbols that are not enumerable.
+  const hasSymbols = Object.getOwnPropertySymbols(value).length > 0 && Object.getOwnPropertySymbols({ ...value }).length > 0
+  return isPlain && !hasToJson && !hasSymbols
 }
 
 /** Whether a parsed JSON value has more than `levels` levels of arrays and objects. */
