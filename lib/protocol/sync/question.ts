@@ -7,6 +7,8 @@ export class Question {
   #state: 'wanted' | 'queued' | 'sent' = 'sent'
   /** The timestamp of the ping behind the last question; 0 before the first. */
   #pingAt = 0
+  /** Likewise for the first question, which follows the catch-up. */
+  #firstPingAt = Infinity
 
   /** Whether a caller waits, and the question is not built yet. */
   get isWanted(): boolean {
@@ -23,6 +25,7 @@ export class Question {
 
   /** Notes that the question has left. A caller that came meanwhile needs another question. */
   send(pingAt: number): void {
+    this.#firstPingAt = Math.min(this.#firstPingAt, pingAt)
     if (this.isWanted) return
     this.#state = 'sent'
     this.#pingAt = pingAt
@@ -31,5 +34,9 @@ export class Question {
   /** Whether a claim that came after this echo answers the last question that was wanted. */
   isAnsweredBy(echoedTo: number): boolean {
     return this.#state === 'sent' && echoedTo >= this.#pingAt
+  }
+
+  isFirstAnsweredBy(echoedTo: number): boolean {
+    return echoedTo >= this.#firstPingAt
   }
 }

@@ -1,0 +1,99 @@
+/**
+ * Tests the answer to "does that peer have these writes?", on which every confirmation rests.
+ */
+import test from 'tape'
+import { link, type Store, type StoreOptions } from '../../../index.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
+import { holds, lastWrites } from '../../../lib/protocol/sync/holding.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { Shelf } from '../../../lib/sim/journal.js'
+import { Clock, runPromises } from '../../support/clock.js'
+import { join, storeAt } from '../../support/stores.js'
+
+const strict = { audit: false, limits: { bodyBytesMax: 100 } }
+const large = 'x'.repeat(200)
+
+/** Whether `settled` resolves within a minute. */
+async function isConfirmed(clock: Clock, store: Store, meanwhile: () => unknown = () => {}): Promise<boolean> {
+  let isResolved = false
+  void store.settled().then(() => (isResolved = true))
+  meanwhile()
+  clock.run(60_000)
+  await runPromises()
+  return isResolved
+}
+
+/** Returns a start from a damaged journal. Its 100 notes leave more gaps than a vector has ranges. */
+function damagedHost(clock: Clock, report: string, options: Partial<StoreOptions> = {}): Store {
+  const shelf = new Shelf(new Chance(1))
+  const before = storeAt(clock, 'host', { journal: shelf.open(clock) })
+  for (const value of ['draft', report]) before.register('report').write(value)
+  for (let i = 0; i < 100; i += 1) for (const value of ['draft', 'final']) before.register(`note${i}`).write(value)
+  clock.run(1_000)
+  shelf.crash()
+  const journal = Object.assign(shelf.open(clock), { damaged: true, doubt: 'a record is damaged' })
+  return storeAt(clock, 'host', { journal, audit: false, ...options })
+}
+
+test('passes over a refused change only when the question is not about it', (t) => {
+  const clock = new Clock()
+  const [host, peer] = [storeAt(clock, 'host'), storeAt(clock, 'peer', strict)]
+  host.register('report').write(large)
+  host.register('title').write('small')
+  link(host, peer)
+  clock.run(1_000)
+  const { sessions, own } = host.core.replica
+  const answers = (counts: (change: Change) => boolean): boolean[] =>
+    [...sessions].map((session) => holds(session, lastWrites([own], counts), counts))
+  t.deepEqual(answers(() => true), [false], 'all writes')
+  t.deepEqual(answers(({ name }) => name.text === 'report'), [false], 'the refused write')
+  t.deepEqual(answers(({ name }) => name.text === 'title'), [true], 'the write after it')
+  t.end()
+})
+
+test('confirms the writes of a damaged journal only when a peer has them', async (t) => {
+  const clock = new Clock()
+  const [host, peer] = [damagedHost(clock, 'small'), storeAt(clock, 'peer', strict)]
+  t.notOk(await isConfirmed(clock, host), 'without a peer')
+  t.ok(await isConfirmed(clock, host, () => link(host, peer)))
+  t.equal(peer.names().length, 101)
+  t.end()
+})
+
+test('confirms them also when the peer sends no changes', async (t) => {
+  const clock = new Clock()
+  const [host, peer] = [damagedHost(clock, 'small'), storeAt(clock, 'peer', strict)]
+  t.ok(await isConfirmed(clock, host, () => join(host.createStream(), peer.createStream({ send: false }))))
+  t.end()
+})
+
+test('confirms nothing in any session when the peer refuses a write below the ranges of its vector', async (t) => {
+  for (const send of [true, false]) {
+    const clock = new Clock()
+    const [host, peer] = [damagedHost(clock, large), storeAt(clock, 'peer', strict)]
+    for (const session of ['first', 'second']) {
+      const stream = host.createStream()
+      t.notOk(
+        await isConfirmed(clock, host, () => join(stream, peer.createStream({ send }))),
+        `${session} session, send: ${send}`
+      )
+      t.deepEqual(host.peers().map(({ obstacle }) => obstacle), ['refused'])
+      stream.source(true, () => {})
+      clock.run(1_000)
+    }
+  }
+  t.end()
+})
+
+test('names the peer at a close only when it lacks such a write', (t) => {
+  for (const [report, missing] of [['small', []], [large, ['peer']]] as const) {
+    const clock = new Clock()
+    const host = damagedHost(clock, report)
+    link(host, storeAt(clock, 'peer', strict))
+    const undelivered: string[] = []
+    void host.on('undelivered', (hosts) => undelivered.push(...hosts)).close()
+    clock.run(60_000)
+    t.deepEqual(undelivered, missing)
+  }
+  t.end()
+})
