@@ -16,7 +16,12 @@ type Output = { lines: Map<string, Line[]>; err: string }
 type Exports = Record<string, { require: { types: string } }>
 
 /** The first release that can run a program, if that is not 0.1.0. */
-const leastVersions: Record<string, Version> = { 'rooms.mjs': '0.5.0', 'private.mjs': '0.5.0', 'groups.mjs': '0.6.0' }
+const leastVersions: Record<string, Version> = {
+  'rooms.mjs': '0.5.0',
+  'private.mjs': '0.5.0',
+  'groups.mjs': '0.6.0',
+  'records.mjs': '0.7.0'
+}
 const allNames = readdirSync(new URL('./', import.meta.url)).filter((one) => one.endsWith('.mjs') && one !== 'packaging.mjs')
   .sort()
 /** Functions that every program gets: `say` prints a line of JSON, `until` waits for a condition. */

@@ -25,7 +25,8 @@ const commits = {
   '0.3.0': '14af238f',
   '0.4.0': '5b2ed81f',
   '0.5.0': '76a6811f',
-  '0.6.0': '174065a2'
+  '0.6.0': '174065a2',
+  '0.7.0': '7fb06f42'
 }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
