@@ -32,8 +32,8 @@ export async function journalFaults(make: () => JournalSubject | Promise<Journal
 const odd = ['', ' ', 'é', '𝒳', '"', '\\', '\u0000', '\u2028', '{"a":[1]}', 'x'.repeat(300_000)]
 
 const rules: Record<string, Rule> = {
-  'a new journal has a doubt, has no entries, and is not damaged': async ({ open }) => {
-    const journal = await open()
+  'a new journal has a doubt, has no entries, and is not damaged': async (subject) => {
+    const journal = await subject.open()
     const { doubt, damaged } = journal
     const held = all(journal)
     await close(journal)
@@ -138,8 +138,8 @@ const rules: Record<string, Rule> = {
 }
 
 /** Opens the journal and loads it, as a store does before the first write. */
-async function opened({ open }: JournalSubject): Promise<Journal> {
-  const journal = await open()
+async function opened(subject: JournalSubject): Promise<Journal> {
+  const journal = await subject.open()
   all(journal)
   return journal
 }

@@ -31,6 +31,17 @@ test('passes the conformance suite on a real and a simulated disk, with frequent
   }
 })
 
+test('the conformance suite takes a subject whose `open` uses `this`', async (t) => {
+  class Subject {
+    readonly #place = new Place()
+
+    async open(): Promise<Journal> {
+      return this.#place.open()
+    }
+  }
+  t.deepEqual(await journalFaults(() => new Subject()), [])
+})
+
 test('the conformance suite reports journals that drop or reorder entries, skip rewrites, or call back early', async (t) => {
   const broken = async (harm: (journal: Journal) => void): Promise<number> => {
     const faults = await journalFaults(() => {

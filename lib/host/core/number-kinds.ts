@@ -1,7 +1,7 @@
 /**
  * Creates the counter kinds for `bigint` and for user-defined numbers.
  */
-import { misuse } from '../../base/errors.js'
+import { GossipError, misuse } from '../../base/errors.js'
 import { textOf } from '../../base/json.js'
 import { CounterKind } from '../../protocol/kinds/counter.js'
 import { OwnCounterKind } from '../../protocol/kinds/own-counter.js'
@@ -35,16 +35,19 @@ function checkNumbers(numbers: Numbers<unknown>): void {
   const of = `of the numbers "${numbers.name}"`
   for (const one of ['add', 'subtract', 'compare', 'encode', 'decode'] as const) check(`${one} ${of}`, call, numbers[one])
   for (const one of ['accepts', 'fits', 'sum'] as const) if (numbers[one] !== undefined) check(`${one} ${of}`, call, numbers[one])
-  if (!hasValidZero(numbers)) throw misuse(`the zero ${of} does not survive encode, JSON and decode`)
+  const problem = `the zero ${of} does not survive encode, JSON and decode`
+  let isValid: boolean
+  try {
+    isValid = hasValidZero(numbers)
+  } catch (cause) {
+    throw new GossipError('ERR_OPTION', `${problem}, because a method threw (see cause); nothing was changed.`, { cause })
+  }
+  if (!isValid) throw misuse(problem)
 }
 
 /** Whether zero survives `encode`, JSON and `decode`. */
-function hasValidZero({ zero, compare, encode, decode }: Numbers<unknown>): boolean {
-  try {
-    const text = textOf(encode(zero), limits.bodyBytesMax, limits.depthMax)
-    const back = text === undefined ? undefined : decode(JSON.parse(text))
-    return back !== undefined && compare(back, zero) === 0
-  } catch {
-    return false
-  }
+function hasValidZero(numbers: Numbers<unknown>): boolean {
+  const text = textOf(numbers.encode(numbers.zero), limits.bodyBytesMax, limits.depthMax)
+  const back = text === undefined ? undefined : numbers.decode(JSON.parse(text))
+  return back !== undefined && numbers.compare(back, numbers.zero) === 0
 }

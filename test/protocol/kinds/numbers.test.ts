@@ -321,6 +321,15 @@ test('refuses an invalid number type in createStore', (t) => {
   t.end()
 })
 
+test('passes on the error of a method that throws for the zero', (t) => {
+  const cause = new Error('mine')
+  const encode = (): never => {
+    throw cause
+  }
+  t.throws(() => createStore({ host: 'α', numbers: [{ ...money, encode }] }), (error: Error) => error.cause === cause)
+  t.end()
+})
+
 test('refuses a number type in createStore when it throws for its zero or does not encode to JSON', (t) => {
   const fails = (): never => {
     throw new Error('mine')
