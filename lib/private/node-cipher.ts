@@ -26,9 +26,10 @@ const algorithm = 'aes-256-gcm'
 /** Returns null outside Node. An `import` would keep bundlers from building pages. */
 export function nodeCipher(keys: CipherKeys): Cipher | null {
   const { process: platform } = globalThis as { process?: { getBuiltinModule?: (id: string) => unknown } }
-  const node = platform?.getBuiltinModule?.('node:crypto') as NodeCrypto | undefined
+  if (platform?.getBuiltinModule === undefined) return null
+  const node = platform.getBuiltinModule('node:crypto') as NodeCrypto | undefined
   if (node?.createCipheriv === undefined) return null
-  const { Buffer: buffers } = platform?.getBuiltinModule?.('node:buffer') as { Buffer: Buffers }
+  const { Buffer: buffers } = platform.getBuiltinModule('node:buffer') as { Buffer: Buffers }
   const names = node.createSecretKey(keys.names)
   const boxes = node.createSecretKey(keys.boxes)
   const nonces = node.createSecretKey(keys.nonces)

@@ -10,14 +10,14 @@ export type { Codec, ParseOptions } from '../protocol/wire/codec.js'
 export { sizeOf } from '../protocol/wire/size.js'
 
 /** The part of `Buffer` that wraps the memory of an array without a copy. */
-type Buffers = { from(memory: ArrayBufferLike, offset: number, length: number): Uint8Array }
+type Buffers = { from: (memory: ArrayBufferLike, offset: number, length: number) => Uint8Array }
 
 /** Undefined in browsers. */
 const buffers = (globalThis as { Buffer?: Buffers }).Buffer
 
 export const doubleline: Codec = {
-  parse: plain.parse,
-  stringify: buffers === undefined ? plain.stringify : () => asBuffers(plain.stringify(), buffers)
+  parse: (options) => plain.parse(options),
+  stringify: () => buffers === undefined ? plain.stringify() : asBuffers(plain.stringify(), buffers)
 }
 
 function asBuffers(stringify: Through<unknown, Uint8Array>, { from }: Buffers): Through<unknown, Uint8Array> {

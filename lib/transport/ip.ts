@@ -21,9 +21,9 @@ export type OverIp = {
   scheme: string
   lookup?: Lookup | undefined
   /** Creates a server that does not listen yet. */
-  serve(accept: (connection: Connection) => void, refuse: Refuse): Server
+  serve: (accept: (connection: Connection) => void, refuse: Refuse) => Server
   /** Dials one IP address. Rejects on failure or abort, and then leaves nothing open. */
-  dial(host: string, port: number, signal: AbortSignal): Promise<Connection>
+  dial: (host: string, port: number, signal: AbortSignal) => Promise<Connection>
 }
 
 /**

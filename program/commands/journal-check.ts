@@ -23,7 +23,7 @@ function rows(found: Checked): string[][] {
     torn: `torn in its last record, which is normal after a crash: the next write removes ${bytes(all - wholeBytes)}`,
     damaged: `damaged at byte ${figure(wholeBytes)}: the data before it is kept`
   }
-  const cells = [...kinds].sort().map(([kind, count]) => `${figure(count)} ${plain(kind)}`).join(', ')
+  const cells = [...kinds].sort(([a], [b]) => a < b ? -1 : 1).map(([kind, count]) => `${figure(count)} ${plain(kind)}`).join(', ')
   const closing = closed ? ', and closed' : ', and not closed'
   return [
     ['state', states[state]],

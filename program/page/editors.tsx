@@ -1,7 +1,7 @@
 /**
  * Shows the forms that change a counter, a register or a set.
  */
-import type { ComponentChildren, JSX } from 'preact'
+import type { ComponentChildren, JSX, TargetedSubmitEvent } from 'preact'
 import { useState } from 'preact/hooks'
 import { jsonOf } from './foreign.js'
 
@@ -90,7 +90,7 @@ function Form(
   { button, onSubmit, children }: { button: string; onSubmit: (field: Field) => Promise<unknown>; children: ComponentChildren }
 ): JSX.Element {
   const [state, setState] = useState<'' | 'Writing…' | 'Written.' | Error>('')
-  const submit = (event: JSX.TargetedSubmitEvent<HTMLFormElement>): void => {
+  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault()
     if (state === 'Writing…') return
     const form = event.currentTarget

@@ -3,7 +3,7 @@
  * restores them.
  */
 import { useContext, useEffect, useState } from 'preact/hooks'
-import type { JSX } from 'preact'
+import type { JSX, TargetedEvent } from 'preact'
 import { kinds, signedKinds } from '../common/kinds.js'
 import { PeopleContext } from './people.js'
 
@@ -52,7 +52,7 @@ export function useSearch(): [Search, (search: Search) => void] {
 
 export function SearchFields({ search, onSearch }: { search: Search; onSearch: (search: Search) => void }): JSX.Element {
   const offered = useContext(PeopleContext) === null ? kinds : signedKinds
-  const setter = (key: keyof Search) => (event: JSX.TargetedEvent<HTMLInputElement | HTMLSelectElement>): void => (
+  const setter = (key: keyof Search) => (event: TargetedEvent<HTMLInputElement | HTMLSelectElement>): void => (
     onSearch({ ...search, [key]: event.currentTarget.value })
   )
   return (

@@ -2,7 +2,7 @@
  * Draws the network: hosts on a ring, and links coloured by state and as thick as their traffic.
  */
 import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { JSX } from 'preact'
+import type { JSX, SVGAttributes } from 'preact'
 import { ownerOf } from '../../lib/protocol/signed/identity.js'
 import { Foreign, plain } from './foreign.js'
 import { labelled, pointsOf, type Line, type LinkState, type Picture, type Point } from './model.js'
@@ -165,7 +165,7 @@ function Cable(
 }
 
 /** Returns the attributes that make an element clickable, by mouse and by keyboard. */
-function pressed(action: (() => void) | undefined, label: string): JSX.SVGAttributes<SVGGElement> {
+function pressed(action: (() => void) | undefined, label: string): SVGAttributes<SVGGElement> {
   if (action === undefined) return {}
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.key !== 'Enter' && event.key !== ' ') return

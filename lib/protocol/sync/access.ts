@@ -42,7 +42,7 @@ export type KeyCheck = {
    *
    * @throws GossipError if the peer has no rights at all.
    */
-  authorize(stream: Access, peer: Pick<Peer, 'host' | 'life'>): Permit | null
+  authorize: (stream: Access, peer: Pick<Peer, 'host' | 'life'>) => Permit | null
 }
 
 /** Admits every peer, with all rights. */

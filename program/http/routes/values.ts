@@ -56,8 +56,9 @@ async function counter(store: Store, name: string, request: Request): Promise<An
     const options = ending(given)
     const note = Note.of(store, given, { counter: name, [up ? 'increment' : 'decrement']: by as Json })
     repeated = writeOnce(store, note, () => {
-      if (big !== null) up ? big.increment(bigOf(by), options) : big.decrement(bigOf(by), options)
-      else up ? small.increment(by as number, options) : small.decrement(by as number, options)
+      const method = up ? 'increment' : 'decrement'
+      if (big !== null) big[method](bigOf(by), options)
+      else small[method](by as number, options)
     })
   }
   return {

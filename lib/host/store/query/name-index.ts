@@ -72,7 +72,7 @@ export class NameIndex implements NameReader, RowKeys {
 
   constructor(private readonly store: BasicStore, private readonly feed: NameFeed, private readonly slicer: Slicer) {
     this.#names = store.replica.log.names
-    this.#titled = [...store.opened].filter(([, { titleOf }]) => titleOf !== undefined).map(([kind]) => kind)
+    this.#titled = [...store.opened].filter(([, opened]) => opened.titleOf !== undefined).map(([kind]) => kind)
   }
 
   /** Whether the clock was set back so far that names which were left out are listed again. */
