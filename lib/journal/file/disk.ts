@@ -19,6 +19,11 @@ export interface Disk {
   remove(name: string): void
   /** Resolves when the folder's file names are on the disk. */
   sync(): Promise<void>
+  /**
+   * Says that a write is pending, until the returned function is called. If syncs queue behind those
+   * of other journals, this journal's may then go first.
+   */
+  hurry?(): () => void
   /** Free bytes on the disk. If they are unknown, the result is null or the method is missing. */
   free?(): number | null
 }
