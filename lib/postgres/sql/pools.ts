@@ -62,7 +62,10 @@ export async function openPool(source: Source, options: PoolOptions): Promise<Op
   // Each connection reads the certificates again, because they may have been renewed.
   class Client extends pg.Client {
     constructor(ofPool?: ClientConfig) {
-      super({ ...ofPool, ...configOf() })
+      const config = configOf()
+      super({ ...ofPool, ...config })
+      // For an IP address, older versions of `pg` give TLS no name, and Node then checks "localhost".
+      if (config.ssl) config.ssl.host = this.host
       // A connection that breaks fails its statement too.
       this.on('error', ignore)
       // `pg` leaves the socket open when it gives up a login, as for a missing password.
@@ -74,7 +77,8 @@ export async function openPool(source: Source, options: PoolOptions): Promise<Op
     fallback_application_name: 'pull-gossip',
     max: connectionsMax,
     connectionTimeoutMillis: timeoutMs,
-    allowExitOnIdle: true
+    // An old `pg` gets the newest pool, which would call a method that its clients lack.
+    allowExitOnIdle: 'unref' in pg.Client.prototype
   })
   // The pool replaces an idle connection that breaks. A lasting failure fails the next statement.
   pool.on('error', ignore)

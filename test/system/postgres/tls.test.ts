@@ -3,17 +3,24 @@
  */
 import { execFileSync } from 'node:child_process'
 import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { buildSync } from 'esbuild'
 import pg from 'pg'
 import test from 'tape'
 import { roomsInPostgres } from '../../../lib/postgres/index.js'
 import { warningsIn } from '../../postgres/warnings.js'
 import { Authority, skip as skipTls } from '../../support/certificates.js'
+import { lack } from '../../support/lack.js'
+import { scratchFolder } from '../../support/scratch.js'
 import { Cluster, skip } from './cluster.js'
 
 /** Resolves with "TLS", "plain", or the error. */
-async function outcomeOf(url: string): Promise<string> {
+async function outcomeOf(url: string, storageAt = roomsInPostgres): Promise<string> {
   try {
-    const database = await roomsInPostgres(url).connect()
+    const database = await storageAt(url).connect()
     const rows = await database.query('select from pg_stat_ssl where ssl and pid = pg_backend_pid()')
     await database.close()
     return rows.length > 0 ? 'TLS' : 'plain'
@@ -67,6 +74,38 @@ test('connects as the URL asks, or names a cure that works', { skip: skip || ski
   const files = `sslrootcert=${file}&sslcert=${cluster.write('own.pem', own.cert)}&sslkey=${cluster.write('own.key', locked)}`
   t.match(await byName(files, 'holder'), /^ERR_CERTIFICATE.*sslpassword/)
   t.equal(await byName(`${files}&sslpassword=hush`, 'holder'), 'TLS')
+})
+
+const oldPg = fileURLToPath(new URL('../pg-8.0/node_modules/pg', import.meta.url))
+const noOldPg = lack(existsSync(oldPg) ? null : 'the oldest pg is not installed: npm ci --prefix test/system/pg-8.0')
+
+function withOldPg(): typeof roomsInPostgres {
+  const outfile = join(scratchFolder(), 'postgres.cjs')
+  const entryPoints = [fileURLToPath(new URL('../../../lib/postgres/storage.ts', import.meta.url))]
+  buildSync({ entryPoints, outfile, bundle: true, platform: 'node', alias: { pg: oldPg }, external: ['pg-native'] })
+  return (createRequire(import.meta.url)(outfile) as { roomsInPostgres: typeof roomsInPostgres }).roomsInPostgres
+}
+
+test('checks the named host, with the oldest and the newest pg', { skip: skip || skipTls || noOldPg }, async (t) => {
+  const cluster = await Cluster.start()
+  t.teardown(() => cluster.stop())
+  const authority = new Authority()
+  const versions = { oldest: withOldPg(), newest: roomsInPostgres }
+  const certificates = { localhost: authority.of('localhost'), '127.0.0.1': authority.of('db', { address: '127.0.0.1' }) }
+  for (const [listed, { cert, key, ca }] of Object.entries(certificates)) {
+    await cluster.stop()
+    cluster.write('server.crt', cert)
+    cluster.write('server.key', key)
+    cluster.write('postgresql.auto.conf', 'ssl = on')
+    await cluster.start()
+    const query = `sslmode=verify-full&sslrootcert=${cluster.write('ca.pem', ca)}`
+    for (const [version, storageAt] of Object.entries(versions)) {
+      for (const named of Object.keys(certificates)) {
+        const outcome = await outcomeOf(`postgres://test@${named}:${cluster.port}/postgres?${query}`, storageAt)
+        t.match(outcome, named === listed ? /^TLS$/ : /^ERR_CERTIFICATE.*lists/, `${version}: ${named}, certified for ${listed}`)
+      }
+    }
+  }
 })
 
 test('runs and warns when the database cannot meet a request that pg ignores', { skip: skip || skipTls }, async (t) => {
