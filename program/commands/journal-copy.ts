@@ -26,8 +26,16 @@ export async function copyJournal(source: string, target: string, { host, schema
   const terminal = new Terminal(json)
   const copyRooms = copierOf(from, to, host)
   try {
-    const records = await from.withAdmissions(false, (admissions) => admissions.read(0))
-    if (!await to.withAdmissions(true, (admissions) => copyRecords(records, admissions, progressOf('admissions', terminal)))) {
+    const records = await from.withAdmissions(false, (admissions, doubt) => {
+      if (doubt !== null) terminal.note(doubt)
+      return admissions.read(0)
+    })
+    const isCopied = await to.withAdmissions(true, (admissions, doubt) => {
+      // A target folder is always new.
+      if (doubt !== null && to instanceof PubDatabase) terminal.note(doubt)
+      return copyRecords(records, admissions, progressOf('admissions', terminal))
+    })
+    if (!isCopied) {
       throw new Failure(`${to.place} has other tokens or admissions than ${from.place}; no room was copied. Choose a new target.`)
     }
     const rooms = await copyRooms(progressOf('rooms', terminal))

@@ -26,7 +26,7 @@ export type OperatorFlags = {
 
 export function issueToken(typed: string, flags: OperatorFlags): Promise<void> {
   checkOwner(visibleOf(nameIn(typed)))
-  return operate({ ...flags, canCreate: true }, async (operator, terminal) => {
+  return operate({ ...flags, canCreate: true }, async (operator, terminal, place) => {
     const owners = await operator.owners()
     const owner = ownerFor(nameIn(typed), owners.map(({ name }) => name))
     const replaced = owners.some(({ name, hasToken }) => name === owner && hasToken)
@@ -34,6 +34,7 @@ export function issueToken(typed: string, flags: OperatorFlags): Promise<void> {
     terminal.answer({ owner, token, replaced }, () => token)
     noteLikeOwners(owner, operator, terminal)
     if (terminal.json) return
+    terminal.note(`the token is for the pub in ${place}`)
     terminal.note(
       `give this token only to ${owner}; it cannot be shown again${
         replaced ? '. The former one is invalid now, on all devices of that person' : ''
@@ -103,14 +104,12 @@ export function deleteRoom(typed: string, flags: OperatorFlags): Promise<void> {
 
 async function operate(
   flags: OperatorFlags & { canCreate?: boolean },
-  act: (operator: Operator, terminal: Terminal) => Promise<void>
+  act: (operator: Operator, terminal: Terminal, place: string) => Promise<void>
 ): Promise<void> {
   const terminal = new Terminal(flags.json === true)
   const tickets = flags.tickets === undefined ? null : await Tickets.open(flags.tickets)
   const storage = storageAt(flags.journal, { schema: flags.schema })
   const { canCreate = false } = flags
-  if (canCreate && storage instanceof PubFolder && storage.isNew)
-    terminal.note(`no pub has used ${storage.place} yet: start the pub with the same --journal`)
   const { roomBytesMax = Infinity } = flags
   if (roomBytesMax < doubtfulBytesMax)
     terminal.note(`a room of ${roomBytesMax} bytes holds almost nothing: for more, write a size like 32MB`)
@@ -120,7 +119,10 @@ async function operate(
     listed: (room: string) => tickets?.ticketOf(room),
     now: Date.now
   }
-  await storage.withAdmissions(canCreate, (admissions) => act(new Operator(new Admissions(admissions, policy)), terminal))
+  await storage.withAdmissions(canCreate, (admissions, doubt) => {
+    if (doubt !== null) terminal.note(doubt)
+    return act(new Operator(new Admissions(admissions, policy)), terminal, storage.exactPlace)
+  })
 }
 
 function quotaIn({ roomsMax, roomBytesMax: bytesMax, dailyMax }: OperatorFlags): ReturnType<typeof boundsIn> {

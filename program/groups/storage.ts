@@ -13,6 +13,8 @@ import type { JournalOptions } from '../../lib/journal/open.js'
 import { roomsInPostgres, type PostgresOptions, type PostgresStorage } from '../../lib/postgres/index.js'
 import type { SharedRooms } from '../../lib/postgres/shared-rooms.js'
 import { AdmissionTable } from '../../lib/postgres/sql/admission-table.js'
+import type { Database } from '../../lib/postgres/sql/database.js'
+import { otherSchemasOf } from '../../lib/postgres/sql/install.js'
 import type { TlsMode } from '../../lib/postgres/url/tls-mode.js'
 import type { Rooms } from '../../lib/rooms/rooms.js'
 import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
@@ -22,11 +24,15 @@ import { exits, Failure } from '../common/failure.js'
 import type { Log } from '../host/base-log.js'
 
 type Sizes = ReadonlyMap<string, number>
-type Work<Result> = (admissions: AdmissionStorage) => Promise<Result>
+
+/** `doubt` says why this may not be the storage that the operator means; null if nothing suggests that. */
+type Work<Result> = (admissions: AdmissionStorage, doubt: string | null) => Promise<Result>
 
 export interface PubStorage {
   /** Names the storage for people. It has no password. */
   readonly place: string
+  /** Like `place`, with a database's schema. */
+  readonly exactPlace: string
   /** The options of a pub on this storage, in a process with this name. */
   optionsFor(host: string): Pick<CreatePubOptions, 'host' | 'journal' | 'admissions'>
   /** Why the pub's rooms cannot be served now, or null. */
@@ -47,6 +53,9 @@ const filesAtOnce = 250
 const sizesRatio = 50
 const sizesMsMin = 5_000
 
+/** The schemas that one warning names. */
+const namedMax = 5
+
 const tlsTexts: Record<TlsMode, string> = {
   unset: 'no TLS',
   disable: 'no TLS',
@@ -59,7 +68,7 @@ const tlsTexts: Record<TlsMode, string> = {
 export function storageAt(given: string, { schema, ...options }: JournalOptions & Pick<PostgresOptions, 'schema'>): PubStorage {
   if (given === '') throw new Failure('a folder or a postgres:// URL is needed, and the text is empty.', exits.usage)
   const url = databaseUrlIn(given)
-  return url === null ? new PubFolder(given, options) : new PubDatabase(roomsInPostgres(url, { schema }))
+  return url === null ? new PubFolder(given, options) : new PubDatabase(roomsInPostgres(url, { schema }), schema !== undefined)
 }
 
 export class PubFolder implements PubStorage {
@@ -71,6 +80,10 @@ export class PubFolder implements PubStorage {
   constructor(folder: string, options: JournalOptions) {
     this.place = resolve(withHome(folder))
     this.#journal = journalsInFolder(folder, options)
+  }
+
+  get exactPlace(): string {
+    return this.place
   }
 
   /** Whether neither a pub nor a command has used the folder. */
@@ -116,17 +129,21 @@ export class PubFolder implements PubStorage {
 
   async withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result> {
     if (!canCreate && this.isNew) throw new Failure(`no pub has used ${this.place}: give the folder of its --journal.`)
-    return work(new AdmissionFile(this.place))
+    const hasServed = existsSync(join(this.place, 'journal'))
+    const doubt = hasServed ? null : `no pub has used ${this.place} yet: start the pub with the same --journal`
+    return work(new AdmissionFile(this.place), doubt)
   }
 }
 
 export class PubDatabase implements PubStorage {
   readonly place: string
+  readonly exactPlace: string
   #sizes: Sizes = new Map()
   #sizesDueAt = 0
 
-  constructor(readonly journal: PostgresStorage) {
+  constructor(readonly journal: PostgresStorage, private readonly isSchemaGiven: boolean) {
     this.place = `PostgreSQL (${journal.label})`
+    this.exactPlace = `the schema "${journal.settings.schema}" of ${this.place}`
   }
 
   /** Logs the schema, and how the connection is protected. */
@@ -163,11 +180,27 @@ export class PubDatabase implements PubStorage {
   async withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result> {
     const database = await this.journal.connect(canCreate)
     try {
-      return await work(new AdmissionTable(database))
+      return await work(new AdmissionTable(database), await this.#doubtAbout(database))
     } finally {
       await database.close()
     }
   }
+
+  /** A schema without rooms may stem from a mistaken command, also from an earlier one. */
+  async #doubtAbout(database: Database): Promise<string | null> {
+    const rooms = await database.query(`select from ${database.schema}.rooms limit 1`)
+    const others = await otherSchemasOf(database)
+    const beside = others.length === 0 ? '' : `; that database also has ${listOf(others)}`
+    if (rooms.length === 0)
+      return `${this.exactPlace} has no rooms yet${beside}: check that the pub has the same --journal and --schema`
+    if (this.isSchemaGiven || others.length === 0) return null
+    return `this command uses ${this.exactPlace}${beside}: name the pub's own with --schema`
+  }
+}
+
+function listOf(schemas: readonly string[]): string {
+  const more = schemas.length > namedMax ? ' and others' : ''
+  return `${schemas.slice(0, namedMax).join(', ')}${more}`
 }
 
 async function allSizesOf(rooms: SharedRooms): Promise<Sizes> {

@@ -30,10 +30,24 @@ export async function prepare(database: Database, canCreate: boolean): Promise<v
   if (encoding !== 'UTF8' && encoding !== 'SQL_ASCII') {
     throw misuse(`PostgreSQL (${label}) has the encoding ${encoding}, which cannot hold all text: create a database in UTF8`)
   }
-  if (!installed && !canCreate) throw misuse(`PostgreSQL (${label}) has no rooms in the schema ${schema}: check both names`)
+  if (!installed && !canCreate) {
+    const others = await otherSchemasOf(database)
+    const hint = others.length === 0 ? '' : `. It has rooms in ${others.join(', ')}`
+    throw misuse(`PostgreSQL (${label}) has no rooms in the schema ${schema}: check both names${hint}`)
+  }
   if (!installed) await database.query(installSql(schemaName))
   const [found] = await database.query<{ version: number }>(`select max(number) as version from ${schema}.schema_version`)
   checkVersion(found?.version, schema)
+}
+
+/** Resolves with the quoted names of the database's other schemas that have these tables. */
+export async function otherSchemasOf(database: Database): Promise<string[]> {
+  const found = await database.query<{ name: string }>(
+    `select schemaname::text as name from pg_tables where schemaname <> $1 and tablename in ('schema_version', 'rooms', 'authors')
+      group by schemaname having count(*) = 3 order by schemaname`,
+    [database.schemaName]
+  )
+  return found.map(({ name }) => `"${name}"`)
 }
 
 /** Replaces older functions, all or none. Resolves with the revision that the schema has then. */

@@ -8,6 +8,7 @@ import pg from 'pg'
 import test, { type Test } from 'tape'
 import { createPub } from '../../../lib/admission/index.js'
 import { roomsInPostgres } from '../../../lib/postgres/index.js'
+import { createRooms } from '../../../lib/rooms/index.js'
 import { AdmissionTable } from '../../../lib/postgres/sql/admission-table.js'
 import type { RoomsAnswer } from '../../../program/groups/shapes.js'
 import { testStorage } from '../../admission/storage-suite.js'
@@ -225,6 +226,31 @@ test('waits for a database that starts late, and says where it stores', { skip }
   await says(t, ['token', 'issue', 'ann', ...place])
   t.match((await run(['token', 'list', ...place.slice(0, 2)])).err, /no rooms in the schema "gossip"/)
   t.match(await says(t, ['journal', 'copy', ...place.slice(1), scratchFolder()]), /with tokens/)
+})
+
+test('names the schema when a command may have missed that of the pub', { skip }, async (t) => {
+  const url = await newDatabase()
+  const right = ['--journal', url, '--schema', 'family']
+  const noteOf = async (...words: string[]): Promise<string> => {
+    const { code, err } = await run(words)
+    t.equal(code, 0, err)
+    return err
+  }
+  const addRoomTo = async (schema: string): Promise<void> => {
+    const rooms = await createRooms({ host: 'pub', journal: roomsInPostgres(url, { schema }) })
+    await rooms.open('lunch')
+    await rooms.close()
+  }
+  t.match(await noteOf('token', 'issue', 'ann', '--json', ...right), /"family".*no rooms yet/, 'before the first start')
+  await addRoomTo('family')
+  t.match((await run(['token', 'list', '--journal', url])).err, /no rooms in the schema "gossip".*"family"/)
+  for (const words of [['issue', 'ann', '--json'], ['issue', 'ann'], ['withdraw', 'ann'], ['list']])
+    t.match(await noteOf('token', ...words, '--journal', url), /"gossip".*"family".*--schema/, words.join(' '))
+  t.match(await noteOf('journal', 'copy', url, scratchFolder()), /"gossip".*"family"/)
+  t.match(await noteOf('token', 'issue', 'ann', '--journal', url, '--schema', 'famly'), /"famly".*"family"/)
+  await addRoomTo('gossip')
+  t.match(await noteOf('token', 'list', '--journal', url), /"gossip".*"family".*--schema/, 'two pubs in one database')
+  t.equal(await noteOf('token', 'list', ...right), '')
 })
 
 test('names the cause, and not the password, when it cannot use a database', { skip: skip || noOpenssl }, async (t) => {
