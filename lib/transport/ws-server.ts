@@ -8,6 +8,7 @@ import { subprotocol } from '../protocol/wire/client-messages.js'
 import { GossipError, misuse } from '../base/errors.js'
 import { limits } from '../base/limits.js'
 import { http, https, tls } from './builtin.js'
+import { clientAddressOf, type IsProxy } from './forwarded.js'
 import { boundHandshakes, isLoopback, listenAt, withoutBrackets } from './ip.js'
 import { adviceOn, pemOf } from './pem.js'
 import type { Listener, Refuse, Transport } from './transport.js'
@@ -31,8 +32,8 @@ type ListenOptions = {
   admit: (request: IncomingMessage) => unknown
   /** As `WebSocketOptions.clients`. */
   clients: boolean | undefined
-  /** As `WebSocketOptions.addressOf`. */
-  addressOf: ((request: IncomingMessage) => string | undefined) | undefined
+  /** As `WebSocketOptions.isProxy`. */
+  isProxy: IsProxy | undefined
   secured: SecuredServers
 }
 
@@ -40,7 +41,7 @@ type ListenOptions = {
 export async function listenForWebSockets(
   uri: string,
   url: URL,
-  { given, admit, clients, addressOf = clientAddressOf, secured }: ListenOptions,
+  { given, admit, clients, isProxy = isLocalProxy, secured }: ListenOptions,
   accept: Parameters<Transport['listen']>[1],
   refuse: Refuse = () => {}
 ): Promise<Listener> {
@@ -52,7 +53,7 @@ export async function listenForWebSockets(
   const { WebSocketServer } = await loadWs()
   const sockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: limits.frameBytesMax })
   const take = async (socket: WebSocketLike & { protocol: string }, request: IncomingMessage): Promise<void> => {
-    const remoteAddress = addressOf(request)
+    const remoteAddress = clientAddressOf(request, isProxy)
     // The connection buffers incoming data while `admit` runs.
     const connection = duplexOf(socket)
     const timeout = setTimeout(() => connection.destroy(), limits.helloMs)
@@ -141,15 +142,9 @@ export function pem(given: string | Uint8Array | undefined): Buffer | undefined 
   return given === undefined ? undefined : pemOf(given)
 }
 
-/**
- * Returns the client's address.
- *
- * For a proxy on this machine, that is the last entry of `x-forwarded-for`. Otherwise all its
- * clients would share the limits of one address.
- */
-function clientAddressOf({ headers, socket: { remoteAddress } }: IncomingMessage): string | undefined {
-  const client = String(headers['x-forwarded-for'] ?? '').split(',').at(-1)?.trim() ?? ''
-  return isIP(client) !== 0 && isLoopback(remoteAddress ?? '') ? client : remoteAddress
+/** Only a proxy on this machine is believed. Otherwise all its clients would share the limits of one address. */
+function isLocalProxy(address: string, hops: number): boolean {
+  return hops === 0 && isLoopback(address)
 }
 
 /**

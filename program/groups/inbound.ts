@@ -108,6 +108,7 @@ export class Inbound {
       }
     )
     this.#counts.add(link)
+    this.#noteCrowding(link)
     stream.watch(() => {
       if (link.peer !== null || !stream.isGreeted || !rooms.streams.open.has(stream)) return
       this.#counts.countHello(link)
@@ -115,6 +116,13 @@ export class Inbound {
       this.#guests.add(link)
     })
     pipeFrames(stream, connection, rooms.limits)
+  }
+
+  /** Warns of a proxy that `--trust-proxy` lacks, while its members are still let in. */
+  #noteCrowding({ address }: Link): void {
+    if (address === null) return
+    const limit = this.#counts.nearedBy(address)
+    if (limit !== null) this.log.noteCrowding(limit, this.limits[limit], address)
   }
 
   /** Closes the oldest guest if the server is full. */

@@ -176,9 +176,17 @@ export class PubLog extends Log {
   /** Logs that a limit refuses connections, also with `--quiet`. */
   noteLimit(limit: string, value: number, address: string | null): void {
     const text = addressLimits.has(limit)
-      ? `${address} is at the limit ${limit}=${value} of one address, and is refused: if it is your proxy, add --trust-proxy ${address}`
+      ? `${address} is at the limit ${limit}=${value} of one address, and is refused: ${proxyAdviceOn(address)}`
       : `the server is at its limit ${limit}=${value}, and refuses connections: raise it with --limit, or add a server`
     this.#sayRarely(limit, 'limit', { limit, value, address }, text)
+  }
+
+  /** Logs once for each address, also with `--quiet`. */
+  noteCrowding(limit: string, value: number, address: string): void {
+    const why = `many members share the address ${address}, which has reached half of ${limit}=${value}: ${
+      proxyAdviceOn(address)
+    }`
+    this.once(`crowd ${address}`, '', 'warning', { why, limit, value, address }, why)
   }
 
   noteUnforwarded(proxy: string): void {
@@ -243,6 +251,10 @@ export class PubLog extends Log {
     const label = this.tickets.labelOf(room)
     return label === '' ? room : `${room} (${label})`
   }
+}
+
+function proxyAdviceOn(address: string | null): string {
+  return `if it is your proxy or your app's public address, add --trust-proxy ${address}, and name each proxy between it and the pub`
 }
 
 function newsOf({ owner, state, next, data }: RoomEntry): string {

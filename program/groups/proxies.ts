@@ -1,5 +1,5 @@
 /**
- * Reads `--trust-proxy`, and finds a member's address behind those proxies.
+ * Reads `--trust-proxy`: the addresses whose `X-Forwarded-For` a pub believes.
  */
 import { BlockList, isIP } from 'node:net'
 import { withoutBrackets } from '../../lib/transport/ip.js'
@@ -17,22 +17,6 @@ export class Proxies {
 
   has(address: string): boolean {
     return isIP(address) !== 0 && this.#ranges.check(address, familyOf(address))
-  }
-
-  /**
-   * Returns the address of the member behind a connection from `peer`.
-   *
-   * Each proxy appends its own peer to `X-Forwarded-For`. Entries before the last untrusted one may be invented.
-   */
-  memberBehind(peer: string, forwardedFor: string): string {
-    let address = peer
-    for (const entry of forwardedFor.split(',').reverse()) {
-      // Some balancers add the port.
-      const forwarded = withoutBrackets(entry.trim().replace(/^([\d.]+|\[.*\]):\d+$/, '$1'))
-      if (!this.has(address) || isIP(forwarded) === 0) break
-      address = forwarded
-    }
-    return address
   }
 
   #add(range: string): void {

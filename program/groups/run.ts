@@ -80,11 +80,7 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
 function admittedBehind(proxies: Proxies | null): WebSocketOptions {
   const admitted = { origins: '*', clients: false }
   if (proxies === null) return admitted
-  return {
-    ...admitted,
-    addressOf: ({ socket: { remoteAddress: peer }, headers }) =>
-      peer && proxies.memberBehind(peer, String(headers['x-forwarded-for'] ?? ''))
-  }
+  return { ...admitted, isProxy: (address) => proxies.has(address) }
 }
 
 /** Logs the errors of the rooms. Rejects when another process has taken the journal. */

@@ -14,7 +14,7 @@ export type CertificateFlags = { listen?: string[]; connect?: string[]; tlsCert?
 /** The contents of the files. */
 type Pems = { cert: Buffer | undefined; key: Buffer | undefined; ca: Buffer | undefined }
 
-type Admitted = Pick<WebSocketOptions, 'origins' | 'clients' | 'addressOf'>
+type Admitted = Pick<WebSocketOptions, 'origins' | 'clients' | 'isProxy'>
 
 type Secured = Record<string, SecuredTransport<{ cert: Buffer; key: Buffer; ca: Buffer }>>
 

@@ -41,6 +41,13 @@ export class InboundLimits {
     return state !== undefined && state.pending >= pendingAddressMax ? 'pendingAddressMax' : null
   }
 
+  /** Returns a limit of one address of which this address uses half or more, or null. */
+  nearedBy(address: string): 'inboundAddressMax' | 'pendingAddressMax' | null {
+    const { links, pending } = this.#stateOf(address)
+    if (2 * links >= this.limits.inboundAddressMax) return 'inboundAddressMax'
+    return 2 * pending >= this.limits.pendingAddressMax ? 'pendingAddressMax' : null
+  }
+
   add(link: Link): void {
     this.#links.add(link)
     this.#count(link, 1, 1)

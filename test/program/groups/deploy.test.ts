@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
 import type { Owner } from '../../../lib/admission/index.js'
+import { addressBehind } from '../../../lib/transport/forwarded.js'
 import { limitsOf } from '../../../program/common/flags.js'
 import { bytesIn } from '../../../program/common/parse-size.js'
 import { Proxies } from '../../../program/groups/proxies.js'
@@ -120,6 +121,39 @@ test('believes no forwarded address when another proxy is the trusted one', asyn
   await pub.says(/--trust-proxy 127\.0\.0\.1/)
 })
 
+/** As at Fly.io, where the last entry is the app's public address. */
+const behindTwo = (members: number[]): string[] => members.map((member) => `203.0.113.${member}, 192.0.2.1`)
+
+for (const limit of ['inboundAddressMax', 'pendingAddressMax']) {
+  test(`warns once of a shared address, before ${limit} refuses a member`, async (t) => {
+    const { pub, ws } = await pubOf(t, filesOf(''), '--trust-proxy', '127.0.0.1', '--quiet', '--limit', `${limit}=4`)
+    t.deepEqual(await greetings(t, ws, ['198.51.100.1', ...behindTwo([1, 2])]), [true, true, true])
+    await pub.says(/share the address 192\.0\.2\.1.*--trust-proxy 192\.0\.2\.1/)
+    t.deepEqual(await greetings(t, ws, behindTwo([3, 4, 5])), [true, true, false])
+    await pub.says(/is refused/)
+    t.equal(pub.out.match(/share the address/g)?.length, 1)
+  })
+}
+
+test("tells members apart behind two proxies, with the manual's flags for Fly.io", async (t) => {
+  const manual = readFileSync(new URL('../../../docs/pub.md', import.meta.url), 'utf8')
+  const named = /--trust-proxy (\S+IPV6)`/.exec(manual)?.[1]?.replace('IPV4', '192.0.2.1').replace('IPV6', '2001:db8::1')
+  // This test is one more proxy, behind that of the platform.
+  const { ws } = await pubOf(t, filesOf(''), '--trust-proxy', `${named},127.0.0.1`, '--limit', 'inboundAddressMax=1')
+  const headers = [...behindTwo([1, 2]), '2001:db8:1::7, 2001:db8::1', '198.51.100.9, 203.0.113.1, 192.0.2.1']
+  t.deepEqual(await greetings(t, ws, headers.map((header) => `${header}, ::ffff:172.19.0.9`)), [true, true, true, false])
+})
+
+test('warns at each command, not only the first, while no pub has used the folder', async (t) => {
+  const files = filesOf('')
+  const token = (...words: string[]) => run(['token', ...words, '--journal', files.journal])
+  for (const words of [['issue', 'ann'], ['issue', 'ann'], ['withdraw', 'ann']])
+    t.match((await token(...words)).err, /no pub has used/, words[0])
+  await pubOf(t, files)
+  t.equal((await token('withdraw', 'ann')).err, '')
+  t.ok((await token('issue', 'ann')).err.includes(files.journal), 'a new token names its pub')
+})
+
 test('finds the member when proxies are chained, add ports, or use IPv6', (t) => {
   const proxies = new Proxies(['10.0.0.0/8', '[fd00::1] localhost'])
   const cases = [
@@ -129,7 +163,7 @@ test('finds the member when proxies are chained, add ports, or use IPv6', (t) =>
     ['10.0.0.5', '192.0.2.9, unknown', '10.0.0.5'],
     ['fd00::2', '192.0.2.9', 'fd00::2']
   ] as const
-  for (const [peer, header, member] of cases) t.equal(proxies.memberBehind(peer, header), member)
+  for (const [peer, header, member] of cases) t.equal(addressBehind(peer, header, (one) => proxies.has(one)), member)
   for (const text of ['haproxy', 'true', '10.0.0.5:80', '10.0.0.0/33', '10.0.0.0/', '0.0.0.0/0'])
     t.throws(() => new Proxies([text]), /--trust-proxy/, text)
   t.end()
