@@ -2,6 +2,7 @@
  * Shows a changing value to the application, as a handle for `useValue`.
  */
 import { Listeners } from './emitter.js'
+import { runUnnested } from './unnested.js'
 
 export type PublishedHandle<Value> = {
   readonly value: Value
@@ -38,7 +39,8 @@ export class Published<Value> {
 
   /** Tells the subscribers that the value has changed. */
   tell(): void {
-    this.listeners.notify(this.handle, 'change', [], (error) => this.publisher.onError(error))
+    const onError = (error: unknown): void => this.publisher.onError(error)
+    runUnnested(this, () => this.listeners.notify(this.handle, 'change', [], onError), onError)
   }
 
   private subscribe(listener: () => void): () => void {

@@ -5,6 +5,7 @@
 import { misuse, shownWrong, wrongOption, type GossipError } from '../../base/errors.js'
 import { isObject, textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
+import { runUnnested } from '../../base/unnested.js'
 import { checkKeys, checkName } from './checks.js'
 import type { PendingIndex, Write } from './pending.js'
 import { elementBytesMax, type Expiry, type Hello, type Row, type Topic } from '../../protocol/wire/client-messages.js'
@@ -169,8 +170,16 @@ export class Value<T> extends Shown {
 
   /** @internal Calls the listeners if the value has changed. */
   notify(): void {
+    if (this.listeners.size > 0)
+      runUnnested(this, () => this.callListeners(), (error) =>
+        this.context.call(() => {
+          throw error
+        }))
+  }
+
+  private callListeners(): void {
     const { listeners } = this
-    if (listeners.size === 0 || this.text === this.toldText) return
+    if (this.text === this.toldText) return
     this.toldText = this.text
     for (const listener of [...listeners]) if (listeners.has(listener)) this.context.call(listener)
   }

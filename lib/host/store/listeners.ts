@@ -5,6 +5,7 @@
  */
 import { onAbort } from '../../base/wait.js'
 import { Listeners } from '../../base/emitter.js'
+import { runUnnested } from '../../base/unnested.js'
 import type { BasicStore } from './basic-store.js'
 
 /** Called with a name's value after it has changed. */
@@ -144,7 +145,8 @@ export class ValueListeners extends Listeners {
   }
 
   #call(key: string): void {
-    this.notify(undefined, key, [], (error) => this.store.reportError(error))
+    const onError = (error: unknown): void => this.store.reportError(error)
+    runUnnested(this.all.get(key) ?? this, () => this.notify(undefined, key, [], onError), onError)
   }
 }
 

@@ -1,0 +1,29 @@
+/**
+ * Keeps listeners from running inside each other when one of them writes.
+ */
+import { GossipError } from './errors.js'
+
+/** Listeners that still write after so many rounds would block the process for good. */
+const roundsMax = 10_000
+
+/** The groups whose listeners are running, each with whether another round is due. */
+const running = /* @__PURE__ */ new Map<object, boolean>()
+
+/**
+ * Runs `round`, which calls a group of listeners. During a round of that group, this returns at once,
+ * and another round follows the running one. `onError` hears of listeners that never stop writing.
+ */
+export function runUnnested(group: object, round: () => void, onError: (error: unknown) => void): void {
+  const isNested = running.has(group)
+  running.set(group, true)
+  if (isNested) return
+  try {
+    for (let rounds = 0; running.get(group) === true; rounds += 1) {
+      if (rounds === roundsMax) return onError(new GossipError('ERR_OPTION', 'a listener writes at each call; it must stop.'))
+      running.set(group, false)
+      round()
+    }
+  } finally {
+    running.delete(group)
+  }
+}
