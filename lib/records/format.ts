@@ -10,8 +10,7 @@
  */
 import { encoder } from '../base/json.js'
 import { sha256 } from '../base/sha256.js'
-import { hexOf } from '../host/core/random-ids.js'
-import { stampsPerMs, type Stamp } from '../protocol/kinds/hybrid-clock.js'
+import { hexOf, stampsPerMs, type Stamp } from './port.js'
 
 export const stampDigits = 14
 export const idDigits = 30

@@ -6,9 +6,8 @@
 import { misuse, shown } from '../base/errors.js'
 import { exceeds } from '../base/json.js'
 import { warn } from '../base/warn.js'
-import type { Core } from '../host/core/core.js'
-import { registerStamp, registerText, writersOf } from '../host/core/inspect-registers.js'
 import { fieldName } from './format.js'
+import type { Port } from './port.js'
 import { isEqual, ownField } from './schema.js'
 
 /** A call of `insert`: the row's register, what the caller passed, and the schema's output. */
@@ -22,7 +21,7 @@ export class InsertChecks {
   #hasWarnedOfKey = false
   #hasWarnedOfField = false
 
-  constructor(private readonly core: Core, private readonly prefix: string) {}
+  constructor(private readonly port: Port, private readonly prefix: string) {}
 
   /**
    * Call it for a keyed row that exists or was deleted, and so is not stored.
@@ -30,12 +29,12 @@ export class InsertChecks {
    * @throws GossipError `ERR_OPTION` if another row got the same blank key in this turn.
    */
   skipped(insert: Insert): void {
-    const { core } = this
+    const { port } = this
     const { name, key } = insert
     this.#checkBlank(insert)
-    const text = registerText(core, name)
+    const text = port.textOf(name)
     if (this.#hasWarnedOfKey || text === null) return
-    const isOfThisRun = registerStamp(core, name) >= this.#firstStamp && writersOf(core, name).includes(core.host)
+    const isOfThisRun = port.stampOf(name) >= this.#firstStamp && port.writersOf(name).includes(port.host)
     if (!(isOfThisRun || isBlank(key)) || !differs(insert, JSON.parse(text))) return
     this.#hasWarnedOfKey = true
     warn(
@@ -47,9 +46,9 @@ export class InsertChecks {
   /** Call it for a row that was just stored. */
   stored(insert: Insert): void {
     const { name, key, fields } = insert
-    if (key !== undefined) this.#firstStamp = Math.min(this.#firstStamp, registerStamp(this.core, name))
+    if (key !== undefined) this.#firstStamp = Math.min(this.#firstStamp, this.port.stampOf(name))
     if (isBlank(key)) this.#noteBlank(insert)
-    const problem = this.#hasWarnedOfField ? undefined : longFieldProblem(this.core, name, Object.keys(fields))
+    const problem = this.#hasWarnedOfField ? undefined : longFieldProblem(this.port, name, Object.keys(fields))
     if (problem === undefined) return
     this.#hasWarnedOfField = true
     warn(`a row of ${shown(this.prefix)} was inserted, but ${problem}.`)
@@ -66,7 +65,7 @@ export class InsertChecks {
   #noteBlank({ name, fields }: Insert): void {
     if (this.#blanks === undefined) {
       this.#blanks = new Map()
-      this.core.time.soon(() => {
+      this.port.time.soon(() => {
         this.#blanks = undefined
       })
     }
@@ -75,7 +74,7 @@ export class InsertChecks {
 }
 
 /** Says which field of a row cannot be edited, if any. An edit's register has the field in its name. */
-export function longFieldProblem({ limits: { nameBytesMax } }: Core, row: string, fields: readonly string[]): string | undefined {
+export function longFieldProblem({ limits: { nameBytesMax } }: Port, row: string, fields: readonly string[]): string | undefined {
   const field = fields.find((one) => exceeds(fieldName(row, one), nameBytesMax))
   if (field === undefined) return undefined
   const reason = `with the prefix and the ID, its name is over nameBytesMax ${nameBytesMax}`

@@ -194,16 +194,16 @@ test('scans a large store in slices for a window, and at once for any other call
     const clock = new Clock()
     const store = storeAt(clock, 'ann')
     const nameOf = (i: number): string => `todo/${String(i).padStart(29, '0')}1`
-    for (let title = 0; title < 5_000; title += 1) store.register(nameOf(title)).write({ title })
+    for (let title = 0; title < 10_000; title += 1) store.register(nameOf(title)).write({ title })
     const list = records(store, 'todo/')
     const heard: string[] = []
     list.newest(2).subscribe(() => heard.push(titles(list.newest(2))))
     t.equal(titles(list.newest(2)), '')
-    store.delete({ kind: 'register', name: nameOf(4_999) })
-    if (!isPatient) t.equal(list.value.length, 4_999)
+    store.delete({ kind: 'register', name: nameOf(9_999) })
+    if (!isPatient) t.equal(list.value.length, 9_999)
     clock.run(100)
-    t.deepEqual(heard, ['4998 4997'])
-    t.equal((await list.ready()).length, 4_999)
+    t.deepEqual(heard, ['9998 9997'])
+    t.equal((await list.ready()).length, 9_999)
   }
 })
 

@@ -9,13 +9,12 @@
  *
  * Each stay has a new START, because an expired name cannot be written for half an hour.
  */
-import { transientSuffix } from '../../protocol/log/transient.js'
-import { identityIn, ownerOf } from '../../protocol/signed/identity.js'
+import type { Naming } from '../naming.js'
+import { transientSuffix } from '../port.js'
 
 /** The beginning that the names of a host's stays share. */
-export function visitorAt(place: string, host: string, isSigned: boolean): string {
-  const owner = isSigned ? `${identityIn(host)}/` : ''
-  return `${owner}${place}${host.slice(owner.length).replace(/[%/]/g, encodeURIComponent)}/`
+export function visitorAt(place: string, host: string, { ownStart }: Naming): string {
+  return `${ownStart}${place}${host.slice(ownStart.length).replace(/[%/]/g, encodeURIComponent)}/`
 }
 
 export function stayName(visitor: string, startAt: number): string {
@@ -28,11 +27,9 @@ export function visitorOf(name: string): string {
 }
 
 /** The place at which a name would be a stay. Null for a signed store's name that any identity can write. */
-export function placeOf(name: string, isSigned: boolean): string | null {
+export function placeOf(name: string, naming: Naming): string | null {
   const place = parentOf(visitorOf(name))
-  if (!isSigned) return place
-  const owner = ownerOf(place)
-  return owner === null ? null : place.slice(owner.length + 1)
+  return naming.accepts(place) ? place.slice(naming.offset) : null
 }
 
 function parentOf(name: string): string {

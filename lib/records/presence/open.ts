@@ -3,19 +3,19 @@
  */
 import { misuse } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
-import type { Core } from '../../host/core/core.js'
-import { isSigned } from '../../host/core/inspect.js'
-import { watchNames } from '../../host/core/watch-names.js'
-import type { BasicStore } from '../../host/store/basic-store.js'
-import { isServerName } from '../../protocol/log/server-names.js'
-import { checkPrefixFits, Handles } from '../handles.js'
+import { WeakValues } from '../../base/weak-values.js'
+import { checkArguments, checkPrefixFits } from '../handles.js'
+import { namingOf, type Naming } from '../naming.js'
+import { isServerName, portOf, type BasicStore, type Port } from '../port.js'
 import type { StandardSchema } from '../schema.js'
 import { placeOf, stayName, visitorAt } from './names.js'
 import { Presence } from './presence.js'
 import { Roster } from './roster.js'
 
-const rostersByCore = /* @__PURE__ */ new WeakMap<Core, Map<string, Roster>>()
-const handles = /* @__PURE__ */ new Handles('presence', createHandle)
+/** The places of one host. Only handles, subscriptions and calls of `here` keep a roster in memory. */
+type Places = { naming: Naming; rosters: WeakValues<string, Roster> }
+
+const placesByPort = /* @__PURE__ */ new WeakMap<Port, Places>()
 
 /**
  * Returns the live list of who is at a place, such as `'here/'`. The same arguments give the same
@@ -40,26 +40,30 @@ export function presence<Who = Json, Input = Who>(
   place: `${string}/`,
   schema?: StandardSchema<Input, Who>
 ): Presence<Who, Input> {
-  return handles.open(store, place, schema) as Presence<Who, Input>
-}
-
-function createHandle(store: BasicStore, place: string, schema: StandardSchema | undefined): Presence<unknown> {
-  const { core } = store
-  if (isSigned(core) && isServerName(place))
-    throw misuse('the presence of a signed store cannot be kept from pages: use a prefix without "_server/"')
-  checkPrefixFits('presence', store, place, stayName(visitorAt('', core.host, isSigned(core)), core.clock()))
-  const rosters = rostersByCore.get(core) ?? watchPlaces(core)
-  const roster = rosters.get(place) ?? new Roster(core, place)
-  rosters.set(place, roster)
-  return new Presence(store, roster, schema)
-}
-
-function watchPlaces(core: Core): Map<string, Roster> {
-  const rosters = new Map<string, Roster>()
-  rostersByCore.set(core, rosters)
-  watchNames(core, (kind, name) => {
-    const place = kind === 'register' ? placeOf(name, isSigned(core)) : null
-    if (place !== null) rosters.get(place)?.take(name)
+  checkArguments('presence', store, place, schema)
+  const port = portOf(store)
+  const { naming, rosters } = placesByPort.get(port) ?? watchPlaces(port)
+  const roster = rosters.obtain(place, () => {
+    checkPlace(store, place, naming)
+    return new Roster(port, naming, place)
   })
-  return rosters
+  return roster.handles.obtain(store, schema, () => new Presence(store, roster, schema)) as Presence<Who, Input>
+}
+
+function checkPlace(store: BasicStore, place: string, naming: Naming): void {
+  const { host, clock } = portOf(store)
+  if (naming.sort === 'timeline' && isServerName(place))
+    throw misuse('the presence of a signed store cannot be kept from pages: use a prefix without "_server/"')
+  checkPrefixFits('presence', store, place, stayName(visitorAt('', host, naming), clock()))
+}
+
+/** In a signed store, a place has the stays of all identities, as a timeline has their rows. */
+function watchPlaces(port: Port): Places {
+  const places = { naming: namingOf(port, ''), rosters: new WeakValues<string, Roster>() }
+  placesByPort.set(port, places)
+  port.watchRegisters((name) => {
+    const place = placeOf(name, places.naming)
+    if (place !== null) places.rosters.get(place)?.take(name)
+  })
+  return places
 }

@@ -9,11 +9,8 @@ import { GossipError, isGossipError, shown } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import { ignore } from '../../base/pull.js'
 import { warn } from '../../base/warn.js'
-import type { Core } from '../../host/core/core.js'
-import { deliveryOf } from '../../host/core/inspect-registers.js'
-import { isSigned } from '../../host/core/inspect.js'
-import type { BasicStore } from '../../host/store/basic-store.js'
-import { stayName, visitorAt } from './names.js'
+import type { BasicStore, Port } from '../port.js'
+import { stayName } from './names.js'
 import type { Stays } from './stays.js'
 
 declare const globalThis: Partial<EventTarget> & { document?: { hidden: boolean } }
@@ -33,7 +30,6 @@ const pageEvents = ['pagehide', 'pageshow', 'visibilitychange']
 type Call = { store: BasicStore; text: string }
 
 export class OwnStay {
-  readonly visitor: string
   /** The stay's register; empty before the first call. */
   name = ''
   #calls: Call[] = []
@@ -48,13 +44,12 @@ export class OwnStay {
   #stopListening: () => void = ignore
 
   constructor(
-    private readonly core: Core,
+    private readonly port: Port,
     private readonly place: string,
+    readonly visitor: string,
     private readonly stays: Stays,
     private readonly onChange: () => void
-  ) {
-    this.visitor = visitorAt(place, core.host, isSigned(core))
-  }
+  ) {}
 
   /** This host's `who` as JSON; null while it is not here. */
   get text(): string | null {
@@ -95,21 +90,21 @@ export class OwnStay {
     this.#isOwed = !this.#canBeat
     if (this.#isOwed) return
     this.#isNameNew = false
-    const expire = this.core.clock() + lifeMs
+    const expire = this.port.clock() + lifeMs
     this.#tryWrite(call.store, () => call.store.register(this.name).write(JSON.parse(call.text) as Json, { expire }))
   }
 
   get #canBeat(): boolean {
     if (this.#isPageGone || this.#isRefused) return false
     if (this.#isNameNew && globalThis.document?.hidden === true) return false
-    return this.core.peers().some(({ connected }) => connected)
+    return this.port.hasConnectedPeer
   }
 
   /** Continues this host's live stay, also one from before a reload. */
   #chooseName(): void {
     const live = this.stays.latest().get(this.visitor)
     if (live === undefined && this.#isNameNew) return
-    this.name = live ?? stayName(this.visitor, this.core.clock())
+    this.name = live ?? stayName(this.visitor, this.port.clock())
     this.#isNameNew = live === undefined
   }
 
@@ -120,11 +115,11 @@ export class OwnStay {
 
   #reviewIn(ms: number): void {
     this.#cancelTimer()
-    this.#cancelTimer = this.core.time.after(ms, () => this.#review(), true)
+    this.#cancelTimer = this.port.time.after(ms, () => this.#review(), true)
   }
 
   #review(): void {
-    const delivery = deliveryOf(this.core, this.name)
+    const delivery = this.port.deliveryOf(this.name)
     if (delivery !== 'unknown') this.#isRefused = delivery === 'refused'
     if (this.#isRefused) {
       const remedy = 'The event refused has the reason: allow writes at that place, free space, or correct the clock.'
@@ -134,13 +129,11 @@ export class OwnStay {
   }
 
   #listen(): void {
-    const detach = this.core.attach({
-      notify: (event, ..._) => {
-        if (event === 'connect') this.#isRefused = false
-        if (event === 'obstacle') this.#reviewIn(answerMs)
-        // A sync may bring a stay from before a restart, which would hide the present one.
-        if (event === 'sync' && (this.#isOwed || this.stays.latest().get(this.visitor) !== this.name)) this.#beat()
-      }
+    const detach = this.port.watchPeers((event) => {
+      if (event === 'connect') this.#isRefused = false
+      if (event === 'obstacle') this.#reviewIn(answerMs)
+      // A sync may bring a stay from before a restart, which would hide the present one.
+      if (event === 'sync' && (this.#isOwed || this.stays.latest().get(this.visitor) !== this.name)) this.#beat()
     })
     for (const type of pageEvents) globalThis.addEventListener?.(type, this.#hearPage)
     this.#stopListening = () => {

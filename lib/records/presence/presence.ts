@@ -6,7 +6,8 @@ import { Shown } from '../../base/inspectable.js'
 import { flawIn, textOf } from '../../base/json.js'
 import { call, check } from '../../base/option-rules.js'
 import { ignore } from '../../base/pull.js'
-import type { BasicStore } from '../../host/store/basic-store.js'
+import { keepWith } from '../handles.js'
+import { portOf, type BasicStore } from '../port.js'
 import { storable, validate, type StandardSchema } from '../schema.js'
 import type { Entries, Roster } from './roster.js'
 
@@ -47,7 +48,7 @@ export class Presence<Who, Input = Who> extends Shown {
    * @throws GossipError `ERR_OPTION` if the schema rejects `who`, or a register cannot hold it.
    */
   here(who: Input): () => void {
-    const { bodyBytesMax, depthMax } = this.store.core.limits
+    const { bodyBytesMax, depthMax } = portOf(this.store).limits
     const value = storable(this.schema, who, 'who', depthMax)
     const text = textOf(value, bodyBytesMax, depthMax)
     if (text === undefined) throw misuse(flawIn(value, 'who', bodyBytesMax, depthMax))
@@ -75,5 +76,6 @@ export class Presence<Who, Input = Who> extends Shown {
       const result = validate(this.schema, JSON.parse(text))
       return result.issues ? [] : [[name, result.value as Who] as const]
     }))
+    keepWith(this.list, this)
   }
 }

@@ -1,9 +1,12 @@
 /**
  * Lists who is at one place, for all handles of a host. A heartbeat that changes nothing calls no listener.
  */
-import type { Core } from '../../host/core/core.js'
-import { registerText } from '../../host/core/inspect-registers.js'
+import { Listeners } from '../../base/emitter.js'
+import { Handles } from '../handles.js'
+import type { Naming } from '../naming.js'
+import type { Port } from '../port.js'
 import { isEqual } from '../schema.js'
+import { visitorAt } from './names.js'
 import { OwnStay } from './own-stay.js'
 import { Stays } from './stays.js'
 
@@ -15,16 +18,17 @@ const freshMs = 1_000
 
 export class Roster {
   readonly own: OwnStay
+  readonly handles = new Handles<object>()
   readonly #stays: Stays
-  readonly #listeners = new Set<() => void>()
+  readonly #listeners = new Listeners()
   #entries: Entries = []
   /** When the entries were read; `-Infinity` after a change. */
   #readAt = -Infinity
   #isCallDue = false
 
-  constructor(private readonly core: Core, place: string) {
-    this.#stays = new Stays(core, place)
-    this.own = new OwnStay(core, place, this.#stays, () => this.#markStale())
+  constructor(private readonly port: Port, naming: Naming, place: string) {
+    this.#stays = new Stays(port, naming, place)
+    this.own = new OwnStay(port, place, visitorAt(place, port.host, naming), this.#stays, () => this.#markStale())
   }
 
   /** Takes a name of this place that has changed or expired. */
@@ -35,7 +39,7 @@ export class Roster {
 
   /** Brings the entries up to date, and returns them: the same array until they change. */
   refresh(): Entries {
-    const now = this.core.clock()
+    const now = this.port.clock()
     if (Math.abs(now - this.#readAt) < freshMs) return this.#entries
     const entries = this.#read()
     if (!isEqual(entries, this.#entries)) this.#entries = entries
@@ -52,17 +56,17 @@ export class Roster {
       told = entries
       listener()
     }
-    this.#listeners.add(tell)
-    return () => void this.#listeners.delete(tell)
+    this.#listeners.add('change', tell)
+    return () => this.#listeners.remove('change', tell)
   }
 
   /** This host's entry comes from its calls, so it is right also offline. */
   #read(): Entries {
-    const { core, own } = this
+    const { port, own } = this
     const names = this.#stays.latest()
     names.set(own.visitor, own.name)
     return [...names.values()].sort().flatMap((name) => {
-      const text = name === own.name ? own.text : registerText(core, name)
+      const text = name === own.name ? own.text : port.textOf(name)
       return text === null ? [] : [[name, text] as const]
     })
   }
@@ -72,9 +76,9 @@ export class Roster {
     this.#readAt = -Infinity
     if (this.#isCallDue) return
     this.#isCallDue = true
-    this.core.time.soon(() => {
+    this.port.time.soon(() => {
       this.#isCallDue = false
-      for (const tell of [...this.#listeners]) if (this.#listeners.has(tell)) tell()
+      this.#listeners.notify(undefined, 'change', [], (error) => this.port.reportError(error))
     })
   }
 }

@@ -1,9 +1,8 @@
 /**
  * Finds the stays that count at one place: each visitor's latest. So a reload leaves no second entry.
  */
-import type { Core } from '../../host/core/core.js'
-import { registerExpiry, registerNames } from '../../host/core/inspect-registers.js'
-import { isSigned } from '../../host/core/inspect.js'
+import type { Naming } from '../naming.js'
+import { copyOf, type Port } from '../port.js'
 import { placeOf, visitorOf } from './names.js'
 
 /** A stay that expires later is ignored. Its writer's clock is wrong, and it would be shown long after a crash. */
@@ -12,9 +11,9 @@ const aheadMsMax = 600_000
 export class Stays {
   readonly #names = new Set<string>()
 
-  constructor(private readonly core: Core, place: string) {
-    for (const names of registerNames(core, isSigned(core) ? '' : place)) {
-      for (const name of names) if (placeOf(name, isSigned(core)) === place) this.take(name)
+  constructor(private readonly port: Port, naming: Naming, place: string) {
+    for (const batch of port.scan(place, naming.offset)) {
+      for (const { name } of batch) if (placeOf(name, naming) === place) this.take(copyOf(name))
     }
   }
 
@@ -37,7 +36,7 @@ export class Stays {
 
   /** Returns 0 for a name that does not count. */
   #expiryOf(name: string): number {
-    const expireAt = registerExpiry(this.core, name) ?? 0
-    return expireAt <= this.core.clock() + aheadMsMax ? expireAt : 0
+    const expireAt = this.port.expiryOf(name) ?? 0
+    return expireAt <= this.port.clock() + aheadMsMax ? expireAt : 0
   }
 }
