@@ -116,10 +116,17 @@ function isPreserved(value: object): boolean {
   const isPlain = Array.isArray(value)
     ? top !== null && Object.getPrototypeOf(top) === null && Object.keys(value).length === value.length
     : top === null
-  const hasToJson = typeof (value as { toJSON?: unknown }).toJSON === 'function'
+  const hasToJson = typeof (value as { toJSON?: unknown }).toJSON === 'function' && !returnsOwnItems(value)
   // MobX and Solid keep their state under symbols that are not enumerable.
   const hasSymbols = Object.getOwnPropertySymbols(value).length > 0 && Object.getOwnPropertySymbols({ ...value }).length > 0
   return isPlain && !hasToJson && !hasSymbols
+}
+
+/** Whether a value is an array whose `toJSON` only copies it, as those of MobX do. */
+function returnsOwnItems(value: object): boolean {
+  if (!Array.isArray(value)) return false
+  const items = (value as unknown as { toJSON(): unknown }).toJSON()
+  return Array.isArray(items) && items.length === value.length && items.every((item, i) => item === value[i])
 }
 
 /** Whether a parsed JSON value has more than `levels` levels of arrays and objects. */

@@ -247,6 +247,17 @@ test('works at its fixed limits, and throws ERR_FULL beyond them', slow, async (
   t.deepEqual([server.counter('99'), server.node.store.names().length, client.coherent, page.ends.length], [100, 200, true, 1])
 })
 
+test('shows who is here without the fields that are undefined, and writes an array with hidden state', async (t) => {
+  const { world, page: { client } } = await sceneOf()
+  const room = client.list('room/')
+  room.subscribe(() => {})
+  const tags = Object.defineProperties(['a'], { [Symbol('state')]: { value: {} }, toJSON: { value: () => ['a'] } })
+  client.here('room/', { user: { name: 'Ann', avatar: undefined } } as never)
+  client.register('room/~').write({ tags })
+  await world.run(1_000)
+  t.deepEqual(room.value.map(([, who]) => JSON.stringify(who)).sort(), ['{"tags":["a"]}', '{"user":{"name":"Ann"}}'])
+})
+
 test('loads 13 kB, and nothing of the store', async (t) => {
   const { outputFiles: [bundle], metafile } = await build({
     entryPoints: ['lib/client/index.ts'],

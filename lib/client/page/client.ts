@@ -4,6 +4,7 @@
 import { Emitter, type Events } from '../../base/emitter.js'
 import { GossipError, misuse, wrongOption } from '../../base/errors.js'
 import { isObject, type Json } from '../../base/json.js'
+import { withoutUndefined } from '../../base/plain.js'
 import { selectionOf, type Query, type QueryByName } from '../../base/query.js'
 import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
 import type { Time } from '../../base/time.js'
@@ -15,7 +16,7 @@ import { cursorBytesMax, lastMax, topicBytesMax, type Kind, type Row, type Topic
 import { List, LiveQuery } from './lists.js'
 import { Replicator } from './replicator.js'
 import type { ClientSocketClass, Scope } from './scope.js'
-import { copyOf, Counter, Elements, Register, Value } from './values.js'
+import { copyOf, Counter, depthMax, Elements, Register, Value } from './values.js'
 
 /** The options of `createClient`. */
 export type ClientOptions = {
@@ -246,13 +247,13 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
   /**
    * Shows `who` in `list(place)` while this client is connected. The server writes a register whose
    * name is the place plus a random suffix, so end the place with a slash. A second call for one
-   * place replaces `who`. Returns a function that leaves the place.
+   * place replaces `who`. Fields that are undefined are left out. Returns a function that leaves.
    *
    * @throws GossipError `ERR_OPTION`, `ERR_FULL` beyond 100 places, `ERR_CLOSED`.
    */
   here(place: string, who: Json): () => void {
     checkName('a place', place, 1, topicBytesMax - suffixBytes)
-    return this.replicator.here(place, copyOf(who))
+    return this.replicator.here(place, copyOf(withoutUndefined(who, depthMax)))
   }
 
   /**

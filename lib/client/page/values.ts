@@ -42,7 +42,7 @@ export interface ValueContext {
 
 /** The most that a client sends as one value. The server applies its own, usually lower, limits. */
 const valueBytesMax = 1 << 18
-const depthMax = 64
+export const depthMax = 64
 
 /** A value that can be read and subscribed to. `useValue` of `pull-gossip/react` takes it. */
 export class Value<T> extends Shown {
