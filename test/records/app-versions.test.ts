@@ -1,0 +1,170 @@
+/**
+ * Plays random updates with zod and valibot: under any schema, and by two versions of an app that are offline.
+ */
+import { deepStrictEqual } from 'node:assert'
+import test, { type Test } from 'tape'
+import * as v from 'valibot'
+import { z } from 'zod'
+import { records, type Records, type StandardSchema } from '../../lib/records/index.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { meet } from '../signed/hosts.js'
+import { faultsIn, seedsOf, toldOf } from '../sim/seeds.js'
+import { Clock } from '../support/clock.js'
+import { storeAt, storesAt } from '../support/stores.js'
+import { thrown } from '../support/thrown.js'
+import { cellsOf } from './lists.js'
+
+type Fields = Record<string, unknown>
+type Schema = StandardSchema<unknown, object>
+
+function pick<T>(chance: Chance, some: readonly T[]): T {
+  return some[chance.whole(0, some.length - 1)] as T
+}
+
+function play(t: Test, history: (chance: Chance) => void): void {
+  const seeds = seedsOf(100, 5)
+  const faults = faultsIn(seeds, (seed) => {
+    const fault = thrown(() => history(new Chance(seed)))
+    return fault === null ? [] : [fault]
+  })
+  t.deepEqual(faults, [], toldOf(seeds))
+}
+
+const renamed = (row: unknown): Fields => {
+  const { name, euros } = row as Fields
+  return { title: name, cents: Number(euros) * 100, ...row as Fields }
+}
+const oldNameWins = (row: unknown): Fields => ({ ...renamed(row), title: (row as Fields)['name'] ?? (row as Fields)['title'] })
+const scaled = <T extends { v: number; cents: number }>(row: T): T => row.v === 1 ? { ...row, v: 2, cents: row.cents * 100 } : row
+const fromOld = ({ name, euros }: { name: string; euros: number }) => ({ title: name, cents: euros * 100 })
+
+const zodItem = z.object({ title: z.string(), cents: z.number().default(0) })
+const valibotItem = v.object({ title: v.string(), cents: v.optional(v.number(), 0) })
+
+/** The schemas that the manual advises must refuse nothing. */
+const conversions: Record<string, { isAdvised: boolean; zod: Schema; valibot: Schema }> = {
+  'each field falls back by itself': {
+    isAdvised: true,
+    zod: z.preprocess(renamed, zodItem),
+    valibot: v.pipe(v.unknown(), v.transform(renamed), valibotItem)
+  },
+  'the old name wins': {
+    isAdvised: false,
+    zod: z.preprocess(oldNameWins, zodItem),
+    valibot: v.pipe(v.unknown(), v.transform(oldNameWins), valibotItem)
+  },
+  'the row has a version': {
+    isAdvised: false,
+    zod: z.preprocess(renamed, zodItem.extend({ v: z.number() })).transform(scaled),
+    valibot: v.pipe(v.unknown(), v.transform(renamed), v.object({ ...valibotItem.entries, v: v.number() }), v.transform(scaled))
+  },
+  'a union converts whole rows': {
+    isAdvised: false,
+    zod: z.union([zodItem, z.object({ name: z.string(), euros: z.number() }).transform(fromOld)]),
+    valibot: v.union([valibotItem, v.pipe(v.object({ name: v.string(), euros: v.number() }), v.transform(fromOld))])
+  }
+}
+
+for (const library of ['zod', 'valibot'] as const) {
+  for (const [when, { isAdvised, [library]: schema }] of Object.entries(conversions)) {
+    test(`shows exactly the given changes, or refuses them, when ${when} in ${library}`, async (t) => {
+      play(t, (chance) => {
+        const store = storeAt(new Clock(), 'ann')
+        const list = records(store, 'item/', schema as StandardSchema<Fields>)
+        const row = { v: chance.whole(1, 2), name: 'Rope', euros: 12, ...chance.odds(0.3) && { title: 'Map' } }
+        const id = records(store, 'item/').insert(row)
+        for (let step = 0; step < 6; step += 1) {
+          const [before, cells] = [list.get(id), cellsOf(store)]
+          const changes = {
+            ...chance.odds(0.5) && before,
+            ...chance.odds(0.6) && { title: pick(chance, ['Rope', 'Tent', 'Map']) },
+            ...chance.odds(0.6) && { cents: pick(chance, [0, 12, 1_200, 1_500]) }
+          }
+          const code = thrown(() => list.update(id, changes))
+          if (code === null) deepStrictEqual(list.get(id), { ...before, ...changes })
+          else deepStrictEqual([code, isAdvised, cellsOf(store)], ['ERR_OPTION', false, cells])
+        }
+      })
+    })
+  }
+}
+
+type Step = { id: string; done: boolean; note?: string }
+type Trip = { title: string; dates: { to: number; zone?: string }; steps: Step[]; budget?: number }
+
+const zodStep = z.object({ id: z.string(), done: z.boolean() })
+const valibotStep = v.object({ id: v.string(), done: v.boolean() })
+
+const apps: Record<string, Record<'older' | 'newer', Schema>> = {
+  zod: {
+    older: z.object({ title: z.string(), dates: z.object({ to: z.number() }), steps: z.array(zodStep) }),
+    newer: z.object({
+      title: z.string(),
+      budget: z.number().default(0),
+      dates: z.object({ to: z.number(), zone: z.string().optional() }),
+      steps: z.array(zodStep.extend({ note: z.string().optional() }))
+    })
+  },
+  valibot: {
+    older: v.object({ title: v.string(), dates: v.object({ to: v.number() }), steps: v.array(valibotStep) }),
+    newer: v.object({
+      title: v.string(),
+      budget: v.optional(v.number(), 0),
+      dates: v.object({ to: v.number(), zone: v.optional(v.string()) }),
+      steps: v.array(v.object({ ...valibotStep.entries, note: v.optional(v.string()) }))
+    })
+  }
+}
+
+/** Draws an edit of one field. Applied to the whole row, it gives what the user of either app means. */
+function drawEdit(chance: Chance, n: number, isNewer: boolean): (trip: Trip) => Partial<Trip> {
+  const at = chance.whole(0, 2)
+  const edits: ReturnType<typeof drawEdit>[] = [
+    () => ({ title: `title ${n}` }),
+    ({ dates }) => ({ dates: { ...dates, to: n } }),
+    ({ steps }) => ({ steps: steps.map((step, i) => i === at ? { ...step, done: !step.done } : step) }),
+    ({ steps }) => ({ steps: [{ id: `${n}`, done: false }, ...steps.filter((_, i) => i !== at)] }),
+    ({ steps }) => ({ steps: steps.map((step) => ({ ...step, done: !step.done })).reverse().slice(0, 2 + at) })
+  ]
+  const newer: typeof edits = [
+    () => ({ budget: n }),
+    ({ dates }) => ({ dates: { ...dates, zone: `zone ${n}` } }),
+    ({ steps }) => ({ steps: steps.map((step) => ({ ...step, note: `${step.id} ${n}` })) })
+  ]
+  return pick(chance, isNewer && chance.odds(0.6) ? newer : edits)
+}
+
+for (const [library, { older, newer }] of Object.entries(apps)) {
+  test(`keeps the last edit of each field, with all that its writer could not see, when two versions of an app use ${library}`, async (t) => {
+    play(t, (chance) => {
+      const clock = new Clock()
+      const stores = storesAt(clock, 'older', 'newer')
+      const [oldList, newList] = [older, newer].map((schema, i) => {
+        return records(stores[i as 0 | 1], 'trip/', schema as StandardSchema<Trip>)
+      })
+      if (oldList === undefined || newList === undefined) throw new Error('there are two apps')
+      const first = { title: '', dates: { to: 0 }, steps: [...'abc'].map((id) => ({ id, done: false })) }
+      const id = oldList.insert(first)
+      let agreed: Trip = { ...first, budget: 0 }
+      for (let n = 1; n < 30;) {
+        meet(clock, ...stores)
+        const devices: { list: Records<Trip>; whole: Trip }[] = [oldList, newList].map((list) => ({ list, whole: agreed }))
+        for (const end = n + chance.whole(1, 4); n < end; n += 1) {
+          const device = pick(chance, devices)
+          const edit = drawEdit(chance, n, device.list === newList)
+          const shown = device.list.get(id) as Trip
+          const meant = edit(device.whole)
+          const isChange = JSON.stringify({ ...device.whole, ...meant }) !== JSON.stringify(device.whole)
+          device.list.update(id, { ...chance.odds(0.5) && shown, ...edit(shown) })
+          deepStrictEqual(device.list.get(id), { ...shown, ...edit(shown) })
+          device.whole = { ...device.whole, ...meant }
+          if (isChange) agreed = { ...agreed, ...meant }
+          clock.run(100)
+        }
+        meet(clock, ...stores)
+        for (const store of stores)
+          deepStrictEqual(records(store, 'trip/', newer as StandardSchema<Trip>).get(id), { ...agreed, id })
+      }
+    })
+  })
+}

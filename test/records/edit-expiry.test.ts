@@ -1,0 +1,69 @@
+/**
+ * Tests that a row keeps its edits when its expiry rises.
+ */
+import test from 'tape'
+import type { Store, StoreOptions } from '../../index.js'
+import { records } from '../../lib/records/index.js'
+import { Club } from '../private/groups.js'
+import { ann, hostOf, link, meet } from '../signed/hosts.js'
+import { Clock } from '../support/clock.js'
+import { storeAt } from '../support/stores.js'
+import { cellsOf, titles } from './lists.js'
+
+const minute = 60_000
+const listOf = (store: Store) => records(store, 'list/')
+const insertDefault = (store: Store): string => listOf(store).insert({ title: 'Untitled' }, { key: 'first' })
+
+for (const sort of ['plain', 'signed', 'group'] as const) {
+  test(`keeps an edit as long as its row in a ${sort} store, when a second device inserts the keyed row later`, async (t) => {
+    const club = await Club.open()
+    const { clock } = club
+    const options: Partial<StoreOptions> = { expireDefault: 30 * minute }
+    const [phone, laptop] = ['phone', 'laptop'].map((device) => {
+      if (sort === 'signed') return hostOf(clock, ann, { ...options, device })
+      return sort === 'group' ? club.member(device, options) : storeAt(clock, device, options)
+    }) as [Store, Store]
+    const pub = club.pub()
+    const lists = [phone, laptop].map(listOf)
+    for (const list of lists) list.subscribe(() => {})
+    listOf(phone).update(insertDefault(phone), { title: 'Holiday' })
+    clock.run(20 * minute)
+    insertDefault(laptop)
+    if (sort === 'group') { for (const device of [phone, laptop, phone]) club.visit(device, pub) }
+    else meet(clock, phone, laptop)
+    clock.run(11 * minute)
+    t.deepEqual(lists.map(titles), ['Holiday', 'Holiday'])
+    clock.run(20 * minute)
+    t.deepEqual([phone.names(), laptop.names()], [[], []])
+  })
+}
+
+test("extends an edit at its row's writer, and at no reader, when the editor is gone", async (t) => {
+  const clock = new Clock()
+  const [phone, laptop, reader] = ['phone', 'laptop', 'reader'].map((host) => {
+    return storeAt(clock, host, { expireDefault: 30 * minute })
+  }) as [Store, Store, Store]
+  const list = listOf(reader)
+  listOf(phone).update(insertDefault(phone), { title: 'Holiday' })
+  meet(clock, phone, reader)
+  clock.run(20 * minute)
+  insertDefault(laptop)
+  meet(clock, laptop, reader)
+  clock.run(11 * minute)
+  t.deepEqual([titles(list), cellsOf(reader).filter(({ author }) => author.startsWith('reader'))], ['Holiday', []])
+})
+
+test("stops writing when a fast clock has put a row's expiry beyond this host's horizon", async (t) => {
+  const clock = new Clock()
+  const phone = storeAt(clock, 'phone', { expireDefault: 30 * minute })
+  const laptop = storeAt(clock, 'laptop', { now: () => clock.date() + 20_000 })
+  const list = listOf(phone)
+  const id = insertDefault(phone)
+  list.update(id, { title: 'Holiday' })
+  laptop.register(`list/${id}`).extend(Number.MAX_SAFE_INTEGER)
+  let changes = 0
+  phone.on('change', () => void (changes += 1))
+  link(phone, laptop)
+  clock.run(40 * minute)
+  t.deepEqual([titles(list), changes < 5], ['Holiday', true])
+})

@@ -1,0 +1,141 @@
+/**
+ * Tests `update` under schemas that convert old rows, or that hide parts of newer ones.
+ */
+import test from 'tape'
+import * as v from 'valibot'
+import { z } from 'zod'
+import { records, type Records, type StandardSchema } from '../../lib/records/index.js'
+import { Clock } from '../support/clock.js'
+import { storeAt } from '../support/stores.js'
+import { refuses } from '../support/thrown.js'
+import { cellsOf } from './lists.js'
+
+type Fields = Record<string, unknown>
+
+/** Stores a row as another version of the app would, and opens the list through a schema. */
+function start<Output extends object>(row: Fields, schema: StandardSchema<unknown, Output>) {
+  const store = storeAt(new Clock(), 'ann')
+  const raw = records<Fields>(store, 'row/')
+  const list = records(store, 'row/', schema as StandardSchema<Fields>) as unknown as Records<Output>
+  return { store, raw, list, id: raw.insert(row) }
+}
+
+const [text, number] = [z.string(), z.number()]
+
+const unfit: Record<string, [row: Fields, schema: StandardSchema<unknown, object>, changes: Fields]> = {
+  'a version of the row gives a field its unit': [
+    { v: 1, price: 12 },
+    z.object({ v: number, price: number }).transform((row) => row.v === 1 ? { v: 2, price: row.price * 100 } : row),
+    { price: 1_500 }
+  ],
+  'a union renames a field': [
+    { v: 1, name: 'Rope' },
+    z.union([
+      z.object({ v: z.literal(2), title: text }),
+      z.object({ v: z.literal(1), name: text }).transform(({ name }) => ({ v: 2, title: name }))
+    ]),
+    { title: 'Tent' }
+  ],
+  'the write would end the conversion of another field': [
+    { x: 'x', y: 'y' },
+    z.union([
+      z.object({ a: text, b: text.default('') }),
+      z.object({ x: text, y: text }).transform(({ x, y }) => ({ a: x, b: y }))
+    ]),
+    { a: 'A' }
+  ],
+  'a removed field would fall back to its old name': [
+    { name: 'Rope' },
+    z.preprocess((row: Fields) => ({ title: row['name'], ...row }), z.object({ title: text.optional() })),
+    { title: undefined }
+  ]
+}
+
+for (const [when, [row, schema, changes]] of Object.entries(unfit)) {
+  test(`refuses an update, and changes nothing, when ${when}`, async (t) => {
+    const { store, list, id } = start(row, schema)
+    const before = cellsOf(store)
+    t.throws(() => list.update(id, changes), /ERR_OPTION.*the schema converts/)
+    refuses(t, () => list.update(id, { ...list.get(id), ...changes }), 'ERR_OPTION', 'also as a changed copy')
+    t.deepEqual(cellsOf(store), before)
+  })
+}
+
+test('writes only the changed field when a copy of a converted row with defaults is saved', async (t) => {
+  const schema = z.preprocess((row: Fields) => {
+    const title = String(row['title'] ?? row['name'])
+    return { title, slug: title.toLowerCase(), cents: Number(row['euros']) * 100, ...row }
+  }, z.object({ title: text, slug: text, cents: number, done: z.boolean().default(false) }))
+  const { raw, list, id } = start({ name: 'Rope', euros: 12 }, schema)
+  list.update(id, { ...list.get(id), cents: 1_500 })
+  list.update(id, { title: 'Tent' })
+  t.deepEqual(raw.get(id), { id, name: 'Rope', euros: 12, cents: 1_500, title: 'Tent' })
+  t.deepEqual(list.get(id), { id, title: 'Tent', slug: 'tent', cents: 1_500, done: false })
+})
+
+test('refuses no update when a default comes from a function', async (t) => {
+  let calls = 0
+  const schema = z.object({ n: number, side: z.boolean().default(() => Math.sin((calls += 1) ** 2) > 0) })
+  const { list, id } = start({ n: 0, hidden: 1 }, schema)
+  for (let n = 1; n <= 300; n += 1) list.update(id, { n })
+  t.equal(list.get(id)?.n, 300)
+})
+
+test('keeps the nested keys, options and elements of a newer app when an older one edits beside them', async (t) => {
+  const Step = z.object({ id: text, done: z.boolean() })
+  const schema = z.object({
+    dates: z.object({ to: text, repeat: z.enum(['never', 'daily']).catch('never') }),
+    steps: z.array(z.unknown()).transform((all) => all.flatMap((one) => Step.safeParse(one).data ?? []))
+  })
+  const steps = [{ id: 'a', done: false, note: 'A' }, { id: 'b', heading: 'B' }, { id: 'c', done: false, note: 'C' }]
+  const { raw, list, id } = start({ dates: { to: 'May', repeat: 'weekly', zone: 'Tokyo' }, steps }, schema)
+  list.update(id, { dates: { to: 'June', repeat: 'never' }, steps: [{ id: 'a', done: false }, { id: 'c', done: true }] })
+  t.deepEqual(raw.get(id), {
+    id,
+    dates: { to: 'June', repeat: 'weekly', zone: 'Tokyo' },
+    steps: [steps[0], steps[1], { ...steps[2], done: true }]
+  })
+})
+
+test('keeps hidden keys with their elements when an array without IDs is edited', async (t) => {
+  type Step = { text: string; done: boolean }
+  const tick = (step: Step): Step => ({ ...step, done: true })
+  const schema = z.object({ steps: z.array(z.object({ text, done: z.boolean() })) })
+  const edits: [edit: (steps: Step[]) => Step[], notes: string][] = [
+    [(steps) => steps.map(tick), '0 1 2'],
+    [(steps) => steps.map((step, i) => i === 0 ? tick(step) : { ...step }), '0 1 2'],
+    [(steps) => steps.slice(1), '1 2'],
+    [(steps) => [{ text: 'new', done: false }, ...steps], '- 0 1 2'],
+    [(steps) => [...steps].reverse(), '2 1 0'],
+    [(steps) => structuredClone(steps).reverse(), '2 1 0'],
+    [() => [], '']
+  ]
+  for (const [edit, notes] of edits) {
+    const { raw, list, id } = start({ steps: [...'aab'].map((one, note) => ({ text: one, done: false, note })) }, schema)
+    list.update(id, { steps: edit(list.get(id)?.steps ?? []) })
+    t.equal((raw.get(id)?.['steps'] as Fields[] | undefined)?.map(({ note = '-' }) => note).join(' '), notes)
+  }
+})
+
+test("leaves out a newer app's rows when the schema is strict", async (t) => {
+  const { list, id } = start({ title: 'Rope', done: true }, z.strictObject({ title: text }))
+  t.deepEqual([list.value, list.invalid().map((row) => row.id)], [[], [id]])
+})
+
+test('types the changes of an update by what the schema accepts, or returns', async (t) => {
+  const store = storeAt(new Clock(), 'ann')
+  const Contact = z.object({ email: z.email().brand('Email'), isKnown: z.boolean().default(false) })
+  const list = records(store, 'zod/', Contact)
+  const id = list.insert({ email: 'a@example.org' })
+  t.ok(list.update(id, { ...list.get(id), email: 'b@example.org' }))
+  const other = records(store, 'valibot/', v.object({ code: v.pipe(v.string(), v.brand('Code')) }))
+  t.ok(other.update(other.insert({ code: 'a' }), { code: 'b' }))
+  const converted = records(store, 'zod/', z.preprocess((row) => row, Contact))
+  // @ts-expect-error The field has another type, although the schema accepts anything.
+  t.throws(() => converted.update(id, { isKnown: 1 }))
+  // @ts-expect-error The schema has no such field.
+  list.update(id, { mail: '' })
+  const save = <Output, Input>(rows: Records<Output, Input>, changes: Partial<Output>): boolean => rows.update(id, changes)
+  const narrowed: Records<z.output<typeof Contact>> = list
+  t.ok(save(narrowed, { isKnown: true }))
+})
