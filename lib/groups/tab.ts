@@ -9,7 +9,7 @@
  * 1. **Slot.** A journal's number is its place in the catalog. The catalog lists a journal before
  *    the journal exists, so `erase` finds them all.
  * 2. **Fence.** One tab at a time can write to a journal. The storage refuses a former tab's writes
- *    (rooms/page/fenced-database.ts).
+ *    (journal/tabs/fenced-database.ts).
  * 3. **Holder.** A tab enters a random name in its journal's row before the app can write. Its
  *    background work changes the catalog only while the row has that name (`OwnJournal.update`).
  * 4. **Collection.** A row loses its holder only when another journal has all its changes on the

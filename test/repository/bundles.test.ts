@@ -10,7 +10,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 /** The files of each feature. */
 const features = {
   rooms: /^lib\/rooms\//,
-  handover: /^lib\/rooms\/page\/(handover|tab|take)\.ts/,
+  handover: /^lib\/(journal\/tabs\/(handover|tab)|rooms\/page\/take)\.ts/,
+  packs: /^lib\/journal\/tabs\/pack/,
+  kept: /^lib\/node\/browser\/kept\//,
   takeover: /^lib\/rooms\/page\/tab-/,
   encryption: /^lib\/private\//,
   groups: /^lib\/groups\//,
@@ -25,12 +27,13 @@ const features = {
 const pages: [names: string, folder: string, expected: (keyof typeof features)[]][] = [
   ['createClient', 'client', []],
   ['createNode, createStore, openJournal', 'node/browser', []],
-  ['createRooms', 'rooms/page', ['rooms']],
-  ['createRooms, allParts', 'rooms/page', ['rooms']],
-  ['createRooms, takeover', 'rooms/page', ['rooms', 'handover', 'takeover']],
+  ['keepNode', 'node/browser', ['handover', 'packs', 'kept']],
+  ['createRooms', 'rooms/page', ['rooms', 'packs']],
+  ['createRooms, allParts', 'rooms/page', ['rooms', 'packs']],
+  ['createRooms, takeover', 'rooms/page', ['rooms', 'handover', 'packs', 'takeover']],
   ['records', 'records', ['records']],
   ['openGroup', 'private', ['encryption']],
-  ['createGroups', 'groups/page', ['rooms', 'handover', 'encryption', 'groups', 'admission']]
+  ['createGroups', 'groups/page', ['rooms', 'handover', 'packs', 'encryption', 'groups', 'admission']]
 ]
 
 /** Returns the files whose code is left after tree shaking. */

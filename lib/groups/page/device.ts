@@ -15,7 +15,7 @@ import {
 } from '../../journal/level/databases.js'
 import type { Database } from '../../journal/level/databases.js'
 import type { AnyRoomsOptions } from '../../rooms/options.js'
-import { isVisible, onUse } from '../../rooms/page/tab.js'
+import { isVisible, onUse } from '../../journal/tabs/tab.js'
 import { takeRooms } from '../../rooms/page/take.js'
 import type { Device, GroupRooms, TabChannel, TakeFrom, Versioned } from '../device.js'
 

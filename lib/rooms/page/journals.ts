@@ -7,8 +7,8 @@ import { ignore } from '../../base/pull.js'
 import { canListDatabases, databaseNames, databaseOf, deleteDatabase, storageError } from '../../journal/level/databases.js'
 import { readRows } from '../storage/index-entries.js'
 import type { RoomJournals } from '../storage/journals.js'
-import { clearData, connectionsTo, FencedDatabase } from './fenced-database.js'
-import { PackedJournal } from './packed-journal.js'
+import { clearData, connectionsTo, FencedDatabase } from '../../journal/tabs/fenced-database.js'
+import { PackedJournal } from '../../journal/tabs/packed-journal.js'
 import { RoomsLock } from './rooms-lock.js'
 
 export class PageJournals implements RoomJournals {

@@ -1,5 +1,5 @@
 /**
- * Gets the lock for rooms that stay in one tab. With `takeover`, and for groups, `handover.ts` gets it.
+ * Gets the lock for rooms that stay in one tab. With `takeover`, and for groups, `take.ts` gets it.
  */
 import { GossipError, shown } from '../../base/errors.js'
 import { storageError } from '../../journal/level/databases.js'

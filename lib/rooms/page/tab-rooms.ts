@@ -25,7 +25,7 @@ import type { OpenRoom, Rooms, RoomsStatistics } from '../rooms.js'
 import { Warnings } from '../warnings.js'
 import type { RoomsStream } from '../wire/rooms-stream.js'
 import { elsewhereError, TabConnection } from './tab-connection.js'
-import { isVisible, onUse } from './tab.js'
+import { isVisible, onUse } from '../../journal/tabs/tab.js'
 import { takeRooms, type StoredRoomsOptions } from './take.js'
 
 type PassedEvent = Exclude<keyof RoomsEvents, 'close' | 'error' | 'reopen'>

@@ -5,7 +5,7 @@ import { ignore } from '../../base/pull.js'
 import { trace } from '../../base/trace.js'
 import type { AnyRoomsOptions } from '../options.js'
 import type { Rooms } from '../rooms.js'
-import { answerTabs, askForLock, type From } from './handover.js'
+import { answerTabs, askForLock, type From } from '../../journal/tabs/handover.js'
 import { PageJournals } from './journals.js'
 import { checkPageOptions, startStored } from './start.js'
 

@@ -1,7 +1,7 @@
 /**
  * Tells whether the user works in this tab.
  */
-import { confirmLocks } from './rooms-lock.js'
+import { confirmLocks } from './tab-lock.js'
 
 declare const globalThis: Partial<EventTarget> & { document?: { hidden: boolean } }
 
@@ -11,8 +11,8 @@ export function isVisible(): boolean {
 }
 
 /**
- * Calls `listener` when this tab is shown, or gets the focus, a key or a pointer. Rooms that the tab
- * has lost while it was frozen are closing by then. Returns a function that ends the watch.
+ * Calls `listener` when this tab is shown, or gets the focus, a key or a pointer. Journals that the
+ * tab has lost while it was frozen are closing by then. Returns a function that ends the watch.
  */
 export function onUse(listener: () => void): () => void {
   const listening = new AbortController()

@@ -1,11 +1,10 @@
 /**
- * Passes the rooms' lock between tabs. A tab asks again and again until the lock is free. The holder
+ * Passes a journal's lock between tabs. A tab asks again and again until the lock is free. The holder
  * answers each time. A holder that is silent, as a frozen tab is, loses the lock by force.
  */
-import { storageError } from '../../journal/level/databases.js'
-import { silenceMs, type RoomsLock } from './rooms-lock.js'
+import { storageError } from '../level/databases.js'
+import { silenceMs, type TabLock } from './tab-lock.js'
 import { isVisible } from './tab.js'
-import { requestLock, webLocks } from '../../journal/level/web-locks.js'
 
 /** The holders that must give way. `unused` is `anybody` while the asking tab is visible, and else `hidden`. */
 export type From = 'nobody' | 'hidden' | 'unused' | 'anybody'
@@ -26,15 +25,15 @@ const pauseMs = 50
 /** Time alone proves no silence: a busy tab reads its answers late. */
 const unansweredMin = 4
 
-/** A holder that answers has this long to close its rooms. */
+/** A holder that answers has this long to close its journal. */
 const closingMsMax = 5_000
 
-function channelOf(lock: RoomsLock): Channel {
+function channelOf(lock: TabLock): Channel {
   return new BroadcastChannel(`tabs ${lock.name}`)
 }
 
 /** Resolves with whether this tab has taken the lock. */
-export async function askForLock(lock: RoomsLock, from: From): Promise<boolean> {
+export async function askForLock(lock: TabLock, from: From): Promise<boolean> {
   try {
     return await lock.request('ifAvailable') || (from !== 'nobody' && await ask(lock, from))
   } catch (cause) {
@@ -43,7 +42,7 @@ export async function askForLock(lock: RoomsLock, from: From): Promise<boolean> 
 }
 
 /** Answers other tabs, and calls `giveWay` for each question that it grants. Returns a function that ends this. */
-export function answerTabs(lock: RoomsLock, giveWay: () => void): () => void {
+export function answerTabs(lock: TabLock, giveWay: () => void): () => void {
   const channel = channelOf(lock)
   const listening = new AbortController()
   let isFrozen = false
@@ -66,7 +65,7 @@ export function answerTabs(lock: RoomsLock, giveWay: () => void): () => void {
   }
 }
 
-async function ask(lock: RoomsLock, from: From): Promise<boolean> {
+async function ask(lock: TabLock, from: From): Promise<boolean> {
   const channel = channelOf(lock)
   const asker = Math.random()
   const beganAt = performance.now()
@@ -79,7 +78,7 @@ async function ask(lock: RoomsLock, from: From): Promise<boolean> {
     while (!holder.isKept) {
       const now = performance.now()
       const isSilent = holder.unanswered >= unansweredMin && now - holder.heardAt >= silenceMs
-      if (isSilent || holder.heardAt - beganAt >= closingMsMax) return await steal(lock)
+      if (isSilent || holder.heardAt - beganAt >= closingMsMax) return await lock.request('steal')
       holder.unanswered += 1
       channel.postMessage({ asker, at: Date.now(), isUrgent: from === 'anybody' || (from === 'unused' && isVisible()) })
       await new Promise((resolve) => setTimeout(resolve, pauseMs))
@@ -89,13 +88,4 @@ async function ask(lock: RoomsLock, from: From): Promise<boolean> {
   } finally {
     channel.close()
   }
-}
-
-async function steal(lock: RoomsLock): Promise<boolean> {
-  if (!await lock.request('steal')) return false
-  // A page of 0.5.0 knows no fences. It writes to a room until it loses that room's own lock.
-  const { held } = await webLocks().query()
-  const ofRooms = held.filter(({ name }) => name.startsWith(lock.name) && /^[^/]+$/.test(name.slice(lock.name.length)))
-  await Promise.all(ofRooms.map(async ({ name }) => (await requestLock(name, { steal: true }))?.()))
-  return true
 }

@@ -1,12 +1,12 @@
 /**
- * Loads a room's journal in slices, so that other rooms are served meanwhile.
+ * Loads a journal in slices, so that other rooms are served meanwhile, and a page stays usable.
  *
  * The core's own tasks and timers wait for the end. So a load in slices does what a load in one turn
  * does: no sweep, batch or scrub ever sees half a store.
  */
 import type { Work } from '../../base/slices.js'
 import type { Time } from '../../base/time.js'
-import type { Loader } from '../../host/core/loader.js'
+import type { Loader } from './loader.js'
 import { readInSteps } from '../../protocol/persistence/read-in-steps.js'
 
 /** Pass it to one core as `loader`, and then call `load`. */

@@ -3,7 +3,7 @@
  *
  * Trying that write is no check: in Chromium, a failed transaction takes quota too.
  */
-import { transact, type Database } from '../../journal/level/databases.js'
+import { transact, type Database } from '../level/databases.js'
 
 declare const navigator: { userAgent?: string; storage?: { estimate?(): Promise<{ quota: number; usage: number }> } }
 

@@ -1,0 +1,65 @@
+/**
+ * Implements `keepNode`: the tab in use has the journal, and runs the node.
+ *
+ * The database and its lock are those of `openJournal`. The format and the takeover are those of
+ * rooms (journal/tabs).
+ */
+import { misuse, shown } from '../../../base/errors.js'
+import type { PublishedHandle } from '../../../base/published.js'
+import { ignore } from '../../../base/pull.js'
+import type { Schema } from '../../../base/schema.js'
+import { databaseOf } from '../../../journal/level/databases.js'
+import { webLocks } from '../../../journal/level/web-locks.js'
+import { replaceInPage } from '../../../journal/tabs/tab.js'
+import type { SmallNode } from '../small-node.js'
+import { Keeper } from './keeper.js'
+import type { KeptNodeOptions } from './load.js'
+import type { NodeStatus } from './status.js'
+
+/** A handle on the node of this tab. Both it and `status` suit `useValue` of `pull-gossip/react`. */
+export type KeptNode<S extends Schema = Schema> = {
+  /** A new node each time that this tab gets the journal. Null while it loads, and while another tab has it. */
+  readonly value: SmallNode<S> | null
+  readonly initial: null
+  /** Adds a listener for changes of `value`, and returns a function that removes it. */
+  readonly subscribe: (listener: () => void) => () => void
+  readonly status: PublishedHandle<NodeStatus>
+  /** Closes the node, and leaves the journal to other tabs for good. Rejects if the last writes cannot be stored. */
+  close(): Promise<void>
+}
+
+/**
+ * Keeps a node in IndexedDB, and runs it in the tab that is in use. `options` returns the options of
+ * `createNode`, and is called each time that this tab gets the journal. A failed start is the
+ * `error` of `status`, and is tried again when the tab is used.
+ *
+ * It converts a journal of `openJournal` with this name, which `openJournal` then refuses.
+ *
+ * @throws GossipError `ERR_OPTION` for a wrong argument, outside a tab, or in a page from plain HTTP.
+ * @example
+ * ```ts
+ * import { keepNode } from 'pull-gossip/browser'
+ *
+ * const tab = keepNode('visits', () => ({ connect: '/gossip' }))
+ * tab.subscribe(() => {
+ *   if (tab.value !== null) console.log(tab.value.store.counter('visits').increment().value) // prints: 1
+ * })
+ * ```
+ */
+export function keepNode<S extends Schema = Schema>(
+  name: string,
+  options: () => KeptNodeOptions | PromiseLike<KeptNodeOptions>
+): KeptNode<S> {
+  if (typeof name !== 'string' || name === '') throw misuse(`a journal needs a name, not ${shown(name)}`)
+  if (typeof options !== 'function') throw misuse('keepNode needs a function that returns the options: () => ({ connect })')
+  if (!('document' in globalThis)) throw misuse('keepNode needs a tab: use createNode in a worker, and on a server')
+  webLocks()
+  const database = databaseOf(name)
+  const keeper = new Keeper(database, options)
+  const unregister = replaceInPage(database, () => void keeper.close().catch(ignore))
+  const close = (): Promise<void> => {
+    unregister()
+    return keeper.close()
+  }
+  return Object.assign(keeper.node.handle, { status: keeper.status.handle, close }) as KeptNode<S>
+}

@@ -1,0 +1,224 @@
+/**
+ * Runs a node whenever this tab has its journal. A *turn* lasts from asking for the lock to its release.
+ *
+ * 1. A tab has at most one turn. Each use of the tab begins one, or one more after a turn that is ending.
+ * 2. Another tab may have changed anything in between. So each turn loads a new node, as a reload would.
+ * 3. A turn without a node has no writes to lose, so it drops the lock as soon as another tab asks.
+ * 4. A turn with a node releases the lock after the node has closed, unless the lock is stolen.
+ */
+import { GossipError, type SessionError } from '../../../base/errors.js'
+import { Published } from '../../../base/published.js'
+import { ignore } from '../../../base/pull.js'
+import { warn } from '../../../base/warn.js'
+import { answerTabs, askForLock } from '../../../journal/tabs/handover.js'
+import { PackedJournal } from '../../../journal/tabs/packed-journal.js'
+import { isVisible, onUse } from '../../../journal/tabs/tab.js'
+import { isTransient } from '../../../protocol/log/transient.js'
+import type { Replica } from '../../../protocol/replica/replica.js'
+import type { SmallNode } from '../small-node.js'
+import { checkKeptOptions, loadNode, type KeptNodeOptions, type Loaded } from './load.js'
+import { NodeLock } from './node-lock.js'
+import { areEqual, NodeWatch, withoutNode, type NodeStatus } from './status.js'
+
+export type OptionsOfTurn = () => KeptNodeOptions | PromiseLike<KeptNodeOptions>
+
+export class Keeper {
+  readonly node = new Published<SmallNode | null>(null, { read: () => this.#running?.node ?? null, onError: report })
+  readonly status = new Published(withoutNode, { read: () => this.#readStatus(), onError: report })
+  #running: { node: SmallNode; watch: NodeWatch } | null = null
+  /** The state while no node runs. */
+  #waiting = withoutNode
+  /** The state that was last read, and the one that subscribers last heard of. */
+  #read = withoutNode
+  #told = withoutNode
+  #turn: Promise<void> | null = null
+  /** Ends the turn. Null before the turn has the lock, and once it is ending. */
+  #onEnd: (() => void) | null = null
+  #isUsedAgain = false
+  #hasLoaded = false
+  #isClosed = false
+  /** Why the last node could not store its last writes. */
+  #loss: Error | null = null
+  readonly #stopWatching = onUse(() => this.#begin())
+
+  constructor(private readonly database: string, private readonly optionsOf: OptionsOfTurn) {
+    this.#begin()
+  }
+
+  /** Rejects if the node that it closes cannot store its last writes. */
+  async close(): Promise<void> {
+    const hadNode = this.#running !== null
+    this.#isClosed = true
+    this.#stopWatching()
+    this.#endTurn()
+    await this.#turn
+    this.#wait(null)
+    if (hadNode && this.#loss !== null) throw this.#loss
+  }
+
+  #begin(): void {
+    this.#isUsedAgain = this.#turn !== null
+    this.#turn ??= this.#takeTurn().catch((error: Error) => this.#fail(error)).finally(() => {
+      this.#turn = null
+      if (this.#isUsedAgain && !this.#isClosed) this.#begin()
+    })
+  }
+
+  async #takeTurn(): Promise<void> {
+    const lock = new NodeLock(this.database)
+    if (!await this.#take(lock)) return
+    this.#onEnd = () => lock.lose()
+    lock.watch(() => this.#endTurn())
+    const stopAnswering = answerTabs(lock, () => this.#endTurn())
+    try {
+      if (!this.#isClosed) await this.#serve(lock)
+    } catch (error) {
+      if (lock.lost === null) {
+        this.#isUsedAgain = false
+        throw error
+      }
+      this.#wait(elsewhereError())
+    } finally {
+      this.#onEnd = null
+      await lock.release()
+      stopAnswering()
+    }
+  }
+
+  /** Resolves with whether this tab has the lock. A hidden tab leaves it to a visible one. */
+  async #take(lock: NodeLock): Promise<boolean> {
+    while (!await askForLock(lock, 'unused')) {
+      this.#wait(lock.isWithUnfenced ? unfencedError() : elsewhereError())
+      if (this.#isClosed || !isVisible()) return false
+    }
+    this.#wait(null)
+    return true
+  }
+
+  #endTurn(): void {
+    const onEnd = this.#onEnd
+    if (onEnd === null) return
+    this.#onEnd = null
+    this.#isUsedAgain = false
+    onEnd()
+  }
+
+  async #serve(lock: NodeLock): Promise<void> {
+    const options = await whileHeld(lock, this.optionsOf())
+    checkKeptOptions(options)
+    const journal = await this.#open(lock)
+    try {
+      // The journal is an old copy only once.
+      const loaded = await loadNode(journal, lock, this.#hasLoaded ? { ...options, restored: false } : options)
+      this.#hasLoaded = true
+      await this.#run(loaded, lock)
+    } finally {
+      await new Promise((done) => journal.close(done))
+    }
+  }
+
+  async #open(lock: NodeLock): Promise<PackedJournal> {
+    let total = 0
+    const onPacking = (left: number): void => {
+      total ||= left
+      this.#publish({ ...withoutNode, converting: { done: total - left, total } })
+    }
+    const journal = await PackedJournal.open(lock.name, lock, { onPacking })
+    this.#wait(null)
+    return journal
+  }
+
+  /** Shows the node to the application, and closes it at the end of the turn. */
+  async #run({ node, receipt }: Loaded, lock: NodeLock): Promise<void> {
+    // The application may close the node itself.
+    const detach = node.core.attach({ close: () => void this.close().catch(ignore) })
+    if (lock.lost === null) {
+      await new Promise<void>((resolve) => {
+        this.#onEnd = resolve
+        this.#show({ node, watch: new NodeWatch(node, receipt, () => this.#tell()) })
+      })
+    }
+    detach()
+    this.#waiting = { ...withoutNode, error: this.#isClosed ? null : elsewhereError() }
+    this.#show(null)
+    // React has queued its cleanups by now, and they may write.
+    await Promise.resolve()
+    await this.#closeNode(node)
+  }
+
+  async #closeNode(node: SmallNode): Promise<void> {
+    const { replica } = node.core
+    const closing = node.close()
+    // The other tab must not wait for the peers, and sends what they lack.
+    for (const session of this.#isClosed ? [] : [...replica.sessions]) session.end(null)
+    this.#loss = await closing.then(() => null, (cause: GossipError) => (hasUnstoredWrites(replica) ? lossError(cause) : null))
+    if (this.#loss !== null && !this.#isClosed) this.#fail(this.#loss)
+  }
+
+  #show(running: { node: SmallNode; watch: NodeWatch } | null): void {
+    const isNew = running !== this.#running
+    this.#running = running
+    if (isNew) this.node.tell()
+    this.#tell()
+  }
+
+  /** The next turn replaces the state, perhaps before the user has seen it. So the console has the error too. */
+  #fail(error: Error): void {
+    warn(`keepNode: ${error.message}`)
+    this.#wait(error)
+  }
+
+  #wait(error: SessionError | null): void {
+    this.#publish({ ...withoutNode, error })
+  }
+
+  #publish(status: NodeStatus): void {
+    this.#waiting = this.#isClosed ? withoutNode : status
+    this.#tell()
+  }
+
+  /** Reads the node anew, so that `saved` is false in the turn of a write. */
+  #readStatus(): NodeStatus {
+    const status = this.#running?.watch.read() ?? this.#waiting
+    if (!areEqual(status, this.#read)) this.#read = Object.freeze(status)
+    return this.#read
+  }
+
+  #tell(): void {
+    const status = this.#readStatus()
+    if (status === this.#told) return
+    this.#told = status
+    this.status.tell()
+  }
+}
+
+/** Gives up on the application's promise when the lock is lost. That promise may wait for the user. */
+function whileHeld<Value>(lock: NodeLock, value: Value | PromiseLike<Value>): Promise<Value> {
+  return new Promise((resolve, reject) => {
+    lock.watch(() => reject(lock.lost))
+    Promise.resolve(value).then(resolve, reject)
+  })
+}
+
+function hasUnstoredWrites({ own, writer }: Replica): boolean {
+  const last = own.series.last((change) => !isTransient(change))
+  return last !== undefined && writer?.keeps({ end: last.arrival, moves: 0 }) !== true
+}
+
+/** The browser logs an unhandled rejection, and the page keeps running. */
+function report(error: unknown): void {
+  void Promise.reject(error)
+}
+
+function elsewhereError(): GossipError {
+  return new GossipError('ERR_LOCKED', 'another tab has the journal. This tab takes it back when it is used.')
+}
+
+function unfencedError(): GossipError {
+  return new GossipError('ERR_LOCKED', 'a page with openJournal has the journal, and cannot give way. Close or reload that tab.')
+}
+
+function lossError(cause: GossipError): GossipError {
+  const problem = `the node closed before its last writes were stored (${cause.code})`
+  return new GossipError(cause.code, `${problem}; they are lost.`, { cause })
+}

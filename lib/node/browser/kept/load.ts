@@ -1,0 +1,56 @@
+/**
+ * Loads a kept node from its journal, in slices.
+ */
+import { misuse } from '../../../base/errors.js'
+import type { Work } from '../../../base/slices.js'
+import { realTime } from '../../../base/time.js'
+import { inSlices } from '../../../base/turns.js'
+import { Core } from '../../../host/core/core.js'
+import type { Loader } from '../../../host/core/loader.js'
+import { journals } from '../../../host/core/parts.js'
+import { SlicedLoader } from '../../../host/core/sliced-loader.js'
+import { BasicStore } from '../../../host/store/basic-store.js'
+import type { PackedJournal } from '../../../journal/tabs/packed-journal.js'
+import type { TabLock } from '../../../journal/tabs/tab-lock.js'
+import { pageAddress } from '../../../transport/page.js'
+import { checkNodeOptions, nodeOf, splitParts, type BrowserNodeOptions } from '../page-node.js'
+import type { SmallNode } from '../small-node.js'
+import { Receipt, receiptKey } from './receipt.js'
+
+/** The options of `createNode`, without `journal`. */
+export type KeptNodeOptions = Omit<BrowserNodeOptions, 'journal'>
+
+export type Loaded = { node: SmallNode; receipt: Receipt }
+
+/**
+ * Call it before the journal is opened: its conversion cannot be undone.
+ *
+ * @throws GossipError `ERR_OPTION`
+ */
+export function checkKeptOptions(options: BrowserNodeOptions): void {
+  checkNodeOptions(options, 'keepNode')
+  if (options.journal !== undefined) throw misuse('keepNode opens the journal itself: leave out the option journal')
+  for (const address of [options.connect ?? []].flat()) pageAddress(address)
+}
+
+/** Rejects like `createNode`, and with `ERR_LOCKED` once the lock is lost. The caller then closes the journal. */
+export function loadNode(journal: PackedJournal, lock: TabLock, { connect, ...given }: KeptNodeOptions): Promise<Loaded> {
+  const [options, parts] = splitParts({ ...given, journal })
+  const time = options.time ?? realTime
+  const receipt = new Receipt(journal)
+  const sliced = new SlicedLoader(time)
+  const loader: Loader = {
+    time: sliced.time,
+    read: (_, each) => sliced.read(journal, (key, value) => (key === receiptKey ? receipt.load(value) : each(key, value))),
+    run: (load) => sliced.run(whileHeld(lock, load))
+  }
+  const core = new Core({ ...options, loader }, { journals, ...parts })
+  return inSlices(time, sliced.load(() => ({ node: nodeOf(new BasicStore(options, () => core), connect), receipt })))
+}
+
+function* whileHeld(lock: TabLock, work: Work): Work {
+  for (const steps of work) {
+    yield steps
+    if (lock.lost !== null) throw lock.lost
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * Sums up the links and the journal of a kept node, for a user interface.
+ */
+import { GossipError, shown, type SessionError } from '../../../base/errors.js'
+import type { Change } from '../../../protocol/log/change.js'
+import { isTransient } from '../../../protocol/log/transient.js'
+import { isDoubtful } from '../../../protocol/replica/acceptance.js'
+import { holds, lastWrites, type Writes } from '../../../protocol/sync/holding.js'
+import type { Session } from '../../../protocol/sync/session.js'
+import type { SmallNode } from '../small-node.js'
+import type { Receipt } from './receipt.js'
+
+/** The state of `keepNode`. While this tab has no node, the three flags are false. */
+export type NodeStatus = {
+  /** Whether a peer answers. */
+  readonly connected: boolean
+  /** Whether the node is connected, and in sync with all hosts that it dials. */
+  readonly synced: boolean
+  /** Whether a peer has confirmed all writes of this device, apart from presence. */
+  readonly saved: boolean
+  /** Why this tab has no node, why the node cannot store or connect, or why changes do not pass. */
+  readonly error: SessionError | null
+  /** Only while a journal of `openJournal` is converted: how many of its entries are done. */
+  readonly converting?: { readonly done: number; readonly total: number }
+}
+
+export const withoutNode: NodeStatus = /* @__PURE__ */ Object.freeze({
+  connected: false,
+  synced: false,
+  saved: false,
+  error: null
+})
+
+/** The refusals of a store that has reached a quota. */
+const lackOfSpace = ['room', 'share', 'elements', 'authors', 'unknown']
+
+export function areEqual(one: NodeStatus, other: NodeStatus): boolean {
+  return one.connected === other.connected && one.synced === other.synced && one.saved === other.saved &&
+    one.error?.message === other.error?.message && one.converting?.done === other.converting?.done
+}
+
+export class NodeWatch {
+  /** Why the last dial or link failed; null since a link has opened. */
+  #linkError: SessionError | null = null
+  #isReviewDue = false
+
+  /** @param onChange is called after each turn in which the state may have changed */
+  constructor(private readonly node: SmallNode, private readonly receipt: Receipt, private readonly onChange: () => void) {
+    const reviewSoon = (): void => this.#reviewSoon()
+    node.core.attach({ notify: reviewSoon, acknowledge: reviewSoon, change: reviewSoon })
+    node.on('connect', () => {
+      this.#linkError = null
+    })
+    node.on('backoff', (_, { error }) => {
+      this.#linkError = error ?? new GossipError('ERR_RESET', 'the peer ended the connection; it is dialled again.')
+      reviewSoon()
+    })
+  }
+
+  read(): NodeStatus {
+    const { core } = this.node
+    const links = this.#links()
+    const writes = this.#writes()
+    const connected = links.length > 0
+    return {
+      connected,
+      synced: connected && core.coherent,
+      saved: isHeld(writes, links) ?? this.receipt.covers(writes),
+      error: core.replica.writer?.failure ?? (connected ? hindranceOf(links) : this.#whyUnconnected())
+    }
+  }
+
+  #reviewSoon(): void {
+    if (this.#isReviewDue) return
+    this.#isReviewDue = true
+    queueMicrotask(() => {
+      this.#isReviewDue = false
+      this.#keepReceipt()
+      this.onChange()
+    })
+  }
+
+  #keepReceipt(): void {
+    const writes = this.#writes()
+    const isConfirmed = isHeld(writes, this.#links())
+    if (isConfirmed === true) this.receipt.keep(writes)
+    // The peer has lost what it had confirmed.
+    else if (isConfirmed === false && this.receipt.covers(writes)) this.receipt.keep(new Map())
+  }
+
+  #links(): Session[] {
+    return [...this.node.core.replica.sessions].filter(({ peer, heartbeat }) => peer !== null && !heartbeat.silent)
+  }
+
+  #writes(): Writes {
+    const { log, own } = this.node.core.replica
+    return lastWrites(log.livesOf(own.host), isLasting)
+  }
+
+  #whyUnconnected(): SessionError | null {
+    const isSilent = [...this.node.core.replica.sessions].some(({ peer }) => peer !== null)
+    return isSilent ? new GossipError('ERR_TIMEOUT', 'the peer has stopped answering; it is dialled again.') : this.#linkError
+  }
+}
+
+function isLasting(change: Change): boolean {
+  return !isTransient(change)
+}
+
+/** Whether a peer has the writes; null if none has sent its version vector yet. */
+function isHeld(writes: Writes, links: Session[]): boolean | null {
+  const serving = links.filter((link) => link.serving)
+  if (serving.length === 0) return null
+  // A peer also acknowledges the writes that it drops as expired.
+  return serving.some((link) => link.obstacles.current !== 'expired' && holds(link, writes, isLasting))
+}
+
+/** Says why waiting alone will not bring a link in sync. */
+function hindranceOf(links: Session[]): GossipError | null {
+  for (const { serving, obstacles: { current }, refusedByPeer, refusals } of links) {
+    if (!serving) continue
+    if (current === 'refused') return refusalError('the peer', refusedByPeer)
+    if (current !== null) {
+      const problem = current === 'unfollowed' ? 'does not follow this identity' : `has the obstacle ${shown(current)}`
+      return new GossipError('ERR_RIGHT', `the peer ${problem}, so writes stay on this device. See the store's peers().`)
+    }
+    if (isDoubtful(refusals.standing(), 'right')) return refusalError('this device', refusals.standing())
+  }
+  return null
+}
+
+function refusalError(who: string, refused: ReadonlyMap<string, number>): GossipError {
+  const codes = [...refused.keys()]
+  const isFull = codes.some((code) => lackOfSpace.includes(code))
+  const why = isFull ? 'for lack of space' : `as ${codes.map((code) => shown(code)).join(' and ')}`
+  const message = `${who} refuses changes ${why}; the sender keeps them. See the store's peers().`
+  return new GossipError(isFull ? 'ERR_FULL' : 'ERR_RIGHT', message, { cause: codes })
+}

@@ -1,0 +1,367 @@
+/**
+ * Tests `keepNode` on a stand-in for the browser's storage, against a pub on a real socket.
+ */
+import { setImmediate as turn } from 'node:timers/promises'
+import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
+import { register, set } from '../../lib/host/store/handles/index.js'
+import { databaseOf } from '../../lib/journal/level/databases.js'
+import { createNode, deleteAll, keepNode, openJournal } from '../../lib/node/browser/index.js'
+import type { KeptNode, KeptNodeOptions, NodeStatus, SmallNode } from '../../lib/node/browser/index.js'
+import { Keeper } from '../../lib/node/browser/kept/keeper.js'
+import { createNode as createPub, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
+import { signed } from '../../lib/signed/index.js'
+import { defineGlobals, PageStorage } from '../journal/page-storage.js'
+import { rejected } from '../journal/places.js'
+import { ann, bob, net, type Person } from '../signed/hosts.js'
+import { eventually, until } from '../support/deadline.js'
+import { listening } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
+import { codeOf, thrown } from '../support/thrown.js'
+
+type Options = () => KeptNodeOptions | Promise<KeptNodeOptions>
+type Tab = KeptNode & { use(): void; node(): Promise<SmallNode>; seen: NodeStatus[] }
+
+const kinds = [register, set]
+const database = databaseOf('lunch')
+
+/** One origin. Each tab has its own events, but all share `document`. */
+class Site {
+  readonly storage: PageStorage
+  readonly document = { hidden: false }
+  readonly warnings: string[] = []
+
+  constructor(private readonly t: Test) {
+    this.storage = new PageStorage(t)
+    defineGlobals(t, { document: this.document, WebSocket, addEventListener: () => {} })
+    t.capture(process, 'emitWarning', (text: string) => void this.warnings.push(text))
+  }
+
+  /** `keepNode` would close the earlier tabs, because they are all in one page. */
+  open(options: Options = () => ({ kinds })): Tab {
+    const window = new EventTarget()
+    Object.assign(globalThis, { addEventListener: window.addEventListener.bind(window) })
+    const keeper = new Keeper(database, options)
+    const { handle: status } = keeper.status
+    const seen: NodeStatus[] = []
+    status.subscribe(() => seen.push(status.value))
+    this.t.teardown(() => keeper.close().catch(() => {}))
+    return Object.assign(keeper.node.handle as KeptNode, {
+      status,
+      seen,
+      close: () => keeper.close(),
+      use: () => void window.dispatchEvent(new Event('keydown')),
+      node: () => until('the tab had a node', () => keeper.node.handle.value)
+    })
+  }
+
+  /** Stores registers as `openJournal` does. Returns the host's name. */
+  async fill(count: number): Promise<string> {
+    const node = createNode({ journal: await openJournal('lunch'), kinds })
+    for (let i = 0; i < count; i++) node.store.register(`post/${i}`).write('x'.repeat(400))
+    await node.close()
+    return node.host
+  }
+}
+
+async function pubOf(t: Test, options: Partial<NodeOptions> = { host: 'pub' }): Promise<{ pub: GossipNode; connect: string }> {
+  const pub = createPub({ listen: 'ws://127.0.0.1:0', ...options } as NodeOptions)
+  t.teardown(() => pub.close())
+  await listening(pub)
+  return { pub, connect: pub.info() ?? '' }
+}
+
+async function signedAs({ keys }: Person, ...follow: Person[]): Promise<Pick<KeptNodeOptions, 'signed' | 'net'>> {
+  return { signed: await signed({ keys, follow: follow.map(({ id }) => id) }), net }
+}
+
+/** The flags that are set, and the error's code. */
+function summary({ connected, synced, saved, error }: NodeStatus): string {
+  return [connected && 'connected', synced && 'synced', saved && 'saved', error?.code].filter(Boolean).join(' ')
+}
+
+/** Waits for what the subscribers hear, and not only for `value`. */
+function hears({ seen }: Tab, expected: string): Promise<unknown> {
+  return until(`the status was "${expected}"`, () => seen.slice(-1).map(summary)[0] === expected)
+}
+
+for (const isSigned of [false, true]) {
+  test(`keeps the offline writes of two tabs as one author, ${isSigned ? 'signed' : 'unsigned'}`, async (t) => {
+    const site = new Site(t)
+    const options: Options = async () => ({ kinds, ...isSigned && await signedAs(ann) })
+    const first = site.open(options)
+    const old = await first.node()
+    old.store.set('posts').add('0')
+    const second = site.open(options)
+    await second.node()
+    t.deepEqual([first.value, summary(first.status.value)], [null, 'ERR_LOCKED'])
+    t.equal(thrown(() => old.store.set('posts').add('late')), 'ERR_CLOSED')
+    const authors = new Set<string>()
+    for (const [i, tab] of [second, first, second].entries()) {
+      tab.use()
+      const { store } = await tab.node()
+      store.on('change', ({ author }) => authors.add(author)).set('posts').add(`${i + 1}`)
+    }
+    await Promise.all([first.close(), second.close()])
+    t.deepEqual([site.storage.openCount, site.storage.locks.size], [0, 0])
+    const { store, host } = await site.open(options).node()
+    t.deepEqual([[...store.set('posts').value].sort(), authors.size, host], [['0', '1', '2', '3'], 1, old.host])
+    t.deepEqual(site.warnings, [])
+  })
+}
+
+test('leaves the journal to a visible tab while it is hidden, and takes it when it is used', async (t) => {
+  const site = new Site(t)
+  const first = site.open()
+  await first.node()
+  // Only the question comes from a hidden tab.
+  let reads = 0
+  Object.defineProperty(site.document, 'hidden', { get: () => ++reads !== 2, configurable: true })
+  const hidden = site.open()
+  await hears(hidden, 'ERR_LOCKED')
+  t.deepEqual([first.value === null, hidden.value], [false, null])
+  Object.defineProperty(site.document, 'hidden', { value: false })
+  hidden.use()
+  await hidden.node()
+  t.equal(first.value, null)
+})
+
+test('says saved only for confirmed writes, also after an offline reload', async (t) => {
+  const [site, { pub, connect }] = [new Site(t), await pubOf(t)]
+  const reload = async (tab: Tab, options: KeptNodeOptions = {}): Promise<[Tab, string]> => {
+    await tab.close()
+    const next = site.open(() => ({ kinds, ...options }))
+    await next.node()
+    return [next, summary(next.status.value)]
+  }
+  const online = site.open(() => ({ kinds, connect }))
+  const { store } = await online.node()
+  await hears(online, 'connected synced saved')
+  store.register('a').write(1)
+  t.equal(online.status.value.saved, false, 'in the turn of the write')
+  await store.settled()
+  await hears(online, 'connected synced saved')
+  t.equal(online.status.value, online.status.value)
+  await pub.close()
+  await until('it was offline', () => /^saved ERR_/.test(summary(online.status.value)))
+
+  const [offline, confirmed] = await reload(online)
+  offline.value?.store.register('here~transient').write(1, { expire: Date.now() + 60_000 })
+  t.deepEqual([confirmed, summary(offline.status.value)], ['saved', 'saved'], 'presence does not count')
+  const empty = await pubOf(t, { host: 'pub', limits: { cellsMax: 1 } })
+  empty.pub.store.counter('fills').increment()
+  const [refused] = await reload(offline, { connect: empty.connect })
+  await hears(refused, 'connected ERR_FULL')
+  const [again, lost] = await reload(refused)
+  t.equal(lost, '', 'a pub has lost the write')
+  await again.close()
+})
+
+test('does not say saved for a write after the last confirmation, or for a damaged receipt', async (t) => {
+  const [site, { connect }] = [new Site(t), await pubOf(t)]
+  const online = site.open(() => ({ kinds, connect }))
+  const node = await online.node()
+  node.store.register('a').write(1)
+  await node.store.settled()
+  node.disconnect(connect)
+  node.store.register('b').write(1)
+  await online.close()
+  const records = site.storage.databases.get(database) as Map<string, unknown>
+  const pack = [...records.values()].find((one) => Array.isArray(one) && one.includes('k')) as string[]
+  for (const text of [pack[pack.indexOf('k') + 1] as string, '', '7', '[7]', '{}', 'null', '[[null,"9"]]']) {
+    pack[pack.indexOf('k') + 1] = text
+    const tab = site.open()
+    const { store } = await tab.node()
+    t.deepEqual([store.names().length, tab.status.value.saved], [2, false], text)
+    await tab.close()
+  }
+})
+
+test('names a pub that does not follow the user, until it does', async (t) => {
+  const [site, theirs] = [new Site(t), await signedAs(bob)]
+  const { connect } = await pubOf(t, theirs)
+  const tab = site.open(async () => ({ kinds, connect, ...await signedAs(ann) }))
+  const { store } = await tab.node()
+  store.register(`${ann.id}/name`).write('Ann')
+  await hears(tab, 'connected synced ERR_RIGHT')
+  t.match(String(tab.status.value.error), /does not follow/)
+  ;(theirs.signed as Awaited<ReturnType<typeof signed>>).follow(ann.id)
+  await hears(tab, 'connected synced saved')
+})
+
+test('names a full disk, until a write succeeds', async (t) => {
+  const site = new Site(t)
+  const tab = site.open()
+  const { store } = await tab.node()
+  site.storage.isFull = true
+  store.register('a').write(1)
+  await hears(tab, 'ERR_DISK')
+  site.storage.isFull = false
+  await store.settled({ disk: true })
+  await hears(tab, '')
+  site.storage.isFull = true
+  store.register('b').write(1)
+  t.equal(await rejected(tab.close()), 'ERR_DISK')
+})
+
+test('reports a write that a theft has kept from the journal, and nothing without one', async (t) => {
+  const site = new Site(t)
+  const tab = site.open()
+  for (const hasWrite of [false, true]) {
+    const { store } = await tab.node()
+    site.storage.locks.get(database)?.()
+    if (hasWrite) store.register('a').write(1)
+    await eventually(() => tab.value === null && site.storage.openCount === 0)
+    await turn()
+    t.deepEqual([site.warnings.length, /lost/.test(String(tab.status.value.error))], [Number(hasWrite), hasWrite])
+    tab.use()
+  }
+  t.deepEqual((await tab.node()).store.names(), [])
+})
+
+test('converts a journal of openJournal with its progress, which openJournal then refuses', async (t) => {
+  const site = new Site(t)
+  const host = await site.fill(1_500)
+  const tab = site.open()
+  const node = await tab.node()
+  const steps = tab.seen.flatMap(({ converting }) => converting ?? [])
+  t.deepEqual([node.host, node.store.names().length, summary(tab.status.value)], [host, 1_500, ''])
+  t.ok(steps.length > 1 && steps.every(({ done, total }, i) => done < total && done > (steps[i - 1]?.done ?? -1)))
+  t.equal(tab.status.value.converting, undefined)
+  await tab.close()
+  t.match(await openJournal('lunch').then(() => '', String), /keepNode/)
+})
+
+test('loses no entry when other tabs cut the conversion short', async (t) => {
+  const site = new Site(t)
+  await site.fill(1_500)
+  const sizes: unknown[] = []
+  for (let cuts = 0; cuts < 2; cuts++) {
+    const tab = site.open()
+    tab.status.subscribe(() => (tab.status.value.converting?.done ?? 0) > 0 && site.storage.locks.get(database)?.())
+    await hears(tab, 'ERR_LOCKED')
+    await tab.close()
+    sizes.push(site.storage.databases.get(database)?.size)
+  }
+  const { store } = await site.open().node()
+  t.deepEqual([store.names().length, new Set(sizes).size, site.warnings], [1_500, 2, []])
+})
+
+test('lets other tasks run during its load, and gives way in the middle of it', async (t) => {
+  const site = new Site(t)
+  const filling = site.open()
+  const { store } = await filling.node()
+  for (let i = 0; i < 5_000; i++) store.counter(`like/${i}`).increment()
+  await filling.close()
+  let turns = 0
+  const tab = site.open()
+  await eventually(() => site.storage.locks.has(database))
+  const counting = site.open(() => {
+    const count = (): unknown => counting.value === null && ++turns < 1_000 && setImmediate(count)
+    setImmediate(count)
+    return {}
+  })
+  await counting.node()
+  t.ok(turns >= 4, `${turns} turns`)
+  const cut = site.open(() => {
+    setImmediate(() => site.storage.locks.get(database)?.())
+    return {}
+  })
+  cut.subscribe(() => t.fail('a tab without the lock got a node'))
+  await hears(cut, 'ERR_LOCKED')
+  tab.use()
+  t.deepEqual([(await tab.node()).store.names().length, site.warnings], [5_000, []])
+})
+
+test('gives way while it waits for its options', async (t) => {
+  const site = new Site(t)
+  const waiting = site.open(() => new Promise(() => {}))
+  await eventually(() => site.storage.locks.has(database))
+  await site.open().node()
+  t.equal(summary(waiting.status.value), 'ERR_LOCKED')
+  await waiting.close()
+})
+
+test('waits for a page with openJournal, and does not steal its lock', slow, async (t) => {
+  const site = new Site(t)
+  const old = createNode({ journal: await openJournal('lunch'), kinds })
+  const tab = site.open()
+  await hears(tab, 'ERR_LOCKED')
+  t.match(String(tab.status.value.error), /Close or reload/)
+  old.store.register('late').write(1)
+  await old.close()
+  t.equal((await tab.node()).store.register('late').value, 1)
+})
+
+test('steals the lock of a silent tab, and of no journal with a longer name', slow, async (t) => {
+  const site = new Site(t)
+  const other = createNode({ journal: await openJournal('lunch 2'), kinds })
+  const silent = site.open()
+  const Channel = BroadcastChannel
+  await silent.node()
+  defineGlobals(t, {
+    BroadcastChannel: class extends Channel {
+      override postMessage(): void {}
+    }
+  })
+  await site.open().node()
+  other.store.register('a').write(1)
+  t.deepEqual([silent.value, await rejected(other.store.settled({ disk: true }))], [null, null])
+  await other.close()
+})
+
+test('shows why a start has failed, converts nothing, and tries again when it is used', async (t) => {
+  const site = new Site(t)
+  await site.fill(1)
+  const wrong = [{ conect: '/' }, { journal: {} }, { connect: 'tcp://a:1' }, undefined, { kinds, ...await signedAs(ann) }]
+  let options: unknown
+  const tab = site.open(() => (options = wrong.shift() ?? (wrong.length === 0 ? { kinds } : undefined)) as KeptNodeOptions)
+  for (const [i, code] of ['ERR_OPTION', 'ERR_OPTION', 'ERR_OPTION', 'ERR_OPTION', 'ERR_JOURNAL'].entries()) {
+    await eventually(() => site.warnings.length > i)
+    t.deepEqual([summary(tab.status.value), site.storage.locks.size], [code, 0], JSON.stringify(Object.keys(options ?? {})))
+    if (code === 'ERR_OPTION') await createNode({ journal: await openJournal('lunch'), kinds }).close()
+    await turn()
+    tab.use()
+  }
+  t.equal((await tab.node()).store.names().length, 1)
+})
+
+test('ends for good when the application closes the node, or calls keepNode again', async (t) => {
+  const site = new Site(t)
+  const tab = site.open()
+  await (await tab.node()).close()
+  tab.use()
+  await eventually(() => site.storage.locks.size === 0)
+  t.deepEqual([tab.value, summary(tab.status.value)], [null, ''])
+  const [first, second] = [keepNode('lunch', () => ({})), keepNode('lunch', () => ({}))]
+  await until('the last call had the node', () => second.value)
+  t.deepEqual([first.value, first.status.value.error], [null, null])
+  await second.close()
+})
+
+test('throws for a wrong call', (t) => {
+  t.equal(thrown(() => keepNode('lunch', () => ({}))), 'ERR_OPTION', 'without a tab')
+  void new Site(t)
+  t.equal(thrown(() => keepNode('', () => ({}))), 'ERR_OPTION')
+  t.equal(thrown(() => keepNode('lunch', {} as never)), 'ERR_OPTION')
+  defineGlobals(t, { navigator: {} })
+  t.equal(thrown(() => keepNode('lunch', () => ({}))), 'ERR_OPTION', 'from plain HTTP')
+  t.end()
+})
+
+test('deletes an account from a page, at the pub and in the database', async (t) => {
+  const site = new Site(t)
+  const { pub, connect } = await pubOf(t, await signedAs(bob, ann))
+  const tab = site.open(async () => ({ kinds, connect, ...await signedAs(ann) }))
+  const { store } = await tab.node()
+  store.register(`${ann.id}/post`).write('my own words')
+  store.set(`${ann.id}/friends`).add('a dear friend')
+  store.counter(`${ann.id}/visits`).increment()
+  await store.settled()
+  t.equal(await deleteAll(store, { prefix: '' }).catch(codeOf), 'ERR_OPTION')
+  t.deepEqual([pub.store.names().length, await deleteAll(store, { prefix: `${ann.id}/` })], [3, 3])
+  await store.settled()
+  await tab.close()
+  t.deepEqual([store.names(), pub.store.names()], [[], []])
+  t.doesNotMatch(JSON.stringify([...site.storage.databases.get(database) ?? []]), /own words|dear friend/)
+})
