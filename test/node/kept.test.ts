@@ -34,7 +34,7 @@ class Site {
   constructor(private readonly t: Test) {
     this.storage = new PageStorage(t)
     defineGlobals(t, { document: this.document, WebSocket, addEventListener: () => {} })
-    t.capture(process, 'emitWarning', (text: string) => void this.warnings.push(text))
+    t.capture(process as { emitWarning: unknown }, 'emitWarning', (text: string) => void this.warnings.push(text))
   }
 
   /** `keepNode` would close the earlier tabs, because they are all in one page. */
@@ -65,7 +65,7 @@ class Site {
 }
 
 async function pubOf(t: Test, options: Partial<NodeOptions> = { host: 'pub' }): Promise<{ pub: GossipNode; connect: string }> {
-  const pub = createPub({ listen: 'ws://127.0.0.1:0', ...options } as NodeOptions)
+  const pub = createPub({ listen: 'ws://127.0.0.1:0', ...options })
   t.teardown(() => pub.close())
   await listening(pub)
   return { pub, connect: pub.info() ?? '' }
