@@ -1,8 +1,13 @@
 /**
  * Public API of `pull-gossip/pub`: a server for private groups, which admits new ones within quotas.
  */
-import { createRooms } from '../rooms/index.js'
+import type { CoreOptions } from '../host/core/options.js'
+import type { RoomsOptions } from '../rooms/options.js'
+import { processPlatform } from '../rooms/process-platform.js'
+import type { Rooms } from '../rooms/rooms.js'
+import { startRooms } from '../rooms/start.js'
 import { startPub, type CreatePubOptions, type Pub } from './pub.js'
+import { hostOfRoom } from './room-host.js'
 
 export type { Quota } from './ledger.js'
 export type { GivenQuota, Owner } from './operator.js'
@@ -25,5 +30,14 @@ export type { AdmissionStorage } from './storage.js'
  * ```
  */
 export function createPub(options: CreatePubOptions): Promise<Pub> {
-  return startPub(options, createRooms)
+  return startPub(options, startPubRooms)
+}
+
+/** In a folder, each room goes on under the host name that has written it. */
+function startPubRooms(options: RoomsOptions): Promise<Rooms> {
+  const { journal } = options
+  const platform = processPlatform()
+  if (typeof journal !== 'string') return startRooms(options, platform)
+  const hostOf = ({ net = '', host }: CoreOptions): string => hostOfRoom(journal, net) ?? host
+  return startRooms(options, { ...platform, createCore: (given) => platform.createCore({ ...given, host: hostOf(given) }) })
 }

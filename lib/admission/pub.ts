@@ -45,8 +45,8 @@ export type PubStreamOptions = Pick<RoomsStreamOptions, 'id' | 'onEnd'> & {
 
 /** @internal Hears what one stream asks for. */
 export type StreamWatcher = {
-  onRoom(room: string, isAllowed: boolean): void
-  onRefusal(refusal: Refusal, owner: string | null): void
+  onRoom: (room: string, isAllowed: boolean) => void
+  onRefusal: (refusal: Refusal, owner: string | null) => void
 }
 
 /** A server that keeps private groups, and admits new ones. Create it with `createPub`. */

@@ -2,17 +2,12 @@
  * Public API of `pull-gossip/rooms` in Node: many named stores over one stream. Pages get
  * `page/index.ts`, with the types of this file.
  */
-import { misuse } from '../base/errors.js'
 import type { Schema } from '../base/schema.js'
-import { createCore } from '../host/core/create.js'
-import { createStore, type Store } from '../host/store/store.js'
-import { RoomClients } from './clients/room-clients.js'
+import type { Store } from '../host/store/store.js'
 import type { AnyRoomsOptions, Closable, Takeover } from './options.js'
-import { processNetwork } from './process-network.js'
+import { processPlatform } from './process-platform.js'
 import type { Rooms as AnyRooms } from './rooms.js'
 import { startRooms } from './start.js'
-import { journalsInFolder } from './storage/folder.js'
-import type { RoomJournals } from './storage/journals.js'
 
 export type { AcceptedSocket, AcceptOptions } from './clients/options.js'
 export type { ConnectionStatus, ConnectOptions, RoomsAddress, RoomsConnection, StatusHandle } from './connect.js'
@@ -63,21 +58,5 @@ export const takeover: Takeover = { name: 'takeover' }
  * ```
  */
 export function createRooms<S extends Schema = Schema>(options: AnyRoomsOptions): Promise<Rooms<Store<S>>> {
-  return startRooms(options, {
-    network: processNetwork,
-    journalsIn,
-    createCore,
-    createStore: createStore<S>,
-    clientsOf
-  })
-}
-
-/** A URL would become a folder's name, with its password. */
-function journalsIn(path: string): RoomJournals {
-  if (/^\s*postgres(ql)?:\/\//i.test(path)) throw misuse("journal is a URL: pass roomsInPostgres(url) of 'pull-gossip/postgres'")
-  return journalsInFolder(path)
-}
-
-function clientsOf(rooms: AnyRooms): RoomClients {
-  return new RoomClients(rooms)
+  return startRooms(options, processPlatform<S>())
 }

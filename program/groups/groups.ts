@@ -2,6 +2,7 @@
  * Opens the program's pub, and measures the rooms without loading them.
  */
 import { startPub, type Pub } from '../../lib/admission/pub.js'
+import { hostOfRoom } from '../../lib/admission/room-host.js'
 import type { Rules } from '../../lib/admission/rules.js'
 import { ignore } from '../../lib/base/pull.js'
 import { realTime } from '../../lib/base/time.js'
@@ -18,7 +19,6 @@ import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
 import type { HostFlags } from '../host/run.js'
 import type { Settings } from './flags.js'
 import type { PubLog } from './log.js'
-import { hostOfRoom } from './room-host.js'
 import type { RoomState } from './shapes.js'
 import { concernsAllRooms, folderFaultOf } from './storage-faults.js'
 import { PubFolder, type PubStorage } from './storage.js'

@@ -131,3 +131,22 @@ test('says that changes are kept when the pub cannot be reached', async (t) => {
   await new Promise<void>((resolve) => groups.status.subscribe(resolve))
   t.match(String(groups.status.value.error), /ERR_RESET.*are kept(?!.*nothing was changed)/)
 })
+
+test('serves all groups of its folder when a pub starts under another name', async (t) => {
+  const ids: string[] = []
+  for (const host of ['old', 'new', 'third']) {
+    const pub = await createPub({ host, journal: join(scratch, 'renamed') })
+    const ann = await createGroups({ folder: join(scratch, 'renamed-ann'), token: await pub.issueToken('ann') })
+    const [up, down] = [ann.createStream(), pub.createStream()]
+    up.sink(down.source)
+    down.sink(up.source)
+    ids.push(await ann.create())
+    for (const id of ids) {
+      const store = await ann.open(id)
+      store.counter('visits').increment()
+      t.equal(await failureOf(ann.ready(id, patient)), 'no error', `as ${host}`)
+    }
+    await ann.close()
+    await pub.close()
+  }
+})

@@ -4,10 +4,10 @@
  * A journal opens only under that name, and a pub's default name changes with its machine or
  * container. So each room goes on under its own. One folder can have rooms of several names.
  */
-import { Folder } from '../../lib/journal/file/folder.js'
-import { scanInSteps } from '../../lib/journal/file/reading.js'
-import { lifeKey, type Life } from '../../lib/protocol/persistence/entries.js'
-import { fileOf } from '../../lib/rooms/storage/folder.js'
+import { Folder } from '../journal/file/folder.js'
+import { scanInSteps } from '../journal/file/reading.js'
+import { lifeKey, type Life } from '../protocol/persistence/entries.js'
+import { fileOf } from '../rooms/storage/folder.js'
 
 /** Returns undefined for a new room, and for a journal that no pub has written. Reads only the file's beginning. */
 export function hostOfRoom(folder: string, room: string): string | undefined {
