@@ -1,7 +1,7 @@
 /**
  * Implements `rooms.connect`: keeps one stream of rooms to one address, and tells its state.
  */
-import { GossipError, misuse, sessionError, shown, type SessionError } from '../base/errors.js'
+import { GossipError, misuse, reasonIn, sessionError, shown, type SessionError } from '../base/errors.js'
 import { isObject } from '../base/json.js'
 import type { Limits } from '../base/limits.js'
 import { checkOptions, span } from '../base/option-rules.js'
@@ -146,7 +146,7 @@ export class RoomsConnection {
     const onTimeout = (): never => {
       const { error: cause } = this.current
       const problem = `the rooms were not in sync with ${this.redial.uri} within ${timeoutMs} ms; they go on.`
-      throw new GossipError('ERR_TIMEOUT', cause === null ? problem : `${problem} ${cause.message}`, { cause })
+      throw new GossipError('ERR_TIMEOUT', cause === null ? problem : `${problem} The reason: ${reasonIn(cause)}`, { cause })
     }
     this.reviewSoon()
     const isReached = this.goalTest()
@@ -285,7 +285,7 @@ export function obstacleOf(pending: PendingRoom[], end: WantingEnd): SessionErro
       return new GossipError('ERR_FULL', `${problem}: it is over the peer's wantsMax, allWantsMax, createdMax or roomsMax.`)
     if (reason === 'failed')
       return error ?? new GossipError('ERR_BYE', `${problem}: the peer failed to serve it; it is tried again.`)
-    if (error !== null) return new GossipError('ERR_TIMEOUT', `${problem}. ${error.message}`, { cause: error })
+    if (error !== null) return new GossipError('ERR_TIMEOUT', `room ${shown(name)}: ${reasonIn(error)}`, { cause: error })
     if (!end.isStalled(name)) continue
     const why = reason === 'busy'
       ? 'one end has no place for it in memory'

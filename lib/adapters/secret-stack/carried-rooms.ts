@@ -7,7 +7,16 @@
  * A call that ends before its first data is an answer. A normal end means "not now". An error means
  * that the peer lacks the method, or has another `net`; no call follows then.
  */
-import { closedError, GossipError, isGossipError, misuse, shown, wrongOption, type SessionError } from '../../base/errors.js'
+import {
+  closedError,
+  GossipError,
+  isGossipError,
+  reasonIn,
+  misuse,
+  shown,
+  wrongOption,
+  type SessionError
+} from '../../base/errors.js'
 import { checkOptions, hasCalls, type Rule } from '../../base/option-rules.js'
 import { ignore } from '../../base/pull.js'
 import { Backoff } from '../../protocol/dial/backoff.js'
@@ -192,6 +201,5 @@ function streamOf(rooms: Rooms, options: RoomsStreamOptions): RoomsStream | null
 
 function reportFault(rooms: Rooms, id: string, error: SessionError | null): void {
   if (!isGossipError(error) || lostCodes.includes(error.code) || (error.code === 'ERR_BYE' && error.cause === 'timeout')) return
-  const problem = error.message.slice(`${error.code}: `.length)
-  rooms.report('error', new GossipError(error.code, `on the connection to ${id}: ${problem}`, { cause: error }), null)
+  rooms.report('error', new GossipError(error.code, `on the connection to ${id}: ${reasonIn(error)}`, { cause: error }), null)
 }
