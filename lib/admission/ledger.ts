@@ -29,7 +29,7 @@ export type RoomEntry = Readonly<{
   next: string | null
   /** A released room is still to be deleted. */
   data: 'kept' | 'released' | 'deleted'
-  /** Set if a replay or a merge has retired the room. No owner has fetched it, or has chosen to delete it. */
+  /** Set if a replay, a merge or the operator has retired the room. No owner has fetched it, or has chosen to delete it. */
   isUnfetched?: true
 }>
 

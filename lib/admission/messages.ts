@@ -43,12 +43,19 @@ export const roomStates = ['current', 'unknown', 'moved', 'renewed', 'ended', 'u
  * |---|---|
  * | `token` | the member has sent a token that is wrong, replaced or withdrawn |
  * | `listed` | the room is `foreign` only because the operator has listed its ticket, which names no id |
- * | `unfetched` | the room was retired after a loss at the pub, so a member may have the last copy of a write |
+ * | `unfetched` | the operator or a loss has retired the room, so a member may have the last copy of a write |
+ * | `other` | the member has a valid token or login, and the room has another owner |
  */
-export type Note = 'token' | 'listed' | 'unfetched'
+export type Note = 'token' | 'listed' | 'unfetched' | 'other'
 
 /** `isOwner`: whether the member that asks may move, renew and end the group. The other flags are notes. */
-export type Standing = { state: (typeof roomStates)[number]; isOwner: boolean; isListed?: true; isUnfetched?: true }
+export type Standing = {
+  state: (typeof roomStates)[number]
+  isOwner: boolean
+  isListed?: true
+  isUnfetched?: true
+  hasOtherOwner?: true
+}
 
 const refusals = {
   unsupported: ['ERR_RIGHT', 'the pub does not take this request', 'Ask its operator to update the pub.'],

@@ -80,7 +80,9 @@ export class Operator {
       if (entry === undefined) throw misuse(`no owner has the room ${room}: if its ticket is listed, reassign it first`)
       // A backup may have brought its data back.
       if (entry.data === 'deleted') return { rooms: [{ ...entry, data: 'released' }] }
-      return entry.state === 'current' ? rules.end(entry.owner, room) : rules.release(entry.owner, room)
+      const change = entry.state === 'current' ? rules.end(entry.owner, room) : rules.release(entry.owner, room)
+      // No member has chosen this, so a logout must not take its copy for a spare one.
+      return change && { rooms: (change.rooms ?? []).map((one) => ({ ...one, isUnfetched: true })) }
     })
   }
 

@@ -55,6 +55,7 @@ export class PubRequests {
     const standing: Standing = { state, isOwner: isOwner === true }
     if (notes.includes('listed')) standing.isListed = true
     if (notes.includes('unfetched')) standing.isUnfetched = true
+    if (notes.includes('other')) standing.hasOtherOwner = true
     return standing
   }
 

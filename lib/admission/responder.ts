@@ -163,11 +163,13 @@ export class Responder implements Extension {
     if (isUnknown || admissions.isStale) await admissions.refresh()
     const { rules } = admissions
     const state = rules.stateOf(id, room, isStored)
-    const isOwner = rules.ledger.room(room)?.owner === asker()
+    const entry = rules.ledger.room(room)
+    const isOwner = entry?.owner === asker()
     const notes: Note[] = []
     if (hasToken && asker() === null) notes.push('token')
     if (state === 'foreign' && rules.isListedAlone(room)) notes.push('listed')
-    if (rules.ledger.room(room)?.isUnfetched) notes.push('unfetched')
+    if (entry?.isUnfetched) notes.push('unfetched')
+    if (state === 'current' && entry !== undefined && asker() !== null && !isOwner) notes.push('other')
     this.#checker = asker
     this.#noteOwner(room, isOwner)
     answer(state, isOwner, ...notes)

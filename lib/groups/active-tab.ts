@@ -1,10 +1,13 @@
 /**
  * Bundles all that lives as long as a tab holds its journal, and derives the state of each group.
+ *
+ * pub/sent-writes.ts has the table of the questions that it asks.
  */
 import { GossipError } from '../base/errors.js'
+import type { RefusalCode } from '../protocol/replica/acceptance.js'
 import type { PendingRoom } from '../rooms/events.js'
 import type { RoomsPeer } from '../rooms/port/peer.js'
-import type { GroupRow } from './catalog.js'
+import type { GroupRow } from './group-row.js'
 import type { Context } from './context.js'
 import type { Condition } from './list.js'
 import { Moves } from './pub/moves.js'
@@ -16,7 +19,7 @@ import type { OwnJournal } from './tabs/own-journal.js'
 import { Siblings } from './tabs/siblings.js'
 
 /** The refusals of a pub that has no space for a room's changes. */
-const spaceRefusals: readonly unknown[] = ['room', 'share', 'unknown', 'authors']
+const spaceRefusals: readonly string[] = ['room', 'share', 'unknown', 'authors'] satisfies RefusalCode[]
 
 export class ActiveTab {
   readonly siblings: Siblings
@@ -65,8 +68,8 @@ export class ActiveTab {
       if (pub.lacksAdmission(room)) return { state: 'waiting', error: answer?.refusal ?? notAdmitted(group) }
       if (pending !== null && isFull(pending)) return { state: 'full', error: fullError() }
       const isFetching = isUnderWay(pending) && this.#fetches.covers(pub.connection.peer, room)
-      const isUploaded = (isInSync || isFetching) && answer !== undefined && isCovered(room) && replaced.length === 0
-      if (isUploaded && sent.isRecorded(group)) return { state: 'saved', error: null }
+      const isCurrent = (isInSync || isFetching) && answer !== undefined && isCovered(room) && replaced.length === 0
+      if (isCurrent && sent.isRecorded(group)) return { state: 'saved', error: null }
       return { state: 'syncing', error: hindrance ?? sent.failureOf(group) }
     }
   }
@@ -96,7 +99,7 @@ function isUnderWay(pending: PendingRoom | null): boolean {
 }
 
 function isFull({ error }: PendingRoom): boolean {
-  return Array.isArray(error?.cause) && error.cause.some((code) => spaceRefusals.includes(code))
+  return Array.isArray(error?.cause) && error.cause.some((code: string) => spaceRefusals.includes(code))
 }
 
 function fullError(): GossipError {

@@ -4,55 +4,17 @@
  * The catalog is no room, so no stream can send it. All tabs share it. Each change is a
  * compare-and-swap, so a frozen tab blocks no other, and overwrites nothing when it wakes.
  */
-import type { Replacement } from '../admission/messages.js'
 import { GossipError, misuse, shown } from '../base/errors.js'
 import { isObject } from '../base/json.js'
 import { Queue } from '../base/queue.js'
 import { isGroupRoom } from '../host/core/layer.js'
-import type { Vector } from '../rooms/port/port.js'
 import type { Device } from './device.js'
+import type { GroupRow } from './group-row.js'
 
 /** Each change rewrites the whole catalog. */
 export const groupsMax = 1_000
 
 const format = 1
-
-/** A move or renewal that has not reached its new room. The holder of the journal `slot` continues it. */
-export type Move = {
-  how: Replacement
-  room: string
-  secret: string
-  slot: number
-  /** Whether writes that this device cannot take may stay behind. */
-  discard?: boolean
-}
-
-export type Gone = 'moved' | 'renewed' | 'ended' | 'unlisted' | 'foreign'
-
-export type GroupRow = {
-  /** The name of the group's first room. */
-  id: string
-  room: string
-  secret: string
-  ticket: string
-  /** The group's earlier rooms on this device. A journal that has one renames it. */
-  former: string[]
-  /** The tickets of `former`, by room. Version 0.6.0 has kept none. */
-  formerTickets?: Record<string, string>
-  /** Whether this device asks the pub to admit the group. */
-  isCreator: boolean
-  isOwner: boolean
-  /** Whether an earlier answer has called this user the owner. */
-  wasOwner?: boolean
-  gone: Gone | null
-  move: Move | null
-  /** The rooms that the pub keeps until this device has uploaded `room`. */
-  replaced: string[]
-  /** This device's writes that a renewal has copied, or that the pub has confirmed to version 0.6.0. */
-  sent: Vector
-  /** Set while the pub is known to lack more of this copy than new writes (pub/sent-writes.ts). */
-  isLacking?: true
-}
 
 export type JournalRow = {
   host: string | null
@@ -135,32 +97,6 @@ export function groupIn({ groups }: Contents, id: string): GroupRow {
 export function checkSpace({ groups }: Contents): void {
   if (groups.length < groupsMax) return
   throw new GossipError('ERR_FULL', `a device keeps ${groupsMax} groups at most; nothing was changed. Leave one first.`)
-}
-
-export function newGroup(fields: Pick<GroupRow, 'id' | 'room' | 'secret' | 'ticket'> & Partial<GroupRow>): GroupRow {
-  return { former: [], isCreator: false, isOwner: false, gone: null, move: null, replaced: [], sent: {}, ...fields }
-}
-
-/** Gives a group its next room, which has acknowledged nothing yet. */
-export function moveTo(group: GroupRow, { room, secret, ticket }: Pick<GroupRow, 'room' | 'secret' | 'ticket'>): void {
-  group.former.push(group.room)
-  group.formerTickets = { ...group.formerTickets, [group.room]: group.ticket }
-  Object.assign(group, { room, secret, ticket, isCreator: false, gone: null, move: null, sent: {} })
-}
-
-/** Whether a pub has retired the group's room for good. Any other answer may change. */
-export function isRetired({ gone }: GroupRow): boolean {
-  return gone === 'moved' || gone === 'renewed' || gone === 'ended'
-}
-
-/** Whether a pub has ever called this user the group's owner. Such a device brings the group back to a pub. */
-export function hasBeenOwner({ wasOwner = false, isOwner, gone }: GroupRow): boolean {
-  return wasOwner || (isOwner && gone !== 'foreign')
-}
-
-/** All rooms that a journal may have for a group. */
-export function roomsOf({ room, former, move }: GroupRow): string[] {
-  return [room, ...former, ...move === null ? [] : [move.room]]
 }
 
 export function damagedError(): GossipError {

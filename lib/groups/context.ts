@@ -6,7 +6,7 @@
  *
  * Nothing polls. Whatever changes that state asks for a review, and so does whatever sets a deadline.
  */
-import { GossipError, isGossipError } from '../base/errors.js'
+import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { alarmOf, realTime, type Alarm, type Time } from '../base/time.js'
 import { trace } from '../base/trace.js'
@@ -108,7 +108,7 @@ export class Context {
     const onTimeout = (): never => {
       const cause = deadline?.cause?.() ?? undefined
       const problem = `the pub did not finish within ${deadline?.timeoutMs} ms; ${deadline?.outcome}.`
-      throw new GossipError('ERR_TIMEOUT', cause === undefined ? problem : `${problem} ${cause.message}`, { cause })
+      throw new GossipError('ERR_TIMEOUT', cause === undefined ? problem : `${problem} The reason: ${reasonIn(cause)}`, { cause })
     }
     const now = this.time.now()
     const { timeoutMs, startedAt = now } = deadline ?? {}

@@ -5,7 +5,8 @@
  */
 import { createSecret } from '../private/secret.js'
 import type { ActiveTab } from './active-tab.js'
-import { checkSpace, groupIn, newGroup, type GroupRow } from './catalog.js'
+import { checkSpace, groupIn } from './catalog.js'
+import { newGroup, type GroupRow } from './group-row.js'
 import { invitationOf, type Invitation } from './invitation.js'
 import { timeoutMsDefault, type RemovalOptions } from './options.js'
 import { checkCopyable, copyValues, leftBehindError } from './pub/copy.js'

@@ -23,7 +23,7 @@ export type { GroupOptions, GroupsOptions, PubCallOptions, RemovalOptions } from
  * ```ts
  * import { createGroups } from 'pull-gossip/groups'
  *
- * const groups = await createGroups({ folder: 'family' })
+ * const groups = await createGroups({ folder: 'family', strictLogout: true })
  * const store = await groups.open(await groups.create())
  * store.set('list').add('milk')
  * console.log(groups.list.value.map(({ state }) => state)) // prints: [ 'waiting' ]

@@ -4,7 +4,7 @@
  * The secret is last, so its check digits reveal a cut link. The pub checks the id. The id has only
  * letters and digits, because chat programs change `_` and `--`.
  */
-import { GossipError, isGossipError } from '../base/errors.js'
+import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
 import { groupRoomPrefix, isGroupRoom } from '../host/core/layer.js'
 import { openGroup } from '../private/group.js'
 import { otherText, unformatted } from '../private/pasted.js'
@@ -17,7 +17,7 @@ export type Invitation = { id: string; room: string; secret: string; ticket: str
 const escaped = 'z-_'
 
 export function linkOf(base: string | undefined, { id, secret }: Pick<Invitation, 'id' | 'secret'>): string {
-  const digits = id.slice(groupRoomPrefix.length).replace(/[z_-]/g, (sign) => `z${escaped.indexOf(sign)}`)
+  const digits = id.slice(groupRoomPrefix.length).replace(/[z_-]/g, (character) => `z${escaped.indexOf(character)}`)
   return `${base === undefined ? '' : `${base.replace(/#.*/s, '')}#`}link1.${digits}.${secret}`
 }
 
@@ -51,6 +51,6 @@ async function invitationIn(given: unknown): Promise<Invitation> {
   } catch (error) {
     if (!isGossipError(error)) throw error
     if (error.cause === otherText) throw linkError('this is not a whole link', 'Copy it again, to its very end.')
-    throw new GossipError('ERR_LINK', `this is not a whole link: ${error.message.slice(`${error.code}: `.length)}`)
+    throw new GossipError('ERR_LINK', `this is not a whole link: ${reasonIn(error)}`)
   }
 }

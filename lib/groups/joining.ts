@@ -6,12 +6,13 @@ import type { PubRequests } from '../admission/requests.js'
 import { misuse, type GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { groupRoomPrefix } from '../host/core/layer.js'
-import { checkSpace, moveTo, newGroup, type Contents } from './catalog.js'
+import { checkSpace, type Contents } from './catalog.js'
+import { correctId, moveTo, newGroup } from './group-row.js'
 import { linkError, type Invitation } from './invitation.js'
 import type { Tab } from './tab.js'
 
-/** Two random names share so many signs in a row about once in ten billion pairs. */
-const sharedSignsMin = 8
+/** Two random names share so many characters in a row about once in ten billion pairs. */
+const sharedLengthMin = 8
 
 /** Resolves with the group's id. If it rejects, nothing was changed. */
 export async function join(tab: Tab, invitation: Invitation, timeoutMs: number): Promise<string> {
@@ -74,9 +75,9 @@ async function standingOfLink(requests: PubRequests, { id, room }: Invitation): 
 
 /** Until a group moves, its id is its room's name. After a move, the two have nothing in common. */
 function isDamagedCopy(id: string, room: string): boolean {
-  const signs = id.slice(groupRoomPrefix.length).toLowerCase()
-  for (let end = sharedSignsMin; end <= signs.length; end += 1) {
-    if (room.toLowerCase().includes(signs.slice(end - sharedSignsMin, end))) return true
+  const characters = id.slice(groupRoomPrefix.length).toLowerCase()
+  for (let end = sharedLengthMin; end <= characters.length; end += 1) {
+    if (room.toLowerCase().includes(characters.slice(end - sharedLengthMin, end))) return true
   }
   return false
 }
@@ -104,9 +105,8 @@ function add(draft: Contents, invitation: Invitation, from: string | undefined):
   const twin = draft.groups.find((one) => one.room === room)
   if (group?.room !== from) throw linkError('the group has changed meanwhile', 'Follow the link again.')
   if (twin !== undefined) {
-    // The room was joined by its bare secret, before the pub could name its id.
     if (group !== undefined || twin.gone !== 'foreign') throw forgedLink()
-    Object.assign(twin, { id, gone: null })
+    correctId(twin, id)
   } else if (group === undefined) {
     checkSpace(draft)
     draft.groups.push(newGroup(invitation))

@@ -3,7 +3,7 @@
  */
 import { GossipError, type SessionError } from '../base/errors.js'
 import { Published } from '../base/published.js'
-import type { Gone, GroupRow } from './catalog.js'
+import type { Gone, GroupRow } from './group-row.js'
 import { linkOf } from './invitation.js'
 
 /**
@@ -13,7 +13,7 @@ import { linkOf } from './invitation.js'
  * | `syncing` | changes are on their way, or the group is moving |
  * | `saved` | the pub has the writes of all this device's tabs, and this tab has all from the pub |
  * | `full` | the pub has no space for further writes |
- * | `gone` | the group has moved without this device, or was renewed or ended. It is read-only |
+ * | `gone` | the pub no longer serves this device's room, and `error.cause` says why. It is read-only |
  */
 export type GroupState = 'waiting' | 'syncing' | 'saved' | 'full' | 'gone'
 

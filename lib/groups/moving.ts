@@ -4,7 +4,8 @@
 import type { Replacement } from '../admission/messages.js'
 import { GossipError } from '../base/errors.js'
 import { createSecret } from '../private/secret.js'
-import { checkSpace, groupIn, hasBeenOwner, type GroupRow } from './catalog.js'
+import { checkSpace, groupIn } from './catalog.js'
+import { beginMove, hasBeenOwner, type GroupRow } from './group-row.js'
 import { invitationOf } from './invitation.js'
 import { goneError } from './list.js'
 import { timeoutMsDefault, type RemovalOptions } from './options.js'
@@ -55,9 +56,7 @@ async function record(tab: Tab, id: string, how: Replacement, { timeoutMs, disca
     if (how === 'renew') checkSpace(draft)
     const group = groupIn(draft, id)
     checkMovable(group, how)
-    group.move ??= { how, room, secret, slot: own.journal.slot }
-    if (discard) group.move.discard = true
-    return group.move.room
+    return beginMove(group, { how, room, secret, slot: own.journal.slot }, discard === true).room
   })
 }
 

@@ -3,7 +3,8 @@
  */
 import { GossipError } from '../base/errors.js'
 import type { StoreHooks } from '../rooms/port/port.js'
-import { groupIn, type Contents, type GroupRow } from './catalog.js'
+import { groupIn, type Contents } from './catalog.js'
+import type { GroupRow } from './group-row.js'
 import type { GroupStore } from './device.js'
 import { goneError } from './list.js'
 import type { Removal } from './removal.js'

@@ -4,7 +4,7 @@
 import { tokenIn } from '../admission/token.js'
 import { misuse } from '../base/errors.js'
 import { isObject } from '../base/json.js'
-import { call, checkOptions, text, type Rule, type Rules } from '../base/option-rules.js'
+import { call, checkOptions, flag, text, type Rule, type Rules } from '../base/option-rules.js'
 import type { ConnectOptions, RoomsAddress } from '../rooms/connect.js'
 import { withRoomLimits } from '../rooms/limits.js'
 import { checkRoomsOptions, type AnyRoomsOptions, type RoomOptions } from '../rooms/options.js'
@@ -26,6 +26,11 @@ export type GroupsOptions = Pick<AnyRoomsOptions, 'limits' | 'parts' | 'debug' |
   token?: string | null | undefined
   /** Asks the user whether a link may move this group. The link's maker then reads the whole group. */
   confirmMove?: ((id: string) => boolean | PromiseLike<boolean>) | undefined
+  /**
+   * Whether `leave` and `erase` reject with `ERR_UNSENT` unless the pub answers, serves the group and has all
+   * of it. Set it in a new app. Default: false, which believes what the pub said last.
+   */
+  strictLogout?: boolean | undefined
   /** The address that links begin with. Default: that of the page, without its query; none in Node. */
   linkBase?: string | undefined
   /** Returns the options of a group's store, such as `kinds` and `limits`. */
@@ -58,6 +63,7 @@ export function checkGroupsOptions(given: GroupsOptions): void {
     transports: ['an object', isObject],
     token: null,
     confirmMove: call,
+    strictLogout: flag,
     linkBase: text,
     options: call,
     debug: call,

@@ -7,10 +7,12 @@ import test from 'tape'
 import { Pub } from '../../lib/admission/pub.js'
 import { Responder } from '../../lib/admission/responder.js'
 import { Rules } from '../../lib/admission/rules.js'
-import { Catalog, groupIn, moveTo, newGroup, type Contents } from '../../lib/groups/catalog.js'
+import { Catalog, groupIn, type Contents } from '../../lib/groups/catalog.js'
+import { moveTo, newGroup } from '../../lib/groups/group-row.js'
 import { Groups } from '../../lib/groups/groups.js'
 import { invitationOf, readLink } from '../../lib/groups/invitation.js'
 import { Moves } from '../../lib/groups/pub/moves.js'
+import { PubLink } from '../../lib/groups/pub/pub-link.js'
 import { Removal } from '../../lib/groups/removal.js'
 import { createSecret } from '../../lib/private/index.js'
 import { RoomIndex } from '../../lib/rooms/storage/room-index.js'
@@ -39,6 +41,20 @@ const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]>
   'a logout skips a journal': [
     "sends a closed tab's write before a logout",
     () => plant(Removal.prototype, (one) => one['collectAll'], async () => [])
+  ],
+  'a strict logout believes an earlier answer': [
+    'refuses a strict logout when the pub has just died, and the connection still seems open',
+    () => plant(PubLink.prototype, (one) => one['askAgain'], () => {})
+  ],
+  'a device ignores that its group has another owner': [
+    'leaves a reassigned group to its new owner when the former one comes first to a new pub',
+    () => plant(PubLink.prototype, (one) => one['record'], (_, right, id, room, { state, isOwner }) => {
+      return right(id, room, { state, isOwner })
+    })
+  ],
+  'a replay leaves out the rooms between the first and the last': [
+    'lets a late member of a middle room follow the true link at an empty pub',
+    () => plant(Rules.prototype, (one) => one['replay'], (_, right, asker, first, __, last) => right(asker, first, [], last))
   ],
   'a logout forgets the secrets first': [
     "sends a frozen tab's write before a logout",

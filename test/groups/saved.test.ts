@@ -119,6 +119,7 @@ for (const isOnline of [true, false]) {
     await ann.use(id, (store) => store.register('larger').write('x'.repeat(15_000)))
     await world.sleep(3_000)
     assert.match(String(bob.row(id).error), /this host refuses/)
+    assert.equal(bob.groups.status.value.error?.message.match(/ERR_/g)?.length, 1)
     await bob.add(id, 'tea')
     if (!isOnline) await world.sleep(1_000)
     await (isOnline ? bob : await restartOffline(bob)).groups.erase()
@@ -236,7 +237,7 @@ story('believes the confirmations in a catalog of 0.6.0, which has no receipts',
   const { ann, ann: { profile } } = await world.family()
   await ann.groups.close()
   const contents = JSON.parse(profile.catalog.text ?? '') as Contents
-  for (const group of contents.groups) group.sent = JSON.parse([...profile.receipts.values()].join()).sent
+  for (const group of contents.groups) Object.assign(group, { sent: JSON.parse([...profile.receipts.values()].join()).sent })
   profile.catalog = { ...profile.catalog, text: JSON.stringify(contents) }
   profile.receipts.clear()
   await (await restartOffline(ann)).groups.erase()

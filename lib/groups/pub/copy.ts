@@ -1,7 +1,7 @@
 /**
  * Copies the live values of a store, with their expiries, for a renewal or a copy of a group.
  */
-import { GossipError, isGossipError, misuse, shown } from '../../base/errors.js'
+import { GossipError, isGossipError, misuse, reasonIn, shown } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import type { Until, WriteOptions } from '../../host/store/handles/handle.js'
 import type { Entry } from '../../host/store/names.js'
@@ -34,7 +34,7 @@ export async function copyValues(from: GroupStore, to: GroupStore): Promise<Erro
 export function leftBehindError(work: 'renewal' | 'copy', errors: Error[]): GossipError {
   const [cause] = errors
   const problem = `the ${work} has left ${errors.length} names behind, which stay readable in the old group.`
-  return new GossipError('ERR_OPTION', `${problem} ${cause?.message}`, { cause })
+  return new GossipError('ERR_OPTION', `${problem} The first reason: ${cause && reasonIn(cause)}`, { cause })
 }
 
 function copy(from: GroupStore, to: GroupStore, { kind, name, value }: Entry): void {

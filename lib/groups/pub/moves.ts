@@ -10,8 +10,10 @@
  * If the pub has lost the old room, steps 2 and 3 are left out, and `replay.ts` brings the new room to the pub.
  */
 import { refusalOf } from '../../admission/messages.js'
-import { GossipError, isGossipError } from '../../base/errors.js'
-import { hasBeenOwner, moveTo, newGroup, type Contents, type GroupRow, type Move } from '../catalog.js'
+import { GossipError, isGossipError, reasonIn } from '../../base/errors.js'
+import type { RefusalCode } from '../../protocol/replica/acceptance.js'
+import type { Contents } from '../catalog.js'
+import { abandonMove, finishMove, finishRenewal, hasBeenOwner, noteReleased, type GroupRow, type Move } from '../group-row.js'
 import type { Context } from '../context.js'
 import type { GroupStore } from '../device.js'
 import { invitationOf } from '../invitation.js'
@@ -20,7 +22,7 @@ import type { Siblings } from '../tabs/siblings.js'
 import { copyValues, leftBehindError } from './copy.js'
 import type { PubLink, PubConnection } from './pub-link.js'
 import { refusalIn } from './replay.js'
-import { markSent, type SentWrites } from './sent-writes.js'
+import type { SentWrites } from './sent-writes.js'
 
 type Parts = { own: OwnJournal; pub: PubLink; siblings: Siblings; sent: SentWrites }
 
@@ -30,7 +32,7 @@ type OldRoom = 'kept' | 'deleted' | 'lost'
 const forbiddenMsMax = 1_000
 
 /** The refusals of changes that no device need ever take. Waiting for those would let a member block the move. */
-const invalidCodes = ['name', 'part', 'body', 'impostor', 'right', 'signature']
+const invalidCodes: readonly string[] = ['name', 'part', 'body', 'impostor', 'right', 'signature'] satisfies RefusalCode[]
 
 export class Moves {
   /** The calls that wait for a move. A refusal that reaches none is reported. */
@@ -82,10 +84,7 @@ export class Moves {
     if (move.how === 'renew') await this.#until(connection, move, () => siblings.coverage()(group.room))
     if (!this.#isRecorded(move)) return
     if (move.how === 'renew') return journal.use(group.room, (store) => this.#renew(group, move, store))
-    await this.#finish(move, (row) => {
-      row.replaced.push(row.room)
-      moveTo(row, next)
-    })
+    await this.#finish(move, (row) => finishMove(row, next))
   }
 
   /** Resolves with what the pub has of the old room, or with its refusal. */
@@ -140,11 +139,7 @@ export class Moves {
     const written = sent.writtenTo(room) ?? {}
     const errors = await journal.fill(move, (fresh) => copyValues(old, fresh))
     await this.#finish(move, (row, { groups }) => {
-      groups.push(newGroup({ ...next, isCreator: true, isOwner: true, replaced: [...row.replaced, row.room] }))
-      Object.assign(row, { gone: 'renewed', move: null, replaced: [] })
-      if (errors.length === 0) markSent(row, written)
-      // The pub will delete those names, so `leave` must not take this copy for a spare one.
-      else if (!move.discard) row.isLacking = true
+      groups.push(finishRenewal(row, next, errors.length === 0 ? written : null))
     })
     if (errors.length > 0) this.context.report(leftBehindError('renewal', errors), id)
   }
@@ -158,7 +153,7 @@ export class Moves {
     if (callers.length === 0) this.context.report(abandonedError(refusal), id)
     answers.delete(room)
     await this.#finish(move, (row, { journals }) => {
-      row.move = null
+      abandonMove(row)
       if (move.how === 'renew') journals[move.slot]?.drops.push(move.room)
     })
   }
@@ -170,7 +165,7 @@ export class Moves {
     }
     this.parts.pub.retryOverQuota()
     await this.parts.own.update(({ groups }) => {
-      for (const group of groups) group.replaced = group.replaced.filter((room) => !replaced.includes(room))
+      for (const group of groups) noteReleased(group, replaced)
     })
   }
 
@@ -205,5 +200,5 @@ function lostError(problem: string): GossipError {
 function abandonedError(cause: Error): Error {
   if (!isGossipError(cause) || refusalOf(cause) === 'retired') return cause
   const problem = 'the pub has refused a move or renewal, so the old link still works.'
-  return new GossipError(cause.code, `${problem} ${cause.message}`, { cause })
+  return new GossipError(cause.code, `${problem} The reason: ${reasonIn(cause)}`, { cause })
 }

@@ -3,14 +3,14 @@
  */
 import { refusalOf, type Standing } from '../../admission/messages.js'
 import { PubRequests } from '../../admission/requests.js'
-import { GossipError, isGossipError, misuse } from '../../base/errors.js'
+import { GossipError, isGossipError, misuse, reasonIn } from '../../base/errors.js'
 import { ignore } from '../../base/pull.js'
 import type { RoomsConnection } from '../../rooms/connect.js'
 import type { PendingRoom } from '../../rooms/events.js'
 import type { RoomsStreamOptions } from '../../rooms/options.js'
 import type { RoomsPeer, Survey } from '../../rooms/port/peer.js'
 import type { RoomsStream, Vector } from '../../rooms/port/port.js'
-import { hasBeenOwner, isRetired, type GroupRow } from '../catalog.js'
+import { hasBeenOwner, isRetired, noteLack, takeStanding, type GroupRow } from '../group-row.js'
 import { Jobs, type Context } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
@@ -59,9 +59,8 @@ export class PubLink {
   get failure(): Error | null {
     const error = this.connection === null ? this.dialler?.status.value.error ?? null : null
     if (!isGossipError(error) || error.code !== 'ERR_RESET') return error
-    const why = error.message.slice(`${error.code}: `.length)
     const outcome = 'the pub is out of reach; your changes are kept on this device, and are sent later.'
-    return new GossipError(error.code, `${outcome} The reason: ${why}`, { cause: error.cause })
+    return new GossipError(error.code, `${outcome} The reason: ${reasonIn(error)}`, { cause: error.cause })
   }
 
   /** Whether the first dial, or a new stream, has neither reached the pub nor failed yet. */
@@ -88,6 +87,19 @@ export class PubLink {
     const { connection } = this
     const state = connection?.answers.get(room)?.state
     return state === 'unknown' || (state === 'unsupported' && connection?.peer.reasonOf(room) === 'forbidden')
+  }
+
+  /** Whether the pub has said on this stream that it serves a room, and has not forbidden it since. */
+  serves(room: string): boolean {
+    const { connection } = this
+    const state = connection?.answers.get(room)?.state
+    return (state === 'current' || state === 'unsupported') && connection?.peer.reasonOf(room) !== 'forbidden'
+  }
+
+  /** Forgets that the pub serves a room, and asks again. A pub that has just died still seems connected. */
+  askAgain(room: string): void {
+    if (this.serves(room)) this.connection?.answers.delete(room)
+    this.context.reviewIn(0)
   }
 
   /** Why waiting alone may not bring a room in sync. A forbidden room has no error here: the pub's answer explains it. */
@@ -183,24 +195,19 @@ export class PubLink {
   recordLacks(lacks: ReadonlyMap<string, boolean>): Promise<void> {
     return this.own.update(({ groups }) => {
       for (const group of groups) {
-        if (lacks.get(group.room)) group.isLacking = true
-        else if (lacks.has(group.room)) delete group.isLacking
+        const isLacking = lacks.get(group.room)
+        if (isLacking !== undefined) noteLack(group, isLacking)
       }
     })
   }
 
-  /** Stores how a group stands. A retired room stays gone, whatever a pub says later. */
-  async record(id: string, room: string, { state, isOwner, isUnfetched }: Standing): Promise<void> {
-    const gone = state === 'current' || state === 'unknown' || state === 'unsupported' ? null : state
+  /** Stores how a group stands. */
+  async record(id: string, room: string, standing: Standing): Promise<void> {
     const known = this.context.catalog.find(id)
-    if (known?.gone === gone && known.isOwner === isOwner) return
+    if (known === undefined || !isNews(standing, known)) return
     await this.own.update(({ groups }) => {
       const group = groups.find((one) => one.id === id && one.room === room)
-      if (group?.move !== null || isRetired(group)) return
-      if (hasBeenOwner(group)) group.wasOwner = true
-      group.isOwner = isOwner
-      group.gone = gone
-      if (isUnfetched) group.isLacking = true
+      if (group !== undefined) takeStanding(group, standing)
     })
   }
 }
@@ -209,4 +216,11 @@ export class PubLink {
 export async function standingOf(requests: PubRequests, id: string, room: string): Promise<Standing> {
   const standing = await requests.check(id, room)
   return standing.isListed ? { ...await requests.check(room, room), isListed: true } : standing
+}
+
+/** Each update copies the whole catalog, and each connection brings an answer for every group. */
+function isNews(standing: Standing, group: GroupRow): boolean {
+  const next = { ...group }
+  takeStanding(next, standing)
+  return JSON.stringify(next) !== JSON.stringify(group)
 }

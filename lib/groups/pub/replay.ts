@@ -9,7 +9,8 @@
 import { refusalOf, replayedMax, type Refusal, type Standing } from '../../admission/messages.js'
 import type { PubRequests } from '../../admission/requests.js'
 import { GossipError } from '../../base/errors.js'
-import { groupIn, hasBeenOwner, type GroupRow } from '../catalog.js'
+import { groupIn } from '../catalog.js'
+import { hasBeenOwner, releaseLater, type GroupRow } from '../group-row.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
 
 type EarlierRoom = Standing & { room: string }
@@ -38,7 +39,7 @@ export async function bringToPub(requests: PubRequests, own: OwnJournal, group: 
   const revived = earlier.find(({ state }) => state === 'current')
   const ownsFormerRoom = revived !== undefined && revived.isOwner && former.includes(revived.room)
   if (!wasOwner && !ownsFormerRoom) return null
-  if (revived?.isOwner) await releaseLater(own, id, revived.room)
+  if (revived?.isOwner) await own.update((draft) => releaseLater(groupIn(draft, id), revived.room))
   const refusal = await refusalIn(replayFrom(requests, group, revived?.room ?? id, earlier))
   const word = refusalOf(refusal)
   return isStranding(word) ? strandedError(word) : refusal
@@ -52,7 +53,8 @@ export function refusalIn(request: Promise<unknown>): Promise<Error | null> {
 /** The error of a member that waits for the owner. */
 export function notAdmitted({ id, room }: GroupRow): GossipError {
   const byHand = id === room ? ", or give its ticket to the pub's operator" : ''
-  const remedy = `Its owner must connect with a token${byHand}. If the owner cannot, copy it into a new group.`
+  const remedy = `Its owner must connect with a token${byHand}. If the owner has done so, the group may have been renewed or ` +
+    'ended: ask for a new link. If neither helps, copy it into a new group.'
   const problem = 'the pub has not admitted the group'
   return new GossipError('ERR_RIGHT', `${problem}; writes stay on this device. ${remedy}`, { cause: 'unknown' })
 }
@@ -70,13 +72,6 @@ async function replayFrom(requests: PubRequests, group: GroupRow, start: string,
   }
   // A room that the pub serves can also be moved without its ticket, and at a pub of 0.6.0.
   await requests.replace(start, ticket, 'move')
-}
-
-function releaseLater(own: OwnJournal, id: string, room: string): Promise<void> {
-  return own.update((draft) => {
-    const { replaced } = groupIn(draft, id)
-    if (!replaced.includes(room)) replaced.push(room)
-  })
 }
 
 function isStranding(word: Refusal | null): word is keyof typeof whyStranded {

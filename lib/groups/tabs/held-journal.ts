@@ -9,7 +9,7 @@ import { ignore } from '../../base/pull.js'
 import { openGroup } from '../../private/group.js'
 import type { RoomOptions } from '../../rooms/options.js'
 import { RoomsPort, type RoomCalls, type StoreHooks } from '../../rooms/port/port.js'
-import { roomsOf, type GroupRow, type Move } from '../catalog.js'
+import { roomsOf, type GroupRow, type Move } from '../group-row.js'
 import type { Context } from '../context.js'
 import type { GroupStore, TakeFrom } from '../device.js'
 

@@ -6,6 +6,7 @@ import { Queue } from '../../base/queue.js'
 import type { Contents } from '../catalog.js'
 import { Jobs, type Context } from '../context.js'
 import type { TakeFrom } from '../device.js'
+import { handOverMove } from '../group-row.js'
 import { HeldJournal, takenError } from './held-journal.js'
 
 /** So many journals keep their rooms after a collection, so that later tabs continue their authors. */
@@ -79,9 +80,10 @@ export class OwnJournal {
       const row = journals[other.slot]
       if (row === undefined || row.holder !== holder) return false
       row.holder = null
-      for (const { move } of groups) {
+      for (const group of groups) {
+        const { move } = group
         if (move?.slot !== other.slot) continue
-        move.slot = journal.slot
+        handOverMove(group, journal.slot)
         // A part of a renewal's copy would be counted twice.
         if (move.how === 'renew') row.drops.push(move.room)
       }

@@ -2,7 +2,8 @@
  * Says how each wanted room stands at the other end of one stream. No question loads a room.
  *
  * A room without a session is judged by the stream: equal digests, or a session that has finished.
- * A room with a session is judged by the peer's version vector.
+ * A room with a session is judged by the peer's version vector. groups/pub/sent-writes.ts
+ * compares these answers in a table.
  */
 import { obstacleOf } from '../connect.js'
 import type { PendingReason, PendingRoom } from '../events.js'

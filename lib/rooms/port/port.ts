@@ -21,7 +21,7 @@ export type StoreHooks = {
   /** Runs before each write, and throws to refuse it. */
   guard?: ((store: { readonly isClosed: boolean }) => void) | undefined
   /** Runs at the first call of the store's `close`. */
-  onClose(): void
+  onClose: () => void
 }
 
 export class RoomsPort {

@@ -3,9 +3,18 @@
  */
 import { clockStories } from './clocks.js'
 import { linkStories } from './links.js'
+import { logoutStories } from './logouts.js'
 import { lostPubStories } from './lost-pubs.js'
 import { moveStories } from './moves.js'
 import { obstacleStories } from './obstacles.js'
 import { tabStories } from './tabs.js'
 
-export const stories = { ...clockStories, ...linkStories, ...lostPubStories, ...moveStories, ...obstacleStories, ...tabStories }
+export const stories = {
+  ...clockStories,
+  ...linkStories,
+  ...logoutStories,
+  ...lostPubStories,
+  ...moveStories,
+  ...obstacleStories,
+  ...tabStories
+}

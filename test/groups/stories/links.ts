@@ -5,7 +5,7 @@ import assert from 'node:assert/strict'
 import { groupsMax, type Contents } from '../../../lib/groups/catalog.js'
 import { createSecret } from '../../../lib/private/index.js'
 import { byHand, forge } from '../world/by-hand.js'
-import type { Story } from '../world/world.js'
+import { slowStories, type Story } from '../world/world.js'
 
 const secretOf = (link: string): string => link.slice(link.indexOf('secret1-'))
 
@@ -46,27 +46,29 @@ export const linkStories = {
     }
   },
 
-  async 'refuses each damaged link of a move, and then brings unsent writes along by the whole one'(world) {
-    const { ann, id, link } = await world.family()
-    const bob = await world.member('bob', link)
-    bob.profile.setOnline(false)
-    await bob.add(id, 'tea')
-    const next = await ann.groups.move(id)
-    await assert.rejects(bob.groups.join(next, { timeoutMs: 500 }), { code: 'ERR_TIMEOUT' })
-    bob.profile.setOnline(true)
-    await world.sleep(5_000)
-    const { text } = bob.profile.catalog
-    for (let at = 0; at < next.length; at += 1) {
-      const [head, tail] = [next.slice(0, at), next.slice(at + 1)]
-      for (const damaged of [head, head + tail, head + (next[at] === '7' ? '8' : '7') + tail]) {
-        await assert.rejects(bob.groups.join(damaged), { code: 'ERR_LINK', message: /^(?!.*secret1-\w)/ })
+  ...slowStories({
+    async 'refuses each damaged link of a move, and then brings unsent writes along by the whole one'(world) {
+      const { ann, id, link } = await world.family()
+      const bob = await world.member('bob', link)
+      bob.profile.setOnline(false)
+      await bob.add(id, 'tea')
+      const next = await ann.groups.move(id)
+      await assert.rejects(bob.groups.join(next, { timeoutMs: 500 }), { code: 'ERR_TIMEOUT' })
+      bob.profile.setOnline(true)
+      await world.sleep(5_000)
+      const { text } = bob.profile.catalog
+      for (let at = 0; at < next.length; at += 1) {
+        const [head, tail] = [next.slice(0, at), next.slice(at + 1)]
+        for (const damaged of [head, head + tail, head + (next[at] === '7' ? '8' : '7') + tail]) {
+          await assert.rejects(bob.groups.join(damaged), { code: 'ERR_LINK', message: /^(?!.*secret1-\w)/ })
+        }
       }
+      assert.equal(bob.profile.catalog.text, text)
+      assert.equal(await bob.groups.join(`Look: <https://example.org/#${next.slice(0, 15)}\r\n${next.slice(15)}>.`), id)
+      await bob.groups.ready(id)
+      assert.deepEqual(await (await world.member('cem', next)).items(id), ['milk', 'tea'])
     }
-    assert.equal(bob.profile.catalog.text, text)
-    assert.equal(await bob.groups.join(`Look: <https://example.org/#${next.slice(0, 15)}\r\n${next.slice(15)}>.`), id)
-    await bob.groups.ready(id)
-    assert.deepEqual(await (await world.member('cem', next)).items(id), ['milk', 'tea'])
-  },
+  }),
 
   async 'refuses old, forged and unconfirmed links'(world) {
     const { ann, id, link } = await world.family()
@@ -133,12 +135,14 @@ export const linkStories = {
     assert.deepEqual([await bob.savedItems(id), bob.groups.list.value.length, bob.profile.rooms.length], [['milk'], 1, 1])
   },
 
-  async 'takes the last group that a device may have, and refuses one more'(world) {
-    const { ann, ann: { profile } } = await world.family()
-    const contents = JSON.parse(profile.catalog.text ?? '') as Contents
-    const groups = contents.groups.flatMap((group) => Array.from({ length: groupsMax - 1 }, () => group))
-    profile.catalog = { version: profile.catalog.version + 1, text: JSON.stringify({ ...contents, groups }) }
-    await ann.groups.create()
-    await assert.rejects(ann.groups.create(), { code: 'ERR_FULL' })
-  }
+  ...slowStories({
+    async 'takes the last group that a device may have, and refuses one more'(world) {
+      const { ann, ann: { profile } } = await world.family()
+      const contents = JSON.parse(profile.catalog.text ?? '') as Contents
+      const groups = contents.groups.flatMap((group) => Array.from({ length: groupsMax - 1 }, () => group))
+      profile.catalog = { version: profile.catalog.version + 1, text: JSON.stringify({ ...contents, groups }) }
+      await ann.groups.create()
+      await assert.rejects(ann.groups.create(), { code: 'ERR_FULL' })
+    }
+  })
 } satisfies Record<string, Story>

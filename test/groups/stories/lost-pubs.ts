@@ -7,7 +7,7 @@ import { distinct } from '../../../lib/host/store/handles/index.js'
 import { roomOf } from '../../../lib/private/index.js'
 import { byHand } from '../world/by-hand.js'
 import { Profile, type SimTab } from '../world/profile.js'
-import type { Story, World } from '../world/world.js'
+import { slowStories, type Story, type World } from '../world/world.js'
 
 const stranded = { code: 'ERR_RIGHT', cause: 'stranded', message: /copy/ }
 
@@ -72,6 +72,52 @@ export const lostPubStories = {
     assert.deepEqual(await itemsOfCopy(world, bob, id), ['milk', 'tea'])
     await bob.groups.leave(id, { discard: true })
     assert.deepEqual(await bob.savedItems(await bob.groups.join(link)), await ann.items(id))
+  },
+
+  async 'lets a late member of a middle room follow the true link at an empty pub'(world) {
+    const { ann, bob, id } = await afterRemoval(world)
+    bob.profile.setOnline(false)
+    await bob.add(id, 'late')
+    const last = await ann.groups.move(id)
+    await world.losePub()
+    await connect(world, ann, bob)
+    assert.equal(bob.row(id).error?.cause, 'moved')
+    await bob.groups.ready(await bob.groups.join(last))
+    assert.deepEqual(await (await world.member('dan', last)).items(id), ['late', 'milk'])
+  },
+
+  async 'leaves a reassigned group to its new owner when the former one comes first to a new pub'(world) {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    await world.pub.reassign(id, 'bob')
+    await world.sleep(1_000)
+    bob.profile.setOnline(false)
+    await world.losePub()
+    await connect(world, ann, bob)
+    assert.deepEqual([ann.row(id).isOwner, bob.row(id).isOwner], [false, true])
+    assert.deepEqual(await ann.savedItems(id), ['milk'])
+  },
+
+  async 'brings a group to a third pub when the second has only listed its ticket'(world) {
+    const { ann, id } = await world.family()
+    const { ticket } = ann.row(id)
+    await world.startPub({ tickets: () => ticket })
+    const again = await ann.profile.tab({ token: await world.pub.issueToken('ann') })
+    await again.groups.ready(id)
+    await world.losePub()
+    await connect(world, again)
+    assert.deepEqual([await again.savedItems(id), again.row(id).isOwner], [['milk'], true])
+  },
+
+  async 'advises a new link at a new pub when the member has missed a renewal'(world) {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    bob.profile.setOnline(false)
+    const fresh = await ann.groups.renew(id)
+    await world.losePub()
+    await connect(world, ann, bob)
+    assert.match(String(bob.row(id).error), /renewed.*new link/)
+    assert.deepEqual(await bob.savedItems(await bob.groups.join(ann.row(fresh).link)), ['milk'])
   },
 
   async 'copies a group when the removed member has come first to an empty pub'(world) {
@@ -190,16 +236,18 @@ export const lostPubStories = {
     assert.deepEqual(await itemsOfCopy(world, bob, await bob.groups.join(link)), ['milk'])
   },
 
-  async 'repeats all moves without a pause when the owner has only the spare room for them'(world) {
-    const { ann, id } = await world.family()
-    const ids = [id, await ann.groups.create(), await ann.groups.create()]
-    for (const one of ids) await ann.groups.ready(one)
-    const backup = world.backUp()
-    for (const one of ids) await ann.groups.move(one)
-    await world.startPub({ restored: true, quota: { roomsMax: ids.length } }, backup)
-    await world.sleep(10_000)
-    assert.deepEqual(ids.map((one) => ann.row(one).state), ['saved', 'saved', 'saved'])
-  },
+  ...slowStories({
+    async 'repeats all moves without a pause when the owner has only the spare room for them'(world) {
+      const { ann, id } = await world.family()
+      const ids = [id, await ann.groups.create(), await ann.groups.create()]
+      for (const one of ids) await ann.groups.ready(one)
+      const backup = world.backUp()
+      for (const one of ids) await ann.groups.move(one)
+      await world.startPub({ restored: true, quota: { roomsMax: ids.length } }, backup)
+      await world.sleep(10_000)
+      assert.deepEqual(ids.map((one) => ann.row(one).state), ['saved', 'saved', 'saved'])
+    }
+  }),
 
   async 'changes nothing when a copy meets another kind or a limit, unless it may discard'(world) {
     const { ann: { profile }, id } = await world.family()

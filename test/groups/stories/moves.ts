@@ -7,7 +7,7 @@ import { ignore } from '../../../lib/base/pull.js'
 import { distinct } from '../../../lib/host/store/handles/index.js'
 import { admissionsInMemory } from '../../admission/memory.js'
 import { Profile, type SimTab } from '../world/profile.js'
-import type { Story, World } from '../world/world.js'
+import { slowStories, type Story, type World } from '../world/world.js'
 
 async function fill(tab: SimTab, id: string): Promise<void> {
   tab.groups.on('filling', ignore)
@@ -198,25 +198,27 @@ export const moveStories = {
     assert.deepEqual(await (await world.member('bob', next)).use(id, (store) => store.set('list').values()), ['tea'])
   },
 
-  async 'removes a member that has filled the group, and frees the space by a renewal'(world) {
-    await world.startPub({ quota: { bytesMax: 60_000 } })
-    const { ann, id, link } = await world.family()
-    const alarms = new Set<string>()
-    ann.groups.on('filling', ({ max }, one) => alarms.add(`${one} ${max}`))
-    await fill(await world.member('eve', link), id)
-    assert.deepEqual([...alarms], [`${id} 60000`])
-    await ann.use(id, (store) => store.deleteAll({ prefix: 'chat/' }))
-    await fill(ann, id)
-    assert.notEqual(await ann.groups.move(id), link)
-    assert.deepEqual([ann.row(id).state, world.pub.rooms.has(id)], ['full', true])
-    await assert.rejects(ann.groups.leave(id), { code: 'ERR_UNSENT' })
-    await ann.use(id, (store) => store.deleteAll({ prefix: 'chat/' }))
-    const fresh = await ann.groups.renew(id)
-    await ann.groups.leave(id)
-    await world.sleep(10_000)
-    assert.deepEqual([await ann.savedItems(fresh), world.pub.rooms.names()], [['milk'], [fresh]])
-    assert.ok(world.pub.rooms.statistics().bytes < 6_000)
-  },
+  ...slowStories({
+    async 'removes a member that has filled the group, and frees the space by a renewal'(world) {
+      await world.startPub({ quota: { bytesMax: 60_000 } })
+      const { ann, id, link } = await world.family()
+      const alarms = new Set<string>()
+      ann.groups.on('filling', ({ max }, one) => alarms.add(`${one} ${max}`))
+      await fill(await world.member('eve', link), id)
+      assert.deepEqual([...alarms], [`${id} 60000`])
+      await ann.use(id, (store) => store.deleteAll({ prefix: 'chat/' }))
+      await fill(ann, id)
+      assert.notEqual(await ann.groups.move(id), link)
+      assert.deepEqual([ann.row(id).state, world.pub.rooms.has(id)], ['full', true])
+      await assert.rejects(ann.groups.leave(id), { code: 'ERR_UNSENT' })
+      await ann.use(id, (store) => store.deleteAll({ prefix: 'chat/' }))
+      const fresh = await ann.groups.renew(id)
+      await ann.groups.leave(id)
+      await world.sleep(10_000)
+      assert.deepEqual([await ann.savedItems(fresh), world.pub.rooms.names()], [['milk'], [fresh]])
+      assert.ok(world.pub.rooms.statistics().bytes < 6_000)
+    }
+  }),
 
   async 'copies values and expiries once, and leaves unsent writes in the old group when it is renewed'(world) {
     const { ann, id, link } = await world.family()

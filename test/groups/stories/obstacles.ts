@@ -7,7 +7,7 @@ import { distinct } from '../../../lib/host/store/handles/index.js'
 import { admissionsInMemory } from '../../admission/memory.js'
 import type { SimTab } from '../world/profile.js'
 import { Storage } from '../world/storage.js'
-import type { Story, World } from '../world/world.js'
+import { slowStories, type Story, type World } from '../world/world.js'
 
 /** Writes more often than the pub can answer, until the store refuses. */
 async function keepWriting(tab: SimTab, id: string): Promise<void> {
@@ -147,23 +147,25 @@ export const obstacleStories = {
     assert.deepEqual(await (await world.member('bob', ann.row(fresh).link)).items(fresh), ['milk'])
   },
 
-  async 'joins and logs out when another member writes without a pause'(world) {
-    const { ann, id, link } = await world.family()
-    await keepWriting(ann, id)
-    const bob = await (await world.person('bob')).tab()
-    await bob.groups.ready(await bob.groups.join(link), soon)
-    await bob.add(id, 'tea')
-    await bob.groups.erase(soon)
-    await world.sleep(200)
-    assert.deepEqual(await ann.items(id), ['milk', 'tea'])
-  },
+  ...slowStories({
+    async 'joins and logs out when another member writes without a pause'(world) {
+      const { ann, id, link } = await world.family()
+      await keepWriting(ann, id)
+      const bob = await (await world.person('bob')).tab()
+      await bob.groups.ready(await bob.groups.join(link), soon)
+      await bob.add(id, 'tea')
+      await bob.groups.erase(soon)
+      await world.sleep(200)
+      assert.deepEqual(await ann.items(id), ['milk', 'tea'])
+    },
 
-  async 'gets ready when this device writes without a pause'(world) {
-    const { ann, id, link } = await world.family()
-    await keepWriting(ann, id)
-    await ann.add(id, 'tea')
-    await ann.groups.ready(id, soon)
-    ann.crash()
-    assert.deepEqual(await (await world.member('bob', link)).items(id), ['milk', 'tea'])
-  }
+    async 'gets ready when this device writes without a pause'(world) {
+      const { ann, id, link } = await world.family()
+      await keepWriting(ann, id)
+      await ann.add(id, 'tea')
+      await ann.groups.ready(id, soon)
+      ann.crash()
+      assert.deepEqual(await (await world.member('bob', link)).items(id), ['milk', 'tea'])
+    }
+  })
 } satisfies Record<string, Story>

@@ -6,7 +6,7 @@ import { createSecret, openGroup } from '../../../lib/private/index.js'
 import { createRooms } from '../../../lib/rooms/index.js'
 import type { Profile, SimTab } from '../world/profile.js'
 import { Storage } from '../world/storage.js'
-import type { Story, World } from '../world/world.js'
+import { slowStories, type Story, type World } from '../world/world.js'
 
 export function assertErased({ rooms, catalog, receipts }: Profile): void {
   assert.deepEqual([...receipts.keys()], [])
@@ -81,32 +81,34 @@ export const tabStories = {
     assert.deepEqual(await (await ann.profile.tab()).savedItems(id), ['milk', 'tea'])
   },
 
-  async 'adds no authors in a hundred reloads after a move'(world) {
-    const { ann, id } = await world.family()
-    await ann.groups.move(id)
-    const authors = new Set<string>()
-    let tab = ann
-    for (let i = 0; i < 100; i += 1) {
-      tab.crash()
-      tab = await ann.profile.window()
-      await tab.use(id, (store) => store.on('change', ({ author }) => authors.add(author)).counter('milk').increment())
-    }
-    assert.deepEqual([(await tab.savedItems(id)).length, authors.size], [101, 1])
-  },
+  ...slowStories({
+    async 'adds no authors in a hundred reloads after a move'(world) {
+      const { ann, id } = await world.family()
+      await ann.groups.move(id)
+      const authors = new Set<string>()
+      let tab = ann
+      for (let i = 0; i < 100; i += 1) {
+        tab.crash()
+        tab = await ann.profile.window()
+        await tab.use(id, (store) => store.on('change', ({ author }) => authors.add(author)).counter('milk').increment())
+      }
+      assert.deepEqual([(await tab.savedItems(id)).length, authors.size], [101, 1])
+    },
 
-  async 'sends few messages between six windows, and keeps four journals when they close'(world) {
-    const { ann, ann: { profile }, id } = await world.family()
-    const windows = await Promise.all([1, 2, 3, 4, 5].map(() => profile.window()))
-    for (const tab of windows) await tab.add(id, 'tea')
-    await world.sleep(10_000)
-    profile.deliveries = 0
-    await ann.add(id, 'tea')
-    await world.sleep(500)
-    assert.ok(profile.deliveries < 400, `${profile.deliveries} messages`)
-    for (const tab of windows) await tab.groups.close()
-    await world.sleep(10_000)
-    assert.deepEqual([(await ann.savedItems(id)).length, profile.rooms.length], [7, 4])
-  },
+    async 'sends few messages between six windows, and keeps four journals when they close'(world) {
+      const { ann, ann: { profile }, id } = await world.family()
+      const windows = await Promise.all([1, 2, 3, 4, 5].map(() => profile.window()))
+      for (const tab of windows) await tab.add(id, 'tea')
+      await world.sleep(10_000)
+      profile.deliveries = 0
+      await ann.add(id, 'tea')
+      await world.sleep(500)
+      assert.ok(profile.deliveries < 400, `${profile.deliveries} messages`)
+      for (const tab of windows) await tab.groups.close()
+      await world.sleep(10_000)
+      assert.deepEqual([(await ann.savedItems(id)).length, profile.rooms.length], [7, 4])
+    }
+  }),
 
   async 'leaves offline what is saved, and unsent writes only with discard'(world) {
     const { ann, id, link } = await world.family()

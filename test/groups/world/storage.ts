@@ -10,6 +10,8 @@ type Entries = Map<string, string>
 
 export class Storage {
   readonly databases = new Map<string, Entries>()
+  /** The databases whose reading stops at a damaged record, until they are rewritten. */
+  readonly damaged = new WeakSet<Entries>()
   #fence = 0
 
   get rooms(): string[] {
@@ -27,7 +29,7 @@ export class Storage {
       open: (name) => fenced(() => {
         const entries: Entries = databases.get(name) ?? new Map()
         databases.set(name, entries)
-        return journalOf(entries, (change, done) => void fenced(change).then(() => done(null), done))
+        return journalOf(entries, this.damaged, (change, done) => void fenced(change).then(() => done(null), done))
       }),
       remove: (name) => fenced(() => void databases.delete(name)),
       // As in IndexedDB, these are two steps.
@@ -39,11 +41,11 @@ export class Storage {
   }
 }
 
-function journalOf(entries: Entries, store: (change: () => void, done: Done) => void): Journal {
+function journalOf(entries: Entries, damaged: WeakSet<Entries>, store: (change: () => void, done: Done) => void): Journal {
   const journal: Journal = {
     durable: 'sync',
-    doubt: null,
-    damaged: false,
+    doubt: damaged.has(entries) ? 'damaged' : null,
+    damaged: damaged.has(entries),
     source: null,
     onFault: null,
     load: (each) => entries.forEach((value, key) => each(key, value)),
@@ -57,6 +59,7 @@ function journalOf(entries: Entries, store: (change: () => void, done: Done) => 
     rewrite: (done) =>
       store(() => {
         entries.clear()
+        damaged.delete(entries)
         for (const [key, value] of journal.source?.entries() ?? []) entries.set(key, value)
       }, done),
     close: (done) => store(() => {}, done)

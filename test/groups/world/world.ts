@@ -14,7 +14,13 @@ import { Socket } from './socket.js'
 import { Storage } from './storage.js'
 import { Thread } from './thread.js'
 
-export type Story = (world: World) => Promise<void>
+export type Story = ((world: World) => Promise<void>) & { isSlow?: true }
+
+/** Marks stories that take over a second, so that `npm test` leaves them out. */
+export function slowStories<Stories extends Record<string, Story>>(stories: Stories): Stories {
+  for (const story of Object.values(stories)) story.isSlow = true
+  return stories
+}
 
 /** What a pub has stored: the records of its admissions, and its rooms. */
 export type Backup = { records: string[]; databases: Storage['databases'] }

@@ -2,7 +2,8 @@
  * Simulates a device with one tab, which has joined some groups and has never connected.
  */
 import { ignore } from '../../../lib/base/pull.js'
-import { emptyContents, newGroup } from '../../../lib/groups/catalog.js'
+import { emptyContents } from '../../../lib/groups/catalog.js'
+import { newGroup } from '../../../lib/groups/group-row.js'
 import type { Device, Versioned } from '../../../lib/groups/device.js'
 import { createRooms } from '../../../lib/rooms/index.js'
 import { journalsInMemory } from './journals.js'
