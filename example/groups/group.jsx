@@ -7,12 +7,12 @@ import { Chat } from './chat.jsx'
 import { Todos } from './todos.jsx'
 import { ask, remove, sentenceOf, tell, textOf } from './widgets.jsx'
 
-export function Group({ groups, group, store, user, show }) {
+export function Group({ groups, group, percent, store, user, show }) {
   const title = useValue(store.register('title'))
   return (
     <main className="group">
       <h2>{textOf(title ?? 'Waiting for the group…')}</h2>
-      <Notice groups={groups} group={group} show={show} />
+      <Notice groups={groups} group={group} percent={percent} show={show} />
       <Todos store={store} state={group.state} />
       <Chat store={store} user={user} isGone={group.state === 'gone'} />
       <Members groups={groups} group={group} show={show} />
@@ -21,10 +21,13 @@ export function Group({ groups, group, store, user, show }) {
   )
 }
 
-/** Says why a group is not saved. If the pub does not serve it, this device's data can begin a new group. */
-function Notice({ groups, group: { id, state, error }, show }) {
+/** Says why a group is not saved, or that it is filling, and offers the way out. */
+function Notice({ groups, group, percent, show }) {
+  const { id, state, error, isOwner } = group
   const isStranded = state === 'gone' || ['stranded', 'unknown'].includes(error?.cause)
-  if (!isStranded && state !== 'full') return null
+  const isStopped = isStranded || state === 'full'
+  if (!isStopped && percent === undefined) return null
+  const canRenew = isOwner && !isStranded
   const copy = async () => {
     const text = 'You get a new group with this list and this chat. The others need its link.'
     if (await ask('Continue in a copy?', text, 'Make a copy')) await groups.copy(id).then(show, tell)
@@ -32,32 +35,38 @@ function Notice({ groups, group: { id, state, error }, show }) {
   return (
     <div role="alert" className="notice row">
       <p>
-        <b>This group is {state}.</b> {sentenceOf(error)}
+        <b>This group is {isStopped ? state : `${percent} % full`}.</b>{' '}
+        {isStopped ? sentenceOf(error) : 'Deleted items keep their space, until its owner frees it.'}
       </p>
-      {isStranded && <button onClick={copy}>Continue in a copy</button>}
+      {canRenew && <button onClick={() => renew(groups, group, show)}>Free space now</button>}
+      {isStopped && !canRenew && <button onClick={copy}>Continue in a copy</button>}
     </div>
   )
 }
 
-function Members({ groups, group: { id, link, ticket, state, isOwner }, show }) {
+/** Asks the user, and then lets `replace` give the group a new link. */
+async function relink({ ticket, isOwner }, title, text, replace) {
+  if (!await ask(title, `${text} The old link stops working.`, 'Make a new link')) return
+  // Only the groups of an earlier version lack an owner: see upgrade-pub.js.
+  if (!isOwner) await askPub('PUT', `/owner?key=${localStorage.getItem('key')}`, ticket)
+  await replace()
+  await ask('The group has a new link', 'Send it to all who stay.')
+}
+
+function renew(groups, group, show) {
+  return relink(group, 'Free space?', 'The chat is deleted, and the list stays.', async () => {
+    // The store of the render may have closed during the question.
+    const store = await groups.open(group.id)
+    await Promise.all(['message/', 'chat/'].map((prefix) => store.deleteAll({ prefix }))).finally(() => store.close())
+    show(await groups.renew(group.id, { discard: true }))
+  }).catch(tell)
+}
+
+function Members({ groups, group, show }) {
+  const { id, link, state, isOwner } = group
   const [isCopied, setCopied] = useState(false)
   const copy = () => navigator.clipboard.writeText(link).then(() => setCopied(true), tell)
-  /** Asks the user, and then lets `replace` give the group a new link. */
-  const relink = async (title, text, replace) => {
-    if (!await ask(title, `${text} The old link stops working.`, 'Make a new link')) return
-    // Only the groups of an earlier version lack an owner: see upgrade-pub.js.
-    if (!isOwner) await askPub('PUT', `/owner?key=${localStorage.getItem('key')}`, ticket)
-    await replace()
-    await ask('The group has a new link', 'Send it to all who stay.')
-  }
-  const move = () => relink('Remove a member?', 'Only those who get the new link stay.', () => groups.move(id)).catch(tell)
-  const renew = () =>
-    relink('Free space?', 'The chat is deleted, and the list stays.', async () => {
-      // The store of the render may have closed during the question.
-      const store = await groups.open(id)
-      await Promise.all(['message/', 'chat/'].map((prefix) => store.deleteAll({ prefix }))).finally(() => store.close())
-      show(await groups.renew(id, { discard: true }))
-    }).catch(tell)
+  const move = () => relink(group, 'Remove a member?', 'Only those who get the new link stay.', () => groups.move(id)).catch(tell)
   const leave = async () => {
     if (await ask('Leave the group?', 'This device forgets the group.', 'Leave'))
       await remove((options) => groups.leave(id, options))
@@ -76,7 +85,7 @@ function Members({ groups, group: { id, link, ticket, state, isOwner }, show }) 
       )}
       <div className="row">
         {state !== 'gone' && <button onClick={move}>Remove a member</button>}
-        {state !== 'gone' && isOwner && <button onClick={renew}>Free space</button>}
+        {state !== 'gone' && isOwner && <button onClick={() => renew(groups, group, show)}>Free space</button>}
         <button onClick={leave}>Leave</button>
       </div>
     </section>

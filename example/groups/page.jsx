@@ -13,6 +13,7 @@ import { ask, Form, remove, tell, textOf } from './widgets.jsx'
 function App({ groups }) {
   const [user, setUser] = useStored('user')
   const [shown, show] = useStored('shown')
+  const filled = useFilled(groups)
   const all = useValue(groups.list)
   const group = all.find(({ id }) => id === shown) ?? all[0]
   useEffect(() => {
@@ -55,7 +56,7 @@ function App({ groups }) {
       {group
         ? (
           <Room rooms={groups} name={group.id}>
-            {(store) => <Group groups={groups} group={group} store={store} user={user} show={show} />}
+            {(store) => <Group groups={groups} group={group} percent={filled[group.id]} store={store} user={user} show={show} />}
           </Room>
         )
         : <Welcome title={`Hello, ${user}`} text="Create a group, or open a link that a friend has sent you." />}
@@ -101,6 +102,17 @@ function Welcome({ title, text, children }) {
   )
 }
 
+/** Returns how full each filling group is, in per cent. */
+function useFilled(groups) {
+  const [filled, setFilled] = useState({})
+  useEffect(() => {
+    const note = ({ used, max }, id) => setFilled((all) => ({ ...all, [id]: Math.round(100 * used / max) }))
+    groups.on('filling', note)
+    return () => void groups.off('filling', note)
+  }, [])
+  return filled
+}
+
 function useStored(key) {
   const [value, setValue] = useState(() => localStorage.getItem(key))
   const store = (next) => {
@@ -122,7 +134,7 @@ async function start() {
   localStorage.setItem('key', localStorage.getItem('key') ?? crypto.randomUUID())
   const connect = `/rooms?key=${localStorage.getItem('key')}`
   const options = () => ({ newestFirst: true })
-  const groups = await createGroups({ journal: 'groups', connect, confirmMove, options, parts: { query } })
+  const groups = await createGroups({ journal: 'groups', connect, confirmMove, options, strictLogout: true, parts: { query } })
 
   async function confirmMove(id) {
     const store = await groups.open(id)

@@ -65,11 +65,11 @@ export function attempt(write) {
   }
 }
 
-/** Calls `leave` or `erase`, and asks the user before it discards unsent writes. */
+/** Calls `leave` or `erase`, and asks the user before it destroys a last copy. */
 export async function remove(call) {
   await call({}).catch(async (error) => {
     if (error.code !== 'ERR_UNSENT') throw error
-    if (await ask('Discard unsent changes?', 'Some of your changes are only on this device.', 'Discard'))
+    if (await ask('Destroy the last copy?', sentenceOf(error), 'Destroy'))
       await call({ discard: true })
   }).catch(tell)
 }

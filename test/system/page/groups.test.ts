@@ -2,10 +2,12 @@
  * Tests example/groups in a headless Chromium, with three profiles and a pub that is killed.
  * `npm start` runs a copy of it with the packed package.
  */
+import { createHash } from 'node:crypto'
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
+import { createPub } from '../../../lib/admission/index.js'
 import { createGroups } from '../../../lib/groups/index.js'
 import { records } from '../../../lib/records/index.js'
 import { root, skip as noChromium } from '../../support/chromium.js'
@@ -178,6 +180,9 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   await lists(eve, milk, markup, offline)
   await press(eve, 'Leave')
   await eve.getByRole('dialog').getByRole('button', { name: 'Leave' }).click()
+  await says(eve, 'A group has moved without this device')
+  t.ok(await pictures(eve, 'groups-last-copy'), 'also with the question about a last copy')
+  await press(eve, 'Destroy')
   await says(eve, 'Hello, Eve Brown')
   await eve.goto(newLink.slice(0, -9))
   await says(eve, 'not a whole link')
@@ -249,6 +254,43 @@ test('copies a group when the pub has lost it, and its owner stays away', { skip
   await press(bob, 'Make a copy')
   await bob.getByRole('alert').waitFor({ state: 'detached' })
   await lists(await person(t, 'Eve Brown', await linkOf(bob), []), milk, unsent)
+})
+
+test('warns when deleted items fill a group, and goes on after a renewal', { skip }, async (t) => {
+  const { title, milk, news } = texts
+  const stopped = await createPub({ host: 'pub', journal: join(installed('groups'), 'data') })
+  await stopped.setQuota(createHash('sha256').update('thrifty').digest('hex').slice(0, 32), { bytesMax: 80_000 })
+  await stopped.close()
+  const { url } = await startExample(t, 'groups')
+  const ann = await person(t, 'Ann Smith', url, [])
+  await ann.evaluate(`localStorage.setItem('key', 'thrifty')`)
+  await ann.reload()
+  await enter(ann, 'New group', title)
+  await enter(ann, 'New item', milk)
+  const bob = await person(t, 'Bob Jones', await linkOf(ann), [])
+  const churnUntil = async (text: RegExp): Promise<void> => {
+    for (let i = 0; await bob.getByText(text).count() === 0; i += 1) {
+      if (i === 200) throw new Error(`the page never says ${text}`)
+      await enter(bob, 'New item', 'old cheese')
+      await press(bob, 'Delete old cheese')
+    }
+  }
+  await churnUntil(/This group is \d+ % full/)
+  await says(ann, /This group is \d+ % full/)
+  t.ok(await pictures(ann, 'groups-filling'), 'the page fits 360 px')
+  await churnUntil(/This group is full/)
+  await bob.getByRole('button', { name: 'Continue in a copy' }).waitFor()
+
+  await press(ann, 'Free space now')
+  await press(ann, 'Make a new link')
+  await press(ann, 'OK')
+  await ann.getByRole('alert').waitFor({ state: 'detached' })
+  await bob.goto(await linkOf(ann))
+  await bob.getByRole('alert').waitFor({ state: 'detached' })
+  await enter(bob, 'New item', news)
+  await ann.getByRole('checkbox', { name: news }).waitFor()
+  await bob.getByRole('checkbox', { name: milk }).waitFor()
+  await picture(ann, 'groups-renewed')
 })
 
 /** Starts today's example with the data and the port of an old one that has stopped. */
