@@ -24,8 +24,8 @@ test('keeps about 5 kB at the pub when one member has edited a row twice, and an
   const bob = await world.member('bob', link)
   const anns = records(await ann.groups.open(id), 'card/')
   const bobs = records(await bob.groups.open(id), 'card/')
-  const atPub = await world.pub.rooms.open(id)
-  const before = atPub.statistics().bytes
+  const { rooms } = world.pub
+  const before = rooms.statistics().bytes
   const count = 20
   for (let i = 0; i < count; i += 1) {
     const row = anns.insert({ title: `Call the plumber about tap ${i}`, column: 'to do' })
@@ -36,7 +36,7 @@ test('keeps about 5 kB at the pub when one member has edited a row twice, and an
     anns.delete(row)
   }
   await world.sleep(5_000)
-  t.equal(Math.round((atPub.statistics().bytes - before) / count / 1_000), 5)
+  t.equal(Math.round((rooms.statistics().bytes - before) / count / 1_000), 5)
 }))
 
 for (const call of ['copy', 'renew'] as const) {
