@@ -469,6 +469,18 @@ export const stories = {
     same(record(clock, pub).map(({ q }) => q.length), [32, 32])
   },
 
+  'hands on one signature for 32 changes when their author started for each'(clock = new Clock()): void {
+    const [writer, pub] = [new Machine(clock, ann), new Machine(clock, bob)]
+    for (let i = 0; i < 96; i += 1) {
+      writer.restart().register(`${ann.id}/post/${i}`).write(i)
+      meet(clock, writer.host, pub.host, 200)
+      // A database gives its entries in another order than they were written in.
+      if (i % 20 === 0) pub.restore(new Map([...pub.backup()].reverse()))
+    }
+    const sent = record(clock, pub.host)
+    same([new Set(sent.map(({ z }) => String(z))).size, sent.flatMap(({ q }) => q).length], [3, 96])
+  },
+
   'stays coherent when a peer brings bad changes of a third identity'(clock = new Clock()): void {
     const b = hostOf(clock, bob, { expect: [`${carl.id}/hand`] })
     const hand = new Hand(clock, b, carl).send(counter(2, 'n'), { ...counter(3, 'm'), c: [2] }).claim({ [evil]: 3 })
