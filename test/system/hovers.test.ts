@@ -9,6 +9,7 @@ import ts from 'typescript-5'
 import { manifest, root } from '../docs/pages.js'
 import { profileOf } from '../support/browser.js'
 import { holds, skip as withoutBrowser } from '../support/chromium.js'
+import { eventually } from '../support/deadline.js'
 import { lack } from '../support/lack.js'
 import { freePort } from '../support/loopback.js'
 import { openToday } from '../support/released.js'
@@ -63,6 +64,8 @@ async function printedInPage(t: Test, example: string): Promise<string[]> {
   page.on('console', (line) => line.type() === 'log' && lines.push(line.text())).on('pageerror', (error) => t.error(error))
   await page.goto(`${front.url}/page`)
   await holds(page, 'globalThis.isDone')
+  // A listener may print after the end of the module.
+  await eventually(() => lines.length >= example.split('// prints:').length - 1)
   return lines
 }
 

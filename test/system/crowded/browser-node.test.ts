@@ -41,7 +41,7 @@ async function installed(): Promise<
   const docs = ['browsers', 'whole-store'].map((page) =>
     readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8')
   ).join('\n')
-  const [counter = '', , chat = '', , parts = '', kept = '', worker = '', tab = '', timed = ''] = [
+  const [counter = '', , chat = '', , parts = '', , worker = '', tab = '', timed = ''] = [
     ...docs.matchAll(/^```js\n(.*?)^```$/gms)
   ].map(([, code]) => code)
   const [, vueHook = ''] =
@@ -57,6 +57,10 @@ async function installed(): Promise<
   const made = `import { createNode } from 'pull-gossip/browser'
     const node = createNode({ connect: '/gossip' })
     ${button}`
+  const kept = `import { createNode, openJournal } from 'pull-gossip/browser'
+    const journal = await openJournal('calls').catch(() => undefined)
+    const node = createNode({ journal, connect: '/gossip' })
+    `
   const late = `import { register } from 'pull-gossip/kinds'
     ${timed.replace('{ connect', '{ kinds: [register], connect')}
     const title = node.store.use(register, 'title')
