@@ -1,0 +1,186 @@
+/**
+ * Implements `followGraph()`: follows and blocks that live in the signed store itself.
+ *
+ * This file has the public calls, and what outlives a store. reach.ts has the stored names and the walk,
+ * graph-signing.ts the rule for dropping, and steering.ts runs both on one store.
+ */
+import { GossipError, misuse, wrongOption } from '../base/errors.js'
+import { isCount } from '../base/limits.js'
+import { call, check, checkOptions, whole, type Rule } from '../base/option-rules.js'
+import { warn } from '../base/warn.js'
+import type { Core } from '../host/core/core.js'
+import type { Cryptography } from '../protocol/signed/cryptography.js'
+import { isIdentity, type Identity } from '../protocol/signed/identity.js'
+import { GraphSigned } from './graph-signed.js'
+import type { GraphSigning } from './graph-signing.js'
+import type { Bounds, Distances } from './reach.js'
+import type { Signed } from './signed.js'
+import { Steering, type FollowWarning } from './steering.js'
+
+/** The options of `followGraph`. */
+export type FollowGraphOptions = {
+  /** 1 for friends, 2 also for their friends, and so on. Default: 1. */
+  hops?: number | undefined
+  /** The most identities in reach beyond the first hop. Default: 500. */
+  reachMax?: number | undefined
+  /** Called when a limit keeps posts from arriving. Default: a warning on the console. */
+  onWarning?: ((warning: FollowWarning) => void) | undefined
+}
+
+const count: Rule = ['a whole number', isCount]
+
+/**
+ * Creates a follow graph, for the option `follow` of `signed`. It serves one open store at a time,
+ * and outlives it.
+ *
+ * @throws GossipError `ERR_OPTION`
+ * @example
+ * ```ts
+ * import { createStore } from 'pull-gossip'
+ * import { createKeys, followGraph, signed } from 'pull-gossip/signed'
+ *
+ * const [keys, friend] = [await createKeys(), await createKeys()]
+ * const graph = followGraph({ hops: 2 })
+ * const store = createStore({ net: 'my app', signed: await signed({ keys, follow: graph }) })
+ * graph.follow(friend.id)
+ * console.log(graph.value.get(friend.id)) // prints: 1
+ * await store.close()
+ * ```
+ */
+export function followGraph(options: FollowGraphOptions = {}): FollowGraph {
+  checkOptions(options, { hops: whole, reachMax: count, onWarning: call }, 'followGraph')
+  const { hops = 1, reachMax = 500, onWarning = ({ message }) => warn(message) } = options
+  return new FollowGraph({ hops, reachMax }, onWarning)
+}
+
+/** An identity's follows and blocks, and the identities in its reach. Create it with `followGraph`. */
+export class FollowGraph {
+  /** The value before the first store has loaded. */
+  readonly initial: ReadonlyMap<Identity, number> = new Map()
+  /** Resolves once the first store has loaded, so that `value` shows its stored lists. */
+  readonly ready: Promise<void>
+  private resolveReady = (): void => {}
+  /** Null while no store is open. */
+  private steering: Steering | null = null
+  /** The distances that `shown` was last compared with, and those that listeners have heard of. */
+  private compared = this.initial
+  private told = this.initial
+  private shown = this.initial
+  private readonly listeners = new Set<{ listener: () => void }>()
+
+  /** @internal */
+  constructor(
+    /** @internal */
+    readonly bounds: Bounds,
+    private readonly onWarning: (warning: FollowWarning) => void
+  ) {
+    this.ready = new Promise((resolve) => this.resolveReady = resolve)
+  }
+
+  /**
+   * The hops to each identity in reach: 0 for the own one, and -1 for those that it blocks. It is the
+   * same Map until it changes, and stays while no store is open.
+   */
+  get value(): ReadonlyMap<Identity, number> {
+    const distances = this.steering?.reach.distances ?? this.compared
+    if (distances !== this.compared && !areEqual(distances, this.shown)) this.shown = distances
+    this.compared = distances
+    return this.shown
+  }
+
+  /** Adds a listener for changes of `value`, and returns a function that removes it. It needs no `this`. */
+  readonly subscribe = (listener: () => void): () => void => {
+    const subscription = { listener }
+    check('a listener', call, listener ?? null)
+    this.listeners.add(subscription)
+    return () => void this.listeners.delete(subscription)
+  }
+
+  /**
+   * Follows an identity, on all devices. Returns whether that is new.
+   *
+   * @throws GossipError `ERR_OPTION` for an invalid, a blocked or the own identity; `ERR_CLOSED` while
+   * no store is open; `ERR_FULL`, `ERR_DISK`.
+   */
+  follow(identity: string): boolean {
+    return this.open.follow(identityFrom(identity))
+  }
+
+  /** Ends a follow, and returns whether there was one. The identity's cells stay stored. Throws like `follow`. */
+  unfollow(identity: string): boolean {
+    return this.open.unfollow(identityFrom(identity))
+  }
+
+  /** Unfollows an identity, keeps it out of reach, and drops its cells. Returns whether that is new. Throws like `follow`. */
+  block(identity: string): boolean {
+    return this.open.block(identityFrom(identity))
+  }
+
+  /** Ends a block, and returns whether there was one. Throws like `follow`. */
+  unblock(identity: string): boolean {
+    return this.open.unblock(identityFrom(identity))
+  }
+
+  /** The bytes of each identity that is stored, but out of reach. Empty while no store is open. */
+  strays(): Map<Identity, number> {
+    return this.steering?.strays() ?? new Map()
+  }
+
+  /**
+   * Drops the cells of all strays from this device, and returns their identities. No other copy may exist.
+   *
+   * @throws GossipError `ERR_CLOSED` while no store is open.
+   */
+  prune(): Identity[] {
+    return this.open.prune()
+  }
+
+  /** @internal */
+  signedFor(identity: Identity, cryptography: Cryptography, device: string | undefined): Signed {
+    return new GraphSigned(identity, cryptography, device, this)
+  }
+
+  /** @internal */
+  checkUnused(): void {
+    if (this.steering !== null) throw misuse('the follow graph already serves an open store: call followGraph() for each store')
+  }
+
+  /** @internal */
+  attach(core: Core, signing: GraphSigning): void {
+    this.steering = new Steering(core, signing, this.bounds, {
+      change: () => this.tell(core),
+      warn: (warning) => core.call(() => this.onWarning(warning)),
+      close: () => this.detach(core)
+    })
+    this.resolveReady()
+  }
+
+  private detach(core: Core): void {
+    const isChanged = this.value !== this.told
+    this.steering = null
+    if (isChanged) this.tell(core)
+  }
+
+  private tell(core: Core): void {
+    const { value, listeners } = this
+    if (value === this.told) return
+    this.told = value
+    for (const one of [...listeners]) if (listeners.has(one)) core.call(one.listener)
+  }
+
+  private get open(): Steering {
+    if (this.steering !== null) return this.steering
+    throw new GossipError('ERR_CLOSED', 'the follow graph has no open store; nothing was changed. Call it once its store has loaded.')
+  }
+}
+
+/** People paste identities, often with white space around them. */
+function identityFrom(given: unknown): Identity {
+  const identity = typeof given === 'string' ? given.trim() : given
+  if (isIdentity(identity)) return identity
+  throw wrongOption('the identity', 'an identity such as "@…=.ed25519"', given)
+}
+
+function areEqual(a: Distances, b: Distances): boolean {
+  return a.size === b.size && [...a].every(([identity, distance]) => b.get(identity) === distance)
+}

@@ -1,0 +1,147 @@
+/**
+ * Makes a signed store follow the identities in reach, and holds the rule for dropping the others.
+ *
+ * A *stray* is an identity with stored cells that is out of reach. The rule: **a host drops an
+ * identity's cells only if its own identity blocks it, or at `prune`**. Until then a stray rests.
+ *
+ * 1. `dropAll` is the only place that drops an identity. It asks the stored blocks at that moment,
+ *    and never a walk, a peer or a clock. So a list that is late, half arrived or wrong costs nothing.
+ * 2. The host follows exactly the identities in reach of the last applied walk.
+ * 3. To peers, a stray looks dropped: no session fetches, sends or lists its cells. A peer lists only
+ *    what this host follows, so a session could not know which of them the peer lacks.
+ * 4. When an identity leaves or enters the reach, each session forgets what its peer has said of it.
+ *    Otherwise a later claim would cover changes that this host has ignored meanwhile.
+ * 5. When a stray returns, both ends of each session send all that they have of it.
+ * 6. A load walks the stored lists before it drops the blocked, and before any session begins.
+ *
+ * The price is space: strays count toward the store's limits until `prune` (steering.ts warns).
+ * To drop what a peer holds would mean believing that peer, which may lie, or have no journal.
+ */
+import { atOnce, type Work } from '../base/slices.js'
+import type { Author } from '../protocol/log/author.js'
+import type { Name } from '../protocol/log/names.js'
+import type { Replica } from '../protocol/replica/replica.js'
+import { FollowExchange } from '../protocol/signed/follows.js'
+import { identityIn, ownerOf, type Identity } from '../protocol/signed/identity.js'
+import { Signing, type SigningOptions } from '../protocol/signed/signing.js'
+import type { Summaries } from '../protocol/signed/summaries.js'
+import type { Session } from '../protocol/sync/session.js'
+import { Lists, type Bounds, type Reach } from './reach.js'
+
+export class GraphSigning extends Signing {
+  readonly lists: Lists
+  /** The identity that `prune` is dropping. */
+  #pruned: Identity | null = null
+  #isWalkDue = false
+  #loaded: Reach | null = null
+
+  constructor(replica: Replica, options: SigningOptions, bounds: Bounds) {
+    super(replica, options)
+    this.lists = new Lists(replica, options.identity, bounds)
+  }
+
+  /** Whether a list has changed since the last applied walk. Peers are then `unclaimed`. */
+  get isWalkDue(): boolean {
+    return this.#isWalkDue
+  }
+
+  setWalkDue(isDue: boolean): void {
+    if (isDue === this.#isWalkDue) return
+    this.#isWalkDue = isDue
+    for (const session of [...this.replica.sessions]) session.review()
+  }
+
+  override *loadFollows(): Work {
+    this.#loaded = yield* this.lists.walk()
+    this.#setFollows(this.#loaded)
+  }
+
+  /** Returns the reach at the start. Call it once, after the load. */
+  takeLoaded(): Reach {
+    const reach = this.#loaded ?? atOnce(this.lists.walk())
+    this.#loaded = null
+    return reach
+  }
+
+  /** Follows the identities in reach and no others, and drops the blocked ones. */
+  apply(reach: Reach): void {
+    const changed = this.#setFollows(reach)
+    const stored = changed.filter((identity) => this.hasCells(identity))
+    this.forgetAtSessions(changed)
+    for (const identity of changed) this.refollow(identity)
+    for (const [identity, distance] of reach.distances) if (distance < 0 && this.hasCells(identity)) this.dropAll(identity)
+    this.#report(stored)
+  }
+
+  /** Drops an identity that has just been blocked, without waiting for a walk. */
+  block(identity: Identity): void {
+    if (this.options.follows.set(identity, false)) this.forgetAtSessions([identity])
+    this.refollow(identity)
+  }
+
+  /** Drops an identity that the caller has found to be out of reach. */
+  prune(identity: Identity): void {
+    this.#pruned = identity
+    this.block(identity)
+    this.#pruned = null
+  }
+
+  hasCells(identity: Identity): boolean {
+    return this.shares.livesOf(identity).some(({ series }) => series.size > 0)
+  }
+
+  protected override dropAll(identity: Identity): void {
+    if (this.canDrop(identity)) super.dropAll(identity)
+  }
+
+  protected override exchangeOf(session: Session, summaries: Summaries): FollowExchange {
+    return new GraphExchange(session, this.options.follows, summaries)
+  }
+
+  private canDrop(identity: Identity): boolean {
+    return identity === this.#pruned || this.lists.isBlocked(identity) || !this.hasCells(identity)
+  }
+
+  private forgetAtSessions(changed: readonly Identity[]): void {
+    const all = new Set(changed)
+    for (const { peer } of all.size === 0 ? [] : this.replica.sessions) peer?.refollow((id) => all.has(identityIn(id)))
+  }
+
+  /** Returns the identities that are now followed, or no longer. */
+  #setFollows({ distances }: Reach): Identity[] {
+    const { follows } = this.options
+    const isNear = (identity: Identity): boolean => (distances.get(identity) ?? -1) >= 0
+    const changed = [...new Set([...follows.exceptions, ...distances.keys()])].filter((one) => follows.has(one) !== isNear(one))
+    for (const identity of changed) follows.set(identity, isNear(identity))
+    return changed
+  }
+
+  /** Tells the listeners of `by` that these identities show again, or no longer. */
+  #report(identities: readonly Identity[]): void {
+    const names = new Map<number, Name>()
+    for (const author of identities.flatMap((identity) => this.shares.livesOf(identity))) {
+      author.series.after(0, ({ name }) => {
+        if (ownerOf(name.text) === null) names.set(name.id, name)
+        return true
+      })
+    }
+    for (const name of names.values()) if (name.isHeld) this.replica.listener.expire(name)
+  }
+}
+
+/** Keeps strays out of a session. */
+export class GraphExchange extends FollowExchange {
+  override get hasNews(): boolean {
+    return super.hasNews || (this.session.replica.signing as GraphSigning).isWalkDue
+  }
+
+  override has(author: Author): boolean {
+    return super.has(author) && this.ours.has(identityIn(author.id))
+  }
+
+  override note(identity: Identity): void {
+    const lives = this.session.replica.signing?.shares.livesOf(identity) ?? []
+    for (const author of this.isKnown ? lives : []) if (this.has(author)) this.serve(author)
+    super.note(identity)
+  }
+}

@@ -1,0 +1,241 @@
+/**
+ * Runs a follow graph on one store: walks after each change of a list, writes the own lists, and warns.
+ *
+ * A walk runs in slices, and lists may change meanwhile. Its result is applied all the same, and another
+ * walk follows. That is safe, because a walk drops nothing (graph-signing.ts).
+ */
+import { closedError, GossipError, misuse } from '../base/errors.js'
+import { atOnce, type Slicer, type Work } from '../base/slices.js'
+import { slicerIn } from '../base/turns.js'
+import type { Core } from '../host/core/core.js'
+import type { PeerEvents } from '../host/core/events.js'
+import { hiddenIdentitiesOf } from '../host/core/hidden-identities.js'
+import { watchNames } from '../host/core/watch-names.js'
+import { BasicStore } from '../host/store/basic-store.js'
+import type { Elements } from '../host/store/handles/set.js'
+import type { Identity } from '../protocol/signed/identity.js'
+import type { GraphSigning } from './graph-signing.js'
+import { blocksName, friendsName, type Bounds, type Reach } from './reach.js'
+
+/** A limit keeps posts of somebody in reach from arriving. */
+export type FollowWarning = {
+  /** `'full'` stands for `bytesMax`, `cellsMax` and `authorsMax`. */
+  limit: 'reachMax' | 'followsMax' | 'full'
+  /** A sentence with the remedies. */
+  message: string
+}
+
+export type SteeringListener = { change(): void; warn(warning: FollowWarning): void; close(): void }
+
+/** A walk waits this long for further changes of peers. */
+const pauseMsMin = 50
+
+/** After a long walk, the pause is longer: walks take about a tenth of the time at most. */
+const pauseMsPerStep = 0.01
+
+export class Steering {
+  readonly #slicer: Slicer
+  /** Rises at each change of a list that the reach may depend on. */
+  #version = 0
+  /** The latest walk, with the version at which it began. */
+  #found: { reach: Reach; version: number }
+  /** Stands for the review that runs or waits; null if there is none. A later one takes its place. */
+  #review: object | null = null
+  #pauseMs = pauseMsMin
+  /** Has the handles for writes; null until the first. */
+  #store: BasicStore | null = null
+  #isFrozen = false
+  /** Whether a change was refused for lack of space, and nothing was dropped since. */
+  #isFull = false
+  /** What the last warnings said, so that none repeats. */
+  #warned: { cutBy: Reach['cutBy']; full: 'withStrays' | 'withoutStrays' | null } = { cutBy: null, full: null }
+
+  constructor(
+    private readonly core: Core,
+    private readonly signing: GraphSigning,
+    private readonly bounds: Bounds,
+    private readonly listener: SteeringListener
+  ) {
+    this.#slicer = slicerIn(core.time)
+    this.#found = { reach: signing.takeLoaded(), version: 0 }
+    this.#hideStrays()
+    watchNames(core, (kind, text) => {
+      if (kind === 'set' && signing.lists.note(text)) this.#noteChange()
+    })
+    core.attach({
+      notify: (event, ...args) => {
+        if (event === 'refused') this.#noteRefusal(...args as PeerEvents['refused'])
+      },
+      freeze: () => void (this.#isFrozen = true),
+      close: () => listener.close()
+    })
+    // The store's constructor has not returned yet.
+    core.time.soon(() => this.#publish())
+  }
+
+  /** The reach by the lists as they are now. The store may follow it only a moment later. */
+  get reach(): Reach {
+    const version = this.#version
+    if (this.#found.version < version) this.#found = { reach: atOnce(this.signing.lists.walk()), version }
+    return this.#found.reach
+  }
+
+  follow(identity: Identity): boolean {
+    const { followsMax } = this.core.limits
+    const friends = this.#ownSet(friendsName, identity)
+    if (this.signing.lists.isBlocked(identity)) throw misuse(`${identity} is blocked: unblock it first`)
+    if (!friends.has(identity) && friends.size + 1 >= followsMax) {
+      const remedy = 'Unfollow somebody, or raise that limit at every host.'
+      throw new GossipError('ERR_FULL', `this identity follows followsMax ${followsMax}; nothing was changed. ${remedy}`)
+    }
+    return this.#finishWrite(friends.add(identity))
+  }
+
+  unfollow(identity: Identity): boolean {
+    return this.#finishWrite(this.#ownSet(friendsName, identity).delete(identity))
+  }
+
+  /** Only the add can be refused for lack of space, so it comes first. */
+  block(identity: Identity): boolean {
+    const friends = this.#ownSet(friendsName, identity)
+    const isNew = this.#ownSet(blocksName, identity).add(identity)
+    friends.delete(identity)
+    this.signing.block(identity)
+    this.#noteSpace()
+    return this.#finishWrite(isNew)
+  }
+
+  unblock(identity: Identity): boolean {
+    return this.#finishWrite(this.#ownSet(blocksName, identity).delete(identity))
+  }
+
+  strays(): Map<Identity, number> {
+    const { distances } = this.reach
+    const uses = this.signing.shares.uses().filter(([identity, { bytes }]) => bytes > 0 && !distances.has(identity))
+    return new Map(uses.map(([identity, { bytes, sealBytes }]) => [identity, bytes + sealBytes]))
+  }
+
+  prune(): Identity[] {
+    const pruned: Identity[] = []
+    this.#checkOpen()
+    for (const identity of this.strays().keys()) {
+      // A listener of an earlier drop may have followed somebody, or closed the store.
+      if (this.core.isClosed || this.reach.distances.has(identity)) continue
+      this.signing.prune(identity)
+      pruned.push(identity)
+    }
+    if (pruned.length === 0) return pruned
+    this.#noteSpace()
+    this.#startReview()
+    return pruned
+  }
+
+  #checkOpen(): void {
+    if (this.#isFrozen || this.core.isClosed) throw closedError(this.core.host, 'nothing was changed')
+  }
+
+  #ownSet(nameOf: (owner: Identity) => string, element: Identity): Elements {
+    const { core, signing: { identity } } = this
+    if (element === identity) throw misuse('a host always follows its own identity')
+    this.#checkOpen()
+    this.#store ??= new BasicStore({ gossip: core }, () => core)
+    return this.#store.set(nameOf(identity), { expire: 'never' })
+  }
+
+  /** The first slice runs before the call returns, and that is the whole walk of most graphs. */
+  #finishWrite(hasChanged: boolean): boolean {
+    if (hasChanged) this.#startReview()
+    return hasChanged
+  }
+
+  #noteChange(): void {
+    this.#version += 1
+    if (this.#review === null) this.#reviewLater()
+    this.signing.setWalkDue(true)
+  }
+
+  #reviewLater(): void {
+    const review = this.#review = {}
+    this.core.time.after(this.#pauseMs, () => review === this.#review && this.#startReview(), true)
+  }
+
+  #startReview(): void {
+    const review = this.#review = {}
+    this.#slicer.run(this.#walkAndApply(review)).catch((error: unknown) => this.core.reportError(error))
+  }
+
+  *#walkAndApply(review: object): Work {
+    const version = this.#version
+    const walk = this.signing.lists.walk()
+    let steps = 0
+    while (review === this.#review && !this.core.isClosed) {
+      if (this.#found.version >= version) return this.#apply(steps)
+      const next = walk.next()
+      if (next.done === true) this.#found = { reach: next.value, version }
+      else {
+        steps += next.value
+        yield next.value
+      }
+    }
+  }
+
+  #apply(steps: number): void {
+    const { reach, version } = this.#found
+    this.#pauseMs = Math.max(pauseMsMin, steps * pauseMsPerStep)
+    this.#review = null
+    if (version < this.#version) this.#reviewLater()
+    this.signing.lists.keepFor(reach)
+    this.#hideStrays()
+    this.signing.apply(reach)
+    this.#publish()
+    this.signing.setWalkDue(version < this.#version)
+  }
+
+  #hideStrays(): void {
+    const { distances } = this.#found.reach
+    hiddenIdentitiesOf(this.core).replace(this.signing.shares.identities().filter((identity) => !distances.has(identity)))
+  }
+
+  #publish(): void {
+    if (this.core.isClosed) return
+    this.listener.change()
+    this.#warnOfCut()
+    this.#warnOfSpace()
+  }
+
+  #noteRefusal({ code, by }: PeerEvents['refused'][0]): void {
+    if (by !== 'us' || (code !== 'room' && code !== 'authors') || this.#isFull) return
+    this.#isFull = true
+    // A session is in the middle of a frame, and the application may want to prune.
+    this.core.time.soon(() => this.#publish())
+  }
+
+  #noteSpace(): void {
+    this.#isFull = false
+    this.#warned.full = null
+  }
+
+  #warnOfCut(): void {
+    const { cutBy: limit } = this.#found.reach
+    if (limit === this.#warned.cutBy) return
+    this.#warned.cutBy = limit
+    if (limit === null) return
+    const { hops, reachMax } = this.bounds
+    const max = limit === 'reachMax' ? reachMax : this.core.limits.followsMax
+    const problem = `more identities are within ${hops} hops than ${limit} ${max} allows, so some are left out`
+    this.listener.warn({ limit, message: `${problem}. Raise that limit${limit === 'reachMax' ? '' : ' at every host'}, or lower hops.` })
+  }
+
+  #warnOfSpace(): void {
+    if (!this.#isFull) return
+    const strays = [...this.strays().values()]
+    const full = strays.length > 0 ? 'withStrays' : 'withoutStrays'
+    if (full === this.#warned.full) return
+    this.#warned.full = full
+    const bytes = strays.reduce((sum, one) => sum + one, 0)
+    const remedy = strays.length > 0
+      ? `Identities out of reach (${strays.length}) take ${bytes} of its ${this.core.statistics().bytes} bytes: prune() drops them.`
+      : 'All identities in it are in reach: block one that shares() shows as large, or raise the limits.'
+    this.listener.warn({ limit: 'full', message: `the store is full, and refuses changes of others. ${remedy}` })
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * Tests the calls of a follow graph, and its life across stores.
+ */
+import test from 'tape'
+import { createStore, link, type Store } from '../../../index.js'
+import { createStore as createPageStore } from '../../../lib/node/browser/index.js'
+import { records } from '../../../lib/records/index.js'
+import { createRooms } from '../../../lib/rooms/index.js'
+import { followGraph, signed, type FollowGraph } from '../../../lib/signed/index.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { Shelf } from '../../../lib/sim/journal.js'
+import { realTime } from '../../../lib/base/time.js'
+import { until } from '../../support/deadline.js'
+import { scratch } from '../../support/scratch.js'
+import { join } from '../../support/stores.js'
+import { thrown } from '../../support/thrown.js'
+import { ann, bob, carl, net, type Person } from '../hosts.js'
+
+async function storeOf({ keys }: Person, follow: FollowGraph | [], shelf?: Shelf): Promise<Store> {
+  return createStore({ signed: await signed({ keys, follow }), net, journal: shelf?.open(realTime) })
+}
+
+test('refuses wrong options', (t) => {
+  const wrong = [{ hops: 0 }, { hops: '2' }, { reachMax: -1 }, { onWarning: true }, { hop: 2 }]
+  for (const options of wrong) t.equal(thrown(() => followGraph(options as object)), 'ERR_OPTION', JSON.stringify(options))
+  t.end()
+})
+
+test('takes a pasted identity, and publishes no invalid or own one', async (t) => {
+  const graph = followGraph()
+  const store = await storeOf(ann, graph)
+  for (const call of ['follow', 'unfollow', 'block', 'unblock'] as const) {
+    const codes = ['text', bob.id.slice(1), ann.id, null].map((one) => thrown(() => graph[call](one as string)))
+    t.deepEqual([...new Set(codes)], ['ERR_OPTION'], call)
+  }
+  t.deepEqual(store.names(), [])
+  t.deepEqual([graph.follow(` ${bob.id}\r\n`), graph.follow(bob.id), graph.value.get(bob.id)], [true, false, 1])
+  t.deepEqual([graph.block(bob.id), graph.unblock(bob.id), graph.unfollow(bob.id)], [true, true, false])
+  await store.close()
+})
+
+test('refuses follow and block of signed, a mesh, and a second open store', async (t) => {
+  const graph = followGraph()
+  const [me, other] = [await signed({ keys: ann.keys, follow: graph }), await signed({ keys: ann.keys, follow: graph })]
+  t.equal(thrown(() => createStore({ signed: me, net, expect: 'all' })), 'ERR_OPTION')
+  const store = createStore({ signed: me, net })
+  const calls = [() => me.follow(bob.id), () => me.block(bob.id), () => createStore({ signed: other, net })]
+  t.deepEqual(calls.map(thrown), ['ERR_OPTION', 'ERR_OPTION', 'ERR_OPTION'])
+  await store.close()
+})
+
+test('works in a page that has not listed the kind set', async (t) => {
+  const graph = followGraph()
+  const store = createPageStore({ signed: await signed({ keys: ann.keys, follow: graph }), net })
+  graph.follow(bob.id)
+  t.equal(graph.value.get(bob.id), 1)
+  await store.close()
+})
+
+test('keeps its value and its subscribers from one store to the next', async (t) => {
+  const [graph, shelf] = [followGraph(), new Shelf(new Chance(1))]
+  const { subscribe } = graph
+  const sizes: number[] = []
+  subscribe(() => sizes.push(graph.value.size))
+  t.deepEqual([graph.value, thrown(() => graph.follow(bob.id)), thrown(() => graph.prune())], [new Map(), 'ERR_CLOSED', 'ERR_CLOSED'])
+  const first = await storeOf(ann, graph, shelf)
+  await graph.ready
+  await until(() => sizes.length === 1)
+  graph.follow(bob.id)
+  const { value } = graph
+  await first.close()
+  t.deepEqual([graph.value === value, thrown(() => graph.follow(carl.id))], [true, 'ERR_CLOSED'])
+  const second = await storeOf(ann, graph, shelf)
+  t.equal(graph.value, value)
+  graph.follow(carl.id)
+  t.deepEqual(sizes, [1, 2, 3])
+  await second.close()
+})
+
+test('reports the error of a subscriber, and lets another one write', async (t) => {
+  const graph = followGraph()
+  const store = await storeOf(ann, graph)
+  const errors: unknown[] = []
+  store.on('error', (error) => errors.push(error))
+  const stop = graph.subscribe(() => {
+    stop()
+    throw new Error('of a subscriber')
+  })
+  graph.subscribe(() => graph.follow(carl.id))
+  graph.follow(bob.id)
+  t.deepEqual([errors.map(String), graph.value.get(carl.id)], [['Error: of a subscriber'], 1])
+  await store.close()
+})
+
+test('steers a room that nobody opens, also after a review and a restart', async (t) => {
+  const [phone, laptop, journal] = [followGraph(), followGraph(), scratch(t)]
+  const pub = await createRooms({ host: 'pub', options: async () => ({ signed: await signed({ keys: carl.keys, follow: 'all' }), net }) })
+  const hub = await pub.open('feed')
+  const stores = [await storeOf(ann, phone), await storeOf(bob, [])]
+  for (const store of stores) link(store, hub)
+  records(stores[1] as Store, 'post/').insert({ text: 'hello' })
+  for (const [call, distance, count] of [['follow', 1, 1], ['unfollow', undefined, 0], ['block', -1, 0]] as const) {
+    const options = async () => ({ signed: await signed({ keys: ann.keys, follow: laptop }), net })
+    const rooms = await createRooms({ host: 'laptop', journal, options })
+    if (!rooms.has('feed')) await (await rooms.open('feed')).close()
+    join(pub.createStream({ allow: () => true }), rooms.createStream({ want: true }))
+    rooms.review()
+    phone[call](bob.id)
+    await until(() => laptop.value.get(bob.id) === distance)
+    const posts = records(await rooms.open('feed'), 'post/')
+    await until(() => posts.value.length === count)
+    t.deepEqual([...laptop.strays().keys()], call === 'unfollow' ? [bob.id] : [], call)
+    await rooms.close()
+  }
+  await Promise.all([...stores, pub].map((one) => one.close()))
+})
