@@ -123,7 +123,7 @@ export class FollowGraph {
 
   /** The bytes of each identity that is stored, but out of reach. Empty while no store is open. */
   strays(): Map<Identity, number> {
-    return this.steering?.strays() ?? new Map()
+    return this.steering?.strays() ?? new Map<Identity, number>()
   }
 
   /**
@@ -170,7 +170,10 @@ export class FollowGraph {
 
   private get open(): Steering {
     if (this.steering !== null) return this.steering
-    throw new GossipError('ERR_CLOSED', 'the follow graph has no open store; nothing was changed. Call it once its store has loaded.')
+    throw new GossipError(
+      'ERR_CLOSED',
+      'the follow graph has no open store; nothing was changed. Call it once its store has loaded.'
+    )
   }
 }
 

@@ -223,7 +223,10 @@ export class Steering {
     const { hops, reachMax } = this.bounds
     const max = limit === 'reachMax' ? reachMax : this.core.limits.followsMax
     const problem = `more identities are within ${hops} hops than ${limit} ${max} allows, so some are left out`
-    this.listener.warn({ limit, message: `${problem}. Raise that limit${limit === 'reachMax' ? '' : ' at every host'}, or lower hops.` })
+    this.listener.warn({
+      limit,
+      message: `${problem}. Raise that limit${limit === 'reachMax' ? '' : ' at every host'}, or lower hops.`
+    })
   }
 
   #warnOfSpace(): void {

@@ -10,7 +10,7 @@ import { warn } from '../../base/warn.js'
 import type { Store } from '../../host/store/store.js'
 import type { Identity } from '../../protocol/signed/identity.js'
 import { readKeys } from '../../signed/keys.js'
-import { signed, type Signed } from '../../signed/signed.js'
+import { signed, type Signed, type SignedOptions } from '../../signed/signed.js'
 import type { Problem } from './connection.js'
 import { Connections } from './connections.js'
 import { FollowGraph, stallMs } from './follow-graph.js'
@@ -58,13 +58,16 @@ export class Instance {
     const { identity } = await readKeys(keys)
     const followed = isObject(follow) && 'hops' in follow ? this.#followedBy(identity, follow.hops) : null
     const { friends } = peer
+    if (friends !== undefined && isObject(follow) && 'signedFor' in follow) {
+      throw misuse('a follow graph and ssb-friends would disagree about blocks: use follow: { hops }, or leave out ssb-friends')
+    }
     const needsGraph = friends !== undefined && (followed !== null || friends.graphStream !== undefined)
     const loading = needsGraph ? this.#load(friends, followed) : null
     loading?.catch(ignore)
     // The store must start with the whole list, because it drops all other identities from its journal.
     if (followed !== null) await loading
     const first = followed?.list
-    const me = await signed({ keys, device, follow: first ?? follow as Iterable<Identity> | 'all' })
+    const me = await signed({ keys, device, follow: first ?? follow as SignedOptions['follow'] })
     const store = this.#store = await openStore(me, config, more)
     const { core } = store
     core.attach({ close: () => this.#stop() })

@@ -4,13 +4,14 @@
 import type { StoreOptions } from '../../host/store/options.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
 import type { Identity } from '../../protocol/signed/identity.js'
+import type { FollowGraph } from '../../signed/follow-graph.js'
 
 /** The options of `gossip`: those of a store, and these. */
 export type PluginOptions = Omit<StoreOptions, 'host' | 'signed' | 'group' | 'net' | 'journal'> & {
   /** A name that only this store of your application has. */
   net: string
-  /** Whose changes the peer keeps. `{ hops: 2 }` asks ssb-friends for friends and their friends. */
-  follow: Iterable<Identity> | 'all' | { hops: number }
+  /** Whose changes the peer keeps. `{ hops: 2 }` asks ssb-friends for friends and their friends. A follow graph replaces that plugin. */
+  follow: Iterable<Identity> | 'all' | { hops: number } | FollowGraph
   /** Tells the hosts of one identity apart. Default: the journal's, or a random one. */
   device?: string | undefined
   /** A folder, or an open journal. Default: the store is in memory only. */

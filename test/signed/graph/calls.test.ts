@@ -11,8 +11,7 @@ import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { realTime } from '../../../lib/base/time.js'
 import { until } from '../../support/deadline.js'
-import { scratch } from '../../support/scratch.js'
-import { join } from '../../support/stores.js'
+import { scratchFolder } from '../../support/scratch.js'
 import { thrown } from '../../support/thrown.js'
 import { ann, bob, carl, net, type Person } from '../hosts.js'
 
@@ -62,10 +61,13 @@ test('keeps its value and its subscribers from one store to the next', async (t)
   const { subscribe } = graph
   const sizes: number[] = []
   subscribe(() => sizes.push(graph.value.size))
-  t.deepEqual([graph.value, thrown(() => graph.follow(bob.id)), thrown(() => graph.prune())], [new Map(), 'ERR_CLOSED', 'ERR_CLOSED'])
+  t.deepEqual(
+    [graph.value, thrown(() => graph.follow(bob.id)), thrown(() => graph.prune())],
+    [new Map(), 'ERR_CLOSED', 'ERR_CLOSED']
+  )
   const first = await storeOf(ann, graph, shelf)
   await graph.ready
-  await until(() => sizes.length === 1)
+  await until('the first call', () => sizes.length === 1)
   graph.follow(bob.id)
   const { value } = graph
   await first.close()
@@ -93,8 +95,12 @@ test('reports the error of a subscriber, and lets another one write', async (t) 
 })
 
 test('steers a room that nobody opens, also after a review and a restart', async (t) => {
-  const [phone, laptop, journal] = [followGraph(), followGraph(), scratch(t)]
-  const pub = await createRooms({ host: 'pub', options: async () => ({ signed: await signed({ keys: carl.keys, follow: 'all' }), net }) })
+  const [phone, laptop, journal] = [followGraph(), followGraph(), scratchFolder()]
+  const pub = await createRooms({
+    host: 'pub',
+    journal: scratchFolder(),
+    options: async () => ({ signed: await signed({ keys: carl.keys, follow: 'all' }), net })
+  })
   const hub = await pub.open('feed')
   const stores = [await storeOf(ann, phone), await storeOf(bob, [])]
   for (const store of stores) link(store, hub)
@@ -103,12 +109,14 @@ test('steers a room that nobody opens, also after a review and a restart', async
     const options = async () => ({ signed: await signed({ keys: ann.keys, follow: laptop }), net })
     const rooms = await createRooms({ host: 'laptop', journal, options })
     if (!rooms.has('feed')) await (await rooms.open('feed')).close()
-    join(pub.createStream({ allow: () => true }), rooms.createStream({ want: true }))
+    const [served, wanting] = [pub.createStream({ allow: () => true }), rooms.createStream({ want: true })]
+    served.sink(wanting.source)
+    wanting.sink(served.source)
     rooms.review()
     phone[call](bob.id)
-    await until(() => laptop.value.get(bob.id) === distance)
+    await until('the distance', () => laptop.value.get(bob.id) === distance)
     const posts = records(await rooms.open('feed'), 'post/')
-    await until(() => posts.value.length === count)
+    await until('the feed', () => posts.value.length === count)
     t.deepEqual([...laptop.strays().keys()], call === 'unfollow' ? [bob.id] : [], call)
     await rooms.close()
   }

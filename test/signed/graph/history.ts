@@ -157,9 +157,9 @@ class History {
   #checkPhone(phone: Device, archive: Device): void {
     const { graph: { value }, options: { graph: { hops = 1, reachMax } = {} }, store } = phone
     const expected = search(archive, phone.id, hops)
-    const before = store.statistics().changesOut
+    const before = store.statistics().sentChanges
     this.#world.meet(phone, archive, { ms: 200 })
-    if (store.statistics().changesOut > before) this.faults.push('changes are sent again at each meeting')
+    if (store.statistics().sentChanges > before) this.faults.push('changes are sent again at each meeting')
     for (const one of everybody) {
       const distance = value.get(one.id)
       if (reachMax === 500 && distance !== expected.get(one.id)) this.faults.push(`a distance is ${distance}`)

@@ -23,7 +23,7 @@ export const graphMutations: Mutation[] = [
   {
     name: 'a stray is dropped once a peer is connected',
     patches: [replace('whether an identity may be dropped', (real) =>
-      function (this: GraphSigning, identity) {
+      function(this: GraphSigning, identity) {
         return real.call(this, identity) || this['replica'].sessions.size > 0
       })]
   },
@@ -33,7 +33,7 @@ export const graphMutations: Mutation[] = [
   },
   {
     name: 'a load follows nobody',
-    patches: [replace('how a load finds its follows', () => function* () {})]
+    patches: [replace('how a load finds its follows', () => function*() {})]
   },
   {
     name: 'sessions send strays',

@@ -16,7 +16,10 @@ type Village = { world: World; anns: Device; bobs: Device; eves: Device }
 function village(options: DeviceOptions = {}): Village {
   const world = new World()
   const anns = world.device(ann, options)
-  const [bobs, eves] = [bob, eve].map((one) => world.device(one, { follow: [], limits: { batchMessages: 1 } })) as [Device, Device]
+  const [bobs, eves] = [bob, eve].map((one) => world.device(one, { follow: [], limits: { batchMessages: 1 } })) as [
+    Device,
+    Device
+  ]
   eves.post(5)
   bobs.post()
   bobs.friends.add(ann.id)
@@ -116,8 +119,8 @@ test('writes and fetches nothing at a start', (t) => {
   const pub = pubOf(world, anns)
   anns.restart()
   world.meet(anns, pub)
-  const { changesIn, changesOut } = anns.store.statistics()
-  t.deepEqual([distancesOf(anns), changesIn, changesOut], [[0, 1, 2], 0, 0])
+  const { recvChanges, sentChanges } = anns.store.statistics()
+  t.deepEqual([distancesOf(anns), recvChanges, sentChanges], [[0, 1, 2], 0, 0])
   t.end()
 })
 

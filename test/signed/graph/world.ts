@@ -35,7 +35,12 @@ export class Device {
   store!: Store
   #process = { isRunning: true }
 
-  constructor(private readonly world: World, readonly person: Person, private readonly name: string, public options: DeviceOptions) {
+  constructor(
+    private readonly world: World,
+    readonly person: Person,
+    private readonly name: string,
+    public options: DeviceOptions
+  ) {
     this.shelf = new Shelf(world.chance)
     this.#start()
   }
