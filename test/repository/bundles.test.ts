@@ -21,6 +21,7 @@ const features = {
   postgres: /^lib\/postgres\//,
   records: /^lib\/records\//,
   signed: /^lib\/(signed\/|protocol\/signed\/summaries)/,
+  graph: /^lib\/signed\/(follow-graph|graph-|reach|steering)/,
   server: /^lib\/(client\/server|rooms\/clients|journal\/file)\//
 }
 
@@ -32,6 +33,8 @@ const pages: [names: string, folder: string, expected: (keyof typeof features)[]
   ['createRooms, allParts', 'rooms/page', ['rooms', 'packs']],
   ['createRooms, takeover', 'rooms/page', ['rooms', 'handover', 'packs', 'takeover']],
   ['records', 'records', ['records']],
+  ['signed, createKeys', 'signed', ['signed']],
+  ['signed, followGraph', 'signed', ['signed', 'graph']],
   ['openGroup', 'private', ['encryption']],
   ['createGroups', 'groups/page', ['rooms', 'handover', 'packs', 'encryption', 'groups', 'admission']]
 ]
