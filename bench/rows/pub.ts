@@ -20,6 +20,9 @@ const storeMs = 2_200
 /** A pub that syncs no file for this long has synced all. */
 const syncGapMs = 300
 
+/** After its last change, each session of ours pings for 25 s, to check its room. Then only its stream pings. */
+const quietMs = 35_000
+
 const parts = {
   message: 'a message, ms of CPU',
   burst: 'a message in all rooms at once, ms of CPU',
@@ -48,6 +51,7 @@ type Size = {
   /** The measured messages of each room: in a chat, and at saturation. */
   rounds: number
   denseCount: number
+  /** An idle session of ours pings once a minute, so a shorter time is not typical. */
   idleMs: number
   /** Whether the systems take each step at the same time. Two large crowds would overload two cores. */
   isTogether: boolean
@@ -55,8 +59,8 @@ type Size = {
 
 const quickSizes: Size[] = [{ users: 60, rounds: 1, denseCount: 10, idleMs: 18_000, isTogether: true }]
 const wholeSizes: Size[] = [
-  { users: 600, rounds: 3, denseCount: 10, idleMs: 36_000, isTogether: true },
-  { users: 6_000, rounds: 1, denseCount: 3, idleMs: 18_000, isTogether: false }
+  { users: 600, rounds: 3, denseCount: 10, idleMs: 60_000, isTogether: true },
+  { users: 6_000, rounds: 1, denseCount: 3, idleMs: 60_000, isTogether: false }
 ]
 
 /** One system's server, and the process of its users. */
@@ -142,6 +146,7 @@ async function saturate(site: Site): Promise<Measured> {
 }
 
 async function idle({ server, idleMs }: Site): Promise<Measured> {
+  await setTimeout(quietMs)
   const before = await server.do('usage')
   await setTimeout(idleMs)
   const [after, { resident }] = [await server.do('usage'), await server.do('memory')]
