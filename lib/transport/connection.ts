@@ -37,6 +37,17 @@ export interface Connection extends Duplex<Uint8Array, Uint8Array | string> {
 /** A connection of a custom transport. Without `destroy`, aborting its source closes it. */
 export type Carrier = Omit<Connection, 'destroy'> & Partial<Pick<Connection, 'destroy'>>
 
+/** Copies a user's connection. Unlike a spread, it keeps the methods and getters of a class. */
+export function copyOfCarrier<Given extends Carrier>(carrier: Given): Given {
+  const copy = { ...carrier }
+  const fields = ['remoteAddress', 'remotePort', 'remoteFamily', 'host', 'user', 'isPublic', 'origin', 'client'] as const
+  for (const name of [...fields, 'source', 'sink', 'destroy', 'sendGathered'] as const) {
+    const member: unknown = Reflect.get(carrier, name)
+    if (member !== undefined) Reflect.set(copy, name, typeof member === 'function' ? member.bind(carrier) : member)
+  }
+  return copy
+}
+
 /** Returns the error for a connection that did not close cleanly. */
 export function broken(cause: unknown): GossipError {
   return new GossipError('ERR_RESET', `the connection broke (${whyOf(cause)}); data in transit may be lost.`, { cause })

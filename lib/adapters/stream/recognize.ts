@@ -5,7 +5,7 @@ import { misuse, shown } from '../../base/errors.js'
 import { isObject } from '../../base/json.js'
 import { limits } from '../../base/limits.js'
 import { ignore, type Abort, type Source } from '../../base/pull.js'
-import { broken, type Carrier, type Connection } from '../../transport/connection.js'
+import { broken, copyOfCarrier, type Carrier, type Connection } from '../../transport/connection.js'
 import { duplexOf as ofSocket, type Stream } from '../../transport/socket.js'
 import { duplexOf as ofWebSocket, type WebSocketLike } from '../../transport/websocket.js'
 import { bridge, type Driver, type Events } from './bridge.js'
@@ -190,5 +190,5 @@ function ofPullStream(carrier: Carrier): Connection {
     // A socket under the pull-stream stays open until its output has ended too.
     if (!isSunk) carrier.sink((abort, cb) => cb(abort || destroyed))
   }
-  return { ...carrier, source, sink, destroy }
+  return { ...copyOfCarrier(carrier), source, sink, destroy }
 }

@@ -49,7 +49,7 @@ export class ClientSocket {
   #ended: Abort = null
 
   constructor(private readonly connection: Connection, private readonly core: Core, private readonly callbacks: SocketCallbacks) {
-    this.#read = parse(connection.source)
+    this.#read = parse(connection.source.bind(connection))
   }
 
   /** Whether the connection has taken all earlier messages, and asks for the next. */

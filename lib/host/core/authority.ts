@@ -61,11 +61,11 @@ export function authorityOf(authorize: Authorize, emitError: (error: unknown) =>
         return false
       }
     }
-    const guarded = <What, Right>(given: Right | ((what: What) => boolean)): Right | ((what: What) => boolean) =>
-      typeof given === 'function' ? (what) => ask(() => (given as (what: What) => boolean)(what) === true) : given
     const given = ask(() => checked(authorize({ host, life, id: stream.id, proven: stream.host !== null })))
     if (given === false) throw sessionError('ERR_RIGHT', `${host} is allowed nothing here (authorize)`, untold)
     if (given === true && !isPublic) return null
+    const guarded = <What, Right>(one: Right | ((what: What) => boolean)): Right | ((what: What) => boolean) =>
+      typeof one === 'function' ? (what) => ask(() => (one as (what: What) => boolean).call(given, what) === true) : one
     const { read, write, relay, packets, server, sets, expire, delete: deletion }: Rights = given === true ? {} : given
     return new Permit(host, {
       read: guarded(read),

@@ -5,7 +5,7 @@
 import { shown, wrongOption, type GossipError } from '../../base/errors.js'
 import { checkOptions, flag, hasCalls, text } from '../../base/option-rules.js'
 import { subprotocol } from '../../protocol/wire/client-messages.js'
-import type { Connection } from '../../transport/connection.js'
+import { copyOfCarrier, type Connection } from '../../transport/connection.js'
 import { turnAway } from '../../transport/turn-away.js'
 import { duplexOf, type WebSocketLike } from '../../transport/websocket.js'
 import { isRoomName } from '../options.js'
@@ -128,7 +128,7 @@ function refusalOf(name: string, socket: AcceptedSocket): GossipError | null {
  * @throws GossipError `ERR_OPTION`
  */
 function connectionOf(socket: AcceptedSocket): Connection | null {
-  if (hasCalls(socket, ['source', 'sink', 'destroy'])) return socket as Connection
+  if (hasCalls(socket, ['source', 'sink', 'destroy'])) return copyOfCarrier(socket as Connection)
   if (!hasCalls(socket, ['send', 'close', 'addEventListener'])) {
     throw wrongOption("a client's socket", "a WebSocket, or a connection of connectionOf in 'pull-gossip/stream'", socket)
   }

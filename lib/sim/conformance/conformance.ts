@@ -44,7 +44,7 @@ const turnsMax = 20_000
  * source ended.
  */
 export async function sourceFaults(make: Make<SourceSubject>): Promise<string[]> {
-  const suite = new Suite(make, ({ source }) => source)
+  const suite = new Suite(make, (subject) => subject.source.bind(subject))
   for (const [name, reason] of reasons) {
     await suite.run(`an abort with ${name} before the first read`, async (probe) => {
       await probe.settle()
@@ -128,7 +128,7 @@ export async function throughFaults(make: Make<ThroughSubject>, feed: FeedOption
     await upstream.answer(probe, true, true)
   })
   if (feed.item !== undefined) {
-    const fed = new Suite(make, ({ through }) => through(feeder.source))
+    const fed = new Suite(make, (subject) => subject.through(feeder.source))
     const feeder = new Feeder(feed)
     await fed.run('many items at once', async (probe) => {
       await probe.drain(feeder)
@@ -144,11 +144,12 @@ export async function duplexFaults(
   make: Make<DuplexSubject>,
   { halfOpen = false, ...feed }: DuplexOptions = {}
 ): Promise<string[]> {
-  const suite = new Suite(make, ({ duplex }) => duplex.source)
+  const suite = new Suite(make, ({ duplex }) => duplex.source.bind(duplex))
   const faults = await sourceFaults(async () => {
     const subject = await make()
     subject.duplex.sink(new Upstream().source)
-    return { ...subject, source: subject.duplex.source }
+    const source = subject.duplex.source.bind(subject.duplex)
+    return { source, settle: () => subject.settle?.(), close: () => subject.close?.() }
   })
   await endings(suite, halfOpen)
   if (!halfOpen) await aborts(suite)
