@@ -6,12 +6,14 @@ import { ignore } from '../base/pull.js'
 /** The calls of rooms or groups that `useRoom` needs. */
 export type RoomOpener<Store> = { open(name: string): Promise<Store> }
 
-/** What an opener may have beyond `open`. */
-type Extras = {
+/** An opener that may announce that a room's store will close, and a new one follow. */
+export type Reopening = {
   on?(event: 'reopen', listener: (name: string) => void): unknown
   off?(event: 'reopen', listener: (name: string) => void): unknown
-  expectRelease?(name: string, released: Promise<void>): void
 }
+
+/** What an opener may have beyond `open`. */
+type Extras = Reopening & { expectRelease?(name: string, released: Promise<void>): void }
 
 /** A group that is gone or left refuses writes. But if a cleanup throws, React unmounts the whole page. */
 type HeldStore = { close(): Promise<void>; pauseGuard?(isPaused: boolean): void }

@@ -2,6 +2,7 @@
  * The page of react-tabs.test.ts: one form under `useRoom`, and one in `Room`. Their cleanups write.
  */
 import * as React from 'react'
+import { createPortal } from 'react-dom'
 import { createRoot } from 'react-dom/client'
 import { query } from 'pull-gossip/browser'
 import { createGroups } from 'pull-gossip/groups'
@@ -9,7 +10,7 @@ import { Room, useRoom, useValue } from 'pull-gossip/react'
 import { presence, records } from 'pull-gossip/records'
 import { createRooms, takeover } from 'pull-gossip/rooms'
 
-const { Activity = 'div', StrictMode, useEffect, useState } = React
+const { Activity = 'div', lazy, StrictMode, Suspense, useEffect, useState } = React
 const seen = { errors: [], cleanups: 0, reopens: 0 }
 addEventListener('error', ({ message }) => {
   seen.thrown = message
@@ -72,6 +73,44 @@ function Listed({ groups }) {
   ))
 }
 
+/** Writes at a blur and at the end of a gesture, and has a dialog in a portal. */
+function Editor({ store }) {
+  const title = store.register('title')
+  const dialog = <button id="dialog" style={{ display: 'flex' }}>Save</button>
+  return (
+    <form onPointerUp={() => store.counter('taps').increment()}>
+      <input id="editor" name="children" onBlur={({ target }) => title.write(target.value)} />
+      <output>{useValue(title)}</output>
+      {createPortal(dialog, document.body)}
+    </form>
+  )
+}
+
+const Article = lazy(() =>
+  new Promise((resolve) => {
+    globalThis.loadArticle = () => resolve({ default: () => <article style={{ height: 5000 }} /> })
+  })
+)
+
+function Views({ rooms, name }) {
+  const [isReading, setReading] = useState(false)
+  globalThis.setReading = setReading
+  const view = (store) =>
+    isReading ? <Article /> : (
+      <div style={{ height: 5000 }}>
+        <Editor store={store} />
+      </div>
+    )
+  return (
+    <>
+      <input id="outside" onBlur={() => seen.isOutsideBlurred = true} />
+      <Suspense fallback={<p id="loading" />}>
+        <Room rooms={rooms} name={name} fallback={<p id="opening" />}>{view}</Room>
+      </Suspense>
+    </>
+  )
+}
+
 const groupsOf = (journal) => createGroups({ journal, parts: { query }, connect: '/', confirmMove: () => true })
 
 /** Lets another device move the group, and follows its new link once the group is gone here. */
@@ -107,4 +146,26 @@ function renderListed() {
   )
 }
 
-Object.assign(globalThis, { followMove, render, renderListed, seen, start, $: (selector) => document.querySelector(selector) })
+/** The room opens only after the promise `gate`, so that a test can look at the gap between two stores. */
+function renderViews({ rooms, id } = globalThis) {
+  const gated = {
+    open: (name) => Promise.resolve(globalThis.gate).then(() => rooms.open(name)),
+    on: (...call) => rooms.on(...call),
+    off: (...call) => rooms.off(...call)
+  }
+  createRoot(document.body.appendChild(document.createElement('main'))).render(
+    <StrictMode>
+      <Views rooms={gated} name={id} />
+    </StrictMode>
+  )
+}
+
+Object.assign(globalThis, {
+  followMove,
+  render,
+  renderListed,
+  renderViews,
+  seen,
+  start,
+  $: (selector) => document.querySelector(selector)
+})

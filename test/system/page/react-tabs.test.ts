@@ -12,14 +12,14 @@ import { lack } from '../../support/lack.js'
 import { serveGroups } from './groups-site.js'
 import { browserOf, holds, skipFirefox, tabAt, wake } from './tabs.js'
 
-const folders = { 18: 'test/system/react-18', 19: 'test/system/runtimes' }
+const folders = { 18: 'test/system/react-18', 19.2: 'test/system/react-19.2', 19: 'test/system/runtimes' }
 const runs = [
   { kind: 'chromium', version: 19, mode: 'development' },
   { kind: 'chromium', version: 18, mode: 'production' },
   { kind: 'firefox', version: 19, mode: 'production' }
 ] as const
 
-type Run = typeof runs[number]
+type Run = { kind: 'chromium' | 'firefox'; version: keyof typeof folders; mode: string }
 
 function skipOf({ kind, version }: Run): string | boolean {
   const isInstalled = existsSync(join(root, folders[version], 'node_modules/react-dom'))
@@ -151,5 +151,43 @@ for (const run of runs.filter(({ kind }) => kind === 'chromium')) {
       await holds(tab, "!$('#listed')")
       t.deepEqual(await tab.evaluate("[seen.thrown ?? '', seen.cleanups, !!$('h1')]"), ['', 1, true], ending)
     }
+  })
+}
+
+for (const run of [...runs, { kind: 'chromium', version: 19.2, mode: 'production' } as const]) {
+  const title = `in ${run.kind}, with React ${run.version}`
+  test(`lets an editor save, takes no input while hidden, and acts only at a move ${title}`, { skip: skipOf(run) }, async (t) => {
+    const { browser, url } = await start(t, run)
+    const tab = await tabAt(browser, url)
+    const isShown = (selector: string): string => `!!$('${selector}')?.getClientRects().length`
+    const move = async (): Promise<void> => {
+      await tab.evaluate('void (gate = new Promise((go) => openGate = go)), rooms.ready(id).then(() => rooms.move(id))')
+      await holds(tab, isShown('#opening'))
+    }
+    const reopen = async (): Promise<void> => {
+      await tab.evaluate('openGate()')
+      await holds(tab, isShown('#editor'))
+    }
+    await tab.evaluate("start('groups').then(() => renderViews())")
+    await holds(tab, isShown('#editor'))
+    await tab.type('#editor', 'draft')
+    await move()
+    t.notOk(await tab.evaluate(isShown('#dialog')), 'hides a portal')
+    await tab.evaluate("$('#dialog')?.dispatchEvent(new PointerEvent('pointerup', { bubbles: true }))")
+    await reopen()
+    t.equal(await tab.evaluate("$('output').textContent"), 'draft', 'the editor has saved')
+    t.equal(await tab.evaluate("$('#dialog').style.display"), 'flex', 'shows the portal again')
+    t.equal(await tab.evaluate("seen.thrown ?? ''"), '', 'no handler wrote to the closed store')
+
+    await tab.focus('#outside')
+    await move()
+    await reopen()
+    t.notOk(await tab.evaluate('seen.isOutsideBlurred'), 'leaves a field outside alone')
+
+    await tab.evaluate("$('#outside').blur(), scrollTo(0, 2500), setReading(true)")
+    await holds(tab, "!!$('#loading')")
+    await tab.evaluate('scrollTo(0, 0), loadArticle()')
+    await holds(tab, isShown('article'))
+    t.equal(await tab.evaluate('scrollY'), 0, 'does not scroll a new view under an outer Suspense')
   })
 }
