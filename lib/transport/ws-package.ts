@@ -31,7 +31,7 @@ export function checkWs<Package extends object>(ws: Package): Package {
     // `ws` calls `bufferutil` for masked frames of 48 bytes or more. Bun's `ws` has no `frame`.
     Sender?.frame?.(Buffer.alloc(64), { fin: true, opcode: 2, mask: true })
   } catch (cause) {
-    const remedy = "exclude it from the bundle (Next.js: serverExternalPackages: ['pull-gossip', 'ws'])"
+    const remedy = "exclude it from the bundle (Next.js: serverExternalPackages: ['ws'])"
     throw new Error(`it was bundled with an empty bufferutil; ${remedy}, or set WS_NO_BUFFER_UTIL=1`, { cause })
   }
   return ws

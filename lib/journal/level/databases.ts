@@ -143,7 +143,6 @@ export function resultOf<T>(request: Request<T>): Promise<T> {
 /** Converts the browser's error to `ERR_DISK`. */
 export function storageError(cause: unknown): GossipError {
   if (cause instanceof GossipError) return cause
-  return new GossipError('ERR_DISK', `this browser stores nothing for this page: ${String(cause)}; nothing was changed.`, {
-    cause
-  })
+  const problem = 'indexedDB' in globalThis ? 'this browser stores nothing for this page' : 'this runtime has no IndexedDB'
+  return new GossipError('ERR_DISK', `${problem}: ${String(cause)}; nothing was changed.`, { cause })
 }

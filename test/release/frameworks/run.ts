@@ -1,0 +1,255 @@
+/**
+ * Builds each set-up of docs/frameworks.md from the packed package and the manual's code, and checks
+ * that it syncs. The builds take minutes, so this runs before a release, and not in CI.
+ *
+ * `npm run frameworks -- nuxt` runs only the set-ups with that word. `TARBALL` names a packed package.
+ */
+import { join } from 'node:path'
+import { build } from 'esbuild'
+import test, { type Test } from 'tape'
+import { createNode, type GossipNode } from '../../../lib/node/index.js'
+import { profileOf } from '../../support/browser.js'
+import { holds, host, pageOf } from '../../support/chromium.js'
+import { eventually } from '../../support/deadline.js'
+import { blockWith, freePort, Project } from './project.js'
+
+const words = process.argv.slice(2).map((word) => word.toLowerCase())
+const icon = '<link rel="icon" href="data:," />'
+
+function setUp(name: string, run: (t: Test, project: Project, port: number) => Promise<void>): void {
+  if (words.length > 0 && !words.some((word) => name.toLowerCase().includes(word))) return
+  test(name, async (t) => run(t, new Project(t, await freePort()), await freePort()))
+}
+
+/** A node at the manual's address, for the set-ups that have no server of their own. */
+async function nodeFor(t: Test, { gossipPort }: Project): Promise<GossipNode> {
+  const node = createNode({ host: 'web', listen: `ws://${host}:${gossipPort}/gossip` })
+  t.teardown(() => node.close())
+  node.store.counter('calls').increment(5)
+  await new Promise((resolve) => node.once('listening', resolve))
+  return node
+}
+
+/** Opens a page whose buttons show 5. Clicks the first, and waits until they and the server have 6. */
+async function checkSync(t: Test, url: string, serverValue: () => unknown): Promise<void> {
+  const page = await pageOf(t, await profileOf(t))
+  await page.goto(url)
+  const show = (value: number): Promise<void> =>
+    holds(page, `String([...new Set([...document.querySelectorAll('button')].map((one) => one.textContent))]) === '${value}'`)
+  await show(5)
+  await page.click('button')
+  await show(6)
+  await eventually(async () => await serverValue() === 6)
+  await page.context().close()
+  t.pass("the page and the server have each other's writes")
+}
+
+/** Checks a server whose route `/api/calls` reads the counter, and adds 5 at a POST. */
+async function checkServer(t: Test, origin: string): Promise<void> {
+  const ask = async (method: string): Promise<unknown> => (await fetch(`${origin}/api/calls`, { method })).json()
+  await ask('POST')
+  await checkSync(t, origin, () => ask('GET'))
+}
+
+for (const bundler of ['turbopack', 'webpack']) {
+  setUp(`Next.js with ${bundler}`, async (t, project, port) => {
+    project.write({
+      'next.config.mjs': blockWith('serverExternalPackages'),
+      'instrumentation.js': blockWith('function register'),
+      'server-node.js': blockWith('function serverNode'),
+      'app/page-node.js': blockWith('function pageNode'),
+      'app/calls.js': blockWith('function Calls'),
+      'app/layout.js': `export default function Layout({ children }) { return <html><body>${icon}{children}</body></html> }`,
+      'app/page.js': "import { Calls } from './calls.js'\nexport default function Page() { return <Calls /> }",
+      'app/api/calls/route.js': `import { serverNode } from '../../../server-node.js'
+        const calls = () => serverNode().store.counter('calls')
+        export const GET = () => Response.json(calls().value)
+        export const POST = () => Response.json(calls().increment(5).value)`
+    })
+    t.doesNotMatch(await project.run(`next build --${bundler}`), /warning/i, 'builds without a warning')
+    const origin = await project.proxy(port)
+    await project.serve(`next start --hostname ${host} --port ${port}`, port, { ORIGIN: origin })
+    await checkServer(t, origin)
+  })
+}
+
+setUp('Nuxt', async (t, project, port) => {
+  project.write({
+    'nuxt.config.js': 'export default { telemetry: false, devtools: { enabled: false } }',
+    'app/page-node.js': blockWith('function pageNode'),
+    'app/plugins/gossip.client.js': blockWith('defineNuxtPlugin'),
+    'app/composables/use-value.js': blockWith('onScopeDispose'),
+    'app/components/Calls.vue': `<script setup>
+      const calls = useNuxtApp().$store.counter('calls')
+      const value = useValue(calls)
+      </script><template><button @click="calls.increment()">{{ value }}</button></template>`,
+    'app/app.vue': '<template><ClientOnly><Calls /></ClientOnly></template>',
+    'server/server-node.js': blockWith('function serverNode'),
+    'server/plugins/gossip.js': blockWith('defineNitroPlugin'),
+    'server/api/calls.js': `import { serverNode } from '../server-node.js'
+      export default defineEventHandler(({ method }) => {
+        const calls = serverNode().store.counter('calls')
+        return Response.json((method === 'POST' ? calls.increment(5) : calls).value)
+      })`
+  })
+  await project.run('nuxt build')
+  const origin = await project.proxy(port)
+  // A deployment has only `.output`.
+  await project.run('mv node_modules unused')
+  const server = await project.serve('node .output/server/index.mjs', port, { HOST: host, PORT: String(port), ORIGIN: origin })
+  await checkServer(t, origin)
+  t.equal(await server.stop('SIGTERM'), 0, 'closes at a signal')
+})
+
+setUp('Vite with Vue, Svelte and Solid', async (t, project, port) => {
+  project.write({
+    'vite.config.js': blockWith('proxy:'),
+    'index.html': `${icon}<main></main><button id="svelte"></button><button id="solid"></button>
+      <script type="module" src="/main.js"></script>`,
+    'page-node.js': blockWith('function pageNode'),
+    'solid.js': blockWith('function useRows'),
+    'svelte.js': blockWith('svelte/store'),
+    'vue.js': blockWith('onScopeDispose'),
+    'main.js': `import { createStore } from 'pull-gossip'
+      import { records } from 'pull-gossip/records'
+      import { createEffect, createRoot } from 'solid-js'
+      import { createApp, h } from 'vue'
+      import { pageNode } from './page-node.js'
+      import { toStore } from './svelte.js'
+      import { useValue } from './vue.js'
+      import { useRows } from './solid.js'
+      const handle = (await pageNode()).store.counter('calls')
+      const showIn = (id) => (value) => { document.getElementById(id).textContent = value }
+      createApp({
+        setup() {
+          const value = useValue(handle)
+          return () => h('button', { onClick: () => handle.increment() }, value.value)
+        }
+      }).mount('main')
+      toStore(handle).subscribe(showIn('svelte'))
+      createRoot(() => {
+        const list = records(createStore({ host: 'own' }), 'row/')
+        const id = list.insert({ calls: handle.value })
+        handle.subscribe(() => list.update(id, { calls: handle.value }))
+        // The first row's object must stay the same, or <For> would replace its input.
+        const [row] = useRows(list)
+        createEffect(() => showIn('solid')(row.calls))
+      })`
+  })
+  await project.run('vite build')
+  for (const command of ['preview', 'dev']) {
+    const node = await nodeFor(t, project)
+    const server = await project.serve(`vite ${command} --host ${host} --port ${port} --strictPort`, port)
+    await checkSync(t, `http://${host}:${port}`, () => node.store.counter('calls').value)
+    await Promise.all([server.stop('SIGKILL'), node.close()])
+  }
+})
+
+setUp('Angular', async (t, project, port) => {
+  const options = {
+    browser: 'main.ts',
+    server: 'server.ts',
+    index: 'index.html',
+    tsConfig: 'tsconfig.json',
+    outputPath: 'out',
+    prerender: true
+  }
+  const architect = { build: { builder: '@angular/build:application', options } }
+  project.write({
+    'angular.json': JSON.stringify({ version: 1, projects: { app: { projectType: 'application', root: '', architect } } }),
+    'tsconfig.json': JSON.stringify({
+      compilerOptions: {
+        strict: true,
+        skipLibCheck: true,
+        experimentalDecorators: true,
+        target: 'es2022',
+        module: 'preserve',
+        types: []
+      },
+      files: ['main.ts', 'server.ts']
+    }),
+    'index.html': `<!doctype html><html><head><base href="/">${icon}</head><body><app-root></app-root></body></html>`,
+    'calls.ts': blockWith('@Injectable'),
+    'app.ts': `import { Component, inject } from '@angular/core'
+      import { Calls } from './calls'
+      @Component({ selector: 'app-root', template: '<button (click)="calls.counter?.increment()">{{ calls.value() }}</button>' })
+      export class App { calls = inject(Calls) }`,
+    'main.ts': `import { bootstrapApplication } from '@angular/platform-browser'
+      import { App } from './app'
+      bootstrapApplication(App)`,
+    'server.ts': `import { bootstrapApplication, type BootstrapContext } from '@angular/platform-browser'
+      import { provideServerRendering } from '@angular/ssr'
+      import { App } from './app'
+      export default (context: BootstrapContext) => bootstrapApplication(App, { providers: [provideServerRendering()] }, context)`
+  })
+  t.doesNotMatch(await project.run('ng build'), /warning/i, 'builds without a warning')
+  const node = await nodeFor(t, project)
+  await project.serve(`vite preview --outDir out/browser --host ${host} --port ${port} --strictPort`, port)
+  const origin = await project.proxy(port)
+  t.match(await (await fetch(origin)).text(), /<button>0</, 'renders on a server')
+  await checkSync(t, origin, () => node.store.counter('calls').value)
+})
+
+setUp('Workers', async (t, project, port) => {
+  project.write({
+    'worker.js': `${blockWith('WebSocketPair')}
+      export default { fetch: (request, { calls }) => calls.get(calls.idFromName('one')).fetch(request) }`,
+    'config.capnp': `using Workerd = import "/workerd/workerd.capnp";
+      const config :Workerd.Config = (
+        services = [(name = "main", worker = .worker), (name = "internet", network = (allow = []))],
+        sockets = [(name = "http", address = "${host}:${port}", http = (), service = "main")]);
+      const worker :Workerd.Worker = (
+        modules = [(name = "worker.js", esModule = embed "bundle.js")],
+        compatibilityDate = "2026-06-01",
+        durableObjectNamespaces = [(className = "Calls", uniqueKey = "calls")],
+        durableObjectStorage = (inMemory = void),
+        bindings = [(name = "calls", durableObjectNamespace = "Calls")]);`
+  })
+  // These are the settings of wrangler.
+  await build({
+    entryPoints: [join(project.folder, 'worker.js')],
+    outfile: join(project.folder, 'bundle.js'),
+    conditions: ['workerd', 'worker', 'browser'],
+    format: 'esm',
+    bundle: true
+  })
+  await project.serve('workerd serve config.capnp', port)
+  const [writer, reader] = ['writer', 'reader'].map((name) => {
+    const node = createNode({ host: name, connect: `ws://${host}:${port}/` })
+    t.teardown(() => node.close())
+    return node.store.counter('calls')
+  })
+  writer?.increment(5)
+  await eventually(() => reader?.value === 5)
+  t.pass('a Durable Object relays a write')
+})
+
+setUp('Metro', async (t, project) => {
+  const node = await nodeFor(t, project)
+  const configOf = (hasExports: boolean): string => `module.exports = {
+      maxWorkers: 1,
+      cacheStores: [],
+      resolver: { useWatchman: false, unstable_conditionNames: ['react-native'], unstable_enablePackageExports: ${hasExports} },
+      transformer: { babelTransformerPath: require.resolve('@react-native/metro-babel-transformer') }
+    }`
+  project.write({
+    'with.config.cjs': configOf(true),
+    'without.config.cjs': configOf(false),
+    'package.json': '{ "name": "app" }',
+    'index.js': `import { createClient } from 'pull-gossip/client'
+      const calls = createClient({ connect: 'ws://${host}:8080/gossip' }).counter('calls')
+      calls.subscribe(() => console.log('calls', calls.value))
+      calls.increment()`
+  })
+  const bundle = (config: string): Promise<string> =>
+    project.run(`metro build index.js --platform android --out app.js -c ${config}`)
+  t.match(
+    await bundle('without.config.cjs').catch(String),
+    /Unable to resolve module pull-gossip\/client/,
+    'needs package exports'
+  )
+  await bundle('with.config.cjs')
+  const app = project.start('node app.js')
+  await eventually(() => !app.isRunning() || (app.output().includes('calls 6') && node.store.counter('calls').value === 6))
+  t.match(app.output(), /calls 6/, 'the bundle syncs under Node')
+})
