@@ -33,7 +33,7 @@ test('counts with numbers, a time, a database, a journal and a sink that are ins
     decode: (json) => (typeof json === 'number' ? json / 100 : undefined),
     accepts: (n): n is number => typeof n === 'number',
     fits: () => true,
-    sum: (all) => all.reduce((a, b) => a + b, 0)
+    sum: (all) => [...all].reduce((a, b) => a + b, 0)
   })
   const journal = asInstance(await openLevel(asInstance(new MemoryLevel())))
   const store = createStore({ host: 'alpha', numbers: [cents], time: asInstance(realTime), journal })
@@ -53,7 +53,7 @@ test('asks rights that are an instance', async (t) => {
   const guarded = createStore({ host: 'guarded', authorize: () => asInstance({ read: isOpen, write: isOpen }) })
   const peer = createStore({ host: 'peer' })
   t.teardown(() => Promise.all([guarded.close(), peer.close()]))
-  guarded.on('error', t.error)
+  guarded.on('error', (error) => t.error(error))
   link(guarded, peer)
   for (const name of ['secret', 'open']) guarded.counter(name).increment()
   peer.counter('open').increment()
@@ -108,7 +108,7 @@ test('keeps rooms in a storage, and answers a client on a connection, that are i
     sizeOf: async (name) => await inner.sizeOf?.(name) ?? 0
   })
   const rooms = await createRooms({ host: 'alpha', journal: journals })
-  rooms.on('error', t.error).on('refused', () => {})
+  rooms.on('error', (error) => t.error(error)).on('refused', () => {})
   const store = await rooms.open('lunch')
   store.counter('soup').increment()
   await store.close()

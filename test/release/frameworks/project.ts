@@ -75,6 +75,9 @@ export class Project {
       return ended
     }
     this.t.teardown(async () => void await stop('SIGKILL'))
+    this.t.on('result', ({ ok }: { ok?: boolean }) => {
+      if (ok === false && isRunning()) console.log(`${line} wrote:\n${output}`)
+    })
     return { output: () => output, isRunning, ended, stop }
   }
 

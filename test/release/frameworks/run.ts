@@ -193,7 +193,15 @@ setUp('Angular', async (t, project, port) => {
 setUp('Workers', async (t, project, port) => {
   project.write({
     'worker.js': `${blockWith('WebSocketPair')}
-      export default { fetch: (request, { calls }) => calls.get(calls.idFromName('one')).fetch(request) }`,
+      import { createRooms } from 'pull-gossip/rooms'
+      let atTop = 'works'
+      try { createStore({ host: 'top' }) } catch (error) { atTop = String(error) }
+      export default {
+        async fetch(request, { calls }) {
+          if (request.headers.has('upgrade')) return calls.get(calls.idFromName('one')).fetch(request)
+          return Response.json([atTop, await createRooms({ host: 'edge', journal: 'rooms' }).catch(String)])
+        }
+      }`,
     'config.capnp': `using Workerd = import "/workerd/workerd.capnp";
       const config :Workerd.Config = (
         services = [(name = "main", worker = .worker), (name = "internet", network = (allow = []))],
@@ -222,6 +230,9 @@ setUp('Workers', async (t, project, port) => {
   writer?.increment(5)
   await eventually(() => reader?.value === 5)
   t.pass('a Durable Object relays a write')
+  const [atTop = '', ofRooms = ''] = await (await fetch(`http://${host}:${port}/`)).json() as string[]
+  t.match(atTop, /global scope/, 'refuses a store at the top of a module')
+  t.match(ofRooms, /ERR_DISK.*no IndexedDB/, 'has no storage for rooms')
 })
 
 setUp('Metro', async (t, project) => {
