@@ -28,7 +28,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/budgets.md': ['js'], // the same
   'docs/files.md': ['js'], // test/system/ssb/files.test.ts
   'docs/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
-  'docs/frameworks.md': ['js'], // test/system/runtimes, React only: the other frameworks take minutes to build
+  'docs/frameworks.md': ['js'], // test/release/frameworks; React also in test/system/runtimes
   'docs/http.md': ['html'], // test/system/page/reconnects.test.ts
   'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
   'docs/postgres.md': ['js'], // test/system/postgres/manual.test.ts
