@@ -10,7 +10,8 @@ import { createNode, deleteAll, keepNode, openJournal } from '../../lib/node/bro
 import type { KeptNode, KeptNodeOptions, NodeStatus, SmallNode } from '../../lib/node/browser/index.js'
 import { Keeper } from '../../lib/node/browser/kept/keeper.js'
 import { createNode as createPub, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
-import { signed } from '../../lib/signed/index.js'
+import { records } from '../../lib/records/index.js'
+import { followGraph, signed } from '../../lib/signed/index.js'
 import { defineGlobals, PageStorage } from '../journal/page-storage.js'
 import { rejected } from '../journal/places.js'
 import { ann, bob, net, type Person } from '../signed/hosts.js'
@@ -109,6 +110,27 @@ for (const isSigned of [false, true]) {
     t.deepEqual(site.warnings, [])
   })
 }
+
+test("keeps a follow graph and a friend's posts through takeovers, offline", async (t) => {
+  const [site, { pub, connect }] = [new Site(t), await pubOf(t, await signedAs(bob, ann))]
+  const [graph, other] = [followGraph(), followGraph()]
+  const open = (follow: typeof graph): Tab =>
+    site.open(async () => ({ kinds, connect, signed: await signed({ keys: ann.keys, follow }), net }))
+  const shownIn = async (tab: Tab): Promise<number> => records((await tab.node()).store, 'post/').value.length
+  records(pub.store, 'post/').insert({ text: 'hello' })
+  const first = open(graph)
+  await graph.ready
+  graph.follow(bob.id)
+  await until('the post had arrived', async () => await shownIn(first) === 1)
+  await pub.close()
+  const second = open(other)
+  t.deepEqual([await shownIn(second), graph.value.get(bob.id), thrown(() => graph.unfollow(bob.id))], [1, 1, 'ERR_CLOSED'])
+  other.unfollow(bob.id)
+  first.use()
+  t.deepEqual([await shownIn(first), graph.value.has(bob.id)], [0, false])
+  graph.follow(bob.id)
+  t.equal(await shownIn(first), 1)
+})
 
 test('leaves the journal to a visible tab while it is hidden, and takes it when it is used', async (t) => {
   const site = new Site(t)
