@@ -60,6 +60,13 @@ function checkFiles(files) {
   }
 }
 
+/** React Native's Babel preset refuses static blocks. The compiler also makes them of static and computed fields. */
+function checkSyntax(installed, files) {
+  const bundled = files.filter((path) => /^dist\/(esm|cjs)\/lib\/.*\.js$/.test(path))
+  const refused = bundled.filter((path) => /^\s*static \{/m.test(readFileSync(join(installed, path), 'utf8')))
+  assert.deepEqual(refused, [], 'Metro cannot compile a static block')
+}
+
 /**
  * Users install one folder and run nothing: no dependency comes along, no script runs. `prepare` builds what is installed from git.
  *
@@ -278,6 +285,7 @@ try {
   const project = join(folder, 'project')
   const files = filesOf(install(tarball, project))
   checkFiles(files)
+  checkSyntax(join(project, 'node_modules/pull-gossip'), files)
   tool('node_modules/publint/src/cli.js', 'run', '--strict', tarball)
   tool('test/release/judges/resolutions.mjs', project)
   addOptionalPackages(project)
