@@ -28,6 +28,19 @@ test('shows a write at once, calls only the listeners of its name, and never jum
   t.deepEqual(seen, [3, 'pending 1', 'pending 0', 2])
 })
 
+test('calls a listener again after it has returned when it writes', async (t) => {
+  const { page: { client } } = await sceneOf()
+  const counter = client.counter('x')
+  const steps: string[] = []
+  counter.subscribe(() => {
+    steps.push(`in ${counter.value}`)
+    if (counter.value < 2) counter.increment()
+    steps.push('out')
+  })
+  counter.increment()
+  t.deepEqual(steps, ['in 1', 'out', 'in 2', 'out'])
+})
+
 test('returns one handle for a name, and one value until it changes', async (t) => {
   const { world, page, page: { client } } = await sceneOf()
   const register = page.watch(client.register('r'))

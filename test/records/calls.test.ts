@@ -218,3 +218,11 @@ test('inserts and moves rows when a malformed row has the highest position that 
   list.insert({ title: 'c' })
   t.equal(titles(list), 'b a c')
 })
+
+test('puts each row in its place when one is inserted before each of 600 rows', (t) => {
+  const { list } = start()
+  const ids = Array.from({ length: 600 }, () => list.insert({}))
+  const expected = ids.flatMap((before) => [list.insert({}, { before }), before])
+  t.equal(list.value.findIndex(({ id }, i) => id !== expected[i]), -1)
+  t.end()
+})

@@ -191,3 +191,19 @@ test(`shows no ghost, and keeps no cell, through a year of visits, reloads and c
   t.deepEqual(wrong, [])
   t.end()
 })
+
+test('resumes refused heartbeats when the host connects to a peer that allows them', (t) => {
+  const clock = new Clock()
+  const ann = storeAt(clock, 'ann').on('error', () => {})
+  const strict = storeAt(clock, 'strict', { authorize: () => ({ write: false }) })
+  const bob = storeAt(clock, 'bob')
+  const unlink = link(ann, strict)
+  at(ann).here('Ann')
+  // The refused heartbeat expires meanwhile, so no peer can acknowledge it later.
+  clock.run(10 * minute)
+  unlink()
+  link(ann, bob)
+  clock.run(1_000)
+  t.deepEqual([seenBy(strict), seenBy(bob)], [[], ['Ann']])
+  t.end()
+})

@@ -33,6 +33,45 @@ export const lists: Case[] = [{
     }
   }
 }, {
+  name: 'keeps the views of records current when a peer inserts, edits and deletes rows, and one expires',
+  needs: 'records',
+  async play(t, world) {
+    const { ann, bob } = await world.pair()
+    const hers = listOf(ann.store)
+    const open = listOf(bob.store).where('done', false)
+    const [a = '', b = ''] = ['a', 'b', 'c'].map((title) => hers.insert({ title, done: false }))
+    const row = listOf(bob.store).row(a)
+    let heard = ''
+    for (const { subscribe } of [open, row])
+      subscribe(() => heard = `${titles(open)}, ${open.count.value}, ${row.value?.['done']}`)
+    hers.insert({ title: 'brief', done: false }, { expire: world.date() + minute })
+    await world.until(() => heard === 'a b c brief, 4, false')
+    hers.update(a, { done: true })
+    hers.delete(b)
+    await world.run(arrivalMs)
+    await world.runOffline(minute)
+    t.equal(heard, 'c, 1, true')
+  }
+}, {
+  name: 'does each job once when subscribers of a list and of its view delete the rows that they have done',
+  needs: "changing others' records",
+  async play(t, world) {
+    const { ann, bob } = await world.pair()
+    const jobs = listOf(bob.store)
+    const done: unknown[] = []
+    for (const rows of [jobs, jobs.where('urgent', true)]) {
+      rows.subscribe(() => {
+        for (const { id, title } of rows.value) {
+          done.push(title)
+          jobs.delete(id)
+        }
+      })
+    }
+    for (const title of ['a', 'b', 'c']) listOf(ann.store).insert({ title, urgent: true })
+    await world.run(arrivalMs)
+    t.deepEqual(done, ['a', 'b', 'c'])
+  }
+}, {
   name: 'merges edits and moves of records, and keeps a deletion, when two hosts change the same rows offline',
   needs: "changing others' records",
   async play(t, world) {

@@ -1,9 +1,40 @@
 /**
  * Subscribers hear of every new value, until their store closes.
  */
-import { minute, second } from '../world/time.js'
+import type { Store } from '../../../index.js'
+import { presence, records } from '../../../lib/records/index.js'
+import { arrivalMs, minute, second } from '../world/time.js'
 import { watchValues } from '../world/watch.js'
 import type { Case } from '../world/world.js'
+
+type Handle = { readonly value: unknown; subscribe(listener: () => void): unknown }
+
+/** Opens a handle, with a write that changes its value. */
+type Open = (store: Store) => [handle: Handle, write: (step: number) => unknown]
+
+/** Each write inserts a row that the handle shows. */
+function rowsAs(handleOf: (list: ReturnType<typeof listAt>) => Handle): Open {
+  return (store) => [handleOf(listAt(store)), (step) => listAt(store).insert({ step, tag: 'job' })]
+}
+
+const listAt = (store: Store) => records(store, 'job/')
+
+const handles: Record<string, Open> = {
+  'counter': (store) => [store.counter('calls'), () => store.counter('calls').increment()],
+  'register': (store) => [store.register('step'), (step) => store.register('step').write(step)],
+  'set': (store) => [store.set('steps'), (step) => store.set('steps').add(String(step))],
+  'query': (store) => [store.query({ prefix: 'n/' }), (step) => store.counter(`n/${step}`).increment()],
+  'list': rowsAs((list) => list),
+  'window': rowsAs((list) => list.newest(2)),
+  'view': rowsAs((list) => list.where('tag', 'job')),
+  "view's window": rowsAs((list) => list.where('tag', 'job').newest(2)),
+  "view's count": rowsAs((list) => list.where('tag', 'job').count),
+  'row': (store) => {
+    const id = listAt(store).insert({})
+    return [listAt(store).row(id), (step) => listAt(store).update(id, { step })]
+  },
+  'presence': (store) => [presence(store, 'here/'), (step) => presence(store, 'here/').here(step)]
+}
 
 export const subscriptions: Case[] = [{
   name: 'calls a subscriber once for the remote changes of a turn, and again when they expire',
@@ -16,6 +47,49 @@ export const subscriptions: Case[] = [{
     t.deepEqual(his, [['carl', 'dora']])
     await world.run(0.2 * second)
     t.deepEqual(his, [['carl', 'dora'], []])
+  }
+}, {
+  name: 'calls no listener of a handle inside another, and each with the last value, when listeners write',
+  async play(t, world) {
+    const { ann: { store } } = await world.pair()
+    for (const [what, open] of Object.entries(handles)) {
+      const [handle, write] = open(store)
+      const heard = ['', '']
+      let step = 0
+      let depth = 0
+      let depthMax = 0
+      for (const which of [0, 1]) {
+        handle.subscribe(() => {
+          depth += 1
+          depthMax = Math.max(depthMax, depth)
+          heard[which] = JSON.stringify(handle.value)
+          if (step < 5) write(step += 1)
+          depth -= 1
+        })
+      }
+      write(step)
+      await world.run(second)
+      const last = JSON.stringify(handle.value)
+      t.deepEqual({ step, depthMax, heard }, { step: 5, depthMax: 1, heard: [last, last] }, what)
+    }
+  }
+}, {
+  name: 'shows the present value of each handle inside the event change, after local and remote writes',
+  async play(t, world) {
+    const { ann, bob } = await world.pair()
+    for (const [what, open] of Object.entries(handles)) {
+      const [handle, write] = open(ann.store)
+      const [, writeRemotely] = open(bob.store)
+      let drawn = JSON.stringify(handle.value)
+      const draw = (): void => void (drawn = JSON.stringify(handle.value))
+      ann.store.on('change', draw)
+      for (const [step, change] of [write, writeRemotely, write].entries()) {
+        change(step)
+        await world.run(arrivalMs)
+        t.equal(drawn, JSON.stringify(handle.value), what)
+      }
+      ann.store.off('change', draw)
+    }
   }
 }, {
   name: "tells listeners and queries only the users' changes when a peer writes after a pause",
