@@ -222,6 +222,16 @@ test('reports groups that go around the port of rooms', (t) => {
   t.end()
 })
 
+test('reports records that go around their port', (t) => {
+  const both = "import '../host/core/b.js'\nexport const a = (store: { core: 1 }) => store.core"
+  each(t, ['port'], {
+    'an import': { 'lib/records/a.ts': "import '../protocol/log/b.js'", 'lib/protocol/log/b.ts': '' },
+    'the core of a store': { 'lib/records/presence/a.ts': 'export const a = (store: Record<string, 1>) => store.core' }
+  })
+  each(t, [], { 'the port': { 'lib/records/port.ts': both, 'lib/host/core/b.ts': '' } })
+  t.end()
+})
+
 test('reports Node code that the main entry imports', (t) => {
   const top = "export { a } from './lib/host/store/store.js'"
   each(t, ['browser'], {
