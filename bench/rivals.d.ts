@@ -146,6 +146,15 @@ declare module 'tinybase' {
   export function createMergeableStore(): MergeableStore
 }
 
+declare module 'tinybase/indexes' {
+  import type { MergeableStore } from 'tinybase'
+  export function createIndexes(store: MergeableStore): {
+    setIndexDefinition(index: string, table: string, sliceCell: string, sortCell: string): unknown
+    getSliceRowIds(index: string, slice: string): string[]
+    addSliceRowIdsListener(index: string, slice: string, tell: () => void): string
+  }
+}
+
 declare module 'tinybase/synchronizers' {
   import type { MergeableStore } from 'tinybase'
   export type Receive = (from: string, requestId: string | null, message: number, body: unknown) => void

@@ -1,5 +1,5 @@
 /**
- * Holds a long list under a window of its newest rows, in records or at a rival, and measures it.
+ * Holds a long list under a window of its newest rows, or under views by a field, in records or at a rival, and measures it.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import type * as Main from '../../index.js'
@@ -17,6 +17,9 @@ const { createKeys, signed } = await built<typeof Signed>('signed')
 const windowRows = 50
 const rowsPerAuthor = 30
 const warmUpEdits = 20_000
+const repliesPerThread = 10
+const openThreads = 20
+const tickedRows = 4_000
 
 type Todo = { title: string; votes: number }
 
@@ -30,7 +33,7 @@ type Subject = {
 const todoOf = (i: number): Todo => ({ title: `the title of row ${i}`, votes: 0 })
 
 /** Other stores write the rows, so that the measured store has no index yet. */
-async function ours(size: number, isTimeline: boolean): Promise<Subject> {
+async function filledStore(size: number, isTimeline: boolean, rowOf: (i: number) => Todo): Promise<Main.Store> {
   const start = async (host: string): Promise<Main.Store> => {
     const who = isTimeline ? { signed: await signed({ keys: await createKeys(), follow: 'all' }) } : { host }
     return createStore({ ...who, net: 'records' })
@@ -39,7 +42,7 @@ async function ours(size: number, isTimeline: boolean): Promise<Subject> {
   const rowsEach = isTimeline ? rowsPerAuthor : size / 10
   for (let first = 0; first < size; first += rowsEach) {
     const writer = await start(`writer-${first}`)
-    for (let i = first; i < first + rowsEach; i += 1) records<Todo>(writer, 'todo/').insert(todoOf(i))
+    for (let i = first; i < first + rowsEach; i += 1) records<Todo>(writer, 'todo/').insert(rowOf(i))
     const up = writer.createStream({ receive: false })
     const down = store.createStream({ expected: false })
     up.sink(down.source)
@@ -48,6 +51,11 @@ async function ours(size: number, isTimeline: boolean): Promise<Subject> {
     await writer.close()
   }
   if (store.statistics().cells !== size) throw new Error(`${store.statistics().cells} of ${size} rows have arrived`)
+  return store
+}
+
+async function ours(size: number, isTimeline: boolean): Promise<Subject> {
+  const store = await filledStore(size, isTimeline, todoOf)
   let lastId = ''
   return {
     async open(show) {
@@ -103,6 +111,64 @@ const systems = {
 
 export type System = keyof typeof systems
 
+type Reply = Todo & { thread: string }
+
+type Threads = {
+  /** Indexes the rows by thread. Passes each of the open threads to `show` now, and after each of its changes. */
+  open(show: (rows: readonly Reply[]) => void): unknown
+  insert(reply: Reply): unknown
+}
+
+const threadOf = (i: number): string => `thread ${i}`
+const replyOf = (i: number): Reply => ({ ...todoOf(i), thread: threadOf(Math.floor(i / repliesPerThread)) })
+const shownThreads = Array.from({ length: openThreads }, (_, i) => threadOf(i))
+
+async function ourThreads(size: number, isTimeline: boolean): Promise<Threads> {
+  const store = await filledStore(size, isTimeline, replyOf)
+  return {
+    async open(show) {
+      for (const thread of shownThreads) {
+        const view = records<Reply>(store, 'todo/').where('thread', thread)
+        show(await view.ready())
+        view.subscribe(() => show(view.value))
+      }
+    },
+    insert: (reply) => records<Reply>(store, 'todo/').insert(reply)
+  }
+}
+
+async function tinyBaseThreads(size: number): Promise<Threads> {
+  const store = (await import('tinybase')).createMergeableStore()
+  const indexes = (await import('tinybase/indexes')).createIndexes(store)
+  let count = 0
+  const insert = (reply: Reply): void => {
+    store.setRow('todo', String(count), { ...reply, at: count })
+    count += 1
+  }
+  store.transaction(() => {
+    for (let i = 0; i < size; i += 1) insert(replyOf(i))
+  })
+  return {
+    open(show) {
+      indexes.setIndexDefinition('threads', 'todo', 'thread', 'at')
+      for (const thread of shownThreads) {
+        const read = (): void => show(indexes.getSliceRowIds('threads', thread).map((id) => store.getRow('todo', id) as Reply))
+        indexes.addSliceRowIdsListener('threads', thread, read)
+        read()
+      }
+    },
+    insert
+  }
+}
+
+const threadSystems = {
+  'our views': (size: number) => ourThreads(size, false),
+  "our timeline's views": (size: number) => ourThreads(size, true),
+  "TinyBase's indexes": tinyBaseThreads
+}
+
+export type ThreadSystem = keyof typeof threadSystems
+
 /** Returns the median CPU of an edit over several rounds, in µs. */
 async function measureEdits(edit: (votes: number) => void): Promise<number> {
   const costsUs: number[] = []
@@ -123,6 +189,12 @@ async function measureEdits(edit: (votes: number) => void): Promise<number> {
     costsUs.push((cpuMs() - startMs) * 1_000 / (votes - first))
   }
   return median(costsUs)
+}
+
+async function cpuMsOf(work: () => unknown): Promise<number> {
+  const startMs = cpuMs()
+  await work()
+  return cpuMs() - startMs
 }
 
 function heapBytes(): number {
@@ -150,6 +222,46 @@ const deeds = {
       if (shown.length !== windowRows || shown[0]?.votes !== votes) throw new Error('the window does not show an edit')
     })
     return { openMs, editUs, turnMs: Math.max(openTurnMs, await longestTurn()), rowBytes }
+  },
+
+  /** The inserts make each open thread grow from 10 to 60 rows. */
+  async measureViews(
+    system: ThreadSystem,
+    size: number
+  ): Promise<{ openMs: number; insertUs: number; turnMs: number; rowBytes: number }> {
+    const threads = await threadSystems[system](size)
+    let shown: readonly Reply[] = []
+    const filledBytes = heapBytes()
+    const longestTurn = watchTurns()
+    const openMs = await cpuMsOf(() => threads.open((rows) => shown = rows))
+    const turnMs = await longestTurn()
+    const rowBytes = (heapBytes() - filledBytes) / size
+    const costsUs: number[] = []
+    for (let votes = 1; votes <= 50; votes += 1) {
+      const roundMs = await cpuMsOf(async () => {
+        for (const thread of shownThreads) {
+          threads.insert({ title: 'a reply', votes, thread })
+          if (shown.at(-1)?.thread !== thread || shown.at(-1)?.votes !== votes) throw new Error('a view does not show an insert')
+          await turn()
+        }
+      })
+      costsUs.push(roundMs * 1_000 / openThreads)
+    }
+    return { openMs, insertUs: median(costsUs), turnMs, rowBytes }
+  },
+
+  /** Opens a short list beside a long one, and then ticks all rows of a list whose subscriber reads them all. */
+  async measureLists(size: number, isTimeline: boolean): Promise<{ besideMs: number; tickMs: number }> {
+    const store = await filledStore(size, isTimeline, todoOf)
+    heapBytes()
+    const besideMs = await cpuMsOf(() => records(store, 'other/').value)
+    const list = records<Todo>(store, 'other/')
+    const ids = Array.from({ length: tickedRows }, (_, i) => list.insert(todoOf(i)))
+    let shown = list.value
+    list.subscribe(() => shown = list.value)
+    const tickMs = await cpuMsOf(() => ids.map((id) => list.update(id, { votes: 1 })))
+    if (shown.some(({ votes }) => votes !== 1)) throw new Error('the list does not show an edit')
+    return { besideMs, tickMs }
   }
 }
 

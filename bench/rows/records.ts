@@ -1,15 +1,20 @@
 /**
- * Measures long lists of records under a window of 50 rows, beside TinyBase's mergeable store and Yjs.
+ * Measures long lists of records under a window of 50 rows, and under views, beside TinyBase's mergeable store and Yjs.
  */
 import type { Bench } from '../bench.js'
 import { atMost, plain, ratio, verdict, type Figure, type Outcome } from '../figures.js'
-import type { Deeds, System } from '../processes/records.js'
+import type { Deeds, System, ThreadSystem } from '../processes/records.js'
 import { gzippedBytes, pages } from './size.js'
 
 const open = 'CPU of the first window, ms'
 const edit = 'CPU of an edit, µs'
 const longest = 'longest turn, ms'
 const memory = 'heap, bytes a row'
+const index = 'CPU of the first views, ms'
+const insert = 'CPU of an insert under views, µs'
+const indexMemory = 'heap of the index, bytes a row'
+const beside = 'CPU of opening another list, ms'
+const tick = 'CPU of ticking 4,000 rows under a subscriber, ms'
 
 type Case = { system: System; size: number }
 
@@ -22,6 +27,41 @@ async function measure(bench: Bench, { system, size }: Case): Promise<Record<str
   host.deadlineMs = 300_000
   const { openMs, editUs, turnMs, rowBytes } = await host.do('measure', system, size)
   return { [open]: openMs, [edit]: editUs, [longest]: turnMs, [memory]: rowBytes }
+}
+
+type Part = Pick<Outcome, 'figures' | 'notes' | 'verdicts'>
+
+async function views(bench: Bench, size: number, hasTinyBase: boolean): Promise<Part> {
+  const ours: ThreadSystem[] = ['our views', "our timeline's views"]
+  const rival: ThreadSystem = "TinyBase's indexes"
+  const { figures, notes } = await bench.interleaved(hasTinyBase ? [...ours, rival] : ours, '', async (system) => {
+    const host = await bench.fork<Deeds>('records', 'alpha')
+    host.deadlineMs = 300_000
+    const { openMs, insertUs, turnMs, rowBytes } = await host.do('measureViews', system, size)
+    return { [index]: openMs, [insert]: insertUs, [longest]: turnMs, [indexMemory]: rowBytes }
+  })
+  const verdicts = ours.flatMap((system) => [
+    ...plain(`${system}: ${longest}`, figures.get(`${system}: ${longest}`), atMost(50)),
+    ...[index, insert, indexMemory].flatMap((part) => (
+      ratio(`${part.split(',')[0]}: ${system} / TinyBase`, figures.get(`${system}: ${part}`), figures.get(`${rival}: ${part}`))
+    ))
+  ])
+  return { figures: [...figures.values()], notes, verdicts }
+}
+
+async function otherLists(bench: Bench, size: number): Promise<Part> {
+  const titles = ['beside a list', 'beside a timeline']
+  const { figures, notes } = await bench.interleaved(titles, '', async (title) => {
+    const host = await bench.fork<Deeds>('records', 'alpha')
+    host.deadlineMs = 300_000
+    const { besideMs, tickMs } = await host.do('measureLists', size, title === 'beside a timeline')
+    return { [beside]: besideMs, [tick]: tickMs }
+  })
+  const verdicts = titles.flatMap((title) => [
+    ...plain(`${title}: ${beside}`, figures.get(`${title}: ${beside}`), atMost(20)),
+    ...plain(`${title}: ${tick}`, figures.get(`${title}: ${tick}`), atMost(500))
+  ])
+  return { figures: [...figures.values()], notes, verdicts }
 }
 
 async function addedBytes(): Promise<number> {
@@ -42,17 +82,19 @@ export async function records(bench: Bench): Promise<Outcome> {
   const besideRivals = rivals.flatMap((system) => [edit, open, memory].flatMap((part) => (
     ratio(`${part.split(',')[0]}: ${titleOf(large)} / ${system}`, figureOf(large, part), figureOf({ ...large, system }, part))
   )))
+  const parts = [await views(bench, small.size, rivals.includes('TinyBase')), await otherLists(bench, small.size)]
   return {
     row: 'records',
     title: 'long lists of records',
-    figures: [...figures.values()],
-    notes,
+    figures: [...figures.values(), ...parts.flatMap((part) => part.figures)],
+    notes: [...notes, ...parts.flatMap((part) => part.notes)],
     verdicts: [
       ...ratio(`an edit: ${titleOf(large)} / ${titleOf(small)}`, figureOf(large, edit), figureOf(small, edit), atMost(2)),
       ...ratio('the first window: a timeline / one list', figureOf(timeline, open), figureOf(small, open), atMost(2)),
       ...[small, large, timeline].flatMap((one) => plain(`${titleOf(one)}: ${longest}`, figureOf(one, longest), atMost(50))),
       verdict('added to a page with groups, bytes gzipped', [await addedBytes()], atMost(6_000)),
-      ...besideRivals
+      ...besideRivals,
+      ...parts.flatMap((part) => part.verdicts)
     ]
   }
 }
