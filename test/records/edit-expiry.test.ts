@@ -55,13 +55,14 @@ test("extends an edit at its row's writer, and at no reader, when the editor is 
 
 test("stops writing when a fast clock has put a row's expiry beyond this host's horizon", async (t) => {
   const clock = new Clock()
-  const phone = storeAt(clock, 'phone', { expireDefault: 30 * minute })
-  const laptop = storeAt(clock, 'laptop', { now: () => clock.date() + 20_000 })
+  let changes = 0
+  // Each change takes time, as on a real machine.
+  const phone = storeAt(clock, 'phone', { expireDefault: 30 * minute, now: () => clock.date() + changes })
+  const laptop = storeAt(clock, 'laptop', { now: () => clock.date() + 2_000 })
   const list = listOf(phone)
   const id = insertDefault(phone)
   list.update(id, { title: 'Holiday' })
   laptop.register(`list/${id}`).extend(Number.MAX_SAFE_INTEGER)
-  let changes = 0
   phone.on('change', () => void (changes += 1))
   link(phone, laptop)
   clock.run(40 * minute)
