@@ -186,7 +186,9 @@ export class Steering {
     if (version < this.#version) this.#reviewLater()
     this.signing.lists.keepFor(reach)
     this.#hideStrays()
+    const { bytes } = this.core.replica.quota
     this.signing.apply(reach)
+    if (this.core.replica.quota.bytes < bytes) this.#noteSpace()
     this.#publish()
     this.signing.setWalkDue(version < this.#version)
   }

@@ -262,6 +262,18 @@ test('says what strays take when the store is full, and goes on after prune', (t
   t.end()
 })
 
+test('no longer calls the store full once a block on another device has made space', (t) => {
+  const { world, anns, eves } = village({ limits: { bytesMax: 100_000 } })
+  eves.post(200, 'x'.repeat(500))
+  world.meet(anns, eves)
+  const laptop = world.device(ann)
+  laptop.graph.block(eve.id)
+  world.meet(anns, laptop)
+  anns.graph.unfollow(bob.id)
+  t.deepEqual([anns.warnings.length, [...anns.graph.strays().keys()]], [1, [bob.id]])
+  t.end()
+})
+
 test('can unfollow in a full share, where a block throws and changes nothing', (t) => {
   const { anns } = village({ limits: { authorBytesMax: 40_000 } })
   while (thrown(() => anns.graph.follow(madeUp(anns.friends.size))) === null);
