@@ -96,6 +96,7 @@ export class Device {
       : new Signed(id, cryptography, follows, this.name)
     const journal = this.shelf.open(time)
     this.store = createStore({ time, now: clock.date, random: () => chance.next(), journal, ...more, signed: this.me, net })
+    this.store.on('filling', () => {})
   }
 }
 
