@@ -14,7 +14,7 @@ import { records } from '../../lib/records/index.js'
 import { followGraph, signed } from '../../lib/signed/index.js'
 import { defineGlobals, PageStorage } from '../journal/page-storage.js'
 import { rejected } from '../journal/places.js'
-import { ann, bob, net, type Person } from '../signed/hosts.js'
+import { ann, bob, carl, net, type Person } from '../signed/hosts.js'
 import { eventually, until } from '../support/deadline.js'
 import { listening } from '../support/nodes.js'
 import { slow } from '../support/slow.js'
@@ -199,6 +199,21 @@ test('does not say saved for a write after the last confirmation, or for a damag
   }
 })
 
+for (const isSigned of [false, true]) {
+  test(`stays saved while it connects after a reload, ${isSigned ? 'signed' : 'unsigned'}`, async (t) => {
+    const [site, { connect }] = [new Site(t), await pubOf(t, isSigned ? await signedAs(bob, ann) : undefined)]
+    const options: Options = async () => ({ kinds, connect, ...isSigned && await signedAs(ann) })
+    const first = site.open(options)
+    const { store } = await first.node()
+    store.register('a').write(1)
+    await store.settled()
+    await first.close()
+    const second = site.open(options)
+    await hears(second, 'connected synced saved')
+    t.deepEqual(second.seen.filter(({ saved }) => !saved), [])
+  })
+}
+
 test('names a pub that does not follow the user, until it does', async (t) => {
   const [site, theirs] = [new Site(t), await signedAs(bob)]
   const { connect } = await pubOf(t, theirs)
@@ -209,6 +224,41 @@ test('names a pub that does not follow the user, until it does', async (t) => {
   t.match(String(tab.status.value.error), /does not follow/)
   ;(theirs.signed as Awaited<ReturnType<typeof signed>>).follow(ann.id)
   await hears(tab, 'connected synced saved')
+})
+
+test("keeps a friend's posts through an offline takeover, a cut load, and a tab without a journal", slow, async (t) => {
+  const site = new Site(t)
+  const { pub, connect } = await pubOf(t, await signedAs(bob, ann))
+  pub.store.register(`${bob.id}/post`).write('Soup')
+  const [graph, other, blank] = [followGraph(), followGraph(), followGraph()]
+  const following = (follow: typeof graph): Options => async () => ({
+    kinds,
+    net,
+    signed: await signed({ keys: ann.keys, follow })
+  })
+  const postAt = async (tab: Tab): Promise<unknown> => (await tab.node()).store.register(`${bob.id}/post`).value
+  let isCut = false
+  const first = site.open(async () => {
+    if (isCut) setImmediate(() => site.storage.locks.get(database)?.())
+    return following(graph)()
+  })
+  const node = await first.node()
+  graph.follow(bob.id)
+  for (let i = 0; i < 2_000; i++) node.store.counter(`like/${i}`).increment()
+  node.connect(connect)
+  await eventually(async () => await postAt(first) === 'Soup')
+  await pub.close()
+  const journal = await openJournal('lunch').catch(() => undefined)
+  await createNode({ ...await following(blank)(), journal }).close()
+  t.deepEqual([journal, await postAt(site.open(following(other))), other.value.get(bob.id)], [undefined, 'Soup', 1])
+  other.block(carl.id)
+  isCut = true
+  first.use()
+  await eventually(() => site.storage.locks.size === 0 && site.storage.openCount === 0 && first.seen.at(-2)?.error === null)
+  isCut = false
+  await turn()
+  first.use()
+  t.deepEqual([await postAt(first), graph.value.get(carl.id), site.warnings], ['Soup', -1, []])
 })
 
 test('names a full disk, until a write succeeds', async (t) => {

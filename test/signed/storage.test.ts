@@ -172,3 +172,31 @@ test('counts seals as entries of its journal, which would otherwise compact itse
   t.ok(entries > 100 && entries < 1.1 * (journal.source?.size ?? 0), `${entries} entries`)
   t.end()
 })
+
+const rivals: Record<string, [first: (store: Store) => unknown, second: (store: Store) => unknown]> = {
+  'a written register': [(store) => store.register('x').write(1), (store) => store.register('x').write(2)],
+  'a deleted register': [(store) => store.register('x').write(1), (store) => store.delete({ kind: 'register', name: 'x' })],
+  'a removed element': [(store) => store.set('x').add('a'), (store) => store.set('x').delete('a')],
+  'a cleared set': [(store) => store.set('x').add('a'), (store) => store.set('x').clear()]
+}
+
+for (const [what, [first, second]] of Object.entries(rivals)) {
+  test(`drops the superseded cell of ${what} at a start, when a crash has left it`, (t) => {
+    const clock = new Clock()
+    const [phone, laptop] = [hostOf(clock, ann, { device: 'phone' }), hostOf(clock, ann, { device: 'laptop' })]
+    const [other, pub] = [hostOf(clock, bob), new Machine(clock, carl)]
+    for (const host of [phone, other]) {
+      first(host)
+      meet(clock, host, pub.host)
+    }
+    const before = pub.backup()
+    meet(clock, phone, laptop)
+    second(laptop)
+    meet(clock, laptop, pub.host)
+    const after = pub.backup()
+    const { cells } = pub.host.statistics()
+    t.ok([...before.keys()].some((key) => key.startsWith('c') && !after.has(key)), 'a cell was superseded')
+    t.equal(pub.restore(new Map([...before, ...after])).statistics().cells, cells)
+    t.end()
+  })
+}
