@@ -207,7 +207,7 @@ story('minds a draft, but no heartbeat, when the pub drops both as expired under
   store.counter('jam').increment()
   await bob.groups.ready(id, { timeoutMs: 3_000 })
   store.register('draft', { expire: now() + 3_600_000 }).write('text')
-  await assert.rejects(bob.groups.ready(id, { timeoutMs: 3_000 }), { code: 'ERR_TIMEOUT' })
+  await assert.rejects(bob.groups.ready(id, { timeoutMs: 3_000 }), { code: 'ERR_TIMEOUT', message: /clock may be slow/ })
   await world.sleep(60_000)
   await assert.rejects(bob.groups.leave(id), unsent)
 })

@@ -25,7 +25,8 @@ export function whyNotWhole({ synced, peer, withholds, replica: { log } }: Sessi
 
 function causeOf({ obstacles: { current }, refusedByPeer, refusals }: Session): string | null {
   if (current === 'refused') return `the peer refuses changes ${reasonsOf(refusedByPeer)}`
-  if (current === 'ahead' || current === 'disk' || current === 'expired') return `the peer has the obstacle "${current}"`
+  if (current === 'expired') return `the peer drops a write as "expired", so this host's clock may be slow`
+  if (current === 'ahead' || current === 'disk') return `the peer has the obstacle "${current}"`
   const refused = refusals.standing()
   return isDoubtful(refused, 'right') ? `this host refuses changes ${reasonsOf(refused)}` : null
 }

@@ -1,7 +1,7 @@
 /**
  * Implements `connect` of rooms with the option `takeover`. It dials whenever this tab has the rooms.
  */
-import { GossipError } from '../../base/errors.js'
+import { GossipError, reasonIn } from '../../base/errors.js'
 import { checkOptions, span } from '../../base/option-rules.js'
 import { Published } from '../../base/published.js'
 import { Waiters } from '../../base/wait.js'
@@ -53,9 +53,8 @@ export class TabConnection {
     const leftMs = (): number | undefined => (endAt === Infinity ? undefined : Math.max(1, Math.ceil(endAt - time.now())))
     const onTimeout = (): never => {
       const cause = elsewhereError()
-      throw new GossipError('ERR_TIMEOUT', `the rooms were not in sync within ${options.timeoutMs} ms. ${cause.message}`, {
-        cause
-      })
+      const problem = `the rooms were not in sync within ${options.timeoutMs} ms.`
+      throw new GossipError('ERR_TIMEOUT', `${problem} The reason: ${reasonIn(cause)}`, { cause })
     }
     for (;;) {
       await this.waiters.waitUntil(() => !this.isPaused, { timeoutMs: leftMs(), onTimeout })
