@@ -15,9 +15,12 @@ import { Moves } from '../../lib/groups/pub/moves.js'
 import { PubLink } from '../../lib/groups/pub/pub-link.js'
 import { Removal } from '../../lib/groups/removal.js'
 import { createSecret } from '../../lib/private/index.js'
+import { SeqSet } from '../../lib/protocol/log/seq-set.js'
+import { Peer } from '../../lib/protocol/sync/peer.js'
 import { RoomIndex } from '../../lib/rooms/storage/room-index.js'
 import { slow } from '../support/slow.js'
 import { stories } from './stories/index.js'
+import { confirmations } from './world/confirmations.js'
 import { SimTab } from './world/profile.js'
 import { play } from './world/world.js'
 
@@ -164,5 +167,32 @@ for (const [mistake, [story, plantIt]] of Object.entries(mistakes)) {
     plantIt()
     const outcome = await play(stories[story]).then(() => 'the story passed', String)
     t.match(outcome, /^(AssertionError|GossipError)/, outcome.replace(/\s+/g, ' ').slice(0, 160))
+  })
+}
+
+/** Each has the first seed that finds it, and the invariant that it breaks. */
+const falseConfirmations: Record<string, [seed: number, fault: RegExp, plant: () => void]> = {
+  'a start that has lost data takes the remaining writes for confirmed': [
+    2,
+    /has confirmed what the pub lacks/,
+    () => plant(Peer.prototype, (one) => one['owed'], (self, right, author) => {
+      return self['log'].livesOf(author.host).length > 1 ? new SeqSet() : right(author)
+    })
+  ],
+  "a group hides its session's obstacle": [
+    16,
+    /names no obstacle/,
+    () => plant(PubLink.prototype, (one) => one['errorOf'], () => null)
+  ]
+}
+
+for (const [mistake, [firstSeed, fault, plantIt]] of Object.entries(falseConfirmations)) {
+  test(`fails a history when ${mistake}`, slow, async (t) => {
+    t.teardown(() => mock.restoreAll())
+    plantIt()
+    let outcome = ''
+    let seed = firstSeed
+    for (; seed <= 100 && !fault.test(outcome); seed += 1) outcome = await play(confirmations, seed).then(() => '', String)
+    t.match(outcome, fault, `seed ${seed - 1}`)
   })
 }

@@ -3,8 +3,8 @@
  * The pub is sometimes full, and sometimes out of reach. Another member shows what the pub holds.
  *
  * 1. When the group is `saved`, or `ready`, `leave` or `erase` resolves, the pub has each item.
- * 2. When such a call fails, or the group is not `saved` after a rest, an error names the obstacle.
- * 3. With a right clock and space at the pub, all is saved in the end.
+ * 2. When such a call times out, or the group is not `saved` after a rest, its `error` names the obstacle.
+ * 3. Only a full pub, or a write that expires, keeps a connected group from `saved`. A wrong clock alone does not.
  */
 import assert from 'node:assert/strict'
 import type { GossipError } from '../../../lib/base/errors.js'
@@ -34,6 +34,8 @@ class Confirmations {
   readonly log: string[] = []
   #tab: SimTab
   #clockErrorMs = 0
+  #isPubFull = false
+  #hasDrafts = false
   /** The items that the device has written, and that no damage has taken from its journal. */
   #items: string[] = []
   /** Earlier contents of the journal. Reading that stops at a damaged record gives one of them. */
@@ -62,15 +64,17 @@ class Confirmations {
       damage: () => this.#restart(() => this.#damage()),
       offline: () => profile.setOnline(false),
       online: () => profile.setOnline(true),
-      full: () => world.pub.setQuota('ann', { bytesMax: 1_000 }),
-      space: () => world.pub.setQuota('ann', { bytesMax: 1 << 20 }),
+      full: () => this.#setFull(true),
+      space: () => this.#setFull(false),
       rest: () => this.#rest(),
       ready: () => this.#confirm(() => this.#tab.groups.ready(id, patience)),
       leave: () => this.#remove(() => this.#tab.groups.leave(id, patience)),
       erase: () => this.#remove(() => this.#tab.groups.erase(patience))
     }
+    const leftOut = chance.pick<string[]>([[], ['draft'], ['draft', 'full']])
+    const names = Object.keys(steps).filter((name) => !leftOut.includes(name))
     for (let i = 0; i < actions; i += 1) {
-      const name = chance.pick([...Object.keys(steps), 'write', 'write', 'write', 'online', 'restart with another clock'])
+      const name = chance.pick([...names, 'write', 'write', 'write', 'online', 'rest', 'restart with another clock'])
       this.log.push(name)
       await steps[name]?.()
       await world.sleep(chance.pick([1, 100, 2_000]))
@@ -109,9 +113,15 @@ class Confirmations {
 
   /** A write that expires is not counted: by the pub's clock, its time may be over. */
   async #writeDraft(): Promise<void> {
+    this.#hasDrafts = true
     const expire = this.#now() + this.world.chance.pick([minute, 2 * hour])
     const name = `draft ${this.log.length}`
     await this.#tab.use(this.id, (store) => store.register(name, { expire }).write('text'))
+  }
+
+  #setFull(isFull: boolean): Promise<void> {
+    this.#isPubFull = isFull
+    return this.world.pub.setQuota('ann', { bytesMax: isFull ? 1_000 : 1 << 20 })
   }
 
   #stepClock(): void {
@@ -142,17 +152,22 @@ class Confirmations {
     this.profile.setOnline(true)
     await this.world.sleep(patience.timeoutMs)
     const { state, error } = this.#tab.row(this.id)
-    assert.ok(state === 'saved' || error !== null, `the group stays ${state}, and names no obstacle`)
+    if (state === 'saved') return
+    assert.ok(error !== null, `the group stays ${state}, and names no obstacle`)
+    assert.ok(this.#isPubFull || this.#hasDrafts, `the group stays ${state} without a reason: ${error.message}`)
   }
 
   /** Resolves with whether the call has confirmed the writes. */
   async #confirm(call: () => Promise<void>): Promise<boolean> {
+    const { clock } = this.world
+    const calledAt = clock.now()
     const error = await call().then(() => null, (reason: GossipError) => reason)
     if (error === null) await this.#checkPub('the call')
     else {
       assert.match(error.code, /^ERR_(TIMEOUT|UNSENT|FULL)$/, error)
       const { state, error: obstacle } = this.#tab.row(this.id)
-      assert.ok(obstacle !== null || error.cause !== undefined, `the group is ${state}, and names no obstacle`)
+      const hasWaited = clock.now() >= calledAt + patience.timeoutMs
+      assert.ok(!hasWaited || obstacle !== null, `the group is ${state}, and names no obstacle`)
     }
     return error === null
   }
@@ -178,7 +193,7 @@ class Confirmations {
     const { world, id, profile } = this
     this.log.push('all is right again')
     this.#clockErrorMs = 0
-    await world.pub.setQuota('ann', { bytesMax: 1 << 20 })
+    await this.#setFull(false)
     profile.setOnline(true)
     await world.sleep(minute)
     await this.#tab.groups.ready(id, patience)
