@@ -21,8 +21,9 @@ export class Expiry implements Due {
   /**
    * True if the name has expired and needs no `expire` event any more. Either the event was
    * emitted, or the name had already expired when it arrived. Reviving the name resets this.
+   * `undone`: the name lives again, because the clock was set back. Only watchers hear its next expiry.
    */
-  ended = false
+  ended: boolean | 'undone' = false
   /**
    * When to check whether the name has expired or can be dropped, and its index in the `Deadlines`
    * heap.
