@@ -197,6 +197,16 @@ async function cpuMsOf(work: () => unknown): Promise<number> {
   return cpuMs() - startMs
 }
 
+/** The subscriber reads all rows at each edit. */
+async function measureTicks(list: Records.Records<Todo>, isSubscribed: boolean): Promise<number> {
+  const ids = Array.from({ length: tickedRows }, (_, i) => list.insert(todoOf(i)))
+  let shown = list.value
+  if (isSubscribed) list.subscribe(() => shown = list.value)
+  const tickMs = await cpuMsOf(() => ids.map((id) => list.update(id, { votes: 1 })))
+  if (isSubscribed && shown.some(({ votes }) => votes !== 1)) throw new Error('the list does not show an edit')
+  return tickMs
+}
+
 function heapBytes(): number {
   for (let i = 0; i < 2; i += 1) globalThis.gc?.()
   const { heapUsed, arrayBuffers } = process.memoryUsage()
@@ -250,18 +260,13 @@ const deeds = {
     return { openMs, insertUs: median(costsUs), turnMs, rowBytes }
   },
 
-  /** Opens a short list beside a long one, and then ticks all rows of a list whose subscriber reads them all. */
-  async measureLists(size: number, isTimeline: boolean): Promise<{ besideMs: number; tickMs: number }> {
+  /** Opens another list beside a long one. Then ticks all rows of a list, with and without a subscriber. */
+  async measureLists(size: number, isTimeline: boolean): Promise<{ besideMs: number; tickMs: number; quietTickMs: number }> {
     const store = await filledStore(size, isTimeline, todoOf)
     heapBytes()
     const besideMs = await cpuMsOf(() => records(store, 'other/').value)
-    const list = records<Todo>(store, 'other/')
-    const ids = Array.from({ length: tickedRows }, (_, i) => list.insert(todoOf(i)))
-    let shown = list.value
-    list.subscribe(() => shown = list.value)
-    const tickMs = await cpuMsOf(() => ids.map((id) => list.update(id, { votes: 1 })))
-    if (shown.some(({ votes }) => votes !== 1)) throw new Error('the list does not show an edit')
-    return { besideMs, tickMs }
+    const tickMs = await measureTicks(records<Todo>(store, 'heard/'), true)
+    return { besideMs, tickMs, quietTickMs: await measureTicks(records<Todo>(store, 'quiet/'), false) }
   }
 }
 

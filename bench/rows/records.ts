@@ -15,6 +15,7 @@ const insert = 'CPU of an insert under views, µs'
 const indexMemory = 'heap of the index, bytes a row'
 const beside = 'CPU of opening another list, ms'
 const tick = 'CPU of ticking 4,000 rows under a subscriber, ms'
+const quietTick = 'the same without a subscriber, ms'
 
 type Case = { system: System; size: number }
 
@@ -54,12 +55,17 @@ async function otherLists(bench: Bench, size: number): Promise<Part> {
   const { figures, notes } = await bench.interleaved(titles, '', async (title) => {
     const host = await bench.fork<Deeds>('records', 'alpha')
     host.deadlineMs = 300_000
-    const { besideMs, tickMs } = await host.do('measureLists', size, title === 'beside a timeline')
-    return { [beside]: besideMs, [tick]: tickMs }
+    const { besideMs, tickMs, quietTickMs } = await host.do('measureLists', size, title === 'beside a timeline')
+    return { [beside]: besideMs, [tick]: tickMs, [quietTick]: quietTickMs }
   })
   const verdicts = titles.flatMap((title) => [
     ...plain(`${title}: ${beside}`, figures.get(`${title}: ${beside}`), atMost(20)),
-    ...plain(`${title}: ${tick}`, figures.get(`${title}: ${tick}`), atMost(500))
+    ...ratio(
+      `${title}: ticking all rows with a subscriber / without`,
+      figures.get(`${title}: ${tick}`),
+      figures.get(`${title}: ${quietTick}`),
+      atMost(3)
+    )
   ])
   return { figures: [...figures.values()], notes, verdicts }
 }
@@ -80,7 +86,12 @@ export async function records(bench: Bench): Promise<Outcome> {
   const { figures, notes } = await bench.interleaved([...cases.keys()], '', (title) => measure(bench, cases.get(title) as Case))
   const figureOf = (one: Case, part: string): Figure | undefined => figures.get(`${titleOf(one)}: ${part}`)
   const besideRivals = rivals.flatMap((system) => [edit, open, memory].flatMap((part) => (
-    ratio(`${part.split(',')[0]}: ${titleOf(large)} / ${system}`, figureOf(large, part), figureOf({ ...large, system }, part))
+    ratio(
+      `${part.split(',')[0]}: ${titleOf(large)} / ${system}`,
+      figureOf(large, part),
+      figureOf({ ...large, system }, part),
+      system === 'TinyBase' && part === open ? atMost(2) : null
+    )
   )))
   const parts = [await views(bench, small.size, rivals.includes('TinyBase')), await otherLists(bench, small.size)]
   return {
