@@ -35,7 +35,9 @@ class Site {
   constructor(private readonly t: Test) {
     this.storage = new PageStorage(t)
     defineGlobals(t, { document: this.document, WebSocket, addEventListener: () => {} })
-    t.capture(process as { emitWarning: unknown }, 'emitWarning', (text: string) => void this.warnings.push(text))
+    const emitWarning = process.emitWarning.bind(process)
+    Object.assign(process, { emitWarning: (text: string) => void this.warnings.push(text) })
+    t.teardown(() => void Object.assign(process, { emitWarning }))
   }
 
   /** `keepNode` would close the earlier tabs, because they are all in one page. */
