@@ -8,7 +8,7 @@
  * - strays are neither fetched nor sent, and blocked identities are not stored.
  */
 import { identityIn, type Identity } from '../../../lib/protocol/signed/identity.js'
-import { person, type Person } from '../hosts.js'
+import { ann, carl, eve, Hand, person, record, type Person } from '../hosts.js'
 import { madeUp, World, type Device, type DeviceOptions } from './world.js'
 
 const people = ['ann', 'bob', 'cat', 'dan'].map(person)
@@ -184,6 +184,26 @@ function search({ store }: Device, own: Identity, hops: number): Map<string, num
     }
   }
   return distances
+}
+
+/**
+ * A relay lists all changes of Eve, and has sent only her last when Ann unfollows her. Then it claims.
+ * Returns how many of her 3 posts arrive after a new follow. Random histories rarely get there.
+ */
+export function postsAfterLateClaim(): number {
+  const world = new World()
+  const [anns, eves] = [world.device(ann), world.device(eve, { follow: [] })]
+  eves.post(3)
+  eves.friends.add(ann.id)
+  const last = record(world.clock, eves.store).filter(({ k }) => k === 'set')
+  anns.graph.follow(eve.id)
+  const relay = new Hand(world.clock, anns.store, carl, { vector: { [last[0]?.author ?? '']: 4 } })
+  relay.send(...last)
+  anns.graph.unfollow(eve.id)
+  relay.claim({}).stop()
+  anns.graph.follow(eve.id)
+  world.meet(anns, eves)
+  return anns.shown(eve)
 }
 
 /** Returns what went wrong. */

@@ -1,11 +1,12 @@
 /**
- * Plants bugs in the follow graph: one for each invariant of lib/signed/graph-signing.ts.
+ * Plants bugs in the follow graph, against the invariants of lib/signed/graph-signing.ts.
  */
 import { FollowExchange } from '../../../lib/protocol/signed/follows.js'
 import { GraphExchange, GraphSigning } from '../../../lib/signed/graph-signing.js'
 import type { Mutation } from '../../sim/mutations.js'
 import { replacerOf } from '../../sim/plant.js'
 import { method } from '../../sim/spot.js'
+import { postsAfterLateClaim } from './history.js'
 
 const replace = replacerOf({
   'whether an identity may be dropped': method(GraphSigning, (it) => it['canDrop']),
@@ -41,6 +42,7 @@ export const graphMutations: Mutation[] = [
   },
   {
     name: "sessions keep a peer's vector of a stray",
+    story: () => postsAfterLateClaim() < 3,
     patches: [replace('what sessions forget when the reach changes', () => () => {})]
   },
   {
