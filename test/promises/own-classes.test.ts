@@ -3,9 +3,11 @@
  * and no copy loses them.
  */
 import { MemoryLevel } from 'memory-level'
+import React from 'react'
 import test from 'tape'
 import { z } from 'zod'
 import { createStore, link, type Numbers } from '../../index.js'
+import { useValue } from '../../lib/adapters/react.js'
 import { connectionOf, replicate } from '../../lib/adapters/stream/index.js'
 import { createPub } from '../../lib/admission/index.js'
 import { realTime } from '../../lib/base/time.js'
@@ -67,6 +69,20 @@ test('validates rows with a schema that is an instance', async (t) => {
   todos.insert({ title: 'Rope' })
   t.equal(todos.value[0]?.title, 'Rope')
   await store.close()
+})
+
+test('lets React subscribe to a handle that is an instance', (t) => {
+  const internals = Reflect.get(React, '__CLIENT_INTERNALS_DO_NOT_USE_OR_WARN_USERS_THEY_CANNOT_UPGRADE') as { H: object | null }
+  t.teardown(() => void (internals.H = null))
+  const subscribes = new Set<(listener: () => void) => unknown>()
+  // A renderer installs its hooks as `H`.
+  internals.H = { useRef: () => ({ current: {} }), useEffect() {}, useSyncExternalStore: subscribes.add.bind(subscribes) }
+  const stop = (): void => {}
+  const handle = asInstance({ value: 1, initial: 0, subscribe: () => stop })
+  useValue(handle)
+  useValue(handle)
+  t.deepEqual([...subscribes].map((subscribe) => subscribe(() => {})), [stop], 'once for both renders')
+  t.end()
 })
 
 test('syncs over a transport whose listeners and connections are instances', async (t) => {
