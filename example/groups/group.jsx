@@ -36,7 +36,7 @@ function Notice({ groups, group, percent, show }) {
     <div role="alert" className="notice row">
       <p>
         <b>This group is {isStopped ? state : `${percent} % full`}.</b>{' '}
-        {isStopped ? sentenceOf(error) : 'Deleted items keep their space, until its owner frees it.'}
+        {isStopped ? sentenceOf(error) : 'Deleted items count too. The owner can free their space.'}
       </p>
       {canRenew && <button onClick={() => renew(groups, group, show)}>Free space now</button>}
       {isStopped && !canRenew && <button onClick={copy}>Continue in a copy</button>}
