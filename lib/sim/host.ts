@@ -117,7 +117,8 @@ export class SimHost {
       random: () => this.chance.next()
     })
     const [store, bus] = [createStore({ gossip: core, expireDefault }), createBus({ gossip: core })]
-    store.on('error', (error) => this.errors.push(error))
+    // Wrong clocks are intended here, and need no process warning.
+    store.on('error', (error) => this.errors.push(error)).on('clock', () => {})
     bus.stream.on('error', (error) => this.errors.push(error))
     return [core, store, bus]
   }

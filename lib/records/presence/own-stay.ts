@@ -131,7 +131,8 @@ export class OwnStay {
   #listen(): void {
     const detach = this.port.watchPeers((event) => {
       if (event === 'connect') this.#isRefused = false
-      if (event === 'obstacle') this.#reviewIn(answerMs)
+      // A heartbeat from a fast clock may be accepted before the next one is due.
+      if (event === 'obstacle' && !this.port.isOnlySkewed) this.#reviewIn(answerMs)
       // A sync may bring a stay from before a restart, which would hide the present one.
       if (event === 'sync' && (this.#isOwed || this.stays.latest().get(this.visitor) !== this.name)) this.#beat()
     })

@@ -1,8 +1,9 @@
 /**
  * A write under a wrong clock arrives, or its writer sees why not.
  */
+import { records } from '../../../lib/records/index.js'
 import { arrivalMs, hour, minute, second } from '../world/time.js'
-import { callsIn, doubtsOf, obstaclesOf, outcomeOf } from '../world/watch.js'
+import { callsIn, doubtsOf, obstaclesOf, outcomeOf, watchValues } from '../world/watch.js'
 import type { Case } from '../world/world.js'
 
 export const clocks: Case[] = [{
@@ -51,6 +52,64 @@ export const clocks: Case[] = [{
     ann.store.register('title').write('final')
     await world.run(arrivalMs)
     for (const { store } of [ann, bob]) t.deepEqual(store.register('title').read(), { coherent: true, value: 'final' })
+  }
+}, {
+  name: 'raises the alarm clock once when a clock is ten minutes behind, under either rule for stamps',
+  async play(t, world) {
+    for (const stamps of ['near', 'any'] as const) {
+      const pub = await world.pub('pub', { stamps })
+      const ann = await world.member('ann', pub, { stamps })
+      const bob = await world.user('bob', { stamps, expect: [pub.host], now: () => world.date() - 10 * minute })
+      const alarms: number[] = []
+      for (const { store } of [ann, bob]) store.on('clock', ({ aheadMs }) => alarms.push(Math.round(aheadMs / minute)))
+      world.connect(bob, pub)
+      for (const value of ['low', 'high']) {
+        ann.store.register('tariff').write(value)
+        await world.run(arrivalMs)
+      }
+      t.deepEqual(alarms, [-10], stamps)
+    }
+  }
+}, {
+  name: 'keeps the edit of a connected host when its clock is ten minutes behind, and is corrected later',
+  needs: "changing others' records",
+  async play(t, world) {
+    let behindMs = 0
+    const { ann, bob } = await world.pair({ ann: { now: () => world.date() - behindMs } })
+    behindMs = 10 * minute
+    bob.store.register('title').write('older')
+    await world.run(arrivalMs)
+    ann.store.register('title').write('newer')
+    await world.run(arrivalMs)
+    behindMs = 0
+    await world.run(70 * second)
+    for (const { store } of [ann, bob]) t.equal(store.register('title').value, 'newer')
+  }
+}, {
+  name: 'shows names again in lists, queries and subscriptions when a fast clock has expired them, and is corrected',
+  async play(t, world) {
+    let aheadMs = 0
+    const { ann, bob } = await world.pair({ ann: { now: () => world.date() + aheadMs } })
+    const expire = world.date() + 5 * minute
+    records(bob.store, 'order/').insert({}, { expire })
+    bob.store.set('guests').add('carl', { expire })
+    await world.run(arrivalMs)
+    const orders = watchValues(records(ann.store, 'order/'))
+    const guests = watchValues(ann.store.set('guests'))
+    const pages = watchValues(ann.store.query({ kind: 'set' }))
+    let expiries = 0
+    ann.store.on('expire', ({ name }) => name === 'guests' && (expiries += 1))
+    const sizes = (): unknown[] => [orders.at(-1)?.length, guests.at(-1)?.length, pages.at(-1)?.rows.length, expiries]
+    aheadMs = 10 * minute
+    await world.run(61 * second)
+    t.deepEqual(sizes(), [0, 0, 0, 1])
+    aheadMs = 0
+    await world.runOffline(61 * second)
+    await ann.reconnect()
+    await world.run(30 * second)
+    t.deepEqual(sizes(), [1, 1, 1, 1])
+    await world.run(3 * minute)
+    t.deepEqual(sizes().slice(0, 3), [0, 0, 0], 'they expire again at their time')
   }
 }, {
   name: 'shows that writes arrive expired when the clock of the writer is two days behind',

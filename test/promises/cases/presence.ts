@@ -25,6 +25,37 @@ export const present: Case[] = [{
     t.deepEqual(seen, [['Ann'], [], ['back'], []])
   }
 }, {
+  name: 'shows presence when the clock of its host is 100 seconds ahead or behind',
+  async play(t, world) {
+    for (const aheadMs of [100 * second, -100 * second]) {
+      const { ann, bob } = await world.pair({ ann: { now: () => world.date() + aheadMs } })
+      onlineAt(ann).here('Ann')
+      await world.run(minute)
+      const seen = [seenBy(bob)]
+      onlineAt(bob).subscribe(() => seen.push(seenBy(bob)))
+      await world.run(5 * minute)
+      t.deepEqual(seen, [['Ann']], `${aheadMs} ms`)
+    }
+  }
+}, {
+  name: 'shows presence again when a fast clock has expired it, and is corrected',
+  async play(t, world) {
+    let aheadMs = 0
+    const { ann, bob } = await world.pair({ ann: { now: () => world.date() + aheadMs } })
+    onlineAt(bob).here('Bob')
+    await world.run(arrivalMs)
+    let seen = seenBy(ann)
+    onlineAt(ann).subscribe(() => seen = seenBy(ann))
+    aheadMs = 10 * minute
+    await world.run(61 * second)
+    t.deepEqual(seen, [])
+    aheadMs = 0
+    await world.runOffline(61 * second)
+    await ann.reconnect()
+    await world.run(30 * second)
+    t.deepEqual(seen, ['Bob'])
+  }
+}, {
   name: 'ends the presence of a lost host within three minutes, and shows it again at its return',
   async play(t, world) {
     const { ann, bob } = await world.pair()
