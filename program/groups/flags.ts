@@ -54,6 +54,7 @@ const reasons: Record<keyof HostFlags, string | null> = {
   identityFile: unsigned,
   followFile: unsigned,
   device: unsigned,
+  stamps: unreadable,
   expireDefault: unreadable,
   httpClients: unreadable,
   clientRight: unreadable,

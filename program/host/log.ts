@@ -121,6 +121,7 @@ export class HostLog extends Log {
       this.say('unwritable', { why: message }, `nothing more is taken in: ${message}${remedyOf(message)}`)
     ))
     store.on('filling', ({ message, ...figures }) => this.say('filling', { ...figures, why: message }, message))
+    store.on('clock', ({ aheadMs, message }) => this.say('clock', { aheadMs, why: message }, message))
     store.on('writable', () => this.say('writable', {}, 'the journal can be written again'))
     store.on('life', ({ author, before }) => {
       const why = hasEndedByClock(node.core, before)

@@ -56,6 +56,22 @@ test('metrics are in the text format of Prometheus, with the figures of each pee
   t.deepEqual(lines, [], 'every line is a comment or a figure')
 })
 
+test('logs and counts a write from a clock that is ahead, and keeps it only with --stamps any', async (t) => {
+  for (const flags of [[], ['--stamps', 'any']]) {
+    const { host, port } = await served(t, `α${flags.length}`, '--listen', 'tcp://127.0.0.1:0', ...flags)
+    const [, uri = ''] = await host.says(/ listens at (tcp:\S+)/)
+    const alarms = async (): Promise<unknown> =>
+      /^pull_gossip_clock_alarms_total\S+ (.*)$/m.exec((await ask(port, '/metrics')).body)?.[1]
+    t.equal(await alarms(), '0')
+    const fast = createNode({ host: 'β', connect: [uri], now: () => Date.now() + 3_600_000, stamps: 'any' })
+    t.teardown(() => fast.close())
+    fast.store.register('motd').write('hello')
+    await host.says(/A write of "β" is dated 3\d{3} seconds ahead/)
+    t.equal(await alarms(), '1')
+    t.equal((await read<{ cells: number }>(port, '/stats')).cells, flags.length === 0 ? 0 : 1)
+  }
+})
+
 /** The figures that are counters to Prometheus, by name and labels. */
 async function counters(port: number): Promise<Map<string, number>> {
   const { body } = await ask(port, '/metrics')

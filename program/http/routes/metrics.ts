@@ -29,6 +29,9 @@ function healthMetrics(add: Add, watch: Watch): void {
   add('writable', '1 while writes are accepted, 0 while the journal cannot be written.', [], () => {
     return one(journalFault(watch.node) === null ? 1 : 0)
   })
+  add('clock_alarms_total', 'Alarms that a received register is dated in the future; at most one an hour.', [], () => {
+    return one(watch.clockAlarms)
+  })
   add('doubt', '1 for each expected host that keeps this host from being coherent, with the reason.', ['peer', 'why'], () => {
     return store.doubts().map(({ host, why }) => ({ labels: { peer: labelOf(host), why }, value: 1 }))
   })

@@ -45,6 +45,8 @@ export class Watch {
   readonly refusals = new Map<RefusalReason, number>([...bounds, ...mismatches].map((why) => [why, 0]))
   /** Hosts that ended a session because their journal failed. They stay here until synced. */
   readonly journalless = new Set<string>()
+  /** How often the store has emitted `clock`. */
+  clockAlarms = 0
   readonly traffic: Traffic
   readonly departed: DepartedAuthors
   readonly farLinks: FarLinks
@@ -67,6 +69,9 @@ export class Watch {
     this.farLinks = new FarLinks(node)
     node.store.on('coherent', turned)
     node.store.on('incoherent', turned)
+    node.store.on('clock', () => {
+      this.clockAlarms += 1
+    })
     const refused = (why: RefusalReason): void => {
       this.refusals.set(why, (this.refusals.get(why) ?? 0) + 1)
     }
