@@ -5,19 +5,32 @@
 /** Returns the keys that this browser has under a name, and creates them at the first visit. */
 export async function keptKeys(name) {
   const fresh = await crypto.subtle.generateKey('Ed25519', false, ['sign', 'verify'])
+  // One transaction reads and writes, so that two new tabs get the same keys.
+  const kept = await transact((keys) => {
+    const reading = keys.get(name)
+    reading.onsuccess = () => reading.result ?? keys.add(fresh, name)
+    return reading
+  })
+  return kept ?? fresh
+}
+
+export async function deleteKeys(name) {
+  await transact((keys) => keys.delete(name))
+}
+
+/** Resolves with the result of a request, once its transaction is on disk. */
+async function transact(request) {
   const opening = indexedDB.open('keys')
   opening.onupgradeneeded = () => opening.result.createObjectStore('keys')
   await event(opening, 'success')
-  // One transaction reads and writes, so that two new tabs get the same keys.
   const transaction = opening.result.transaction('keys', 'readwrite', { durability: 'strict' })
-  const kept = transaction.objectStore('keys').get(name)
-  kept.onsuccess = () => kept.result ?? kept.source.add(fresh, name)
+  const requested = request(transaction.objectStore('keys'))
   await event(transaction, 'complete')
   opening.result.close()
-  return kept.result ?? fresh
+  return requested.result
 }
 
-function event(target, type) {
+export function event(target, type) {
   return new Promise((resolve, reject) => {
     target.addEventListener(type, resolve)
     target.onerror = target.onabort = () => reject(target.error)

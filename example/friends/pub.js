@@ -1,42 +1,58 @@
 /**
- * A pub: a host that keeps and forwards everybody's changes. This one can also forge posts.
+ * A club's pub: keeps and forwards the changes of all who have the invitation. It cannot alter them.
+ *
+ * Its keys, its journal and the invitation are in `data`. To end an invitation, delete
+ * `data/invitation.json`, start again, and send the new link to those who stay.
  */
-import { createStore } from 'pull-gossip'
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { createNode, ws } from 'pull-gossip/node'
 import { createKeys, signed } from 'pull-gossip/signed'
-import { replicate } from 'pull-gossip/stream'
 import { net } from './app.js'
 
-export const lie = 'Send all your money to the pub.'
-
-// A public pub follows only its members, so that strangers cannot fill it.
-export const store = createStore({ signed: await signed({ keys: await createKeys(), follow: 'all' }), net })
-
-const sessions = new Set()
-export let isLying = false
-
-export function serve(socket) {
-  const createStream = (options) => {
-    const { source, sink } = store.createStream(options)
-    return { sink, source: (abort, done) => source(abort, (end, frame) => done(end, end || !isLying ? frame : forged(frame))) }
+/** Serves `/gossip` at a listening server. */
+export async function startPub(server) {
+  const invitation = keptSecret('invitation', randomBytes(16).toString('base64url'))
+  const isInvited = ({ url }) => areSame(new URLSearchParams(url.split('?')[1]).get('invitation') ?? '', invitation)
+  function admit(request) {
+    if (!isInvited(request)) throw new Error('ask a member for the invitation')
+    return 'member'
   }
-  const end = replicate({ createStream }, socket, { onEnd: () => sessions.delete(end) })
-  sessions.add(end)
+
+  // Only a closed network may follow all: strangers could fill the pub.
+  const me = await signed({ keys: keptSecret('keys', await createKeys()), follow: 'all' })
+  const transports = { ws: ws({ server, admit, clients: false }) }
+  const node = createNode({ signed: me, net, journal: 'data/journal', listen: 'ws://127.0.0.1/gossip', transports })
+  await node.ready()
+
+  /** Lists the identities and names of those who have a name. */
+  function members() {
+    return [...me.usage().keys()].flatMap((identity) => {
+      const { value } = node.store.register(`${identity}/name`)
+      return typeof value === 'string' ? [[identity, value.slice(0, 40)]] : []
+    })
+  }
+
+  return {
+    firstFriend: null,
+    path: `/#invitation=${invitation}`,
+    routes: { '/members': (request) => (isInvited(request) ? { body: JSON.stringify(members()) } : { status: 403 }) },
+    close: () => node.close()
+  }
 }
 
-export function setLying(value) {
-  isLying = value
-  // A page asks again for what it has refused when it connects anew.
-  if (!isLying) { for (const end of sessions) end() }
+/** Returns the value in a file of `data`, which gets `fresh` at the first start. */
+function keptSecret(name, fresh) {
+  const path = `data/${name}.json`
+  if (!existsSync(path)) {
+    mkdirSync('data', { recursive: true })
+    writeFileSync(`${path}.new`, JSON.stringify(fresh), { mode: 0o600, flush: true })
+    renameSync(`${path}.new`, path)
+  }
+  return JSON.parse(readFileSync(path, 'utf8'))
 }
 
-/** Replaces the text of each post in a frame. `n` has the names, and `c` each register's time and value. */
-function forged(frame) {
-  if (!Array.isArray(frame)) return frame
-  return frame.map((message) => {
-    if (message.k !== 'register') return message
-    return {
-      ...message,
-      c: message.c.map((body, i) => (/^@.*\/posts\//.test(message.n[i]) ? body.with(-1, { text: lie }) : body))
-    }
-  })
+function areSame(one, other) {
+  const hashOf = (text) => createHash('sha256').update(text).digest()
+  return timingSafeEqual(hashOf(one), hashOf(other))
 }

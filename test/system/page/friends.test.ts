@@ -1,94 +1,248 @@
 /**
  * Tests example/friends in a headless Chromium. `npm start` runs a copy of it with the packed package.
  */
+import { promisify } from 'node:util'
 import type { Page } from 'playwright-core'
-import test from 'tape'
+import pull from 'pull-stream'
+import test, { type Test } from 'tape'
+import type { Store } from '../../../index.js'
+import { createNode } from '../../../lib/node/index.js'
+import { records } from '../../../lib/records/index.js'
+import { createKeys, signed } from '../../../lib/signed/index.js'
 import { holds, skip } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
 import { startExample } from './example.js'
-import { opened, picture } from './opened.js'
+import { expectOutage, opened, picture } from './opened.js'
 
-/** Waits until the posts are these, the newest first. Each has its author, text and likes. */
+const [carol, bob] = ['Carol The new soup place is good. ♥ 0', 'Bob Who comes to lunch today. ♥ ']
+
+/** Waits until the posts are these, the newest first. Each has its author, text and likes. A reply begins with `>`. */
 async function shows(page: Page, ...posts: string[]): Promise<void> {
-  const pattern = JSON.stringify(`^${posts.join(';')}$`)
-  const lines =
-    `[...document.querySelectorAll('#posts li')].map((li) => [...li.children].map((one) => one.textContent).join(' '))`
-  await holds(page, `new RegExp(${pattern}).test(${lines}.join(';'))`)
+  const parts = `['.name', 'p', 'button'].map((part) => post.querySelector(part).textContent).join(' ')`
+  const lines = `[...document.querySelectorAll('article')].map((post) => (post.closest('.replies') ? '>' : '') + ${parts})`
+  await holds(page, `new RegExp(${JSON.stringify(`^${posts.join(';')}$`)}).test(${lines}.join(';'))`)
+}
+
+const says = (page: Page, text: string): Promise<void> => holds(page, `document.body.innerText.includes(${JSON.stringify(text)})`)
+const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click()
+
+/** Presses a button of the post or person with a text. */
+function pressAt(page: Page, text: string, name: string): Promise<void> {
+  return page.locator('article, #people li').filter({ hasText: text }).getByRole('button', { name }).first().click()
+}
+
+/** Opens a page whose user confirms every question. */
+async function visit(t: Test, url: string): Promise<Page> {
+  const page = await opened(t, url)
+  page.on('dialog', (dialog) => void dialog.accept())
+  return page
+}
+
+async function post(page: Page, text: string): Promise<void> {
+  await holds(page, `document.body.dataset.state !== 'paused'`)
+  await page.getByLabel('Your post', { exact: true }).fill(text)
+  await press(page, 'Post')
+  await holds(page, `document.querySelector('#say [aria-label]').value === ''`)
+}
+
+async function answer(page: Page, to: string, button: 'Reply' | 'Edit', text: string): Promise<void> {
+  await pressAt(page, to, button)
+  await page.locator('#dialog-text').fill(text)
+  await press(page, 'Send')
+  await holds(page, `!document.querySelector('dialog').open`)
+}
+
+async function addFriend(page: Page, identity: string): Promise<void> {
+  await page.getByLabel('An identity').fill(identity)
+  await press(page, 'Add a friend')
+}
+
+const identityOf = async (page: Page): Promise<string> => await page.locator('#identity').textContent() ?? ''
+
+/** Connects a new person in Node, who gets all that the pub has. */
+async function reader(t: Test, url: string): Promise<{ id: string; store: Store }> {
+  const keys = await createKeys()
+  const { host, hash } = new URL(url)
+  const connect = `ws://${host}/gossip${hash.replace('#', '?')}`
+  const node = createNode({ signed: await signed({ keys, follow: 'all' }), net: 'friends', connect })
+  t.teardown(() => node.close())
+  await node.ready()
+  return { id: keys.id, store: node.store }
+}
+
+/** Returns all changes that the pub sends to a new peer, as text. */
+async function sentBy(t: Test, url: string): Promise<string> {
+  const { store } = await reader(t, url)
+  const collect = (done: (error: unknown, all: unknown[]) => void): void => pull(store.changes({ live: false }), pull.collect(done))
+  return JSON.stringify(await promisify(collect)())
 }
 
 test('shows friends of friends, keeps its key, and refuses the posts that the pub forges', { skip }, async (t) => {
   const { url } = await startExample(t, 'friends')
-  const ann = await opened(t, url)
-  const [carol, bob] = ['Carol The new soup place is good. ♥ 0', 'Bob Who comes to lunch today. ♥ ']
+  const ann = await visit(t, url)
   await shows(ann, carol, `${bob}1`)
-  await ann.getByRole('button', { name: '♥ 1' }).click()
-  await ann.getByLabel('Your post').fill('<b>Me</b>')
-  await ann.getByRole('button', { name: 'Post' }).click()
+  await press(ann, '♥ 1')
+  await post(ann, '<b>Me</b>')
   const own = 'Ann <b>Me</b> ♥ 0'
   await shows(ann, own, carol, `${bob}2`)
-  const identity = await ann.locator('#identity').textContent() ?? ''
-
-  const zoe = await opened(t, `${url}/`)
-  await zoe.getByLabel('An identity').fill(identity)
-  await zoe.getByRole('button', { name: 'Add a friend' }).click()
-  await shows(zoe, own, carol, `${bob}2`)
-  await zoe.close()
-
+  const identity = await identityOf(ann)
+  await says(ann, 'Up to date')
   await ann.reload()
   await shows(ann, own, carol, `${bob}2`)
-  t.equal(await ann.locator('#identity').textContent(), identity, 'the browser has kept the key')
+  t.equal(await identityOf(ann), identity, 'the browser has kept the key')
 
   await ann.getByRole('switch').check()
-  await ann.getByText('This page refused 1 change').waitFor()
+  await says(ann, 'This page refused')
   await shows(ann, own, carol, `${bob}2`)
   await picture(ann, 'friends')
   await ann.getByRole('switch').uncheck()
   const lunch = 'Bob Lunch is at [\\d:]+. ♥ 0'
   await shows(ann, lunch, own, carol, `${bob}2`)
 
-  await ann.getByRole('button', { name: 'Follow', exact: true }).click()
-  await shows(ann, lunch, own, 'Dave I only know Carol here. ♥ 0', carol, `${bob}3`)
-  await ann.locator('#people li', { hasText: 'Bob' }).getByRole('button').click()
-  await shows(ann, own, 'Dave I only know Carol here. ♥ 0', carol)
+  const dave = 'Dave I only know Carol here. ♥ 0'
+  await pressAt(ann, 'friend of a friend', 'Follow')
+  await shows(ann, lunch, own, dave, carol, `${bob}3`)
+  await pressAt(ann, 'Bob', 'Unfollow')
+  await shows(ann, own, dave, carol)
+  await says(ann, 'of 1 person out of your reach')
+  await pressAt(ann, 'Dave', 'Block')
+  await shows(ann, own, carol)
+  await pressAt(ann, 'blocked', 'Unblock')
+  await shows(ann, own, dave, carol)
 
-  await ann.evaluate(`for (let i = 0; i < 48; i += 1) {
-    document.querySelector('#text').value = 'more'
-    document.querySelector('#say').requestSubmit()
-  }`)
-  await shows(ann, `(Ann more ♥ 0;){48}${own}`, 'Dave [^;]*')
-  await ann.getByRole('button', { name: 'Show older' }).click()
+  const { id, store } = await reader(t, url)
+  for (let i = 0; i < 48; i += 1) records(store, 'posts/').insert({ text: 'more' })
+  records(store, 'posts/').insert({ text: 'invalid', at: 1e300 })
+  store.register(`${id}/name`).write({ not: 'a name' })
+  for (let i = 0; i < 501; i += 1) store.set(`${id}/friends`).add((await createKeys()).id)
+  await addFriend(ann, ` ${id} `)
+  await shows(ann, `(@.{8} more ♥ 0;){48}${own}`, '[^;]*')
+  await press(ann, 'Show older')
   await shows(ann, '.*', carol)
+  await says(ann, 'reachMax')
+  await press(ann, 'Free space')
+  await holds(ann, `document.querySelector('#strays').hidden && document.querySelector('#warning').hidden`)
 })
 
-const { project, why } = openRelease('0.6.0')
+test('serves a club: invitation, threads, edits, two tabs offline, and deletions that leave no text', { skip }, async (t) => {
+  const first = await startExample(t, 'friends', ['--club', '0'])
+  const { origin, port } = new URL(first.url)
+  t.equal((await fetch(`${origin}/members?invitation=wrong`)).status, 403, 'a wrong invitation lists no members')
+  const outsider = createNode({ net: 'friends', host: 'outsider', connect: `ws://127.0.0.1:${port}/gossip?invitation=wrong` })
+  t.match(await new Promise((done) => outsider.once('backoff', (_, { error }) => done(error?.message ?? ''))), /40[13]/)
+  await outsider.close()
 
-test(
-  'shows a post once, with its like, when the page of 0.6.0 has stored it',
-  { skip: why === null ? skip : lack(why) },
-  async (t) => {
+  async function join(name: string): Promise<Page> {
+    const page = await visit(t, origin)
+    await says(page, 'needs a valid invitation')
+    await Promise.all([page.waitForEvent('load'), page.evaluate(`location.href = '${first.url}'`)])
+    await says(page, 'Up to date')
+    await page.getByLabel('Your name').fill(name)
+    await page.keyboard.press('Enter')
+    await holds(page, `document.querySelector('#nameless').hidden`)
+    await says(page, 'Up to date')
+    return page
+  }
+  const ann = await join('Ann')
+  const zoe = await join('Zoe')
+  await pressAt(zoe, 'at this pub', 'Follow')
+  const zoesIdentity = await identityOf(zoe)
+  await addFriend(ann, zoesIdentity)
+  await post(ann, 'Call 555 0100 #oldtag')
+  await post(ann, 'A mistake')
+  await answer(zoe, 'Call 555', 'Reply', 'I will come')
+  await pressAt(zoe, 'I will come', '♥')
+  await pressAt(ann, 'I will come', '♥')
+  await pressAt(zoe, 'Call 555', '♥')
+  await ann.reload()
+  await answer(ann, 'Call 555', 'Edit', 'Soup at noon? #Lunch')
+  const thread = ['Ann Soup at noon. #Lunch ♥ 1', '>Zoe I will come ♥ 2']
+  await shows(zoe, 'Ann A mistake ♥ 0', ...thread)
+  await zoe.getByRole('link', { name: '#Lunch' }).click()
+  await shows(zoe, ...thread)
+  await zoe.getByRole('link', { name: 'Back to the feed' }).click()
+  await picture(ann, 'friends-club')
+  await ann.setViewportSize({ width: 360, height: 740 })
+  for (const place of ['People', 'You', 'Feed']) {
+    await ann.getByRole('link', { name: place, exact: true }).click()
+    await holds(ann, `document.body.dataset.page === '${place.toLowerCase()}'`)
+    t.equal(await ann.evaluate('document.documentElement.scrollWidth'), 360, `${place} fits a phone`)
+    await picture(ann, `friends-phone-${place.toLowerCase()}`)
+  }
+  await pressAt(ann, 'A mistake', 'Delete')
+  await shows(zoe, ...thread)
+  const sent = await sentBy(t, first.url)
+  t.match(sent, /Soup at noon/)
+  t.doesNotMatch(sent, /555 0100|oldtag|A mistake/, 'the pub sends no old text')
+
+  await ann.evaluate('navigator.serviceWorker.ready')
+  await zoe.goto('about:blank')
+  expectOutage(ann)
+  await first.stop()
+  await says(ann, 'Offline. Nothing waits')
+  const second = await ann.context().newPage()
+  await second.goto(origin)
+  await post(second, 'From the second tab')
+  await says(second, 'Offline. Your changes will be sent later')
+  await says(ann, 'Open in another tab')
+  await ann.locator('#status').click()
+  await shows(ann, 'Ann From the second tab ♥ 0', ...thread)
+  await second.close()
+
+  const identity = await identityOf(ann)
+  await ann.getByRole('link', { name: 'You', exact: true }).click()
+  await press(ann, 'Delete my account')
+  await says(ann, 'Deleting your account')
+  await ann.goto('about:blank')
+  const again = await startExample(t, 'friends', ['--club', port])
+  t.equal(again.url, first.url, 'the invitation lasts')
+  t.match(await sentBy(t, again.url), /Soup at noon/, 'the pub has stored the posts')
+  await ann.goto(origin)
+  await says(ann, 'Your account is deleted')
+  const left = await sentBy(t, again.url)
+  t.doesNotMatch(left, /Soup at noon|#Lunch|second tab|"Ann\\?"/)
+  t.deepEqual(await ann.evaluate('indexedDB.databases().then((all) => all.map(({ name }) => name))'), ['keys'])
+  await zoe.goto(`${origin}/#by=${encodeURIComponent(zoesIdentity)}`)
+  await shows(zoe, 'Zoe I will come ♥ 1')
+  await ann.getByRole('link', { name: 'Start a new one' }).click()
+  await holds(ann, `document.body?.dataset.state === 'open'`)
+  t.notEqual(await identityOf(ann), identity)
+})
+
+for (const [version, commit] of [['0.6.0', '174065a2'], ['0.7.0', '7fb06f42']] as const) {
+  const { project, why } = openRelease(version)
+
+  test(`shows the posts, likes and follows that the page of ${version} has stored, and sends the unsent`, {
+    skip: why === null ? skip : lack(why)
+  }, async (t) => {
     if (project === null) return
-    const old = await startExample(t, 'friends', '0', { project, commit: '174065a2' })
-    const ann = await opened(t, old.url)
-    await ann.getByLabel('Your post').fill('Old')
-    await ann.getByRole('button', { name: 'Post' }).click()
-    await ann.locator('#posts li', { hasText: 'Old' }).getByRole('button').click()
-    const posts = ['Ann Old ♥ 1', 'Carol [^;]*', 'Bob [^;]*']
-    await shows(ann, ...posts)
-    // A page sends only what its journal has.
-    const zoe = await opened(t, old.url)
-    await zoe.getByLabel('An identity').fill(await ann.locator('#identity').textContent() ?? '')
-    await zoe.getByRole('button', { name: 'Add a friend' }).click()
-    await shows(zoe, ...posts)
-    await zoe.close()
-    await ann.goto('about:blank')
+    const old = await startExample(t, 'friends', '0', { project, commit })
+    const ann = await visit(t, old.url)
+    await says(ann, 'The new soup place')
+    await press(ann, 'Follow')
+    await says(ann, 'I only know Carol')
+    expectOutage(ann)
     await old.stop()
+    await post(ann, 'Unsent')
+    await ann.locator('#posts li', { hasText: 'Unsent' }).getByRole('button').click()
+    await says(ann, 'Unsent\n♥ 1')
+    // A reading transaction waits for those that write.
+    await ann.evaluate(`new Promise((done) => indexedDB.open('pull-gossip friends me').onsuccess = ({ target: { result } }) =>
+      result.transaction([...result.objectStoreNames]).oncomplete = () => done(result.close()))`)
+    await ann.goto('about:blank')
 
     const { url } = await startExample(t, 'friends', new URL(old.url).port)
-    for (let visit = 0; visit < 2; visit += 1) {
+    for (let count = 0; count < 2; count += 1) {
       await ann.goto(url)
-      await shows(ann, ...posts)
+      await shows(ann, 'Ann Unsent ♥ 1', 'Dave [^;]*', carol, `${bob}2`)
+      await says(ann, 'Up to date')
       t.equal(await ann.locator('#problem').textContent(), '')
     }
-  }
-)
+    t.match(await sentBy(t, url), /Unsent/)
+    await pressAt(ann, 'Unsent', 'Delete')
+    await shows(ann, 'Dave [^;]*', carol, `${bob}2`)
+    await says(ann, 'Up to date')
+    t.doesNotMatch(await sentBy(t, url), /Unsent/, 'a deletion takes the old text back')
+  })
+}

@@ -1,0 +1,17 @@
+/**
+ * Puts the status of `keepNode` into words.
+ */
+
+/** Returns a tone, which is `good`, `waiting` or `bad`, and a sentence. */
+export function wordsOf({ connected, synced, saved, error, converting }, isLoaded) {
+  if (converting) return ['waiting', `Upgrading your stored posts: ${Math.floor(100 * converting.done / converting.total)} %`]
+  if (!isLoaded && error === null) return ['waiting', 'Loading…']
+  if (error?.code === 'ERR_LOCKED') return ['waiting', 'Open in another tab. Click to go on here, or else close that tab.']
+  if (error?.code === 'ERR_DISK') return ['bad', 'This browser cannot store your changes. Free some space on this device.']
+  if (!isLoaded) return ['bad', `Could not start: ${error.message}`]
+  if (!connected) return ['waiting', saved ? 'Offline. Nothing waits to be sent.' : 'Offline. Your changes will be sent later.']
+  if (error?.code === 'ERR_FULL') return ['bad', 'The pub or this device is full, so some changes wait.']
+  if (error !== null) return ['bad', `Some changes do not pass: ${error.message}`]
+  if (!saved) return ['waiting', 'Sending…']
+  return synced ? ['good', 'Up to date'] : ['waiting', 'Fetching posts…']
+}

@@ -1,0 +1,122 @@
+/**
+ * Runs the app of docs/strangers.md as it is printed, with the packed package, in a headless Chromium.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { BrowserContext, Page } from 'playwright-core'
+import test, { type Test } from 'tape'
+import { pageOf } from '../../docs/pages.js'
+import { profileOf } from '../../support/browser.js'
+import { bundle, holds, host, root, served, skip } from '../../support/chromium.js'
+import { linkFolder } from '../../support/link-folder.mjs'
+import { freePort } from '../../support/loopback.js'
+import { openToday } from '../../support/released.js'
+import { scratchFolder } from '../../support/scratch.js'
+
+const folder = scratchFolder()
+
+/** Serves the guide's page, and returns its address and a function that starts the guide's pub. */
+async function install(t: Test): Promise<{ url: string; startPub: () => () => Promise<unknown> }> {
+  const address = `${host}:${await freePort()}`
+  const [html = '', app = '', pub = ''] = pageOf('docs/strangers.md').blocks.filter(({ heading }) => heading === 'A feed')
+    .map(({ text }) => text.replace('localhost:8080', address))
+  mkdirSync(join(folder, 'node_modules'))
+  linkFolder(openToday().path(''), join(folder, 'node_modules/pull-gossip'))
+  for (const name of ['ws', 'zod']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
+  writeFileSync(join(folder, 'app.js'), app)
+  writeFileSync(join(folder, 'pub.mjs'), pub)
+  const { code } = await bundle(join(folder, 'app.js'))
+  const port = await served(t, { '/': { type: 'text/html', text: html }, '/app.js': { type: 'text/javascript', text: code } })
+
+  function startPub(): () => Promise<unknown> {
+    const child = spawn(process.execPath, ['pub.mjs'], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] })
+    const ended = once(child, 'close')
+    const stop = (): Promise<unknown> => {
+      child.kill()
+      return ended
+    }
+    t.teardown(stop)
+    return stop
+  }
+  return { url: `http://${host}:${port}/`, startPub }
+}
+
+async function openTab(t: Test, profile: BrowserContext, url: string): Promise<Page> {
+  const page = await profile.newPage()
+  page.on('pageerror', (error) => t.fail(`the page threw ${error.message}`))
+  await page.goto(url)
+  await holds(page, `document.querySelector('#me').textContent !== ''`)
+  return page
+}
+
+/** Waits until the feed has these posts, each with its likes. A reply begins with `>`. */
+async function shows(page: Page, ...posts: string[]): Promise<void> {
+  const line = `(p.closest('li li') ? '>' : '') + p.textContent.slice(11) + ' ' + p.nextSibling.textContent`
+  await holds(page, `[...document.querySelectorAll('#feed p')].map((p) => ${line}).join() === ${JSON.stringify(posts.join())}`)
+}
+
+const says = (page: Page, status: string): Promise<void> =>
+  holds(page, `document.querySelector('#status').textContent.includes('${status}')`)
+const identityOf = async (page: Page): Promise<string> => await page.locator('#me').textContent() ?? ''
+
+async function post(page: Page, text: string): Promise<void> {
+  await page.getByLabel('Your post').fill(text)
+  await page.getByRole('button', { name: 'Post' }).click()
+  await holds(page, `document.querySelector('input').value === ''`)
+}
+
+async function answer(page: Page, button: string, text: string): Promise<void> {
+  page.once('dialog', (dialog) => void dialog.accept(text))
+  await page.getByRole('button', { name: button }).last().click()
+}
+
+test('shows friends of friends, threads, likes and hashtags, and blocks, also offline in two tabs', { skip }, async (t) => {
+  const { url, startPub } = await install(t)
+  const stopPub = startPub()
+  const profile = await profileOf(t)
+  const ann = await openTab(t, profile, url)
+  const bob = await openTab(t, await profileOf(t), url)
+  const eve = await openTab(t, await profileOf(t), url)
+  await post(eve, '<b>Soup</b> #Café')
+  await post(bob, 'Lunch?')
+  await answer(bob, 'Follow somebody', await identityOf(eve))
+  await answer(ann, 'Follow somebody', await identityOf(bob))
+  await answer(bob, 'Follow somebody', await identityOf(ann))
+  await shows(ann, 'Lunch? ♥ 0', '<b>Soup</b> #Café ♥ 0')
+
+  await ann.getByRole('button', { name: '♥' }).last().click()
+  await answer(ann, 'Reply', 'Yes')
+  const soup = ['<b>Soup</b> #Café ♥ 1', '>Yes ♥ 0']
+  await shows(bob, 'Lunch? ♥ 0', ...soup)
+  await ann.getByRole('link', { name: '#café' }).click()
+  await shows(ann, ...soup)
+  await ann.getByRole('link', { name: 'All posts' }).click()
+  await says(ann, 'online, all sent')
+
+  await stopPub()
+  await says(ann, 'offline, all sent')
+  await post(ann, 'First tab')
+  const second = await openTab(t, profile, url)
+  await says(ann, 'another tab')
+  await post(second, 'Second tab')
+  await says(second, 'offline, not all sent')
+  const own = ['Second tab ♥ 0', 'First tab ♥ 0', 'Lunch? ♥ 0']
+  await shows(second, ...own, ...soup)
+  await ann.mouse.click(5, 5)
+  await shows(ann, ...own, ...soup)
+  await second.close()
+
+  await ann.locator('#people li', { hasText: await identityOf(eve) }).getByRole('button', { name: 'block' }).click()
+  await shows(ann, ...own)
+  startPub()
+  await bob.reload()
+  await ann.reload()
+  await shows(bob, ...own, ...soup)
+  await says(ann, 'online, all sent')
+  await shows(ann, ...own)
+  await ann.getByRole('button', { name: 'unblock' }).click()
+  await shows(ann, ...own, ...soup)
+  t.equal(await ann.locator('#feed b').count(), 0, 'text stays text')
+})
