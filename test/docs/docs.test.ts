@@ -38,7 +38,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
   'docs/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
   'docs/sharing.md': ['js'], // sharing.test.ts
-  'docs/strangers.md': ['js'], // test/system/ssb
+  'docs/strangers.md': ['js', 'html'], // test/system/page/strangers-guide.test.ts, test/system/ssb
   'docs/streams.md': ['js'], // test/system/streams/manual.test.ts
   'docs/whole-store.md': ['js'], // test/system/crowded/browser-node.test.ts
   'docs/without-redis.md': ['js', 'jsx'] // test/system/adapters/without-redis.test.ts, test/system/runtimes

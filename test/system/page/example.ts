@@ -48,10 +48,10 @@ export function installed(example: string, released?: Released): string {
   return folder
 }
 
-/** Starts a folder of `example`, without the step that installs. */
-export async function startExample(t: Test, example: string, port = '0', released?: Released): Promise<Example> {
+/** Starts a folder of `example`, without the step that installs. `args` is its port, or all its arguments. */
+export async function startExample(t: Test, example: string, args: string | string[] = '0', released?: Released): Promise<Example> {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
-  const words = ['start', '--ignore-scripts', '--no-update-notifier', '--', port]
+  const words = ['start', '--ignore-scripts', '--no-update-notifier', '--', ...[args].flat()]
   const folder = installed(example, released)
   const npm = spawn('npm', words, { cwd: folder, env, detached: true })
   let [text, isOver] = ['', false]
