@@ -49,7 +49,12 @@ export function installed(example: string, released?: Released): string {
 }
 
 /** Starts a folder of `example`, without the step that installs. `args` is its port, or all its arguments. */
-export async function startExample(t: Test, example: string, args: string | string[] = '0', released?: Released): Promise<Example> {
+export async function startExample(
+  t: Test,
+  example: string,
+  args: string | string[] = '0',
+  released?: Released
+): Promise<Example> {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
   const words = ['start', '--ignore-scripts', '--no-update-notifier', '--', ...[args].flat()]
   const folder = installed(example, released)

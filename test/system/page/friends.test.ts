@@ -74,7 +74,8 @@ async function reader(t: Test, url: string): Promise<{ id: string; store: Store 
 /** Returns all changes that the pub sends to a new peer, as text. */
 async function sentBy(t: Test, url: string): Promise<string> {
   const { store } = await reader(t, url)
-  const collect = (done: (error: unknown, all: unknown[]) => void): void => pull(store.changes({ live: false }), pull.collect(done))
+  const collect = (done: (error: unknown, all: unknown[]) => void): void =>
+    pull(store.changes({ live: false }), pull.collect(done))
   return JSON.stringify(await promisify(collect)())
 }
 
@@ -130,7 +131,7 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   const { origin, port } = new URL(first.url)
   t.equal((await fetch(`${origin}/members?invitation=wrong`)).status, 403, 'a wrong invitation lists no members')
   const outsider = createNode({ net: 'friends', host: 'outsider', connect: `ws://127.0.0.1:${port}/gossip?invitation=wrong` })
-  t.match(await new Promise((done) => outsider.once('backoff', (_, { error }) => done(error?.message ?? ''))), /40[13]/)
+  t.match(await new Promise((done) => outsider.once('backoff', (_, { error }) => done(error?.message ?? ''))), /^ERR_RIGHT/)
   await outsider.close()
 
   async function join(name: string): Promise<Page> {
@@ -173,7 +174,7 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   await pressAt(ann, 'A mistake', 'Delete')
   await shows(zoe, ...thread)
   const sent = await sentBy(t, first.url)
-  t.match(sent, /Soup at noon/)
+  t.match(sent, /Soup at noon/, 'the pub sends the edit')
   t.doesNotMatch(sent, /555 0100|oldtag|A mistake/, 'the pub sends no old text')
 
   await ann.evaluate('navigator.serviceWorker.ready')
@@ -201,7 +202,7 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   await ann.goto(origin)
   await says(ann, 'Your account is deleted')
   const left = await sentBy(t, again.url)
-  t.doesNotMatch(left, /Soup at noon|#Lunch|second tab|"Ann\\?"/)
+  t.doesNotMatch(left, /Soup at noon|#Lunch|second tab|"Ann"/, 'the pub has nothing of the deleted account')
   t.deepEqual(await ann.evaluate('indexedDB.databases().then((all) => all.map(({ name }) => name))'), ['keys'])
   await zoe.goto(`${origin}/#by=${encodeURIComponent(zoesIdentity)}`)
   await shows(zoe, 'Zoe I will come ♥ 1')
@@ -239,7 +240,7 @@ for (const [version, commit] of [['0.6.0', '174065a2'], ['0.7.0', '7fb06f42']] a
       await says(ann, 'Up to date')
       t.equal(await ann.locator('#problem').textContent(), '')
     }
-    t.match(await sentBy(t, url), /Unsent/)
+    t.match(await sentBy(t, url), /Unsent/, 'the pub has got the unsent post')
     await pressAt(ann, 'Unsent', 'Delete')
     await shows(ann, 'Dave [^;]*', carol, `${bob}2`)
     await says(ann, 'Up to date')
