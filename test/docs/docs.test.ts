@@ -24,6 +24,7 @@ const languages = ['ts', 'sh', 'text']
 /** The further languages of each page, and the tests that check them. */
 const checkedElsewhere: Record<string, string[]> = {
   'README.md': ['js'], // test/system/streams/manual.test.ts
+  'docs/accounts.md': ['js'], // test/system/ssb/accounts.test.ts
   'docs/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
   'docs/budgets.md': ['js'], // the same
   'docs/files.md': ['js'], // test/system/ssb/files.test.ts
