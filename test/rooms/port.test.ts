@@ -31,6 +31,37 @@ for (const [state, restMs] of [['has just synced', second], ['has rested', 5 * m
   })
 }
 
+test("counts no sibling's write as delivered in the turn of its arrival when the room has no session with the pub", async (t) => {
+  const world = new World()
+  const [ann, sibling, pub] = [await world.start('ann'), await world.start('sibling'), await world.start('pub')]
+  const port = new RoomsPort(ann.rooms)
+  const toPub = ann.rooms.createStream({ want: true })
+  const peer = port.watchPeer(toPub, ignore)
+  pipe(world, ann, toPub, pub)
+  const lastWrite = (): string => JSON.stringify(port.measure(room, (host) => host === 'sibling')?.written)
+  let afterFrame = ignore
+  const served = port.createLocalStream({ allow: true })
+  const sink: RoomsStream['sink'] = (read) => served.sink((abort, cb) => read(abort, (...frame) => {
+    cb(...frame)
+    afterFrame()
+  }))
+  const annsEnd = { name: ann.name, process: ann.process, stream: { source: served.source, sink } }
+  void new Wire(world.clock, sibling.createEnd({ want: true }), annsEnd, {})
+  const store = await sibling.open()
+  store.counter('n').increment()
+  await world.run(5 * minute)
+  t.deepEqual([peer.survey().isDelivered(room), peer.fetched(room)], [true, null])
+
+  const before = lastWrite()
+  const answers: boolean[] = []
+  afterFrame = () => {
+    if (lastWrite() !== before) answers.push(peer.survey().isDelivered(room))
+  }
+  store.counter('n').increment()
+  await world.run(minute)
+  t.deepEqual([answers[0], peer.survey().isDelivered(room), await pub.storedCount()], [false, true, 2])
+})
+
 test('lets only the pub confirm a write when a local stream has delivered it too', async (t) => {
   const world = new World()
   const [ann, sibling, pub] = [await world.start('ann'), await world.start('sibling'), await world.start('pub')]
