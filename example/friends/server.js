@@ -1,8 +1,8 @@
 /**
  * Serves a small social network with its pub: posts, threads, likes and hashtags of friends and their friends.
  *
- *     npm start -- [port]                a demo with three made-up people, and a pub that can lie
- *     npm run club -- [port] [address]   a club: prints its invitation, and keeps the pub's files in `data`
+ *     npm start -- [port]                    a demo with three made-up people, and a pub that can lie
+ *     npm start -- --club [port] [address]   a club: prints its invitation, and keeps the pub's files in `data`
  *
  * Read app.js for the data, account.js for tabs and storage, and pub.js for the club's pub.
  * The page signs with a key that stays in the browser. Add `?as=other` to its address for a second
