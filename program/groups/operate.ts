@@ -24,9 +24,11 @@ export type OperatorFlags = {
   dailyMax?: number
 }
 
+type StorageFlags = OperatorFlags & { canCreate?: boolean }
+
 export function issueToken(typed: string, flags: OperatorFlags): Promise<void> {
   checkOwner(visibleOf(nameIn(typed)))
-  return operate({ ...flags, canCreate: true }, async (operator, terminal, place) => {
+  return change({ ...flags, canCreate: true }, async (operator, terminal) => {
     const owners = await operator.owners()
     const owner = ownerFor(nameIn(typed), owners.map(({ name }) => name))
     const replaced = owners.some(({ name, hasToken }) => name === owner && hasToken)
@@ -34,7 +36,6 @@ export function issueToken(typed: string, flags: OperatorFlags): Promise<void> {
     terminal.answer({ owner, token, replaced }, () => token)
     noteLikeOwners(owner, operator, terminal)
     if (terminal.json) return
-    terminal.note(`the token is for the pub in ${place}`)
     terminal.note(
       `give this token only to ${owner}; it cannot be shown again${
         replaced ? '. The former one is invalid now, on all devices of that person' : ''
@@ -62,7 +63,7 @@ export function listOwners(flags: OperatorFlags): Promise<void> {
 }
 
 export function withdrawToken(typed: string, flags: OperatorFlags): Promise<void> {
-  return operate(flags, async (operator, terminal) => {
+  return change(flags, async (operator, terminal) => {
     const owner = await knownOwner(typed, operator)
     await operator.withdrawToken(owner)
     terminal.answer({ owner }, () => `${plain(owner)} has no token now; the groups go on`)
@@ -73,7 +74,7 @@ export function withdrawToken(typed: string, flags: OperatorFlags): Promise<void
 export function setQuota(typed: string, flags: OperatorFlags): Promise<void> {
   const quota = quotaIn(flags)
   if (Object.keys(quota).length === 0) throw new Failure('give --rooms-max, --room-bytes-max or --daily-max.', exits.usage)
-  return operate(flags, async (operator, terminal) => {
+  return change(flags, async (operator, terminal) => {
     const owner = await knownOwner(typed, operator)
     await operator.setQuota(owner, quota)
     terminal.answer({ owner, quota }, () => `the quota of ${plain(owner)} is changed`)
@@ -81,7 +82,7 @@ export function setQuota(typed: string, flags: OperatorFlags): Promise<void> {
 }
 
 export function reassign(typedRoom: string, typedOwner: string, flags: OperatorFlags): Promise<void> {
-  return operate(flags, async (operator, terminal) => {
+  return change(flags, async (operator, terminal) => {
     const room = typedRoom.trim()
     const owner = await knownOwner(typedOwner, operator)
     if (flags.tickets === undefined && operator.admissions.rules.ledger.room(room) === undefined)
@@ -96,14 +97,22 @@ export function reassign(typedRoom: string, typedOwner: string, flags: OperatorF
 
 export function deleteRoom(typed: string, flags: OperatorFlags): Promise<void> {
   const room = typed.trim()
-  return operate(flags, async (operator, terminal) => {
+  return change(flags, async (operator, terminal) => {
     await operator.deleteRoom(room)
     terminal.answer({ room }, () => `${room} is closed for good; the running pub deletes its data`)
   })
 }
 
+/** Names the storage after a change. Nothing else tells a backup, or a second pub, from the one that was meant. */
+function change(flags: StorageFlags, act: (operator: Operator, terminal: Terminal) => Promise<void>): Promise<void> {
+  return operate(flags, async (operator, terminal, place) => {
+    await act(operator, terminal)
+    if (!terminal.json) terminal.note(`this applies to the pub in ${place}`)
+  })
+}
+
 async function operate(
-  flags: OperatorFlags & { canCreate?: boolean },
+  flags: StorageFlags,
   act: (operator: Operator, terminal: Terminal, place: string) => Promise<void>
 ): Promise<void> {
   const terminal = new Terminal(flags.json === true)

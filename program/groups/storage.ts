@@ -26,7 +26,7 @@ import type { Log } from '../host/base-log.js'
 type Sizes = ReadonlyMap<string, number>
 
 /** `doubt` says why this may not be the storage that the operator means; null if nothing suggests that. */
-type Work<Result> = (admissions: AdmissionStorage, doubt: string | null) => Promise<Result>
+type Work<Result, Storage = AdmissionStorage> = (storage: Storage, doubt: string | null) => Promise<Result>
 
 export interface PubStorage {
   /** Names the storage for people. It has no password. */
@@ -177,10 +177,15 @@ export class PubDatabase implements PubStorage {
     return this.#sizes
   }
 
-  async withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result> {
+  withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result> {
+    return this.withDatabase(canCreate, (database, doubt) => work(new AdmissionTable(database), doubt))
+  }
+
+  /** Runs a command's work on a connection, and closes that afterwards. */
+  async withDatabase<Result>(canCreate: boolean, work: Work<Result, Database>): Promise<Result> {
     const database = await this.journal.connect(canCreate)
     try {
-      return await work(new AdmissionTable(database), await this.#doubtAbout(database))
+      return await work(database, await this.#doubtAbout(database))
     } finally {
       await database.close()
     }

@@ -150,8 +150,9 @@ test('warns at each command, not only the first, while no pub has used the folde
   for (const words of [['issue', 'ann'], ['issue', 'ann'], ['withdraw', 'ann']])
     t.match((await token(...words)).err, /no pub has used/, words[0])
   await pubOf(t, files)
-  t.equal((await token('withdraw', 'ann')).err, '')
-  t.ok((await token('issue', 'ann')).err.includes(files.journal), 'a new token names its pub')
+  t.equal((await token('withdraw', 'ann', '--json')).err, '')
+  for (const words of [['issue', 'ann'], ['quota', 'ann', '--rooms-max', '7'], ['withdraw', 'ann']])
+    t.ok((await token(...words)).err.includes(`the pub in ${files.journal}`), `${words[0]} names the folder that it changed`)
 })
 
 test('finds the member when proxies are chained, add ports, or use IPv6', (t) => {

@@ -250,6 +250,7 @@ test('names the schema when a command may have missed that of the pub', { skip }
   t.match(await noteOf('token', 'issue', 'ann', '--journal', url, '--schema', 'famly'), /"famly".*"family"/)
   await addRoomTo('gossip')
   t.match(await noteOf('token', 'list', '--journal', url), /"gossip".*"family".*--schema/, 'two pubs in one database')
+  t.match(await noteOf('journal', 'upgrade', url, '--json'), /"gossip".*"family".*--schema/, 'an upgrade of one of them')
   t.equal(await noteOf('token', 'list', ...right), '')
 })
 
