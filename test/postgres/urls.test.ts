@@ -151,3 +151,11 @@ test('takes a renewed file for a new connection, and the last one while it is mi
   t.deepEqual(configOf(), renewed)
   t.end()
 })
+
+test('refuses several hosts in the query or the environment, which pg would look up as one name', (t) => {
+  t.throws(() => read('host=one,two'), /ERR_OPTION.*one host/)
+  t.throws(() => new DatabaseUrl('postgres:///app', { PGHOST: 'one,two' }), /ERR_OPTION.*PGHOST.*one host/)
+  t.equal(read('', { PGHOST: 'one,two' }).label, '127.0.0.1/rooms', 'the URL wins over the environment')
+  t.equal(read('host=/run/a,b').label, '/run/a,b/rooms', 'a path may have a comma')
+  t.end()
+})

@@ -33,6 +33,7 @@ export class DatabaseUrl {
     const url = parse(text)
     const query = new Map(url.searchParams)
     const others = new URLSearchParams([...query].filter(([name]) => !tlsParameters.has(name)))
+    checkOneHost(hostOf(url, query, env))
     this.label = labelOf(url, query, env)
     this.#leastTls = tlsModeOf(query, env)
     this.#tlsTrials = tlsTrialsOf(query, this.#leastTls)
@@ -113,9 +114,18 @@ function canDecode(text: string): boolean {
   }
 }
 
+/** `pg` would look up a list of hosts as one name, and the database would seem to be away. A path may have a comma. */
+function checkOneHost(host: string): void {
+  if (/^[^/?;]*,/.test(host)) throw misuse('the parameter host of the URL of PostgreSQL, or PGHOST, must name one host')
+}
+
 /** Looks where `pg` does: in the query, in the rest of the URL, and in the environment. */
+function hostOf(url: URL, query: Query, env: NodeJS.ProcessEnv): string {
+  return query.get('host') || url.hostname || env['PGHOST'] || 'localhost'
+}
+
 function labelOf(url: URL, query: Query, env: NodeJS.ProcessEnv): string {
-  const host = query.get('host') || url.hostname || env['PGHOST'] || 'localhost'
+  const host = hostOf(url, query, env)
   const port = query.get('port') || url.port || env['PGPORT']
   const database = url.pathname.slice(1) || env['PGDATABASE']
   // After a wrong separator, a value holds the next parameters too.
