@@ -9,7 +9,7 @@
 /** Identifies one `Room`. A component above its children has it as the prop `owner`. */
 export type Owner = object
 
-type Fiber = { return: Fiber | null; memoizedProps?: { owner?: unknown } | null }
+type Fiber = { return?: Fiber | null; memoizedProps?: { owner?: unknown } | null }
 type Style = { display: string; setProperty(name: string, value: string, priority: string): void }
 type Element = {
   parentNode: object | null
@@ -102,7 +102,7 @@ function isChild(element: (object & { parentNode?: object | null }) | null, owne
   if (element === null) return false
   const key = Object.keys(element).find((one) => one.startsWith('__reactFiber$'))
   if (key === undefined) return isChild(element.parentNode ?? null, owner)
-  for (let fiber = Reflect.get(element, key) as Fiber | null; fiber !== null; fiber = fiber.return) {
+  for (let fiber = Reflect.get(element, key) as Fiber['return']; fiber != null; fiber = fiber.return) {
     if (fiber.memoizedProps?.owner === owner) return true
   }
   return false
