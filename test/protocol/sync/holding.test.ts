@@ -7,6 +7,7 @@ import type { Change } from '../../../lib/protocol/log/change.js'
 import { holds, lastWrites } from '../../../lib/protocol/sync/holding.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
+import { plant, replace } from '../../sim/plant.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { join, storeAt } from '../../support/stores.js'
 
@@ -96,4 +97,51 @@ test('names the peer at a close only when it lacks such a write', (t) => {
     t.deepEqual(undelivered, missing)
   }
   t.end()
+})
+
+/** The peer refuses a write for two hours. Meanwhile the writer's only other name expires there. */
+async function isConfirmedAfterLongRefusal(): Promise<boolean> {
+  const clock = new Clock()
+  let aheadMs = 0
+  const host = storeAt(clock, 'host', { audit: false, now: () => clock.date() + aheadMs })
+  link(host, storeAt(clock, 'peer', { audit: false }).on('clock', () => {}))
+  host.counter('brief').increment(1, { expire: clock.date() + 60_000 })
+  clock.run(1_000)
+  aheadMs = 7_200_000
+  for (const value of ['draft', 'final']) host.register('title').write(value)
+  clock.run(aheadMs)
+  return isConfirmed(clock, host)
+}
+
+test('confirms a write that was refused for long when the peer has forgotten its author meanwhile', async (t) => {
+  t.ok(await isConfirmedAfterLongRefusal())
+  const undo = plant([replace("how a peer's entry outlasts its author", () =>
+    function(author) {
+      this.forget(author)
+    })])
+  t.notOk(await isConfirmedAfterLongRefusal().finally(undo), 'detects a peer that forgets the entry')
+})
+
+/** A new life has a corrected clock, and writes the earlier life's registers again. The peer refuses one for good. */
+function isConfirmedAfterCorrection(): Promise<boolean> {
+  const clock = new Clock()
+  const shelf = new Shelf(new Chance(1))
+  const fast = storeAt(clock, 'host', { journal: shelf.open(clock), now: () => clock.date() + 3_600_000 })
+  fast.register('report').write(large)
+  fast.register('title').write('small')
+  clock.run(1_000)
+  shelf.crash()
+  const host = storeAt(clock, 'host', { journal: shelf.open(clock), restored: true, audit: false })
+  const peer = storeAt(clock, 'peer', strict).on('clock', () => {})
+  return isConfirmed(clock, host, () => {
+    link(host, peer)
+    clock.run(5_000)
+    link(host, peer)
+  })
+}
+
+test('waits for a write of an earlier life when a corrected clock has moved it to the present one', async (t) => {
+  t.notOk(await isConfirmedAfterCorrection())
+  const undo = plant([replace('how a change of an earlier life is taken over', () => (host, change) => host.drop(change))])
+  t.ok(await isConfirmedAfterCorrection().finally(undo), 'detects a wait that misses the move')
 })
