@@ -1,0 +1,188 @@
+/**
+ * Runs the recipes of docs/accounts.md as they are printed.
+ */
+import { existsSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { buildSync } from 'esbuild'
+import test, { type Test } from 'tape'
+import { createStore, link, type Store } from '../../../index.js'
+import { replicate } from '../../../lib/adapters/stream/index.js'
+import { deleteAll } from '../../../lib/node/browser/index.js'
+import { records, type Records } from '../../../lib/records/index.js'
+import { createKeys, followGraph, signed, type FollowGraph } from '../../../lib/signed/index.js'
+import { entries, pageOf, root } from '../../docs/pages.js'
+import { profileOf } from '../../support/browser.js'
+import { holds, host, inPage, pageOf as tabOf, served, skip as skipChromium } from '../../support/chromium.js'
+import { lack } from '../../support/lack.js'
+import { until } from '../../support/nodes.js'
+import { scratchFolder } from '../../support/scratch.js'
+
+type Keys = Awaited<ReturnType<typeof createKeys>>
+type Post = { text: string; parent?: string; at?: number }
+type Mail = {
+  rows: Records<{ box: unknown }>
+  send(to: string, text: string): Promise<string>
+  read(row: unknown): Promise<{ from: string; to: string; text: string } | null>
+}
+type MailRecipe = {
+  openMail: (store: Store, identity: string, secret: string) => Promise<Mail>
+  generateX25519Identity: () => Promise<string>
+}
+type CopyRecipe = {
+  copyOf: (store: Store, graph: FollowGraph, identity: string) => string
+  publishCopy: (store: Store, graph: FollowGraph, identity: string, copy: string) => void
+}
+
+const modules = join(root, 'test/system/ssb/node_modules')
+const hasAge = existsSync(join(modules, 'age-encryption'))
+const skipAge = lack(hasAge ? null : 'age-encryption is not installed: npm ci --prefix test/system/ssb')
+const alias = Object.fromEntries(Object.entries(entries()).map(([name, [path = '']]) => [name, path]))
+const net = 'lunch'
+
+/** Bundles the block under a heading, and more code after it. */
+function bundled(heading: string, platform: 'node' | 'browser', more = ''): string {
+  const block = pageOf('docs/accounts.md').blocks.find((one) => one.heading === heading)
+  const { outputFiles } = buildSync({
+    stdin: { contents: `${block?.text ?? ''}\n${more}`, resolveDir: root },
+    alias,
+    nodePaths: [modules],
+    platform,
+    format: platform === 'node' ? 'cjs' : 'esm',
+    bundle: true,
+    write: false
+  })
+  return outputFiles[0]?.text ?? ''
+}
+
+function recipeOf(heading: string, more?: string): unknown {
+  const file = join(scratchFolder(), 'recipe.cjs')
+  writeFileSync(file, bundled(heading, 'node', more))
+  return createRequire(file)(file)
+}
+
+async function openPub(t: Test): Promise<Store> {
+  const store = createStore({ signed: await signed({ keys: await createKeys(), follow: 'all' }), net })
+  t.teardown(() => store.close())
+  return store
+}
+
+/** A device that is linked to the pub. */
+async function openDevice(t: Test, pub: Store, given?: Keys, now = Date.now) {
+  const [keys, graph] = [given ?? await createKeys(), followGraph()]
+  const me = await signed({ keys, follow: graph })
+  const store = createStore({ signed: me, net, now })
+  t.teardown(() => store.close())
+  link(store, pub)
+  await graph.ready
+  return { keys, id: keys.id, graph, me, store, posts: records<Post>(store, 'post/') }
+}
+
+test('only the sender and the recipient read a private message, and a copied one is ignored', { skip: skipAge }, async (t) => {
+  const recipe = recipeOf('Private messages', "export { generateX25519Identity } from 'age-encryption'") as MailRecipe
+  const pub = await openPub(t)
+  const openPerson = async (keys?: Keys, given?: string) => {
+    const [device, secret] = [await openDevice(t, pub, keys), given ?? await recipe.generateX25519Identity()]
+    return { ...device, secret, mail: await recipe.openMail(device.store, device.id, secret) }
+  }
+  const [ann, bob, eve] = [await openPerson(), await openPerson(), await openPerson()]
+  const refusal = await ann.mail.send(bob.id, 'Too early').catch((error: Error) => error.message)
+  t.match(refusal, /no address/, 'nothing is sent without the address')
+
+  for (const [one, other] of [[ann, bob], [bob, ann], [bob, eve], [eve, ann]] as const) one.graph.follow(other.id)
+  await until('Ann has the address', () => ann.store.register(`${bob.id}/age`).value !== undefined)
+  const id = await ann.mail.send(bob.id, 'Soupe à midi? 🍲')
+  const laptop = await openPerson(bob.keys, bob.secret)
+  const people = [ann, bob, laptop, eve]
+  await until('all have the row', () => people.every(({ mail }) => mail.rows.get(id) !== undefined))
+  const message = { from: ann.id, to: bob.id, text: 'Soupe à midi? 🍲' }
+  t.deepEqual(await Promise.all(people.map(({ mail }) => mail.read(mail.rows.get(id)))), [message, message, message, null])
+  t.doesNotMatch(JSON.stringify(records(pub, 'mail/').value), /Soupe/, 'the pub has no text')
+
+  const forged = [eve.mail.rows.get(id)?.box, 'no box', 7].map((box) => eve.mail.rows.insert({ box }))
+  await until("Bob has Eve's rows", () => bob.mail.rows.value.length === 4)
+  t.deepEqual(await Promise.all(forged.map((one) => bob.mail.read(bob.mail.rows.get(one)))), [null, null, null])
+})
+
+test('a page deletes what all devices of its account wrote, and nothing while offline', { skip: skipChromium }, async (t) => {
+  const pub = await openPub(t)
+  const [phone, bob] = [await openDevice(t, pub), await openDevice(t, pub)]
+  phone.graph.follow(bob.id)
+  bob.graph.follow(phone.id)
+  const soup = bob.posts.insert({ text: 'Soup?' })
+  const reply = phone.posts.insert({ text: 'Yes', parent: soup })
+  phone.posts.update(reply, { text: 'No' })
+  for (const { store } of [phone, bob]) store.register(`likes/${soup}`).write(true)
+  const likers = bob.me.by(bob.store.register(`likes/${soup}`))
+  await until('Bob has the reply and the like', () => bob.posts.get(reply)?.text === 'No' && likers.value.size === 2)
+
+  const app = `
+    import { keepNode } from 'pull-gossip/browser'
+    import { register, set } from 'pull-gossip/kinds'
+    import { followGraph, signed } from 'pull-gossip/signed'
+    const keys = ${JSON.stringify(phone.keys)}
+    const follow = followGraph()
+    localStorage.secret = JSON.stringify(keys)
+    globalThis.tab = keepNode('lunch', async () => ({ signed: await signed({ keys, follow }), net: 'lunch', kinds: [register, set] }))
+    globalThis.leave = () => deleteAccount(tab, 'lunch', keys.id).then(() => 'deleted', (error) => error.message)`
+  const port = await served(t, {
+    '/': { type: 'text/html', text: '<!doctype html><script type="module" src="/app.js"></script>' },
+    '/app.js': { type: 'text/javascript', text: bundled('Delete an account', 'browser', app) }
+  }, (socket) => replicate(pub, socket, { onEnd: () => {} }))
+  const page = await tabOf(t, await profileOf(t))
+  await page.goto(`http://${host}:${port}/`)
+  await holds(page, 'globalThis.tab?.value')
+  t.match(String(await inPage(page, 'leave()')), /Go online first/)
+
+  await inPage(page, "void tab.value.connect('/gossip')")
+  await holds(page, 'tab.status.value.synced')
+  t.equal(await inPage(page, 'leave()'), 'deleted')
+  t.deepEqual(pub.names(`${phone.id}/`), [], 'the pub has the deletions by then')
+  t.deepEqual(await inPage(page, 'indexedDB.databases().then((all) => [all, localStorage.length])'), [[], 0])
+  await until('the others have them', () => [bob, phone].every(({ store }) => store.names(`${phone.id}/`).length === 0))
+  t.deepEqual([bob.posts.value.map(({ text }) => text), [...likers.value.keys()]], [['Soup?'], [bob.id]])
+})
+
+test('a copy brings the posts back under a new identity, after a stolen key has deleted them everywhere', async (t) => {
+  const { copyOf, publishCopy } = recipeOf('A lost device') as CopyRecipe
+  const pub = await openPub(t)
+  let now = Date.now() - 3 * 86_400_000
+  const [ann, bob] = [await openDevice(t, pub, undefined, () => now), await openDevice(t, pub, undefined, () => now)]
+  const spammer = await createKeys()
+  ann.graph.follow(bob.id)
+  ann.graph.block(spammer.id)
+  bob.graph.follow(ann.id)
+  ann.store.register(`${ann.id}/name`).write('Ann')
+  const at = now
+  const soup = ann.posts.insert({ text: 'Sop?', at })
+  ann.posts.update(soup, { text: 'Soup?' })
+  for (const text of ['1', '2', '3', '4', '5']) ann.posts.insert({ text, parent: soup })
+  now += 1_000
+  const tea = bob.posts.insert({ text: 'Tea?' })
+  now += 1_000
+  ann.posts.insert({ text: 'Green', parent: tea })
+  await until('both have all posts', () => [ann, bob].every(({ posts }) => posts.value.length === 8))
+  const copy = copyOf(ann.store, ann.graph, ann.id)
+  t.notOk(copy.includes(ann.keys.private), 'the copy has no secret')
+
+  now = Date.now()
+  const thief = await openDevice(t, pub, ann.keys)
+  await until('the thief has all posts', () => thief.posts.value.length === 8)
+  await deleteAll(thief.store, { prefix: `${ann.id}/` })
+  await until('every host has lost them', () => [pub, ann.store, bob.store].every((one) => one.names(`${ann.id}/`).length === 0))
+
+  const anew = await openDevice(t, pub)
+  for (let call = 0; call < 2; call += 1) publishCopy(anew.store, anew.graph, anew.id, copy)
+  await anew.store.settled()
+  bob.graph.block(ann.id)
+  bob.graph.follow(anew.id)
+  await until('Bob has the posts again', () => bob.posts.value.length >= 8 && bob.store.coherent)
+  const textsOf = (rows: readonly Post[]): string => rows.map(({ text }) => text).join()
+  const [first] = bob.posts.value
+  t.equal(textsOf(bob.posts.value), 'Soup?,1,2,3,4,5,Tea?,Green', 'each has its former place, once')
+  t.deepEqual([first?.$by, first?.at], [anew.id, at])
+  t.equal(textsOf(bob.posts.where('parent', first?.id ?? '').value), '1,2,3,4,5', 'her own thread is whole')
+  t.equal(textsOf(bob.posts.where('parent', tea).value), 'Green', "her reply stays under Bob's post")
+  t.equal(bob.store.register(`${anew.id}/name`).value, 'Ann')
+  t.deepEqual([bob.id, spammer.id, ann.id].map((id) => anew.graph.value.get(id)), [1, -1, -1])
+})
