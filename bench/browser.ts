@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
-import type { Browser } from 'puppeteer-core'
+import type { Browser, Page } from 'puppeteer-core'
 import { WebSocketServer, type WebSocket } from 'ws'
 import { args, executablePath, host } from '../test/support/chromium.js'
 import type { Bench } from './bench.js'
@@ -34,10 +34,10 @@ export function inChromium(bench: Bench, subjects: string[]): string[] {
   return []
 }
 
-/** Runs `use` with a new browser. The site gets a temporary folder. */
+/** Runs `use` with a new browser. The site gets a temporary folder. `weigh` gives the bytes of the page's heap. */
 export async function browse<Result>(
   siteIn: (folder: string) => Promise<Site>,
-  use: (visit: Visit) => Promise<Result>
+  use: (visit: Visit, weigh: () => Promise<number>) => Promise<Result>
 ): Promise<Result> {
   const folder = mkdtempSync(`${tmpdir()}/pull-gossip-page-`)
   const server = createServer()
@@ -59,8 +59,11 @@ export async function browse<Result>(
     new WebSocketServer({ server }).on('connection', (socket, request) => site?.accept(socket, request))
     await once(server.listen(0, host), 'listening')
     const { launch } = await import('puppeteer-core')
-    browser = await launch({ executablePath, args, userDataDir: `${folder}/profile` })
-    return await use(await visitsOf(browser, `http://${host}:${(server.address() as AddressInfo).port}/`))
+    // A visit may take minutes. The row has a deadline of its own.
+    browser = await launch({ executablePath, args, userDataDir: `${folder}/profile`, protocolTimeout: 0 })
+    const page = await browser.newPage()
+    const visit = await visitsOf(page, `http://${host}:${(server.address() as AddressInfo).port}/`)
+    return await use(visit, () => heapBytesOf(page))
   } finally {
     await browser?.close()
     server.close()
@@ -69,9 +72,16 @@ export async function browse<Result>(
   }
 }
 
-async function visitsOf(browser: Browser, url: string): Promise<Visit> {
-  const page = await browser.newPage()
-  const tools = await browser.target().createCDPSession()
+/** The heap with its buffers, after a garbage collection. */
+async function heapBytesOf(page: Page): Promise<number> {
+  const tools = await page.createCDPSession()
+  await tools.send('HeapProfiler.collectGarbage')
+  const { usedSize, backingStorageSize } = await tools.send('Runtime.getHeapUsage')
+  return usedSize + backingStorageSize
+}
+
+async function visitsOf(page: Page, url: string): Promise<Visit> {
+  const tools = await page.browser().target().createCDPSession()
   const processes = async () => (await tools.send('SystemInfo.getProcessInfo')).processInfo
   return async (expression) => {
     await page.goto(url)

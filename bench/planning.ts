@@ -1,5 +1,5 @@
 /**
- * Selects the figures that users plan with, as the table of docs/figures.md.
+ * Selects the figures that users plan with, as the tables of docs/figures.md and docs/accounts.md.
  */
 import { median } from './figures.js'
 import type { Result } from './results.js'
@@ -130,6 +130,10 @@ const lines: readonly Line[] = [
     ours: 'ours at 300,000: CPU of the first window, ms',
     others: { TinyBase: 'TinyBase at 300,000: CPU of the first window, ms', yjs: 'yjs at 300,000: CPU of the first window, ms' }
   },
+  ofSocial('CPU of a start with 30,000 signed items of 300 people, until the newest 20 posts', 'ms', 'a start'),
+  ofSocial('CPU of the first thread after that start', 'ms', 'the first thread'),
+  ofSocial('CPU of a further thread', 'ms', 'a further thread'),
+  ofSocial('Heap of that process', 'MB', 'heap'),
   {
     what: 'Start of the program, until its first answer',
     row: 'start',
@@ -142,6 +146,24 @@ const lines: readonly Line[] = [
 function ofPub(what: string, unit: string, users: string, part: string): Line {
   const subjectOf = (system: string): string => `${users} users: ${system}, ${part}`
   return { what, row: 'pub', unit, ours: subjectOf('ours'), others: { Hocuspocus: subjectOf('Hocuspocus') } }
+}
+
+function ofSocial(what: string, unit: string, part: string): Line {
+  const subjectOf = (system: string): string => `${system} at 30,000: ${part}, ${unit}`
+  return { what, row: 'social', unit, ours: subjectOf('ours'), others: { 'ssb-db2': subjectOf('ssb-db2') } }
+}
+
+/** Returns what a page of the row `social` costs at both sizes, as a table in Markdown. */
+export function capacityOf(results: readonly Result[]): string {
+  const result = results.find(({ row }) => row === 'social')
+  if (result === undefined) return ''
+  const parts = ['a first sync, ms', 'a reload, ms', 'a reload with a thread and a hashtag, ms', 'heap, MB']
+  const rows = parts.map((part) => {
+    const cells = ['30,000', '300,000'].map((count) => figureOf(result, `a page at ${count}: ${part}`).join())
+    return `| ${part} | ${cells.join(' | ')} |`
+  })
+  const head = ['| 300 people | 30,000 items | 300,000 items |', '|---|---|---|']
+  return [...head, ...rows, '', `Measured with ${result.machine}.`].join('\n')
 }
 
 /** Returns the table in Markdown, and its machines. A figure that was not measured is left out. */

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { renewed } from '../scripts/page.js'
 import { chartOf } from './chart.js'
 import type { Outcome } from './figures.js'
-import { planningOf } from './planning.js'
+import { capacityOf, planningOf } from './planning.js'
 import { headlineOf, ratiosOf } from './scoreboard.js'
 
 /** The outcome of a row, and how it was measured. */
@@ -35,8 +35,13 @@ export function record(result: Result, order: readonly string[]): void {
 export function renewDocs(): void {
   const outcomes = readResults()
   writeFileSync(fileAt('bench.svg'), chartOf(outcomes))
-  const parts = { ratios: ratiosOf(outcomes), planning: planningOf(outcomes), headline: headlineOf(outcomes) }
-  for (const page of ['scoreboard.md', '../docs/figures.md', '../README.md'].map(fileAt)) {
+  const parts = {
+    ratios: ratiosOf(outcomes),
+    planning: planningOf(outcomes),
+    capacity: capacityOf(outcomes),
+    headline: headlineOf(outcomes)
+  }
+  for (const page of ['scoreboard.md', '../docs/figures.md', '../docs/accounts.md', '../README.md'].map(fileAt)) {
     let text = readFileSync(page, 'utf8')
     for (const [name, part] of Object.entries(parts)) {
       if (text.includes(`<!-- ${name}: `)) text = renewed(text, name, part)

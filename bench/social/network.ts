@@ -1,0 +1,96 @@
+/**
+ * Makes up the social network of the row `social`, and measures a client that reads it.
+ */
+import { cpuMs } from '../deeds.js'
+import { quiet } from '../quiet.js'
+
+export const people = 300
+const [friendsEach, hashtags, dayMs] = [20, 50, 86_400_000]
+const words = 'and some ordinary words that fill a post to about the length of a short note, as people write them'
+
+/** The rows of a screen. */
+export const screen = 20
+
+/** `target` is the number of an earlier person's post. Posts are counted from 0, without replies. */
+export type Item =
+  | { type: 'post'; at: number; text: string; tag: string }
+  | { type: 'reply'; at: number; text: string; target: number }
+  | { type: 'like'; at: number; target: number }
+
+export type Person = { name: string; friends: number[]; items: Item[] }
+
+/** The ID of a post, and the number of its replies. */
+export type Thread = { id: string; replies: number }
+
+/** What a client reads. Each call resolves with the number of rows that it has found. */
+export type Client = {
+  /** Opens the stored network, and reads the newest screen of posts. */
+  start(): Promise<number>
+  thread(id: string): Promise<number>
+  /** Reads the newest screen of a hashtag. */
+  hashtag(tag: string): Promise<number>
+}
+
+const tagAt = (index: number): string => `tag${index % hashtags}`
+
+/** Yields the same people at each call. Each writes an item a day, and all are within two hops of the first. */
+export function* networkOf(count: number): Generator<Person> {
+  const each = count / people
+  const firstAt = Date.now() - (each + 1) * dayMs
+  let [posts, seed] = [0, 1]
+  for (let person = 0; person < people; person += 1) {
+    const earlier = posts
+    const items = Array.from({ length: each }, (_, day): Item => {
+      const [at, text] = [firstAt + day * dayMs + person * 1_000, `Note ${day} of person ${person} ${words}`]
+      if (day % 3 === 0 || earlier === 0) {
+        posts += 1
+        return { type: 'post', at, text, tag: tagAt(posts) }
+      }
+      seed = seed * 48_271 % 2_147_483_647
+      const target = seed % earlier
+      return day % 3 === 1 ? { type: 'reply', at, text, target } : { type: 'like', at, target }
+    })
+    const friends = Array.from({ length: friendsEach }, (_, i) => (person * friendsEach + i + 1) % people)
+    yield { name: `Person ${person}`, friends: friends.filter((friend) => friend !== person), items }
+  }
+}
+
+/** Returns the five longest threads. `ids` has the IDs of all posts. */
+export function threadsOf(count: number, ids: readonly string[]): Thread[] {
+  const threads = ids.map((id) => ({ id, replies: 0 }))
+  for (const { items } of networkOf(count)) {
+    for (const item of items) {
+      if (item.type === 'reply') (threads[item.target] as Thread).replies += 1
+    }
+  }
+  return threads.sort((a, b) => b.replies - a.replies).slice(0, 5)
+}
+
+async function cpuOf(read: () => Promise<number>, rows: number): Promise<number> {
+  const beforeMs = cpuMs()
+  const found = await read()
+  if (found !== rows) throw new Error(`${found} rows were read instead of ${rows}`)
+  return cpuMs() - beforeMs
+}
+
+/** The CPU of the first read, and the mean of the others. */
+async function cpuOfEach(what: string, reads: (() => Promise<number>)[]): Promise<Record<string, number>> {
+  await quiet()
+  const spent: number[] = []
+  for (const read of reads) spent.push(await read())
+  const [first = NaN, ...further] = spent
+  const meanMs = further.reduce((sum, ms) => sum + ms, 0) / further.length
+  return { [`the first ${what}, ms`]: first, [`a further ${what}, ms`]: meanMs }
+}
+
+/** Measures a start, and then the views of these threads and of as many hashtags. Without threads, only the start. */
+export async function measure(client: Client, threads: readonly Thread[]): Promise<Record<string, number>> {
+  const start = { 'a start, ms': await cpuOf(() => client.start(), screen) }
+  if (threads.length === 0) return start
+  const thread = await cpuOfEach('thread', threads.map(({ id, replies }) => () => cpuOf(() => client.thread(id), replies)))
+  const hashtag = await cpuOfEach('hashtag', threads.map((_, i) => () => cpuOf(() => client.hashtag(tagAt(i)), screen)))
+  await quiet()
+  globalThis.gc?.()
+  const { heapUsed, external, rss } = process.memoryUsage()
+  return { ...start, ...thread, ...hashtag, 'heap, MB': (heapUsed + external) / 1e6, 'resident, MB': rss / 1e6 }
+}

@@ -1,0 +1,79 @@
+/**
+ * Measures a page in Chromium that fetches the network of the row `social`, and reloads it offline.
+ */
+import { join } from 'node:path'
+import { browse } from '../browser.js'
+import { screen, type Thread } from './network.js'
+
+/** A running pub. The page is a new device of the person with these `keys`. */
+export type Pub = { url: string; net: string; cells: number; keys: object; identities: string[] }
+
+/** Each defines `open(options)`, which resolves with the store. 0.7.0 has neither `keepNode` nor a follow graph. */
+const openings = {
+  today: `
+    const graph = Signed.followGraph({ hops: 2 })
+    const open = (options) => new Promise((resolve) => {
+      const tab = Browser.keepNode('social', async () => ({ ...options, signed: await Signed.signed({ keys: pub.keys, follow: graph }) }))
+      tab.subscribe(() => tab.value && graph.ready.then(() => resolve(tab.value.store)))
+    })`,
+  released: `
+    async function open(options) {
+      const signed = await Signed.signed({ keys: pub.keys, follow: pub.identities })
+      return Browser.createNode({ ...options, signed, journal: await Browser.openJournal('social') }).store
+    }`
+}
+
+/** Defines `sync()`, `reload()` and `read(thread)`. They reject if the page lacks anything. */
+function scriptOf(packageFolder: string, opening: string, pub: Pub): string {
+  const entry = (path: string): string => JSON.stringify(join(packageFolder, 'dist/esm/lib', path, 'index.js'))
+  return `
+    import * as Browser from ${entry('node/browser')}
+    import * as Signed from ${entry('signed')}
+    import { register, set } from ${entry('host/store/handles')}
+    import { records } from ${entry('records')}
+    const pub = ${JSON.stringify(pub)}
+    ${opening}
+    const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+    function check(what, found, wanted) {
+      if (found !== wanted) throw new Error('the page has ' + found + ' ' + what + ' instead of ' + wanted)
+    }
+    async function show(view) {
+      view.subscribe(() => view.value)
+      return (await view.ready()).length
+    }
+    async function start(connect) {
+      const store = await open({ net: pub.net, connect, kinds: [register, set], newestFirst: true })
+      const posts = records(store, 'post/')
+      return { store, posts, rows: await show(posts.newest(${screen})) }
+    }
+    globalThis.sync = async () => {
+      const { store } = await start(pub.url)
+      while (!store.coherent || store.statistics().cells < pub.cells) await wait(200)
+      await store.settled({ disk: true })
+    }
+    globalThis.reload = async () => {
+      const { store, posts, rows } = await start()
+      check('cells', store.statistics().cells, pub.cells)
+      check('posts', rows, ${screen})
+      globalThis.posts = posts
+    }
+    globalThis.read = async ({ id, replies }) => {
+      await reload()
+      check('replies', await show(posts.where('parent', id)), replies)
+      check('tagged posts', await show(posts.where('tags', 'tag0').newest(${screen})), ${screen})
+    }`
+}
+
+/** With a thread, the page is today's, and a last visit also opens that thread and a hashtag. */
+export function measurePage(packageFolder: string, pub: Pub, thread: Thread | undefined): Promise<Record<string, number>> {
+  const script = scriptOf(packageFolder, thread === undefined ? openings.released : openings.today, pub)
+  const site = { script, accept: () => {}, close: () => {} } // The page dials the pub itself.
+  return browse(() => Promise.resolve(site), async (visit, weigh) => {
+    const synced = await visit('sync()')
+    const reloaded = await visit('reload()')
+    const figures = { 'a first sync, ms': synced.cpuMs, 'a reload, ms': reloaded.cpuMs }
+    if (thread === undefined) return figures
+    const { cpuMs } = await visit(`read(${JSON.stringify(thread)})`)
+    return { ...figures, 'a reload with a thread and a hashtag, ms': cpuMs, 'heap, MB': await weigh() / 1e6 }
+  })
+}
