@@ -33,10 +33,10 @@ async function folderOf(t: Test, count: number) {
   for (const number of rooms.keys()) rooms[number] = await storage.open(`r${number}`)
   const inodes = rooms.map((_, number) => fs.statSync(join(path, `rooms/room-r${number}.journal`)).ino)
 
-  const running: { room: number; end: () => void }[] = []
+  const running: { room: number; end: (error?: Error) => void }[] = []
   const { fdatasync } = fs
   const held = (fd: number, done: fs.NoParamCallback): void => {
-    running.push({ room: inodes.indexOf(fs.fstatSync(fd).ino), end: () => done(null) })
+    running.push({ room: inodes.indexOf(fs.fstatSync(fd).ino), end: (error) => done(error ?? null) })
   }
   Object.assign(fs, { fdatasync: held })
   syncBuiltinESMExports()
@@ -51,9 +51,9 @@ async function folderOf(t: Test, count: number) {
     running,
     write: (room: number) => write(rooms[room] as Journal),
     /** Ends the oldest running sync, and resolves with its room. */
-    async endSync(): Promise<number> {
+    async endSync(error?: Error): Promise<number> {
       const { room, end } = await until('a sync runs', () => running.shift() ?? null)
-      end()
+      end(error)
       return room
     }
   }
@@ -72,19 +72,27 @@ test('writes to a synced room while no sync of 40 other rooms has ended', slow, 
 })
 
 test("holds a write until its own room's due sync has ended, and lets that sync go first", slow, async (t) => {
-  const folder = await folderOf(t, 40)
+  const folder = await folderOf(t, 43)
   await makeSyncsDue(folder, 40)
   let isWritten = false
   const writing = folder.write(39).then(() => (isWritten = true))
   const ahead = folder.running.length
   let others = 0
-  await pastSyncMs()
-  for (let wasWritten = isWritten; await folder.endSync() !== 39; wasWritten = isWritten) {
-    t.notOk(wasWritten, 'unsynced writes do not pile up')
-    others += 1
-  }
+  // A write that did not wait would end before these later ones.
+  for (const synced of [40, 41, 42]) await folder.write(synced)
+  t.notOk(isWritten, 'unsynced writes do not pile up')
+  while (await folder.endSync() !== 39) others += 1
   await writing
   t.ok(others <= ahead + 1, `${others} syncs of other rooms came first`)
+})
+
+test('syncs the other rooms after more syncs have failed than there are threads', slow, async (t) => {
+  const count = 2 * threads
+  const folder = await folderOf(t, count)
+  await makeSyncsDue(folder, count)
+  const tried = new Set<number>()
+  for (let turn = 0; turn < count; turn += 1) tried.add(await folder.endSync(new Error('EIO')))
+  t.equal(tried.size, count)
 })
 
 test('syncs a quiet room while writes wait in all other rooms', slow, async (t) => {
