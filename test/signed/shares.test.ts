@@ -225,3 +225,17 @@ test('raises the alarm before writes are refused when short lives fill the share
   t.deepEqual(alarms, ['authorBytesMax in time'])
   t.end()
 })
+
+test('blames no history, and names the remedy, when other identities have filled the store', (t) => {
+  const clock = new Clock()
+  const [keeper, writer] = [hostOf(clock, ann, { limits: { bytesMax: 100_000 } }), hostOf(clock, eve)]
+  const messages: string[] = []
+  keeper.on('filling', ({ message }) => messages.push(message))
+  for (let i = 0; i < 200; i += 1) writer.register(nameOf(i)).write('x'.repeat(500))
+  meet(clock, writer, keeper)
+  for (let i = 0; i < 20; i += 1) keeper.register(`own/${i}`).write('x'.repeat(500))
+  clock.run(10)
+  t.match(messages.join(), /changes of other identities are refused.*shares\(\)/)
+  t.doesNotMatch(messages.join(), /history/)
+  t.end()
+})

@@ -89,15 +89,17 @@ export class HistoryWatch {
 
   /** Writes are refused at `part` of the limit. */
   #alarmOf(limit: Filling['limit'], used: number, estimate: () => number, part = 1): Filling | null {
-    const { limits, nameRules, own } = this.replica
+    const { limits, nameRules, own, signing } = this.replica
     const max = limits[limit]
     const history = used < part * max / 2 ? 0 : estimate()
     if (history <= part * max - used) return null
     const percent = (part: number, whole: number): string => `${Math.round(100 * part / whole)} %`
-    const problem = `"${own.host}" uses ${percent(used, max)} of ${limit} ${max}, and ${
-      percent(history, used)
-    } of that is history`
+    const cause = history < used / 100 ? '' : `, and ${percent(history, used)} of that is history`
+    const problem = `"${own.host}" uses ${percent(used, max)} of ${limit} ${max}${cause}`
     const end = part === 1 ? 'the limit' : percent(part, 1)
-    return { limit, max, used, history, message: `${problem}. At ${end}, writes are refused. ${nameRules.remedies}` }
+    const effect = signing !== null && limit !== 'authorBytesMax'
+      ? signing.names.whenFull
+      : `writes are refused. ${nameRules.remedies}`
+    return { limit, max, used, history, message: `${problem}. At ${end}, ${effect}` }
   }
 }
