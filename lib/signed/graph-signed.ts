@@ -52,7 +52,7 @@ export class GraphSigned extends Signed {
   protected override signingOf(replica: Replica, options: SigningOptions): Signing {
     const follows = new Follows(false)
     follows.set(this.identity, true)
-    return new GraphSigning(replica, { ...options, follows }, this.graph.bounds)
+    return new GraphSigning(replica, { ...options, follows, hasGraph: true }, this.graph.bounds)
   }
 
   protected override byOf<Value>(handle: AnyHandle<Value>, names: SignedNames): ByIdentity<Value> {

@@ -9,10 +9,13 @@
  * 2. The host follows exactly the identities in reach of the last applied walk.
  * 3. To peers, a stray looks dropped: no session fetches, sends or lists its cells. A peer lists only
  *    what this host follows, so a session could not know which of them the peer lacks.
- * 4. When an identity leaves or enters the reach, each session forgets what its peer has said of it.
- *    Otherwise a later claim would cover changes that this host has ignored meanwhile.
- * 5. When a stray returns, both ends of each session send all that they have of it.
+ * 4. When an identity leaves or enters the reach, no later claim covers what a peer has stated of it.
+ *    This host may have ignored those changes meanwhile.
+ * 5. When a stray returns, each peer sends all that it has of it, as after any follow. This host sends
+ *    what the peer is not known to hold. More would count as repeats, which end a session.
  * 6. A load walks the stored lists before it drops the blocked, and before any session begins.
+ * 7. An import takes all identities but the blocked, because their lists may stand in later lines.
+ * 8. The journal refuses a start with a list of follows, which would drop strays (seal-journal.ts).
  *
  * The price is space: strays count toward the store's limits until `prune` (steering.ts warns).
  * To drop what a peer holds would mean believing that peer, which may lie, or have no journal.
@@ -20,6 +23,8 @@
 import { atOnce, type Work } from '../base/slices.js'
 import type { Author } from '../protocol/log/author.js'
 import type { Name } from '../protocol/log/names.js'
+import type { Outcome } from '../protocol/replica/acceptance.js'
+import type { Incoming } from '../protocol/replica/incoming.js'
 import type { Replica } from '../protocol/replica/replica.js'
 import { FollowExchange } from '../protocol/signed/follows.js'
 import { identityIn, ownerOf, type Identity } from '../protocol/signed/identity.js'
@@ -30,6 +35,8 @@ import { Lists, type Bounds, type Reach } from './reach.js'
 
 export class GraphSigning extends Signing {
   readonly lists: Lists
+  /** Called before an import stores a change of a stray. */
+  #onStray = (_identity: Identity): void => {}
   /** The identity that `prune` is dropping. */
   #pruned: Identity | null = null
   #isWalkDue = false
@@ -49,6 +56,20 @@ export class GraphSigning extends Signing {
     if (isDue === this.#isWalkDue) return
     this.#isWalkDue = isDue
     for (const session of [...this.replica.sessions]) session.review()
+  }
+
+  watchStrays(listener: (identity: Identity) => void): void {
+    this.#onStray = listener
+  }
+
+  override imports(id: string): boolean {
+    return this.wants(id) || !this.lists.isBlocked(identityIn(id))
+  }
+
+  override learn(change: Incoming): Outcome {
+    const { id } = change.author
+    if (change.from === 0 && !this.wants(id)) this.#onStray(identityIn(id))
+    return super.learn(change)
   }
 
   override *loadFollows(): Work {
@@ -103,8 +124,15 @@ export class GraphSigning extends Signing {
   }
 
   private forgetAtSessions(changed: readonly Identity[]): void {
+    const { sessions, log } = this.replica
     const all = new Set(changed)
-    for (const { peer } of all.size === 0 ? [] : this.replica.sessions) peer?.refollow((id) => all.has(identityIn(id)))
+    const hasReturned = changed.some((identity) => this.wants(identity) && this.hasCells(identity))
+    for (const { peer, repeats } of all.size === 0 ? [] : sessions) {
+      if (peer === null) continue
+      peer.refollow((id) => all.has(identityIn(id)) && log.author(id) === undefined)
+      for (const author of peer.unclaimed) if (all.has(identityIn(author.id))) peer.unclaimed.delete(author)
+      if (hasReturned) repeats.allowResend()
+    }
   }
 
   /** Returns the identities that are now followed, or no longer. */
@@ -140,8 +168,9 @@ export class GraphExchange extends FollowExchange {
   }
 
   override note(identity: Identity): void {
-    const lives = this.session.replica.signing?.shares.livesOf(identity) ?? []
-    for (const author of this.isKnown ? lives : []) if (this.has(author)) this.serve(author)
+    const { peer, replica: { signing } } = this.session
+    const lives = this.isKnown ? signing?.shares.livesOf(identity) ?? [] : []
+    for (const author of lives) if (this.has(author)) this.serve(author, peer?.held(author)?.copy())
     super.note(identity)
   }
 }

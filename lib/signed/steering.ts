@@ -33,6 +33,9 @@ const pauseMsMin = 50
 /** After a long walk, the pause is longer: walks take about a tenth of the time at most. */
 const pauseMsPerStep = 0.01
 
+/** A store that goes on refusing changes repeats its warning after this time. */
+const warnMs = 3_600_000
+
 export class Steering {
   readonly #slicer: Slicer
   /** Rises at each change of a list that the reach may depend on. */
@@ -45,10 +48,11 @@ export class Steering {
   /** Has the handles for writes; null until the first. */
   #store: BasicStore | null = null
   #isFrozen = false
-  /** Whether a change was refused for lack of space, and nothing was dropped since. */
-  #isFull = false
+  /** Whether a change was refused for lack of space in this turn. */
+  #hasRefused = false
   /** What the last warnings said, so that none repeats. */
-  #warned: { cutBy: Reach['cutBy']; full: 'withStrays' | 'withoutStrays' | null } = { cutBy: null, full: null }
+  #warnedOfCut: Reach['cutBy'] = null
+  #warnedOfSpace = { at: -Infinity, hasStrays: false }
 
   constructor(
     private readonly core: Core,
@@ -59,6 +63,7 @@ export class Steering {
     this.#slicer = slicerIn(core.time)
     this.#found = { reach: signing.takeLoaded(), version: 0 }
     this.#hideStrays()
+    signing.watchStrays((identity) => hiddenIdentitiesOf(core).add(identity))
     watchNames(core, (kind, text) => {
       if (kind === 'set' && signing.lists.note(text)) this.#noteChange()
     })
@@ -101,7 +106,6 @@ export class Steering {
     const isNew = this.#ownSet(blocksName, identity).add(identity)
     friends.delete(identity)
     this.signing.block(identity)
-    this.#noteSpace()
     return this.#finishWrite(isNew)
   }
 
@@ -124,9 +128,7 @@ export class Steering {
       this.signing.prune(identity)
       pruned.push(identity)
     }
-    if (pruned.length === 0) return pruned
-    this.#noteSpace()
-    this.#startReview()
+    if (pruned.length > 0) this.#startReview()
     return pruned
   }
 
@@ -186,41 +188,38 @@ export class Steering {
     if (version < this.#version) this.#reviewLater()
     this.signing.lists.keepFor(reach)
     this.#hideStrays()
-    const { bytes } = this.core.replica.quota
     this.signing.apply(reach)
-    if (this.core.replica.quota.bytes < bytes) this.#noteSpace()
     this.#publish()
     this.signing.setWalkDue(version < this.#version)
   }
 
   #hideStrays(): void {
     const { distances } = this.#found.reach
-    hiddenIdentitiesOf(this.core).replace(this.signing.shares.identities().filter((identity) => !distances.has(identity)))
+    // Listeners run between the drops of two blocked identities.
+    const far = this.signing.shares.identities().filter((identity) => (distances.get(identity) ?? -1) < 0)
+    hiddenIdentitiesOf(this.core).replace(far)
   }
 
   #publish(): void {
     if (this.core.isClosed) return
     this.listener.change()
     this.#warnOfCut()
-    this.#warnOfSpace()
   }
 
   #noteRefusal({ code, by }: PeerEvents['refused'][0]): void {
-    if (by !== 'us' || (code !== 'room' && code !== 'authors') || this.#isFull) return
-    this.#isFull = true
+    if (by !== 'us' || (code !== 'room' && code !== 'authors') || this.#hasRefused) return
+    this.#hasRefused = true
     // A session is in the middle of a frame, and the application may want to prune.
-    this.core.time.soon(() => this.#publish())
-  }
-
-  #noteSpace(): void {
-    this.#isFull = false
-    this.#warned.full = null
+    this.core.time.soon(() => {
+      this.#hasRefused = false
+      if (!this.core.isClosed) this.#warnOfSpace()
+    })
   }
 
   #warnOfCut(): void {
     const { cutBy: limit } = this.#found.reach
-    if (limit === this.#warned.cutBy) return
-    this.#warned.cutBy = limit
+    if (limit === this.#warnedOfCut) return
+    this.#warnedOfCut = limit
     if (limit === null) return
     const { hops, reachMax } = this.bounds
     const max = limit === 'reachMax' ? reachMax : this.core.limits.followsMax
@@ -232,13 +231,12 @@ export class Steering {
   }
 
   #warnOfSpace(): void {
-    if (!this.#isFull) return
     const strays = [...this.strays().values()]
-    const full = strays.length > 0 ? 'withStrays' : 'withoutStrays'
-    if (full === this.#warned.full) return
-    this.#warned.full = full
+    const [at, hasStrays, last] = [this.core.time.now(), strays.length > 0, this.#warnedOfSpace]
+    if (hasStrays === last.hasStrays && at < last.at + warnMs) return
+    this.#warnedOfSpace = { at, hasStrays }
     const bytes = strays.reduce((sum, one) => sum + one, 0)
-    const remedy = strays.length > 0
+    const remedy = hasStrays
       ? `Identities out of reach (${strays.length}) take ${bytes} of its ${this.core.statistics().bytes} bytes: prune() drops them.`
       : 'All identities in it are in reach: block one that shares() shows as large, or raise the limits.'
     this.listener.warn({ limit: 'full', message: `the store is full, and refuses changes of others. ${remedy}` })

@@ -5,6 +5,7 @@ import { lifeOf, type Life } from '../../protocol/persistence/entries.js'
 import { hostIn } from '../../protocol/persistence/raw-entries.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { ownerOf as identityOf } from '../../protocol/signed/identity.js'
+import { graphMark } from '../../protocol/signed/seal-journal.js'
 
 /** Returns what a journal has as its owner: the host, then `~` and a mode, such as `signed in NET`. */
 export function ownerOf(replica: Replica): string {
@@ -12,7 +13,7 @@ export function ownerOf(replica: Replica): string {
   return owner as string
 }
 
-/** Returns the part of an owner in which all servers must agree: all but the host's or device's name. */
+/** Returns the part of an owner in which all servers must agree: all but the host's or device's name, and whom it follows. */
 export function modeIn(owner: string): string {
-  return (identityOf(owner) ?? '') + owner.slice(hostIn(owner).length)
+  return (identityOf(owner) ?? '') + owner.slice(hostIn(owner).length).replace(graphMark, '')
 }

@@ -39,9 +39,9 @@ export class SignedExport {
     cryptography.hash([], () => cryptography.hash([], () => done(lines.map((line) => `${JSON.stringify(line)}\n`).join(''))))
   }
 
-  /** Resolves with the verdict on a line. The line of an identity that is not followed fails. */
+  /** Resolves with the verdict on a line. The line of an identity that is not imported fails. */
   verify(author: string, kind: string, seal: unknown, row: Row): Promise<Verdict> {
-    const given = this.replica.signing?.wants(author) === true ? seal : null
+    const given = this.replica.signing?.imports(author) === true ? seal : null
     return new Promise((resolve) =>
       this.verifier.verify(author, kind, given, [row], ([verdict = 'signature']) => resolve(verdict))
     )

@@ -114,6 +114,78 @@ test('keeps everybody when a start has fewer hops, or an application had its own
   t.end()
 })
 
+test('refuses a start with a list, which would drop all others, until a start has followed all', (t) => {
+  const { world, anns, eves } = village()
+  const carls = world.device(carl, { follow: [eve] })
+  world.meet(carls, eves)
+  carls.restart({})
+  world.clock.run(1_000)
+  for (const one of [anns, carls]) {
+    t.throws(() => one.restart({ follow: [] }), { code: 'ERR_JOURNAL', message: /follow graph/ })
+    one.restart({ follow: 'all' })
+    world.clock.run(1_000)
+    one.restart({ follow: [eve] })
+    t.equal(one.shown(eve), 5)
+  }
+  t.end()
+})
+
+test('restores all hops and the strays from an export, and no blocked identity', async (t) => {
+  const { world, anns, bobs } = village()
+  const carls = world.device(carl, { follow: [] })
+  carls.post(2)
+  anns.graph.follow(carl.id)
+  world.meet(anns, carls)
+  anns.graph.unfollow(carl.id)
+  let text = ''
+  await world.finish(anns.store.exportTo({ write: (chunk, done) => done(void (text += chunk)), end: (done) => done() }))
+  const [phone, laptop] = [world.device(ann), world.device(ann)]
+  laptop.graph.block(eve.id)
+  t.deepEqual((await world.finish(phone.store.importFrom(text))).refused, {})
+  t.equal(phone.shown(carl), 0, 'a stray never shows')
+  t.deepEqual((await world.finish(laptop.store.importFrom(text))).refused, { unfollowed: 5 })
+  world.link(phone, bobs)
+  world.clock.run(1_000)
+  phone.restart()
+  t.deepEqual([phone.shown(bob), phone.shown(eve), phone.shown(carl), phone.held(carl.id).length], [1, 5, 0, 2])
+  t.end()
+})
+
+test('shows what a stray has edited and deleted meanwhile once it returns, and revives nothing at a peer', (t) => {
+  const { world, anns, eves } = village()
+  anns.graph.unfollow(bob.id)
+  const posts = records<{ text: string }>(eves.store, 'post/')
+  const [first, second] = posts.value.map(({ id }) => id) as [string, string]
+  posts.delete(first)
+  posts.update(second, { text: 'edited' })
+  const pub = pubOf(world, eves)
+  world.link(anns, pub)
+  world.clock.run(1_000)
+  anns.graph.follow(bob.id)
+  world.clock.run(1_000)
+  for (const { store } of [anns, pub]) t.deepEqual(records(store, 'post/').value.filter(({ $by }) => $by === eve.id), posts.value)
+  t.end()
+})
+
+test('keeps the session, and sends nothing twice, when a friend comes and goes again and again', (t) => {
+  for (const holder of ['pub', 'phone'] as const) {
+    const limits = { repeatsMax: 1 }
+    const { world, anns, eves } = village({ limits })
+    const ends = { pub: world.device(person('pub'), { follow: 'all', limits }), phone: anns }
+    eves.post(50)
+    world.meet(eves, ends[holder])
+    world.link(anns, ends.pub)
+    world.clock.run(1_000)
+    const { sentChanges } = anns.store.statistics()
+    for (let i = 0; i < 12; i++) {
+      anns.graph[i % 2 === 0 ? 'unfollow' : 'follow'](bob.id)
+      world.clock.run(2_000)
+    }
+    t.deepEqual([anns.store.peers().length, anns.store.statistics().sentChanges - sentChanges], [1, 12], holder)
+  }
+  t.end()
+})
+
 test('writes and fetches nothing at a start', (t) => {
   const { world, anns } = village()
   const pub = pubOf(world, anns)
@@ -153,6 +225,18 @@ test('drops a blocked identity on all devices, and only unblock ends that', (t) 
   laptop.graph.unblock(eve.id)
   world.meet(laptop, eves)
   t.equal(laptop.shown(eve), 5)
+  t.end()
+})
+
+test('shows no stray to a listener while the blocks of another device drop it', (t) => {
+  const { world, anns } = village()
+  const laptop = world.device(ann)
+  const counts = new Set<number>()
+  anns.graph.unfollow(bob.id)
+  anns.store.on('expire', () => counts.add(anns.shown(bob) + anns.shown(eve)))
+  for (const { id } of [bob, eve]) laptop.graph.block(id)
+  world.meet(anns, laptop)
+  t.deepEqual([[...counts], anns.held()], [[0], []])
   t.end()
 })
 
@@ -271,6 +355,22 @@ test('no longer calls the store full once a block on another device has made spa
   world.meet(anns, laptop)
   anns.graph.unfollow(bob.id)
   t.deepEqual([anns.warnings.length, [...anns.graph.strays().keys()]], [1, [bob.id]])
+  t.end()
+})
+
+test('calls the store full only while it refuses changes, also after posts have expired', (t) => {
+  const { world, anns, eves } = village({ limits: { bytesMax: 100_000 } })
+  const fill = (round: number): void => {
+    const expire = eves.store.now() + dayMs
+    for (let i = 0; i < 200; i++) eves.store.register(`${round}/${i}`).write('x'.repeat(500), { expire })
+    world.meet(anns, eves)
+    world.clock.run(2 * dayMs)
+  }
+  fill(1)
+  fill(2)
+  t.equal(anns.warnings.length, 2, 'warns each time')
+  anns.graph.unfollow(bob.id)
+  t.deepEqual(anns.warnings.filter(({ message }) => message.includes('prune')), [])
   t.end()
 })
 

@@ -2,6 +2,7 @@
  * Devices with follow graphs and journals, in virtual time, and slow links between them.
  */
 import { createHash } from 'node:crypto'
+import { setImmediate } from 'node:timers/promises'
 import { createStore, type Store, type StoreOptions } from '../../../index.js'
 import type { Time } from '../../../lib/base/time.js'
 import { records } from '../../../lib/records/index.js'
@@ -112,6 +113,13 @@ export class World {
   device(person: Person, options: DeviceOptions = {}): Device {
     this.#devices += 1
     return new Device(this, person, `d${this.#devices}`, options)
+  }
+
+  /** Lets time pass until a promise has settled. */
+  async finish<Result>(promise: Promise<Result>): Promise<Result> {
+    const settled = Promise.allSettled([promise]).then(() => true)
+    while (!await Promise.race([settled, setImmediate(false)])) this.clock.run(1)
+    return promise
   }
 
   /** Connects two devices. Returns a function that cuts the link, and loses the frames on their way. */
