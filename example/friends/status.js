@@ -8,6 +8,7 @@ export function wordsOf({ connected, synced, saved, error, converting }, isLoade
   if (!isLoaded && error === null) return ['waiting', 'Loading…']
   if (error?.code === 'ERR_LOCKED') return ['waiting', 'Open in another tab. Click to go on here, or else close that tab.']
   if (error?.code === 'ERR_DISK') return ['bad', 'This browser cannot store your changes. Free some space on this device.']
+  if (error?.code === 'ERR_LOST') return ['bad', 'Your last changes were not stored. Enter again what is missing.']
   if (!isLoaded) return ['bad', `Could not start: ${error.message}`]
   if (!connected && error?.code === 'ERR_RIGHT') return ['bad', 'The pub does not admit you. Your changes stay here.']
   if (!connected) return ['waiting', saved ? 'Offline. Nothing waits to be sent.' : 'Offline. Your changes will be sent later.']
