@@ -153,16 +153,17 @@ function ofSocial(what: string, unit: string, part: string): Line {
   return { what, row: 'social', unit, ours: subjectOf('ours'), others: { 'ssb-db2': subjectOf('ssb-db2') } }
 }
 
-/** Returns what a page of the row `social` costs at both sizes, as a table in Markdown. */
+/** Returns what a page of the row `social` costs at each measured size, as a table in Markdown. */
 export function capacityOf(results: readonly Result[]): string {
   const result = results.find(({ row }) => row === 'social')
   if (result === undefined) return ''
   const parts = ['a first sync, ms', 'a reload, ms', 'a reload with a thread and a hashtag, ms', 'heap, MB']
+  const counts = ['30,000', '300,000'].filter((count) => figureOf(result, `a page at ${count}: heap, MB`).length > 0)
   const rows = parts.map((part) => {
-    const cells = ['30,000', '300,000'].map((count) => figureOf(result, `a page at ${count}: ${part}`).join())
+    const cells = counts.map((count) => figureOf(result, `a page at ${count}: ${part}`).join())
     return `| ${part} | ${cells.join(' | ')} |`
   })
-  const head = ['| 300 people | 30,000 items | 300,000 items |', '|---|---|---|']
+  const head = [`| 300 people | ${counts.join(' items | ')} items |`, `|---|${'---|'.repeat(counts.length)}`]
   return [...head, ...rows, '', `Measured with ${result.machine}.`].join('\n')
 }
 

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import test from 'tape'
-import { planningOf } from '../../bench/planning.js'
+import { capacityOf, planningOf } from '../../bench/planning.js'
 import type { Result } from '../../bench/results.js'
 import { headlineOf, ratiosOf } from '../../bench/scoreboard.js'
 import { createStore, link, type Source, type Store } from '../../index.js'
@@ -64,6 +64,8 @@ test('the ratios match the last full benchmark', (t) => {
   const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Result[] }
   t.equal(scoreboard, renewed(scoreboard, 'ratios', ratiosOf(outcomes)))
   t.equal(figures, renewed(figures, 'planning', planningOf(outcomes)), 'and so do the figures of the manual')
+  const accounts = pageOf('docs/accounts.md').text
+  t.equal(accounts, renewed(accounts, 'capacity', capacityOf(outcomes)), 'and those of a page')
   t.equal(readme.text, renewed(readme.text, 'headline', headlineOf(outcomes)), 'and so do those of the README')
   t.end()
 })
