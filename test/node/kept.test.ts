@@ -228,6 +228,73 @@ test('names a pub that does not follow the user, until it does', async (t) => {
   await hears(tab, 'connected synced saved')
 })
 
+test('forgets a confirmation that the pub has lost, also beside a newer write', async (t) => {
+  const [site, { pub, connect }] = [new Site(t), await pubOf(t, await signedAs(bob, ann))]
+  const tab = site.open(async () => ({ kinds, connect, ...await signedAs(ann) }))
+  const node = await tab.node()
+  node.store.register('post').write(1)
+  await node.store.settled()
+  await hears(tab, 'connected synced saved')
+  await pub.close()
+  await until('it was offline', () => !tab.status.value.connected)
+  node.disconnect(connect)
+  node.store.register('notice').write(1, { expire: Date.now() + 30_000 })
+  node.connect((await pubOf(t, await signedAs(bob))).connect)
+  await hears(tab, 'connected synced ERR_RIGHT')
+  await tab.close()
+  const later = site.open(async () => ({ kinds, now: () => Date.now() + 40_000, ...await signedAs(ann) }))
+  const { store } = await later.node()
+  await until('the notice was dropped', () => store.register('notice').value === undefined && store.statistics().cells === 1)
+  t.equal(later.status.value.saved, false)
+})
+
+test('names the clock when the pub refuses a post from the future', async (t) => {
+  const [site, { pub, connect }] = [new Site(t), await pubOf(t, await signedAs(bob, ann))]
+  pub.store.on('clock', () => {})
+  const tab = site.open(async () => ({ kinds, connect, now: () => Date.now() + 3_600_000, ...await signedAs(ann) }))
+  records((await tab.node()).store, 'post/').insert({ text: 'Soup' })
+  await hears(tab, 'connected ERR_RIGHT')
+  t.match(String(tab.status.value.error), /the peer refuses.*clock/)
+})
+
+test("names the clock while it keeps a friend's posts away", async (t) => {
+  const [site, { pub, connect }] = [new Site(t), await pubOf(t, await signedAs(bob, ann, carl))]
+  const friend = createNode({ kinds, connect, ...await signedAs(carl) })
+  t.teardown(() => friend.close())
+  records(friend.store, 'post/').insert({ text: 'Soup' })
+  await until('the pub had the post', () => pub.store.names().length === 1)
+  let behindMs = 3_600_000
+  const tab = site.open(async () => ({ kinds, connect, now: () => Date.now() - behindMs, ...await signedAs(ann, carl) }))
+  const node = await tab.node()
+  await hears(tab, 'connected synced saved ERR_RIGHT')
+  t.match(String(tab.status.value.error), /this device refuses.*clock/)
+  behindMs = 0
+  node.disconnect(connect)
+  node.connect(connect)
+  await until('the post had arrived', () => records(node.store, 'post/').value.length === 1)
+  await hears(tab, 'connected synced saved')
+})
+
+test('does not say saved when an old copy of the journal has reused a number that the pub knows', async (t) => {
+  const [site, { pub, connect }] = [new Site(t), await pubOf(t, await signedAs(bob, ann))]
+  const post = async (name: string, online: KeptNodeOptions): Promise<void> => {
+    const tab = site.open(async () => ({ kinds, ...online, ...await signedAs(ann) }))
+    ;(await tab.node()).store.register(name).write(1)
+    if (online.connect) await hears(tab, 'connected synced saved')
+    await tab.close()
+  }
+  await post('first', { connect })
+  const copy = new Map(site.storage.databases.get(database))
+  await post('second', { connect })
+  site.storage.databases.set(database, copy)
+  await post('third', {})
+  const tab = site.open(async () => ({ kinds, connect, ...await signedAs(ann) }))
+  const heldWhenSaved = new Set<number>()
+  tab.status.subscribe(() => tab.status.value.saved && heldWhenSaved.add(pub.store.names().length))
+  await hears(tab, 'connected synced saved')
+  t.deepEqual([...heldWhenSaved], [3])
+})
+
 test("keeps a friend's posts through an offline takeover, a cut load, and a tab without a journal", slow, async (t) => {
   const site = new Site(t)
   const { pub, connect } = await pubOf(t, await signedAs(bob, ann))
@@ -290,7 +357,36 @@ test('reports a write that a theft has kept from the journal, and nothing withou
     t.deepEqual([site.warnings.length, /lost/.test(String(tab.status.value.error))], [Number(hasWrite), hasWrite])
     tab.use()
   }
-  t.deepEqual((await tab.node()).store.names(), [])
+  const { store } = await tab.node()
+  t.deepEqual([store.names(), summary(tab.status.value)], [[], 'ERR_LOST'], 'the user sees it after the return')
+  store.register('a').write(1)
+  await hears(tab, '')
+})
+
+test('writes a restored journal as one new author, also if its first start is cut', async (t) => {
+  const site = new Site(t)
+  const authors: string[] = []
+  const writeIn = async (tab: Tab): Promise<void> => {
+    const { store } = await tab.node()
+    store.once('change', ({ author }) => authors.push(author)).counter('visits').increment()
+    await store.settled({ disk: true })
+  }
+  const original = site.open()
+  await writeIn(original)
+  await original.close()
+  site.storage.isFull = true
+  const tab = site.open(() => ({ restored: true }))
+  await tab.node()
+  site.storage.locks.get(database)?.()
+  await eventually(() => tab.value === null && site.storage.openCount === 0)
+  await turn()
+  site.storage.isFull = false
+  tab.use()
+  await writeIn(tab)
+  await site.open().node()
+  tab.use()
+  await writeIn(tab)
+  t.deepEqual(authors.map((author) => authors.indexOf(author)), [0, 1, 1])
 })
 
 test('converts a journal of openJournal with its progress, which openJournal then refuses', async (t) => {

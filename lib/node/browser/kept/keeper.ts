@@ -5,6 +5,7 @@
  * 2. Another tab may have changed anything in between. So each turn loads a new node, as a reload would.
  * 3. A turn without a node has no writes to lose, so it drops the lock as soon as another tab asks.
  * 4. A turn with a node releases the lock after the node has closed, unless the lock is stolen.
+ * 5. A return to the tab begins the next turn at once. So the status shows lost writes until the next write.
  */
 import { GossipError, type SessionError } from '../../../base/errors.js'
 import { Published } from '../../../base/published.js'
@@ -35,10 +36,13 @@ export class Keeper {
   /** Ends the turn. Null before the turn has the lock, and once it is ending. */
   #onEnd: (() => void) | null = null
   #isUsedAgain = false
-  #hasLoaded = false
+  /** Whether a node has closed without a fault. The journal is then no old copy any more. */
+  #hasStored = false
   #isClosed = false
   /** Why the last node could not store its last writes. */
-  #loss: Error | null = null
+  #loss: GossipError | null = null
+  /** The last loss, until the application writes again. */
+  #lossToShow: GossipError | null = null
   readonly #stopWatching = onUse(() => this.#begin())
 
   constructor(private readonly database: string, private readonly optionsOf: OptionsOfTurn) {
@@ -108,9 +112,7 @@ export class Keeper {
     checkKeptOptions(options)
     const journal = await this.#open(lock)
     try {
-      // The journal is an old copy only once.
-      const loaded = await loadNode(journal, lock, this.#hasLoaded ? { ...options, restored: false } : options)
-      this.#hasLoaded = true
+      const loaded = await loadNode(journal, lock, this.#hasStored ? { ...options, restored: false } : options)
       await this.#run(loaded, lock)
     } finally {
       await new Promise((done) => journal.close(done))
@@ -131,7 +133,12 @@ export class Keeper {
   /** Shows the node to the application, and closes it at the end of the turn. */
   async #run({ node, receipt }: Loaded, lock: NodeLock): Promise<void> {
     // The application may close the node itself.
-    const detach = node.core.attach({ close: () => void this.close().catch(ignore) })
+    const detach = node.core.attach({
+      close: () => void this.close().catch(ignore),
+      change: (change) => {
+        if (change.author === node.core.replica.own && !isTransient(change)) this.#lossToShow = null
+      }
+    })
     if (lock.lost === null) {
       await new Promise<void>((resolve) => {
         this.#onEnd = resolve
@@ -151,8 +158,12 @@ export class Keeper {
     const closing = node.close()
     // The other tab must not wait for the peers, and sends what they lack.
     for (const session of this.#isClosed ? [] : [...replica.sessions]) session.end(null)
-    this.#loss = await closing.then(() => null, (cause: GossipError) => (hasUnstoredWrites(replica) ? lossError(cause) : null))
-    if (this.#loss !== null && !this.#isClosed) this.#fail(this.#loss)
+    const fault = await closing.then(() => null, (cause: GossipError) => cause)
+    this.#hasStored ||= fault === null
+    this.#loss = fault !== null && hasUnstoredWrites(replica) ? lossError(fault) : null
+    if (this.#loss === null || this.#isClosed) return
+    this.#lossToShow = new GossipError('ERR_LOST', `${this.#loss.message} Enter again what is missing.`, { cause: this.#loss })
+    this.#fail(this.#lossToShow)
   }
 
   #show(running: { node: SmallNode; watch: NodeWatch } | null): void {
@@ -179,7 +190,7 @@ export class Keeper {
 
   /** Reads the node anew, so that `saved` is false in the turn of a write. */
   #readStatus(): NodeStatus {
-    const status = this.#running?.watch.read() ?? this.#waiting
+    const status = this.#running?.watch.read(this.#lossToShow) ?? this.#waiting
     if (!areEqual(status, this.#read)) this.#read = Object.freeze(status)
     return this.#read
   }

@@ -5,6 +5,7 @@
  * rewrite. It is never ahead.
  */
 import { isCount } from '../../../base/limits.js'
+import type { Author } from '../../../protocol/log/author.js'
 import type { Writes } from '../../../protocol/sync/holding.js'
 import type { Journal } from '../../../protocol/persistence/journal.js'
 
@@ -31,6 +32,11 @@ export class Receipt {
 
   covers(writes: Writes): boolean {
     return [...writes].every(([{ id }, seq]) => seq <= (this.#seqs.get(id) ?? 0))
+  }
+
+  /** The confirmed writes of these authors. */
+  writesOf(authors: readonly Author[]): Writes {
+    return new Map(authors.map((author) => [author, this.#seqs.get(author.id) ?? 0]))
   }
 
   /** Replaces the confirmed writes. */

@@ -6,6 +6,7 @@ import type { Change } from '../../../protocol/log/change.js'
 import { isTransient } from '../../../protocol/log/transient.js'
 import { isDoubtful } from '../../../protocol/replica/acceptance.js'
 import { holds, lastWrites, type Writes } from '../../../protocol/sync/holding.js'
+import type { Obstacle } from '../../../protocol/sync/obstacle.js'
 import type { Session } from '../../../protocol/sync/session.js'
 import type { SmallNode } from '../small-node.js'
 import type { Receipt } from './receipt.js'
@@ -34,6 +35,9 @@ export const withoutNode: NodeStatus = /* @__PURE__ */ Object.freeze({
 /** The refusals of a store that has reached a quota. */
 const lackOfSpace = ['room', 'share', 'elements', 'authors', 'unknown']
 
+const checkClock = "Check this device's clock."
+const seePeers = "See the store's peers()."
+
 export function areEqual(one: NodeStatus, other: NodeStatus): boolean {
   return one.connected === other.connected && one.synced === other.synced && one.saved === other.saved &&
     one.error?.message === other.error?.message && one.converting?.done === other.converting?.done
@@ -57,7 +61,8 @@ export class NodeWatch {
     })
   }
 
-  read(): NodeStatus {
+  /** @param loss tells of writes that an earlier node of this tab has lost */
+  read(loss: GossipError | null): NodeStatus {
     const { core } = this.node
     const links = this.#links()
     const writes = this.#writes()
@@ -65,8 +70,8 @@ export class NodeWatch {
     return {
       connected,
       synced: connected && core.coherent,
-      saved: isHeld(writes, links) ?? this.receipt.covers(writes),
-      error: core.replica.writer?.failure ?? (connected ? hindranceOf(links) : this.#whyUnconnected())
+      saved: loss === null && (isHeld(writes, links) ?? this.receipt.covers(writes)),
+      error: core.replica.writer?.failure ?? loss ?? (connected ? hindranceOf(links) : this.#whyUnconnected())
     }
   }
 
@@ -82,10 +87,10 @@ export class NodeWatch {
 
   #keepReceipt(): void {
     const writes = this.#writes()
-    const isConfirmed = isHeld(writes, this.#links())
-    if (isConfirmed === true) this.receipt.keep(writes)
+    const links = this.#links()
+    if (isHeld(writes, links) === true) this.receipt.keep(writes)
     // The peer has lost what it had confirmed.
-    else if (isConfirmed === false && this.receipt.covers(writes)) this.receipt.keep(new Map())
+    else if (isHeld(this.receipt.writesOf([...writes.keys()]), links) === false) this.receipt.keep(new Map())
   }
 
   #links(): Session[] {
@@ -120,19 +125,28 @@ function hindranceOf(links: Session[]): GossipError | null {
   for (const { serving, obstacles: { current }, refusedByPeer, refusals } of links) {
     if (!serving) continue
     if (current === 'refused') return refusalError('the peer', refusedByPeer)
-    if (current !== null) {
-      const problem = current === 'unfollowed' ? 'does not follow this identity' : `has the obstacle ${shown(current)}`
-      return new GossipError('ERR_RIGHT', `the peer ${problem}, so writes stay on this device. See the store's peers().`)
-    }
+    if (current !== null) return obstacleError(current)
     if (isDoubtful(refusals.standing(), 'right')) return refusalError('this device', refusals.standing())
+    // A third identity's refused change is no doubt. But the peer has accepted its stamp, so the clocks differ.
+    if (refusals.all().some(({ code }) => code === 'skew')) return refusalError('this device', new Map([['skew', 1]]))
   }
   return null
 }
 
+function obstacleError(obstacle: Obstacle): GossipError {
+  const say = (problem: string, remedy: string): GossipError =>
+    new GossipError('ERR_RIGHT', `the peer ${problem}, so writes stay on this device. ${remedy}`)
+  if (obstacle === 'unfollowed') return say('does not follow this identity', 'Ask its operator to follow it.')
+  if (obstacle === 'expired') return say('takes new writes for expired', checkClock)
+  return say(`has the obstacle ${shown(obstacle)}`, seePeers)
+}
+
 function refusalError(who: string, refused: ReadonlyMap<string, number>): GossipError {
   const codes = [...refused.keys()]
-  const isFull = codes.some((code) => lackOfSpace.includes(code))
-  const why = isFull ? 'for lack of space' : `as ${codes.map((code) => shown(code)).join(' and ')}`
-  const message = `${who} refuses changes ${why}; the sender keeps them. See the store's peers().`
-  return new GossipError(isFull ? 'ERR_FULL' : 'ERR_RIGHT', message, { cause: codes })
+  const say = (code: 'ERR_FULL' | 'ERR_RIGHT', why: string, remedy: string): GossipError =>
+    new GossipError(code, `${who} refuses changes ${why}; the sender keeps them. ${remedy}`, { cause: codes })
+  if (codes.some((code) => lackOfSpace.includes(code)))
+    return say('ERR_FULL', 'for lack of space', 'Free space there, or raise its limits.')
+  if (codes.includes('skew')) return say('ERR_RIGHT', 'that are dated in its future', checkClock)
+  return say('ERR_RIGHT', `as ${codes.map((code) => shown(code)).join(' and ')}`, seePeers)
 }
