@@ -134,6 +134,8 @@ const lines: readonly Line[] = [
   ofSocial('CPU of the first thread after that start', 'ms', 'the first thread'),
   ofSocial('CPU of a further thread', 'ms', 'a further thread'),
   ofSocial('Heap of that process', 'MB', 'heap'),
+  ofSocial('CPU of that start with 300,000 items', 'ms', 'a start', '300,000'),
+  ofSocial('Heap with 300,000 items', 'MB', 'heap', '300,000'),
   {
     what: 'Start of the program, until its first answer',
     row: 'start',
@@ -148,8 +150,8 @@ function ofPub(what: string, unit: string, users: string, part: string): Line {
   return { what, row: 'pub', unit, ours: subjectOf('ours'), others: { Hocuspocus: subjectOf('Hocuspocus') } }
 }
 
-function ofSocial(what: string, unit: string, part: string): Line {
-  const subjectOf = (system: string): string => `${system} at 30,000: ${part}, ${unit}`
+function ofSocial(what: string, unit: string, part: string, items = '30,000'): Line {
+  const subjectOf = (system: string): string => `${system} at ${items}: ${part}, ${unit}`
   return { what, row: 'social', unit, ours: subjectOf('ours'), others: { 'ssb-db2': subjectOf('ssb-db2') } }
 }
 
