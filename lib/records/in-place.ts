@@ -10,6 +10,9 @@ import { warn } from '../base/warn.js'
 const methods = ['pop', 'push', 'reverse', 'shift', 'sort', 'splice', 'unshift'] as const
 const descriptors = /* @__PURE__ */ methods.map((method) => [method, descriptorOf(method)] as const)
 
+/** A draft of Immer, or a copy, may have the methods too. Modifying that is no mistake. */
+const watched = /* @__PURE__ */ new WeakSet<object>()
+
 let hasWarned = false
 
 /** Makes the arrays in a JSON value warn when a method modifies them. */
@@ -17,6 +20,7 @@ export function watchArrays(value: unknown): void {
   if (hasWarned || !isObject(value)) return
   for (const item of Object.values(value)) watchArrays(item)
   if (!Array.isArray(value) || !Object.isExtensible(value)) return
+  watched.add(value)
   for (const [method, descriptor] of descriptors) Object.defineProperty(value, method, descriptor)
 }
 
@@ -28,7 +32,7 @@ export function warnOfChangeInPlace(): void {
 
 function descriptorOf(method: typeof methods[number]): PropertyDescriptor {
   function value(this: unknown[], ...args: unknown[]): unknown {
-    warnOfChangeInPlace()
+    if (watched.has(this)) warnOfChangeInPlace()
     return Reflect.apply(Array.prototype[method], this, args)
   }
   return { value, writable: true, configurable: true }
