@@ -1,75 +1,54 @@
 /**
  * Reports inserts that lose a row, or store a field that no update can write.
  *
- * Working programs make such inserts too, so most get a warning, once for each list.
+ * Working programs make such inserts too, so they get a warning, once for each list.
  */
-import { misuse, shown } from '../base/errors.js'
+import { BoundedMap } from '../base/bounded-map.js'
+import { shown } from '../base/errors.js'
 import { exceeds } from '../base/json.js'
 import { warn } from '../base/warn.js'
 import { fieldName } from './format.js'
 import type { Port } from './port.js'
 import { isEqual, ownField } from './schema.js'
 
-/** A call of `insert`: the row's register, what the caller passed, and the schema's output. */
-export type Insert = { name: string; key: string | undefined; given: unknown; fields: object }
+/** A call of `insert`: the list, the row's register, what the caller passed, and the schema's output. */
+export type Insert = { prefix: string; name: string; key: string | undefined; given: unknown; fields: object }
 
+/** A host remembers so many of its warnings, and does not repeat those. */
+const warnedMax = 1_000
+
+/** A host has one. A list's own would forget whenever the garbage collector takes the list. */
 export class InsertChecks {
-  /** The rows that got a blank key in this turn, by name. */
-  #blanks: Map<string, object> | undefined
-  /** The stamp of the first keyed row that this list stored. Older rows are from an earlier run. */
+  /** The stamp of the first keyed row that this host stored. Older rows are from an earlier run. */
   #firstStamp = Infinity
-  #hasWarnedOfKey = false
-  #hasWarnedOfField = false
+  readonly #warned = new BoundedMap<string, true>(warnedMax)
 
-  constructor(private readonly port: Port, private readonly prefix: string) {}
+  constructor(private readonly port: Port) {}
 
-  /**
-   * Call it for a keyed row that exists or was deleted, and so is not stored.
-   *
-   * @throws GossipError `ERR_OPTION` if another row got the same blank key in this turn.
-   */
+  /** Call it for a keyed row that exists or was deleted, and so is not stored. */
   skipped(insert: Insert): void {
     const { port } = this
-    const { name, key } = insert
-    this.#checkBlank(insert)
+    const { prefix, name, key } = insert
     const text = port.textOf(name)
-    if (this.#hasWarnedOfKey || text === null) return
+    if (text === null) return
     const isOfThisRun = port.stampOf(name) >= this.#firstStamp && port.writersOf(name).includes(port.host)
-    if (!(isOfThisRun || isBlank(key)) || !differs(insert, JSON.parse(text))) return
-    this.#hasWarnedOfKey = true
-    warn(
-      `a row of ${shown(this.prefix)} was not inserted, because a different row has its key ${shown(key)}. ` +
-        'Give each row a key of its own, or call update. Further such rows are not reported.'
-    )
+    const isBlank = key?.trim() === ''
+    if (!(isOfThisRun || isBlank) || !differs(insert, JSON.parse(text))) return
+    const remedy = 'Give each row a key of its own, or call update. Further such rows are not reported'
+    this.#warnOnce('key', prefix, `was not inserted, because a different row has its key ${shown(key)}. ${remedy}`)
   }
 
   /** Call it for a row that was just stored. */
-  stored(insert: Insert): void {
-    const { name, key, fields } = insert
+  stored({ prefix, name, key, fields }: Insert): void {
     if (key !== undefined) this.#firstStamp = Math.min(this.#firstStamp, this.port.stampOf(name))
-    if (isBlank(key)) this.#noteBlank(insert)
-    const problem = this.#hasWarnedOfField ? undefined : longFieldProblem(this.port, name, Object.keys(fields))
-    if (problem === undefined) return
-    this.#hasWarnedOfField = true
-    warn(`a row of ${shown(this.prefix)} was inserted, but ${problem}.`)
+    const problem = longFieldProblem(this.port, name, Object.keys(fields))
+    if (problem !== undefined) this.#warnOnce('field', prefix, `was inserted, but ${problem}`)
   }
 
-  #checkBlank(insert: Insert): void {
-    if (!isBlank(insert.key)) return
-    const earlier = this.#blanks?.get(insert.name)
-    if (earlier === undefined) return this.#noteBlank(insert)
-    if (!differs(insert, earlier)) return
-    throw misuse('two different rows have a blank key, so this one would be lost: give it a key of its own, or none')
-  }
-
-  #noteBlank({ name, fields }: Insert): void {
-    if (this.#blanks === undefined) {
-      this.#blanks = new Map()
-      this.port.time.soon(() => {
-        this.#blanks = undefined
-      })
-    }
-    this.#blanks.set(name, fields)
+  #warnOnce(topic: 'key' | 'field', prefix: string, problem: string): void {
+    if (this.#warned.has(topic + prefix)) return
+    this.#warned.set(topic + prefix, true)
+    warn(`a row of ${shown(prefix)} ${problem}.`)
   }
 }
 
@@ -79,10 +58,6 @@ export function longFieldProblem({ limits: { nameBytesMax } }: Port, row: string
   if (field === undefined) return undefined
   const reason = `with the prefix and the ID, its name is over nameBytesMax ${nameBytesMax}`
   return `the field ${shown(field)} cannot be edited: ${reason}. Shorten it, or nest it in another field`
-}
-
-function isBlank(key: string | undefined): boolean {
-  return key?.trim() === ''
 }
 
 /** Compares only the fields that the caller gave, because a default may differ at each call. */

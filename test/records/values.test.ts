@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process'
 import test, { type Test } from 'tape'
 import * as v from 'valibot'
 import { z } from 'zod'
+import { keyedId } from '../../lib/records/format.js'
 import { presence, records } from '../../lib/records/index.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
@@ -62,15 +63,12 @@ test('refuses at once, and names the part, when a row is not JSON', async (t) =>
   t.throws(() => dated.insert({ due: new Date() }), /ERR_OPTION.*due is a Date.*getTime/)
 })
 
-test('refuses the second of two different rows when their keys are blank, at each run of an import', async (t) => {
+test('keeps the first row of a blank key, and warns once, when a program ensures that row twice in a turn', async (t) => {
   for (const key of ['', ' ']) {
-    const { clock, list, warnings } = start(t)
-    for (let run = 0; run < 2; run += 1) {
-      t.equal(list.insert({ title: 'Ann' }, { key }), list.insert({ title: 'Ann' }, { key }))
-      refuses(t, () => list.insert({ title: 'Bob' }, { key }), 'ERR_OPTION', 'another row')
-      clock.run(10)
-    }
-    t.deepEqual([titles(list), warnings()], ['Ann', []])
+    const { list, warnings } = start(t)
+    const ids = [1, 2, 3].map((createdAt) => list.insert({ title: 'Root', createdAt }, { key }))
+    t.deepEqual(list.value, [{ id: ids[2], title: 'Root', createdAt: 1 }])
+    t.equal(warnings().length, 1)
   }
 })
 
@@ -86,8 +84,8 @@ test('warns once when an import has different rows with one key, also in differe
 })
 
 test('does not warn when a default row is edited, has a random default, or is from an earlier release', async (t) => {
-  const { clock, store, list, warnings } = start(t)
-  list.insert({ title: 'Todo' }, { key: 'todo' })
+  const { clock, store, warnings } = start(t)
+  store.register(`row/${keyedId('todo', 0)}`).write({ title: 'Todo' })
   clock.run(1_000)
   const next = records(store, 'row/', z.object({ title: z.string(), code: z.number().default(Math.random) }))
   for (let run = 0; run < 2; run += 1) {
@@ -131,6 +129,12 @@ test("warns once, and goes on, when a row's array or object is modified in place
   t.equal(outputOf('console.log(card.tags.sort().join()); card.tags.push("c")'), 'warned\na,b\n')
   t.equal(outputOf('card.x = 1; list.update(id, { title: "" }); console.log(list.get(id).card.x)'), 'warned\nundefined\n')
   t.equal(outputOf('card.x = [...card.tags].sort(); list.update(id, { card }); console.log(list.get(id).card.x.join())'), 'a,b\n')
+})
+
+test("does not warn when a draft or a copy of a row's array is modified, as Immer does", slow, async (t) => {
+  const draft =
+    'const copy = [...card.tags], draft = new Proxy(card.tags, { set: (_, key, value) => Reflect.set(copy, key, value) })'
+  t.equal(outputOf(`${draft}; draft.push('c'); console.log(copy.join(), card.tags.join())`), 'b,a,c b,a\n')
 })
 
 test('gives plain arrays that can be cloned, compared and stored again', async (t) => {

@@ -251,3 +251,50 @@ test('keeps subscriptions, held values, stays and sweeps when the app holds no h
   t.equal(readHeld(), held)
   t.notOk(holdsText(anns, 'secret'))
 })
+
+test('gives the same row again when the app holds only that row', slow, async (t) => {
+  const { clock, store } = start()
+  const reads = [
+    (): unknown => records(store, 'a/').value[0],
+    (): unknown => records(store, 'b/').where('title', 'x').newest(1).value[0],
+    (): unknown => records(store, 'c/').row(`${'0'.repeat(29)}1`).value
+  ]
+  for (const prefix of ['a/', 'b/', 'c/']) fill(store, prefix, 1, () => ({ title: 'x' }))
+  const rows = reads.map((read) => read())
+  clock.run(500)
+  await settledHeap()
+  t.deepEqual(reads.map((read, i) => read() === rows[i] && rows[i] !== undefined), [true, true, true])
+})
+
+test('warns once of rows with one key when an import holds no handle', slow, async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'ann')
+  const warnings = t.capture(process as never, 'emitWarning')
+  for (const title of ['Ann', 'Bob', 'Cy']) {
+    records(store, 'contact/').insert({ title }, { key: 'a@example.org' })
+    clock.run(500)
+    await settledHeap()
+  }
+  t.equal(warnings().length, 1)
+})
+
+test('removes an edit from before a restart when its row is deleted after the list was read', slow, async (t) => {
+  const clock = new Clock()
+  const [anns, bobs] = storesAt(clock, 'ann', 'bob')
+  const id = records(anns, 'todo/').insert({ title: 'a' })
+  const unlink = link(anns, bobs)
+  clock.run(500)
+  unlink()
+  bobs.register(`todo/${id}.title`).write(['secret'])
+  t.equal(titles(records(bobs, 'todo/')), 'secret')
+  records(anns, 'todo/').delete(id)
+  clock.run(500)
+  await settledHeap()
+  const reader = storeAt(clock, 'reader')
+  const leave = link(anns, reader)
+  clock.run(500)
+  leave()
+  link(reader, bobs)
+  clock.run(500)
+  t.deepEqual([holdsText(bobs, 'secret'), holdsText(reader, 'secret')], [false, false])
+})
