@@ -71,6 +71,23 @@ export const clocks: Case[] = [{
     }
   }
 }, {
+  name: 'blames no right clock when its write only follows one from a fast clock',
+  needs: "changing others' records",
+  async play(t, world) {
+    let aheadMs = 24 * hour
+    const pub = await world.pub('pub', { stamps: 'any' })
+    const ann = await world.member('ann', pub, { stamps: 'any', now: () => world.date() + aheadMs })
+    const bob = await world.member('bob', pub, { stamps: 'any' })
+    const alarms: string[] = []
+    ann.store.register('tariff').write('low')
+    await world.run(arrivalMs)
+    aheadMs = 0
+    ann.store.on('clock', ({ message }) => alarms.push(message))
+    bob.store.register('tariff').write('high')
+    await world.run(arrivalMs)
+    t.deepEqual([ann.store.register('tariff').value, alarms], ['high', []])
+  }
+}, {
   name: 'keeps the edit of a connected host when its clock is ten minutes behind, and is corrected later',
   needs: "changing others' records",
   async play(t, world) {

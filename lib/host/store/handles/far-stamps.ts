@@ -5,7 +5,7 @@
 import { shown } from '../../../base/errors.js'
 import { stampsPerMs } from '../../../protocol/kinds/hybrid-clock.js'
 import { LaterWrites } from '../../../protocol/kinds/later-writes.js'
-import { registers, type Written } from '../../../protocol/kinds/register.js'
+import { follows, registers, type Written } from '../../../protocol/kinds/register.js'
 import type { Name } from '../../../protocol/log/names.js'
 import type { Incoming, StampWatcher } from '../../../protocol/replica/incoming.js'
 import type { Core } from '../../core/core.js'
@@ -29,15 +29,16 @@ export class FarStamps implements StampWatcher {
 
   prepare(change: Incoming, body: unknown, name: Name | undefined): boolean {
     if (change.kind.kind !== registers.kind) return false
-    this.#alarm(change, body as Written)
+    this.#alarm(change, body as Written, name)
     return this.#laterWrites.repeatAbove(change, body as Written, name)
   }
 
   /** A stamp does not show which clock is wrong. Groups compare theirs with the pub's instead. */
-  #alarm({ author }: Incoming, { stamp }: Written): void {
+  #alarm({ author }: Incoming, { stamp }: Written, name?: Name): void {
     const { core, core: { replica, time } } = this
     const ms = Math.round(stamp / stampsPerMs - replica.clock())
     if (ms <= replica.limits.skewMsMax || core.layer !== undefined || time.now() < this.#quietUntil) return
+    if (follows(stamp, name)) return
     this.#quietUntil = time.now() + quietMs
     const message = `A write of ${shown(author.host)} is dated ${Math.round(ms / 1_000)} seconds ahead of this host's clock. ` +
       'Edits may be lost, or take effect in the wrong order. Check both clocks.'
