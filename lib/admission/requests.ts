@@ -29,6 +29,8 @@ export class PubRequests {
   readonly #open = new Map<unknown, Waiter<readonly unknown[]>>()
   readonly #unsent: (() => void)[] = []
   #greeting: Waiter<boolean> | null = null
+  /** Those who wait for any frame of a peer that takes no requests. */
+  readonly #pinged: Waiter<readonly unknown[]>[] = []
   #lastNumber = 0
   #isEnded = false
 
@@ -95,8 +97,9 @@ export class PubRequests {
   }
 
   async #ask(request: Request): Promise<readonly unknown[]> {
-    if (!await this.admits) return ['unsupported']
+    const admits = await this.admits
     if (this.#isEnded) throw unanswered()
+    if (!admits) return this.#ping()
     this.#lastNumber += 1
     const number = this.#lastNumber
     return new Promise((resolve, reject) => {
@@ -107,6 +110,13 @@ export class PubRequests {
     })
   }
 
+  /** Even `unsupported` must show that the peer lives, because a strict logout rests on it. */
+  #ping(): Promise<readonly unknown[]> {
+    return new Promise((resolve, reject) => {
+      if (this.#pinged.push({ resolve, reject }) === 1) this.stream.ping()
+    })
+  }
+
   #receive(frame: unknown): void {
     // A peer that takes no requests shows that by its second frame, so it must send one.
     if (!this.stream.isGreeted) return this.stream.ping()
@@ -114,6 +124,7 @@ export class PubRequests {
     if (type === 'bye') return
     this.#greeting?.resolve(type === 'admits')
     this.#greeting = null
+    while (this.#pinged.length > 0) this.#pinged.pop()?.resolve(['unsupported'])
     if (type === 'recheck' && typeof subject === 'string') this.onRecheck(subject)
     const waiter = type === 'answer' ? this.#open.get(subject) : undefined
     if (waiter === undefined) return
@@ -125,7 +136,7 @@ export class PubRequests {
 
   #end(): void {
     this.#isEnded = true
-    for (const waiter of [this.#greeting, ...this.#open.values()]) waiter?.reject(unanswered())
+    for (const waiter of [this.#greeting, ...this.#pinged.splice(0), ...this.#open.values()]) waiter?.reject(unanswered())
     this.#open.clear()
   }
 }

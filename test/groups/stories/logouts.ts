@@ -2,9 +2,13 @@
  * Stories of a logout on a device that has the last copy of a group. Each follows its error's advice.
  */
 import assert from 'node:assert/strict'
+import { replicate } from '../../../lib/adapters/stream/index.js'
 import { ignore } from '../../../lib/base/pull.js'
+import { createSecret, openGroup, pubOptions } from '../../../lib/private/index.js'
+import { createRooms } from '../../../lib/rooms/index.js'
 import { byHand, forge } from '../world/by-hand.js'
 import { Profile, type SimTab } from '../world/profile.js'
+import { Storage } from '../world/storage.js'
 import type { Story, World } from '../world/world.js'
 
 const strict = { strictLogout: true }
@@ -69,6 +73,23 @@ export const logoutStories = {
     world.thread.state = 'frozen'
     assert.equal(bob.row(id).state, 'saved')
     await assert.rejects(bob.groups.erase({ timeoutMs: 2_000 }), { code: 'ERR_UNSENT', message: /does not answer/ })
+  },
+
+  async 'needs an answer for a strict logout also from a pub that takes no requests'(world) {
+    const { thread: time, clock, random } = world
+    const secret = await createSecret()
+    const { ticket } = await openGroup(secret)
+    const journal = new Storage().journalsOf(time)
+    const rooms = await createRooms({ host: 'pub', journal, time, now: clock.date, random, options: () => pubOptions(ticket) })
+    world.serve = (carrier) => replicate(rooms, carrier, { allow: true, onEnd: ignore })
+    const bob = await new Profile(world, 'bob', strict).tab()
+    const id = await bob.groups.join(secret)
+    await bob.add(id, 'tea')
+    await bob.groups.ready(id)
+    time.state = 'frozen'
+    await assert.rejects(bob.groups.erase({ timeoutMs: 2_000 }), { code: 'ERR_UNSENT', message: /does not answer/ })
+    time.wake()
+    await bob.groups.erase({ timeoutMs: 2_000 })
   },
 
   async "refuses each logout after the operator's deletion, but only a strict one after the owner's end"(world) {

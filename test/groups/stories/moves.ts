@@ -133,13 +133,17 @@ export const moveStories = {
 
   async "saves, moves and erases when the pub's clock is an hour behind"(world) {
     await world.startPub({ now: () => world.clock.date() - 3_600_000 })
-    const { ann, id } = await world.family()
+    const [ann, bob] = [await (await world.person('ann')).tab(), await (await world.person('bob')).tab()]
+    const minutes: number[] = []
+    for (const { groups } of [ann, bob]) groups.on('clock', ({ aheadMs }) => minutes.push(Math.round(aheadMs / 60_000)))
+    const id = await ann.groups.create()
     await ann.use(id, (store) => store.register('title').write('Shopping'))
     await ann.groups.ready(id)
     assert.equal(ann.row(id).state, 'saved')
     const link = await ann.groups.move(id)
     await ann.groups.erase()
-    const bob = await world.member('bob', link)
+    await bob.groups.ready(await bob.groups.join(link))
+    assert.deepEqual(minutes, [60, 60])
     assert.equal(await bob.use(id, (store) => store.register('title').value), 'Shopping')
   },
 

@@ -34,6 +34,8 @@ export class World {
   readonly random = (): number => this.chance.next()
   /** All that members have sent to the pub. */
   heard = ''
+  /** Answers each dial. */
+  serve = (carrier: Pick<Socket, 'source' | 'sink'>): unknown => replicate(this.pub, carrier, { onEnd: ignore })
   #pub: Pub | null = null
   #stored: Backup = { records: [], databases: new Map() }
 
@@ -105,7 +107,7 @@ export class World {
     const far = new Socket(this.thread, ignore)
     near.peer = far
     far.peer = near
-    replicate(this.pub, { source: far.source, sink: far.sink }, { onEnd: ignore })
+    this.serve({ source: far.source, sink: far.sink })
     return near
   }
 }
