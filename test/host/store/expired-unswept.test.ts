@@ -89,3 +89,20 @@ test("gives a client no expired name when the server's clock has jumped", async 
   const names = [...earlier, ...later].map(({ value }) => value.rows.map(({ name }) => name).join())
   t.deepEqual(names, Array<string>(6).fill('n/lasts'))
 })
+
+for (const sleptMs of [600_000, 86_400_000]) {
+  test(`hides names again when a corrected clock has revived them, and the machine then sleeps for ${sleptMs} ms`, (t) => {
+    const clock = new Clock()
+    let aheadMs = 0
+    const store = storeAt(clock, 'a', { now: () => clock.date() + aheadMs })
+    const [guests, page] = [store.set('guests'), store.query({ kind: 'set' })]
+    guests.add('carl', { expire: store.now() + 300_000 })
+    for (const handle of [guests, page]) handle.subscribe(() => {})
+    for (aheadMs of [300_000, 0]) clock.run(61_000)
+    t.deepEqual([guests.value, page.value.rows.length], [['carl'], 1])
+    aheadMs = sleptMs
+    t.deepEqual(page.read().value.rows, [])
+    if (sleptMs > 600_000) t.deepEqual(guests.add('dora') && guests.value, ['dora'])
+    t.end()
+  })
+}
