@@ -4,11 +4,11 @@
  */
 import { shown } from '../../../base/errors.js'
 import { stampsPerMs } from '../../../protocol/kinds/hybrid-clock.js'
-import { LaterWrites } from '../../../protocol/kinds/later-writes.js'
 import { follows, registers, type Written } from '../../../protocol/kinds/register.js'
 import type { Name } from '../../../protocol/log/names.js'
 import type { Incoming, StampWatcher } from '../../../protocol/replica/incoming.js'
 import type { Core } from '../../core/core.js'
+import { LaterWrites } from './later-writes.js'
 
 /** The pause between two alarms. */
 const quietMs = 3_600_000

@@ -8,11 +8,11 @@
  * A refused change shows that its author's earlier ones exist too. So one mark stands for all of an
  * author's refusals between two writes of this host.
  */
-import type { Seq } from '../log/seq-set.js'
-import type { Name } from '../log/names.js'
-import type { Incoming } from '../replica/incoming.js'
-import type { Replica } from '../replica/replica.js'
-import { highestStamp, Written } from './register.js'
+import type { Seq } from '../../../protocol/log/seq-set.js'
+import type { Name } from '../../../protocol/log/names.js'
+import type { Incoming } from '../../../protocol/replica/incoming.js'
+import type { Replica } from '../../../protocol/replica/replica.js'
+import { highestStamp, Written } from '../../../protocol/kinds/register.js'
 
 /** Beyond that, the first mark of the first author is forgotten. */
 const marksMax = 10_000
