@@ -47,7 +47,7 @@ const [mode] = process.argv.slice(2)
 if (mode !== undefined && mode !== '--check') throw new Error(`there is no option ${mode}; there is --check.`)
 
 for (const [file, line] of [
-  ['docs/whole-store.md', /^\| (`create.*`) \| (\d+) \|$/gm],
+  ['docs/whole-store.md', /^\| (`(?:create|keep).*`) \| (\d+) \|$/gm],
   ['README.md', /^\| what a page loads with (`create\w+`), gzipped \| (\d+) kB \|$/gm]
 ]) {
   let text = readFileSync(root + file, 'utf8')
