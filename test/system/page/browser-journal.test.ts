@@ -247,6 +247,9 @@ test('rejects with ERR_DISK, not ERR_LOCKED, when the browser allows no storage'
   )
   const request = (): Promise<void> => Promise.reject(new DOMException('access is denied', 'SecurityError'))
   Object.defineProperty(globalThis, 'navigator', { value: { locks: { request } }, configurable: true })
+  // Such a browser has IndexedDB, unlike Node.
+  Object.defineProperty(globalThis, 'indexedDB', { value: {}, configurable: true })
+  t.teardown(() => Reflect.deleteProperty(globalThis, 'indexedDB'))
   t.match(
     await openJournal('clicks').then(String, (error: Error) => error.message),
     /^ERR_DISK: this browser stores nothing for this page: SecurityError: access is denied/
