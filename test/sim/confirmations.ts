@@ -125,7 +125,7 @@ class History {
 
   async #step(device: Machine): Promise<void> {
     const { chance } = this
-    const steps = [
+    const steps: (() => void | Promise<void>)[] = [
       () => this.#write(device, chance.pick([1, 1, 40])),
       () => this.#write(device, 1, chance.odds(0.3)),
       () => this.#writeExpiring(device),
