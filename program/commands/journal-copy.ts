@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { copyRecords } from '../../lib/admission/admissions.js'
 import { StoppedFolder } from '../../lib/postgres/copy/stopped-folder.js'
 import { copyFromPostgres, copyToPostgres } from '../../lib/postgres/index.js'
+import { withoutDatabases } from '../common/database-url.js'
 import { exits, Failure } from '../common/failure.js'
 import { Terminal } from '../common/terminal.js'
 import { figure, plain } from '../common/text.js'
@@ -42,7 +43,7 @@ export async function copyJournal(source: string, target: string, { host, schema
     const what = `${figure(rooms)} ${rooms === 1 ? 'room' : 'rooms'}${records.length > 0 ? ', with tokens and admissions,' : ''}`
     const whose = to instanceof PubFolder ? `, for the host "${host}"` : ''
     terminal.clear()
-    terminal.answer({ rooms, admissions: records.length }, () => plain(`copied ${what} to ${to.place}${whose}`))
+    terminal.answer({ rooms, admissions: records.length }, () => plain(withoutDatabases(`copied ${what} to ${to.place}${whose}`)))
   } finally {
     terminal.clear()
   }

@@ -19,7 +19,7 @@ import type { TlsMode } from '../../lib/postgres/url/tls-mode.js'
 import type { Rooms } from '../../lib/rooms/rooms.js'
 import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
 import type { RoomJournals } from '../../lib/rooms/storage/journals.js'
-import { databaseUrlIn } from '../common/database-url.js'
+import { databaseUrlIn, withoutDatabases } from '../common/database-url.js'
 import { exits, Failure } from '../common/failure.js'
 import type { Log } from '../host/base-log.js'
 
@@ -29,9 +29,9 @@ type Sizes = ReadonlyMap<string, number>
 type Work<Result, Storage = AdmissionStorage> = (storage: Storage, doubt: string | null) => Promise<Result>
 
 export interface PubStorage {
-  /** Names the storage for people. It has no password. */
+  /** A folder's path, or a database's name without its password. */
   readonly place: string
-  /** Like `place`, with a database's schema. */
+  /** Like `place`, with a database's schema, and without a password in a folder's name. */
   readonly exactPlace: string
   /** The options of a pub on this storage, in a process with this name. */
   optionsFor(host: string): Pick<CreatePubOptions, 'host' | 'journal' | 'admissions'>
@@ -82,8 +82,9 @@ export class PubFolder implements PubStorage {
     this.#journal = journalsInFolder(folder, options)
   }
 
+  /** An earlier version may have named the folder after a database's settings. */
   get exactPlace(): string {
-    return this.place
+    return withoutDatabases(this.place)
   }
 
   /** Whether neither a pub nor a command has used the folder. */
@@ -130,7 +131,7 @@ export class PubFolder implements PubStorage {
   async withAdmissions<Result>(canCreate: boolean, work: Work<Result>): Promise<Result> {
     if (!canCreate && this.isNew) throw new Failure(`no pub has used ${this.place}: give the folder of its --journal.`)
     const hasServed = existsSync(join(this.place, 'journal'))
-    const doubt = hasServed ? null : `no pub has used ${this.place} yet: start the pub with the same --journal`
+    const doubt = hasServed ? null : `no pub has used ${this.exactPlace} yet: start the pub with the same --journal`
     return work(new AdmissionFile(this.place), doubt)
   }
 }
