@@ -4,6 +4,7 @@
 import { Listeners } from './emitter.js'
 import { runUnnested } from './unnested.js'
 
+/** A read-only handle on a changing value. It suits `useValue` of `pull-gossip/react`. */
 export type PublishedHandle<Value> = {
   readonly value: Value
   readonly initial: Value
