@@ -1,5 +1,5 @@
 /**
- * Defines the commands `members ls` and `members rm`. Their route is in `server/members.ts`.
+ * Defines the commands `members ls` and `members rm`. Their route is in `http/routes/members.ts`.
  */
 import type { Command } from 'commander'
 import type { Member } from '../../lib/node/mesh/members.js'
