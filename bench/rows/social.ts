@@ -89,7 +89,8 @@ class Size {
 
   measurePages(): Promise<Measured> {
     const { released } = this
-    return this.interleaved(released === undefined ? ['a page'] : ['a page', `a page of ${release}`], 1, async (page) => {
+    const pages = released === undefined ? ['a page'] : ['a page', `a page of ${release}`]
+    return this.interleaved(pages, released === undefined ? 1 : 3, async (page) => {
       const pub = await (await this.fork('ours')).do('listen')
       if (page === 'a page') return measurePage(today, pub, this.threads.get('ours')?.[0])
       return measurePage(released ?? '', pub, undefined)
