@@ -15,7 +15,7 @@ export class WeakValues<Key, Value extends object> {
     return this.#refs.size === 0 ? undefined : this.#refs.get(key)?.deref()
   }
 
-  /** Returns the value of a key, which `create` makes if there is none. */
+  /** Returns the value of a key. `create` makes a missing value. */
   obtain(key: Key, create: () => Value): Value {
     const known = this.get(key)
     if (known !== undefined) return known

@@ -23,7 +23,7 @@ export type Distances = ReadonlyMap<Identity, number>
 
 export type Bounds = { readonly hops: number; readonly reachMax: number }
 
-/** The result of a walk. `cutBy` is the limit that left somebody out. */
+/** The result of a walk. `cutBy` is the limit that left an identity out. */
 export type Reach = { readonly distances: Distances; readonly cutBy: 'reachMax' | 'followsMax' | null }
 
 type List = { readonly friends: readonly Identity[]; readonly blocks: readonly Identity[] }

@@ -41,7 +41,7 @@ export class InboundLimits {
     return state !== undefined && state.pending >= pendingAddressMax ? 'pendingAddressMax' : null
   }
 
-  /** Returns a limit of one address of which this address uses half or more, or null. */
+  /** Returns the limit that this address has used by half or more, or null. */
   nearedBy(address: string): 'inboundAddressMax' | 'pendingAddressMax' | null {
     const { links, pending } = this.#stateOf(address)
     if (2 * links >= this.limits.inboundAddressMax) return 'inboundAddressMax'

@@ -188,7 +188,7 @@ export class Keeper {
     this.#tell()
   }
 
-  /** Reads the node anew, so that `saved` is false in the turn of a write. */
+  /** Reads the node at each call, so that `saved` is false in the turn of a write. */
   #readStatus(): NodeStatus {
     const status = this.#running?.watch.read(this.#lossToShow) ?? this.#waiting
     if (!areEqual(status, this.#read)) this.#read = Object.freeze(status)
