@@ -7,7 +7,7 @@
  * Read app.js for the data, account.js for tabs and storage, and pub.js for the club's pub.
  * The page signs with a key that stays in the browser. Add `?as=other` to its address for a second
  * person. Other machines need HTTPS in front of this server.
- * In a copy of this folder, first run `npm install path/to/pull-gossip-0.7.0.tgz`.
+ * In a copy of this folder, first run `npm install path/to/pull-gossip-0.8.0.tgz`.
  */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
