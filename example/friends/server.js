@@ -44,5 +44,12 @@ routes.set('/page.js', file('text/javascript', script.contents))
 routes.set('/offline.js', file('text/javascript', readFileSync('offline.js')))
 for (const [path, answer] of Object.entries(pub.routes)) routes.set(path, answer)
 
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => pub.close().then(() => process.exit()))
+async function stop() {
+  // The server stops first. Otherwise it would answer a page that dials again with 404.
+  server.close()
+  server.closeAllConnections()
+  await pub.close()
+  process.exit()
+}
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, stop)
 console.log(`open http://${address.includes(':') ? `[${address}]` : address}:${server.address().port}${pub.path}`)

@@ -46,7 +46,14 @@ const node = createNode({
 await node.ready()
 console.log(`open http://${address}`)
 
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => node.close().then(() => process.exit()))
+async function stop() {
+  // The server stops first. Otherwise it would answer a page that dials again with 404.
+  server.close()
+  server.closeAllConnections()
+  await node.close()
+  process.exit()
+}
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, stop)
 
 /**
  * Whether a visitor may make a write. Visitors can send anything, so the server checks it all.

@@ -12,13 +12,14 @@ const pictures = fileURLToPath(new URL('../../../.ci/pictures/', import.meta.url
 
 /**
  * What Chromium logs about a host that stops. The words depend on how far the connection had come:
- * not accepted yet, accepted, asked, or answered.
+ * not accepted yet, accepted, asked, or answered. The examples of released versions close their
+ * node before their server, which answers handshakes with 404 meanwhile.
  */
 const lostHost = new RegExp([
   'ERR_CONNECTION_(REFUSED|RESET|CLOSED)',
   'ERR_SOCKET_NOT_CONNECTED',
   'ERR_EMPTY_RESPONSE|closed before receiving a handshake',
-  'status of 503|ERR_INCOMPLETE_CHUNKED'
+  'status of 503|ERR_INCOMPLETE_CHUNKED|during WebSocket handshake: Unexpected response code: 404'
 ].join('|'))
 
 const mayLoseHost = new WeakSet<Page>()
