@@ -63,7 +63,7 @@ export class Watch {
       this.since = Date.now()
     }
     this.heard = new Heard(node)
-    this.news = new News(node.store)
+    this.news = new News(node)
     this.traffic = new Traffic(node)
     this.departed = new DepartedAuthors(node)
     this.farLinks = new FarLinks(node)

@@ -5,11 +5,16 @@
  */
 import type { PeerView } from '../../../lib/host/core/peer-view.js'
 import type { Named } from '../../../lib/host/store/names.js'
-import type { Store } from '../../../lib/host/store/store.js'
+import type { GossipNode } from '../../../lib/node/node.js'
+import { isMarkerKind } from '../../../lib/protocol/log/marker-names.js'
+import { isHiddenKind } from '../../../lib/protocol/replica/listing.js'
 import { newsMax } from '../../common/limits.js'
 
 /** `about` is the name that the item concerns, if any. */
 type Item = { event: string; data: unknown; about: Named | undefined }
+
+/** The event of an item whose name has returned, or has expired again. Readers send its present state. */
+export const turned = 'turned'
 
 export class News {
   /** Items since the start. */
@@ -17,13 +22,19 @@ export class News {
   private readonly ring: Item[] = []
   private readonly listeners = new Set<() => void>()
 
-  constructor(store: Store) {
+  constructor({ store, core }: GossipNode) {
     const peer = (event: string) => ({ host }: PeerView): void => this.add(event, { host })
     store.on('connect', peer('connect')).on('sync', peer('sync')).on('disconnect', peer('disconnect'))
     store.on('coherent', () => this.add('coherent', {}))
     store.on('incoherent', (doubts) => this.add('incoherent', { doubts }))
     store.on('refused', ({ peer: { host }, code, count, by }) => this.add('refused', { host, code, count, by }))
     store.on('expire', (name) => this.add('expire', name, name))
+    // The store emits nothing when a corrected clock undoes an expiry, or when that name expires again.
+    core.attach({
+      expire: ({ kind, text: name, isSilent }) => {
+        if (isSilent === true && !isHiddenKind(kind) && !isMarkerKind(kind)) this.add(turned, null, { kind, name })
+      }
+    })
   }
 
   /** The number of the oldest buffered item. */
