@@ -16,13 +16,13 @@ export function ratiosOf(results: readonly Result[]): string {
   return [
     '### Against rivals',
     '',
-    '| row | what | ratio | ours is | aim |',
+    '| row | what | ratio | ours is | our aim for the ratio |',
     '|---|---|---|---|---|',
     ...results.flatMap(rivalLinesOf),
     '',
     '### Other aims',
     '',
-    '| row | what | measured | aim |',
+    '| row | what | measured | our aim |',
     '|---|---|---|---|',
     ...results.flatMap(aimLinesOf),
     '',
@@ -32,17 +32,36 @@ export function ratiosOf(results: readonly Result[]): string {
   ].join('\n')
 }
 
-/** Returns the main figures as a list. */
+/** Returns the main wins and losses as two lists. Each ratio is rounded against pull-gossip. */
 export function headlineOf(results: readonly Result[]): string {
-  const ratioOf = (row: string, what: string, rival: string): string[] => {
+  const ratioOf = (row: string, what: string, rival: string, round: (ratio: number) => number): string[] => {
     const found = results.find((one) => one.row === row)?.verdicts.find((one) => one.what === what)
-    return found === undefined ? [] : [`${shown(Number(found.median.toPrecision(2)))} × ${rival}`]
+    if (found === undefined) return []
+    const ratio = found.median < 2 ? round(10 * found.median) / 10 : round(found.median)
+    return [`${shown(ratio)} × ${rival}`]
   }
-  const inBulk = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].flatMap((rival) => ratioOf('store', `ours / ${rival}`, rival))
-  const saturated = ratioOf('saturated', 'ours / scuttlebutt, the flooding rival', 'scuttlebutt')
+  const rate = (row: string, what: string, rival: string): string[] => ratioOf(row, what, rival, Math.floor)
+  const cost = (row: string, what: string, rival: string): string[] => ratioOf(row, what, rival, Math.ceil)
+
+  const inBulk = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].flatMap((rival) => rate('store', `ours / ${rival}`, rival))
+  const saturated = rate('saturated', 'ours / scuttlebutt, the flooding rival', 'scuttlebutt')
+  const delay = cost('latency', 'p50: ours / EBT', 'epidemic-broadcast-trees, its nearest rival')
+  const start = cost('social', 'a start at 30,000: ours / ssb-db2', 'ssb-db2')
+  const thread = cost('social', 'the first thread at 30,000: ours / ssb-db2', 'ssb-db2')
+  const list = ['TinyBase', 'yjs'].flatMap((rival) =>
+    cost('records', `CPU of the first window: ours at 300,000 / ${rival}`, rival)
+  )
   return [
+    'pull-gossip is faster at these:',
+    '',
     `- Changes a second from host to host, over TCP: ${inBulk.join(', ')}.`,
-    `- Eight hosts that all write at full speed: ${saturated.join()}.`
+    `- Writes a second of eight hosts that all write at full speed: ${saturated.join()}.`,
+    '',
+    'It is slower at these:',
+    '',
+    `- Delay of a single change: ${delay.join()}.`,
+    `- CPU of a start with 30,000 signed items: ${start.join()}. CPU of the first thread after it: ${thread.join()}.`,
+    `- CPU to open a list of 300,000 records: ${list.join(', ')}.`
   ].join('\n')
 }
 
@@ -70,6 +89,6 @@ function standingOf(row: string, { median, target }: Verdict): string {
 function aimOf(verdict: Verdict): string {
   const { target } = verdict
   if (target === null) return ''
-  const aim = `${target.sense === '>=' ? '≥' : '≤'} ${shown(target.at)}`
-  return holds(verdict) === true ? aim : `${aim}, missed`
+  const aim = `${target.sense === '>=' ? 'at least' : 'at most'} ${shown(target.at)}`
+  return `${aim}: ${holds(verdict) === true ? 'reached' : 'not reached'}`
 }

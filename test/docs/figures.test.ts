@@ -67,5 +67,6 @@ test('the ratios match the last full benchmark', (t) => {
   const accounts = pageOf('docs/accounts.md').text
   t.equal(accounts, renewed(accounts, 'capacity', capacityOf(outcomes)), 'and those of a page')
   t.equal(readme.text, renewed(readme.text, 'headline', headlineOf(outcomes)), 'and so do those of the README')
+  t.doesNotMatch(headlineOf(outcomes), /: \./, 'whose lines all have a figure')
   t.end()
 })
