@@ -6,7 +6,7 @@
  */
 import { Folder } from '../journal/file/folder.js'
 import { scanInSteps } from '../journal/file/reading.js'
-import { lifeKey, type Life } from '../protocol/persistence/entries.js'
+import { lifeKey, readLife } from '../protocol/persistence/entries.js'
 import { fileOf } from '../rooms/storage/folder.js'
 
 /** Returns undefined for a new room, and for a journal that no pub has written. Reads only the file's beginning. */
@@ -22,7 +22,7 @@ export function hostOfRoom(folder: string, room: string): string | undefined {
   } finally {
     file.close()
   }
-  const [host] = JSON.parse(lives[0] ?? '[]') as Life
+  const host = readLife(lives[0]).owner
   // The load explains a signed journal, or that of a member.
   return host?.includes('~') === true ? undefined : host
 }

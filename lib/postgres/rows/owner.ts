@@ -1,7 +1,7 @@
 /**
  * Names the host and mode under which rows are written, and compares the modes of two servers.
  */
-import { lifeOf, type Life } from '../../protocol/persistence/entries.js'
+import { lifeOf, readLife } from '../../protocol/persistence/entries.js'
 import { hostIn } from '../../protocol/persistence/raw-entries.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { ownerOf as identityOf } from '../../protocol/signed/identity.js'
@@ -9,8 +9,7 @@ import { graphMark } from '../../protocol/signed/seal-journal.js'
 
 /** Returns what a journal has as its owner: the host, then `~` and a mode, such as `signed in NET`. */
 export function ownerOf(replica: Replica): string {
-  const [owner] = JSON.parse(lifeOf(replica)) as Life
-  return owner as string
+  return readLife(lifeOf(replica)).owner as string
 }
 
 /** Returns the part of an owner in which all servers must agree: all but the host's or device's name, and whom it follows. */

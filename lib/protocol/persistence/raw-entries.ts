@@ -8,7 +8,7 @@ import type { TimelineJson } from '../lives/timeline.js'
 import type { Expire } from '../log/expire-time.js'
 import type { Seq } from '../log/seq-set.js'
 import type { SealField } from '../wire/message.js'
-import { cellKey, heldKey, lifeKey, nameKey, sealKey, timelineKey, type Life } from './entries.js'
+import { cellKey, heldKey, lifeKey, nameKey, readLife, sealKey, timelineKey, type StoredLife } from './entries.js'
 import { entriesToRedo } from './transactions.js'
 
 export type RawCell = {
@@ -46,7 +46,7 @@ export function hostIn(owner: string): string {
 
 /** Returns null for a journal without an owner. */
 export function readRaw(entries: Entries): RawJournal | null {
-  const { 0: owner, 1: life = '', 5: ownTimeline } = JSON.parse(entries.get(lifeKey) ?? '[]') as Life
+  const { owner, life = '', timeline: ownTimeline } = readLife(entries.get(lifeKey))
   if (owner === undefined) return null
   const timelines = new Map(valuesOf<TimelineJson>(entries, 'b'))
   const own = `${hostIn(owner)}~${life}`
@@ -59,7 +59,7 @@ export function readRaw(entries: Entries): RawJournal | null {
 /** Returns the entries of a journal whose `life` has not written yet. */
 export function buildRaw({ owner, life, cells, timelines, vector }: RawJournal): Map<string, string> {
   const entries = new Map<string, unknown>([
-    [lifeKey, [owner, life, null, null, 0, null] satisfies Life],
+    [lifeKey, [owner, life, null, null, 0, null] satisfies StoredLife],
     [heldKey(`${hostIn(owner)}~${life}`), [0, [], 0]]
   ])
   const seals = new Map<SealField, number>()
