@@ -1,6 +1,7 @@
 /**
  * Implements `rooms.connect`: keeps one stream of rooms to one address, and tells its state.
  */
+import { withoutUserAndQuery } from '../base/address.js'
 import { GossipError, misuse, reasonIn, sessionError, shown, type SessionError } from '../base/errors.js'
 import { isObject } from '../base/json.js'
 import type { Limits } from '../base/limits.js'
@@ -11,7 +12,6 @@ import { turnOf } from '../base/turns.js'
 import { Waiters } from '../base/wait.js'
 import { warn } from '../base/warn.js'
 import { Redial, type DialledLink } from '../transport/redial.js'
-import { withoutSecrets } from '../transport/page.js'
 import type { OwnTransport } from '../transport/transport.js'
 import type { PendingRoom } from './events.js'
 import { JoinProgress } from './join-progress.js'
@@ -100,7 +100,7 @@ export class RoomsConnection {
     const { time, limits } = rooms
     const dialler = network.diallerOf(transports, rooms.host, time)
     const uri = typeof address === 'function' ? address : dialler.read(address)
-    const id = typeof uri === 'string' ? withoutSecrets(uri) : 'the server'
+    const id = typeof uri === 'string' ? withoutUserAndQuery(uri) : 'the server'
     this.waiters = new Waiters(time)
     this.alarm = alarmOf(time, () => this.review())
     this.status = this.published.handle

@@ -1,6 +1,7 @@
 /**
  * Dials with the browser's WebSocket. A page can dial, but cannot listen.
  */
+import { withoutUserAndQuery } from '../base/address.js'
 import { GossipError, misuse, shown } from '../base/errors.js'
 import type { Connection } from './connection.js'
 import type { Transport } from './transport.js'
@@ -11,10 +12,9 @@ declare const globalThis: { location?: { href: string } }
 
 /** Dials a WebSocket. Rejects on failure or abort, and then leaves nothing open. */
 export function dialSocket(uri: string, signal: AbortSignal): Promise<Connection> {
+  const address = withoutUserAndQuery(uri)
   // Browsers hide the cause from pages.
-  const message = `the server was not reached at ${
-    withoutSecrets(uri)
-  }; nothing was sent. See that it runs, and takes WebSockets there.`
+  const message = `the server was not reached at ${address}; nothing was sent. See that it runs, and takes WebSockets there.`
   const unreached = (cause: unknown): GossipError => new GossipError('ERR_RESET', message, { cause })
   const socket = new WebSocket(uri)
   return new Promise((resolve, reject) => {
@@ -22,11 +22,6 @@ export function dialSocket(uri: string, signal: AbortSignal): Promise<Connection
     // The WebSocket of Node 22 emits no `close` after a failed dial. Others do, with more detail.
     socket.addEventListener('error', (event) => setTimeout(() => reject(unreached(event))))
   })
-}
-
-/** Returns an address for messages. Its query or its user may hold a token. */
-export function withoutSecrets(uri: string): string {
-  return uri.replace(/\?.*/, '').replace(/\/\/[^/]*@/, '//')
 }
 
 /** Creates the transport for pages. */

@@ -1,6 +1,7 @@
 /**
- * Reads the option `connect` of a client, and hides the tokens in addresses.
+ * Reads the option `connect` of a client.
  */
+import { withoutUserAndQuery } from '../../base/address.js'
 import { wrongOption } from '../../base/errors.js'
 import type { Scope } from './scope.js'
 
@@ -26,10 +27,5 @@ export function urlOf(address: string, { location }: Scope): string {
     if (/^wss?:\/\/[^#]*$/i.test(url)) return url
   } catch {} // Safari 16 has no `URL.canParse`.
   const wanted = 'an address like "wss://example.org/gossip", or in a page "/gossip"'
-  throw wrongOption('connect', wanted, typeof address === 'string' ? withoutSecrets(address) : address)
-}
-
-/** Removes the query and the user's part from an address, also within a text. */
-export function withoutSecrets(text: string): string {
-  return text.replace(/\?.*/s, '').replace(/\/\/[^/]*@/, '//')
+  throw wrongOption('connect', wanted, typeof address === 'string' ? withoutUserAndQuery(address) : address)
 }
