@@ -12,7 +12,7 @@ import { Keep } from './keep.js'
 import { followLifeCycle } from './life-cycle.js'
 import { isTooNew, WriteOutbox } from './outbox.js'
 import { writesOf, type Pending, type PendingIndex, type Write } from './pending.js'
-import { Presence } from './presence.js'
+import { Announcements } from './announcements.js'
 import { uniqueName, type ClientSocketClass, type Scope } from './scope.js'
 import { ServerClock } from './server-clock.js'
 import { ServerLink, type Backoff } from './server-link.js'
@@ -60,7 +60,7 @@ export class Replicator implements ValueContext {
   readonly outbox: WriteOutbox
   readonly link: ServerLink | null
   readonly #subscriptions = new Subscriptions((error) => this.#time.soon(() => this.#events.error(error)))
-  readonly #presence = new Presence()
+  readonly #announcements = new Announcements()
   readonly #keep: Keep | null
   /** The end of the names of presence on this connection. */
   #suffix = ''
@@ -169,10 +169,10 @@ export class Replicator implements ValueContext {
     this.#events.write()
   }
 
-  /** See `Presence.set`. */
+  /** See `Announcements.set`. */
   here(prefix: string, who: Json): () => void {
     this.checkOpen()
-    const remove = this.#presence.set(prefix, who)
+    const remove = this.#announcements.set(prefix, who)
     this.#flushSoon()
     return () => {
       remove()
@@ -242,7 +242,7 @@ export class Replicator implements ValueContext {
     const mustWait = (one: Pending): boolean => keep?.mustWait(one) === true || isTooNew(one.write, hello)
     const writes = outbox.take(mustWait, isLast).map((one) => ({ do: one }))
     // Writes go before subscriptions, so that no value includes a write that seems unanswered.
-    link.send([...writes, ...this.#subscriptions.takeRequests(hello), ...this.#presence.takeRequests(this.#suffix)])
+    link.send([...writes, ...this.#subscriptions.takeRequests(hello), ...this.#announcements.takeRequests(this.#suffix)])
   }
 
   /** Takes back the writes that a server of 0.3.0 does not understand. */
@@ -291,7 +291,7 @@ export class Replicator implements ValueContext {
       if (code !== undefined && write && sent?.number === last) this.#events.refused(write, code)
       if (last === null) this.#reportUnsure(writes)
     }
-    for (const [name, code] of no) this.#events.refused({ kind: 'register', name, value: this.#presence.whoOf(name) }, code)
+    for (const [name, code] of no) this.#events.refused({ kind: 'register', name, value: this.#announcements.whoOf(name) }, code)
     this.#subscriptions.notify((value) => updated.has(value) || answered.some((write) => value.covers(write)))
     this.#review()
   }

@@ -22,7 +22,7 @@ import type { Store } from '../../host/store/store.js'
 import type { Connection } from '../../transport/connection.js'
 import type { KindView } from './kind-view.js'
 import { ListSubscription } from './list-subscription.js'
-import { Presence } from './presence.js'
+import { GuestPresence } from './presence.js'
 import { RankedSubscription } from './ranked-subscription.js'
 import { parseRequest, selectionIn } from './requests.js'
 import { SetSubscription, type SetWatchers } from './set-watchers.js'
@@ -56,7 +56,7 @@ const stepsMax = 2 * listsMax * lastMax
 
 export class Guest implements RowReader {
   readonly socket: ClientSocket
-  readonly presence: Presence
+  readonly presence: GuestPresence
   readonly visitor: Visitor
   /** When the last message arrived, or the connection was accepted. */
   heardAt: number
@@ -89,7 +89,7 @@ export class Guest implements RowReader {
   ) {
     this.heardAt = server.store.core.time.now()
     this.visitor = link.address ?? Symbol()
-    this.presence = new Presence(server.store)
+    this.presence = new GuestPresence(server.store)
     this.socket = new ClientSocket(connection, server.store.core, {
       frame: (frame) => this.#onFrame(frame),
       drain: () => {

@@ -19,7 +19,7 @@ const openMs = 5_000
  */
 type Stored = Pending & { edit?: Write | null }
 
-export class Records {
+export class KeptWrites {
   isClosed = false
   /** The keys of the records that this page owns. It writes the first, and deletes the others. */
   #keys: string[]

@@ -9,7 +9,7 @@ import { fullError } from './checks.js'
 /** Each call of `here` has its own object, even if `who` is the same. */
 type Entry = { who: Json }
 
-export class Presence {
+export class Announcements {
   readonly #byPrefix = new Map<string, Entry>()
   /** What servers were told, by the register's name. */
   readonly #announced = new Map<string, Entry>()
