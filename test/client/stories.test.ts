@@ -9,7 +9,6 @@ import { Writes } from '../../lib/client/server/writes.js'
 import { WriteOutbox } from '../../lib/client/page/outbox.js'
 import { PendingIndex } from '../../lib/client/page/pending.js'
 import { ServerClock } from '../../lib/client/page/server-clock.js'
-import { JournalWriter } from '../../lib/protocol/persistence/writer.js'
 import { Transactions } from '../../lib/protocol/persistence/transactions.js'
 import { editStories } from './edit-stories.js'
 import { stories as counterStories, type Story } from './stories.js'
@@ -102,8 +101,8 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
   [
     'the redo record lacks the cells of a write',
     'keeps a deletion and the writes to a set whole when the server is killed while its journal is written',
-    () => replace(JournalWriter, 'commit', JournalWriter.prototype.commit, (real) =>
-      function(this: JournalWriter, key) {
+    () => replace(Transactions, 'commit', Transactions.prototype.commit, (real) =>
+      function(this: Transactions, key) {
         real.call(this, key, null)
       })
   ],

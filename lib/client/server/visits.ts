@@ -13,6 +13,7 @@ import type { Did, Do, WireWrite } from '../../protocol/wire/client-messages.js'
 import { hexOf } from '../../host/core/random-ids.js'
 import { isGossipError } from '../../base/errors.js'
 import { visitKey } from '../../protocol/persistence/entries.js'
+import { transactionsOf } from '../../protocol/persistence/transactions.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { onceOnlyNameOf, type NameOf, type Writes } from './writes.js'
 
@@ -180,6 +181,6 @@ export class Visits {
   /** Sets or removes an entry. The journal gets it together with this host's cells of `name`. */
   private set(key: string, value: string | null, name: NameOf | null = null): void {
     this.#put(key, value)
-    this.replica.writer?.commit(key, name)
+    transactionsOf(this.replica)?.commit(key, name)
   }
 }

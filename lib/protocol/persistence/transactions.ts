@@ -10,21 +10,46 @@ import { LazyMap } from '../../base/lazy.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Replica } from '../replica/replica.js'
-import { cellKey, contentOf } from './entries.js'
+import { cellKey, contentOf, nameKey } from './entries.js'
 import type { Entry } from './journal.js'
+import type { JournalWriter } from './writer.js'
 
 /** Returns an entry's value at the time of writing; null removes the key. */
 export type ValueGetter = () => string | null
 
+/** Returns the transactions of a host; undefined if it has no journal. */
+export function transactionsOf(replica: Replica): Transactions | undefined {
+  const { writer } = replica
+  return writer?.transactions(() => new Transactions(replica, writer))
+}
+
 export class Transactions {
-  /** The number of calls of `add`. */
+  /** The number of calls of `#add`. */
   added = 0
   /** The entries that no complete batch has yet, with the value of `added` at their last update. */
   readonly #open = new LazyMap<string, { getEntries: () => Entry[]; added: number }>()
   #records = 0
 
+  constructor(private readonly replica: Replica, private readonly writer: JournalWriter) {}
+
+  /**
+   * Schedules an entry of the table of visits, and this host's new cells and markers of a name, if
+   * one is given. A crash keeps all that was committed up to some moment, and nothing later.
+   */
+  commit(key: string, name: Pick<Name, 'kind' | 'text'> | null): void {
+    const { replica, writer, writer: { writtenTo } } = this
+    const getValue = (): string | null => writer.visits.get(key) ?? null
+    this.#add(key, () => [[key, getValue()]])
+    writer.noteLast(key, getValue)
+    if (name === null) return
+    this.#add(nameKey(name), () => {
+      const found = replica.log.names.find(name.kind, name.text)
+      return [found, found?.markers].flatMap((one) => (one === undefined ? [] : ownEntriesAfter(replica, one, writtenTo)))
+    })
+  }
+
   /** `getEntries` is called for each record. It replaces an earlier function with the same `id`. */
-  add(id: string, getEntries: () => Entry[]): void {
+  #add(id: string, getEntries: () => Entry[]): void {
     this.#open.set(id, { getEntries, added: this.added += 1 })
   }
 
@@ -46,7 +71,7 @@ export class Transactions {
  *
  * One write may change many cells: a removal can compact its set, and add old elements again.
  */
-export function ownEntriesAfter(replica: Replica, name: Name, arrival: number): Entry[] {
+function ownEntriesAfter(replica: Replica, name: Name, arrival: number): Entry[] {
   const { log, own } = replica
   let cells: Change[] = []
   // Search the shorter list.

@@ -5,11 +5,13 @@
 import { cursorOf } from '../../../lib/base/query.js'
 import type { Named } from '../../../lib/host/store/names.js'
 import { catalogOf } from '../../../lib/host/store/query/catalog.js'
-import { boundsOf, type NameIndex, type Range, type Subset } from '../../../lib/host/store/query/name-index.js'
+import { removeExpired } from '../../../lib/host/store/query/expired-names.js'
+import { boundsOf, type NameIndex, type Range } from '../../../lib/host/store/query/name-index.js'
 import type { SortedRows } from '../../../lib/host/store/query/sorted-rows.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { isServerName, serverPrefix } from '../../../lib/protocol/log/server-names.js'
 import { searchesMax } from '../../common/limits.js'
+import { Subset } from './subset.js'
 
 /** A filter: a substring in any letter case, and a kind or null for all kinds. */
 export type Search = {
@@ -37,17 +39,17 @@ export class Directory {
 
   constructor(private readonly store: Store) {
     this.#index = catalogOf(store).index
-    this.#whole = this.#index.covered('')
+    this.#whole = coverAll(this.#index)
   }
 
   /** Resolves once all names are indexed, and the expired ones have left. */
   async current(): Promise<void> {
     await this.#whole
-    await catalogOf(this.store).removeExpired()
+    await removeExpired(this.store)
   }
 
   get size(): number {
-    void catalogOf(this.store).removeExpired()
+    void removeExpired(this.store)
     return this.#index.all.size
   }
 
@@ -67,7 +69,7 @@ export class Directory {
     const { text, kind, isServer } = search
     if (text === '' && kind === null && (isServer || !this.#hasServerName())) return this.#cut(this.#index.all, part)
     const key = JSON.stringify([text, kind, isServer])
-    const kept = this.#searches.get(key) ?? { subset: this.#index.subset(matcherOf(search)), readers: 0 }
+    const kept = this.#searches.get(key) ?? { subset: new Subset(catalogOf(this.store), matcherOf(search)), readers: 0 }
     this.#searches.delete(key)
     this.#searches.set(key, kept)
     kept.readers += 1
@@ -113,6 +115,11 @@ export class Directory {
       this.#searches.delete(key)
     }
   }
+}
+
+/** Resolves once the index has all names. */
+async function coverAll(index: NameIndex): Promise<void> {
+  while (!index.cover('')) await new Promise<void>((resolve) => index.waiting.add(resolve))
 }
 
 export function matcherOf({ text, kind, isServer }: Search): (one: Named) => boolean {

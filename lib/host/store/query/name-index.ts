@@ -38,8 +38,8 @@ export type Range = {
   kind?: string | null
 }
 
-/** Some names of the index. `rows` is complete once `whole` resolves. */
-export type Subset = { rows: SortedRows; whole: Promise<void>; end(): void }
+/** Gets each row that enters or leaves `NameIndex.all`. */
+export type RowFollower = Pick<SortedRows, 'add' | 'delete'>
 
 /** Called for a touched name. `added` is 1 if it has got a value, and -1 if it has lost it. */
 export type IndexListener = (name: Name, added: number) => void
@@ -55,8 +55,8 @@ export class NameIndex implements NameReader, RowKeys {
   readonly listeners = new Set<IndexListener>()
   /** Each is called once, and removed, when the next scan has ended. */
   readonly waiting = new Set<() => void>()
+  readonly followers = new Set<RowFollower>()
   readonly #names: Names
-  readonly #subsets = new Map<SortedRows, (key: Named) => boolean>()
   readonly #scopes = new Scopes()
   /** The state of each row, by block. */
   readonly #states: (Uint16Array | undefined)[] = []
@@ -94,11 +94,6 @@ export class NameIndex implements NameReader, RowKeys {
     return this.has(prefix)
   }
 
-  /** Resolves once the index has all names with a prefix. */
-  async covered(prefix: string): Promise<void> {
-    while (!this.cover(prefix)) await new Promise<void>((resolve) => this.waiting.add(resolve))
-  }
-
   /**
    * Yields the rows of a range in order, a few hundred at a time. The caller may pause between two
    * runs. A name that has just expired may still be among them.
@@ -111,13 +106,6 @@ export class NameIndex implements NameReader, RowKeys {
       yield run
       this.feed.flush()
     }
-  }
-
-  /** Collects the indexed names that pass a test, in slices, and keeps them current until `end`. */
-  subset(fits: (key: Named) => boolean): Subset {
-    const rows = new SortedRows(this)
-    this.#subsets.set(rows, fits)
-    return { rows, whole: this.slicer.run(this.#fill(rows, fits)), end: () => void this.#subsets.delete(rows) }
   }
 
   /** Returns the rows that have a value of a kind. A null kind stands for all. */
@@ -195,17 +183,6 @@ export class NameIndex implements NameReader, RowKeys {
     for (const wake of waiting) wake()
   }
 
-  *#fill(rows: SortedRows, fits: (key: Named) => boolean): Work {
-    for (const run of this.runs({ prefix: '' })) {
-      const { size } = rows
-      for (const row of run) {
-        const key = this.keyOf(row)
-        if (fits(key)) rows.add(row, key)
-      }
-      yield 1 + (run.length >> 1) + 2 * (rows.size - size)
-    }
-  }
-
   /** Adds or removes a name as needed, and returns its new state. */
   #update(name: Name, before: number): number {
     const state = this.#judge(name)
@@ -247,7 +224,7 @@ export class NameIndex implements NameReader, RowKeys {
     const id = keyOf(key.kind, key.name)
     const others = this.#periods.get(id)?.filter((one) => one !== row) ?? []
     this.all.delete(key)
-    for (const [rows, fits] of this.#subsets) if (fits(key)) rows.delete(key)
+    for (const follower of this.followers) follower.delete(key)
     if (others[0] === undefined) {
       this.#periods.delete(id)
       this.#count(key.kind, -1)
@@ -259,7 +236,7 @@ export class NameIndex implements NameReader, RowKeys {
 
   #insert(row: number, key: Named): void {
     this.all.add(row, key)
-    for (const [rows, fits] of this.#subsets) if (fits(key)) rows.add(row, key)
+    for (const follower of this.followers) follower.add(row, key)
   }
 
   #count(kind: string, added: number): void {
