@@ -26,7 +26,7 @@ export class Keep {
   #saving = 0
   /** The version of the outbox at the last save. */
   #version = 0
-  #kept!: KeptWrites
+  #records!: KeptWrites
   /** Resolves when the writes that this page has left are stored, or are back in the outbox. */
   #left: Promise<unknown> | undefined
   /** Whether a failure was reported since writes were last stored. */
@@ -46,17 +46,17 @@ export class Keep {
 
   /** Starts a new record. Call it first, and again after `leave`. */
   open(): void {
-    this.#kept = new KeptWrites(this.scope, this.time, `pull-gossip client ${this.name}`)
+    this.#records = new KeptWrites(this.scope, this.time, `pull-gossip client ${this.name}`)
     void this.adopt()
   }
 
   mustWait(one: Pending): boolean {
-    return this.#kept.mayHoldUnsent(one)
+    return this.#records.mayHoldUnsent(one)
   }
 
   /** Takes over the writes of closed pages. */
   async adopt(): Promise<void> {
-    const records = this.#kept
+    const records = this.#records
     this.#adopting += 1
     await this.#left
     await records.adopt((writes) => this.outbox.adopt(writes)).catch((cause: unknown) => this.#report(cause))
@@ -71,7 +71,7 @@ export class Keep {
    * the next call tries again.
    */
   async save(isLast: boolean): Promise<void> {
-    const [records, { outbox }] = [this.#kept, this]
+    const [records, { outbox }] = [this.#records, this]
     if (this.#version === outbox.version || (this.#saving > 0 && !isLast)) return
     const writes = outbox.all
     this.#version = outbox.version
@@ -93,7 +93,7 @@ export class Keep {
    * stored, they return to the outbox, except for those that an older record will send.
    */
   leave(): Promise<unknown> {
-    const records = this.#kept
+    const records = this.#records
     const writes = this.outbox.clear()
     const left = records.close(writes).catch((cause: unknown) => {
       this.outbox.adopt(without(writes, writes.filter((one) => records.mayHoldUnsent(one))))

@@ -87,24 +87,26 @@ export class QuoteKind<N> implements Kind {
   }
 
   /** Splits a quote of the old author's own cell, as that cell is split. */
-  reissue(kept: unknown, _was: unknown, _seq: number, { author, part, marked }: Redo): Quote {
+  reissue(kept: unknown, _was: unknown, _seq: number, redo: Redo): Quote {
     const { totals, more } = kept as Quote
-    const own = part === author ? totals : more.get(writerKey)
+    const own = redo.part === redo.author ? totals : more.get(writerKey)
     if (own === undefined) return kept as Quote
-    const moved = this.counter.above(own, marked)
-    const stays = this.counter.above(own, moved)
-    const split = new Map(more).set(writerKey, moved)
-    return part === author ? { totals: stays, more: split } : { totals, more: split.set(author, stays) }
+    return this.#split(kept as Quote, redo, own, writerKey)
   }
 
   /** Splits another writer's quote of the old author. */
-  redirect(kept: unknown, { author, part, marked, successor }: Redo): Quote | undefined {
+  redirect(kept: unknown, redo: Redo): Quote | undefined {
     const { totals, more } = kept as Quote
-    const quoted = part === author ? totals : more.get(author)
-    const moved = this.counter.above(quoted ?? this.counter.empty, marked)
-    if (this.counter.isZero(moved) || more.size >= moreMax) return undefined
+    const quoted = (redo.part === redo.author ? totals : more.get(redo.author)) ?? this.counter.empty
+    if (this.counter.isZero(this.counter.above(quoted, redo.marked)) || more.size >= moreMax) return undefined
+    return this.#split(kept as Quote, redo, quoted, redo.successor)
+  }
+
+  /** Moves the part of the `quoted` totals that is above `marked` from the old author to the key `heir`. */
+  #split({ totals, more }: Quote, { author, part, marked }: Redo, quoted: unknown, heir: string): Quote {
+    const moved = this.counter.above(quoted, marked)
     const stays = this.counter.above(quoted, moved)
-    const split = new Map(more).set(successor, moved)
+    const split = new Map(more).set(heir, moved)
     return part === author ? { totals: stays, more: split } : { totals, more: split.set(author, stays) }
   }
 
