@@ -3,7 +3,7 @@
  */
 import { clientHost } from '../../lib/client/server/server.js'
 import type { Authorize } from '../../lib/host/core/authority.js'
-import type { ClientRight } from '../../lib/protocol/sync/access.js'
+import type { ClientRight } from '../../lib/client/server/writes.js'
 import { exits, Failure } from '../common/failure.js'
 import { nearest } from '../common/flags.js'
 import type { HostFlags } from './run.js'

@@ -74,9 +74,6 @@ export type Write = Place & Content & {
   author: string
 }
 
-/** The rights that only clients need, in addition to `write`. */
-export type ClientRight = 'sets' | 'expire' | 'delete'
-
 /**
  * The rights of a peer. A right that is left out is granted, except for `server`, `sets`, `expire`
  * and `delete`.
@@ -120,8 +117,9 @@ export class Permit {
 
   constructor(
     /** The peer's host name. */
-    private readonly host: string,
-    private readonly rights: Rights,
+    readonly host: string,
+    /** The rights that only clients need are checked in `client/server/writes.ts`. */
+    readonly rights: Rights,
     private readonly onServerName?: () => void
   ) {
     this.partial = (rights.read ?? true) !== true
@@ -132,11 +130,6 @@ export class Permit {
   get hasAll(): boolean {
     const { write = true, relay = true } = this.rights
     return !this.partial && write === true && relay === true
-  }
-
-  /** Whether `authorize` has named the right `write`, and not left it to the default. */
-  get isWriteGiven(): boolean {
-    return this.rights.write !== undefined
   }
 
   /** Whether the peer may read a change. */
@@ -160,12 +153,6 @@ export class Permit {
     const { read = true, write: canWrite = true } = this.rights
     if (access === 'read') return typeof read === 'function' ? read({ kind, name }) : read
     return typeof canWrite === 'function' ? canWrite({ kind, name, author: this.host, ...write }) : canWrite
-  }
-
-  /** Whether a client has a further right for a write. */
-  grants(right: ClientRight, write: Place & Content): boolean {
-    const given = this.rights[right] ?? false
-    return typeof given === 'function' ? given({ ...write, author: this.host }) : given
   }
 
   /** Whether the peer may send a packet or a question on a channel. */

@@ -5,6 +5,7 @@ import test from 'tape'
 import type { Store } from '../../../index.js'
 import { sliceSteps } from '../../../lib/base/slices.js'
 import type { Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
+import { transactionsOf } from '../../../lib/protocol/persistence/transactions.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
@@ -43,9 +44,9 @@ function start(entries: Entry[]) {
 
 /** Records a client's write as a server does, so that it is not applied again. */
 function commit(store: Store, key: string, value: string, name: { kind: string; text: string } | null): void {
-  const { writer } = replicaOf(store)
-  writer?.visits.set(key, value)
-  writer?.commit(key, name)
+  const replica = replicaOf(store)
+  replica.writer?.visits.set(key, value)
+  transactionsOf(replica)?.commit(key, name)
 }
 
 test("restores a client's writes together with their record, wherever a crash cuts the batches", (t) => {
