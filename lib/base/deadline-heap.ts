@@ -12,9 +12,12 @@ export type Due = {
 
 export class Deadlines<D extends Due> {
   readonly #heap: D[] = []
+  readonly #isBefore: (a: D, b: D) => boolean
 
   /** @param isBefore a custom order, for example to break ties between equal deadlines */
-  constructor(private readonly isBefore: (a: D, b: D) => boolean = (a, b) => a.at < b.at) {}
+  constructor(isBefore: (a: D, b: D) => boolean = (a, b) => a.at < b.at) {
+    this.#isBefore = isBefore
+  }
 
   /** The entry that is due first; undefined if the heap is empty. */
   get first(): D | undefined {
@@ -53,14 +56,14 @@ export class Deadlines<D extends Due> {
 
   #sift(due: D): void {
     let i = due.heapIndex
-    for (let parent = (i - 1) >> 1; i > 0 && this.isBefore(due, this.#heap[parent] as D); parent = (i - 1) >> 1) {
+    for (let parent = (i - 1) >> 1; i > 0 && this.#isBefore(due, this.#heap[parent] as D); parent = (i - 1) >> 1) {
       this.#put(this.#heap[parent] as D, i)
       i = parent
     }
     for (;;) {
       let child = 2 * i + 1
-      if (child + 1 < this.#heap.length && this.isBefore(this.#heap[child + 1] as D, this.#heap[child] as D)) child += 1
-      if (child >= this.#heap.length || !this.isBefore(this.#heap[child] as D, due)) break
+      if (child + 1 < this.#heap.length && this.#isBefore(this.#heap[child + 1] as D, this.#heap[child] as D)) child += 1
+      if (child >= this.#heap.length || !this.#isBefore(this.#heap[child] as D, due)) break
       this.#put(this.#heap[child] as D, i)
       i = child
     }

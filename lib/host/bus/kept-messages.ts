@@ -8,16 +8,16 @@ import type { Change } from '../../protocol/log/change.js'
 export class KeptMessages {
   /** The read-only view for users. */
   readonly data: Readonly<Record<string, Json>>
-  private readonly messages = Object.create(null) as Record<string, Json>
+  readonly #messages = Object.create(null) as Record<string, Json>
   /** The keys and ids of messages, by author and seq. */
   private readonly keys = new Map<string, { key: string; id: string | null }>()
   private readonly ids = new Set<string | null>()
   private last = 0
-  private count = 0
+  #count = 0
 
   constructor(private readonly clock: () => number) {
     const refuse = (): boolean => false
-    this.data = new Proxy(this.messages, {
+    this.data = new Proxy(this.#messages, {
       set: refuse,
       defineProperty: refuse,
       deleteProperty: refuse,
@@ -32,7 +32,7 @@ export class KeptMessages {
 
   add(event: Change, message: Json, id: string | null): void {
     const key = this.nextKey()
-    this.messages[key] = frozen(message)
+    this.#messages[key] = frozen(message)
     this.keys.set(changeIdOf(event), { key, id })
     if (id !== null) this.ids.add(id)
   }
@@ -51,7 +51,7 @@ export class KeptMessages {
     const known = this.keys.get(changeId)
     if (known === undefined) return false
     this.keys.delete(changeId)
-    delete this.messages[known.key]
+    delete this.#messages[known.key]
     if (known.id !== null) this.ids.delete(known.id)
     return true
   }
@@ -62,9 +62,9 @@ export class KeptMessages {
    */
   private nextKey(): string {
     const now = Math.max(this.last, Math.floor(this.clock()))
-    this.count = now === this.last ? this.count + 1 : 0
+    this.#count = now === this.last ? this.#count + 1 : 0
     this.last = now
-    return this.count === 0 ? String(now) : `${now}.${String(this.count).padStart(6, '0')}`
+    return this.#count === 0 ? String(now) : `${now}.${String(this.#count).padStart(6, '0')}`
   }
 }
 

@@ -21,9 +21,9 @@ export type ChannelOptions = DeliveryOptions & {
 
 export class TopicChannel {
   private readonly events: EventBuffer
-  private readonly topic: Topic
-  private readonly delivery: Delivery
-  private isClosed = false
+  readonly #topic: Topic
+  readonly #delivery: Delivery
+  #isClosed = false
 
   constructor(
     private readonly core: Core,
@@ -34,9 +34,9 @@ export class TopicChannel {
     const { eventBuffer } = core.replica
     if (eventBuffer === null) throw missingPart('events', 'a bus or a flood')
     this.events = eventBuffer
-    this.topic = eventBuffer.open(name, options.max)
-    this.delivery = eventBuffer.deliveries.get(this.topic) ?? new Delivery(eventBuffer, this.topic, options.replay)
-    this.delivery.add(reader, options)
+    this.#topic = eventBuffer.open(name, options.max)
+    this.#delivery = eventBuffer.deliveries.get(this.#topic) ?? new Delivery(eventBuffer, this.#topic, options.replay)
+    this.#delivery.add(reader, options)
   }
 
   /**
@@ -51,25 +51,25 @@ export class TopicChannel {
   emit(args: readonly unknown[], payload: unknown, name: string): boolean {
     const { core: { replica }, events } = this
     const { bodyBytesMax, depthMax } = replica.limits
-    if (this.isClosed) throw closedError(this.core.host, 'nothing was emitted')
+    if (this.#isClosed) throw closedError(this.core.host, 'nothing was emitted')
     replica.checkWritable()
     const text = textOf(args, bodyBytesMax, depthMax)
     if (text === undefined) {
       const flaw = flawIn(payload, name, bodyBytesMax, depthMax - 1)
       throw misuse(`${flaw}, and events carry JSON of at most ${bodyBytesMax} bytes and ${depthMax} levels`)
     }
-    return emit(events, this.topic, replica.kind(eventKind), text, this.options.lifeMs)
+    return emit(events, this.#topic, replica.kind(eventKind), text, this.options.lifeMs)
   }
 
   /** Resolves once `emit` would return true, or this channel is closed. */
   drained(): Promise<void> {
-    return this.events.drained(this.topic, () => this.isClosed)
+    return this.events.drained(this.#topic, () => this.#isClosed)
   }
 
   close(): void {
-    if (this.isClosed) return
-    this.isClosed = true
-    this.delivery.remove(this.reader)
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#delivery.remove(this.reader)
     this.events.review()
   }
 }

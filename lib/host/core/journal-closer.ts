@@ -7,8 +7,11 @@ import type { JournalWriter } from '../../protocol/persistence/writer.js'
 
 export class JournalCloser {
   #lastTask: (() => Promise<void>) | null = null
+  readonly #replica: Replica
 
-  constructor(private readonly replica: Replica) {}
+  constructor(replica: Replica) {
+    this.#replica = replica
+  }
 
   /** Sets work to do after the last stream has ended, and before the journal closes. It must not reject. */
   finishWith(task: () => Promise<void>): void {
@@ -17,9 +20,9 @@ export class JournalCloser {
 
   /** Resolves when the journal has everything that the host holds now. */
   kept(): Promise<void> {
-    const { writer, own: { host } } = this.replica
+    const { writer, own: { host } } = this.#replica
     if (writer === null) throw misuse(`"${host}" has no journal: give it one, createStore({ journal })`)
-    this.replica.nameRules.completeBatch?.()
+    this.#replica.nameRules.completeBatch?.()
     return promiseOf((done) => writer.flush(done))
   }
 
@@ -31,7 +34,7 @@ export class JournalCloser {
    * The rejection is then marked as handled, so that it does not end the process.
    */
   end(idle: Promise<void>, emitError: (error: unknown) => boolean): Promise<void> {
-    const { writer } = this.replica
+    const { writer } = this.#replica
     if (writer === null) return idle
     const ended = idle.then(() => this.#lastTask?.().then(() => this.close(writer)) ?? this.close(writer)).catch(
       (error: unknown) => {

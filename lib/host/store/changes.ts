@@ -17,51 +17,54 @@ import { anyName } from './listeners.js'
  * floods and buses.
  */
 export class ChangeSource {
-  private waiting: SourceCallback<ChangeView> | null = null
+  #waiting: SourceCallback<ChangeView> | null = null
   private ended: Abort = null
+  readonly #store: BasicStore
 
   constructor(
-    private readonly store: BasicStore,
+    store: BasicStore,
     /** The arrival of the change that was read last. */
     private position: number,
     private readonly isLive: () => boolean
-  ) {}
+  ) {
+    this.#store = store
+  }
 
   readonly source: Source<ChangeView> = (abort, cb) => {
     if (abort) {
       this.end(abort)
       return (cb ?? ignore)(abort)
     }
-    if (this.waiting !== null) return cb(secondRead())
-    this.waiting = cb
-    this.serve()
+    if (this.#waiting !== null) return cb(secondRead())
+    this.#waiting = cb
+    this.#serve()
   }
 
   /** Answers the pending read, or subscribes to the next change. */
-  private readonly serve = (): void => {
-    this.store.valueListeners.remove(anyName, this.serve)
-    if (this.waiting === null) return
+  readonly #serve = (): void => {
+    this.#store.valueListeners.remove(anyName, this.#serve)
+    if (this.#waiting === null) return
     const change = this.ended === null ? this.next() : null
-    if (change !== null) this.answer(null, viewOf(this.store.replica, change))
+    if (change !== null) this.#answer(null, viewOf(this.#store.replica, change))
     else if (this.ended !== null || !this.isLive()) this.end(true)
-    else this.store.valueListeners.add(anyName, this.serve, { stop: () => this.store.call(this.serve) })
+    else this.#store.valueListeners.add(anyName, this.#serve, { stop: () => this.#store.call(this.#serve) })
   }
 
   private end(reason: Exclude<Abort, null | false>): void {
     this.ended ??= reason
-    this.store.valueListeners.remove(anyName, this.serve)
-    this.answer(this.ended)
+    this.#store.valueListeners.remove(anyName, this.#serve)
+    this.#answer(this.ended)
   }
 
-  private answer(end: Abort, view?: ChangeView): void {
-    const cb = this.waiting
-    this.waiting = null
+  #answer(end: Abort, view?: ChangeView): void {
+    const cb = this.#waiting
+    this.#waiting = null
     cb?.(end, view)
   }
 
   private next(): Change | null {
     let found: Change | null = null
-    this.store.replica.log.arrivals.after(this.position, (change) => {
+    this.#store.replica.log.arrivals.after(this.position, (change) => {
       this.position = change.arrival
       if (isHiddenKind(change.name.kind)) return true
       found = change

@@ -139,7 +139,7 @@ export class Audit {
     audits.rounds += 1
     if (comparison.receive(theirs, echo, ours, sent, now)) {
       this.kept = this.repairs = null
-      return this.differ(0)
+      return this.#differ(0)
     }
     const isInitiator = byBytes(own.host, session.peer?.host ?? '') < 0
     const bodies = isInitiator && session.sender.drained ? comparison.begin(ours, theirs, now) : null
@@ -157,7 +157,7 @@ export class Audit {
     const { session, checksums, tree, verdict: comparison } = this
     const { found, wanted, serve, asked, held, nodes, lists, spans, salt, from, bodies } = message
     if (found !== null) {
-      this.differ(found)
+      this.#differ(found)
       this.#isPingDue = found > 0
     }
     if (wanted.length > 0) this.#expectRepairs()
@@ -247,7 +247,7 @@ export class Audit {
   }
 
   /** Records that `count` positions differ at the peer. */
-  private differ(count: number): void {
+  #differ(count: number): void {
     const { open, session, session: { replica: { audits, listener } } } = this
     if (this.#found !== null) this.#found += count
     if (count > 0) this.#expectRepairs()
@@ -269,7 +269,7 @@ export class Audit {
     this.verdict.end(now)
     if (this.#found === 0) {
       if (this.open > 0) this.messages.push(() => ({ g: [0, 0], d: 0 }))
-      this.differ(0)
+      this.#differ(0)
     }
     this.#found = null
   }
@@ -278,7 +278,7 @@ export class Audit {
   private send({ message, items, sendsAll }: Reply, now: number): Message | null {
     const { session } = this
     const { n, p, q, d = 0 } = message
-    if (d > 0) this.differ(d)
+    if (d > 0) this.#differ(d)
     if (sendsAll === 'we') resendAll(session)
     resendItems(session, items)
     if (q !== undefined || items.length > 0) this.#expectRepairs()

@@ -36,7 +36,7 @@ type DeliveryHost = {
 export class Delivery {
   readonly readers: Readers
   /** Authors with events in the log that are still to be delivered. */
-  private readonly waiting = new Set<Author>()
+  readonly #waiting = new Set<Author>()
   /** By author: no undelivered event has a seq up to this one. It spares searching other changes. */
   readonly #searchedTo = new WeakMap<Author, Seq>()
   /**
@@ -74,7 +74,7 @@ export class Delivery {
     }
     if (replay || this.resumed) {
       topic.after(0, ({ author }) => {
-        if (author !== own) this.waiting.add(author)
+        if (author !== own) this.#waiting.add(author)
       })
       // Wait until the end of this turn, so that readers can add listeners first.
       replica.soon(() => this.deliverAll(null))
@@ -109,7 +109,7 @@ export class Delivery {
     const number = Number(part)
     if (seq <= progress.seq && number > (progress.before?.number ?? 0)) progress.before = { number, seq }
     if (seq > progress.seq && seq <= (this.#searchedTo.get(author) ?? 0)) this.#searchedTo.set(author, seq - 1)
-    this.deliver(author, from)
+    this.#deliver(author, from)
   }
 
   /**
@@ -119,7 +119,7 @@ export class Delivery {
     const progress = this.progressOf(author)
     if (progress.number === null || number !== progress.number + 1) return
     this.lose(author, progress, number)
-    this.deliver(author, null)
+    this.#deliver(author, null)
   }
 
   /**
@@ -138,7 +138,7 @@ export class Delivery {
 
   /** Whether an event in the log is still to be delivered. */
   awaits({ author, seq }: Change): boolean {
-    return this.waiting.has(author) && seq > this.progressOf(author).seq
+    return this.#waiting.has(author) && seq > this.progressOf(author).seq
   }
 
   /**
@@ -155,7 +155,7 @@ export class Delivery {
     if (this.host.stragglers.precede(next) || this.isAsking(progress, next, null)) return false
     progress.number ??= this.numberBefore(progress, next)
     this.lose(author, progress, Number(next.part) - 1)
-    this.deliver(author, null)
+    this.#deliver(author, null)
     return true
   }
 
@@ -164,7 +164,8 @@ export class Delivery {
    * whose peer just sent a claim.
    */
   deliverAll(by: Session | null, only?: Author): void {
-    for (const author of only === undefined ? [...this.waiting] : [only]) if (this.waiting.has(author)) this.deliver(author, by)
+    for (const author of only === undefined ? [...this.#waiting] : [only])
+      if (this.#waiting.has(author)) this.#deliver(author, by)
   }
 
   /**
@@ -220,9 +221,9 @@ export class Delivery {
   forget(author: Author): void {
     const { topic: { progress: all }, replica: { log, limits: { authorsMax } } } = this
     const progress = all.get(author.id)
-    this.waiting.delete(author)
+    this.#waiting.delete(author)
     if (progress === undefined) return
-    this.tellGap(author, progress)
+    this.#tellGap(author, progress)
     const { number, seq } = progress
     all.delete(author.id)
     if (seq > 0 || (number ?? 0) > 0) all.set(author.id, progressFrom({ number, seq }))
@@ -253,11 +254,11 @@ export class Delivery {
    * Delivers an author's events that are due, and asks peers for missing ones. The session `by` is
    * not asked, because it has just brought the event or a claim.
    */
-  private deliver(author: Author, by: Session | null): void {
+  #deliver(author: Author, by: Session | null): void {
     const progress = this.progressOf(author)
     // The topic may be over its `max`, because events that wait for delivery are not dropped.
-    if (this.waiting.has(author)) this.host.trimSoon()
-    this.waiting.add(author)
+    if (this.#waiting.has(author)) this.host.trimSoon()
+    this.#waiting.add(author)
     if (this.#isPaused) return
     for (let next = this.next(author, progress); next !== null; next = this.next(author, progress)) {
       if (!this.isDue(progress, next, by)) return
@@ -265,11 +266,11 @@ export class Delivery {
       progress.seq = next.seq
       if (number <= (progress.number ?? 0)) continue
       progress.number = number
-      this.tellGap(author, progress)
+      this.#tellGap(author, progress)
       this.readers.hear(next)
       this.keep(author, progress, progress.number, progress.seq)
     }
-    this.waiting.delete(author)
+    this.#waiting.delete(author)
   }
 
   /**
@@ -284,7 +285,7 @@ export class Delivery {
   }
 
   /** Reports an author's pending gap to the readers. */
-  private tellGap(author: Author, progress: Progress): void {
+  #tellGap(author: Author, progress: Progress): void {
     const { gap, kept } = progress
     if (gap === null) return
     progress.gap = null
@@ -309,7 +310,7 @@ export class Delivery {
     const from = (progress.number ?? 0) + 1
     if (to < from) return
     progress.number = to
-    if (progress.gap === null) this.replica.soon(() => this.tellGap(author, progress))
+    if (progress.gap === null) this.replica.soon(() => this.#tellGap(author, progress))
     progress.gap = { from: progress.gap?.from ?? from, to }
   }
 
@@ -375,7 +376,7 @@ export class Delivery {
     const waitMs = this.host.stragglers.answerMsFor(event, this.replica.clock())
     progress.unanswered += askPeers(others, { author, after: progress.seq, before: seq, waitMs }, () => {
       progress.unanswered -= 1
-      if (progress.unanswered === 0 && this.topic.progress.get(author.id) === progress) this.deliver(author, null)
+      if (progress.unanswered === 0 && this.topic.progress.get(author.id) === progress) this.#deliver(author, null)
     })
     return progress.unanswered > 0
   }

@@ -133,14 +133,14 @@ export class EventBuffer {
     if (before !== undefined && before.seq < event.seq && before.arrival <= topic.from) this.evict(topic, before)
     if (!this.#isRewriting) this.deliveries.get(topic)?.take(event, from)
     // Events pile up during the wait. It ends at half of `bufferBytesMax`, before any is lost.
-    if (this.isFull(this.bytes)) this.stragglers.end()
+    if (this.#isFull(this.bytes)) this.stragglers.end()
     // The wait for answers ends at four fifths.
-    if (this.isFull(this.bytes / 4)) { for (const { gapRequests } of this.replica.sessions) gapRequests?.giveUp() }
-    if (topic.counted > topic.max || this.isFull()) {
+    if (this.#isFull(this.bytes / 4)) { for (const { gapRequests } of this.replica.sessions) gapRequests?.giveUp() }
+    if (topic.counted > topic.max || this.#isFull()) {
       for (const delivery of this.deliveries.values()) delivery.open()
       this.trim(topic)
     }
-    if (from !== null && this.isFull()) this.force(topic)
+    if (from !== null && this.#isFull()) this.force(topic)
   }
 
   /** Stops counting an event. Call it before another change replaces the event in its cell. */
@@ -288,8 +288,8 @@ export class EventBuffer {
   /** Makes space for one more event with a body of this size. Returns false if it does not fit. */
   makeSpace(topic: Topic, bodyBytes: number): boolean {
     const bytes = eventBytes + bodyBytes
-    if (this.isFull(bytes)) this.trim(topic, bytes)
-    return !this.isFull(bytes)
+    if (this.#isFull(bytes)) this.trim(topic, bytes)
+    return !this.#isFull(bytes)
   }
 
   /**
@@ -360,7 +360,7 @@ export class EventBuffer {
     return this.replica.clock() >= momentOf(latest(expire, known))
   }
 
-  private isFull(bytes = 0): boolean {
+  #isFull(bytes = 0): boolean {
     return this.bytes + bytes > this.replica.limits.bufferBytesMax
   }
 
@@ -369,11 +369,11 @@ export class EventBuffer {
    * Stops at the first event that was not sent to every healthy peer.
    */
   private trim(topic: Topic, bytes = 0): void {
-    while (topic.counted > topic.max || this.isFull(bytes)) {
+    while (topic.counted > topic.max || this.#isFull(bytes)) {
       const oldest = topic.oldest()
       if (oldest === null || oldest.arrival > this.servedTo || this.replica.writer?.awaits(oldest) === true) return
       if (oldest.arrival > this.heldFrom) {
-        if (this.isFull(bytes)) {
+        if (this.#isFull(bytes)) {
           for (const { sender } of this.replica.sessions) sender.backlog.release()
         }
         return
@@ -405,8 +405,8 @@ export class EventBuffer {
    */
   private force(first: Topic): void {
     for (const topic of [first, ...this.topics]) {
-      for (let oldest = topic.oldest(); oldest !== null && this.isFull(); oldest = topic.oldest()) this.dropOldest(topic, oldest)
-      for (const event of topic.latest.values()) if (this.isFull()) this.evict(topic, event)
+      for (let oldest = topic.oldest(); oldest !== null && this.#isFull(); oldest = topic.oldest()) this.dropOldest(topic, oldest)
+      for (const event of topic.latest.values()) if (this.#isFull()) this.evict(topic, event)
     }
   }
 

@@ -41,8 +41,10 @@ const none: Totals = /* @__PURE__ */ new Map()
 export class QuoteKind<N> implements Kind {
   readonly kind: string
   readonly empty: Quote
+  readonly #counter: CounterKind<N>
 
-  constructor(private readonly counter: CounterKind<N>) {
+  constructor(counter: CounterKind<N>) {
+    this.#counter = counter
     this.kind = markerKindOf(counter.kind)
     this.empty = { totals: counter.empty, more: none }
   }
@@ -50,36 +52,36 @@ export class QuoteKind<N> implements Kind {
   decode(body: unknown, part: string): Quote | undefined {
     if (!Array.isArray(body) || body.length > 3 || !isKey(part)) return undefined
     const [plus, minus, others = {}] = body as unknown[]
-    const totals = this.counter.decode([plus, minus], '')
+    const totals = this.#counter.decode([plus, minus], '')
     if (totals === undefined || !isObject(others) || Array.isArray(others)) return undefined
-    const more = Object.entries(others).map(([id, pair]) => [id, this.counter.decode(pair, '')] as const)
+    const more = Object.entries(others).map(([id, pair]) => [id, this.#counter.decode(pair, '')] as const)
     if (more.length > moreMax || more.some(([id, kept]) => kept === undefined || !isKey(id))) return undefined
     return { totals, more: more.length === 0 ? none : new Map(more) }
   }
 
   encode(kept: unknown): Json {
     const { totals, more } = kept as Quote
-    const pair = this.counter.encode(totals) as Json[]
-    return more.size === 0 ? pair : [...pair, Object.fromEntries([...more].map(([id, one]) => [id, this.counter.encode(one)]))]
+    const pair = this.#counter.encode(totals) as Json[]
+    return more.size === 0 ? pair : [...pair, Object.fromEntries([...more].map(([id, one]) => [id, this.#counter.encode(one)]))]
   }
 
   bytes(kept: unknown): number {
     const { totals, more } = kept as Quote
-    let bytes = this.counter.bytes(totals)
-    for (const [id, one] of more) bytes += 16 + 3 * id.length + this.counter.bytes(one)
+    let bytes = this.#counter.bytes(totals)
+    for (const [id, one] of more) bytes += 16 + 3 * id.length + this.#counter.bytes(one)
     return bytes
   }
 
   weight(kept: unknown): number {
     const { totals, more } = kept as Quote
-    let bytes = 64 + this.counter.weight(totals)
-    for (const [id, one] of more) bytes += 250 + 2 * id.length + this.counter.weight(one)
+    let bytes = 64 + this.#counter.weight(totals)
+    for (const [id, one] of more) bytes += 250 + 2 * id.length + this.#counter.weight(one)
     return bytes
   }
 
   /** A cancel is accepted by a full store, because its counter would be wrong without it. */
   removes(kept: unknown): boolean {
-    return this.counter.isZero((kept as Quote).totals)
+    return this.#counter.isZero((kept as Quote).totals)
   }
 
   reduces(): boolean {
@@ -97,15 +99,15 @@ export class QuoteKind<N> implements Kind {
   /** Splits another writer's quote of the old author. */
   redirect(kept: unknown, redo: Redo): Quote | undefined {
     const { totals, more } = kept as Quote
-    const quoted = (redo.part === redo.author ? totals : more.get(redo.author)) ?? this.counter.empty
-    if (this.counter.isZero(this.counter.above(quoted, redo.marked)) || more.size >= moreMax) return undefined
+    const quoted = (redo.part === redo.author ? totals : more.get(redo.author)) ?? this.#counter.empty
+    if (this.#counter.isZero(this.#counter.above(quoted, redo.marked)) || more.size >= moreMax) return undefined
     return this.#split(kept as Quote, redo, quoted, redo.successor)
   }
 
   /** Moves the part of the `quoted` totals that is above `marked` from the old author to the key `heir`. */
   #split({ totals, more }: Quote, { author, part, marked }: Redo, quoted: unknown, heir: string): Quote {
-    const moved = this.counter.above(quoted, marked)
-    const stays = this.counter.above(quoted, moved)
+    const moved = this.#counter.above(quoted, marked)
+    const stays = this.#counter.above(quoted, moved)
     const split = new Map(more).set(heir, moved)
     return part === author ? { totals: stays, more: split } : { totals, more: split.set(author, stays) }
   }
@@ -123,7 +125,7 @@ export class QuoteKind<N> implements Kind {
     const { markers } = counter
     if (markers === undefined) return null
     const highest = new Map<string, unknown>()
-    const raise = (id: string, totals: unknown): unknown => highest.set(id, this.counter.higher(totals, highest.get(id)))
+    const raise = (id: string, totals: unknown): unknown => highest.set(id, this.#counter.higher(totals, highest.get(id)))
     for (const marker of markers.cells()) {
       const { author, part, body } = marker
       if (counter.find(author, '') === undefined || isCancelled(markers, marker)) continue

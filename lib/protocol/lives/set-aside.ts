@@ -34,12 +34,15 @@ export class SetAside {
   /** The keys of the names that have had entries since there were none. */
   readonly #names = new LazySet<string>()
   #cancel: (() => void) | null = null
+  readonly #replica: Replica
 
   constructor(
-    private readonly replica: Replica,
+    replica: Replica,
     private readonly writer: JournalWriter,
     private readonly after: JournalWriterOptions['after']
-  ) {}
+  ) {
+    this.#replica = replica
+  }
 
   /** Takes the entries that the journal had at the start. */
   restore(entries: Iterable<readonly [key: string, value: string]>): void {
@@ -54,7 +57,7 @@ export class SetAside {
 
   /** Call before a name that is over is dropped, with its markers. */
   keep(name: Name): void {
-    const { replica } = this
+    const replica = this.#replica
     const kind = replica.kind(name.kind)
     const known = name.expiry?.expire ?? null
     const overAt = replica.lifetimes.overAt(name.kind, known)
@@ -72,7 +75,7 @@ export class SetAside {
 
   /** Call before a cell is dropped at its own expiry. */
   keepCell(cell: Change): void {
-    const { replica } = this
+    const replica = this.#replica
     const { author, name, part, expire, body } = cell
     const overAt = momentOf(expire)
     if (this.#isTrusted(overAt)) return
@@ -88,7 +91,7 @@ export class SetAside {
 
   /** Stores the changes again that were dropped too early. Call it after the new life has begun. */
   putBack(): void {
-    const { replica } = this
+    const replica = this.#replica
     if (!replica.isWritable) return
     const due = [...this.entries].flatMap(([key, value]) => this.#takeIfEarly(key, value))
     const counted = new Map(due.map(({ change }) => [cellKeyOf(change), this.#counted(change)]))
@@ -126,7 +129,7 @@ export class SetAside {
   }
 
   #takeIfEarly(key: string, value: string): Dropped[] {
-    const { replica } = this
+    const replica = this.#replica
     const [overAt, known, expire, body, rest = body] = JSON.parse(value) as Content
     if (!replica.clockSetback.isEarly(replica.clock(), overAt)) return []
     const [kindName, text, part, id, seq] = JSON.parse(key.slice(1)) as AsideKey
@@ -140,7 +143,7 @@ export class SetAside {
    * must become a write of the new life. An element of a set needs none: the new write decides.
    */
   #isReplaced({ author, seq, kind, text, part }: Incoming): boolean {
-    const { log, own } = this.replica
+    const { log, own } = this.#replica
     const held = log.names.find(kind.kind, text)?.find(author, part)
     return author.host === own.host && kind.mentions === undefined && held !== undefined && held.seq !== seq
   }
@@ -150,7 +153,7 @@ export class SetAside {
    * new counts, so the new life counts those too.
    */
   #writeAgain(change: Incoming, rest: unknown, counted: unknown): void {
-    const { replica } = this
+    const replica = this.#replica
     const { kind, text, part, known } = change
     const old = kind.decode(rest, part)
     if (old === undefined) return
@@ -162,13 +165,13 @@ export class SetAside {
 
   /** The undeleted totals that a change's cell holds now; undefined unless it is a held cell of a counter. */
   #counted({ kind, text, author, part }: Incoming): unknown {
-    const held = this.replica.log.names.find(kind.kind, text)?.find(author, part)
+    const held = this.#replica.log.names.find(kind.kind, text)?.find(author, part)
     if (held === undefined || !(kind instanceof CounterKind)) return undefined
     return kind.above(held.body, kind.markers.holding(held.name)?.get(author.id))
   }
 
   #isTrusted(overAt: number): boolean {
-    return this.replica.clock() >= this.replica.clockSetback.dropAt(overAt)
+    return this.#replica.clock() >= this.#replica.clockSetback.dropAt(overAt)
   }
 
   /** Removes the changes that the clock can now be trusted to have ended. */
@@ -179,7 +182,7 @@ export class SetAside {
 
   #reviewLater(): void {
     if (this.entries.size === 0) return
-    this.#cancel ??= this.after(this.replica.limits.skewMsMax, () => {
+    this.#cancel ??= this.after(this.#replica.limits.skewMsMax, () => {
       this.#cancel = null
       this.review()
     })
@@ -188,7 +191,7 @@ export class SetAside {
   #remove(key: string): void {
     this.entries.delete(key)
     if (this.entries.size === 0) this.#names.clear()
-    this.replica.erasures.note(true)
+    this.#replica.erasures.note(true)
     this.writer.removeLast(key)
   }
 }

@@ -24,18 +24,21 @@ export class CellIndex {
    * For each part: the row of its cell, or a map from author to row if several authors wrote it.
    */
   readonly #parts = new Map<string, number | Map<Author, number>>()
+  readonly #cells: Cells
 
-  constructor(private readonly cells: Cells) {}
+  constructor(cells: Cells) {
+    this.#cells = cells
+  }
 
   find(author: Author, part: string): Cell | undefined {
     const entry = this.#parts.get(part)
     const row = typeof entry === 'object' ? entry.get(author) : entry
-    const cell = row === undefined ? undefined : this.cells.at(row)
+    const cell = row === undefined ? undefined : this.#cells.at(row)
     return cell?.author === author ? cell : undefined
   }
 
   add({ author, part, row }: Cell): void {
-    const { cells } = this
+    const cells = this.#cells
     const entry = this.#parts.get(part)
     this.size += 1
     if (typeof entry === 'object') entry.set(author, row)
@@ -80,7 +83,7 @@ export class CellIndex {
   filter(test: (cell: Cell) => boolean, max: number): Cell[] {
     const found: Cell[] = []
     const take = (row: number): void => {
-      const cell = this.cells.at(row)
+      const cell = this.#cells.at(row)
       if (test(cell)) found.push(cell)
     }
     for (const entry of this.#parts.values()) {
@@ -103,7 +106,7 @@ export class CellIndex {
    */
   *bodies<Read>(read: (body: unknown) => Read): Generator<Read, void, undefined> {
     for (const entry of this.#parts.values()) {
-      for (const row of typeof entry === 'object' ? entry.values() : [entry]) yield read(this.cells.bodyIn(row))
+      for (const row of typeof entry === 'object' ? entry.values() : [entry]) yield read(this.#cells.bodyIn(row))
     }
   }
 
@@ -112,8 +115,8 @@ export class CellIndex {
     const found: Cell[] = []
     for (const entry of part === undefined ? this.#parts.values() : [this.#parts.get(part)]) {
       if (typeof entry === 'object') {
-        for (const row of entry.values()) found.push(this.cells.at(row))
-      } else if (entry !== undefined) found.push(this.cells.at(entry))
+        for (const row of entry.values()) found.push(this.#cells.at(row))
+      } else if (entry !== undefined) found.push(this.#cells.at(entry))
     }
     return found
   }

@@ -15,8 +15,11 @@ export class AfterSilence {
   #askedAt = 0
   /** How many changes had arrived when the first full pass after the echo ended. */
   #passedAt = Infinity
+  readonly #heartbeat: Heartbeat
 
-  constructor(private readonly heartbeat: Heartbeat) {}
+  constructor(heartbeat: Heartbeat) {
+    this.#heartbeat = heartbeat
+  }
 
   begin(): void {
     this.isOpen = true
@@ -26,7 +29,7 @@ export class AfterSilence {
   /** Returns the request if it is due. */
   next(now: number): Frame | null {
     if (this.#askedAt < Infinity) return null
-    const ping = this.heartbeat.ping(now, true)
+    const ping = this.#heartbeat.ping(now, true)
     this.#askedAt = ping.t[0]
     return [{ w: {} }, ping]
   }
@@ -47,6 +50,6 @@ export class AfterSilence {
 
   /** Whether the peer has received the request. */
   private isAsked(): boolean {
-    return this.heartbeat.echoedTo >= this.#askedAt
+    return this.#heartbeat.echoedTo >= this.#askedAt
   }
 }
