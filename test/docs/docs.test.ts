@@ -38,11 +38,10 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/leaderboard.md': ['js', 'jsx', 'html'], // test/system/runtimes/leaderboard.test.ts
   'docs/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
   'docs/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
-  'docs/sharing.md': ['js'], // sharing.test.ts
   'docs/strangers.md': ['js', 'html'], // test/system/page/strangers-guide.test.ts, test/system/ssb
   'docs/streams.md': ['js'], // test/system/streams/manual.test.ts
   'docs/whole-store.md': ['js'], // test/system/crowded/browser-node.test.ts
-  'docs/without-redis.md': ['js', 'jsx'] // test/system/adapters/without-redis.test.ts, test/system/runtimes
+  'docs/without-redis.md': ['js', 'jsx'] // sharing.test.ts, test/system/adapters/without-redis.test.ts, test/system/runtimes
 }
 
 /** One wrong line for each entry: the compiler must find the entry's types. */

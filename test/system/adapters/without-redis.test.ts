@@ -50,7 +50,7 @@ function writeApp(): string {
   for (const section of page.split(/^#+ /m)) {
     const name = section.slice(0, section.indexOf('\n')).toLowerCase().replace(/\W/g, '-')
     const code = /^```js\n(.*?)^```$/ms.exec(section)?.[1]
-    if (code !== undefined) write(`${name === 'without-redis' ? 'gossip' : name}.js`, code)
+    if (code !== undefined) write(`${name === 'set-up-an-app' ? 'gossip' : name}.js`, code)
   }
   write('package.json', '{ "type": "module" }')
   return write('app.mjs', readFileSync(join(root, 'test/system/adapters/without-redis.mjs'), 'utf8'))
