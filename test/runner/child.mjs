@@ -5,8 +5,8 @@ import { execFileSync, spawn } from 'node:child_process'
 import { root } from './plan.mjs'
 import { begins } from './tap.mjs'
 
-/** Time limit of each file and step. */
-const deadlineMs = 480_000
+/** Time limit of each file and step. All histories are ten times as many as a run usually plays. */
+const deadlineMs = { usual: 480_000, allHistories: 2_400_000 }
 const children = new Set()
 /** Windows has no process groups to signal, and the children of a detached process open consoles there. */
 const hasGroups = process.platform !== 'win32'
@@ -34,7 +34,7 @@ export function run({ command, args = [], shell = false, env, onFile }) {
     const timer = setTimeout(() => {
       late = true
       kill(child)
-    }, deadlineMs)
+    }, env.SHARE === '1' ? deadlineMs.allHistories : deadlineMs.usual)
     const hear = (chunk, ...lists) => lists.forEach((list) => list.push(chunk))
     child.stdout.on('data', (chunk) => {
       hear(chunk, all, out)

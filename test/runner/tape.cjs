@@ -10,7 +10,7 @@ const { PART: part } = process.env
 /** A quick test that takes longer is named at the end of a run with `--verbose`. */
 const quickMsMax = 1_000
 /** A test without the option `timeout` fails after this time. It exceeds the deadline of a wait, whose error says more. */
-const timeoutMs = { quick: 120_000, other: 420_000 }
+const timeoutMs = { quick: 120_000, other: process.env.SHARE === '1' ? 2_100_000 : 420_000 }
 
 function test(...args) {
   const isSlow = args.some((arg) => arg?.isSlow === true)
