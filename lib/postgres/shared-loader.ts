@@ -58,6 +58,8 @@ export class SharedLoader implements RoomLoader, Sharing {
 
   load(name: string, options: RoomOptions): Promise<Load> {
     return this.#work.run([name], async () => {
+      // A load reads only followed identities, and a compaction drops the others in the end.
+      if (options.signed?.hasGraph === true) throw unsupported('follow graph', "pass a list, or 'all', as follow")
       const journal = new LogJournal(name, this.#context)
       const all = { ...coreOptionsOf(this.given, name, options), limits: limitsOf(options), journal }
       const store = await loadStore(this.createCore, all, { startState: undefined, clock: this.#clock })

@@ -22,6 +22,8 @@ import { Signed } from './signed.js'
 export type Graph = { readonly bounds: Bounds; checkUnused(): void; attach(core: Core, signing: GraphSigning): void }
 
 export class GraphSigned extends Signed {
+  readonly hasGraph = true
+
   constructor(identity: Identity, cryptography: Cryptography, device: string | undefined, private readonly graph: Graph) {
     super(identity, cryptography, new Follows(false), device)
   }

@@ -12,6 +12,8 @@ export interface SignedPart {
   readonly identity: `@${string}.ed25519`
   /** @internal The host's name, unless a journal has another device. */
   readonly host: string
+  /** @internal Whether a follow graph decides whom the store follows. */
+  readonly hasGraph?: true
   /** @internal Checks and completes the options. */
   adapt(options: CoreOptions, isMember: boolean): CoreOptions
   /** @internal */

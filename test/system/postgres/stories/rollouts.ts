@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { distinct } from '../../../../lib/host/store/handles/index.js'
 import type { RoomOptions } from '../../../../lib/rooms/index.js'
-import { signed } from '../../../../lib/signed/index.js'
+import { followGraph, signed } from '../../../../lib/signed/index.js'
 import { hour } from '../../../promises/world/time.js'
 import { person } from '../../../signed/hosts.js'
 import { add, elements, inRoom, type Fleet, type Story } from '../fleet.js'
@@ -51,6 +51,13 @@ export const rollouts = {
       follows.block(ann)
       await fleet.sleep(100)
     }
+  },
+
+  async 'refuses a follow graph, whose load would lack the follows and the strays'(fleet) {
+    await storeAnnsWrite(fleet)
+    const options = async () => ({ signed: await signed({ keys: person('pub').keys, follow: followGraph() }) })
+    await assert.rejects((await fleet.server({ options })).open('signed'), { code: 'ERR_OPTION', message: /follow graph/ })
+    assert.equal(await fleet.newcomer(await fleet.server(), 'signed'), 'x')
   },
 
   async 'keeps all values when a server without their kind, and with small quotas, compacts'(fleet) {
