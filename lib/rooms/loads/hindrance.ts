@@ -14,11 +14,13 @@ export function hindranceOf(session: Session, isWhole: boolean): GossipError | n
 }
 
 /** Says what keeps changes of this host from a peer that has caught up; null if nothing does. */
-export function whyNotWhole({ synced, peer, withholds, replica: { log } }: Session): string | null {
+export function whyNotWhole({ synced, peer, withholds, replica: { log, signing } }: Session): string | null {
   if (!synced || peer === null) return null
   if (withholds && peer.lag > 0) return "this host's authorize does not let the peer read all"
   for (const author of log.everyAuthor()) {
-    if (author.series.size > 0 && !peer.wants(author)) return `the peer does not follow, or may not read, ${shown(author.host)}`
+    if (author.series.size === 0 || peer.wants(author)) continue
+    if (signing?.wants(author.id) === false) return `${shown(author.host)} is a stray here, so follow it, or call prune()`
+    return `the peer does not follow, or may not read, ${shown(author.host)}`
   }
   return null
 }

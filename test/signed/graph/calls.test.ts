@@ -122,3 +122,34 @@ test('steers a room that nobody opens, also after a review and a restart', async
   }
   await Promise.all([...stores, pub].map((one) => one.close()))
 })
+
+test('keeps a room with a stray pending on a stream with whole, names the remedy, and finishes after it', async (t) => {
+  for (const remedy of ['follow', 'prune'] as const) {
+    const graph = followGraph()
+    const roomsOf = ({ keys }: Person, follow: FollowGraph | 'all') =>
+      createRooms({
+        host: 'any',
+        journal: scratchFolder(),
+        options: async () => ({ signed: await signed({ keys, follow }), net })
+      })
+    const [laptop, pub, bobs] = [await roomsOf(ann, graph), await roomsOf(carl, 'all'), await storeOf(bob, [])]
+    const room = await laptop.open('feed')
+    graph.follow(bob.id)
+    bobs.set('s').add('x')
+    link(bobs, room)
+    await until('the write', () => room.set('s').has('x'))
+    await bobs.close()
+    graph.unfollow(bob.id)
+
+    const [served, wanting] = [pub.createStream({ allow: true }), laptop.createStream({ want: true, whole: true })]
+    served.sink(wanting.source)
+    wanting.sink(served.source)
+    await until('the reason', () => laptop.pending()[0]?.error instanceof Error)
+    t.match(laptop.pending()[0]?.error?.message ?? '', /stray.*prune\(\)/)
+    if (remedy === 'follow') graph.follow(bob.id)
+    else graph.prune()
+    await until('the handover', () => laptop.pending().length === 0)
+    t.equal((await pub.open('feed')).set('s').has('x'), remedy === 'follow', remedy)
+    await Promise.all([laptop.close(), pub.close()])
+  }
+})
