@@ -61,8 +61,9 @@ function recipeOf(heading: string, more?: string): unknown {
   return createRequire(file)(file)
 }
 
-async function openPub(t: Test): Promise<Store> {
-  const store = createStore({ signed: await signed({ keys: await createKeys(), follow: 'all' }), net })
+async function openPub(t: Test, limits = {}): Promise<Store> {
+  const store = createStore({ signed: await signed({ keys: await createKeys(), follow: 'all' }), net, limits })
+  store.on('filling', () => {})
   t.teardown(() => store.close())
   return store
 }
@@ -104,19 +105,22 @@ test('only the sender and the recipient read a private message, and a copied one
   t.deepEqual(await Promise.all(forged.map((one) => bob.mail.read(bob.mail.rows.get(one)))), [null, null, null])
 })
 
-test('a page deletes what all devices of its account wrote, and nothing while offline', { skip: skipChromium }, async (t) => {
-  const pub = await openPub(t)
-  const [phone, bob] = [await openDevice(t, pub), await openDevice(t, pub)]
-  phone.graph.follow(bob.id)
-  bob.graph.follow(phone.id)
-  const soup = bob.posts.insert({ text: 'Soup?' })
-  const reply = phone.posts.insert({ text: 'Yes', parent: soup })
-  phone.posts.update(reply, { text: 'No' })
-  for (const { store } of [phone, bob]) store.register(`likes/${soup}`).write(true)
-  const likers = bob.me.by(bob.store.register(`likes/${soup}`))
-  await until('Bob has the reply and the like', () => bob.posts.get(reply)?.text === 'No' && likers.value.size === 2)
+test(
+  'a page deletes what all devices of its account wrote, also at a full pub, but not offline',
+  { skip: skipChromium },
+  async (t) => {
+    const pub = await openPub(t, { bytesMax: 100_000 })
+    const [phone, bob] = [await openDevice(t, pub), await openDevice(t, pub)]
+    phone.graph.follow(bob.id)
+    bob.graph.follow(phone.id)
+    const soup = bob.posts.insert({ text: 'Soup?' })
+    const reply = phone.posts.insert({ text: 'Yes', parent: soup })
+    phone.posts.update(reply, { text: 'No' })
+    for (const { store } of [phone, bob]) store.register(`likes/${soup}`).write(true)
+    const likers = bob.me.by(bob.store.register(`likes/${soup}`))
+    await until('Bob has the reply and the like', () => bob.posts.get(reply)?.text === 'No' && likers.value.size === 2)
 
-  const app = `
+    const app = `
     import { keepNode } from 'pull-gossip/browser'
     import { register, set } from 'pull-gossip/kinds'
     import { followGraph, signed } from 'pull-gossip/signed'
@@ -125,23 +129,28 @@ test('a page deletes what all devices of its account wrote, and nothing while of
     localStorage.secret = JSON.stringify(keys)
     globalThis.tab = keepNode('lunch', async () => ({ signed: await signed({ keys, follow }), net: 'lunch', kinds: [register, set] }))
     globalThis.leave = () => deleteAccount(tab, 'lunch', keys.id).then(() => 'deleted', (error) => error.message)`
-  const port = await served(t, {
-    '/': { type: 'text/html', text: '<!doctype html><script type="module" src="/app.js"></script>' },
-    '/app.js': { type: 'text/javascript', text: bundled('Delete an account', 'browser', app) }
-  }, (socket) => replicate(pub, socket, { onEnd: () => {} }))
-  const page = await tabOf(t, await profileOf(t))
-  await page.goto(`http://${host}:${port}/`)
-  await holds(page, 'globalThis.tab?.value')
-  t.match(String(await inPage(page, 'leave()')), /Go online first/)
+    const port = await served(t, {
+      '/': { type: 'text/html', text: '<!doctype html><script type="module" src="/app.js"></script>' },
+      '/app.js': { type: 'text/javascript', text: bundled('Delete an account', 'browser', app) }
+    }, (socket) => replicate(pub, socket, { onEnd: () => {} }))
+    const page = await tabOf(t, await profileOf(t))
+    await page.goto(`http://${host}:${port}/`)
+    await holds(page, 'globalThis.tab?.value')
+    t.match(String(await inPage(page, 'leave()')), /Go online first/)
 
-  await inPage(page, "void tab.value.connect('/gossip')")
-  await holds(page, 'tab.status.value.synced')
-  t.equal(await inPage(page, 'leave()'), 'deleted')
-  t.deepEqual(pub.names(`${phone.id}/`), [], 'the pub has the deletions by then')
-  t.deepEqual(await inPage(page, 'indexedDB.databases().then((all) => [all, localStorage.length])'), [[], 0])
-  await until('the others have them', () => [bob, phone].every(({ store }) => store.names(`${phone.id}/`).length === 0))
-  t.deepEqual([bob.posts.value.map(({ text }) => text), [...likers.value.keys()]], [['Soup?'], [bob.id]])
-})
+    await inPage(page, "void tab.value.connect('/gossip')")
+    await holds(page, 'tab.status.value.synced')
+    await inPage(page, `for (let i = 0; i < 10; i++) tab.value.store.register('${phone.id}/' + i).write('x'.repeat(12_000))`)
+    await holds(page, "tab.status.value.error?.code === 'ERR_FULL' && !tab.status.value.synced")
+    t.match(String(await inPage(page, 'leave()')), /Try again/, 'a device that was not in sync keeps its keys')
+    await holds(page, 'tab.status.value.synced')
+    t.equal(await inPage(page, 'leave()'), 'deleted')
+    t.deepEqual(pub.names(`${phone.id}/`), [], 'the pub has the deletions by then')
+    t.deepEqual(await inPage(page, 'indexedDB.databases().then((all) => [all, localStorage.length])'), [[], 0])
+    await until('the others have them', () => [bob, phone].every(({ store }) => store.names(`${phone.id}/`).length === 0))
+    t.deepEqual([bob.posts.value.map(({ text }) => text), [...likers.value.keys()]], [['Soup?'], [bob.id]])
+  }
+)
 
 test('a copy brings the posts back under a new identity, after a stolen key has deleted them everywhere', async (t) => {
   const { copyOf, publishCopy } = recipeOf('A lost device') as CopyRecipe
@@ -185,4 +194,15 @@ test('a copy brings the posts back under a new identity, after a stolen key has 
   t.equal(textsOf(bob.posts.where('parent', tea).value), 'Green', "her reply stays under Bob's post")
   t.equal(bob.store.register(`${anew.id}/name`).value, 'Ann')
   t.deepEqual([bob.id, spammer.id, ann.id].map((id) => anew.graph.value.get(id)), [1, -1, -1])
+})
+
+test('a copy is published although it follows the new identity, and somebody whom that blocks', async (t) => {
+  const { copyOf, publishCopy } = recipeOf('A lost device') as CopyRecipe
+  const pub = await openPub(t)
+  const [ann, anew, spammer] = [await openDevice(t, pub), await openDevice(t, pub), await createKeys()]
+  for (const { id } of [anew, spammer]) ann.graph.follow(id)
+  ann.posts.insert({ text: 'Soup?' })
+  anew.graph.block(spammer.id)
+  publishCopy(anew.store, anew.graph, anew.id, copyOf(ann.store, ann.graph, ann.id))
+  t.deepEqual([anew.posts.value.map(({ text }) => text), anew.graph.value.get(spammer.id)], [['Soup?'], -1])
 })
