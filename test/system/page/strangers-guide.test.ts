@@ -86,7 +86,11 @@ test('shows friends of friends, threads, likes and hashtags, and blocks, also of
   await answer(bob, 'Follow somebody', await identityOf(ann))
   await shows(ann, 'Lunch? ♥ 0', '<b>Soup</b> #Café ♥ 0')
 
-  await ann.getByRole('button', { name: '♥' }).last().click()
+  await ann.getByRole('button', { name: '♥' }).last().hover()
+  await ann.mouse.down()
+  // The page wants to draw during the click.
+  await ann.evaluate('onhashchange(), new Promise(requestAnimationFrame)')
+  await ann.mouse.up()
   await answer(ann, 'Reply', 'Yes')
   const soup = ['<b>Soup</b> #Café ♥ 1', '>Yes ♥ 0']
   await shows(bob, 'Lunch? ♥ 0', ...soup)
@@ -110,6 +114,8 @@ test('shows friends of friends, threads, likes and hashtags, and blocks, also of
 
   await ann.locator('#people li', { hasText: await identityOf(eve) }).getByRole('button', { name: 'block' }).click()
   await shows(ann, ...own)
+  await post(ann, 'Bye') // It waits for the disk, so the reload cannot lose the block.
+  own.unshift('Bye ♥ 0')
   startPub()
   await bob.reload()
   await ann.reload()
