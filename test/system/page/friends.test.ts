@@ -119,9 +119,9 @@ test('shows friends of friends, keeps its key, and refuses the posts that the pu
   for (let i = 0; i < 501; i += 1) store.set(`${id}/friends`).add((await createKeys()).id)
   await addFriend(ann, ` ${id} `)
   await shows(ann, `(@.{8} more ♥ 0;){48}${own}`, '[^;]*')
+  await says(ann, 'reachMax')
   await press(ann, 'Show older')
   await shows(ann, '.*', carol)
-  await says(ann, 'reachMax')
   await press(ann, 'Free space')
   await holds(ann, `document.querySelector('#strays').hidden && document.querySelector('#warning').hidden`)
 })
@@ -152,10 +152,13 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   await addFriend(ann, zoesIdentity)
   await post(ann, 'Call 555 0100 #oldtag')
   await post(ann, 'A mistake')
+  // A post that arrives during a click would move the button.
+  await shows(zoe, 'Ann A mistake ♥ 0', 'Ann Call [^;]*')
   await answer(zoe, 'Call 555', 'Reply', 'I will come')
   await pressAt(zoe, 'I will come', '♥')
   await pressAt(ann, 'I will come', '♥')
   await pressAt(zoe, 'Call 555', '♥')
+  await shows(zoe, '.*', '>Zoe I will come ♥ 2') // Ann's like is sent, and so stored.
   await ann.reload()
   await answer(ann, 'Call 555', 'Edit', 'Soup at noon? #Lunch')
   const thread = ['Ann Soup at noon. #Lunch ♥ 1', '>Zoe I will come ♥ 2']
@@ -177,6 +180,7 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   t.match(sent, /Soup at noon/, 'the pub sends the edit')
   t.doesNotMatch(sent, /555 0100|oldtag|A mistake/, 'the pub sends no old text')
 
+  await says(ann, 'Up to date')
   await ann.evaluate('navigator.serviceWorker.ready')
   await zoe.goto('about:blank')
   expectOutage(ann)
@@ -206,8 +210,8 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   t.deepEqual(await ann.evaluate('indexedDB.databases().then((all) => all.map(({ name }) => name))'), ['keys'])
   await zoe.goto(`${origin}/#by=${encodeURIComponent(zoesIdentity)}`)
   await shows(zoe, 'Zoe I will come ♥ 1')
-  await ann.getByRole('link', { name: 'Start a new one' }).click()
-  await holds(ann, `document.body?.dataset.state === 'open'`)
+  await Promise.all([ann.waitForEvent('load'), ann.getByRole('link', { name: 'Start a new one' }).click()])
+  await holds(ann, `document.body.dataset.state === 'open'`)
   t.notEqual(await identityOf(ann), identity)
 })
 

@@ -151,7 +151,7 @@ test('opens all of a journal of 0.7.0 when its tab was closed during the convers
   await tab.close()
   const next = await club.tab('/blank', 'true')
   const left = await next.evaluate(`import('/kept.js').then(() => new Promise((resolve) => {
-    tab.status.subscribe(() => resolve(tab.status.value.converting?.total))
+    tab.status.subscribe(() => tab.status.value.converting && resolve(tab.status.value.converting.total))
   }))`) as number
   t.ok(left > 0 && left < cut.total, `${left} of ${cut.total} entries were left`)
   const [posts, authors] = await club.deliver(next)
