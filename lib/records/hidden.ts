@@ -1,130 +1,132 @@
 /**
- * Carries over what a schema hides inside a field, such as a newer app's keys, when the field is written.
+ * Carries over what a schema hides inside fields, such as a newer app's keys, when an update writes them.
  */
-import { isPlainObject } from '../base/plain.js'
-import { isEqual, ownField } from './schema.js'
+import { isObject } from '../base/json.js'
+import { idOf, originsOf, sortedText, sourcesOf } from './pairs.js'
+import { isEqual, isPlainObject, ownField } from './schema.js'
 
-/** One place inside a field, in each version of the row. */
-export type Versions = {
-  /** The new value, as the schema returns it. */
-  value: unknown
-  /** The new value, as the caller passed it. */
-  given: unknown
-  /** The old value, as the schema returns it. */
-  before: unknown
-  /** The old value, as the caller got it. The caller may have modified it. */
-  held: unknown
-  stored: unknown
+/** One place inside a field, before the update. */
+type Old = {
+  /** As the schema returns it. */
+  before?: unknown
+  /** As the caller got it. The caller may have modified it. */
+  held?: unknown
+  stored?: unknown
 }
 
-/** Says by what an element is recognised; undefined if it is not. */
-type KeyOf = (index: number) => unknown
+/** `value` is the new value as the schema returns it, and `given` as the caller passed it. */
+export type Versions = Old & { value: unknown; given: unknown }
 
-/**
- * Returns the new value with the stored keys and elements that the schema has stripped.
- *
- * With `keepsForms`, unchanged parts stay as they are stored. So an option of a newer app survives,
- * although this schema shows a fallback for it.
- */
-export function withHidden(versions: Versions, keepsForms: boolean): unknown {
-  const { value, before, stored } = versions
-  if (stored === undefined || isEqual(stored, before)) return value
-  if (keepsForms && isEqual(value, before)) return stored
-  if (Array.isArray(value) && Array.isArray(before) && Array.isArray(stored)) {
-    return withHiddenElements({ ...versions, value, before, stored }, keepsForms)
-  }
-  if (!isPlainObject(value) || !isPlainObject(before) || !isPlainObject(stored)) return value
-  if (!isEqual(idOf(value), idOf(before))) return value
-  const hidden = Object.entries(stored).filter(([key]) => !Object.hasOwn(before, key))
-  const shown = Object.keys(value).map((key) => [key, withHidden(inside(versions, key, key, key), keepsForms)])
-  return Object.fromEntries([...hidden, ...shown])
-}
+/** What the schema hides in the fields of one update. */
+export class Hidden {
+  /** The old elements that the update has exactly once, in any array, by their signs. */
+  readonly #kept = new Map<unknown, Old>()
+  /** An unrecognised element with hidden parts has gone, and another has come. Both may be one element. */
+  #hasLeft = false
+  #hasCome = false
+  #hasDropped = false
 
-type Arrays = Versions & Record<'value' | 'before' | 'stored', unknown[]>
-
-function withHiddenElements(arrays: Arrays, keepsForms: boolean): unknown[] {
-  const { value, before, stored } = arrays
-  const origins = originsOf(arrays)
-  // The schema may have sorted or filtered the elements.
-  const sources = new Pairs(before.length, stored.length)
-  sources.addBy((i) => idOf(before[i]), (i) => idOf(stored[i]))
-  if (before.length === stored.length) sources.addBy((i) => i, (i) => i)
-  const elements = value.map((element, to) => {
-    const from = origins.get(to)
-    const source = from === undefined ? undefined : sources.get(from)
-    return from === undefined || source === undefined ? element : withHidden(inside(arrays, to, from, source), keepsForms)
-  })
-  if (!keepsForms || !before.every((element) => idOf(element) !== undefined)) return elements
-  for (const i of sources.unpaired) elements.splice(i, 0, stored[i])
-  return elements
-}
-
-/** Finds the old index of each new element. The surest signs come first. */
-function originsOf({ value, given, before, held }: Arrays): Pairs {
-  const pairs = new Pairs(value.length, before.length)
-  const [texts, oldTexts] = [value.map(sortedText), before.map(sortedText)]
-  const isSameLength = value.length === before.length
-  pairs.addBy((i) => idOf(value[i]), (i) => idOf(before[i]))
-  // The same object tells equal elements apart, unless the caller has reordered its array in place.
-  if (isEqual(held, before)) pairs.addBy((i) => ownField(given, i), (i) => ownField(held, i))
-  if (isSameLength) pairs.addBy((i) => `${i} ${texts[i]}`, (i) => `${i} ${oldTexts[i]}`)
-  pairs.addBy((i) => texts[i], (i) => oldTexts[i])
-  if (isSameLength) pairs.addBy((i) => i, (i) => i)
-  return pairs
-}
-
-/** Pairs the indexes of a left array with those of a right one, each at most once. */
-class Pairs {
-  /** The right indexes without a partner, in rising order. */
-  readonly unpaired: Set<number>
-  readonly #partners: (number | undefined)[]
-
-  constructor(leftLength: number, rightLength: number) {
-    this.#partners = Array.from({ length: leftLength })
-    this.unpaired = new Set(Array.from({ length: rightLength }, (_, i) => i))
+  constructor(fields: readonly Versions[]) {
+    const olds = soleBySign(fields.flatMap(elementsIn))
+    const news = soleBySign(fields.flatMap(({ value }) => elementsIn({ before: value })))
+    for (const [sign, old] of olds) if (news.has(sign)) this.#kept.set(sign, old)
   }
 
-  get(left: number): number | undefined {
-    return this.#partners[left]
+  /** Whether `restore` may have lost a hidden part that the caller did not remove. */
+  get isLossy(): boolean {
+    return this.#hasDropped || (this.#hasLeft && this.#hasCome)
   }
 
-  /** Pairs the remaining indexes whose keys are the same, in their order. */
-  addBy(leftKey: KeyOf, rightKey: KeyOf): void {
-    const waiting = new Map<unknown, number[]>()
-    for (const right of [...this.unpaired].reverse()) {
-      const key = rightKey(right)
-      const indexes = waiting.get(key) ?? []
-      indexes.push(right)
-      if (key !== undefined) waiting.set(key, indexes)
-    }
-    for (const [left, partner] of this.#partners.entries()) {
-      const right = partner === undefined ? waiting.get(leftKey(left))?.pop() : undefined
-      if (right === undefined) continue
-      this.#partners[left] = right
-      this.unpaired.delete(right)
-    }
+  /**
+   * Returns the new value with the stored keys and elements that the schema has stripped.
+   *
+   * With `keepsForms`, unchanged parts stay as they are stored. So an option of a newer app survives,
+   * although this schema shows a fallback for it.
+   */
+  restore(versions: Versions, keepsForms: boolean): unknown {
+    const { value, given, before, stored } = versions
+    if (keepsForms && stored !== undefined && isEqual(value, before)) return stored
+    if (Array.isArray(value)) return this.#restoreElements(versions, value, keepsForms)
+    if (!isPlainObject(value)) return value
+    const isSame = isPlainObject(before) && isPlainObject(stored) && !haveOtherIds(value, before)
+    const hidden = isSame ? Object.entries(stored).filter(([key]) => !Object.hasOwn(before, key)) : []
+    const shown = Object.entries(value).map(([key, one]) => {
+      const old = isSame ? inside(versions, key, key) : {}
+      return [key, this.restore({ ...old, value: one, given: ownField(given, key) }, keepsForms)]
+    })
+    return Object.fromEntries([...hidden, ...shown])
+  }
+
+  #restoreElements(versions: Versions, value: unknown[], keepsForms: boolean): unknown[] {
+    const { given, held } = versions
+    const [before, stored] = [arrayOf(versions.before), arrayOf(versions.stored)]
+    const sources = sourcesOf(before, stored)
+    const origins = originsOf(value, before, given, held)
+    const olds = before.map((one, i) => this.#keptOf(one) === undefined ? inside(versions, i, sources.get(i)) : undefined)
+    const elements = value.map((element, i) => {
+      const old = this.#keptOf(element) ?? olds[origins.get(i) ?? -1]
+      if (isObject(element) && (old === undefined || origins.guessed.has(i))) this.#hasCome = true
+      return this.restore({ ...old, value: element, given: ownField(given, i) }, keepsForms)
+    })
+    if ([...origins.unpaired, ...origins.guessed].some((i) => isAtRisk(olds[i]))) this.#hasLeft = true
+    // A stored element without a shown one is hidden, unless it may be the source of a shown one.
+    const unshown = keepsForms && before.every((_, i) => sources.get(i) !== undefined) ? [...sources.unpaired] : []
+    for (const i of unshown) elements.splice(i, 0, stored[i])
+    if (unshown.length < sources.unpaired.size || sources.guessed.size > 0) this.#hasDropped = true
+    return elements
+  }
+
+  #keptOf(element: unknown): Old | undefined {
+    return isObject(element) ? this.#kept.get(signOf(element)) : undefined
   }
 }
 
-type Key = string | number
+/** The elements of all arrays in a value that are objects, at any depth. */
+function elementsIn(old: Old): Old[] {
+  const { before, stored } = old
+  if (isPlainObject(before)) return Object.keys(before).flatMap((key) => elementsIn(inside(old, key, key)))
+  if (!Array.isArray(before)) return []
+  const sources = sourcesOf(before, arrayOf(stored))
+  const elements = before.map((_, i) => inside(old, i, sources.get(i))).filter((one) => isObject(one.before))
+  return [...elements, ...elements.flatMap(elementsIn)]
+}
 
-function inside({ value, given, before, held, stored }: Versions, newKey: Key, oldKey: Key, storedKey: Key): Versions {
-  return {
-    value: ownField(value, newKey),
-    given: ownField(given, newKey),
-    before: ownField(before, oldKey),
-    held: ownField(held, oldKey),
-    stored: ownField(stored, storedKey)
+/** Leaves out the elements that share a sign. */
+function soleBySign(elements: readonly Old[]): Map<unknown, Old> {
+  const sole = new Map<unknown, Old>()
+  const seen = new Set<unknown>()
+  for (const element of elements) {
+    const sign = signOf(element.before)
+    if (seen.has(sign)) sole.delete(sign)
+    else sole.set(sign, element)
+    seen.add(sign)
   }
+  return sole
 }
 
-function idOf(value: unknown): unknown {
-  return ownField(value, 'id') ?? undefined
+function signOf(element: unknown): string {
+  return sortedText(idOf(element) ?? element)
 }
 
-/** Equal values have the same text, whatever the order of their keys. */
-function sortedText(value: unknown): string {
-  return JSON.stringify(value, (_, one: unknown) => {
-    return isPlainObject(one) ? Object.fromEntries(Object.keys(one).sort().map((key) => [key, one[key]])) : one
-  })
+function inside({ before, held, stored }: Old, key: string | number, storedKey: string | number = -1): Old {
+  return { before: ownField(before, key), held: ownField(held, key), stored: ownField(stored, storedKey) }
+}
+
+/** Whether an element has hidden parts, and no ID by which an edit of it would be known. */
+function isAtRisk({ before, stored }: Old = {}): boolean {
+  return isObject(stored) && idOf(before) === undefined && exceeds(stored, before)
+}
+
+/** Whether a stored value has anything that is not shown. A default is shown, but not stored. */
+function exceeds(stored: unknown, shown: unknown): boolean {
+  if (!isObject(stored) || !isObject(shown)) return stored !== shown
+  return Object.entries(stored).some(([key, one]) => exceeds(one, ownField(shown, key)))
+}
+
+function haveOtherIds(a: unknown, b: unknown): boolean {
+  return idOf(a) !== undefined && idOf(b) !== undefined && !isEqual(idOf(a), idOf(b))
+}
+
+function arrayOf(value: unknown): unknown[] {
+  return Array.isArray(value) ? value : []
 }

@@ -168,3 +168,67 @@ for (const [library, { older, newer }] of Object.entries(apps)) {
     })
   })
 }
+
+/** A task without an ID. Only a newer app knows `note`, which here names the task for good. */
+type Task = { text: string; done: boolean; note?: string }
+type Board = Record<'todo' | 'later', Task[]>
+
+const columns = ['todo', 'later'] as const
+const zodTasks = z.array(z.object({ text: z.string(), done: z.boolean() }))
+const valibotTasks = v.array(v.object({ text: v.string(), done: v.boolean() }))
+const boards: Record<string, Schema> = {
+  zod: z.object({ todo: zodTasks, later: zodTasks }),
+  valibot: v.object({ todo: valibotTasks, later: valibotTasks })
+}
+
+/** Makes one change of a board, in place. */
+function changeBoard(chance: Chance, board: Board, text: string): string {
+  const tasks = board[pick(chance, columns)]
+  const put = (into: Task[], some: Task[]): unknown => into.splice(chance.whole(0, into.length), 0, ...some)
+  const take = (): Task[] => tasks.splice(chance.whole(0, Math.max(0, tasks.length - 1)), 1)
+  const changes = {
+    tick: () => tasks.filter(() => chance.odds(0.5)).forEach((task) => task.done = !task.done),
+    rename: () => Object.assign(tasks[0] ?? {}, { text }),
+    add: () => put(tasks, [{ text, done: false }]),
+    remove: take,
+    move: () => put(tasks, take()),
+    reverse: () => tasks.reverse(),
+    transfer: () => put(board[pick(chance, columns)], take())
+  }
+  const [name, change] = pick(chance, Object.entries(changes))
+  change()
+  return name
+}
+
+/** Whether another task with a new text has taken the place of one that has gone. That equals a rename. */
+function looksRenamed(before: Task[], after: Task[]): boolean {
+  const lacks = (tasks: Task[], task: Task | undefined): boolean => tasks.every(({ text }) => text !== task?.text)
+  const isReplaced = (task: Task, i: number): boolean =>
+    task.note !== after[i]?.note && lacks(after, task) && lacks(before, after[i])
+  return before.length === after.length && before.some(isReplaced)
+}
+
+for (const [library, schema] of Object.entries(boards)) {
+  test(`keeps the hidden keys of elements without IDs, or warns, when one update edits and moves them in ${library}`, async (t) => {
+    const warnings = t.capture(process as never, 'emitWarning')
+    play(t, (chance) => {
+      for (let round = 0; round < 20; round += 1) {
+        const store = storeAt(new Clock(), 'ann')
+        const [whole, older] = [records<Board>(store, 'board/'), records(store, 'board/', schema as StandardSchema<Board>)]
+        const tasksOf = (texts: string): Task[] => [...texts].map((text) => ({ text, done: chance.odds(0.3), note: text }))
+        const before = { todo: tasksOf('abcd'), later: tasksOf('xy') }
+        const id = whole.insert(before)
+        const meant = structuredClone(before)
+        const made = Array.from({ length: chance.whole(1, 4) }, (_, i) => changeBoard(chance, meant, `text ${i}`))
+        const [todo = [], later = []] = columns.map((column) => meant[column].map(({ text, done }) => ({ text, done })))
+        older.update(id, { todo, later })
+        deepStrictEqual(older.get(id), { id, todo, later })
+        const hasWarned = warnings().length > 0
+        if (columns.some((column) => looksRenamed(before[column], meant[column]))) continue
+        const has = (...names: string[]): boolean => names.every((name) => made.includes(name))
+        const mayWarn = (has('rename') && new Set(made).size > 1) || has('remove', 'add') || has('tick', 'transfer')
+        if (!hasWarned || !mayWarn) deepStrictEqual([whole.get(id), hasWarned], [{ id, ...meant }, false])
+      }
+    })
+  })
+}

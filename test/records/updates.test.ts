@@ -117,6 +117,46 @@ test('keeps hidden keys with their elements when an array without IDs is edited'
   }
 })
 
+test('keeps hidden keys and elements without IDs when the schema sorts and filters an array', async (t) => {
+  const Step = z.object({ text, done: z.boolean() })
+  const known = (all: unknown[]) => all.flatMap((one) => Step.safeParse(one).data ?? [])
+  const schema = z.object({ steps: z.array(z.unknown()).transform((all) => known(all).sort((a, b) => a.text < b.text ? -1 : 1)) })
+  const [c, heading, b] = [{ text: 'c', done: false, note: 'C' }, { heading: 'H' }, { text: 'b', done: false, note: 'B' }]
+  const { raw, list, id } = start({ steps: [c, heading, b] }, schema)
+  const added = { text: 'a', done: false }
+  list.update(id, { steps: [...list.get(id)?.steps ?? [], added] })
+  t.deepEqual(raw.get(id)?.['steps'], [added, heading, b, c])
+})
+
+test('keeps hidden keys when an element moves to another array, or gets an ID', async (t) => {
+  const Card = z.object({ id: text.optional(), text })
+  const schema = z.object({ columns: z.array(z.object({ cards: z.array(Card) })) })
+  const { raw, list, id } = start({ columns: [{ cards: [{ text: 'a', note: 'A' }] }] }, schema)
+  list.update(id, { columns: [{ cards: [{ id: '1', text: 'a' }] }] })
+  list.update(id, { columns: [{ cards: [] }, { cards: [{ id: '1', text: 'b' }] }] })
+  t.deepEqual(raw.get(id)?.['columns'], [{ cards: [] }, { cards: [{ id: '1', text: 'b', note: 'A' }] }])
+})
+
+test('writes the update, and warns only of hidden keys, when a log drops its oldest entry for a new one', async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  const schema = z.object({ log: z.array(z.object({ text, by: text, isRead: z.boolean().default(false) })) })
+  for (const [hidden, count] of [[{}, 0], [{ likes: 1 }, 1]] as const) {
+    const { raw, list, id } = start({ log: [{ text: 'a', by: 'Ann', ...hidden }, { text: 'b', by: 'Bob', ...hidden }] }, schema)
+    const entry = { text: 'c', by: 'Ann', isRead: false }
+    list.update(id, { log: [...list.get(id)?.log.slice(1) ?? [], entry] })
+    t.deepEqual(raw.get(id)?.['log'], [{ text: 'b', by: 'Bob', ...hidden }, entry])
+    t.equal(warnings().filter(({ args }) => /"log".*an id/.test(String(args[0]))).length, count)
+  }
+})
+
+test('shows the given value, and warns, when the schema would show a hidden key after the update', async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  const branches = [z.object({ type: z.literal('text') }), z.object({ type: z.literal('link'), url: text.optional() })] as const
+  const { list, id } = start({ block: { type: 'text', url: 'hidden' } }, z.object({ block: z.union(branches) }))
+  list.update(id, { block: { type: 'link' } })
+  t.deepEqual([list.get(id)?.block, warnings().length], [{ type: 'link' }, 1])
+})
+
 test("leaves out a newer app's rows when the schema is strict", async (t) => {
   const { list, id } = start({ title: 'Rope', done: true }, z.strictObject({ title: text }))
   t.deepEqual([list.value, list.invalid().map((row) => row.id)], [[], [id]])

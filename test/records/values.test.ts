@@ -83,6 +83,15 @@ test('warns once when an import has different rows with one key, also in differe
   }
 })
 
+test('warns again when a later import drops rows, also because the row of its blank key was deleted', async (t) => {
+  const { clock, list, warnings } = start(t)
+  const [id = ''] = ['Ann', 'Bob'].map((title) => list.insert({ title }, { key: '' }))
+  list.delete(id)
+  clock.run(60_000)
+  for (const title of ['Cy', 'Di']) list.insert({ title }, { key: '' })
+  t.deepEqual(warnings().map((text) => /a (\w+) row has its key/.exec(text)?.[1]), ['different', 'deleted'])
+})
+
 test('does not warn when a default row is edited, has a random default, or is from an earlier release', async (t) => {
   const { clock, store, warnings } = start(t)
   store.register(`row/${keyedId('todo', 0)}`).write({ title: 'Todo' })

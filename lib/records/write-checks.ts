@@ -1,7 +1,7 @@
 /**
- * Reports inserts that lose a row, or store a field that no update can write.
+ * Reports writes that may lose a row or hidden keys, or that store a field which no update can write.
  *
- * Working programs make such inserts too, so they get a warning, once for each list.
+ * Working programs make such writes too, so they get a warning, and no error.
  */
 import { BoundedMap } from '../base/bounded-map.js'
 import { shown } from '../base/errors.js'
@@ -14,14 +14,17 @@ import { isEqual, ownField } from './schema.js'
 /** A call of `insert`: the list, the row's register, what the caller passed, and the schema's output. */
 export type Insert = { prefix: string; name: string; key: string | undefined; given: unknown; fields: object }
 
-/** A host remembers so many of its warnings, and does not repeat those. */
+/** A list repeats a warning after this time, so that each import of a server that runs for long gets one. */
+const quietMs = 60_000
+
+/** A host remembers so many of its warnings. */
 const warnedMax = 1_000
 
 /** A host has one. A list's own would forget whenever the garbage collector takes the list. */
-export class InsertChecks {
+export class WriteChecks {
   /** The stamp of the first keyed row that this host stored. Older rows are from an earlier run. */
   #firstStamp = Infinity
-  readonly #warned = new BoundedMap<string, true>(warnedMax)
+  readonly #warned = new BoundedMap<string, number>(warnedMax)
 
   constructor(private readonly port: Port) {}
 
@@ -30,25 +33,32 @@ export class InsertChecks {
     const { port } = this
     const { prefix, name, key } = insert
     const text = port.textOf(name)
-    if (text === null) return
     const isOfThisRun = port.stampOf(name) >= this.#firstStamp && port.writersOf(name).includes(port.host)
     const isBlank = key?.trim() === ''
-    if (!(isOfThisRun || isBlank) || !differs(insert, JSON.parse(text))) return
-    const remedy = 'Give each row a key of its own, or call update. Further such rows are not reported'
-    this.#warnOnce('key', prefix, `was not inserted, because a different row has its key ${shown(key)}. ${remedy}`)
+    const isDropped = text === null ? isBlank : (isOfThisRun || isBlank) && differs(insert, JSON.parse(text))
+    if (!isDropped) return
+    const problem = `was not inserted, because a ${text === null ? 'deleted' : 'different'} row has its key ${shown(key)}`
+    this.#warn('key', prefix, `${problem}. Give each row a key of its own, or call update`)
   }
 
   /** Call it for a row that was just stored. */
   stored({ prefix, name, key, fields }: Insert): void {
     if (key !== undefined) this.#firstStamp = Math.min(this.#firstStamp, this.port.stampOf(name))
     const problem = longFieldProblem(this.port, name, Object.keys(fields))
-    if (problem !== undefined) this.#warnOnce('field', prefix, `was inserted, but ${problem}`)
+    if (problem !== undefined) this.#warn('field', prefix, `was inserted, but ${problem}`)
   }
 
-  #warnOnce(topic: 'key' | 'field', prefix: string, problem: string): void {
-    if (this.#warned.has(topic + prefix)) return
-    this.#warned.set(topic + prefix, true)
-    warn(`a row of ${shown(prefix)} ${problem}.`)
+  /** Call it for an update whose fields may lack parts that the schema hides. */
+  lostHidden(prefix: string, fields: readonly string[]): void {
+    const problem = `was updated, but keys that its schema hides in ${shown(fields.join())} may be lost`
+    this.#warn('hidden', prefix, `${problem}. Give array elements an id, or let the schema pass unknown keys`)
+  }
+
+  #warn(topic: 'key' | 'field' | 'hidden', prefix: string, problem: string): void {
+    const now = this.port.time.now()
+    if (now < (this.#warned.get(topic + prefix) ?? -Infinity) + quietMs) return
+    this.#warned.set(topic + prefix, now)
+    warn(`a row of ${shown(prefix)} ${problem}. Further such rows are not reported for a minute.`)
   }
 }
 

@@ -1,0 +1,115 @@
+/**
+ * Recognises the elements of an array in another version of it. The surest signs come first.
+ */
+import { isObject } from '../base/json.js'
+import { isEqual, isPlainObject, ownField } from './schema.js'
+
+/** Says by what an element is recognised; undefined if it is not. */
+type SignOf = (index: number) => unknown
+
+/**
+ * Finds the old index of each new element.
+ *
+ * `given` and `held` are the two arrays as the caller has them. The same object tells equal elements apart.
+ */
+export function originsOf(value: unknown[], before: unknown[], given: unknown, held: unknown): Pairs {
+  const pairs = new Pairs(value, before)
+  // The schema may have sorted the given elements, and the caller may have reordered the held ones in place.
+  const objectAt = (objects: unknown, shown: unknown[], i: number): unknown => {
+    return isEqual(ownField(objects, i), shown[i]) ? ownField(objects, i) : undefined
+  }
+  pairs.addBy((i) => objectAt(given, value, i), (i) => objectAt(held, before, i))
+  return pairs.complete((element) => sortedText(element))
+}
+
+/** Finds the stored index of each shown element. The schema may have sorted or filtered the elements. */
+export function sourcesOf(shown: unknown[], stored: unknown[]): Pairs {
+  const shownKeys = new Set(keysIn(shown))
+  return new Pairs(shown, stored).complete((element) => sortedText(element, shownKeys))
+}
+
+export function idOf(value: unknown): unknown {
+  return ownField(value, 'id') ?? undefined
+}
+
+/** Equal values have the same text, whatever the order of their keys. With `only`, other keys do not count. */
+export function sortedText(value: unknown, only?: ReadonlySet<string>): string {
+  return JSON.stringify(value, (_, one: unknown) => {
+    if (!isPlainObject(one)) return one
+    const keys = Object.keys(one).filter((key) => only?.has(key) ?? true)
+    return Object.fromEntries(keys.sort().map((key) => [key, one[key]]))
+  })
+}
+
+/** Pairs the indexes of a left array with those of a right one, each at most once. */
+export class Pairs {
+  /** The right indexes without a partner, in rising order. */
+  readonly unpaired: Set<number>
+  /** The indexes that only their place has paired, although other elements have moved. */
+  readonly guessed = new Set<number>()
+  readonly #partners: (number | undefined)[]
+
+  constructor(private readonly left: unknown[], private readonly right: unknown[]) {
+    this.#partners = Array.from({ length: left.length })
+    this.unpaired = new Set(right.keys())
+    this.addBy((i) => idOf(left[i]), (i) => idOf(right[i]))
+  }
+
+  get(left: number): number | undefined {
+    return this.#partners[left]
+  }
+
+  /** Pairs the remaining indexes whose signs are the same, in their order. */
+  addBy(leftSign: SignOf, rightSign: SignOf): void {
+    const waiting = new Map<unknown, number[]>()
+    for (const right of [...this.unpaired].reverse()) {
+      const sign = rightSign(right)
+      const indexes = waiting.get(sign) ?? []
+      indexes.push(right)
+      if (sign !== undefined) waiting.set(sign, indexes)
+    }
+    for (const [left, partner] of this.#partners.entries()) {
+      const right = partner === undefined ? waiting.get(leftSign(left))?.pop() : undefined
+      if (right === undefined) continue
+      this.#partners[left] = right
+      this.unpaired.delete(right)
+    }
+  }
+
+  /** Pairs the rest: by equal texts, then by a natural key, and then by their place if the length is the same. */
+  complete(textOf: (element: unknown) => string): this {
+    const { left, right } = this
+    const isSameLength = left.length === right.length
+    if (isSameLength) this.addBy((i) => `${i} ${textOf(left[i])}`, (i) => `${i} ${textOf(right[i])}`)
+    this.addBy((i) => textOf(left[i]), (i) => textOf(right[i]))
+    const fields = this.unpaired.size === 0 ? [] : naturalKeyOf(left, right)
+    const keyOf = (element: unknown): string => sortedText(fields.map((field) => ownField(element, field)))
+    if (fields.length > 0) this.addBy((i) => keyOf(left[i]), (i) => keyOf(right[i]))
+    if (!isSameLength) return this
+    const hasMoves = this.#partners.some((partner, i) => partner !== undefined && partner !== i)
+    for (const i of hasMoves ? this.unpaired : []) if (this.get(i) === undefined) this.guessed.add(i)
+    this.addBy((i) => i, (i) => i)
+    return this
+  }
+}
+
+/**
+ * The fields that tell all elements of each array apart, such as the text of a checklist's steps. Numbers
+ * count only if no text does, because they often hold a place or an amount.
+ */
+function naturalKeyOf(left: unknown[], right: unknown[]): string[] {
+  const [first] = left
+  const fields = isObject(first) ? Object.keys(first) : []
+  const ofType = (type: string): string[] => fields.filter((field) => [left, right].every((all) => isUnique(all, field, type)))
+  const texts = ofType('string')
+  return texts.length > 0 ? texts : ofType('number')
+}
+
+function isUnique(elements: unknown[], field: string, type: string): boolean {
+  const values = elements.map((element) => ownField(element, field))
+  return values.every((value) => typeof value === type) && new Set(values).size === values.length
+}
+
+function keysIn(value: unknown): string[] {
+  return isObject(value) ? Object.entries(value).flatMap(([key, one]) => [key, ...keysIn(one)]) : []
+}
