@@ -265,6 +265,8 @@ const deeds = {
     const store = await filledStore(size, isTimeline, todoOf)
     heapBytes()
     const besideMs = await cpuMsOf(() => records(store, 'other/').value)
+    // Otherwise the first of the two would also pay for compiling the code that both run.
+    await measureTicks(records<Todo>(store, 'warm/'), true)
     const tickMs = await measureTicks(records<Todo>(store, 'heard/'), true)
     return { besideMs, tickMs, quietTickMs: await measureTicks(records<Todo>(store, 'quiet/'), false) }
   }

@@ -89,7 +89,7 @@ export class StoredRow implements Sorting {
 
   /** The registers of the row's edits. */
   editNames(): string[] {
-    return this.#edited === null ? [] : Array.from(this.#edited, (field) => fieldName(this.name, field))
+    return [...this.#edited ?? []].map((field) => fieldName(this.name, field))
   }
 
   /** Whether this host must delete or extend one of the row's registers. */

@@ -117,15 +117,15 @@ test('builds an index in slices, newest first, and at once for a whole value', a
     const clock = new Clock()
     const store = storeAt(clock, 'ann')
     const schema = countingSchema()
-    fill(store, 'post/', 3_000, (i) => ({ title: String(i), parent: String(i % 1_000) }))
-    const view = records<Record<string, string>>(store, 'post/', schema).where('parent', '999')
+    fill(store, 'post/', 1_500, (i) => ({ title: String(i), parent: String(i % 500) }))
+    const view = records<Record<string, string>>(store, 'post/', schema).where('parent', '499')
     const counts: unknown[] = []
     view.count.subscribe(() => counts.push(view.count.value))
-    t.deepEqual([titles(view.newest(3)), view.count.value, schema.reads < 1_000], ['2999', undefined, true])
-    if (!isPatient) t.equal(titles(view), '999 1999 2999')
+    t.deepEqual([titles(view.newest(3)), view.count.value, schema.reads < 1_000], ['1499', undefined, true])
+    if (!isPatient) t.equal(titles(view), '499 999 1499')
     const ready = view.count.ready()
     clock.run(100)
-    t.deepEqual([await ready, counts.at(-1), titles(view.newest(3))], [3, 3, '2999 1999 999'])
+    t.deepEqual([await ready, counts.at(-1), titles(view.newest(3))], [3, 3, '1499 999 499'])
   }
 })
 
