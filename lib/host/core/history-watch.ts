@@ -89,7 +89,7 @@ export class HistoryWatch {
 
   /** Writes are refused at `part` of the limit. */
   #alarmOf(limit: Filling['limit'], used: number, estimate: () => number, part = 1): Filling | null {
-    const { limits, nameRules, own, signing } = this.replica
+    const { limits, nameRules, own } = this.replica
     const max = limits[limit]
     const history = used < part * max / 2 ? 0 : estimate()
     if (history <= part * max - used) return null
@@ -97,9 +97,6 @@ export class HistoryWatch {
     const cause = history < used / 100 ? '' : `, and ${percent(history, used)} of that is history`
     const problem = `"${own.host}" uses ${percent(used, max)} of ${limit} ${max}${cause}`
     const end = part === 1 ? 'the limit' : percent(part, 1)
-    const effect = signing !== null && limit !== 'authorBytesMax'
-      ? signing.names.whenFull
-      : `writes are refused. ${nameRules.remedies}`
-    return { limit, max, used, history, message: `${problem}. At ${end}, ${effect}` }
+    return { limit, max, used, history, message: `${problem}. At ${end}, ${nameRules.effectOf(limit)}` }
   }
 }

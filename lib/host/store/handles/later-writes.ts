@@ -3,7 +3,7 @@
  *
  * Such a write is later than those, whichever clock is wrong. It cannot take a higher stamp at once,
  * because a fast peer's stamp would then spread. So it is repeated when one of them is accepted.
- * The journal keeps none of this. Signed stores repeat nothing: a stranger could make them write.
+ * The journal keeps none of this. Signed stores repeat nothing.
  *
  * A refused change shows that its author's earlier ones exist too. So one mark stands for all of an
  * author's refusals between two writes of this host.
@@ -32,10 +32,10 @@ export class LaterWrites {
   constructor(private readonly replica: Replica) {}
 
   refuse({ author, seq }: Incoming): void {
-    const { signing, log, nextSeq } = this.replica
+    const { nameRules, log, nextSeq } = this.replica
     const marks = this.#marks.get(author.id) ?? []
     const last = marks[marks.length - 1]
-    if (signing !== null || seq <= (last?.upto ?? 0)) return
+    if (!nameRules.repeatsWrites || seq <= (last?.upto ?? 0)) return
     if (last?.nextSeq === nextSeq) {
       last.upto = seq
       return
