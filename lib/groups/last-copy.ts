@@ -39,9 +39,9 @@ function situationsOf({ pub, sent }: ActiveTab, group: GroupRow, { state }: Cond
   if (group.gone !== null) return [group.gone]
   if (pub.lacksAdmission(group.room)) return ['unknown']
   if (state === 'full') return ['full']
-  const own: Situation[] = isMoving(group) ? ['moving'] : sent.isRecorded(group) ? [] : ['unsent']
   // The pub is not asked about a group while that moves.
   const isSilent = pub.connection === null || (group.move === null && !pub.connection.answers.has(group.room))
-  if (isSilent) return [...own, 'offline']
-  return own.length > 0 ? own : ['unsent']
+  if (isMoving(group)) return isSilent ? ['moving', 'offline'] : ['moving']
+  if (!isSilent) return ['unsent']
+  return sent.isRecorded(group) ? ['offline'] : ['unsent', 'offline']
 }

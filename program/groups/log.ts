@@ -183,9 +183,8 @@ export class PubLog extends Log {
 
   /** Logs once for each address, also with `--quiet`. */
   noteCrowding(limit: string, value: number, address: string): void {
-    const why = `many members share the address ${address}, which has reached half of ${limit}=${value}: ${
-      proxyAdviceOn(address)
-    }`
+    const problem = `many members share the address ${address}, which has reached half of ${limit}=${value}`
+    const why = `${problem}: ${proxyAdviceOn(address)}`
     this.once(`crowd ${address}`, '', 'warning', { why, limit, value, address }, why)
   }
 

@@ -2,7 +2,7 @@
  * Inspects a journal folder. Takes no lock and changes nothing, so the journal may be in use.
  */
 import { GossipError, shown } from '../../base/errors.js'
-import { lifeKey, refuseRooms } from '../../protocol/persistence/entries.js'
+import { lifeKey, readLife, refuseRooms } from '../../protocol/persistence/entries.js'
 import type { Durable } from '../../protocol/persistence/journal.js'
 import { splitGeneration } from '../../protocol/wire/generation.js'
 import { withHome } from '../home.js'
@@ -92,7 +92,7 @@ class Contents {
     if (value === null) this.keys.delete(key)
     else this.keys.add(key)
     if (key !== lifeKey || value === null) return
-    const [owner, life] = JSON.parse(value) as [string, string]
+    const { owner, life } = readLife(value) as { owner: string; life: string }
     refuseRooms(owner)
     const [host, generation] = splitGeneration(owner)
     this.host = host

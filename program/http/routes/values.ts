@@ -51,12 +51,11 @@ async function counter(store: Store, name: string, request: Request): Promise<An
   if (writing(request, ['DELETE'])) {
     const given = await fields(request, bodyFieldsOf('/counters/{name}'))
     if (given.has('increment') === given.has('decrement')) throw new Refusal(400, 'give either increment or decrement.')
-    const up = given.has('increment')
-    const by = given.get(up ? 'increment' : 'decrement')
+    const method = given.has('increment') ? 'increment' : 'decrement'
+    const by = given.get(method)
     const options = ending(given)
-    const note = Note.of(store, given, { counter: name, [up ? 'increment' : 'decrement']: by as Json })
+    const note = Note.of(store, given, { counter: name, [method]: by as Json })
     repeated = writeOnce(store, note, () => {
-      const method = up ? 'increment' : 'decrement'
       if (big !== null) big[method](bigOf(by), options)
       else small[method](by as number, options)
     })
