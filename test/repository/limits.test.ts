@@ -13,7 +13,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const ofSignedStores = ['livesMax', 'followsMax', 'comparisonsMax']
 
 test('finds a call of edge for each limit in a file limits.test.ts', (t) => {
-  const folders = readdirSync(join(root, 'lib')).map((folder) => join(root, 'test', folder))
+  const folders = readdirSync(join(root, 'lib'), { withFileTypes: true })
+    .filter((one) => one.isDirectory())
+    .map(({ name }) => join(root, 'test', name))
   const tested = folders
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
     .filter((file) => basename(file) === 'limits.test.ts')
