@@ -1,0 +1,55 @@
+/**
+ * The code that is mutated, and the tests that must notice. Each path is a file, or the beginning of paths.
+ */
+export const areas = {
+  // Which changes a host keeps, and when it calls its own confirmed.
+  core: {
+    sources: [
+      'lib/host/core/ack-waiter.ts',
+      'lib/host/core/graceful-close.ts',
+      'lib/protocol/replica/acceptance.ts',
+      'lib/protocol/sync/forgotten-ranges.ts',
+      'lib/protocol/sync/holding.ts',
+      'lib/protocol/sync/own-writes.ts'
+    ],
+    // All tests of both folders would take minutes before the first mutant.
+    tests: [
+      'test/host/core/closing',
+      'test/host/core/obstacles',
+      'test/host/core/refusing-peer',
+      'test/host/core/settled',
+      'test/host/store/skewed',
+      'test/host/store/store-close',
+      'test/protocol/events/',
+      'test/protocol/replica/',
+      'test/protocol/sync/forged',
+      'test/protocol/sync/holding',
+      'test/protocol/sync/receipts',
+      'test/protocol/sync/refusals',
+      'test/protocol/sync/session'
+    ]
+  },
+  // When a room is saved, and may close.
+  rooms: {
+    sources: ['lib/rooms/loads/writes.ts', 'lib/rooms/port/', 'lib/rooms/wire/goal.ts', 'lib/rooms/wire/last-writes.ts'],
+    tests: ['test/rooms/']
+  },
+  // Which writes are unsent, and what `leave` and `erase` remove.
+  groups: {
+    sources: [
+      'lib/groups/last-copy.ts',
+      'lib/groups/pub/receipts.ts',
+      'lib/groups/pub/sent-writes.ts',
+      'lib/groups/removal.ts',
+      'lib/groups/tabs/erasing.ts',
+      'lib/groups/tabs/own-journal.ts',
+      'lib/groups/tabs/removal-lock.ts'
+    ],
+    tests: ['test/groups/']
+  },
+  records: { sources: ['lib/records/'], tests: ['test/records/'] },
+  graph: {
+    sources: ['lib/signed/follow-graph.ts', 'lib/signed/graph-', 'lib/signed/reach.ts', 'lib/signed/steering.ts'],
+    tests: ['test/signed/graph/']
+  }
+}
