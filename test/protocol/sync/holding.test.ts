@@ -49,6 +49,7 @@ test('passes over a refused change only when the question is not about it', (t) 
   t.deepEqual(answers(() => true), [false], 'all writes')
   t.deepEqual(answers(({ name }) => name.text === 'report'), [false], 'the refused write')
   t.deepEqual(answers(({ name }) => name.text === 'title'), [true], 'the write after it')
+  t.deepEqual(answers(() => false), [true], 'no write')
   t.end()
 })
 

@@ -1,0 +1,56 @@
+/**
+ * Tests the handles of a list that is too long to scan or index in one turn.
+ */
+import test from 'tape'
+import { records } from '../../lib/records/index.js'
+import { Clock } from '../support/clock.js'
+import { storeAt } from '../support/stores.js'
+import { titles } from './lists.js'
+
+const idOf = (i: number): string => `${String(i).padStart(29, '0')}1`
+
+function longList(size: number) {
+  const clock = new Clock()
+  const store = storeAt(clock, 'ann')
+  for (let title = 0; title < size; title += 1) store.register(`todo/${idOf(title)}`).write({ title, isDone: title === size - 1 })
+  return { clock, list: records(store, 'todo/') }
+}
+
+test('gets a row at once when the scan has just begun', (t) => {
+  const { list } = longList(10_000)
+  const wanted = Array.from({ length: 100 }, (_, i) => 101 * i)
+  t.deepEqual(wanted.map((i) => list.get(idOf(i))?.['title']), wanted)
+  t.end()
+})
+
+test("calls a row's subscriber, and resolves its ready, when the scan ends", async (t) => {
+  const { clock, list } = longList(10_000)
+  const row = list.row(idOf(9_999))
+  const heard: unknown[] = []
+  row.subscribe(() => heard.push(row.value?.['title']))
+  let isReady = false
+  const ready = row.ready().finally(() => (isReady = true))
+  await new Promise((resolve) => setImmediate(resolve))
+  t.equal(isReady, false)
+  clock.run(100)
+  t.deepEqual([heard, (await ready)?.['title']], [[9_999], 9_999])
+})
+
+test('shows no early row in a window before the index has reached it', (t) => {
+  const { clock, list } = longList(2_000)
+  list.update(idOf(1), { isDone: true })
+  const window = list.where('isDone', true).newest(2)
+  list.update(idOf(0), { isDone: true })
+  t.equal(titles(window), '1999')
+  clock.run(100)
+  t.equal(titles(window), '1999 1')
+  t.end()
+})
+
+test('keeps its array when many rows have come and gone between two reads', (t) => {
+  const { list } = longList(3)
+  const before = list.value
+  for (let i = 0; i < 100; i += 1) list.delete(list.insert({ title: 'passing' }))
+  t.equal(list.value, before)
+  t.end()
+})
