@@ -121,6 +121,7 @@ async function judge(player, { id }, all) {
 
 const mutants = await instrument()
 const chosen = sample(mutants)
+if (chosen.length === 0) throw new Error('no mutant was chosen: check --at and --count.')
 console.log(`${name}: ${chosen.length} of ${mutants.length} mutants, seed ${options.seed}`)
 
 const files = testFiles().filter(within(options.tests ?? area.tests))

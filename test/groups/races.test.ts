@@ -133,3 +133,26 @@ story('asks the pub before a logout when a receipt is damaged', async (world) =>
   await groups.erase()
   assertErased(profile)
 })
+
+story('believes no receipt at a logout while a restored pub has greeted, but not yet compared the group', async (world) => {
+  const { ann, id, link } = await world.family()
+  const backup = world.backUp()
+  await ann.add(id, 'tea')
+  await ann.groups.erase()
+  const bob = await world.member('bob', link)
+  await bob.groups.close()
+  await world.losePub(backup)
+  const { thread: pubThread, clock } = world
+  world.heard = ''
+  pubThread.onStep = () => {
+    if (world.heard === '') return
+    pubThread.onStep = () => {}
+    pubThread.state = 'frozen'
+    clock.after(2_000, () => pubThread.wake())
+  }
+  const tab = await bob.profile.tab()
+  await tab.thread.sleep(500)
+  await tab.groups.erase()
+  await world.sleep(3_000)
+  assert.deepEqual(await (await world.member('cem', link)).items(id), ['milk', 'tea'])
+})
