@@ -91,6 +91,28 @@ story("keeps a reader's copy when the connection ends just as a restored pub sho
   await assert.rejects((await restartOffline(bob)).groups.erase(), unsent)
 })
 
+story('logs out offline when a restored pub has shown its lack as the connection ended, and has got all since', async (world) => {
+  const { ann, id, link } = await world.family()
+  const backup = world.backUp()
+  await ann.use(id, (store) => store.register('note').write('x'.repeat(10_000)))
+  await ann.groups.erase()
+  const bob = await world.member('bob', link)
+  bob.profile.setOnline(false)
+  await world.startPub({ restored: true, quota: { bytesMax: 10_000 } }, backup)
+  world.heard = ''
+  bob.thread.onStep = () => world.heard.includes('"c":') && bob.profile.setOnline(false)
+  bob.profile.setOnline(true)
+  await world.sleep(3_000)
+  bob.thread.onStep = ignore
+  await assert.rejects(bob.groups.erase(), unsent)
+  await world.startPub({ restored: true }, backup)
+  bob.profile.setOnline(true)
+  await bob.groups.ready(id)
+  bob.profile.setOnline(false)
+  await world.sleep(3_000)
+  await bob.groups.erase()
+})
+
 story("keeps a late member's copy when the owner has closed a revived room without fetching it", async (world) => {
   const { ann, id, link } = await world.family()
   const cem = await world.member('cem', link)
@@ -222,6 +244,16 @@ story('loads only the changed group at a start, although the pub has both in mem
   assert.deepEqual(await loadsOfVisit(world, ann.profile), [])
   await bob.add(id, 'tea')
   assert.deepEqual(await loadsOfVisit(world, ann.profile), [id])
+})
+
+story('loads no group at a start after a crash, when the last write was saved and its group had closed', async (world) => {
+  const { ann: first, ann: { profile }, id } = await world.family()
+  await first.groups.close()
+  const ann = await profile.tab({ limits: { idleMs: 2_000 } })
+  await ann.add(id, 'tea')
+  await world.sleep(20_000)
+  ann.crash()
+  assert.deepEqual(await loadsOfVisit(world, profile), [])
 })
 
 story('logs out offline after a saved visit when an earlier close has delivered the last write', async (world) => {
