@@ -2,7 +2,7 @@
  * Carries over what a schema hides inside fields, such as a newer app's keys, when an update writes them.
  */
 import { isObject } from '../base/json.js'
-import { idOf, originsOf, sortedText, sourcesOf } from './pairs.js'
+import { idOf, originsOf, sortedText, sourcesOf, stringFieldsOf } from './pairs.js'
 import { isEqual, isPlainObject, ownField } from './schema.js'
 
 /** One place inside a field, before the update. */
@@ -17,13 +17,16 @@ type Old = {
 /** `value` is the new value as the schema returns it, and `given` as the caller passed it. */
 export type Versions = Old & { value: unknown; given: unknown }
 
+/** A shorter ID, or a number, may be unique only within its own array. */
+const uniqueIdLengthMin = 16
+
 /** What the schema hides in the fields of one update. */
 export class Hidden {
   /** The old elements that the update has exactly once, in any array, by their signs. */
   readonly #kept = new Map<unknown, Old>()
-  /** An unrecognised element with hidden parts has gone, and another has come. Both may be one element. */
-  #hasLeft = false
-  #hasCome = false
+  /** The IDs of unrecognised elements with hidden parts that have gone, and of those that have come; undefined for none. */
+  readonly #left = new Set<unknown>()
+  readonly #come = new Set<unknown>()
   #hasDropped = false
 
   constructor(fields: readonly Versions[]) {
@@ -34,7 +37,8 @@ export class Hidden {
 
   /** Whether `restore` may have lost a hidden part that the caller did not remove. */
   get isLossy(): boolean {
-    return this.#hasDropped || (this.#hasLeft && this.#hasCome)
+    const mayHaveCome = (id: unknown): boolean => id === undefined ? this.#come.size > 0 : this.#come.has(id)
+    return this.#hasDropped || [...this.#left].some(mayHaveCome)
   }
 
   /**
@@ -63,12 +67,17 @@ export class Hidden {
     const sources = sourcesOf(before, stored)
     const origins = originsOf(value, before, given, held)
     const olds = before.map((one, i) => this.#keptOf(one) === undefined ? inside(versions, i, sources.get(i)) : undefined)
+    const gone = new Set(olds)
     const elements = value.map((element, i) => {
-      const old = this.#keptOf(element) ?? olds[origins.get(i) ?? -1]
-      if (isObject(element) && (old === undefined || origins.guessed.has(i))) this.#hasCome = true
+      const kept = this.#keptOf(element)
+      const paired = olds[origins.get(i) ?? -1]
+      const old = kept ?? (haveOtherIds(element, paired?.before) ? undefined : paired)
+      if (!origins.guessed.has(i)) gone.delete(old)
+      const isRecognised = kept !== undefined || (old !== undefined && !origins.placed.has(i))
+      if (isObject(element) && !isRecognised) this.#come.add(idOf(element))
       return this.restore({ ...old, value: element, given: ownField(given, i) }, keepsForms)
     })
-    if ([...origins.unpaired, ...origins.guessed].some((i) => isAtRisk(olds[i]))) this.#hasLeft = true
+    for (const old of gone) if (hasHiddenParts(old)) this.#left.add(idOf(old?.before))
     // A stored element without a shown one is hidden, unless it may be the source of a shown one.
     const unshown = keepsForms && before.every((_, i) => sources.get(i) !== undefined) ? [...sources.unpaired] : []
     for (const i of unshown) elements.splice(i, 0, stored[i])
@@ -104,17 +113,20 @@ function soleBySign(elements: readonly Old[]): Map<unknown, Old> {
   return sole
 }
 
+/** Says by what an element is recognised in another array. */
 function signOf(element: unknown): string {
-  return sortedText(idOf(element) ?? element)
+  const id = idOf(element)
+  if (id === undefined) return sortedText(element)
+  if (typeof id === 'string' && id.length >= uniqueIdLengthMin) return sortedText(id)
+  return sortedText(element, new Set(['id', ...stringFieldsOf(element)]))
 }
 
 function inside({ before, held, stored }: Old, key: string | number, storedKey: string | number = -1): Old {
   return { before: ownField(before, key), held: ownField(held, key), stored: ownField(stored, storedKey) }
 }
 
-/** Whether an element has hidden parts, and no ID by which an edit of it would be known. */
-function isAtRisk({ before, stored }: Old = {}): boolean {
-  return isObject(stored) && idOf(before) === undefined && exceeds(stored, before)
+function hasHiddenParts({ before, stored }: Old = {}): boolean {
+  return isObject(stored) && exceeds(stored, before)
 }
 
 /** Whether a stored value has anything that is not shown. A default is shown, but not stored. */

@@ -24,8 +24,10 @@ export function originsOf(value: unknown[], before: unknown[], given: unknown, h
 
 /** Finds the stored index of each shown element. The schema may have sorted or filtered the elements. */
 export function sourcesOf(shown: unknown[], stored: unknown[]): Pairs {
-  const shownKeys = new Set(keysIn(shown))
-  return new Pairs(shown, stored).complete((element) => sortedText(element, shownKeys))
+  // A default is only shown, and a hidden key is only stored.
+  const storedKeys = new Set(keysIn(stored))
+  const sharedKeys = new Set(keysIn(shown).filter((key) => storedKeys.has(key)))
+  return new Pairs(shown, stored).complete((element) => sortedText(element, sharedKeys))
 }
 
 export function idOf(value: unknown): unknown {
@@ -45,7 +47,9 @@ export function sortedText(value: unknown, only?: ReadonlySet<string>): string {
 export class Pairs {
   /** The right indexes without a partner, in rising order. */
   readonly unpaired: Set<number>
-  /** The indexes that only their place has paired, although other elements have moved. */
+  /** The indexes that only their place has paired. */
+  readonly placed = new Set<number>()
+  /** Like `placed`, but empty unless other elements have moved. */
   readonly guessed = new Set<number>()
   readonly #partners: (number | undefined)[]
 
@@ -80,34 +84,44 @@ export class Pairs {
   complete(textOf: (element: unknown) => string): this {
     const { left, right } = this
     const isSameLength = left.length === right.length
-    if (isSameLength) this.addBy((i) => `${i} ${textOf(left[i])}`, (i) => `${i} ${textOf(right[i])}`)
-    this.addBy((i) => textOf(left[i]), (i) => textOf(right[i]))
+    if (this.unpaired.size === 0) return this
+    const [leftTexts, rightTexts] = [left.map(textOf), right.map(textOf)]
+    if (isSameLength) this.addBy((i) => leftTexts[i] === rightTexts[i] ? i : undefined, (i) => i)
+    this.addBy((i) => leftTexts[i], (i) => rightTexts[i])
     const fields = this.unpaired.size === 0 ? [] : naturalKeyOf(left, right)
-    const keyOf = (element: unknown): string => sortedText(fields.map((field) => ownField(element, field)))
-    if (fields.length > 0) this.addBy((i) => keyOf(left[i]), (i) => keyOf(right[i]))
+    if (fields.length > 0) this.addBy(soleKeysOf(left, fields), soleKeysOf(right, fields))
     if (!isSameLength) return this
     const hasMoves = this.#partners.some((partner, i) => partner !== undefined && partner !== i)
-    for (const i of hasMoves ? this.unpaired : []) if (this.get(i) === undefined) this.guessed.add(i)
+    for (const i of this.unpaired) if (this.get(i) === undefined) this.placed.add(i)
+    if (hasMoves) { for (const i of this.placed) this.guessed.add(i) }
     this.addBy((i) => i, (i) => i)
     return this
   }
 }
 
-/**
- * The fields that tell all elements of each array apart, such as the text of a checklist's steps. Numbers
- * count only if no text does, because they often hold a place or an amount.
- */
-function naturalKeyOf(left: unknown[], right: unknown[]): string[] {
-  const [first] = left
-  const fields = isObject(first) ? Object.keys(first) : []
-  const ofType = (type: string): string[] => fields.filter((field) => [left, right].every((all) => isUnique(all, field, type)))
-  const texts = ofType('string')
-  return texts.length > 0 ? texts : ofType('number')
+/** The fields of an element that hold strings. Numbers identify nothing, because they often hold a place or an amount. */
+export function stringFieldsOf(element: unknown): string[] {
+  return isObject(element) ? Object.keys(element).filter((field) => typeof element[field] === 'string') : []
 }
 
-function isUnique(elements: unknown[], field: string, type: string): boolean {
+/** The strings that tell all elements of each array apart, such as the text of a checklist's steps; or else all strings. */
+function naturalKeyOf(left: unknown[], right: unknown[]): string[] {
+  const fields = stringFieldsOf(left[0])
+  const unique = fields.filter((field) => isUnique(left, field) && isUnique(right, field))
+  return unique.length > 0 ? unique : fields
+}
+
+function isUnique(elements: unknown[], field: string): boolean {
   const values = elements.map((element) => ownField(element, field))
-  return values.every((value) => typeof value === type) && new Set(values).size === values.length
+  return values.every((value) => typeof value === 'string') && new Set(values).size === values.length
+}
+
+/** Recognises an element by the values of these fields, unless another element has the same. */
+function soleKeysOf(elements: unknown[], fields: readonly string[]): SignOf {
+  const keys = elements.map((element) => sortedText(fields.map((field) => ownField(element, field))))
+  const counts = new Map<string | undefined, number>()
+  for (const key of keys) counts.set(key, (counts.get(key) ?? 0) + 1)
+  return (i) => counts.get(keys[i]) === 1 ? keys[i] : undefined
 }
 
 function keysIn(value: unknown): string[] {

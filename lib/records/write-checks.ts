@@ -51,7 +51,7 @@ export class WriteChecks {
   /** Call it for an update whose fields may lack parts that the schema hides. */
   lostHidden(prefix: string, fields: readonly string[]): void {
     const problem = `was updated, but keys that its schema hides in ${shown(fields.join())} may be lost`
-    this.#warn('hidden', prefix, `${problem}. Give array elements an id, or let the schema pass unknown keys`)
+    this.#warn('hidden', prefix, `${problem}. Give array elements a UUID as id, or let the schema pass unknown keys`)
   }
 
   #warn(topic: 'key' | 'field' | 'hidden', prefix: string, problem: string): void {

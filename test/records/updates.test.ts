@@ -132,9 +132,67 @@ test('keeps hidden keys when an element moves to another array, or gets an ID', 
   const Card = z.object({ id: text.optional(), text })
   const schema = z.object({ columns: z.array(z.object({ cards: z.array(Card) })) })
   const { raw, list, id } = start({ columns: [{ cards: [{ text: 'a', note: 'A' }] }] }, schema)
-  list.update(id, { columns: [{ cards: [{ id: '1', text: 'a' }] }] })
-  list.update(id, { columns: [{ cards: [] }, { cards: [{ id: '1', text: 'b' }] }] })
-  t.deepEqual(raw.get(id)?.['columns'], [{ cards: [] }, { cards: [{ id: '1', text: 'b', note: 'A' }] }])
+  const card = { id: '0b9c6f1e-7d52-4a83-9c1d-5e2f8a6b4c70', text: 'b' }
+  list.update(id, { columns: [{ cards: [{ ...card, text: 'a' }] }] })
+  list.update(id, { columns: [{ cards: [] }, { cards: [card] }] })
+  t.deepEqual(raw.get(id)?.['columns'], [{ cards: [] }, { cards: [{ ...card, note: 'A' }] }])
+})
+
+test('takes a short ID in another array for the same element only if the texts agree, and else warns', async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  const items = z.array(z.object({ id: number, text, done: z.boolean() }))
+  for (const [item, hidden, count] of [[{ text: 'a' }, { note: 'A' }, 0], [{ text: 'b' }, {}, 1]] as const) {
+    const { raw, list, id } = start(
+      { x: [{ id: 1, text: 'a', done: false, note: 'A' }], y: [] },
+      z.object({ x: items, y: items })
+    )
+    list.update(id, { x: [{ id: 2, text: 'new', done: false }], y: [{ id: 1, ...item, done: true }] })
+    t.deepEqual([raw.get(id)?.['y'], warnings().length], [[{ id: 1, ...item, done: true, ...hidden }], count])
+  }
+})
+
+test("gives no element another's hidden keys, and warns, when an update numbers equal texts anew", async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  const steps = ['Rest', 'Run', 'Rest', 'Swim'].map((one, place) => ({ place, text: one, note: place }))
+  const { raw, list, id } = start({ steps }, z.object({ steps: z.array(z.object({ place: number, text })) }))
+  list.update(id, { steps: list.get(id)?.steps.slice(1).map((step, place) => ({ ...step, place })) ?? [] })
+  t.deepEqual((raw.get(id)?.['steps'] as Fields[] | undefined)?.map(({ note }) => note), [1, undefined, 3])
+  t.equal(warnings().length, 1)
+})
+
+test('keeps hidden keys of equal texts when the schema sorts them, and adds a default', async (t) => {
+  const Step = z.object({ text, rank: number, done: z.boolean().default(false) })
+  const schema = z.object({ steps: z.array(Step).transform((all) => all.toSorted((a, b) => a.rank - b.rank)) })
+  const { raw, list, id } = start({ steps: [3, 1, 2].map((rank) => ({ text: 'a', rank, note: rank })) }, schema)
+  list.update(id, { steps: list.get(id)?.steps.map((step) => ({ ...step, done: step.rank === 1 })) ?? [] })
+  t.deepEqual((raw.get(id)?.['steps'] as Fields[] | undefined)?.map(({ note }) => note), [1, 2, 3])
+})
+
+test('warns when an element without an ID may have moved to the place of one that was removed', async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  const cards = z.array(z.object({ text, done: z.boolean() }))
+  const row = { todo: [{ text: 'a', done: false, note: 'A' }], done: [{ text: 'b', done: true, note: 'B' }] }
+  const { list, id } = start(row, z.object({ todo: cards, done: cards }))
+  list.update(id, { todo: [], done: [{ text: 'a', done: true }] })
+  t.equal(warnings().length, 1)
+})
+
+test('drops the elements that the schema filters out, and warns, when they would fill the field', async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  let now = 0
+  const schema = z.object({
+    log: z.array(z.object({ at: number, text })).transform((all) => all.filter(({ at }) => at > now - 2))
+  })
+  const { list, id } = start({ log: [] }, schema)
+  for (now = 1; now <= 20; now += 1) list.update(id, { log: [...list.get(id)?.log ?? [], { at: now, text: 'x'.repeat(2_000) }] })
+  t.deepEqual([list.get(id)?.log.at(-1)?.at, warnings().length], [20, 1])
+})
+
+test("refuses an update, and changes nothing, when it does not fit beside a newer app's keys", async (t) => {
+  const row = { card: { text: 'a', note: 'x'.repeat(15_000) } }
+  const { raw, list, id } = start(row, z.object({ card: z.object({ text }) }))
+  refuses(t, () => list.update(id, { card: { text: 'y'.repeat(2_000) } }), 'ERR_OPTION', 'the field would be too large')
+  t.deepEqual(raw.get(id), { id, ...row })
 })
 
 test('writes the update, and warns only of hidden keys, when a log drops its oldest entry for a new one', async (t) => {
@@ -145,7 +203,7 @@ test('writes the update, and warns only of hidden keys, when a log drops its old
     const entry = { text: 'c', by: 'Ann', isRead: false }
     list.update(id, { log: [...list.get(id)?.log.slice(1) ?? [], entry] })
     t.deepEqual(raw.get(id)?.['log'], [{ text: 'b', by: 'Bob', ...hidden }, entry])
-    t.equal(warnings().filter(({ args }) => /"log".*an id/.test(String(args[0]))).length, count)
+    t.equal(warnings().filter(({ args }) => /"log".*as id/.test(String(args[0]))).length, count)
   }
 })
 
