@@ -6,7 +6,7 @@
  *     try N       the count is about to reach N
  *     sure N      the journal acknowledged the count N
  *     heard A     a change of another host: author, seq, content
- *     event H N   an event that host H emitted at its count N
+ *     event H N P an event that host H emitted at its count N, in its process P
  *     gap H       a gap in the events of H
  *     end A       all values and cells, after all hosts are in sync
  */
@@ -14,7 +14,7 @@ import { journalIn } from '../../../lib/journal/open.js'
 import { createNode } from '../../../lib/node/index.js'
 import { eventually } from '../../support/deadline.js'
 
-const [host = '', port = '', folder = '', durable = 'batch', ...others] = process.argv.slice(2)
+const [host = '', port = '', folder = '', durable = 'batch', run = '', ...others] = process.argv.slice(2)
 
 const node = createNode({
   host,
@@ -32,7 +32,7 @@ store.on('change', ({ author, seq, name, body }, from) => {
 })
 
 const { bus } = node
-bus.on('counted', (from, count) => say(`event ${String(from)} ${String(count)}`))
+bus.on('counted', (...args) => say(`event ${args.join(' ')}`))
 bus.stream.on('gap', ({ host: of, from, to }) => say(`gap ${of} ${from}-${to}`))
 
 const names = ['x', 'y', 'z']
@@ -48,7 +48,7 @@ while (!input.hasEnded) {
   say(`try ${counted + more}`)
   for (let i = 0; i < more; i += 1) store.counter(names[(counted + i) % 3] as string).increment()
   counted += more
-  bus.emit('counted', host, counted)
+  bus.emit('counted', host, counted, run)
   const now = counted
   const kept = store.settled({ disk: true }).then(() => say(`sure ${now}`))
   // The loop waits for some writes. The others are written together in one batch.

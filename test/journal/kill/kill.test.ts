@@ -43,7 +43,8 @@ class Host {
   readonly emitted = new Set<number>()
   /** The events received from each other host. `lastHeard` has the latest in this process. */
   readonly events = new Map<string, Set<number>>()
-  private lastHeard = new Map<string, number>()
+  private lastHeard = new Map<string, { run: number; count: number }>()
+  private runs = 0
   private child: ChildProcess | null = null
   private over: Promise<unknown> = Promise.resolve()
   private waiters: (() => void)[] = []
@@ -56,7 +57,8 @@ class Host {
   ) {}
 
   start(): void {
-    const args = [program, this.name, String(this.port), join(root, this.name), this.durable, ...this.others.map(String)]
+    this.runs += 1
+    const args = [program, this.name, this.port, join(root, this.name), this.durable, this.runs, ...this.others].map(String)
     const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
     this.child = child
     this.lastHeard = new Map()
@@ -101,12 +103,18 @@ class Host {
     }
   }
 
+  /**
+   * A kill may keep an unacknowledged event without its counts. The next process then emits another
+   * event for the same count, so events are ordered by their process first.
+   */
   private event(text: string): void {
-    const [from = '', count = ''] = text.split(' ')
-    const before = this.lastHeard.get(from) ?? 0
-    if (Number(count) <= before) faults.push(`${this.name} heard ${count} of ${from} after ${before}`)
-    this.lastHeard.set(from, Number(count))
-    this.events.set(from, (this.events.get(from) ?? new Set()).add(Number(count)))
+    const [from = '', ...numbers] = text.split(' ')
+    const [count = 0, run = 0] = numbers.map(Number)
+    const before = this.lastHeard.get(from) ?? { run: 0, count: 0 }
+    const isLater = run === before.run ? count > before.count : run > before.run
+    if (!isLater) faults.push(`${this.name} heard ${run}:${count} of ${from} after ${before.run}:${before.count}`)
+    this.lastHeard.set(from, { run, count })
+    this.events.set(from, (this.events.get(from) ?? new Set()).add(count))
   }
 
   private started(count: number): void {
