@@ -9,7 +9,7 @@ import { storeAt, storesAt } from '../support/stores.js'
 
 const at = (store: Store) => presence(store, 'here/')
 
-test('calls a subscriber when somebody comes, changes and leaves, until it stops', (t) => {
+test('calls a subscriber when a user comes, changes or leaves, and not after it unsubscribes', (t) => {
   const clock = new Clock()
   const [ann, bob] = storesAt(clock, 'ann', 'bob')
   link(ann, bob)

@@ -151,7 +151,7 @@ test('takes a short ID in another array for the same element only if the texts a
   }
 })
 
-test("gives no element another's hidden keys, and warns, when an update numbers equal texts anew", async (t) => {
+test('mixes up no hidden keys, and warns, when an update renumbers elements with equal texts', async (t) => {
   const warnings = t.capture(process as never, 'emitWarning')
   const steps = ['Rest', 'Run', 'Rest', 'Swim'].map((one, place) => ({ place, text: one, note: place }))
   const { raw, list, id } = start({ steps }, z.object({ steps: z.array(z.object({ place: number, text })) }))

@@ -49,7 +49,7 @@ test('says what the peer lacks of the writes before a session, until they have a
   t.equal(peer.isOpen, false)
 })
 
-test('counts no write of a running session as lacking, even when nobody has asked before it', async (t) => {
+test('counts no write of a running session as lacking, even without an earlier question', async (t) => {
   const { world, ann, pub } = await annAndPub()
   const store = await ann.open()
   const { peer } = watch(world, ann, pub)

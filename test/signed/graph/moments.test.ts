@@ -26,7 +26,7 @@ function friends(options: DeviceOptions = {}) {
   return { world, anns, bobs }
 }
 
-test('prunes nobody whom a list has just brought back into reach', (t) => {
+test('keeps an identity at a prune when a follow has just brought it back into reach', (t) => {
   const { anns } = friends()
   anns.graph.unfollow(bob.id)
   anns.friends.add(bob.id)

@@ -196,7 +196,7 @@ test('a copy brings the posts back under a new identity, after a stolen key has 
   t.deepEqual([bob.id, spammer.id, ann.id].map((id) => anew.graph.value.get(id)), [1, -1, -1])
 })
 
-test('a copy is published although it follows the new identity, and somebody whom that blocks', async (t) => {
+test('publishes a copy when it follows the new identity, and an identity that the new one blocks', async (t) => {
   const { copyOf, publishCopy } = recipeOf('A lost device') as CopyRecipe
   const pub = await openPub(t)
   const [ann, anew, spammer] = [await openDevice(t, pub), await openDevice(t, pub), await createKeys()]
