@@ -62,7 +62,7 @@ test('makes all writes or none, and refuses them only when room is short', slow,
   holds(
     t,
     'groups of writes to small sets',
-    fc.property(fc.array(group, { minLength: 1, maxLength: 6 }), elements, (groups, theirs) => {
+    fc.property(fc.array(group, { minLength: 4, maxLength: 7 }), elements, (groups, theirs) => {
       const before: Group[] = []
       for (const one of groups) {
         const [tried, plain] = [storeAfter(before, theirs), storeAfter(before, theirs)]
