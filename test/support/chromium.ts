@@ -122,6 +122,26 @@ export async function holds(page: Page, expression: string): Promise<void> {
   await inTime(`the page had ${expression.slice(0, 500)}`, page.evaluate(poll))
 }
 
+/** Prepares `writesEnd` for the documents that the page loads from now on. */
+export async function countWrites(page: Page): Promise<void> {
+  await page.addInitScript(`{
+    const { transaction } = IDBDatabase.prototype
+    globalThis.runningWrites = 0
+    IDBDatabase.prototype.transaction = function (...args) {
+      const begun = transaction.apply(this, args)
+      if (begun.mode !== 'readwrite') return begun
+      runningWrites += 1
+      for (const end of ['complete', 'abort']) begun.addEventListener(end, () => runningWrites -= 1)
+      return begun
+    }
+  }`)
+}
+
+/** Waits until IndexedDB has all that the page has written. A journal begins each batch in the task that ends the one before. */
+export function writesEnd(page: Page): Promise<void> {
+  return holds(page, 'runningWrites === 0')
+}
+
 export type Pages = Record<string, { type: string; text: string }>
 
 /** A page that runs a module. */

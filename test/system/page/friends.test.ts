@@ -9,7 +9,7 @@ import type { Store } from '../../../index.js'
 import { createNode } from '../../../lib/node/index.js'
 import { records } from '../../../lib/records/index.js'
 import { createKeys, signed } from '../../../lib/signed/index.js'
-import { holds, skip } from '../../support/chromium.js'
+import { holds, skip, writesEnd } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
 import { startExample } from './example.js'
@@ -232,9 +232,7 @@ for (const [version, commit] of [['0.6.0', '174065a2'], ['0.7.0', '7fb06f42']] a
     await post(ann, 'Unsent')
     await ann.locator('#posts li', { hasText: 'Unsent' }).getByRole('button').click()
     await says(ann, 'Unsent\n♥ 1')
-    // A reading transaction waits for those that write.
-    await ann.evaluate(`new Promise((done) => indexedDB.open('pull-gossip friends me').onsuccess = ({ target: { result } }) =>
-      result.transaction([...result.objectStoreNames]).oncomplete = () => done(result.close()))`)
+    await writesEnd(ann)
     await ann.goto('about:blank')
 
     const { url } = await startExample(t, 'friends', new URL(old.url).port)

@@ -10,7 +10,7 @@ import test, { type Test } from 'tape'
 import { createPub } from '../../../lib/admission/index.js'
 import { createGroups } from '../../../lib/groups/index.js'
 import { records } from '../../../lib/records/index.js'
-import { root, skip as noChromium } from '../../support/chromium.js'
+import { root, skip as noChromium, writesEnd } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
@@ -139,6 +139,7 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   for (const [page, item] of [[eve, offline], [bob, unsent]] as const) {
     await says(page, 'Offline')
     await enter(page, 'New item', item)
+    await writesEnd(page)
     await page.reload()
     await lists(page, milk, markup, item)
     await says(page, 'Offline')
@@ -320,6 +321,7 @@ test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip ||
   await old.stop()
   await says(ann, 'Offline')
   await enter(ann, 'New item', unsent)
+  await writesEnd(ann)
   await ann.reload()
   await lists(ann, milk, unsent)
   for (const page of [ann, eve]) await page.goto('about:blank')
@@ -352,6 +354,7 @@ test('opens the lists and chats of 0.6.0, and copies a group that is gone', { sk
   expectOutage(ann, bob)
   await old.stop()
   await enter(bob, 'New item', unsent)
+  await writesEnd(bob)
   await bob.reload()
   await lists(bob, milk, unsent)
   for (const page of [ann, bob]) await page.goto('about:blank')

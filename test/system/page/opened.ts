@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
 import type { Test } from 'tape'
 import { profileOf } from '../../support/browser.js'
+import { countWrites } from '../../support/chromium.js'
 
 const pictures = fileURLToPath(new URL('../../../.ci/pictures/', import.meta.url))
 
@@ -41,6 +42,7 @@ export async function opened(t: Test, url: string): Promise<Page> {
   page.on('request', (request) => {
     if (!request.url().startsWith(url)) t.fail(`the page asked for ${request.url()}`)
   })
+  await countWrites(page)
   await page.goto(url)
   return page
 }

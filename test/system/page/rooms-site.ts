@@ -7,7 +7,7 @@ import { build } from 'esbuild'
 import type { BrowserContext, Page } from 'playwright-core'
 import type { Test } from 'tape'
 import { profileOf } from '../../support/browser.js'
-import { holds, host, inPage, root, served, skip as noChromium, type Pages } from '../../support/chromium.js'
+import { countWrites, holds, host, inPage, root, served, skip as noChromium, type Pages } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'
 import { Program } from '../../support/program.js'
 import { scratchFolder } from '../../support/scratch.js'
@@ -99,6 +99,7 @@ export class Site {
   async tab(profile?: BrowserContext): Promise<Page> {
     const page = await (profile ?? await profileOf(this.t)).newPage()
     page.on('pageerror', (error) => this.t.fail(`the page threw ${error.stack ?? error.message}`))
+    await countWrites(page)
     await page.goto(this.url)
     return page
   }

@@ -5,7 +5,7 @@
 import test from 'tape'
 import { createSecret, openGroup } from '../../../lib/private/index.js'
 import { createKeys } from '../../../lib/signed/index.js'
-import { holds, inPage } from '../../support/chromium.js'
+import { holds, inPage, writesEnd } from '../../support/chromium.js'
 import { fetched, reload, shows, Site, skip } from './rooms-site.js'
 
 const soup = "store.counter('soup').value"
@@ -22,12 +22,15 @@ test('delivers offline writes after a killed pub, a reload and a closed tab, wit
   await inPage(ann, 'connection.ready()')
   await site.killPub()
   await shows(ann, 'output', 'offline')
+  // The click's own write is not awaited.
+  await writesEnd(ann)
   await ann.click('button')
   await reload(ann)
   await inPage(ann, 'render()')
   await shows(ann, 'output', 'offline')
   await inPage(ann, "choose('lunch')")
   await shows(ann, 'button', 'lunch 2')
+  await writesEnd(ann)
   await ann.click('button')
   await ann.close()
 
@@ -93,6 +96,7 @@ test('opens its rooms after a reload or a return, also when the page was busy as
   const leave = "addEventListener('pagehide', () => { for (const until = Date.now() + busyMs; Date.now() < until;); })"
   for (const busyMs of [0, 0, 0, 0, 500]) {
     await inPage(page, `globalThis.busyMs = ${busyMs}; ${leave}; rooms.open('lunch').then((s) => { globalThis.store = s })`)
+    await writesEnd(page)
     const loaded = page.waitForEvent('load')
     await inPage(page, "store.counter('soup').increment(); location.reload()")
     await loaded
