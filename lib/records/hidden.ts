@@ -17,12 +17,21 @@ type Old = {
 /** `value` is the new value as the schema returns it, and `given` as the caller passed it. */
 export type Versions = Old & { value: unknown; given: unknown }
 
+/**
+ * What `restore` adds to a new value.
+ *
+ * - `keys`: the stored keys that the schema has stripped.
+ * - `forms`: unchanged parts as they are stored, and filtered elements. So an option of a newer app
+ *   survives, although this schema shows a fallback for it.
+ */
+export type Keeps = 'keys' | 'forms' | 'both'
+
 /** A shorter ID, or a number, may be unique only within its own array. */
 const uniqueIdLengthMin = 16
 
 /** What the schema hides in the fields of one update. */
 export class Hidden {
-  /** The old elements that the update has exactly once, in any array, by their signs. */
+  /** The old objects that the update has exactly once, in any place, by their signs. */
   readonly #kept = new Map<unknown, Old>()
   /** The IDs of unrecognised elements with hidden parts that have gone, and of those that have come; undefined for none. */
   readonly #left = new Set<unknown>()
@@ -30,8 +39,8 @@ export class Hidden {
   #hasDropped = false
 
   constructor(fields: readonly Versions[]) {
-    const olds = soleBySign(fields.flatMap(elementsIn))
-    const news = soleBySign(fields.flatMap(({ value }) => elementsIn({ before: value })))
+    const olds = soleBySign(fields.flatMap((field) => movablesIn(field)))
+    const news = soleBySign(fields.flatMap(({ value }) => movablesIn({ before: value })))
     for (const [sign, old] of olds) if (news.has(sign)) this.#kept.set(sign, old)
   }
 
@@ -41,27 +50,24 @@ export class Hidden {
     return this.#hasDropped || [...this.#left].some(mayHaveCome)
   }
 
-  /**
-   * Returns the new value with the stored keys and elements that the schema has stripped.
-   *
-   * With `keepsForms`, unchanged parts stay as they are stored. So an option of a newer app survives,
-   * although this schema shows a fallback for it.
-   */
-  restore(versions: Versions, keepsForms: boolean): unknown {
+  /** Returns the new value with the stored parts that the schema hides. */
+  restore(versions: Versions, keeps: Keeps): unknown {
     const { value, given, before, stored } = versions
-    if (keepsForms && stored !== undefined && isEqual(value, before)) return stored
-    if (Array.isArray(value)) return this.#restoreElements(versions, value, keepsForms)
+    const moved = hasUniqueId(value) ? this.#keptOf(value) : undefined
+    if (moved !== undefined && moved.before !== before) return this.restore({ ...moved, value, given }, keeps)
+    if (keeps !== 'keys' && stored !== undefined && isEqual(value, before)) return stored
+    if (Array.isArray(value)) return this.#restoreElements(versions, value, keeps)
     if (!isPlainObject(value)) return value
     const isSame = isPlainObject(before) && isPlainObject(stored) && !haveOtherIds(value, before)
-    const hidden = isSame ? Object.entries(stored).filter(([key]) => !Object.hasOwn(before, key)) : []
+    const hidden = isSame && keeps !== 'forms' ? Object.entries(stored).filter(([key]) => !Object.hasOwn(before, key)) : []
     const shown = Object.entries(value).map(([key, one]) => {
       const old = isSame ? inside(versions, key, key) : {}
-      return [key, this.restore({ ...old, value: one, given: ownField(given, key) }, keepsForms)]
+      return [key, this.restore({ ...old, value: one, given: ownField(given, key) }, keeps)]
     })
     return Object.fromEntries([...hidden, ...shown])
   }
 
-  #restoreElements(versions: Versions, value: unknown[], keepsForms: boolean): unknown[] {
+  #restoreElements(versions: Versions, value: unknown[], keeps: Keeps): unknown[] {
     const { given, held } = versions
     const [before, stored] = [arrayOf(versions.before), arrayOf(versions.stored)]
     const sources = sourcesOf(before, stored)
@@ -75,13 +81,16 @@ export class Hidden {
       if (!origins.guessed.has(i)) gone.delete(old)
       const isRecognised = kept !== undefined || (old !== undefined && !origins.placed.has(i))
       if (isObject(element) && !isRecognised) this.#come.add(idOf(element))
-      return this.restore({ ...old, value: element, given: ownField(given, i) }, keepsForms)
+      return this.restore({ ...old, value: element, given: ownField(given, i) }, keeps)
     })
     for (const old of gone) if (hasHiddenParts(old)) this.#left.add(idOf(old?.before))
+    if (sources.guessed.size > 0 || origins.twins.some((i) => hasHiddenParts(olds[i]))) this.#hasDropped = true
+    if (sources.unpaired.size === 0) return elements
     // A stored element without a shown one is hidden, unless it may be the source of a shown one.
-    const unshown = keepsForms && before.every((_, i) => sources.get(i) !== undefined) ? [...sources.unpaired] : []
-    for (const i of unshown) elements.splice(i, 0, stored[i])
-    if (unshown.length < sources.unpaired.size || sources.guessed.size > 0) this.#hasDropped = true
+    if (keeps !== 'keys' && before.every((_, i) => sources.get(i) !== undefined)) {
+      return withUnshown(elements, value.map((_, i) => sources.get(origins.get(i) ?? -1)), stored, sources.unpaired)
+    }
+    this.#hasDropped = true
     return elements
   }
 
@@ -90,14 +99,30 @@ export class Hidden {
   }
 }
 
-/** The elements of all arrays in a value that are objects, at any depth. */
-function elementsIn(old: Old): Old[] {
+/**
+ * Puts each unshown element behind the last stored element before it that has stayed.
+ * `indexes` has the stored index of each new element.
+ */
+function withUnshown(elements: unknown[], indexes: (number | undefined)[], stored: unknown[], unshown: Set<number>): unknown[] {
+  const front: unknown[] = []
+  const runs = elements.map((element) => [element])
+  const runsByIndex = new Map(indexes.map((index, i) => [index, runs[i]]))
+  let run = front
+  for (const [index, element] of stored.entries()) {
+    run = runsByIndex.get(index) ?? run
+    if (unshown.has(index)) run.push(element)
+  }
+  return [front, ...runs].flat()
+}
+
+/** The objects that are recognised in another place, at any depth: elements of arrays, and objects with a unique ID. */
+function movablesIn(old: Old, isElement = false): Old[] {
   const { before, stored } = old
-  if (isPlainObject(before)) return Object.keys(before).flatMap((key) => elementsIn(inside(old, key, key)))
-  if (!Array.isArray(before)) return []
+  if (!isObject(before)) return []
+  const own = isElement || hasUniqueId(before) ? [old] : []
+  if (!Array.isArray(before)) return [...own, ...Object.keys(before).flatMap((key) => movablesIn(inside(old, key, key)))]
   const sources = sourcesOf(before, arrayOf(stored))
-  const elements = before.map((_, i) => inside(old, i, sources.get(i))).filter((one) => isObject(one.before))
-  return [...elements, ...elements.flatMap(elementsIn)]
+  return [...own, ...before.flatMap((_, i) => movablesIn(inside(old, i, sources.get(i)), true))]
 }
 
 /** Leaves out the elements that share a sign. */
@@ -113,12 +138,17 @@ function soleBySign(elements: readonly Old[]): Map<unknown, Old> {
   return sole
 }
 
-/** Says by what an element is recognised in another array. */
+/** Says by what an element is recognised in another place. */
 function signOf(element: unknown): string {
   const id = idOf(element)
   if (id === undefined) return sortedText(element)
-  if (typeof id === 'string' && id.length >= uniqueIdLengthMin) return sortedText(id)
+  if (hasUniqueId(element)) return sortedText(id)
   return sortedText(element, new Set(['id', ...stringFieldsOf(element)]))
+}
+
+function hasUniqueId(value: unknown): boolean {
+  const id = idOf(value)
+  return typeof id === 'string' && id.length >= uniqueIdLengthMin
 }
 
 function inside({ before, held, stored }: Old, key: string | number, storedKey: string | number = -1): Old {

@@ -43,6 +43,11 @@ export function sortedText(value: unknown, only?: ReadonlySet<string>): string {
   })
 }
 
+/** Returns a copy of `value` without the keys that `other` has at no depth. */
+export function withKeysOf(value: unknown, other: unknown): unknown {
+  return isObject(value) ? JSON.parse(sortedText(value, new Set(keysIn(other)))) : value
+}
+
 /** Pairs the indexes of a left array with those of a right one, each at most once. */
 export class Pairs {
   /** The right indexes without a partner, in rising order. */
@@ -51,12 +56,14 @@ export class Pairs {
   readonly placed = new Set<number>()
   /** Like `placed`, but empty unless other elements have moved. */
   readonly guessed = new Set<number>()
+  /** The right indexes of equal elements that nothing tells apart, if only some of them have a partner. */
+  twins: number[] = []
   readonly #partners: (number | undefined)[]
 
   constructor(private readonly left: unknown[], private readonly right: unknown[]) {
     this.#partners = Array.from({ length: left.length })
     this.unpaired = new Set(right.keys())
-    this.addBy((i) => idOf(left[i]), (i) => idOf(right[i]))
+    this.addBy(soleSigns(left.map(idOf)), soleSigns(right.map(idOf)))
   }
 
   get(left: number): number | undefined {
@@ -86,16 +93,23 @@ export class Pairs {
     const isSameLength = left.length === right.length
     if (this.unpaired.size === 0) return this
     const [leftTexts, rightTexts] = [left.map(textOf), right.map(textOf)]
+    const open = [...this.unpaired]
     if (isSameLength) this.addBy((i) => leftTexts[i] === rightTexts[i] ? i : undefined, (i) => i)
     this.addBy((i) => leftTexts[i], (i) => rightTexts[i])
     const fields = this.unpaired.size === 0 ? [] : naturalKeyOf(left, right)
     if (fields.length > 0) this.addBy(soleKeysOf(left, fields), soleKeysOf(right, fields))
-    if (!isSameLength) return this
+    if (isSameLength) this.#addByPlace()
+    const goneTexts = new Set([...this.unpaired].map((i) => rightTexts[i]))
+    const twinTexts = new Set(open.filter((i) => !this.unpaired.has(i) && goneTexts.has(rightTexts[i])).map((i) => rightTexts[i]))
+    this.twins = open.filter((i) => twinTexts.has(rightTexts[i]))
+    return this
+  }
+
+  #addByPlace(): void {
     const hasMoves = this.#partners.some((partner, i) => partner !== undefined && partner !== i)
     for (const i of this.unpaired) if (this.get(i) === undefined) this.placed.add(i)
     if (hasMoves) { for (const i of this.placed) this.guessed.add(i) }
     this.addBy((i) => i, (i) => i)
-    return this
   }
 }
 
@@ -116,12 +130,15 @@ function isUnique(elements: unknown[], field: string): boolean {
   return values.every((value) => typeof value === 'string') && new Set(values).size === values.length
 }
 
-/** Recognises an element by the values of these fields, unless another element has the same. */
 function soleKeysOf(elements: unknown[], fields: readonly string[]): SignOf {
-  const keys = elements.map((element) => sortedText(fields.map((field) => ownField(element, field))))
-  const counts = new Map<string | undefined, number>()
-  for (const key of keys) counts.set(key, (counts.get(key) ?? 0) + 1)
-  return (i) => counts.get(keys[i]) === 1 ? keys[i] : undefined
+  return soleSigns(elements.map((element) => sortedText(fields.map((field) => ownField(element, field)))))
+}
+
+/** Recognises an element by its sign, unless another element has the same. */
+function soleSigns(signs: readonly unknown[]): SignOf {
+  const counts = new Map<unknown, number>()
+  for (const sign of signs) counts.set(sign, (counts.get(sign) ?? 0) + 1)
+  return (i) => counts.get(signs[i]) === 1 ? signs[i] : undefined
 }
 
 function keysIn(value: unknown): string[] {

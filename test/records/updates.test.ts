@@ -125,17 +125,75 @@ test('keeps hidden keys and elements without IDs when the schema sorts and filte
   const { raw, list, id } = start({ steps: [c, heading, b] }, schema)
   const added = { text: 'a', done: false }
   list.update(id, { steps: [...list.get(id)?.steps ?? [], added] })
-  t.deepEqual(raw.get(id)?.['steps'], [added, heading, b, c])
+  t.deepEqual(raw.get(id)?.['steps'], [added, b, c, heading])
 })
 
 test('keeps hidden keys when an element moves to another array, or gets an ID', async (t) => {
-  const Card = z.object({ id: text.optional(), text })
-  const schema = z.object({ columns: z.array(z.object({ cards: z.array(Card) })) })
+  const cards = z.array(z.object({ id: text.optional(), text }))
+  const schema = z.object({ columns: z.array(z.object({ cards })) })
   const { raw, list, id } = start({ columns: [{ cards: [{ text: 'a', note: 'A' }] }] }, schema)
   const card = { id: '0b9c6f1e-7d52-4a83-9c1d-5e2f8a6b4c70', text: 'b' }
   list.update(id, { columns: [{ cards: [{ ...card, text: 'a' }] }] })
   list.update(id, { columns: [{ cards: [] }, { cards: [card] }] })
   t.deepEqual(raw.get(id)?.['columns'], [{ cards: [] }, { cards: [{ ...card, note: 'A' }] }])
+})
+
+const [a, b, c] = [...'abc'].map((one) => ({ id: one.repeat(16), text: one, note: one.toUpperCase() }))
+const Card = z.object({ id: text, text })
+
+test('keeps hidden keys, and writes only the repaired fields, when an update repairs an invalid row', async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  const schema = z.object({ box: z.object({ size: number }), cards: z.array(Card), later: z.array(Card) })
+  const { store, raw, list, id } = start(
+    { box: { size: 'big', colour: 'red' }, cards: [a, { ...b, text: 5 }], later: [c] },
+    schema
+  )
+  list.update(id, { ...list.invalid()[0]?.value as Fields, box: { size: 1 }, cards: [{ id: a.id, text: 'x' }] })
+  t.deepEqual(raw.get(id), { id, box: { size: 1, colour: 'red' }, cards: [{ ...a, text: 'x' }], later: [c] })
+  t.deepEqual(store.names().filter(({ name }) => name.endsWith('later')), [], 'does not write the valid field')
+  t.equal(warnings().length, 0)
+})
+
+test('keeps a filtered element beside its neighbours when others are added or removed', async (t) => {
+  const schema = z.object({
+    cards: z.array(z.unknown()).transform((all) => all.flatMap((one) => Card.safeParse(one).data ?? []))
+  })
+  const heading = { heading: 'H' }
+  for (const [given, stored] of [[[b], [heading, b]], [[c, a, b], [c, a, heading, b]], [[a, c], [a, heading, c]]]) {
+    const { raw, list, id } = start({ cards: [a, heading, b] }, schema)
+    list.update(id, { cards: given.map((one) => Card.parse(one)) })
+    t.deepEqual(raw.get(id)?.['cards'], stored.map((one) => one === c ? Card.parse(c) : one))
+  }
+})
+
+test('tells elements apart by their values when they have the same ID', async (t) => {
+  const { raw, list, id } = start({ cards: [a, { ...b, id: a.id }] }, z.object({ cards: z.array(Card) }))
+  list.update(id, { cards: [{ id: a.id, text: 'b' }] })
+  t.deepEqual(raw.get(id)?.['cards'], [{ ...b, id: a.id }])
+})
+
+test('keeps hidden keys when objects with a unique ID move between an array and a field', async (t) => {
+  const { raw, list, id } = start({ current: a, queue: [b, c] }, z.object({ current: Card, queue: z.array(Card) }))
+  list.update(id, { current: { id: b.id, text: 'x' }, queue: [c, a].map((one) => Card.parse(one)) })
+  t.deepEqual(raw.get(id), { id, current: { ...b, text: 'x' }, queue: [c, a] })
+})
+
+test('keeps the hidden keys of untouched elements, and warns, when those of a changed one would show', async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  const Renamed = z.preprocess((one: Fields) => ({ label: one['text'], ...one }), z.object({ id: text, label: text.optional() }))
+  const { raw, list, id } = start({ cards: [a, b] }, z.object({ cards: z.array(Renamed) }))
+  list.update(id, { cards: [{ id: a.id }, { id: b.id, label: 'b' }] })
+  t.deepEqual([raw.get(id)?.['cards'], warnings().length], [[{ id: a.id }, b], 1])
+})
+
+test('warns when a copy of an array lacks one of two equal elements with hidden keys', async (t) => {
+  const warnings = t.capture(process as never, 'emitWarning')
+  for (const [copy, count] of [[(steps) => steps, 0], [structuredClone, 1]]) {
+    const steps = [1, 2].map((note) => ({ text: 'Rest', note }))
+    const { list, id } = start({ steps }, z.object({ steps: z.array(z.object({ text })) }))
+    list.update(id, { steps: copy(list.get(id)?.steps).slice(1) })
+    t.equal(warnings().length, count)
+  }
 })
 
 test('takes a short ID in another array for the same element only if the texts agree, and else warns', async (t) => {
