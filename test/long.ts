@@ -11,6 +11,7 @@ import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { simulate, VirtualClock } from '../lib/sim/index.js'
 import { behaviours, siegeOf, type Behaviour } from './host/attack/sybils.js'
+import { holdsProperties, testFiles } from './runner/plan.mjs'
 import { checkedNetwork } from './sim/checked-networks.js'
 import { mortalHistory } from './sim/expiring-names.js'
 import { runSchedule } from './sim/schedule.js'
@@ -49,8 +50,8 @@ type Sort = {
 }
 
 /** Runs a file of tests with more than it has in `npm test`; its output is shown where it failed. */
-function file(path: string, env: Record<string, string>): string[] {
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', path], {
+function file(path: string, env: Record<string, string>, args: string[] = []): string[] {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', path, ...args], {
     env: { ...process.env, ...env },
     encoding: 'utf8',
     maxBuffer: 1 << 28
@@ -74,6 +75,7 @@ function sybils(seed: number): string[] {
 }
 
 const million = { FUZZ: '1000000' }
+const withProperties: string[] = testFiles().filter(holdsProperties)
 
 const sorts: readonly Sort[] = [
   {
@@ -143,6 +145,12 @@ const sorts: readonly Sort[] = [
     share: 1,
     faults: (seed) => file('test/protocol/kinds/model.test.ts', { SEED: String(seed) }),
     replay: (seed) => `SEED=${seed} node --import tsx test/protocol/kinds/model.test.ts`
+  },
+  {
+    name: 'properties',
+    share: 2,
+    faults: (seed) => file('test/run.mjs', { RUNNER_SEED: String(seed) }, withProperties),
+    replay: (seed) => `RUNNER_SEED=${seed} npm test -- ${withProperties.join(' ')}`
   },
   {
     name: 'networks of a thousand hosts',

@@ -12,7 +12,14 @@ export class Player {
   constructor(copy, compiled) {
     this.#options = {
       cwd: copy,
-      env: { ...process.env, SHARE: '0.01', COMPILED: compiled, TMPDIR: copy, NODE_COMPILE_CACHE: join(copy, 'cache') },
+      env: {
+        ...process.env,
+        SHARE: '0.01',
+        RUNNER_SEED: '1',
+        COMPILED: compiled,
+        TMPDIR: copy,
+        NODE_COMPILE_CACHE: join(copy, 'cache')
+      },
       execArgv: engineOf(process.execPath, briefOptions),
       stdio: ['ignore', 'ignore', 'ignore', 'ipc']
     }

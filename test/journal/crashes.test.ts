@@ -13,6 +13,7 @@ import { Chance } from '../../lib/sim/chance.js'
 import { VirtualClock } from '../../lib/sim/clock.js'
 import { FaultyDisk } from '../../lib/sim/disk.js'
 import { firstBoot, folder, batches, history, fits } from './journal-files.js'
+import { seed } from '../support/seed.js'
 
 test('has a doubt only when the file is missing or a copy, or power may have been lost in batch mode', async (t) => {
   const doubt = async (
@@ -51,7 +52,7 @@ test('keeps all acknowledged entries and a prefix of later ones when the process
         const journal = place.open()
         return fits(journal, told) && (journal.doubt === null || told.sure.length === 0)
       }),
-      { numRuns: 300 }
+      { seed, numRuns: 300 }
     )
     t.ok(runs >= 300, `${durable}, ${runs} histories`)
   }
@@ -69,7 +70,7 @@ test('keeps all acknowledged entries in sync mode, and invents none in batch mod
       if (journal.doubt !== null) doubts += 1
       return fits(journal, told) || (told.sure.length === 0 && journal.doubt !== null)
     }),
-    { numRuns: 300 }
+    { seed, numRuns: 300 }
   )
   t.pass(`sync, ${doubts} of 300 begin a new life, because the last write is damaged`)
   await fc.assert(
@@ -83,7 +84,7 @@ test('keeps all acknowledged entries in sync mode, and invents none in batch mod
       const ever = new Set([...sure, ...tried].map((entry) => entry.join('\n')))
       return [...all(journal)].every((entry) => ever.has(entry.join('\n'))) && (lies || journal.doubt !== null)
     }),
-    { numRuns: 300 }
+    { seed, numRuns: 300 }
   )
   t.pass('batches, or a disk that lies')
 })

@@ -12,6 +12,7 @@ import { all, close, held, Place, rejected, write } from './places.js'
 import { smallDisk } from '../support/small-disk.js'
 import { root, folder, batches, history, fits } from './journal-files.js'
 import { eventually } from '../support/deadline.js'
+import { seed } from '../support/seed.js'
 
 test('stores or refuses each write, and recovers, when the disk fails at random', async (t) => {
   await fc.assert(
@@ -21,7 +22,7 @@ test('stores or refuses each write, and recovers, when the disk fails at random'
       place.disk.crash()
       return fits(place.open(), told)
     }),
-    { numRuns: 500 }
+    { seed, numRuns: 500 }
   )
   t.pass('500 histories')
 })

@@ -14,9 +14,9 @@ import { container, freePorts, noContainer, Replica, Service, uid } from '../sup
 import { lack } from '../support/lack.js'
 import { PipeReader } from '../support/pipe.js'
 import { host, until } from '../support/processes.js'
+import { seed } from '../support/seed.js'
 
 const rounds = Number(process.env['ROUNDS'] ?? 10)
-const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1e9))
 
 /** A replica with a journal in a folder of its own. */
 function replicaOf(

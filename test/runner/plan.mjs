@@ -26,6 +26,7 @@ export const isHeavy = (file) => heavyFolders.includes(folderOf(file))
 /** Such a file starts more processes than a small machine can serve in time beside other work. */
 export const isCrowded = (file) => file.startsWith('test/system/crowded/')
 export const playsHistories = (file) => textOf(file).includes("/seeds.js'")
+export const holdsProperties = (file) => textOf(file).includes("from 'fast-check'")
 const hasSlowTests = (file) => textOf(file).includes("/slow.js'")
 
 /** Returns the test files below a folder. It does not enter others' packages, which would take seconds. */

@@ -3,6 +3,7 @@
  */
 import fc from 'fast-check'
 import type { Test } from 'tape'
+import { seed } from './seed.js'
 
 /** Characters but for halves of one, by place: fast-check's own unit `binary` writes down all of its million before the first. */
 export const character = fc.nat(0x10ffff - 0x800).map(
@@ -16,8 +17,6 @@ export const character = fc.nat(0x10ffff - 0x800).map(
 
 /** Asserts that a property holds for random inputs. */
 export function holds<Inputs>(t: Test, sentence: string, property: fc.IProperty<Inputs>, runs = 200): void {
-  const { SEED } = process.env
-  const seed = SEED === undefined ? Math.floor(Math.random() * 0x7fffffff) : Number(SEED)
   const result = fc.check(property, { seed, numRuns: runs })
   t.notOk(result.failed, `${sentence} (${result.numRuns} runs, SEED=${seed})`)
   if (result.failed) t.comment(fc.defaultReportMessage(result) ?? 'no report')

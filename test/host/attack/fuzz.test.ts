@@ -14,9 +14,9 @@ import { isGossipError } from '../../../index.js'
 import { Dice, mutated } from '../../support/mutate.js'
 import { loopback, nodeOf, until } from '../../support/nodes.js'
 import { slow } from '../../support/slow.js'
+import { seed } from '../../support/seed.js'
 
 const sessions = Number(process.env.FUZZ ?? 200)
-const seed = Number(process.env.SEED ?? Date.now() % 0x7fffffff)
 
 type Said = { from: string; text: string }
 

@@ -16,9 +16,9 @@ import test from 'tape'
 import { Chance } from '../../../lib/sim/chance.js'
 import { slow } from '../../support/slow.js'
 import { scratchFolder } from '../../support/scratch.js'
+import { seed } from '../../support/seed.js'
 
 const kills = Number(process.env['KILLS'] ?? 15)
-const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1e9))
 const root = scratchFolder()
 const program = join(root, 'child.mjs')
 buildSync({

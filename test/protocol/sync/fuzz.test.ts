@@ -24,11 +24,11 @@ import { Dice, madeUp, mutated, pieces, type Universe } from '../../support/muta
 import { argsOf } from '../../support/program.js'
 import { seedsOf, testOnce } from '../../sim/seeds.js'
 import { slow } from '../../support/slow.js'
+import { seed } from '../../support/seed.js'
 
 type Fields = Record<string, unknown>
 
 const framesMax = Number(process.env.FUZZ ?? seedsOf(20_000).length)
-const seed = Number(process.env.SEED ?? Date.now() % 0x7fffffff)
 const plain = { id: null, host: null, expected: false, send: true, receive: true, delayMs: 0 }
 const utf8 = new TextEncoder()
 

@@ -12,11 +12,11 @@ import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { Sized, sizeOf } from '../../../lib/protocol/wire/size.js'
 import { codeOf } from '../../support/thrown.js'
 import { slow } from '../../support/slow.js'
+import { seed } from '../../support/seed.js'
 
 type Chunk = Uint8Array | string
 type Result<T> = { end: Abort; items: T[] }
 
-const seed = Number(process.env.SEED ?? Date.now() % 0x7fffffff)
 const utf8 = new TextEncoder()
 
 /** Reads a synchronous source to its end. */

@@ -11,8 +11,8 @@ import { joined } from '../../../lib/transport/pipe.js'
 import { replicate } from '../../../lib/adapters/stream/index.js'
 import { soon } from '../../support/loopback.js'
 import { codeOf } from '../../support/thrown.js'
+import { seed } from '../../support/seed.js'
 
-const seed = Number(process.env.SEED ?? Date.now() % 0x7fffffff)
 console.log(`# indentation.test.ts: SEED=${seed}`)
 
 /** Returns the frames as JSON, or the code of the error. */

@@ -14,10 +14,10 @@ import { parseAll as parse } from '../../../lib/protocol/wire/parse-optional.js'
 import { World } from '../../sim/world.js'
 import { thrown } from '../../support/thrown.js'
 import { slow } from '../../support/slow.js'
+import { seed } from '../../support/seed.js'
 
 type Fields = Record<string, unknown>
 
-const seed = Number(process.env.SEED ?? Date.now() % 0x7fffffff)
 const most = Number.MAX_SAFE_INTEGER
 const notCounts: unknown[] = [null, -1, 0.5, most + 1, 1e300, '1', '', true, [], [1], {}]
 const notTexts: unknown[] = [null, 0, 1, true, [], ['x'], {}]

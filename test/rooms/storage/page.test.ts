@@ -11,6 +11,7 @@ import { PageJournals } from '../../../lib/rooms/page/journals.js'
 import { waitForLock } from '../../../lib/rooms/page/lock-wait.js'
 import { defineGlobals, PageStorage } from '../../journal/page-storage.js'
 import { close, held, rejected, write } from '../../journal/places.js'
+import { seed } from '../../support/seed.js'
 
 const many = Array.from({ length: 3_000 }, (_, i): Entry => [`key ${i}`, `value ${i}.`.padEnd(100)])
 
@@ -47,7 +48,6 @@ async function storeInOldFormat(entries: Entry[]): Promise<void> {
 
 test('holds exactly the acknowledged entries when writes, full disks, reloads and thefts mix', async (t) => {
   const storage = new PageStorage(t)
-  const seed = Number(process.env['SEED'] ?? Date.now() % 1e9)
   t.comment(`SEED=${seed}`)
   const entry = fc.tuple(fc.nat(40), fc.constantFrom(null, 10, 2_000, 20_000))
   const step = fc.tuple(fc.constantFrom('write', 'write', 'full', 'free', 'reload', 'steal', 'cut'), fc.array(entry))

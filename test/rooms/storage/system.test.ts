@@ -21,9 +21,9 @@ import { lacks, until } from '../../support/processes.js'
 import { slow } from '../../support/slow.js'
 import { smallDisk } from '../../support/small-disk.js'
 import { Host } from './hosts.js'
+import { seed } from '../../support/seed.js'
 
 const kills = Number(process.env['KILLS'] ?? 3)
-const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1e9))
 
 function program(): string {
   const outfile = join(folder(), 'child.mjs')
