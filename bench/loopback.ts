@@ -14,12 +14,25 @@ export async function freePort(): Promise<number> {
   return (await freePorts(1))[0] as number
 }
 
-/** Returns `count` different ports that are free now. */
+/** Below the ports that systems give to outgoing connections. Those could take a port before its server listens. */
+let nextPort = 10_000 + process.pid % 10_000
+
+/** Returns `count` ports that are free now, and that this process has not returned before. */
 export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => net.createServer())
-  const ports = await Promise.all(servers.map(portOf))
-  for (const server of servers) server.close()
+  const ports: number[] = []
+  while (ports.length < count) {
+    const port = nextPort
+    nextPort += 1
+    if (await isFree(port)) ports.push(port)
+  }
   return ports
+}
+
+function isFree(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = net.createServer().on('error', () => resolve(false))
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
+  })
 }
 
 /** Lets a server listen on a free port. */
