@@ -75,7 +75,7 @@ function sybils(seed: number): string[] {
 }
 
 const million = { FUZZ: '1000000' }
-const withProperties: string[] = testFiles().filter(holdsProperties)
+const withProperties = testFiles().filter(holdsProperties)
 
 const sorts: readonly Sort[] = [
   {

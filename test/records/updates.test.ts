@@ -138,7 +138,8 @@ test('keeps hidden keys when an element moves to another array, or gets an ID', 
   t.deepEqual(raw.get(id)?.['columns'], [{ cards: [] }, { cards: [{ ...card, note: 'A' }] }])
 })
 
-const [a, b, c] = [...'abc'].map((one) => ({ id: one.repeat(16), text: one, note: one.toUpperCase() }))
+const cardOf = (letter: string) => ({ id: letter.repeat(16), text: letter, note: letter.toUpperCase() })
+const [a, b, c] = [cardOf('a'), cardOf('b'), cardOf('c')]
 const Card = z.object({ id: text, text })
 
 test('keeps hidden keys, and writes only the repaired fields, when an update repairs an invalid row', async (t) => {
@@ -159,7 +160,7 @@ test('keeps a filtered element beside its neighbours when others are added or re
     cards: z.array(z.unknown()).transform((all) => all.flatMap((one) => Card.safeParse(one).data ?? []))
   })
   const heading = { heading: 'H' }
-  for (const [given, stored] of [[[b], [heading, b]], [[c, a, b], [c, a, heading, b]], [[a, c], [a, heading, c]]]) {
+  for (const [given, stored] of [[[b], [heading, b]], [[c, a, b], [c, a, heading, b]], [[a, c], [a, heading, c]]] as const) {
     const { raw, list, id } = start({ cards: [a, heading, b] }, schema)
     list.update(id, { cards: given.map((one) => Card.parse(one)) })
     t.deepEqual(raw.get(id)?.['cards'], stored.map((one) => one === c ? Card.parse(c) : one))
@@ -188,11 +189,12 @@ test('keeps the hidden keys of untouched elements, and warns, when those of a ch
 
 test('warns when a copy of an array lacks one of two equal elements with hidden keys', async (t) => {
   const warnings = t.capture(process as never, 'emitWarning')
-  for (const [copy, count] of [[(steps) => steps, 0], [structuredClone, 1]]) {
+  for (const isCopy of [false, true]) {
     const steps = [1, 2].map((note) => ({ text: 'Rest', note }))
     const { list, id } = start({ steps }, z.object({ steps: z.array(z.object({ text })) }))
-    list.update(id, { steps: copy(list.get(id)?.steps).slice(1) })
-    t.equal(warnings().length, count)
+    const rest = list.get(id)?.steps.slice(1) ?? []
+    list.update(id, { steps: isCopy ? structuredClone(rest) : rest })
+    t.equal(warnings().length, isCopy ? 1 : 0)
   }
 })
 

@@ -1,0 +1,3 @@
+/** Declares what the tests in TypeScript use of plan.mjs. */
+export function testFiles(folder?: string): string[]
+export function holdsProperties(file: string): boolean
