@@ -39,9 +39,11 @@ export class Hidden {
   #hasDropped = false
 
   constructor(fields: readonly Versions[]) {
-    const olds = soleBySign(fields.flatMap((field) => movablesIn(field)))
-    const news = soleBySign(fields.flatMap(({ value }) => movablesIn({ before: value })))
-    for (const [sign, old] of olds) if (news.has(sign)) this.#kept.set(sign, old)
+    const olds = fields.flatMap((field) => movablesIn(field))
+    const news = fields.flatMap(({ value }) => movablesIn({ before: value }))
+    this.#keepSole(olds, news)
+    // A field may repeat an element, as an assignee repeats a member. That element is still recognised.
+    this.#keepSole(olds.filter(({ isElement }) => isElement), news.filter(({ isElement }) => isElement))
   }
 
   /** Whether `restore` may have lost a hidden part that the caller did not remove. */
@@ -54,7 +56,7 @@ export class Hidden {
   restore(versions: Versions, keeps: Keeps): unknown {
     const { value, given, before, stored } = versions
     const moved = hasUniqueId(value) ? this.#keptOf(value) : undefined
-    if (moved !== undefined && moved.before !== before) return this.restore({ ...moved, value, given }, keeps)
+    if (moved !== undefined && idOf(before) !== idOf(value)) return this.restore({ ...moved, value, given }, keeps)
     if (keeps !== 'keys' && stored !== undefined && isEqual(value, before)) return stored
     if (Array.isArray(value)) return this.#restoreElements(versions, value, keeps)
     if (!isPlainObject(value)) return value
@@ -94,6 +96,11 @@ export class Hidden {
     return elements
   }
 
+  #keepSole(olds: readonly Old[], news: readonly Old[]): void {
+    const soleNews = soleBySign(news)
+    for (const [sign, old] of soleBySign(olds)) if (soleNews.has(sign)) this.#kept.set(sign, old)
+  }
+
   #keptOf(element: unknown): Old | undefined {
     return isObject(element) ? this.#kept.get(signOf(element)) : undefined
   }
@@ -116,10 +123,10 @@ function withUnshown(elements: unknown[], indexes: (number | undefined)[], store
 }
 
 /** The objects that are recognised in another place, at any depth: elements of arrays, and objects with a unique ID. */
-function movablesIn(old: Old, isElement = false): Old[] {
+function movablesIn(old: Old, isElement = false): (Old & { isElement: boolean })[] {
   const { before, stored } = old
   if (!isObject(before)) return []
-  const own = isElement || hasUniqueId(before) ? [old] : []
+  const own = isElement || hasUniqueId(before) ? [{ ...old, isElement }] : []
   if (!Array.isArray(before)) return [...own, ...Object.keys(before).flatMap((key) => movablesIn(inside(old, key, key)))]
   const sources = sourcesOf(before, arrayOf(stored))
   return [...own, ...before.flatMap((_, i) => movablesIn(inside(old, i, sources.get(i)), true))]

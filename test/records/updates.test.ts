@@ -179,6 +179,14 @@ test('keeps hidden keys when objects with a unique ID move between an array and 
   t.deepEqual(raw.get(id), { id, current: { ...b, text: 'x' }, queue: [c, a] })
 })
 
+test('keeps the own hidden keys of a moved element and of a field when both have the same ID', async (t) => {
+  const schema = z.object({ owner: Card, todo: z.array(Card), done: z.array(Card) })
+  const owner = { ...a, note: 'of the field' }
+  const { raw, list, id } = start({ owner, todo: [a], done: [] }, schema)
+  list.update(id, { owner: { id: a.id, text: 'x' }, todo: [], done: [Card.parse(a)] })
+  t.deepEqual(raw.get(id), { id, owner: { ...owner, text: 'x' }, todo: [], done: [a] })
+})
+
 test('keeps the hidden keys of untouched elements, and warns, when those of a changed one would show', async (t) => {
   const warnings = t.capture(process as never, 'emitWarning')
   const Renamed = z.preprocess((one: Fields) => ({ label: one['text'], ...one }), z.object({ id: text, label: text.optional() }))
