@@ -22,7 +22,7 @@ test('delivers offline writes after a killed pub, a reload and a closed tab, wit
   await inPage(ann, 'connection.ready()')
   await site.killPub()
   await shows(ann, 'output', 'offline')
-  // The click's own write is not awaited.
+  // Only earlier writes end here. The reload must not wait for the click's write.
   await writesEnd(ann)
   await ann.click('button')
   await reload(ann)
