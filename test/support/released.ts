@@ -26,7 +26,8 @@ const commits = {
   '0.4.0': '5b2ed81f',
   '0.5.0': '76a6811f',
   '0.6.0': '174065a2',
-  '0.7.0': '7fb06f42'
+  '0.7.0': '7fb06f42',
+  '0.8.0': 'a608ae61'
 }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
