@@ -1,5 +1,5 @@
 /**
- * Selects the figures that users plan with, as the tables of docs/figures.md and docs/accounts.md.
+ * Selects the figures that users plan with, as the tables of docs/reference/benchmarks.md and docs/recipes/accounts.md.
  */
 import { median } from './figures.js'
 import type { Result } from './results.js'

@@ -41,7 +41,9 @@ export function renewDocs(): void {
     capacity: capacityOf(outcomes),
     headline: headlineOf(outcomes)
   }
-  for (const page of ['scoreboard.md', '../docs/figures.md', '../docs/accounts.md', '../README.md'].map(fileAt)) {
+  for (
+    const page of ['scoreboard.md', '../docs/reference/benchmarks.md', '../docs/recipes/accounts.md', '../README.md'].map(fileAt)
+  ) {
     let text = readFileSync(page, 'utf8')
     for (const [name, part] of Object.entries(parts)) {
       if (text.includes(`<!-- ${name}: `)) text = renewed(text, name, part)

@@ -1,9 +1,9 @@
 /**
- * Writes the tables of limits into docs/limits.md, between their markers, from lib/base/limits.ts and lib/rooms/limits.ts: names and reasons
+ * Writes the tables of limits into docs/reference/limits.md, between their markers, from lib/base/limits.ts and lib/rooms/limits.ts: names and reasons
  * from the comments of their types, defaults from the objects that the code uses.
  *
  *     node --import tsx scripts/limits-table.mjs                  writes it
- *     node --import tsx scripts/limits-table.mjs --check [FILE]   fails if FILE (docs/limits.md) holds another
+ *     node --import tsx scripts/limits-table.mjs --check [FILE]   fails if FILE (docs/reference/limits.md) holds another
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -34,7 +34,7 @@ function table(path, defaults) {
   return ['| limit | default | |', '|---|---:|---|', ...rows].join('\n')
 }
 
-const [mode, file = `${root}docs/limits.md`] = process.argv.slice(2)
+const [mode, file = `${root}docs/reference/limits.md`] = process.argv.slice(2)
 const page = readFileSync(file, 'utf8')
 const ofStores = renewed(page, 'limits', table('lib/base/limits.ts', limits))
 const right = renewed(ofStores, 'room-limits', table('lib/rooms/limits.ts', roomLimits))

@@ -64,9 +64,9 @@ export async function programTables(): Promise<Table[]> {
   const metricRows = (await metrics()).map(({ name, help }) => [`\`${name}\``, help])
   const groupRows = groupMetrics().map(({ name, help }) => [`\`${name}\``, help])
   return [
-    { path: 'docs/program.md', name: 'flags', text: tableOf(['flag', 'command', 'meaning'], flagRows) },
-    { path: 'docs/http.md', name: 'metrics', text: tableOf(['metric', 'meaning'], metricRows) },
-    { path: 'docs/http.md', name: 'group-metrics', text: tableOf(['metric', 'meaning'], groupRows) }
+    { path: 'docs/operations/cli.md', name: 'flags', text: tableOf(['flag', 'command', 'meaning'], flagRows) },
+    { path: 'docs/operations/http.md', name: 'metrics', text: tableOf(['metric', 'meaning'], metricRows) },
+    { path: 'docs/operations/http.md', name: 'group-metrics', text: tableOf(['metric', 'meaning'], groupRows) }
   ]
 }
 

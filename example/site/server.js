@@ -59,7 +59,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, stop)
  * Whether a visitor may make a write. Visitors can send anything, so the server checks it all.
  *
  * This site has no login, so a visitor can vote often, use any name, and delete any song.
- * docs/access.md adds users.
+ * docs/guide/access.md adds users.
  */
 function mayWrite(write) {
   const { kind, name, amount, value, action } = write

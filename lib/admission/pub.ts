@@ -1,5 +1,5 @@
 /**
- * Implements a pub of private groups: rooms that exist by admission. See docs/pub.md.
+ * Implements a pub of private groups: rooms that exist by admission. See docs/operations/pub.md.
  */
 import { misuse } from '../base/errors.js'
 import { withLimits, type GivenLimits } from '../base/limits.js'

@@ -1,5 +1,5 @@
 /**
- * Public API of `pull-gossip/postgres`: rooms that several servers share. See docs/postgres.md.
+ * Public API of `pull-gossip/postgres`: rooms that several servers share. See docs/operations/postgres.md.
  */
 export { copyToPostgres } from './copy/copy-in.js'
 export { copyFromPostgres, type CopyFromOptions } from './copy/copy-out.js'

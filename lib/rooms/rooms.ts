@@ -1,6 +1,6 @@
 /**
  * Implements the public calls of rooms: many named stores over one stream. Only those in
- * use are in memory. See docs/rooms.md.
+ * use are in memory. See docs/guide/rooms.md.
  */
 import { Emitter } from '../base/emitter.js'
 import { closedError, GossipError, misuse, shown } from '../base/errors.js'

@@ -43,7 +43,7 @@ Guarantees:
     Older files may be compressed with gzip, and must be in the log's folder.
   - when the file is replaced by one with the same lines and more, or its volume gets another device number,
   - when two processes count one file into one host with the same --name and --by.
-  If lines may be missing or count twice, stderr says so. docs/count.md lists all cases, including the crash of a host.
+  If lines may be missing or count twice, stderr says so. docs/operations/count.md lists all cases, including the crash of a host.
   A pipe has no position. If this program is killed, lines that it has read but not sent are lost.`
     )
     .action(async (file: string | undefined, flags: CountFlags) => (await import('../count/run.js')).count(file, flags))

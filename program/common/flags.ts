@@ -84,7 +84,7 @@ export function limitsOf(said: readonly string[] = [], further: readonly string[
   const known = [...Object.keys(withLimits()), ...further]
   for (const name of Object.keys(limits)) {
     if (!known.includes(name)) {
-      throw new Failure(`there is no limit "${name}"${nearest(name, known)} docs/limits.md lists them.`, exits.usage)
+      throw new Failure(`there is no limit "${name}"${nearest(name, known)} docs/reference/limits.md lists them.`, exits.usage)
     }
   }
   withLimits(Object.fromEntries(Object.entries(limits).filter(([name]) => !further.includes(name))))

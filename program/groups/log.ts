@@ -118,12 +118,14 @@ export class PubLog extends Log {
 
   /** Logs a refusal that the room's bound has not caused. */
   noteRefusal(room: string, code: string): void {
-    const text = `the room ${this.#named(room)} refuses changes (${code}): docs/errors.md explains that code`
+    const text = `the room ${this.#named(room)} refuses changes (${code}): docs/reference/errors.md explains that code`
     this.once(`${room} ${code}`, '', 'refusal', { ...this.#fieldsOf(room), code, by: 'us' }, text)
   }
 
   noteRefusedBoxes(room: string, code: string): void {
-    const text = `a member refuses changes from the room ${this.#named(room)} (${code}): docs/errors.md explains that code`
+    const text = `a member refuses changes from the room ${
+      this.#named(room)
+    } (${code}): docs/reference/errors.md explains that code`
     this.once(`${room} peer`, '', 'refusal', { ...this.#fieldsOf(room), code, by: 'peer' }, text)
   }
 

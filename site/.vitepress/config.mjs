@@ -1,25 +1,23 @@
 /**
- * Builds the manual as a site with search. The README's list of parts is the sidebar.
+ * Builds the manual as a site with search. The manual's table of contents is the sidebar.
  */
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path/posix'
 import { miniSearch } from './search.mjs'
 
-const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8')
-const sidebar = [...readme.matchAll(/^(\d\. )\*\*(.*):\*\*\n((?: {3}.*\n)+)/gm)].map(([, number, title, links], i) => ({
-  text: number + title,
+const contents = readFileSync(new URL('../../docs/README.md', import.meta.url), 'utf8')
+const sidebar = contents.split(/^## /m).slice(1).map((section, i) => ({
+  text: section.slice(0, section.indexOf('\n')),
   collapsed: i > 0,
-  items: [...links.matchAll(/\[(.*?)\]\((.*?)\.md\)/g)].map(([, text, path]) => ({ text, link: `/${path}` }))
+  items: [...section.matchAll(/^(?:-|\d+\.) \[(.*?)\]\((.*?)\.md\)/gm)].map(([, text, path]) => ({
+    text,
+    link: join('/docs', path)
+  }))
 }))
 
 /** Makes a heading's anchor as GitHub does, so that each link works in both places. */
 function slugify(heading) {
   return heading.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-')
-}
-
-/** Leads links to the README to the site's first page. */
-function linkReadme(markdown) {
-  const { normalizeLink } = markdown
-  markdown.normalizeLink = (url) => normalizeLink(url.replace(/^(\.\.\/)?README\.md/, '/index.md'))
 }
 
 /** Fits more of a table on a phone's screen. */
@@ -34,11 +32,15 @@ export default {
   head: [['link', { rel: 'icon', href: 'data:,' }], ['style', {}, narrowTables]],
   ignoreDeadLinks: 'localhostLinks',
   // Without `attrs`, braces in the text stay text.
-  markdown: { anchor: { slugify }, attrs: { disable: true }, config: linkReadme },
+  markdown: { anchor: { slugify }, attrs: { disable: true } },
   themeConfig: {
     search: { provider: 'local', options: { detailedView: true, miniSearch } },
     outline: [2, 3],
-    nav: [{ text: 'Troubleshooting', link: '/docs/explain' }, { text: 'Changelog', link: '/CHANGELOG' }],
+    nav: [
+      { text: 'Guide', link: '/docs/guide/tcp' },
+      { text: 'Troubleshooting', link: '/docs/operations/troubleshooting' },
+      { text: 'Upgrading', link: '/UPGRADING' }
+    ],
     sidebar
   }
 }

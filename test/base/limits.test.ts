@@ -58,7 +58,7 @@ test('ignores an override that is undefined', (t) => {
 })
 
 test('refuses an unknown limit, and names it', (t) => {
-  refuses(t, { pingMS: 1 }, /there is no limit "pingMS": see docs\/limits\.md/, 'another spelling')
+  refuses(t, { pingMS: 1 }, /there is no limit "pingMS": see docs\/reference\/limits\.md/, 'another spelling')
   refuses(t, { pingMS: undefined }, /there is no limit "pingMS"/, 'another spelling, undefined')
   refuses(t, { toString: 1 }, /there is no limit "toString"/, 'what every object has')
   refuses(t, JSON.parse('{"__proto__": 1}'), /there is no limit "__proto__"/, 'a prototype')
@@ -168,8 +168,8 @@ test('leaves room in a frame for the largest change', (t) => {
   t.end()
 })
 
-test('has the defaults that docs/protocol.md states', (t) => {
-  const page = readFileSync(new URL('../../docs/protocol.md', import.meta.url), 'utf8')
+test('has the defaults that docs/spec/protocol.md states', (t) => {
+  const page = readFileSync(new URL('../../docs/spec/protocol.md', import.meta.url), 'utf8')
   const units = new Map([['s', 1_000], ['MiB', 1 << 20]])
   const told = [...page.matchAll(/`(\w+)` \(([\d,]+) ?(\w*)\)/g)].filter(([, name = '']) => Object.hasOwn(limits, name))
   t.ok(told.length >= 10, `${told.length} are told`)

@@ -1,6 +1,6 @@
 /**
  * Tests how pull-gossip does what blue-rings did. The functions here contain the code that
- * docs/migrating.md shows for it.
+ * docs/recipes/migrating.md shows for it.
  */
 import { readFileSync } from 'node:fs'
 import pull from 'pull-stream'
@@ -26,7 +26,7 @@ import { codeOf, FakePeer, join, storeAt, storesAt } from '../support/stores.js'
 
 type Run = (t: Test) => void | Promise<void>
 
-const migrating = readFileSync(new URL('../../docs/migrating.md', import.meta.url), 'utf8')
+const migrating = readFileSync(new URL('../../docs/recipes/migrating.md', import.meta.url), 'utf8')
 const page = /^## blue-rings\n(.*?)^#/ms.exec(migrating)?.[1] ?? ''
 const source = readFileSync(new URL(import.meta.url), 'utf8')
 

@@ -24,24 +24,24 @@ const languages = ['ts', 'sh', 'text']
 /** The further languages of each page, and the tests that check them. */
 const checkedElsewhere: Record<string, string[]> = {
   'README.md': ['js'], // test/system/streams/manual.test.ts
-  'docs/accounts.md': ['js'], // test/system/ssb/accounts.test.ts
-  'docs/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
-  'docs/budgets.md': ['js'], // the same
-  'docs/files.md': ['js'], // test/system/ssb/files.test.ts
-  'docs/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
-  'docs/frameworks.md': ['js'], // test/release/frameworks; React also in test/system/runtimes
-  'docs/http.md': ['html'], // test/system/page/reconnects.test.ts
-  'docs/operations.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
-  'docs/postgres.md': ['js'], // test/system/postgres/manual.test.ts
-  'docs/private.md': ['jsx'], // test/system/frameworks
-  'docs/recipes.md': ['python'], // python.test.ts
-  'docs/leaderboard.md': ['js', 'jsx', 'html'], // test/system/runtimes/leaderboard.test.ts
-  'docs/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
-  'docs/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
-  'docs/strangers.md': ['js', 'html'], // test/system/page/strangers-guide.test.ts, test/system/ssb
-  'docs/streams.md': ['js'], // test/system/streams/manual.test.ts
-  'docs/whole-store.md': ['js'], // test/system/crowded/browser-node.test.ts
-  'docs/without-redis.md': ['js', 'jsx'] // sharing.test.ts, test/system/adapters/without-redis.test.ts, test/system/runtimes
+  'docs/recipes/accounts.md': ['js'], // test/system/ssb/accounts.test.ts
+  'docs/guide/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
+  'docs/reference/budgets.md': ['js'], // the same
+  'docs/recipes/files.md': ['js'], // test/system/ssb/files.test.ts
+  'docs/operations/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
+  'docs/recipes/frameworks.md': ['js'], // test/release/frameworks; React also in test/system/runtimes
+  'docs/operations/http.md': ['html'], // test/system/page/reconnects.test.ts
+  'docs/operations/deployment.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
+  'docs/operations/postgres.md': ['js'], // test/system/postgres/manual.test.ts
+  'docs/guide/private-groups.md': ['jsx'], // test/system/frameworks
+  'docs/recipes/jobs-and-quotas.md': ['python'], // python.test.ts
+  'docs/recipes/leaderboard.md': ['js', 'jsx', 'html'], // test/system/runtimes/leaderboard.test.ts
+  'docs/guide/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
+  'docs/recipes/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
+  'docs/guide/social-app.md': ['js', 'html'], // test/system/page/strangers-guide.test.ts, test/system/ssb
+  'docs/guide/streams.md': ['js'], // test/system/streams/manual.test.ts
+  'docs/guide/offline.md': ['js'], // test/system/crowded/browser-node.test.ts
+  'docs/recipes/without-redis.md': ['js', 'jsx'] // sharing.test.ts, test/system/adapters/without-redis.test.ts, test/system/runtimes
 }
 
 /** One wrong line for each entry: the compiler must find the entry's types. */
@@ -139,9 +139,9 @@ test('the README names the commands to start and to test', (t) => {
 
 test('the table of limits matches lib/base/limits.ts, and the check fails when it does not', async (t) => {
   const check = (file: string): Promise<End> => node(root, '--import', 'tsx', 'scripts/limits-table.mjs', '--check', file)
-  t.deepEqual(await check(`${root}docs/limits.md`), { code: 0, stdout: '', stderr: '' })
+  t.deepEqual(await check(`${root}docs/reference/limits.md`), { code: 0, stdout: '', stderr: '' })
   const other = join(folder, 'limits.md')
-  writeFileSync(other, pageOf('docs/limits.md').text.replace('| `pingMs` | 5,000 |', '| `pingMs` | 4,000 |'))
+  writeFileSync(other, pageOf('docs/reference/limits.md').text.replace('| `pingMs` | 5,000 |', '| `pingMs` | 4,000 |'))
   const { code, stderr } = await check(other)
   t.equal(code, 1)
   t.match(stderr, /is not that of lib\/base\/limits\.ts/)

@@ -1,5 +1,5 @@
 /**
- * Compares the figures of docs/figures.md, bench/scoreboard.md and README.md with the simulation
+ * Compares the figures of docs/reference/benchmarks.md, bench/scoreboard.md and README.md with the simulation
  * and the last benchmark.
  */
 import { readFileSync } from 'node:fs'
@@ -14,7 +14,7 @@ import { until } from '../support/nodes.js'
 import { flood, frame } from '../sim/cost.js'
 import { pageOf, readme, root } from './pages.js'
 
-const figures = pageOf('docs/figures.md').text
+const figures = pageOf('docs/reference/benchmarks.md').text
 const scoreboard = pageOf('bench/scoreboard.md').text
 
 /** Connects two stores until both are coherent, and returns the bytes of both directions. */
@@ -64,7 +64,7 @@ test('the ratios match the last full benchmark', (t) => {
   const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Result[] }
   t.equal(scoreboard, renewed(scoreboard, 'ratios', ratiosOf(outcomes)))
   t.equal(figures, renewed(figures, 'planning', planningOf(outcomes)), 'and so do the figures of the manual')
-  const accounts = pageOf('docs/accounts.md').text
+  const accounts = pageOf('docs/recipes/accounts.md').text
   t.equal(accounts, renewed(accounts, 'capacity', capacityOf(outcomes)), 'and those of a page')
   t.equal(readme.text, renewed(readme.text, 'headline', headlineOf(outcomes)), 'and so do those of the README')
   t.doesNotMatch(headlineOf(outcomes), /: \./, 'whose lines all have a figure')

@@ -2,6 +2,7 @@
  * Reads the README, the pages under docs/ and the other texts of the repository.
  */
 import { readFileSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** A block of code, and the heading above it. */
@@ -18,9 +19,7 @@ export const root = fileURLToPath(new URL('../..', import.meta.url)).replaceAll(
 export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as Manifest
 
 /** The pages under docs/. */
-export const manual = readdirSync(`${root}docs`).filter((name) => name.endsWith('.md')).sort().map((name) =>
-  pageOf(`docs/${name}`)
-)
+export const manual = manualPathsIn(root).map(pageOf)
 export const readme = pageOf('README.md')
 export const pages = [
   readme,
@@ -29,12 +28,19 @@ export const pages = [
     'CONTRIBUTING.md',
     'SECURITY.md',
     'CHANGELOG.md',
+    'UPGRADING.md',
     'bench/README.md',
     'bench/scoreboard.md',
     'example/README.md'
   ].map(pageOf),
   ...manual
 ]
+
+/** Lists the pages under docs/ of a checkout or an installed package. */
+export function manualPathsIn(folder: string): string[] {
+  const names = readdirSync(join(folder, 'docs'), { recursive: true, encoding: 'utf8' })
+  return names.filter((name) => name.endsWith('.md')).map((name) => `docs/${name.replaceAll('\\', '/')}`).sort()
+}
 
 export function pageOf(path: string): Page {
   const text = readFileSync(root + path, 'utf8')

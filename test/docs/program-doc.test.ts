@@ -54,16 +54,16 @@ async function shell(lines: readonly string[]): Promise<{ printed: string[]; err
 const skip = lack(spawnSync('curl', ['--version']).status === 0 ? null : 'there is no curl')
 
 for (const path of [
-  'docs/program.md',
-  'docs/operations.md',
-  'docs/count.md',
-  'docs/http.md',
-  'docs/budgets.md',
-  'docs/strangers.md',
-  'docs/years.md',
+  'docs/operations/cli.md',
+  'docs/operations/deployment.md',
+  'docs/operations/count.md',
+  'docs/operations/http.md',
+  'docs/reference/budgets.md',
+  'docs/guide/social-app.md',
+  'docs/operations/years.md',
   'README.md'
 ]) {
-  test(`the commands of ${path} print what they say`, { skip: path === 'docs/http.md' && skip }, async (t) => {
+  test(`the commands of ${path} print what they say`, { skip: path === 'docs/operations/http.md' && skip }, async (t) => {
     const lines = blocksOf(path).flatMap((block) => block.trimEnd().split('\n'))
     t.ok(lines.length > 3, `${lines.length} commands`)
     const { printed, err } = await shell(lines)
@@ -72,8 +72,8 @@ for (const path of [
   })
 }
 
-test('docs/http.md names every parameter and status, and only existing routes', async (t) => {
-  const page = text('docs/http.md')
+test('docs/operations/http.md names every parameter and status, and only existing routes', async (t) => {
+  const page = text('docs/operations/http.md')
   const { port } = await served(t, 'α')
   const routes = [...page.matchAll(/^\| `(GET|POST) (\/[^` ]*)`/gm)]
   t.ok(routes.length > 15, `${routes.length} routes`)
@@ -94,8 +94,8 @@ test('docs/http.md names every parameter and status, and only existing routes', 
   t.deepEqual(statuses(page.slice(page.indexOf('## Errors'))), statuses(sources))
 })
 
-test('docs/program.md names every command, and only existing flags', (t) => {
-  const page = text('docs/program.md')
+test('docs/operations/cli.md names every command, and only existing flags', (t) => {
+  const page = text('docs/operations/cli.md')
   const known = new Set(
     programOf().commands.flatMap((command) => [command, ...command.commands]).flatMap(({ options }) =>
       options.map(({ long }) => long)

@@ -1,5 +1,5 @@
 /**
- * Tests the proxy configurations of docs/transports.md and docs/http.md with real nginx and Caddy.
+ * Tests the proxy configurations of docs/reference/transports.md and docs/operations/http.md with real nginx and Caddy.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -17,7 +17,7 @@ import { nodeOf, until } from '../support/nodes.js'
 import { freePort } from '../support/loopback.js'
 import { ask, post, served, until as polled } from '../support/requests.js'
 
-const page = readFileSync(new URL('../../docs/transports.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../docs/reference/transports.md', import.meta.url), 'utf8')
 const [, section = ''] = /^### Behind a proxy$(.*?)^##? /ms.exec(page) ?? []
 const [nginx = '', caddy = ''] = [...section.matchAll(/^```text\n(.*?)^```$/gms)].map(([, text = '']) => text)
 
@@ -123,7 +123,7 @@ for (const proxy of proxies) {
 const skip = lack(spawnSync('nginx', ['-v']).status === 0 ? null : 'there is no nginx')
 
 test('nginx passes names with slashes and writes of pages to a host below a path', { skip }, async (t) => {
-  const http = readFileSync(new URL('../../docs/http.md', import.meta.url), 'utf8')
+  const http = readFileSync(new URL('../../docs/operations/http.md', import.meta.url), 'utf8')
   const [location = ''] = /^location \/alpha\/.*?^}/ms.exec(http) ?? []
   const [cwd, host, port] = [scratchFolder(), await served(t, 'alpha', '--http-write'), await freePort()]
   writeFileSync(

@@ -1,5 +1,5 @@
 /**
- * Runs the first server of docs/without-redis.md in three processes, with the commands of that page.
+ * Runs the first server of docs/recipes/without-redis.md in three processes, with the commands of that page.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ import { ask, until } from '../support/requests.js'
 import { entries, pageOf } from './pages.js'
 import { scratchFolder } from '../support/scratch.js'
 
-const blocks = pageOf('docs/without-redis.md').blocks.filter(({ heading }) => heading === 'Shared counts')
+const blocks = pageOf('docs/recipes/without-redis.md').blocks.filter(({ heading }) => heading === 'Shared counts')
 const blockOf = (language: string): string => blocks.find((block) => block.language === language)?.text ?? ''
 
 test('three processes share one count and one rate limit, and exit on SIGTERM', async (t) => {

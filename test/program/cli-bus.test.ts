@@ -169,8 +169,8 @@ test('exits silently when the reader of listen closes', async (t) => {
   t.equal(err, 'listening at piped\n')
 })
 
-test('docs/events.md shows the real output of its commands, and docs/http.md the bounds of its stream', async (t) => {
-  const page = readFileSync(new URL('../../docs/events.md', import.meta.url), 'utf8')
+test('docs/reference/events.md shows the real output of its commands, and docs/operations/http.md the bounds of its stream', async (t) => {
+  const page = readFileSync(new URL('../../docs/reference/events.md', import.meta.url), 'utf8')
   const [listen, ...emits] = (/```sh\n([^]*?)```/.exec(page)?.[1] ?? '').trimEnd().split('\n')
   const { host: alpha, uri } = await listening(t, 'alpha')
   await hosted(t, 'beta', '--connect', uri)
@@ -201,7 +201,7 @@ test('docs/events.md shows the real output of its commands, and docs/http.md the
     (await run(['listen', '--json', '--old', '--count', '1', '--host', 'alpha'])).out.split('\n')[1] ?? ''
   ) as { args: unknown }
   t.deepEqual(args, ['v1.2.3', { by: 'alice' }])
-  const http = readFileSync(new URL('../../docs/http.md', import.meta.url), 'utf8')
+  const http = readFileSync(new URL('../../docs/operations/http.md', import.meta.url), 'utf8')
   t.ok(http.includes(heardMax.toLocaleString('en')) && http.includes(`${heardCharsMax >> 20} MiB`), 'and the bounds')
 })
 

@@ -1,5 +1,5 @@
 /**
- * Tests `journal renew` and `--generation`. test/docs/program-doc.test.ts runs the steps of docs/years.md.
+ * Tests `journal renew` and `--generation`. test/docs/program-doc.test.ts runs the steps of docs/operations/years.md.
  */
 import { spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'

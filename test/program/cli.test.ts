@@ -117,7 +117,7 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
     [['host', '--http', 'example.org:80'], {}, /--http takes a port/],
     [['host', '--http', '0.0.0.0:0', '--http-write'], {}, /any client that reaches 0\.0\.0\.0 could write; use --http-token/],
     [['host', '--host', 'a~b'], {}, /host must be 1–64 bytes/],
-    [['host', '--limit', 'cells=1'], {}, /there is no limit "cells"\. docs\/limits\.md lists them/],
+    [['host', '--limit', 'cells=1'], {}, /there is no limit "cells"\. docs\/reference\/limits\.md lists them/],
     [['host', '--limit', 'celsMax=1'], {}, /there is no limit "celsMax"; did you mean cellsMax\? docs/],
     [['host', '--limit', 'cellsMax=1k'], {}, /--limit takes a name and a number, like cellsMax=1000000, not "cellsMax=1k"/],
     [['counter', 'incr', 'a', '--expire', 'soon'], {}, /It takes a span like/],

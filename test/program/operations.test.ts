@@ -1,5 +1,5 @@
 /**
- * Checks the units, images and manifests of docs/operations.md with their own tools, and against
+ * Checks the units, images and manifests of docs/operations/deployment.md with their own tools, and against
  * the program.
  */
 import { spawnSync } from 'node:child_process'
@@ -16,7 +16,7 @@ import { lack } from '../support/lack.js'
 import { lacks } from '../support/processes.js'
 import { filesOf, pubOf } from './groups/pubs.js'
 
-const page = readFileSync(new URL('../../docs/operations.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../docs/operations/deployment.md', import.meta.url), 'utf8')
 const blockOf = (language: string): string => new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'ms').exec(page)?.[1] ?? ''
 
 /** Variables as the program takes them, and the flags of `host` on a command line. */

@@ -146,12 +146,13 @@ test('accepts pages of other origins only with --http-origin', async (t) => {
   )
 })
 
-test("accepts pages through a dev server's proxy, configured as in docs/browsers.md", async (t) => {
+test("accepts pages through a dev server's proxy, configured as in docs/guide/browsers.md", async (t) => {
   const host = await hosted(t, 'web', '--http', '0', '--http-write')
   const [, port = ''] = await host.says(/page is http:\S+:(\d+)/)
-  const [, code = ''] =
-    /`vite\.config\.js`:\n\n```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../docs/browsers.md', import.meta.url), 'utf8')) ??
-      []
+  const [, code = ''] = /`vite\.config\.js`:\n\n```js\n(.*?)^```$/ms.exec(
+    readFileSync(new URL('../../docs/guide/browsers.md', import.meta.url), 'utf8')
+  ) ??
+    []
   const { default: config } = await import(`data:text/javascript,${encodeURIComponent(code)}`) as {
     default: { server: { proxy: Record<string, { target: string; ws: boolean; changeOrigin?: boolean }> } }
   }

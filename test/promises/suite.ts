@@ -1,5 +1,5 @@
 /**
- * Holds a sort of store to the promises of docs/promises.md, through public calls.
+ * Holds a sort of store to the promises of docs/reference/promises.md, through public calls.
  *
  * A case never asks which sort it runs on. It is left out only if it needs a feature that the table
  * "What works where" denies that sort. Limits are the defaults, unless a case fills a store.

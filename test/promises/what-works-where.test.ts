@@ -1,5 +1,5 @@
 /**
- * Holds each cell of the table "What works where" in docs/choosing.md, by trying its feature.
+ * Holds each cell of the table "What works where" in docs/guide/choosing.md, by trying its feature.
  */
 import test from 'tape'
 import { createStore, type Store, type StoreOptions } from '../../index.js'

@@ -1,5 +1,5 @@
 /**
- * Reads the table "What works where" of docs/choosing.md.
+ * Reads the table "What works where" of docs/guide/choosing.md.
  */
 import { readFileSync } from 'node:fs'
 import type { Feature } from './features.js'
@@ -7,7 +7,7 @@ import type { Mode, Sort } from './world/sort.js'
 
 export type { Feature }
 
-const page = readFileSync(new URL('../../docs/choosing.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../docs/guide/choosing.md', import.meta.url), 'utf8')
 const section = page.split(/^## /m).find((text) => text.startsWith('What works where')) ?? ''
 const lines = section.replace(/\[([^\]]+)\]\([^)]+\)/g, '$1').split('\n').filter((line) => line.startsWith('| '))
 const [head = [], ...rows] = lines.map((line) => line.split('|').slice(1, -1).map((cell) => cell.trim()))

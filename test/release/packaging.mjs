@@ -49,7 +49,7 @@ function filesOf(folder) {
 
 function checkFiles(files) {
   const allowed =
-    /^(dist\/(esm|cjs)\/(lib\/|index\.|package\.json$)|dist\/(cjs\/)?node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|openapi\.json|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|pull-net\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md)$)/
+    /^(dist\/(esm|cjs)\/(lib\/|index\.|package\.json$)|dist\/(cjs\/)?node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|openapi\.json|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|pull-net\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md|UPGRADING\.md)$)/
   assert.deepEqual(
     files.filter((path) => !allowed.test(path) || path.includes('.test.')),
     [],
@@ -178,7 +178,7 @@ function checkNames(esm, cjs) {
 
 /** Bundles a page in the project, and compares its size with the docs. Bundlers leave out unused files only where the nearest package.json allows it. */
 function checkPageSize(project) {
-  const docs = readFileSync(join(root, 'docs/whole-store.md'), 'utf8')
+  const docs = readFileSync(join(root, 'docs/guide/offline.md'), 'utf8')
   const kB = Number(/^\| `createNode` \| (\d+) \|$/m.exec(docs)?.[1])
   const stdin = { contents: "export { createNode } from 'pull-gossip/browser'", resolveDir: project }
   const { outputFiles: [page] } = buildSync({ stdin, bundle: true, minify: true, format: 'esm', write: false })

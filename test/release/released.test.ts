@@ -6,6 +6,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'tape'
+import { manualPathsIn } from '../docs/pages.js'
 import { freePort } from '../support/loopback.js'
 import { forEachRelease, isAtLeast, node, openToday, type Format, type Project, type Version } from '../support/released.js'
 import { deadlineMs } from '../support/deadline.js'
@@ -50,10 +51,7 @@ function contains(whole: unknown, part: unknown): boolean {
 }
 
 function pagesOf(folder: string): string[] {
-  return [
-    'README.md',
-    ...readdirSync(join(folder, 'docs')).filter((name) => name.endsWith('.md')).sort().map((name) => `docs/${name}`)
-  ]
+  return ['README.md', ...manualPathsIn(folder)]
 }
 
 /** The TypeScript blocks of a page. */

@@ -1,5 +1,5 @@
 /**
- * Creates certificates for tests, with the commands from docs/transports.md.
+ * Creates certificates for tests, with the commands from docs/reference/transports.md.
  */
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { lack } from './lack.js'
 import { scratchFolder } from './scratch.js'
 
-const page = readFileSync(new URL('../../docs/transports.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../docs/reference/transports.md', import.meta.url), 'utf8')
 const [, commands = ''] = /^```sh\n(openssl .*?)^```$/ms.exec(page) ?? []
 
 // The `openssl` of macOS is LibreSSL, which has other defaults.

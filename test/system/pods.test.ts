@@ -1,5 +1,5 @@
 /**
- * The hosts of the manifest in docs/operations.md, with the variables that it and the image set: each in a container with a network of its own, behind
+ * The hosts of the manifest in docs/operations/deployment.md, with the variables that it and the image set: each in a container with a network of its own, behind
  * the names of a headless service. A pod that is made anew has another address, and its volume.
  */
 import { chmodSync, chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -15,7 +15,7 @@ import { host, lacks, until } from '../support/processes.js'
 
 /** The variables that the page sets in a pod. */
 function variables(): NodeJS.ProcessEnv {
-  const page = readFileSync(new URL('../../docs/operations.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../docs/operations/deployment.md', import.meta.url), 'utf8')
   const [, ofImage = ''] = /^ENV (.*)$/m.exec(page) ?? []
   const ofManifest = [...page.matchAll(/- \{ name: (PULL_GOSSIP_\w+), value: '?([^' ]+)'? \}/g)].map((
     [, name = '', value = '']

@@ -1,6 +1,6 @@
 /**
  * Runs a renewal: merges the journals of a stopped network, and writes their values to a new
- * journal under a new generation (protocol/wire/generation.ts). docs/years.md describes its use.
+ * journal under a new generation (protocol/wire/generation.ts). docs/operations/years.md describes its use.
  */
 import { GossipError, isGossipError } from '../../base/errors.js'
 import { hexOf } from '../../host/core/random-ids.js'

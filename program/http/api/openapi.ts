@@ -16,7 +16,7 @@ export function openApiOf(version: string): object {
     info: {
       title: 'pull-gossip',
       version,
-      description: 'The HTTP API of one host. Writes need --http-write. The manual is docs/http.md of the package.',
+      description: 'The HTTP API of one host. Writes need --http-write. The manual is docs/operations/http.md of the package.',
       license: { name: 'MIT', identifier: 'MIT' }
     },
     servers: [

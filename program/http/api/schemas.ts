@@ -102,7 +102,7 @@ const change = { author: text('HOST~LIFE'), seq: whole(), part: text() }
 
 export const components: Record<Parameters<typeof ref>[0], Schema> = {
   Error: objectOf(
-    { code: text('See docs/http.md and docs/errors.md.'), message: text() },
+    { code: text('See docs/operations/http.md and docs/reference/errors.md.'), message: text() },
     {
       written: { type: ['boolean', 'null'], description: 'True: the write happened, but is not safe yet. Null: it may be lost.' }
     }
@@ -126,18 +126,18 @@ export const components: Record<Parameters<typeof ref>[0], Schema> = {
   ),
   Peer: objectOf(
     { ...peer, uri: textOrNull(), kept: truth(), keptThere: { type: ['boolean', 'null'] }, packets: whole() },
-    { obstacle: text('Why the peer does not get all writes of this host. See docs/explain.md.') }
+    { obstacle: text('Why the peer does not get all writes of this host. See docs/operations/troubleshooting.md.') }
   ),
   Member: objectOf({
     host: text(),
-    state: oneOf(['there', 'missing', 'closed'], 'See docs/mesh.md.'),
+    state: oneOf(['there', 'missing', 'closed'], 'See docs/reference/mesh.md.'),
     since: instant('When the state began'),
     uris: arrayOf(text())
   }),
   Explanation: objectOf({
     kind: text(),
     name: text(),
-    phase: oneOf(['live', 'absent', 'dying', 'resting', 'new'], 'See docs/explain.md.'),
+    phase: oneOf(['live', 'absent', 'dying', 'resting', 'new'], 'See docs/operations/troubleshooting.md.'),
     expire: until,
     cells: arrayOf(objectOf({
       ...change,

@@ -7,7 +7,7 @@ import type { Store } from '../../../index.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
 
-/** The hash as docs/protocol.md defines it. */
+/** The hash as docs/spec/protocol.md defines it. */
 function expectedOf({ replica }: Store): string {
   const name = replica.log.names.find('set', 's')
   const cells = (name?.cells() ?? []).map(({ part, author, seq, expire, body }) => {

@@ -6,10 +6,10 @@ import { spans, type Host } from './host.js'
 import { type World } from './world.js'
 
 const fullMs = 3_000
-/** What a host that holds nothing says in its hello: docs/protocol.md. */
+/** What a host that holds nothing says in its hello: docs/spec/protocol.md. */
 const digestOfNothing = '47DEQpj8HBSa+/TImW+5JC'
 
-/** Takes an export of one host into another; not while its journal cannot be written: docs/journal.md says what that may cost. */
+/** Takes an export of one host into another; not while its journal cannot be written: docs/guide/persistence.md says what that may cost. */
 export async function copy(world: World, host: Host, other: Host): Promise<void> {
   if (other.state !== 'up' || host.disk?.isSound === false) return
   const lines: string[] = []

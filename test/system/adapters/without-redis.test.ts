@@ -1,5 +1,5 @@
 /**
- * Runs the code of docs/without-redis.md in three processes, from the installed package. One
+ * Runs the code of docs/recipes/without-redis.md in three processes, from the installed package. One
  * process is killed and replaced, and one is cut off. test/system/runtimes runs the page's React code.
  */
 import type { EventEmitter } from 'node:events'
@@ -46,7 +46,7 @@ class App {
 
 /** Writes each block of the page into a file that is named after its heading. Returns the program. */
 function writeApp(): string {
-  const page = readFileSync(join(root, 'docs/without-redis.md'), 'utf8')
+  const page = readFileSync(join(root, 'docs/recipes/without-redis.md'), 'utf8')
   for (const section of page.split(/^#+ /m)) {
     const name = section.slice(0, section.indexOf('\n')).toLowerCase().replace(/\W/g, '-')
     const code = /^```js\n(.*?)^```$/ms.exec(section)?.[1]

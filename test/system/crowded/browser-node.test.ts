@@ -1,5 +1,5 @@
 /**
- * Runs the scripts of docs/browsers.md and docs/whole-store.md in a headless Chromium.
+ * Runs the scripts of docs/guide/browsers.md and docs/guide/offline.md in a headless Chromium.
  * They are bundled from the installed package, and connect to a host in Node over `wss://`.
  */
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -38,19 +38,20 @@ async function installed(): Promise<
     kinds: typeof import('../../../lib/host/store/handles/index.js')
   }
 > {
-  const docs = ['browsers', 'whole-store'].map((page) =>
+  const docs = ['guide/browsers', 'guide/offline'].map((page) =>
     readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8')
   ).join('\n')
   const [counter = '', , chat = '', , parts = '', , worker = '', tab = '', timed = ''] = [
     ...docs.matchAll(/^```js\n(.*?)^```$/gms)
   ].map(([, code]) => code)
-  const [, vueHook = ''] =
-    /^## Vue$.*?^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/frameworks.md', import.meta.url), 'utf8')) ?? []
+  const [, vueHook = ''] = /^## Vue$.*?^```js\n(.*?)^```$/ms.exec(
+    readFileSync(new URL('../../../docs/recipes/frameworks.md', import.meta.url), 'utf8')
+  ) ?? []
   const project = join(folder, 'project')
   const home = install(process.env['TARBALL'] ?? pack(folder), project)
   symlinkSync(fileURLToPath(new URL('../../../node_modules/ws', import.meta.url)), join(home, '../ws'))
   const [, spender = ''] =
-    /^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/budgets.md', import.meta.url), 'utf8')) ?? []
+    /^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/reference/budgets.md', import.meta.url), 'utf8')) ?? []
   const client = counter.replace('ws://localhost:8080/gossip', '/gossip')
   // The handles of a store work like those of a client.
   const button = counter.slice(counter.indexOf('const calls')).replace('client.', 'node.store.')

@@ -61,8 +61,8 @@ async function prepare(t: Test): Promise<{ rooms: string; groups: string }> {
       return <main>first <Suspense><Lunch /></Suspense> <Meal name="lunch" /></main>
     }`
   return {
-    rooms: pageIn('rooms.md').replace("'/rooms'", address) + suspending,
-    groups: pageIn('private.md').replace(/'ws:.*?'/, address).replace('<main>', '<main>first ')
+    rooms: pageIn('guide/rooms.md').replace("'/rooms'", address) + suspending,
+    groups: pageIn('guide/private-groups.md').replace(/'ws:.*?'/, address).replace('<main>', '<main>first ')
   }
 }
 

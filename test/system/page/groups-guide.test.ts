@@ -1,5 +1,5 @@
 /**
- * Runs the app of docs/private.md in Chromium, and follows the advice that it shows.
+ * Runs the app of docs/guide/private-groups.md in Chromium, and follows the advice that it shows.
  */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -24,7 +24,7 @@ async function serveGuide(t: Test, pub: Pub): Promise<string> {
   const sockets = new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', (socket) => replicate(pub, socket))
   t.teardown(() => pub.close().finally(() => sockets.close()))
   await once(sockets, 'listening')
-  const [, app = ''] = /^```jsx\r?\n(.*?)^```/ms.exec(readFileSync(join(root, 'docs/private.md'), 'utf8')) ?? []
+  const [, app = ''] = /^```jsx\r?\n(.*?)^```/ms.exec(readFileSync(join(root, 'docs/guide/private-groups.md'), 'utf8')) ?? []
   const contents = `${app.replace(':4000', `:${(sockets.address() as AddressInfo).port}`)}
     import { createRoot } from 'react-dom/client'
     createRoot(document.querySelector('div')).render(<App />)`

@@ -34,9 +34,10 @@ const opened = `import { createNode, openJournal } from 'pull-gossip/browser'
     async (journal) => { globalThis.store = createNode({ ...await options(), journal }).store },
     (error) => { globalThis.failure = error.code }
   )`
-const [, manual = ''] =
-  /^```js\n(import \{ keepNode.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/whole-store.md', import.meta.url), 'utf8')) ??
-    []
+const [, manual = ''] = /^```js\n(import \{ keepNode.*?)^```$/ms.exec(
+  readFileSync(new URL('../../../docs/guide/offline.md', import.meta.url), 'utf8')
+) ??
+  []
 
 let scripts: Promise<Record<string, string>> | undefined
 

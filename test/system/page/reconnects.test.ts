@@ -91,7 +91,7 @@ test('the page and the EventSource of the docs reconnect after a proxy answered 
   const page = await opened(t, `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`)
   page.removeAllListeners('console')
   await flag(page, 'coherent')
-  const docs = readFileSync(new URL('../../../docs/http.md', import.meta.url), 'utf8')
+  const docs = readFileSync(new URL('../../../docs/operations/http.md', import.meta.url), 'utf8')
   const [, script = ''] = /<script>(.*?)<\/script>/s.exec(docs) ?? []
   await page.evaluate(`{${script.replace('document.title', 'globalThis.shown')}}`)
   const shows = async (value: string): Promise<void> => {

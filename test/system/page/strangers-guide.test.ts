@@ -1,5 +1,5 @@
 /**
- * Runs the app of docs/strangers.md as it is printed, with the packed package, in a headless Chromium.
+ * Runs the app of docs/guide/social-app.md as it is printed, with the packed package, in a headless Chromium.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -20,7 +20,7 @@ const folder = scratchFolder()
 /** Serves the guide's page, and returns its address and a function that starts the guide's pub. */
 async function install(t: Test): Promise<{ url: string; startPub: () => () => Promise<unknown> }> {
   const address = `${host}:${await freePort()}`
-  const [html = '', app = '', pub = ''] = pageOf('docs/strangers.md').blocks.filter(({ heading }) => heading === 'A feed')
+  const [html = '', app = '', pub = ''] = pageOf('docs/guide/social-app.md').blocks.filter(({ heading }) => heading === 'A feed')
     .map(({ text }) => text.replace('localhost:8080', address))
   mkdirSync(join(folder, 'node_modules'))
   linkFolder(openToday().path(''), join(folder, 'node_modules/pull-gossip'))

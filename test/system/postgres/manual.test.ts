@@ -1,5 +1,5 @@
 /**
- * Runs the program of docs/postgres.md with the installed package and a real database.
+ * Runs the program of docs/operations/postgres.md with the installed package and a real database.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ import { sharedCluster, skip } from './cluster.js'
 test("keeps its room in the database when the manual's program gets a URL", { skip }, async (t) => {
   const url = (await sharedCluster()).url
   const file = join(openToday().folder, 'manual.mjs')
-  writeFileSync(file, pageOf('docs/postgres.md').blocks[0]?.text ?? '')
+  writeFileSync(file, pageOf('docs/operations/postgres.md').blocks[0]?.text ?? '')
   t.deepEqual(await node([file], { ...process.env, ROOMS_DATABASE_URL: url }), { code: 0, out: "[ 'lunch' ]\n", err: '' })
   const other = await createRooms({ host: 'pub', journal: roomsInPostgres(url) })
   t.teardown(() => other.close())

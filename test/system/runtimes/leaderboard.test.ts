@@ -1,5 +1,5 @@
 /**
- * Runs the server and the React app of docs/leaderboard.md with the installed package, in a headless Chromium.
+ * Runs the server and the React app of docs/recipes/leaderboard.md with the installed package, in a headless Chromium.
  */
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -21,7 +21,7 @@ const modules = join(root, 'test/system/runtimes/node_modules')
 const skip = noChromium || lack(existsSync(modules) ? null : 'React is not installed: npm ci --prefix test/system/runtimes')
 
 function blockOf(language: string): string {
-  const text = readFileSync(join(root, 'docs/leaderboard.md'), 'utf8')
+  const text = readFileSync(join(root, 'docs/recipes/leaderboard.md'), 'utf8')
   return new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'ms').exec(text)?.[1] ?? ''
 }
 

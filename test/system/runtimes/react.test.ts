@@ -38,7 +38,7 @@ if (!skip) {
     symlinkSync(join(here, 'node_modules', name), join(project, 'node_modules', name), 'junction')
   }
   copyFileSync(join(here, 'react-app.jsx'), join(project, 'app.jsx'))
-  const docs = readFileSync(join(root, 'docs/without-redis.md'), 'utf8')
+  const docs = readFileSync(join(root, 'docs/recipes/without-redis.md'), 'utf8')
   writeFileSync(join(project, 'vote.jsx'), /^```jsx\n(.*?)^```$/ms.exec(docs)?.[1] ?? '')
   // Hot reload must be set up before react-dom is loaded.
   writeFileSync(join(project, 'refresh.js'), "import refresh from 'react-refresh/runtime'\nrefresh.injectIntoGlobalHook(window)")

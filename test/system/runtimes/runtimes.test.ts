@@ -56,8 +56,8 @@ async function bundleApp(platform: 'node' | 'browser', code: string): Promise<st
   const folder = join(project, 'app')
   mkdirSync(folder, { recursive: true })
   const files = {
-    'page-node.js': blockOf('frameworks.md', 'function pageNode'),
-    'calls.js': blockOf('frameworks.md', 'function Calls'),
+    'page-node.js': blockOf('recipes/frameworks.md', 'function pageNode'),
+    'calls.js': blockOf('recipes/frameworks.md', 'function Calls'),
     'app.js': `import { StrictMode } from 'react'
       import { bigint, createStore } from 'pull-gossip'
       import { Calls } from './calls.js'

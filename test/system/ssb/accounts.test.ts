@@ -1,5 +1,5 @@
 /**
- * Runs the recipes of docs/accounts.md as they are printed.
+ * Runs the recipes of docs/recipes/accounts.md as they are printed.
  */
 import { existsSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -42,7 +42,7 @@ const net = 'lunch'
 
 /** Bundles the block under a heading, and more code after it. */
 function bundled(heading: string, platform: 'node' | 'browser', more = ''): string {
-  const block = pageOf('docs/accounts.md').blocks.find((one) => one.heading === heading)
+  const block = pageOf('docs/recipes/accounts.md').blocks.find((one) => one.heading === heading)
   const { outputFiles } = buildSync({
     stdin: { contents: `${block?.text ?? ''}\n${more}`, resolveDir: root },
     alias,

@@ -1,5 +1,5 @@
 /**
- * Runs the recipe of docs/files.md as it is printed, over HTTP and with ssb-blobs.
+ * Runs the recipe of docs/recipes/files.md as it is printed, over HTTP and with ssb-blobs.
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -37,7 +37,7 @@ const file = new Blob([photo], { type: 'image/jpeg' })
 
 function loadRecipe(): Recipe {
   const folder = scratchFolder()
-  const blocks = pageOf('docs/files.md').blocks.filter(({ language }) => language === 'js')
+  const blocks = pageOf('docs/recipes/files.md').blocks.filter(({ language }) => language === 'js')
   const names = ['files.js', 'photos.js', 'http.js', 'blobs.js']
   names.forEach((name, i) => writeFileSync(join(folder, name), blocks[i]?.text ?? ''))
   const outfile = join(folder, 'recipe.cjs')

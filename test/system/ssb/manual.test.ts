@@ -1,5 +1,5 @@
 /**
- * Runs the program of docs/secret-stack.md as it is printed, with the built package and the versions that the page names.
+ * Runs the program of docs/recipes/secret-stack.md as it is printed, with the built package and the versions that the page names.
  */
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -22,12 +22,12 @@ test('prints what the manual says at a first and a second start, and ends by its
   const project = join(folder, 'manual')
   mkdirSync(join(project, 'node_modules'), { recursive: true })
   symlinkSync(openToday().path(''), join(project, 'node_modules/pull-gossip'), 'junction')
-  for (const [, name = '', version] of codeOf('docs/secret-stack.md', 'A whole program', 'sh').matchAll(/(\S+)@(\S+)/g)) {
+  for (const [, name = '', version] of codeOf('docs/recipes/secret-stack.md', 'A whole program', 'sh').matchAll(/(\S+)@(\S+)/g)) {
     const installed = `${root}test/system/ssb/node_modules/${name === 'secret-stack' ? 'secret-stack-6' : name}`
     t.equal((JSON.parse(readFileSync(`${installed}/package.json`, 'utf8')) as { version: string }).version, version, name)
     symlinkSync(installed, join(project, 'node_modules', name), 'junction')
   }
-  const code = codeOf('docs/secret-stack.md', 'A whole program', 'js')
+  const code = codeOf('docs/recipes/secret-stack.md', 'A whole program', 'js')
   writeFileSync(join(project, 'app.cjs'), code)
   for (const start of ['first', 'second']) {
     const ran = await promisify(execFile)(process.execPath, ['app.cjs'], { cwd: project, timeout: deadlineMs })
@@ -37,7 +37,7 @@ test('prints what the manual says at a first and a second start, and ends by its
 })
 
 test("replicates a room between its members with the manual's lines", { skip }, async (t) => {
-  const code = codeOf('docs/secret-stack.md', 'Rooms', 'js')
+  const code = codeOf('docs/recipes/secret-stack.md', 'Rooms', 'js')
   const peers = await Promise.all([bare(t, {}, { follow: [] }), bare(t, {}, { follow: [] })])
   const [here, there] = await Promise.all(peers.map(async (peer, i) => {
     const source = `${code.replace("'laptop'", `'laptop${i}'`)}; carryGroups`
@@ -54,7 +54,7 @@ test("replicates a room between its members with the manual's lines", { skip }, 
 })
 
 test('shows the code for hyperswarm that test/docs/networks.test.ts runs', (t) => {
-  const code = codeOf('docs/strangers.md', 'In a hyperswarm', 'js').replace(/^import .*\n/gm, '').trim()
+  const code = codeOf('docs/guide/social-app.md', 'In a hyperswarm', 'js').replace(/^import .*\n/gm, '').trim()
   t.ok(readFileSync(`${root}example/networks/hyperswarm-signed.cjs`, 'utf8').includes(code))
   t.end()
 })
