@@ -19,7 +19,7 @@ const rejectionOf = (call: Promise<unknown>): Promise<unknown> => call.catch((er
 
 /** Whether Ann signed exactly this text, according to `node:crypto`. */
 function hasAnnSigned(text: string | Buffer, signature: string): boolean {
-  const x = ann.keys.secretKey.subarray(32).toString('base64url')
+  const x = Buffer.from(ann.keys.secretKey.subarray(32)).toString('base64url')
   const key = createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' })
   return verify(null, Buffer.from(text), key, Buffer.from(signature, 'base64url'))
 }
