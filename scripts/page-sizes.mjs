@@ -1,5 +1,5 @@
 /**
- * Measures what pages load, and writes it in kB into docs/guide/offline.md ("Bundle size") and README.md. Each line of that table names what its
+ * Measures what pages load, and writes it in kB into docs/reference/bundle-size.md and README.md. Each line of that table names what its
  * page imports.
  *
  *     node scripts/page-sizes.mjs            writes both
@@ -47,7 +47,7 @@ const [mode] = process.argv.slice(2)
 if (mode !== undefined && mode !== '--check') throw new Error(`there is no option ${mode}; there is --check.`)
 
 for (const [file, line] of [
-  ['docs/guide/offline.md', /^\| (`(?:create|keep).*`) \| (\d+) \|$/gm],
+  ['docs/reference/bundle-size.md', /^\| (`(?:create|keep).*`) \| (\d+) \|$/gm],
   ['README.md', /^\| what a page loads with (`create\w+`), gzipped \| (\d+) kB \|$/gm]
 ]) {
   let text = readFileSync(root + file, 'utf8')

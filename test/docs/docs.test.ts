@@ -40,7 +40,10 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/recipes/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
   'docs/guide/social-app.md': ['js', 'html'], // test/system/page/strangers-guide.test.ts, test/system/ssb
   'docs/guide/streams.md': ['js'], // test/system/streams/manual.test.ts
-  'docs/guide/offline.md': ['js'], // test/system/crowded/browser-node.test.ts
+  'docs/guide/offline.md': ['js', 'jsx'], // test/system/page/kept-node.test.ts, test/system/page/rooms.test.ts
+  'docs/recipes/shared-worker.md': ['js'], // test/system/crowded/browser-node.test.ts
+  'docs/reference/bundle-size.md': ['js'], // the same
+  'docs/reference/clocks.md': ['js'], // the same
   'docs/recipes/without-redis.md': ['js', 'jsx'] // sharing.test.ts, test/system/adapters/without-redis.test.ts, test/system/runtimes
 }
 

@@ -1,5 +1,5 @@
 /**
- * Runs the scripts of docs/guide/browsers.md and docs/guide/offline.md in a headless Chromium.
+ * Runs the scripts of docs/guide/browsers.md, and of the other pages on stores in a page, in a headless Chromium.
  * They are bundled from the installed package, and connect to a host in Node over `wss://`.
  */
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -38,10 +38,10 @@ async function installed(): Promise<
     kinds: typeof import('../../../lib/host/store/handles/index.js')
   }
 > {
-  const docs = ['guide/browsers', 'guide/offline'].map((page) =>
+  const docs = ['guide/browsers', 'reference/bundle-size', 'recipes/shared-worker', 'reference/clocks'].map((page) =>
     readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8')
   ).join('\n')
-  const [counter = '', , chat = '', , parts = '', , worker = '', tab = '', timed = ''] = [
+  const [counter = '', , chat = '', , parts = '', worker = '', tab = '', timed = ''] = [
     ...docs.matchAll(/^```js\n(.*?)^```$/gms)
   ].map(([, code]) => code)
   const [, vueHook = ''] = /^## Vue$.*?^```js\n(.*?)^```$/ms.exec(

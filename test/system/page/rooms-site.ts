@@ -31,7 +31,7 @@ async function bundleOnce(): Promise<Pages> {
   symlinkSync(join(root, 'node_modules/ws'), join(project, 'node_modules/ws'), 'junction')
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
   copyFileSync(join(root, 'test/system/page/rooms-pub.mjs'), join(project, 'pub.js'))
-  const docs = readFileSync(join(root, 'docs/guide/rooms.md'), 'utf8')
+  const docs = ['rooms', 'offline'].map((page) => readFileSync(join(root, `docs/guide/${page}.md`), 'utf8')).join('\n')
   const [soup = '', plain = ''] = [...docs.matchAll(/^```jsx\n(.*?)^```$/gms)].map(([, code]) => code)
   const page = readFileSync(join(root, 'test/system/page/rooms-page.jsx'), 'utf8')
   const manual = `${soup.replace("'/rooms'", "await (await fetch('/pub')).text()")}
