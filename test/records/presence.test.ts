@@ -7,6 +7,7 @@ import { z } from 'zod'
 import { createGossip, createStore, link, type Store } from '../../index.js'
 import { presence } from '../../lib/records/index.js'
 import { Chance } from '../../lib/sim/chance.js'
+import { Network } from '../../lib/sim/index.js'
 import { identityOf } from '../../lib/signed/index.js'
 import { sceneOf } from '../client/stories.js'
 import { World } from '../promises/world/world.js'
@@ -138,6 +139,32 @@ test('begins when its tab is shown, stays while it is hidden, and leaves with th
   t.equal(countAfter('visibilitychange', true, 10 * minute), 1)
   t.equal(countAfter('pagehide', true, 2 * minute), 0)
   t.equal(countAfter('pageshow', false, 100), 1)
+  t.end()
+})
+
+test('writes nothing at pagehide when it has a journal, and is back after the back-forward cache', (t) => {
+  const network = new Network({ links: { latencyMs: 1 } })
+  const [ann, bob] = [network.add('ann', { journal: { writeMs: 1 } }).store, network.add('bob').store]
+  network.link('ann', 'bob')
+  const document = { hidden: false }
+  const dispatch = becomePage(t, document)
+  at(ann).here('Ann')
+  network.run(1_000)
+  let writes = 0
+  ann.on('change', () => writes += 1)
+  for (const [awayMs, seen] of [[10_000, ['Ann']], [3 * minute, []]] as const) {
+    writes = 0
+    dispatch('pagehide')
+    document.hidden = true
+    dispatch('visibilitychange')
+    network.run(awayMs)
+    t.deepEqual([writes, seenBy(bob)], [0, seen])
+    document.hidden = false
+    dispatch('visibilitychange')
+    dispatch('pageshow')
+    network.run(100)
+    t.deepEqual([seenBy(ann), seenBy(bob)], [['Ann'], ['Ann']])
+  }
   t.end()
 })
 

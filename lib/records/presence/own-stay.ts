@@ -2,8 +2,10 @@
  * Keeps this host's stay at one place: writes the heartbeats, and leaves. Nothing here throws.
  *
  * 1. All stores of a host share the stay. The latest call of `here` that has not ended counts.
- * 2. Heartbeats need a connected peer that does not refuse them. Leaving is always written.
+ * 2. Heartbeats need a connected peer that does not refuse them. Leaving needs none.
  * 3. A hidden tab begins no stay: it may have borrowed a spare journal, which has another host.
+ * 4. A page with a journal writes nothing at `pagehide`. The browser grants it one more transaction
+ *    at most, which the application may need, and peers would not receive the write in time.
  */
 import { GossipError, isGossipError, shown } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
@@ -147,9 +149,9 @@ export class OwnStay {
   readonly #hearPage = ({ type }: Event): void => {
     if (type !== 'visibilitychange') this.#isPageGone = type === 'pagehide'
     const call = this.#calls.at(-1)
-    if (this.#isPageGone && call !== undefined) this.#leave(call.store)
+    if (this.#isPageGone && call !== undefined && !this.port.hasJournal) this.#leave(call.store)
     // The timer may have stood still, as in a frozen tab.
-    else if (globalThis.document?.hidden !== true) this.#beat()
+    if (!this.#isPageGone && globalThis.document?.hidden !== true) this.#beat()
   }
 
   #tryWrite(store: BasicStore, write: () => unknown): void {
