@@ -12,6 +12,7 @@ import { turnOf } from '../../base/turns.js'
 import { Waiters } from '../../base/wait.js'
 import type { ConnectOptions, RoomsAddress } from '../connect.js'
 import type { PendingRoom, Report, RoomsEvents } from '../events.js'
+import { hasUnstoredWrites } from '../loaded-store.js'
 import {
   checkRenaming,
   checkRoomName,
@@ -81,7 +82,7 @@ class TabRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 'conn
   /** The latest rooms. They are closed while another tab has the journal. */
   #rooms: Rooms
   /** The open stores, with their rooms' names. */
-  readonly #stores = new Map<Closable, string>()
+  readonly #stores = new Map<OpenRoom<Closable>, string>()
   readonly #connections = new Set<TabConnection>()
   readonly #releases = new Releases()
   readonly #waiters: Waiters
@@ -267,12 +268,12 @@ class TabRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 'conn
     queueMicrotask(() => this.#closeStores(stores))
   }
 
-  #closeStores(stores: Map<Closable, string>): void {
+  #closeStores(stores: Map<OpenRoom<Closable>, string>): void {
     for (const [store, name] of stores) {
       store.close().catch((cause: unknown) => {
-        if (!isLocked(cause)) return
-        const problem = `another tab took room ${shown(name)} before its last changes were stored`
-        this.#report('error', new GossipError('ERR_LOCKED', `${problem}; own writes among them are lost.`, { cause }), name)
+        if (!isLocked(cause) || !hasUnstoredWrites(store.gossip)) return
+        const problem = `another tab took room ${shown(name)} before this tab's last writes were stored`
+        this.#report('error', new GossipError('ERR_LOCKED', `${problem}; they are lost.`, { cause }), name)
       })
     }
   }

@@ -2,7 +2,7 @@
  * Tests what a host restores when a crash keeps only the first entries that it wrote.
  */
 import test from 'tape'
-import type { Store } from '../../../index.js'
+import { link, type Store } from '../../../index.js'
 import { sliceSteps } from '../../../lib/base/slices.js'
 import type { Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
 import { transactionsOf } from '../../../lib/protocol/persistence/transactions.js'
@@ -37,9 +37,11 @@ function start(entries: Entry[]) {
   const flush = (): void => {
     for (clock.run(100); finishing.length > 0; clock.run(100)) finishing.shift()?.()
   }
+  /** Ends the batch that is being written, which starts the next one. */
+  const finishBatch = (): void => finishing.shift()?.()
   const store = storeAt(clock, 'host', { journal })
   flush()
-  return { store, journal, flush, clock }
+  return { store, journal, flush, finishBatch, clock }
 }
 
 /** Records a client's write as a server does, so that it is not applied again. */
@@ -83,6 +85,64 @@ test('restores all cells and records when they are more than one batch holds', (
   flush()
   const { store: restored } = start(entries)
   t.deepEqual([restored.statistics().cells, replicaOf(restored).writer?.visits.size], [cells, records])
+  t.end()
+})
+
+/** Starts a host that has received four batches of counters, and is still writing the first. */
+function amidSync(entries: Entry[]) {
+  const host = start(entries)
+  const pub = storeAt(host.clock, 'pub')
+  link(host.store, pub)
+  host.flush()
+  for (let i = 0; i < 1.6 * sliceSteps; i += 1) pub.counter(`row/${i}`).increment()
+  host.clock.run(100)
+  return { ...host, pub, writer: replicaOf(host.store).writer }
+}
+
+test('stores an own write in the next batch when received changes wait, and sends it only after those', (t) => {
+  const entries: Entry[] = []
+  const { store, pub, writer, flush, finishBatch, clock } = amidSync(entries)
+  store.counter('own').increment()
+  finishBatch()
+  const { store: restored } = start([...entries])
+  t.equal(restored.counter('own').value, 1)
+  t.ok(restored.statistics().cells < store.statistics().cells, 'received changes still wait')
+  t.equal(writer?.hasUnstoredWrites, true, 'the batch is still running')
+  finishBatch()
+  clock.run(100)
+  t.deepEqual([writer?.hasUnstoredWrites, pub.counter('own').value], [false, 0])
+  flush()
+  t.equal(pub.counter('own').value, 1)
+  t.equal(entries.filter(([key]) => key.includes('"own"')).length, 2, 'it is stored ahead only once')
+  t.end()
+})
+
+test('stores 256 own changes ahead, and none of 257', (t) => {
+  for (const [written, stored] of [[256, 256], [257, 0]] as const) {
+    const entries: Entry[] = []
+    const { store, finishBatch } = amidSync(entries)
+    for (let i = 0; i < written; i += 1) store.counter(`own/${i}`).increment()
+    finishBatch()
+    t.equal(entries.filter(([key]) => key.includes('own/')).length, stored)
+  }
+  t.end()
+})
+
+test('keeps a name that is written again while the removals of many expired names wait', (t) => {
+  const entries: Entry[] = []
+  const { store, flush, finishBatch, clock } = start(entries)
+  const last = `brief/${sliceSteps + 9}`
+  for (let i = 0; i < sliceSteps + 10; i += 1) store.counter(`brief/${i}`).increment(1, { expire: clock.date() + 60_000 + i })
+  flush()
+  store.counter('running').increment()
+  clock.run(3_600_000)
+  store.counter(last).increment(5)
+  for (let i = 0; i < 3; i += 1) {
+    finishBatch()
+    const isStored = replicaOf(store).writer?.hasUnstoredWrites === false
+    if (isStored) t.equal(start([...entries]).store.counter(last).value, 5)
+  }
+  t.equal(replicaOf(store).writer?.hasUnstoredWrites, false)
   t.end()
 })
 

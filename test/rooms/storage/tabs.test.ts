@@ -76,7 +76,7 @@ test('pauses when another tab takes the rooms, and goes on with its writes when 
   t.deepEqual([await waiting, await ready, storage.openCount, storage.locks.size], ['ERR_CLOSED', 'ERR_CLOSED', 0, 0])
 })
 
-test('reports a write that a theft has kept from the journal', async (t) => {
+test('reports a write that a theft has kept from the journal, but no heartbeat of presence', async (t) => {
   const { storage } = pageOf(t)
   const rooms = await start()
   const errors: unknown[] = []
@@ -84,6 +84,7 @@ test('reports a write that a theft has kept from the journal', async (t) => {
   const [store, quiet] = [await rooms.open('lunch'), await rooms.open('quiet')]
   await quiet.settled({ disk: true })
   for (const steal of storage.locks.values()) steal()
+  quiet.register('here~transient').write('Ann', { expire: Date.now() + 60_000 })
   store.counter('soup').increment()
   await eventually(() => errors.length > 0)
   await rooms.close()

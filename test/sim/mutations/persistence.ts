@@ -115,6 +115,26 @@ export const journalMutations: (Mutation & { journal: JournaledOptions })[] = [
       })]
   },
   {
+    name: 'a batch stores only the last of the own cells ahead',
+    seed: 56,
+    journal: { small: true },
+    patches: [replace('which cells a journal batch stores ahead', (real) =>
+      function(end) {
+        return real.call(this, end).slice(-1)
+      })]
+  },
+  {
+    name: 'the changes before a cell that is stored ahead count as written',
+    seed: 4,
+    journal: {},
+    patches: [replace('which cells a journal batch takes in their order', (real) =>
+      function(arrived) {
+        const isAll = real.call(this, arrived, 1)
+        if (!isAll) arrived.push(...this['collectAhead'](arrived.at(-1)?.arrival ?? 0))
+        return isAll
+      })]
+  },
+  {
     name: 'the number of own cells is not checked at a restart',
     journal: { lost: true },
     patches: [replace('what a simulated journal loads', (real) =>
