@@ -73,10 +73,10 @@ export class Loader {
     return this.#work.run([name], async () => {
       const isNew = this.index.get(name) === undefined
       try {
-        const journal = await this.#openUnlessGivenUp(name)
-        const all = { ...coreOptionsOf(this.given, name, options), journal, restored: this.isRestored(name) }
-        const store = await loadStore(this.createCore, all, { startState: this.#startStates.get(name), clock: this.#clock })
-        if (journal.damaged) this.report('error', damagedError(name), name)
+        const store = await this.#loadStore(name, options).catch(async (error: unknown) => {
+          if (!await this.index.discardIfCleared(name, error)) throw error
+          return this.#loadStore(name, options)
+        })
         return { store, isNew }
       } catch (error) {
         // The journal stays: it may have data that the index did not know of.
@@ -131,6 +131,14 @@ export class Loader {
   async close(): Promise<void> {
     await this.#work.drained()
     await this.index.close()
+  }
+
+  async #loadStore(name: string, options: RoomOptions): Promise<LoadedStore> {
+    const journal = await this.#openUnlessGivenUp(name)
+    const all = { ...coreOptionsOf(this.given, name, options), journal, restored: this.isRestored(name) }
+    const store = await loadStore(this.createCore, all, { startState: this.#startStates.get(name), clock: this.#clock })
+    if (journal.damaged) this.report('error', damagedError(name), name)
+    return store
   }
 
   #openUnlessGivenUp(name: string): Promise<Journal> {

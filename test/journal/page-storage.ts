@@ -21,9 +21,9 @@ export function defineGlobals(t: Test, values: Record<string, unknown>): void {
   }
 }
 
-function requestOf(result: unknown): object {
+function requestOf(result: unknown, blocker: Promise<void> | null = null): object {
   const request = { result, onsuccess: (): void => {} }
-  queueMicrotask(() => request.onsuccess())
+  void (blocker ?? Promise.resolve()).then(() => request.onsuccess())
   return request
 }
 
@@ -35,6 +35,8 @@ export class PageStorage {
   charsMax = Infinity
   /** The records that transactions have stored. */
   puts = 0
+  /** No database opens before this resolves, as behind another tab's transaction. */
+  blocker: Promise<void> | null = null
   /** The tab that requests locks from now on. Another tab does not hear that its lock was stolen, as if it were frozen. */
   tab = 'first'
   /** The values of `durability` that writes have asked for. */
@@ -51,7 +53,7 @@ export class PageStorage {
     defineGlobals(t, {
       IDBKeyRange: { bound },
       indexedDB: {
-        open: (name: string) => requestOf(this.#connect(name)),
+        open: (name: string) => requestOf(this.#connect(name), this.blocker),
         deleteDatabase: (name: string) => requestOf(this.delete(name)),
         databases: async () => [...this.databases.keys()].map((name) => ({ name }))
       },
@@ -164,4 +166,14 @@ export class PageStorage {
     }
     return transaction
   }
+}
+
+/** Makes the code that runs from now on a page that began after all that has happened so far. */
+export function beginPage(t: Test): void {
+  const before = Object.getOwnPropertyDescriptor(performance, 'timeOrigin')
+  Object.defineProperty(performance, 'timeOrigin', {
+    value: Math.max(Date.now(), performance.timeOrigin) + 1,
+    configurable: true
+  })
+  if (before === undefined) t.teardown(() => void Reflect.deleteProperty(performance, 'timeOrigin'))
 }

@@ -12,7 +12,7 @@ import { Keeper } from '../../lib/node/browser/kept/keeper.js'
 import { createNode as createPub, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
 import { records } from '../../lib/records/index.js'
 import { followGraph, signed } from '../../lib/signed/index.js'
-import { defineGlobals, PageStorage } from '../journal/page-storage.js'
+import { beginPage, defineGlobals, PageStorage } from '../journal/page-storage.js'
 import { rejected } from '../journal/places.js'
 import { ann, bob, carl, net, type Person } from '../signed/hosts.js'
 import { eventually, until } from '../support/deadline.js'
@@ -463,7 +463,7 @@ test('waits for a page with openJournal, and does not steal its lock', slow, asy
   t.equal((await tab.node()).store.register('late').value, 1)
 })
 
-test('steals the lock of a silent tab, and of no journal with a longer name', slow, async (t) => {
+test('steals the lock of a silent tab only when it is visible, and of no journal with a longer name', slow, async (t) => {
   const site = new Site(t)
   const other = createNode({ journal: await openJournal('lunch 2'), kinds })
   const silent = site.open()
@@ -474,7 +474,13 @@ test('steals the lock of a silent tab, and of no journal with a longer name', sl
       override postMessage(): void {}
     }
   })
-  await site.open().node()
+  site.document.hidden = true
+  const next = site.open()
+  await hears(next, 'ERR_LOCKED')
+  t.notEqual(silent.value, null, 'the silent tab may show a prompt')
+  site.document.hidden = false
+  next.use()
+  await next.node()
   other.store.register('a').write(1)
   t.deepEqual([silent.value, await rejected(other.store.settled({ disk: true }))], [null, null])
   await other.close()
@@ -507,6 +513,123 @@ test('ends for good when the application closes the node, or calls keepNode agai
   await until('the last call had the node', () => second.value)
   t.deepEqual([first.value, first.status.value.error], [null, null])
   await second.close()
+})
+
+test('shares the node with an earlier call that gets its first subscriber later, as in StrictMode', async (t) => {
+  const site = new Site(t)
+  const [first, second, third] = [0, 1, 2].map(() => keepNode('lunch', () => ({}))) as [KeptNode, KeptNode, KeptNode]
+  const heard: unknown[] = []
+  first.subscribe(() => heard.push(first.value))
+  second.status.subscribe(() => {})
+  const node = await until('the last call had the node', () => third.value)
+  t.deepEqual([heard.length, heard[0] === node, second.value === node, summary(first.status.value)], [1, true, true, 'saved'])
+  await first.close()
+  t.deepEqual([third.value, site.storage.locks.size], [null, 0])
+})
+
+test('says why a handle gets no node after a later call, or after an early close', async (t) => {
+  void new Site(t)
+  const first = keepNode('lunch', () => ({}))
+  const heard: string[] = []
+  first.subscribe(() => t.fail('the listener of a replaced module got a node'))
+  first.status.subscribe(() => heard.push(summary(first.status.value)))
+  const second = keepNode('lunch', () => ({}))
+  await until('the last call had the node', () => second.value)
+  await first.close()
+  t.deepEqual([heard, second.value === null], [['ERR_CLOSED'], false])
+  await second.close()
+  const early = keepNode('lunch', () => ({}))
+  await early.close()
+  t.deepEqual([summary(second.status.value), summary(early.status.value)], ['', 'ERR_CLOSED'])
+})
+
+/** Options with the keys that the site has at each call. */
+function keptBy(site: { person: Person }): Options {
+  const follow = followGraph()
+  return async () => ({ kinds, net, signed: await signed({ keys: site.person.keys, follow }) })
+}
+
+async function post(tab: Tab, name: string): Promise<string[]> {
+  const { store } = await tab.node()
+  store.register(name).write(1)
+  await store.settled({ disk: true })
+  return store.names().map((one) => one.name)
+}
+
+for (const how of ['clear', 'delete'] as const) {
+  test(`starts empty with new keys after a ${how} of the data of an open page with unsent writes`, async (t) => {
+    const [site, keys] = [new Site(t), { person: ann }]
+    const before = site.open(keptBy(keys))
+    await post(before, 'unsent')
+    site.storage[how](database)
+    keys.person = bob
+    t.deepEqual(await post(before, 'later'), ['later', 'unsent'], 'the open page goes on')
+    await before.close()
+    beginPage(t)
+    const after = site.open(keptBy(keys))
+    t.deepEqual([await post(after, 'new'), /discarded/.test(String(site.warnings))], [['new'], true])
+    await after.close()
+    await hears(site.open(keptBy({ person: carl })), 'ERR_JOURNAL')
+    t.deepEqual(await post(site.open(keptBy(keys)), 'next'), ['new', 'next'], 'the new journal is not discarded')
+  })
+}
+
+test('keeps the unsent writes through a clearing that the keys survive, and then refuses other keys', async (t) => {
+  const site = new Site(t)
+  const before = site.open(keptBy({ person: ann }))
+  await post(before, 'unsent')
+  site.storage.clear()
+  await before.close()
+  beginPage(t)
+  const after = site.open(keptBy({ person: ann }))
+  t.deepEqual(await post(after, 'next'), ['next', 'unsent'])
+  await after.close()
+  await hears(site.open(keptBy({ person: bob })), 'ERR_JOURNAL')
+})
+
+test('starts with new keys after a waiting tab has used those from before a clearing', async (t) => {
+  const site = new Site(t)
+  const waiting = site.open(keptBy({ person: ann }))
+  await waiting.node()
+  const other = site.open(keptBy({ person: ann }))
+  await other.node()
+  await other.close()
+  site.storage.clear()
+  waiting.use()
+  await post(waiting, 'old keys')
+  beginPage(t)
+  t.deepEqual(await post(site.open(keptBy({ person: bob })), 'new'), ['new'])
+})
+
+test('says at once that other code has deleted unsent writes, and leaves the database deleted until a write', async (t) => {
+  const site = new Site(t)
+  const tab = site.open()
+  await post(tab, 'unsent')
+  site.storage.delete(database)
+  await hears(tab, 'ERR_LOST')
+  await turn()
+  t.deepEqual([site.storage.databases.has(database), /deleted/.test(String(site.warnings))], [false, true])
+  await post(tab, 'later')
+  await hears(tab, '')
+  t.deepEqual(await post(site.open(), 'next'), ['later', 'next', 'unsent'])
+})
+
+test('says why it waits while the database does not answer, and loads when it does', async (t) => {
+  const site = new Site(t)
+  const timers = new Map<number, () => void>()
+  let unblock = (): void => {}
+  site.storage.blocker = new Promise((resolve) => unblock = resolve)
+  const real = setTimeout
+  defineGlobals(t, { setTimeout: (run: () => void, ms: number) => (timers.set(ms, run), real(run, ms)) })
+  const tab = site.open()
+  const timeOut = await until('it waited for the database', () => site.storage.openCount > 0 && timers.get(5_000))
+  t.equal(tab.status.value.error, null)
+  timeOut()
+  await hears(tab, 'ERR_LOCKED')
+  t.match(String(tab.status.value.error), /does not answer/)
+  unblock()
+  await tab.node()
+  await hears(tab, 'saved')
 })
 
 test('throws for a wrong call', (t) => {

@@ -3,6 +3,7 @@
  * one object store.
  */
 import { GossipError } from '../../base/errors.js'
+import { warn } from '../../base/warn.js'
 
 type Request<T> = { result: T; error: unknown; onsuccess: (() => void) | null; onerror: (() => void) | null }
 export type Store = {
@@ -46,7 +47,8 @@ const blockedMsMax = 5_000
 
 /**
  * After `commit`, Firefox ignores a failed `put`, and stores the rest. Only a large write can exceed
- * the quota in a `put`: a small one stays in memory until its end, and then fails as a whole.
+ * the quota in a `put`: a small one stays in memory until its end, and then fails as a whole. So a
+ * large write gets no `commit`. Leaving the page then aborts it, which is better than a torn write.
  */
 const firefoxCharsMax = 200_000
 
@@ -55,12 +57,20 @@ export function databaseOf(journal: string): string {
   return `pull-gossip ${journal}`
 }
 
-/** Opens a database, and creates it if it is missing. The connection ends when other code deletes the database. */
-export async function openDatabase(name: string): Promise<Database> {
+/** Opens a database, and creates it if it is missing. When other code deletes it, the connection ends and `onDeleted` is called. */
+export async function openDatabase(name: string, onDeleted?: () => void): Promise<Database> {
   // Chrome aborts the first request while it clears the site's data.
   const connection = await requestDatabase(name).catch(() => requestDatabase(name))
-  connection.onversionchange = () => connection.close()
+  connection.onversionchange = () => {
+    connection.close()
+    onDeleted?.()
+  }
   return connection
+}
+
+/** A journal does not undo the deletion before it has to, because an app may delete its data and then reload. */
+export function warnOfDeletion(name: string): void {
+  warn(`other code has deleted the open database "${name}"; the next write stores it again. Close it before you delete it.`)
 }
 
 async function requestDatabase(name: string): Promise<Database> {

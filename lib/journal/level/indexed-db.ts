@@ -13,7 +13,7 @@ import { journals } from '../../host/core/parts.js'
 import { GossipError, misuse, shown } from '../../base/errors.js'
 import type { Done, Journal } from '../../protocol/persistence/journal.js'
 import { databaseOf, keyRange, openDatabase, readRange, resultOf, storageError, transact, writableStore } from './databases.js'
-import type { Database, Store } from './databases.js'
+import { warnOfDeletion, type Database, type Store } from './databases.js'
 import { openLevelJournal, type LevelDatabase, type LevelOperation } from './level-journal.js'
 import { watchPageCache } from './page-cache.js'
 import { takeLock } from './page-lock.js'
@@ -159,7 +159,7 @@ class PageDatabase implements LevelDatabase {
     if (this.#stolen !== null) throw this.#stolen
     this.#unlock ??= await takeLock(this.#name, () => this.#onLockLost())
     if (this.#connection !== null) return this.#connection
-    const connection = await openDatabase(this.#name)
+    const connection = await openDatabase(this.#name, () => warnOfDeletion(this.#name))
     // The browser closes the connection when the site's data is cleared, or the disk is full.
     connection.onclose = () => {
       this.#disconnect()

@@ -1,6 +1,8 @@
 /**
  * Passes a journal's lock between tabs. A tab asks again and again until the lock is free. The holder
  * answers each time. A holder that is silent, as a frozen tab is, loses the lock by force.
+ *
+ * The tab in use is silent too while it shows `prompt()`. So a hidden tab uses force only for `anybody`.
  */
 import { storageError } from '../level/databases.js'
 import { silenceMs, type TabLock } from './tab-lock.js'
@@ -78,6 +80,7 @@ async function ask(lock: TabLock, from: From): Promise<boolean> {
     while (!holder.isKept) {
       const now = performance.now()
       const isSilent = holder.unanswered >= unansweredMin && now - holder.heardAt >= silenceMs
+      if (isSilent && from !== 'anybody' && !isVisible()) return false
       if (isSilent || holder.heardAt - beganAt >= closingMsMax) return await lock.request('steal')
       holder.unanswered += 1
       channel.postMessage({ asker, at: Date.now(), isUrgent: from === 'anybody' || (from === 'unused' && isVisible()) })

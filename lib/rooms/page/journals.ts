@@ -8,7 +8,7 @@ import { canListDatabases, databaseNames, databaseOf, deleteDatabase, storageErr
 import { readRows } from '../storage/index-entries.js'
 import type { RoomJournals } from '../storage/journals.js'
 import { clearData, connectionsTo, FencedDatabase } from '../../journal/tabs/fenced-database.js'
-import { PackedJournal } from '../../journal/tabs/packed-journal.js'
+import { isRefusal, PackedJournal } from '../../journal/tabs/packed-journal.js'
 import { RoomsLock } from './rooms-lock.js'
 
 export class PageJournals implements RoomJournals {
@@ -42,6 +42,16 @@ export class PageJournals implements RoomJournals {
 
   watchClearing(listener: () => void): void {
     this.#onCleared = listener
+  }
+
+  async discardIfCleared(name: string, error: unknown): Promise<boolean> {
+    if (!isRefusal(error)) return false
+    const journal = await this.open(name)
+    try {
+      return await journal.discardIfCleared()
+    } finally {
+      await new Promise((done) => journal.close(done))
+    }
   }
 
   async open(name: string): Promise<PackedJournal> {

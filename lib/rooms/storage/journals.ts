@@ -35,4 +35,11 @@ export interface RoomJournals {
    * @internal
    */
   watchClearing?(listener: () => void): void
+  /**
+   * Empties a closed journal if it has outlived such a clearing, and `error` is a store's refusal of
+   * it. Resolves with whether it has.
+   *
+   * @internal
+   */
+  discardIfCleared?(name: string, error: unknown): Promise<boolean>
 }

@@ -96,6 +96,11 @@ export class RoomIndex {
     })
   }
 
+  /** Call it when a room's load has failed. Resolves with whether its journal is empty now, and worth another load. */
+  async discardIfCleared(name: string, error: unknown): Promise<boolean> {
+    return await this.#journals.discardIfCleared?.(name, error) ?? false
+  }
+
   names(): Iterable<string> {
     return this.#rows.keys()
   }

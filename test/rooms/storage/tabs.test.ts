@@ -9,8 +9,10 @@ import type { Store } from '../../../lib/host/store/store.js'
 import type { Rooms } from '../../../lib/rooms/index.js'
 import { createRooms, takeover } from '../../../lib/rooms/page/index.js'
 import { takeRooms } from '../../../lib/rooms/page/take.js'
-import { defineGlobals, PageStorage } from '../../journal/page-storage.js'
+import { followGraph, signed } from '../../../lib/signed/index.js'
+import { beginPage, defineGlobals, PageStorage } from '../../journal/page-storage.js'
 import { rejected } from '../../journal/places.js'
+import { ann, bob, carl, net, type Person } from '../../signed/hosts.js'
 import { eventually } from '../../support/deadline.js'
 import { codeOf, thrown } from '../../support/thrown.js'
 
@@ -155,3 +157,23 @@ for (const when of ['runs', 'is closed']) {
     await rooms.close()
   })
 }
+
+test("opens a signed room empty with new keys only after the site's data was cleared while it was open", async (t) => {
+  const { storage } = pageOf(t)
+  const visit = async ({ keys }: Person, whileOpen?: () => void): Promise<number> => {
+    beginPage(t)
+    const options = async () => ({ net, signed: await signed({ keys, follow: followGraph() }) })
+    const rooms = await createRooms({ journal: 'ann', options }) as Rooms
+    try {
+      const store = await rooms.open('lunch')
+      const { value } = store.counter('soup').increment()
+      await store.settled({ disk: true })
+      whileOpen?.()
+      return value
+    } finally {
+      await rooms.close()
+    }
+  }
+  await visit(ann, () => storage.clear())
+  t.deepEqual([await visit(bob), await rejected(visit(carl)), await visit(bob)], [1, 'ERR_JOURNAL', 2])
+})

@@ -6,15 +6,13 @@
  */
 import { misuse, shown } from '../../../base/errors.js'
 import type { PublishedHandle } from '../../../base/published.js'
-import { ignore } from '../../../base/pull.js'
 import type { Schema } from '../../../base/schema.js'
 import { databaseOf } from '../../../journal/level/databases.js'
 import { webLocks } from '../../../journal/level/web-locks.js'
-import { replaceInPage } from '../../../journal/tabs/tab.js'
 import type { SmallNode } from '../small-node.js'
-import { Keeper } from './keeper.js'
+import { Call } from './call.js'
 import type { KeptNodeOptions } from './load.js'
-import type { NodeStatus } from './status.js'
+import { withoutNode, type NodeStatus } from './status.js'
 
 /** A handle on the node of this tab. Both it and `status` suit `useValue` of `pull-gossip/react`. */
 export type KeptNode<S extends Schema = Schema> = {
@@ -32,6 +30,9 @@ export type KeptNode<S extends Schema = Schema> = {
  * Keeps a node in IndexedDB, and runs it in the tab that is in use. `options` returns the options of
  * `createNode`, and is called each time that this tab gets the journal. A failed start is the
  * `error` of `status`, and is tried again when the tab is used.
+ *
+ * A second call with the same name closes the first, as a hot reload needs. If the first has had
+ * no node and no subscriber by then, as in React's StrictMode, subscribing to it shares the second's node.
  *
  * It converts a journal of `openJournal` with this name, which `openJournal` then refuses.
  *
@@ -54,12 +55,23 @@ export function keepNode<S extends Schema = Schema>(
   if (typeof options !== 'function') throw misuse('keepNode needs a function that returns the options: () => ({ connect })')
   if (!('document' in globalThis)) throw misuse('keepNode needs a tab: use createNode in a worker, and on a server')
   webLocks()
-  const database = databaseOf(name)
-  const keeper = new Keeper(database, options)
-  const unregister = replaceInPage(database, () => void keeper.close().catch(ignore))
-  const close = (): Promise<void> => {
-    unregister()
-    return keeper.close()
+  return handleOf(new Call(databaseOf(name), options))
+}
+
+function handleOf(call: Call): KeptNode {
+  return {
+    initial: null,
+    get value() {
+      return call.keeper.node.handle.value
+    },
+    subscribe: (listener) => call.follow().node.handle.subscribe(listener),
+    status: {
+      initial: withoutNode,
+      get value() {
+        return call.keeper.status.handle.value
+      },
+      subscribe: (listener) => call.follow().status.handle.subscribe(listener)
+    },
+    close: () => call.close()
   }
-  return Object.assign(keeper.node.handle, { status: keeper.status.handle, close }) as KeptNode<S>
 }
