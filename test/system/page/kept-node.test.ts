@@ -45,6 +45,7 @@ async function bundleAll(): Promise<Record<string, string>> {
   const today = openToday()
   return {
     '/kept.js': await bundled(kept, today),
+    '/other.js': await bundled(kept.replace(JSON.stringify(keys), JSON.stringify(await createKeys())), today),
     '/old.js': await bundled(opened, old as Project),
     '/manual.js': await bundled(`document.body.append(document.createElement('output'))\n${manual}`, today)
   }
@@ -134,6 +135,38 @@ test('takes the node from a frozen tab, and from a page that was left', { skip }
   await first.goBack()
   await holds(first, "globalThis.store !== undefined && posts() === 'a,b,c,d'")
   t.deepEqual(await club.deliver(first), [['a', 'b', 'c', 'd'], 1])
+})
+
+for (const kind of ['chromium', 'firefox'] as const) {
+  const skip = skipOld || (kind === 'firefox' ? skipFirefox : skipBrowser)
+
+  test(`says why it waits behind another tab's transaction, and loads after it, in ${kind}`, { skip }, async (t) => {
+    const club = await Club.open(t, kind)
+    const first = await club.tab('/kept')
+    await first.evaluate("post('a')")
+    await first.evaluate(`new Promise((resolve) => {
+      indexedDB.open('pull-gossip club').onsuccess = ({ target: { result } }) => {
+        const entries = result.transaction('entries', 'readwrite').objectStore('entries')
+        const hang = () => { entries.get('head').onsuccess = () => resolve(hang()) }
+        hang()
+      }
+    })`)
+    const second = await club.tab('/kept', 'globalThis.tab?.status.value.error?.message.includes("does not answer")')
+    await first.close()
+    await holds(second, 'globalThis.store !== undefined')
+    t.equal(await second.evaluate('posts()'), 'a')
+  })
+}
+
+test("starts with new keys after the site's data was cleared in an open page", { skip }, async (t) => {
+  const club = await Club.open(t, 'chromium')
+  const tab = await club.tab('/kept')
+  await tab.evaluate("post('unsent')")
+  await (await tab.createCDPSession()).send('Storage.clearDataForOrigin', { origin: club.front.url, storageTypes: 'all' })
+  t.equal(await tab.evaluate("post('later')"), 'stored')
+  await tab.goto(`${club.front.url}/other`)
+  await holds(tab, 'globalThis.store !== undefined')
+  t.deepEqual(await tab.evaluate("post('new').then(posts)"), 'new')
 })
 
 test('opens all of a journal of 0.7.0 when its tab was closed during the conversion', { skip }, async (t) => {
