@@ -29,7 +29,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/reference/budgets.md': ['js'], // the same
   'docs/recipes/files.md': ['js'], // test/system/ssb/files.test.ts
   'docs/operations/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
-  'docs/recipes/frameworks.md': ['js'], // test/release/frameworks; React also in test/system/runtimes
+  'docs/recipes/frameworks.md': ['js', 'vue'], // test/release/frameworks; React also in test/system/runtimes
   'docs/operations/http.md': ['html'], // test/system/page/reconnects.test.ts
   'docs/operations/deployment.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
   'docs/operations/postgres.md': ['js'], // test/system/postgres/manual.test.ts

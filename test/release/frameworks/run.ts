@@ -9,7 +9,7 @@ import { build } from 'esbuild'
 import test, { type Test } from 'tape'
 import { createNode, type GossipNode } from '../../../lib/node/index.js'
 import { profileOf } from '../../support/browser.js'
-import { holds, host, pageOf } from '../../support/chromium.js'
+import { holds, host, inPage, pageOf } from '../../support/chromium.js'
 import { eventually } from '../../support/deadline.js'
 import { blockWith, freePort, Project } from './project.js'
 
@@ -49,6 +49,34 @@ async function checkServer(t: Test, origin: string): Promise<void> {
   const ask = async (method: string): Promise<unknown> => (await fetch(`${origin}/api/calls`, { method })).json()
   await ask('POST')
   await checkSync(t, origin, () => ask('GET'))
+  await checkTakeover(t, origin, () => ask('GET'))
+}
+
+/** Two tabs without a connection count one click each, and the first has a draft meanwhile. The server has 6 before. */
+async function checkTakeover(t: Test, origin: string, serverValue: () => unknown): Promise<void> {
+  const profile = await profileOf(t)
+  let isOnline = false
+  await profile.routeWebSocket('**/gossip', (socket) => void (isOnline ? socket.connectToServer() : socket.close()))
+  const [first, second] = [await pageOf(t, profile), await pageOf(t, profile)]
+  const [count, draft] = ["document.querySelector('button')?.textContent", "document.querySelector('input').value"]
+  await first.goto(origin)
+  await holds(first, `${count} === '0'`)
+  await first.click('button')
+  await first.fill('input', 'Soup')
+  await second.goto(origin)
+  await holds(second, `${count} === '1'`)
+  await second.click('button')
+  await holds(first, "/another tab/.test(document.querySelector('output').textContent)")
+  await first.keyboard.type('?')
+  await holds(first, `${count} === '2'`)
+  t.equal(await inPage(first, draft), 'Soup?', 'the draft and the focus survive a takeover')
+  await first.keyboard.press('Enter')
+  await holds(first, `${draft} === ''`)
+  isOnline = true
+  await inPage(first, "dispatchEvent(new Event('online'))")
+  await eventually(async () => await serverValue() === 8)
+  await profile.close()
+  t.pass('the server gets the offline writes of both tabs')
 }
 
 for (const bundler of ['turbopack', 'webpack']) {
@@ -57,10 +85,13 @@ for (const bundler of ['turbopack', 'webpack']) {
       'next.config.mjs': blockWith('serverExternalPackages'),
       'instrumentation.js': blockWith('function register'),
       'server-node.js': blockWith('function serverNode'),
-      'app/page-node.js': blockWith('function pageNode'),
+      'app/page-node.js': blockWith('keepNode('),
       'app/calls.js': blockWith('function Calls'),
+      'app/note.js': blockWith('function Note'),
       'app/layout.js': `export default function Layout({ children }) { return <html><body>${icon}{children}</body></html> }`,
-      'app/page.js': "import { Calls } from './calls.js'\nexport default function Page() { return <Calls /> }",
+      'app/page.js': `import { Calls } from './calls.js'
+        import { Note } from './note.js'
+        export default function Page() { return <><Calls /><Note /></> }`,
       'app/api/calls/route.js': `import { serverNode } from '../../../server-node.js'
         const calls = () => serverNode().store.counter('calls')
         export const GET = () => Response.json(calls().value)
@@ -76,14 +107,11 @@ for (const bundler of ['turbopack', 'webpack']) {
 setUp('Nuxt', async (t, project, port) => {
   project.write({
     'nuxt.config.js': 'export default { telemetry: false, devtools: { enabled: false } }',
-    'app/page-node.js': blockWith('function pageNode'),
-    'app/plugins/gossip.client.js': blockWith('defineNuxtPlugin'),
-    'app/composables/use-value.js': blockWith('onScopeDispose'),
-    'app/components/Calls.vue': `<script setup>
-      const calls = useNuxtApp().$store.counter('calls')
-      const value = useValue(calls)
-      </script><template><button @click="calls.increment()">{{ value }}</button></template>`,
-    'app/app.vue': '<template><ClientOnly><Calls /></ClientOnly></template>',
+    'app/page-node.js': blockWith('keepNode('),
+    'app/use-value.js': blockWith('onScopeDispose'),
+    'app/components/Calls.vue': blockWith('defineProps'),
+    'app/components/Board.vue': blockWith('v-model'),
+    'app/app.vue': blockWith('<ClientOnly>'),
     'server/server-node.js': blockWith('function serverNode'),
     'server/plugins/gossip.js': blockWith('defineNitroPlugin'),
     'server/api/calls.js': `import { serverNode } from '../server-node.js'
@@ -106,7 +134,7 @@ setUp('Vite with Vue, Svelte and Solid', async (t, project, port) => {
     'vite.config.js': blockWith('proxy:'),
     'index.html': `${icon}<main></main><button id="svelte"></button><button id="solid"></button>
       <script type="module" src="/main.js"></script>`,
-    'page-node.js': blockWith('function pageNode'),
+    'page-node.js': blockWith('keepNode('),
     'solid.js': blockWith('function useRows'),
     'svelte.js': blockWith('svelte/store'),
     'vue.js': blockWith('onScopeDispose'),
@@ -114,11 +142,12 @@ setUp('Vite with Vue, Svelte and Solid', async (t, project, port) => {
       import { records } from 'pull-gossip/records'
       import { createEffect, createRoot } from 'solid-js'
       import { createApp, h } from 'vue'
-      import { pageNode } from './page-node.js'
+      import { tab } from './page-node.js'
       import { toStore } from './svelte.js'
       import { useValue } from './vue.js'
       import { useRows } from './solid.js'
-      const handle = (await pageNode()).store.counter('calls')
+      if (tab.value === null) await new Promise((resolve) => tab.subscribe(resolve))
+      const handle = tab.value.store.counter('calls')
       const showIn = (id) => (value) => { document.getElementById(id).textContent = value }
       createApp({
         setup() {

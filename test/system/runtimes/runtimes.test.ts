@@ -56,7 +56,7 @@ async function bundleApp(platform: 'node' | 'browser', code: string): Promise<st
   const folder = join(project, 'app')
   mkdirSync(folder, { recursive: true })
   const files = {
-    'page-node.js': blockOf('recipes/frameworks.md', 'function pageNode'),
+    'page-node.js': blockOf('recipes/frameworks.md', 'keepNode('),
     'calls.js': blockOf('recipes/frameworks.md', 'function Calls'),
     'app.js': `import { StrictMode } from 'react'
       import { bigint, createStore } from 'pull-gossip'
@@ -109,7 +109,7 @@ test('the React code of the docs renders on a server, hydrates in StrictMode wit
     await bundleApp('node', "import { renderToString } from 'react-dom/server'\nprocess.stdout.write(renderToString(app))")
   )
   const html = await run(process.execPath, server)
-  t.equal(html, '<button>…</button><b>0</b>')
+  t.equal(html, '<button disabled="">…</button><b>0</b>')
 
   const site = createStore({ host: 'site' })
   t.teardown(() => site.close())
