@@ -622,9 +622,9 @@ test('says why it waits while the database does not answer, and loads when it do
   const real = setTimeout
   defineGlobals(t, { setTimeout: (run: () => void, ms: number) => (timers.set(ms, run), real(run, ms)) })
   const tab = site.open()
-  const timeOut = await until('it waited for the database', () => site.storage.openCount > 0 && timers.get(5_000))
+  await until('it waited for the database', () => site.storage.openCount > 0)
   t.equal(tab.status.value.error, null)
-  timeOut()
+  timers.get(5_000)?.()
   await hears(tab, 'ERR_LOCKED')
   t.match(String(tab.status.value.error), /does not answer/)
   unblock()
