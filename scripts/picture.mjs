@@ -1,5 +1,5 @@
 /**
- * Makes the picture of the page that the README opens with: the demo, some seconds old, with a link that is cut.
+ * Makes the picture of the page that docs/guide/tcp.md shows: the demo, some seconds old, with a link that is cut.
  *
  *     node scripts/picture.mjs [file]        docs/page.png unless told
  *

@@ -40,6 +40,8 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/recipes/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
   'docs/guide/social-app.md': ['js', 'html'], // test/system/page/strangers-guide.test.ts, test/system/ssb
   'docs/guide/streams.md': ['js'], // test/system/streams/manual.test.ts
+  'docs/guide/tcp.md': ['js'], // the same
+  'docs/recipes/lan.md': ['js'], // the same
   'docs/guide/offline.md': ['js', 'jsx'], // test/system/page/kept-node.test.ts, test/system/page/rooms.test.ts
   'docs/recipes/shared-worker.md': ['js'], // test/system/crowded/browser-node.test.ts
   'docs/reference/bundle-size.md': ['js'], // the same
@@ -131,8 +133,8 @@ programs.forEach(({ text, heading }, i) => {
 
 test('the README names the commands to start and to test', (t) => {
   const commands = readme.blocks.filter(({ language }) => language === 'sh').flatMap(({ text }) => text.trim().split('\n'))
-  // Those of the program are run by test/docs/program-doc.test.ts, and the package is installed by test/release/installed.test.ts.
-  t.deepEqual(commands.filter((command) => !/^(pull-gossip|npm install) /.test(command)), [
+  // The package is installed by test/release/installed.test.ts.
+  t.deepEqual(commands.filter((command) => !command.startsWith('npm install ')), [
     'npm ci && npm start',
     'npm ci && npm test'
   ])

@@ -1,5 +1,5 @@
 /**
- * Runs the shell commands of the docs and README.md, and compares their output with the docs.
+ * Runs the shell commands of the docs, and compares their output with the docs.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -61,7 +61,7 @@ for (const path of [
   'docs/reference/budgets.md',
   'docs/guide/social-app.md',
   'docs/operations/years.md',
-  'README.md'
+  'docs/guide/tcp.md'
 ]) {
   test(`the commands of ${path} print what they say`, { skip: path === 'docs/operations/http.md' && skip }, async (t) => {
     const lines = blocksOf(path).flatMap((block) => block.trimEnd().split('\n'))

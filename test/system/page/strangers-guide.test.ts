@@ -125,4 +125,9 @@ test('shows friends of friends, threads, likes and hashtags, and blocks, also of
   await ann.getByRole('button', { name: 'unblock' }).click()
   await shows(ann, ...own, ...soup)
   t.equal(await ann.locator('#feed b').count(), 0, 'text stays text')
+
+  await ann.setViewportSize({ width: 360, height: 740 })
+  await post(ann, `${'long'.repeat(30)} #صباح_الخير`)
+  await ann.getByRole('link', { name: '#صباح_الخير', exact: true }).waitFor()
+  t.ok(await ann.evaluate('document.documentElement.scrollWidth <= 360'), 'the page fits a phone')
 })

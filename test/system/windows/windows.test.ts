@@ -5,7 +5,7 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
-import { readme } from '../../docs/pages.js'
+import { pageOf, readme } from '../../docs/pages.js'
 import { freePort } from '../../support/loopback.js'
 import { outputOf, program, project, skip, WindowsProcess } from './wine.js'
 
@@ -17,9 +17,11 @@ async function hosted(t: Test, flags: string): Promise<WindowsProcess> {
   return host
 }
 
-test('prints what the README says when its programs run on Windows', { skip }, async (t) => {
+const guide = pageOf('docs/guide/tcp.md')
+
+test('prints what the README and the guide say when their programs run on Windows', { skip }, async (t) => {
   t.equal(await outputOf(t, '-p', 'process.platform'), 'win32')
-  for (const { text } of readme.blocks.filter(({ language }) => language === 'ts')) {
+  for (const { text } of [...readme.blocks, ...guide.blocks].filter(({ language }) => language === 'ts')) {
     writeFileSync(join(project, 'readme.mjs'), text.replaceAll(':4000', `:${await freePort()}`))
     t.equal(await outputOf(t, 'readme.mjs'), text.match(/(?<=\/\/ prints: ).*/g)?.join('\n') ?? '')
   }
@@ -34,8 +36,8 @@ test("serves each host's values when the demo's page runs on Windows", { skip },
   t.match(await (await fetch(`${url}/hosts/β/stats`)).text(), /"host": ?"β"/)
 })
 
-test("finds hosts by name when the README's commands run on Windows", { skip }, async (t) => {
-  const text = readme.text.replaceAll(':4000', `:${await freePort()}`).replaceAll(':8080', ':0')
+test("finds hosts by name when the guide's commands run on Windows", { skip }, async (t) => {
+  const text = guide.text.replaceAll(':4000', `:${await freePort()}`).replaceAll(':8080', ':0')
   for (const [, flags = ''] of text.matchAll(/^pull-gossip host (.*) &$/gm)) await hosted(t, flags)
   for (const [, line = '', printed] of text.matchAll(/^pull-gossip (.*) # prints: (.*)$/gm)) {
     t.equal(await command(t, line), printed, line)
