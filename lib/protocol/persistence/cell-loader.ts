@@ -9,6 +9,10 @@ import type { Expire } from '../log/expire-time.js'
 import { copyOf } from '../log/name-scan.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Replica } from '../replica/replica.js'
+import { StoredOrder } from './stored-order.js'
+
+/** Without an arrival, the fourth item may be the cell's place in a seal. */
+type StoredCell = [seq: Seq, expire: Expire, body: unknown, arrival?: unknown]
 
 /** An author gets patterns once it has so many cells. A pattern costs as much as a few keys. */
 const patternCellsMin = 8
@@ -41,14 +45,17 @@ class KeyPattern {
 /** So many cells wait to be stored together, which lets `Names.prefetch` save a sixth of the time. */
 const queuedMax = 64
 
-/** Call `flush` after the last entry. */
+/** Call `flush` after the last entry, and then `order.restore`. */
 export class CellLoader {
+  readonly order: StoredOrder
   #queued: { author: Author; kind: Kind; text: string; value: string }[] = []
   readonly #patterns = new Map<string, KeyPattern>()
   /** The pattern of the last cell that had one. */
   #last: KeyPattern | null = null
 
-  constructor(private readonly replica: Replica) {}
+  constructor(private readonly replica: Replica) {
+    this.order = new StoredOrder(replica.log)
+  }
 
   /** Queues an entry if it is a cell of the expected author and kind. Returns whether it was. */
   loadExpected(key: string, value: string): boolean {
@@ -101,13 +108,14 @@ export class CellLoader {
   }
 
   #restore(author: Author, kind: Kind, text: string, part: string, value: string, textHash?: number): void {
-    const [seq, expire, decoded] = decodeCell(kind, part, value)
+    const [seq, expire, decoded, arrival] = decodeCell(kind, part, value)
     if (decoded === undefined) throw invalidCellError(kind.kind, text)
     const { replica } = this
     // Skip `accept`: the change passed it before it was journaled. `tidy` drops superseded changes
     // later.
     const name = replica.nameFor(kind, text, replica.log.names.find(kind.kind, text, textHash))
     const change = replica.put(kind, author, seq, name, part, expire, decoded, 0, name.find(author, part))
+    if (kind.isOrdered === true) this.order.note(change, arrival)
     replica.signing?.journal.loadCell(change, value)
     // If the name has expired since, listeners are notified, unless they already were.
     replica.lifetimes.extend(name, expire, change)
@@ -116,23 +124,23 @@ export class CellLoader {
 }
 
 /** Reads the entry of a cell. Its body is in stored form, or undefined if the kind refuses it. */
-function decodeCell(kind: Kind, part: string, value: string): [Seq, Expire, unknown] {
+function decodeCell(kind: Kind, part: string, value: string): StoredCell {
   if (kind.decodeText !== undefined) {
     const first = value.indexOf(',')
     const second = value.indexOf(',', first + 1)
     const [seq, expire] = [numberIn(value, 1, first), value[first + 1] === 'n' ? null : numberIn(value, first + 1, second)]
     return [seq, expire, Number.isNaN(seq + (expire ?? 0)) ? undefined : kind.decodeText(value.slice(second + 1), part)]
   }
-  const [seq, expire, body] = readCell(value)
+  const [seq, expire, body, arrival] = readCell(value)
   // Events expire soon, so one that exceeds the current limits does not prevent the start.
-  return [seq, expire, kind.decode(body, part) ?? (kind.fleeting && JSON.stringify(body))]
+  return [seq, expire, kind.decode(body, part) ?? (kind.fleeting && JSON.stringify(body)), arrival]
 }
 
 /**
  * Parses the entry of a cell. The fast path reads `[seq,null,[plus,minus]]`, the form of most
  * counters. It takes a third of the time of JSON.parse.
  */
-export function readCell(value: string): [Seq, Expire, unknown] {
+export function readCell(value: string): StoredCell {
   const end = value.indexOf(',null,[')
   if (end > 0) {
     const from = end + ',null,['.length
@@ -140,7 +148,7 @@ export function readCell(value: string): [Seq, Expire, unknown] {
     const [seq, plus, minus] = [Number(value.slice(1, end)), Number(value.slice(from, comma)), Number(value.slice(comma + 1, -2))]
     if (!Number.isNaN(seq + plus + minus)) return [seq, null, [plus, minus]]
   }
-  return JSON.parse(value) as [Seq, Expire, unknown]
+  return JSON.parse(value) as StoredCell
 }
 
 function invalidCellError(kind: string, text: string): GossipError {

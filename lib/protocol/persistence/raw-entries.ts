@@ -31,7 +31,7 @@ export type RawJournal = {
   /** The host, with its mode and generation. */
   owner: string
   life: string
-  /** Events stand in the order of their arrival. */
+  /** Events and the cells of sets stand in the order of their arrival. */
   cells: RawCell[]
   timelines: Map<string, TimelineJson>
   vector: [author: string, have: Seq, ranges: [Seq, Seq][]][]
@@ -65,7 +65,7 @@ export function buildRaw({ owner, life, cells, timelines, vector }: RawJournal):
   const seals = new Map<SealField, number>()
   for (const { kind, text, part, author, seq, expire, body, end, seal, place } of cells) {
     const value = [seq, expire, body]
-    if (kind === eventKind) value.push(entries.size)
+    if (kind === eventKind || kind === 'set') value.push(entries.size)
     if (seal !== undefined) {
       const number = seals.get(seal) ?? seals.size + 1
       seals.set(seal, number)
@@ -80,7 +80,7 @@ export function buildRaw({ owner, life, cells, timelines, vector }: RawJournal):
   return new Map([...entries].map(([key, value]) => [key, JSON.stringify(value)]))
 }
 
-/** Returns the cells by seq, including those of the redo records that a crash has left. */
+/** Returns the cells by their stored arrival or else by seq, including those of the redo records that a crash has left. */
 function cellsOf(entries: Entries): RawCell[] {
   const seals = new Map(valuesOf<SealField>(entries, 'z'))
   const cells = new Map<string, RawCell & { arrival: number }>()
@@ -89,7 +89,7 @@ function cellsOf(entries: Entries): RawCell[] {
     const [kind, text, part, author] = JSON.parse(key.slice(1)) as [string, string, string, string]
     const [seq, expire, body, ...more] = JSON.parse(value) as [Seq, Expire, unknown, ...unknown[]]
     if (seq <= (cells.get(key)?.seq ?? 0)) continue
-    const arrival = kind === eventKind ? more[0] as number : 0
+    const arrival = typeof more[0] === 'number' ? more[0] : 0
     const sealed = more.at(-1)
     const [number, place] = typeof sealed === 'string' ? sealed.split('.').map(Number) : []
     const [end = null] = [JSON.parse(entries.get(nameKey({ kind, text })) ?? 'null') as Expire | [Expire]].flat()
