@@ -21,6 +21,7 @@ import { check } from '../../lib/journal/index.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
 import { createStore, type Store } from '../../lib/host/store/store.js'
+import { escapeBeyondAscii } from '../../lib/protocol/wire/ascii.js'
 import { exits, Failure, messageOf } from '../common/failure.js'
 import { limitsOf } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
@@ -71,11 +72,16 @@ function snapshotOf(folder: string): Snapshot {
 
 type Sink = { write(text: string, cb: (error?: Error | null) => void): unknown; end(cb: () => void): unknown }
 
-/** Wraps stdout so that the export does not close it. A write error ends the program (main.ts). */
+/**
+ * Wraps stdout so that the export does not close it. A write error ends the program (main.ts).
+ *
+ * Redirected output is ASCII, because PowerShell decodes it in the console's code page before it
+ * writes the file, which would garble all other characters.
+ */
 function keptOpen(out: NodeJS.WriteStream): Sink {
   return {
     write: (text, cb) =>
-      out.write(text, (error) => {
+      out.write(out.isTTY ? text : escapeBeyondAscii(text), (error) => {
         if (error == null) cb()
       }),
     end: (cb) => cb()
