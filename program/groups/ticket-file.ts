@@ -7,7 +7,7 @@ import { ticketIn } from '../../lib/private/pasted.js'
 import { exits, Failure, messageOf } from '../common/failure.js'
 import { ticketsMax } from '../common/limits.js'
 import { namedLines, nameIn } from '../host/follow-file.js'
-import { linesOf } from '../host/key-file.js'
+import { invisibleIn, linesOf } from '../host/key-file.js'
 
 /** Several times the size of `ticketsMax` lines with comments. */
 const fileBytesMax = 32 << 20
@@ -33,7 +33,7 @@ export function readTickets(path: string): TicketFile {
     const entry = unquoted(line.replace(/#.*/s, ''))
     if (entry === '') continue
     // Other text, such as `//` or `-`, may be meant to switch the ticket off.
-    if (!/^ticket\d+-[\w-]*$/i.test(entry)) throw wrong(`has no single ticket in line ${number}`)
+    if (!/^ticket\d+-[\w-]*$/i.test(entry)) throw wrong(invisibleIn(entry, number) ?? `has no single ticket in line ${number}`)
     try {
       const ticket = ticketIn(entry)
       labels.set(ticket, labels.get(ticket) || labelIn(line))

@@ -121,6 +121,8 @@ test('names the fault of a wrong identity or follow file, and shows no secret', 
     ['', /has no entries/],
     [`${ann.id}\n\n${bob.id.slice(0, 30)}`, /no single identity in line 3/],
     [`${ann.id} ${bob.id}`, /no single identity in line 1/],
+    [`${ann.id}\n\u200e${bob.id} # Bob`, /invisible character U\+200E in line 2/],
+    [`${ann.id.slice(0, 9)}\u00ad${ann.id.slice(9)}`, /invisible character U\+00AD in line 1/],
     [`- ${ann.id}`, /a space after the - in line 1/],
     [json, /no single identity in line 1;(?!.*private)/]
   ]
