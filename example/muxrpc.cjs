@@ -48,7 +48,11 @@ function call() {
   const { rpc, replicate } = speak(socket)
   const stream = replicate()
   pull(stream, rpc.replicate(() => {}), stream)
-  rpc.whoami((error, host) => console.log(error ?? `connected to ${host}`))
+  store.on('error', () => socket.destroy())
+  rpc.whoami((error, host) => {
+    if (error) throw error
+    console.log(`connected to ${host}`)
+  })
   for (let i = 0; i < 10; i += 1) store.counter('calls').increment()
   store.settled({ peers: 1 }).then(async (hosts) => {
     console.log(`confirmed by ${hosts.join()}`)

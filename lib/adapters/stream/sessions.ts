@@ -12,6 +12,7 @@ import { isGossipError, sessionError, type GossipError, type SessionError } from
 import type { Limits } from '../../base/limits.js'
 import { ignore, type Duplex } from '../../base/pull.js'
 import { realTime, type Time } from '../../base/time.js'
+import { isLost } from '../../base/lost.js'
 import { warn } from '../../base/warn.js'
 import type { Core } from '../../host/core/core.js'
 import { limitsOfStream } from '../../host/core/inspect.js'
@@ -46,15 +47,14 @@ function roomsOf(store: unknown): Rooms | null {
   return has(store, 'review', 'pending', 'on') ? store as unknown as Rooms : null
 }
 
-/** The codes of a lost connection. Peers come and go, so these bring no warning. */
-const lostCodes: unknown[] = ['ERR_RESET', 'ERR_CUT', 'ERR_TIMEOUT']
-
 /** The codes that each store has warned of. A stranger can cause errors at will. */
 const warnedCodes = /* @__PURE__ */ new WeakMap<Linkable, Set<unknown>>()
 
-function warnOnce(store: Linkable, { code, cause, message }: SessionError): void {
+function warnOnce(store: Linkable, error: SessionError): void {
+  const { code, cause, message } = error
+  if (isLost(isGossipError(cause) ? cause : error)) return
   const kind = isGossipError(cause) ? cause.code : code
-  const warned = warnedCodes.get(store) ?? new Set(lostCodes)
+  const warned = warnedCodes.get(store) ?? new Set()
   if (warned.has(kind)) return
   warnedCodes.set(store, warned.add(kind))
   warn(`a session of "${store.host}" failed: ${message} Pass onEnd to replicate, to hear of each failure.`)

@@ -2,6 +2,8 @@
  * Creates and tracks the open streams of a host.
  */
 import { GossipError } from '../../base/errors.js'
+import { isLost } from '../../base/lost.js'
+import { warn } from '../../base/warn.js'
 import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
 import { withoutRequest } from '../../protocol/wire/ascii.js'
@@ -12,10 +14,14 @@ import type { Debug } from './options.js'
 import { addTraffic, peerOf, traffic, type PeerView, type Traffic } from './peer-view.js'
 import { WakeQueue } from './wake-queue.js'
 
-/**
- * `onEnd` is called when the session ends. `onDone` is called later, when its stream has ended too.
- */
-export type StreamEnds = { onEnd?: ((error: Error | null) => void) | undefined; onDone?: (() => void) | undefined }
+export type StreamEnds = {
+  /** Called when the session ends. */
+  onEnd?: ((error: Error | null) => void) | undefined
+  /** Called later, when its stream has ended too. */
+  onDone?: (() => void) | undefined
+  /** Whether the user pipes this stream, and has passed no `onEnd`. */
+  isUnwatched?: boolean
+}
 
 export class Streams {
   private readonly open = new Map<Session, StreamEnds & { stream: SessionStream }>()
@@ -25,6 +31,7 @@ export class Streams {
   readonly #past = traffic()
   readonly #wakeQueue: WakeQueue
   #isClosed = false
+  #hasWarned = false
   #onIdle = (): void => {}
 
   constructor(private readonly core: Core, private readonly debug: Debug | null) {
@@ -67,8 +74,16 @@ export class Streams {
 
   /** Reports that a session has ended. Its stream may still be read. */
   ended(session: Session, error: Error | null): void {
-    const onEnd = this.open.get(session)?.onEnd
+    const { onEnd, isUnwatched } = this.open.get(session) ?? {}
+    if (isUnwatched === true && session.peer === null && error !== null) this.#warnOfFailedStart(error)
     this.core.call(() => onEnd?.(error))
+  }
+
+  /** Warns that a server is missing or speaks another codec. Only once, because strangers can cause it too. */
+  #warnOfFailedStart(error: Error): void {
+    if (this.#hasWarned || isLost(error) || this.core.isHeard('error')) return
+    this.#hasWarned = true
+    warn(`a stream of "${this.core.host}" failed: ${error.message} Pass onEnd to createStream, to hear of each failure.`)
   }
 
   /** Sets the deadline at which the open streams are aborted. */

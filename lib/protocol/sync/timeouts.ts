@@ -25,8 +25,10 @@ export function endWaits(session: Session, now: number): void {
 export function timeoutOf(session: Session, now: number): GossipError | null {
   const { name, handshake, heartbeat: { helloAt, aliveAt }, replica: { limits: { helloMs, timeoutMs } } } = session
   if (now >= helloAt) {
-    const missing = handshake?.theirs == null ? 'sent no hello' : 'did not prove that it knows the key'
-    return sessionError('ERR_HELLO', `the peer ${missing} for ${helloMs} ms`)
+    const problem = handshake?.theirs == null
+      ? `sent no hello for ${helloMs} ms, so it may use another codec`
+      : `did not prove that it knows the key for ${helloMs} ms`
+    return sessionError('ERR_HELLO', `the peer ${problem}`)
   }
   if (now < aliveAt + timeoutMs) return null
   return sessionError(

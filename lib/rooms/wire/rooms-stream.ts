@@ -297,7 +297,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     const { helloMs, timeoutMs } = this.hostLimits
     const now = this.context.time.now()
     if (!this.link.isGreeted && now >= this.#helloAt) {
-      return this.#fail(sessionError('ERR_HELLO', `the peer sent no greeting for ${helloMs} ms`))
+      return this.#fail(sessionError('ERR_HELLO', `the peer sent no greeting for ${helloMs} ms, so it may use another codec`))
     }
     if (now >= this.heardAt + timeoutMs) {
       const problem = `nothing was heard from ${this.link.id ?? 'the peer'} for ${Math.round(now - this.heardAt)} ms`

@@ -2,6 +2,8 @@
  * Creates and tracks the open streams of a host's rooms, and passes the rooms' news to them.
  */
 import { GossipError, isGossipError } from '../../base/errors.js'
+import { isLost, isServerMissing } from '../../base/lost.js'
+import { warn } from '../../base/warn.js'
 import { encoder } from '../../base/json.js'
 import type { Limits } from '../../base/limits.js'
 import { ignore } from '../../base/pull.js'
@@ -35,6 +37,7 @@ export class Streams {
   readonly #context: StreamContext
   /** The streams that have a direction left. */
   #unfinished = 0
+  #hasWarned = false
   #onIdle: () => void = ignore
 
   constructor(context: RoomContext, cache: RoomCache, private readonly limits: Limits) {
@@ -173,15 +176,18 @@ export class Streams {
     if (stream.link.wanting !== null) this.#wanting.delete(stream.link.wanting)
     try {
       if (onEnd !== undefined) onEnd(error)
-      else if (error !== null && isFault(error)) this.#context.report('error', error, null)
+      else if (isGossipError(error) && !isLost(error)) this.#reportUnwatched(error)
     } catch (thrown) {
       this.#context.report('error', thrown, null)
     }
     if (stream.link.wanting !== null) this.reviewPeers()
   }
-}
 
-/** Peers come and go, so a lost connection is no fault. */
-function isFault(error: Error): boolean {
-  return isGossipError(error) && !['ERR_RESET', 'ERR_CUT', 'ERR_TIMEOUT'].includes(error.code)
+  /** A missing server is no fault of the rooms, and an application may dial it again and again. So it brings one warning. */
+  #reportUnwatched(error: GossipError): void {
+    if (!isServerMissing(error)) return this.#context.report('error', error, null)
+    if (this.#hasWarned) return
+    this.#hasWarned = true
+    warn(`a stream of rooms failed: ${error.message} Pass onEnd to createStream, to hear of each failure.`)
+  }
 }

@@ -4,7 +4,7 @@
  * The connection uses the host's ordinary streams, but the adversary can send any bytes.
  */
 import { GossipError } from '../../base/errors.js'
-import type { Duplex, Source, SourceCallback } from '../../base/pull.js'
+import { ignore, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
 import { doubleline } from '../../protocol/wire/codec.js'
 import type { Frame, Message } from '../../protocol/wire/message.js'
 import type { Chance } from '../chance.js'
@@ -119,7 +119,7 @@ export class AdversaryLink {
   /** Creates a stream at the host. Returns null if the host refuses another stream. */
   private streamOf({ store }: SimHost): Duplex<Frame, unknown> | null {
     try {
-      return store.createStream({ id: this.context.name, expected: false })
+      return store.createStream({ id: this.context.name, expected: false, onEnd: ignore })
     } catch {
       return null
     }
