@@ -130,4 +130,16 @@ test('shows friends of friends, threads, likes and hashtags, and blocks, also of
   await post(ann, `${'long'.repeat(30)} #صباح_الخير`)
   await ann.getByRole('link', { name: '#صباح_الخير', exact: true }).waitFor()
   t.ok(await ann.evaluate('document.documentElement.scrollWidth <= 360'), 'the page fits a phone')
+
+  const before = await identityOf(ann)
+  await (await profile.newCDPSession(ann)).send('Storage.clearDataForOrigin', {
+    origin: new URL(url).origin,
+    storageTypes: 'all'
+  })
+  await post(ann, 'Cleared') // The open page stores its journal again, although its keys are gone.
+  await ann.reload()
+  await says(ann, 'online')
+  await post(ann, 'Hello again')
+  await shows(ann, 'Hello again ♥ 0')
+  t.notEqual(await identityOf(ann), before, "the app starts with a new identity after the site's data was cleared")
 })
