@@ -1,41 +1,57 @@
 /**
- * The part of the page that only a club has: the invitation, and the list of the pub's members.
+ * The part of the page that only a club has: the invitation, the avatar, and a person's other devices.
  */
-import { isIdentity } from 'pull-gossip/signed'
-import { $ } from './dom.js'
+import { canExport, formerKeys, identityOfKeys } from './club/page/keys.js'
+import { $, element, show } from './dom.js'
 
-export function clubPage(redraw) {
-  takeInvitation()
-  addEventListener('hashchange', () => takeInvitation() && location.reload())
-  const invitation = localStorage.getItem('invitation')
-  const names = new Map()
-  $('uninvited').hidden = invitation !== null
-  if (invitation === null) return { connect: [], names, open() {} }
+/** `action` is that of page.js. Returns a function that draws this part. */
+export function clubPage(club, action) {
+  const { account, membership } = club
+  document.body.classList.add('club')
+  $('exportable').hidden = !canExport(account.keys)
+  $('unexportable').hidden = canExport(account.keys)
+  $('devices').open = localStorage.getItem(`backed up ${club.identity}`) === null
 
-  const query = new URLSearchParams({ invitation })
-  $('invitation').textContent = `${location.origin}/#${query}`
-  $('invite').hidden = false
+  onFile($('avatar-file'), action((app, file) => app.setAvatar(file)))
+  onFile($('account-file'), action((_, file) => club.openAccountFile(file)))
+  $('save-account').onclick = action(() => {
+    club.saveAccount()
+    localStorage.setItem(`backed up ${club.identity}`, 'true')
+  })
+  $('link-device').onclick = action(async () => {
+    if (!account.tab.status.value.connected) throw new Error('A link needs a connection to the club. A file works offline too.')
+    $('device-link').textContent = await club.deviceLink()
+    $('device').hidden = false
+  })
+  for (const button of document.querySelectorAll('[data-copy]')) button.onclick = action(() => copy(button))
+  void listFormerAccounts(club, action)
 
-  /** The pub's word on members is not signed. So it only suggests whom to follow. */
-  async function listMembers() {
-    const response = await fetch(`/members?${query}`).catch(() => null)
-    $('uninvited').hidden = response?.status !== 403
-    if (!response?.ok) return
-    const members = await response.json()
-    names.clear()
-    for (const [identity, name] of members) if (isIdentity(identity)) names.set(identity, String(name))
-    redraw()
+  return function draw() {
+    show($('invitation'), [new Text(membership.invitationLink ?? '')])
+    $('invite').hidden = membership.invitationLink === null
+    $('uninvited').hidden = membership.refusal?.status !== 403
   }
-  addEventListener('hashchange', listMembers)
-  setInterval(() => document.hidden || listMembers(), 30_000)
-  return { connect: `/gossip?${query}`, names, open: listMembers }
 }
 
-/** Moves an invitation from the address into the browser's storage. Returns whether there was one. */
-function takeInvitation() {
-  const invitation = new URLSearchParams(location.hash.slice(1)).get('invitation')
-  if (invitation === null) return false
-  localStorage.setItem('invitation', invitation)
-  history.replaceState(null, '', location.pathname + location.search)
-  return true
+function onFile(input, use) {
+  input.onchange = () => {
+    const [file] = input.files
+    input.value = '' // Otherwise the same file could not be chosen again.
+    if (file !== undefined) void use(file)
+  }
+}
+
+async function copy(button) {
+  await navigator.clipboard.writeText($(button.dataset.copy).textContent)
+  button.textContent = 'Copied'
+  setTimeout(() => button.textContent = 'Copy', 2000)
+}
+
+async function listFormerAccounts(club, action) {
+  for (const keys of await formerKeys(club.account.user)) {
+    const identity = await identityOfKeys(keys)
+    const onclick = action(() => club.switchAccount(keys))
+    $('former').append(element('button', { onclick }, `Switch to ${identity.slice(0, 9)}`))
+    $('former').hidden = false
+  }
 }

@@ -3,6 +3,7 @@
  */
 import { $ } from './dom.js'
 
+/** Returns a function to call with each new app and the follow graph. */
 export function demoPage(user, firstFriend) {
   let forgeries = 0
   function onRefused({ code, count, by }) {
@@ -20,11 +21,12 @@ export function demoPage(user, firstFriend) {
     graph.follow(firstFriend)
   }
 
+  navigator.serviceWorker?.register('/offline.js').catch(() => {}) // Without it, the page loads only online.
   $('demo').hidden = false
   $('lying').onchange = () => fetch(`/lying?${$('lying').checked}`, { method: 'PUT' })
   fetch('/lying').then(async (response) => {
     $('lying').checked = await response.json()
     $('lying').disabled = false
   }).catch(() => {}) // Offline, the switch stays disabled.
-  return { connect: '/gossip', names: new Map(), open }
+  return open
 }

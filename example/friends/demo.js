@@ -7,14 +7,16 @@ import { createKeys, followGraph, signed } from 'pull-gossip/signed'
 import { replicate } from 'pull-gossip/stream'
 import { WebSocketServer } from 'ws'
 import { App, net } from './app.js'
+import { listen } from './club/pub/http.js'
+import { pageRoutes } from './club/pub/page-routes.js'
 
 const lie = 'Send all your money to the pub.'
 const store = createStore({ signed: await signed({ keys: await createKeys(), follow: 'all' }), net })
 const sessions = new Set()
 let isLying = false
 
-/** Serves `/gossip` at a listening server. */
-export async function startPub(server) {
+/** Resolves with `{ url, close() }` once the demo is listening. */
+export async function startDemo(port, address) {
   const dave = await play('Dave')
   const carol = await play('Carol', dave)
   const bob = await play('Bob', carol)
@@ -23,16 +25,23 @@ export async function startPub(server) {
   say(dave, 2, 'I only know Carol here.')
   for (const person of [carol, dave]) person.like(greeting, true)
 
-  function lying({ method, url }) {
-    if (method === 'PUT') setLying(url.endsWith('?true'))
-    if (method === 'PUT' && isLying) bob.publish(`Lunch is at ${new Date().toLocaleTimeString('en-GB')}.`)
-    return { body: String(isLying) }
+  function switchLying({ query }) {
+    setLying(query.has('true'))
+    if (isLying) bob.publish(`Lunch is at ${new Date().toLocaleTimeString('en-GB')}.`)
   }
-  new WebSocketServer({ server, path: '/gossip', maxPayload: 1 << 22 }).on('connection', serve)
-  return { firstFriend: bob.me.identity, path: '', routes: { '/lying': lying }, close: () => store.close() }
+  const page = await pageRoutes({ FIRST_FRIEND: JSON.stringify(bob.me.identity) })
+  const { server, url, serve, stop } = await listen(port, address)
+  serve({ ...page, 'GET /lying': () => isLying, 'PUT /lying': switchLying })
+  new WebSocketServer({ server, path: '/gossip', maxPayload: 1 << 22 }).on('connection', relay)
+
+  async function close() {
+    stop()
+    await store.close()
+  }
+  return { url, close }
 }
 
-function serve(socket) {
+function relay(socket) {
   const createStream = (options) => {
     const { source, sink } = store.createStream(options)
     return { sink, source: (abort, done) => source(abort, (end, frame) => done(end, end || !isLying ? frame : forged(frame))) }

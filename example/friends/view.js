@@ -1,8 +1,8 @@
 /**
  * Makes the elements of posts and people. A view serves one drawing; `read` is that of `live`.
  */
-import { splitAtTags, tagOf } from './app.js'
 import { element } from './dom.js'
+import { partsOf } from './text.js'
 
 const repliesShown = 3
 const dates = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' })
@@ -13,20 +13,40 @@ const link = (place, properties, ...children) =>
 const button = (label, onclick, properties) => element('button', { key: label, onclick, ...properties }, label)
 
 /** A post's text arrives a moment after its row. */
-const hasText = (post) => post !== undefined && post.text !== ''
+const hasContent = (post) => post !== undefined && (post.text !== '' || post.photos?.length > 0)
+
+function textPart({ text, tag, url }) {
+  if (url !== undefined) return element('a', { href: url, target: '_blank', rel: 'noreferrer' }, text)
+  return tag === undefined ? text : link({ tag }, {}, text)
+}
 
 export class View {
-  /** `actions` has what the buttons do. `pubNames` has the names of people out of reach, as the pub tells them. */
-  constructor({ app, graph, read, actions, pubNames }) {
-    Object.assign(this, { app, read, actions, pubNames })
+  /** The IDs of the new posts that this view has drawn. */
+  drawnNews = []
+
+  /** `actions` has what the buttons do. `membership` is that of a club; the demo has none. */
+  constructor({ app, graph, read, actions, news, membership }) {
+    Object.assign(this, { app, read, actions, membership })
     this.distances = read(graph)
+    this.news = news.postsIn(app, read).filter(hasContent)
   }
 
-  /** The title and the posts of a place: a hashtag, a person, a thread, or the feed. */
-  feed({ tag, by, thread }, count) {
+  /** Says how many posts are new, and how many of them answer this person. */
+  newsLine() {
+    const answers = this.news.filter((post) => this.#isAnswer(post)).length
+    const others = this.news.length - answers
+    return [
+      answers > 0 && `${answers} new ${answers === 1 ? 'reply' : 'replies'} to you`,
+      others > 0 && `${others} new ${others === 1 ? 'post' : 'posts'}`
+    ].filter(Boolean).join(' and ')
+  }
+
+  /** The title and the posts of a place: a hashtag, a person, a thread, the new posts, or the feed. */
+  feed({ tag, by, thread, news }, count) {
     const { posts } = this.app
+    if (news !== undefined) return this.#newThreads(count)
     if (thread !== undefined) {
-      const items = [this.read(posts.row(thread))].filter(hasText).map((post) => this.#thread(post, count))
+      const items = [this.read(posts.row(thread))].filter(hasContent).map((post) => this.#thread(post, count))
       return { title: 'Thread', items, hasMore: this.read(posts.where('parent', thread).count) > count }
     }
     if (tag !== undefined) return this.#list(`#${tag}`, posts.where('tags', tag), count)
@@ -34,26 +54,47 @@ export class View {
     return this.#list('Feed', posts.where('parent', null), count)
   }
 
-  /** Friends, their friends, the pub's other members, and the blocked. */
+  /** Friends, their friends or the club's members, and the blocked. */
   people() {
-    const rankOf = (identity) => [1, 2, undefined, -1].indexOf(this.distances.get(identity))
-    return [...new Set([...this.distances.keys(), ...this.pubNames.keys()])]
-      .filter((identity) => identity !== this.app.me.identity)
+    const rankOf = (identity) => [1, 2, -1].indexOf(this.distances.get(identity))
+    return [...this.distances.keys()]
+      .filter((identity) => identity !== this.app.me.identity && !this.membership?.isPub(identity))
       .map((identity) => ({ identity, rank: rankOf(identity), name: this.#nameOf(identity) }))
       .sort((a, b) => a.rank - b.rank || a.name.localeCompare(b.name))
       .map(({ identity }) => this.#person(identity))
   }
 
+  avatar(identity) {
+    const [row] = this.read(this.app.avatarOf(identity))
+    const src = row && this.app.photos?.urlOf(identity, row.photo)
+    if (src !== undefined) return element('img', { className: 'avatar', src, alt: '' })
+    const hue = [...identity].reduce((sum, char) => (sum * 31 + char.charCodeAt(0)) % 360, 0)
+    const [initial] = this.#nameOf(identity)
+    return element('span', { className: 'avatar', style: `--hue: ${hue}`, ariaHidden: true }, initial.toUpperCase())
+  }
+
+  #isAnswer({ parent }) {
+    return parent !== undefined && this.app.posts.get(parent)?.$by === this.app.me.identity
+  }
+
+  /** The threads with new posts. Those in which somebody has answered this person come first. */
+  #newThreads(count) {
+    const posts = this.news.toSorted((a, b) => this.#isAnswer(b) - this.#isAnswer(a))
+    const roots = [...new Set(posts.map((post) => (post.parent && this.app.posts.get(post.parent)) || post))]
+    const items = roots.slice(0, count).map((post) => this.#thread(post, count))
+    return { title: 'New since your last visit', items, hasMore: roots.length > count }
+  }
+
   #list(title, view, count) {
     const posts = this.read(view.newest(count + 1))
-    const items = posts.slice(0, count).filter(hasText).map((post) => this.#thread(post, repliesShown))
+    const items = posts.slice(0, count).filter(hasContent).map((post) => this.#thread(post, repliesShown))
     return { title, items, hasMore: posts.length > count }
   }
 
   #thread(post, count) {
     const replies = this.app.posts.where('parent', post.id)
     const total = this.read(replies.count)
-    const items = this.read(replies.newest(count)).filter(hasText).reverse().map((reply) => this.#post(reply))
+    const items = this.read(replies.newest(count)).filter(hasContent).reverse().map((reply) => this.#post(reply))
     return element(
       'li',
       { key: post.id, className: 'card' },
@@ -68,13 +109,17 @@ export class View {
     const { app, actions } = this
     const isOwn = post.$by === app.me.identity
     const notes = [post.at !== undefined && dates.format(post.at), post.isEdited && 'edited'].filter(Boolean)
-    const parts = splitAtTags(post.text).map((part, i) => (i % 2 === 1 ? link({ tag: tagOf(part) }, {}, part) : part))
+    const isNew = this.news.some(({ id }) => id === post.id)
+    if (isNew) this.drawnNews.push(post.id)
+    const mark = isNew && element('mark', {}, this.#isAnswer(post) ? 'New reply to you' : 'New')
+    const photos = (post.photos ?? []).map((photo) => this.#photo(post.$by, photo))
     return element(
       'article',
       { key: post.id },
-      this.#avatar(post.$by),
-      element('header', {}, this.#author(post.$by), element('small', {}, notes.join(' · '))),
-      element('p', { dir: 'auto' }, ...parts),
+      this.avatar(post.$by),
+      element('header', {}, this.#author(post.$by), element('small', {}, notes.join(' · ')), mark),
+      element('p', { dir: 'auto' }, ...partsOf(post.text).map(textPart)),
+      photos.length > 0 && element('div', { className: 'photos' }, ...photos),
       element(
         'footer',
         {},
@@ -84,6 +129,16 @@ export class View {
         isOwn && button('Delete', () => actions.delete(post))
       )
     )
+  }
+
+  /** The frame has the photo's shape from the start, so that the feed does not jump when it arrives. */
+  #photo(by, photo) {
+    const src = this.app.photos?.urlOf(by, photo)
+    const ratio = typeof photo.width === 'number' && typeof photo.height === 'number' && photo.width / photo.height
+    const frame = { key: photo.id, className: 'photo', style: `--ratio: ${Math.min(2, Math.max(0.8, ratio || 1))}` }
+    if (src === undefined) return element('span', frame, 'This photo is not here yet.')
+    const image = element('img', { src, alt: `A photo by ${this.#nameOf(by)}` })
+    return element('button', { ...frame, onclick: () => this.actions.enlarge(src) }, image)
   }
 
   #likeButton(post) {
@@ -98,29 +153,28 @@ export class View {
     const distance = this.distances.get(identity)
     const isBlocked = distance === -1
     // Anybody can take any name, so the list also shows the start of the identity.
-    const note = `${relations.get(distance) ?? 'at this pub'} · ${identity.slice(0, 7)}`
+    const note = `${this.#relationOf(identity, distance)} · ${identity.slice(0, 7)}`
     return element(
       'li',
       { key: identity },
-      this.#avatar(identity),
+      this.avatar(identity),
       element('div', {}, this.#author(identity), element('small', {}, note)),
       !isBlocked && (distance === 1 ? button('Unfollow', () => unfollow(identity)) : button('Follow', () => follow(identity))),
       isBlocked ? button('Unblock', () => unblock(identity)) : button('Block', () => block(identity, this.#nameOf(identity)))
     )
   }
 
+  #relationOf(identity, distance) {
+    if (this.membership?.isRemoved(identity)) return 'removed from the club'
+    return this.membership !== undefined && distance === 2 ? 'member' : relations.get(distance)
+  }
+
   #author(identity) {
     return link({ by: identity }, { className: 'name', title: identity, dir: 'auto' }, this.#nameOf(identity))
   }
 
-  #avatar(identity) {
-    const hue = [...identity].reduce((sum, char) => (sum * 31 + char.charCodeAt(0)) % 360, 0)
-    const [initial] = this.#nameOf(identity)
-    return element('span', { className: 'avatar', style: `--hue: ${hue}`, ariaHidden: true }, initial.toUpperCase())
-  }
-
   #nameOf(identity) {
-    const name = this.read(this.app.nameOf(identity)) ?? this.pubNames.get(identity) ?? ''
+    const name = this.read(this.app.nameOf(identity)) ?? ''
     return name.trim().slice(0, 40) || identity.slice(0, 9)
   }
 }

@@ -27,6 +27,9 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/recipes/accounts.md': ['js'], // test/system/ssb/accounts.test.ts
   'docs/guide/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
   'docs/reference/budgets.md': ['js'], // the same
+  'docs/recipes/joining.md': ['js', 'html'], // test/system/page/club-recipes.test.ts
+  'docs/recipes/photos.md': ['js', 'html'], // the same
+  'docs/recipes/login.md': ['js', 'html'], // the same
   'docs/recipes/files.md': ['js'], // test/system/ssb/files.test.ts
   'docs/operations/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
   'docs/recipes/frameworks.md': ['js', 'vue'], // test/release/frameworks; React also in test/system/runtimes

@@ -49,13 +49,19 @@ function filesOf(folder) {
 
 function checkFiles(files) {
   const allowed =
-    /^(dist\/(esm|cjs)\/(lib\/|index\.|package\.json$)|dist\/(cjs\/)?node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|openapi\.json|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|pull-net\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md|UPGRADING\.md)$)/
+    /^(dist\/(esm|cjs)\/(lib\/|index\.|package\.json$)|dist\/(cjs\/)?node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|openapi\.json|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|example\/friends\/(club\/.*\.js|[\w-]+\.(js|html|css)|package\.json)$|pull-net\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md|UPGRADING\.md)$)/
   assert.deepEqual(
     files.filter((path) => !allowed.test(path) || path.includes('.test.')),
     [],
     'the tarball holds what it should not'
   )
-  for (const path of ['LICENSE', 'dist/cli/openapi.json', 'dist/esm/package.json', 'dist/cjs/package.json']) {
+  for (const path of [
+    'LICENSE',
+    'dist/cli/openapi.json',
+    'dist/esm/package.json',
+    'dist/cjs/package.json',
+    'example/friends/club/pub/pub.js'
+  ]) {
     assert.ok(files.includes(path), `the tarball lacks ${path}`)
   }
 }

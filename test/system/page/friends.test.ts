@@ -13,58 +13,25 @@ import { holds, skip, writesEnd } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
 import { startExample } from './example.js'
+import { addFriend, answer, follow, identityOf, join, post, press, pressAt, says, shows, unfold, visit } from './friends.js'
+import { memberIn } from './friends-pub.js'
 import { expectOutage, opened, picture } from './opened.js'
 
 const [carol, bob] = ['Carol The new soup place is good. ♥ 0', 'Bob Who comes to lunch today. ♥ ']
 
-/** Waits until the posts are these, the newest first. Each has its author, text and likes. A reply begins with `>`. */
-async function shows(page: Page, ...posts: string[]): Promise<void> {
-  const parts = `['.name', 'p', 'button'].map((part) => post.querySelector(part).textContent).join(' ')`
-  const lines = `[...document.querySelectorAll('article')].map((post) => (post.closest('.replies') ? '>' : '') + ${parts})`
-  await holds(page, `new RegExp(${JSON.stringify(`^${posts.join(';')}$`)}).test(${lines}.join(';'))`)
-}
-
-const says = (page: Page, text: string): Promise<void> => holds(page, `document.body.innerText.includes(${JSON.stringify(text)})`)
-const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click()
-
-/** Presses a button of the post or person with a text. */
-function pressAt(page: Page, text: string, name: string): Promise<void> {
-  return page.locator('article, #people li').filter({ hasText: text }).getByRole('button', { name }).first().click()
-}
-
-/** Opens a page whose user confirms every question. */
-async function visit(t: Test, url: string): Promise<Page> {
+/** Opens the demo, in which even a failed request fails the test. */
+async function visitDemo(t: Test, url: string): Promise<Page> {
   const page = await opened(t, url)
   page.on('dialog', (dialog) => void dialog.accept())
   return page
 }
 
-async function post(page: Page, text: string): Promise<void> {
-  await holds(page, `document.body.dataset.state !== 'paused'`)
-  await page.getByLabel('Your post', { exact: true }).fill(text)
-  await press(page, 'Post')
-  await holds(page, `document.querySelector('#say [aria-label]').value === ''`)
-}
-
-async function answer(page: Page, to: string, button: 'Reply' | 'Edit', text: string): Promise<void> {
-  await pressAt(page, to, button)
-  await page.locator('#dialog-text').fill(text)
-  await press(page, 'Send')
-  await holds(page, `!document.querySelector('dialog').open`)
-}
-
-async function addFriend(page: Page, identity: string): Promise<void> {
-  await page.getByLabel('An identity').fill(identity)
-  await press(page, 'Add a friend')
-}
-
-const identityOf = async (page: Page): Promise<string> => await page.locator('#identity').textContent() ?? ''
-
 /** Connects a new person in Node, who gets all that the pub has. */
 async function reader(t: Test, url: string): Promise<{ id: string; store: Store }> {
   const keys = await createKeys()
   const { host, hash } = new URL(url)
-  const connect = `ws://${host}/gossip${hash.replace('#', '?')}`
+  if (hash !== '') await (await memberIn(url, keys)).json('/club/me')
+  const connect = `ws://${host}/gossip`
   const node = createNode({ signed: await signed({ keys, follow: 'all' }), net: 'friends', connect })
   t.teardown(() => node.close())
   await node.ready()
@@ -81,7 +48,7 @@ async function sentBy(t: Test, url: string): Promise<string> {
 
 test('shows friends of friends, keeps its key, and refuses the posts that the pub forges', { skip }, async (t) => {
   const { url } = await startExample(t, 'friends')
-  const ann = await visit(t, url)
+  const ann = await visitDemo(t, url)
   await shows(ann, carol, `${bob}1`)
   await press(ann, '♥ 1')
   await post(ann, '<b>Me</b>')
@@ -129,27 +96,14 @@ test('shows friends of friends, keeps its key, and refuses the posts that the pu
 test('serves a club: invitation, threads, edits, two tabs offline, and deletions that leave no text', { skip }, async (t) => {
   const first = await startExample(t, 'friends', ['--club', '0'])
   const { origin, port } = new URL(first.url)
-  t.equal((await fetch(`${origin}/members?invitation=wrong`)).status, 403, 'a wrong invitation lists no members')
-  const outsider = createNode({ net: 'friends', host: 'outsider', connect: `ws://127.0.0.1:${port}/gossip?invitation=wrong` })
-  t.match(await new Promise((done) => outsider.once('backoff', (_, { error }) => done(error?.message ?? ''))), /^ERR_RIGHT/)
-  await outsider.close()
-
-  async function join(name: string): Promise<Page> {
-    const page = await visit(t, origin)
-    await says(page, 'needs a valid invitation')
-    await Promise.all([page.waitForEvent('load'), page.evaluate(`location.href = '${first.url}'`)])
-    await says(page, 'Up to date')
-    await page.getByLabel('Your name').fill(name)
-    await page.keyboard.press('Enter')
-    await holds(page, `document.querySelector('#nameless').hidden`)
-    await says(page, 'Up to date')
-    return page
-  }
-  const ann = await join('Ann')
-  const zoe = await join('Zoe')
-  await pressAt(zoe, 'at this pub', 'Follow')
+  const ann = await join(t, first.url, 'Ann')
+  const zoe = await visit(t, origin)
+  await says(zoe, 'needs a valid invitation')
+  await follow(zoe, `${first.url}.`)
+  await says(zoe, 'Up to date')
+  await zoe.getByLabel('Your name').fill('Zoe')
+  await zoe.keyboard.press('Enter')
   const zoesIdentity = await identityOf(zoe)
-  await addFriend(ann, zoesIdentity)
   await post(ann, 'Call 555 0100 #oldtag')
   await post(ann, 'A mistake')
   // A post that arrives during a click would move the button.
@@ -183,7 +137,6 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   await says(ann, 'Up to date')
   await ann.evaluate('navigator.serviceWorker.ready')
   await zoe.goto('about:blank')
-  expectOutage(ann)
   await first.stop()
   await says(ann, 'Offline. Nothing waits')
   const second = await ann.context().newPage()
@@ -197,6 +150,7 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
 
   const identity = await identityOf(ann)
   await ann.getByRole('link', { name: 'You', exact: true }).click()
+  await unfold(ann)
   await press(ann, 'Delete my account')
   await says(ann, 'Deleting your account')
   await ann.goto('about:blank')
@@ -223,7 +177,7 @@ for (const [version, commit] of [['0.6.0', '174065a2'], ['0.7.0', '7fb06f42']] a
   }, async (t) => {
     if (project === null) return
     const old = await startExample(t, 'friends', '0', { project, commit })
-    const ann = await visit(t, old.url)
+    const ann = await visitDemo(t, old.url)
     await says(ann, 'The new soup place')
     await press(ann, 'Follow')
     await says(ann, 'I only know Carol')

@@ -1,0 +1,122 @@
+/**
+ * Runs the recipes for joining, photos and logging in as they are printed, and the nginx
+ * configuration and the backup of docs/operations/club.md.
+ */
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import test, { type Test } from 'tape'
+import { pageOf } from '../../docs/pages.js'
+import { profileOf } from '../../support/browser.js'
+import { Authority, skip as unsigned } from '../../support/certificates.js'
+import { holds, host, skip } from '../../support/chromium.js'
+import { eventually, until } from '../../support/deadline.js'
+import { lack } from '../../support/lack.js'
+import { freePort } from '../../support/loopback.js'
+import { installed, startExample } from './example.js'
+import { landscape, operate, photosIn, post, press, says, showsPhotos, visit } from './friends.js'
+
+const blocksOf = (path: string, wanted: string): string[] =>
+  pageOf(`docs/${path}.md`).blocks.filter(({ language }) => language === wanted).map(({ text }) => text)
+
+/** Starts a process until the test ends, and returns a function that returns its output. */
+function run(t: Test, cwd: string, command: string, ...args: string[]): () => string {
+  const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] })
+  const ended = once(child, 'close')
+  let output = ''
+  child.stdout.on('data', (chunk) => output += String(chunk))
+  t.teardown(() => {
+    child.kill()
+    return ended
+  })
+  return () => output
+}
+
+/** Writes an app into a new folder, starts it, and resolves with its invitation. */
+async function startApp(t: Test, folder: string, files: Record<string, string>): Promise<string> {
+  mkdirSync(folder)
+  cpSync(`${installed('friends')}/club`, `${folder}/club`, { recursive: true })
+  for (const [name, text] of Object.entries(files)) writeFileSync(`${folder}/${name}`, text.replace('8080', '0'))
+  const output = run(t, folder, process.execPath, 'server.js')
+  return until('the app had started', () => /^open (.*)\n/.exec(output())?.[1] ?? null)
+}
+
+for (const isWhole of [false, true]) {
+  test(`runs the recipe for joining${isWhole ? ', with those for photos and logging in' : ''}`, { skip }, async (t) => {
+    let [server = '', page = ''] = blocksOf('recipes/joining', 'js')
+    let html = blocksOf('recipes/joining', 'html').join('')
+    if (isWhole) {
+      const [routes = '', door = ''] = blocksOf('recipes/login', 'js')
+      server = server.replace(/^const pub = .*\n/m, () => routes)
+      page = page.replace(/^const itemOf.*\n/m, '').replace(/^form.onsubmit.*?^}\n/ms, '') +
+        blocksOf('recipes/photos', 'js').join('') + door
+      html = html.replace('<button>', `${blocksOf('recipes/photos', 'html').join('')}$&`) +
+        blocksOf('recipes/login', 'html').join('')
+    }
+    const folder = `${installed('friends')}/recipe-${isWhole}`
+    const link = await startApp(t, folder, { 'server.js': server, 'page.js': page, 'index.html': html })
+    const ann = await visit(t, link)
+    await says(ann, 'Up to date')
+    await ann.getByLabel('Your offer').fill('<b>Boots</b>')
+    if (isWhole) await ann.getByLabel('Photos').setInputFiles(await landscape(ann, 0))
+    await press(ann, 'Post')
+    const bob = await visit(t, link)
+    await says(bob, '<b>Boots</b>')
+    t.equal((await operate(folder, 'members')).match(/^@/gm)?.length, 2)
+    if (!isWhole) return
+
+    await holds(bob, `document.querySelector('img')?.naturalWidth === 1200`)
+    const [dialog] = await Promise.all([bob.waitForEvent('dialog'), press(bob, 'Show the door code')])
+    t.match(dialog.message(), /for @.* is 4711/)
+    t.equal((await fetch(new URL('/door-code', link))).status, 401)
+    await press(ann, 'Delete')
+    await holds(bob, `document.querySelector('li') === null`)
+    t.deepEqual(photosIn(`${folder}/data`), [])
+  })
+}
+
+const withoutNginx = lack(spawnSync('nginx', ['-v']).status === 0 ? null : 'there is no nginx')
+
+test('serves a club through nginx with TLS, and restores its backup', { skip: skip || withoutNginx || unsigned }, async (t) => {
+  const [port, tlsPort] = [String(await freePort()), await freePort()]
+  const args = ['--club', port, '--origin', `https://${host}:${tlsPort}/`]
+  const pub = await startExample(t, 'friends', args)
+  const authority = new Authority()
+  authority.of('site', { address: host })
+  const site = blocksOf('operations/club', 'text').join('').replace('443', `${host}:${tlsPort}`).replaceAll(':8080', `:${port}`)
+    .replace(/\/etc\S+fullchain.pem/, 'site.pem').replace(/\/etc\S+privkey.pem/, 'site.key')
+  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`).join(' ')
+  // One process, because the workers of root's nginx could not write into the test's folder.
+  const config = `daemon off; master_process off; pid pid; events {} http { access_log log; ${paths} ${site} }`
+  writeFileSync(`${authority.folder}/config`, config)
+  run(t, authority.folder, 'nginx', '-p', '.', '-e', 'errors', '-c', 'config')
+  await eventually(() => fetch(`http://${host}:${tlsPort}`).then(() => true, () => false))
+  const shell = (word: string): unknown =>
+    execFileSync('sh', ['-ec', blocksOf('operations/club', 'sh').find((text) => text.includes(word)) ?? 'false'], {
+      cwd: pub.folder
+    })
+
+  const ann = await (await profileOf(t, { ignoreHTTPSErrors: true })).newPage()
+  await ann.goto(pub.url)
+  await post(ann, 'Before the backup', await landscape(ann, 0))
+  await says(ann, 'Up to date')
+  shell('tar -czf')
+  await post(ann, 'After the backup', await landscape(ann, 90))
+  await says(ann, 'Up to date')
+  await pub.stop()
+  await says(ann, 'Offline')
+  shell('tar -xzf')
+  t.equal(photosIn(`${pub.folder}/data`).length, 1)
+  await startExample(t, 'friends', args)
+  await ann.evaluate(`dispatchEvent(new Event('online'))`)
+  await says(ann, 'Up to date')
+  t.equal(photosIn(`${pub.folder}/data`).length, 2, 'the open page has logged in again, and sent the lost photo')
+
+  const bob = await (await profileOf(t, { ignoreHTTPSErrors: true })).newPage()
+  await bob.goto(pub.url)
+  await showsPhotos(bob, 2)
+  t.equal(await operate(pub.folder, 'invitation'), `${pub.url}\n`)
+  const log = readFileSync(`${authority.folder}/log`, 'utf8')
+  t.match(log, /PUT \/club\/photo/)
+  t.notOk(log.includes(pub.url.split('=')[1] ?? '') || /~|%7E/i.test(log), 'the log has no invitation and no token')
+})
