@@ -6,6 +6,9 @@ import { GossipError } from './errors.js'
 /** Listeners that still write after so many rounds would block the process for good. */
 const roundsMax = 10_000
 
+/** A flag is the likely cause: the next call comes after the listener has returned, and has reset its flag. */
+const endless = 'a listener writes at each call, and was stopped. A "busy" flag cannot guard it: compare values.'
+
 /** The groups whose listeners are running, each with whether another round is due. */
 const running = /* @__PURE__ */ new Map<object, boolean>()
 
@@ -19,7 +22,7 @@ export function runUnnested(group: object, round: () => void, onError: (error: u
   if (isNested) return
   try {
     for (let rounds = 0; running.get(group) === true; rounds += 1) {
-      if (rounds === roundsMax) return onError(new GossipError('ERR_OPTION', 'a listener writes at each call; it must stop.'))
+      if (rounds === roundsMax) return onError(new GossipError('ERR_OPTION', endless))
       running.set(group, false)
       round()
     }

@@ -9,6 +9,10 @@ import type { Port } from './port.js'
 export class Publisher {
   readonly #indexes: { takeNoted(): void }[] = []
   readonly #due = new Set<{ publish(): void }>()
+  /** The listeners that have written during the current rounds. */
+  readonly #writers = new Set<() => void>()
+  #running: (() => void) | null = null
+  #isStopping = false
   #isTurnDue = false
 
   constructor(private readonly port: Port) {}
@@ -25,7 +29,17 @@ export class Publisher {
   }
 
   publish(): void {
-    runUnnested(this, () => this.#runRound(), (error) => this.port.reportError(error))
+    if (this.#running !== null) this.#writers.add(this.#running)
+    runUnnested(this, () => this.#runRound(), (error) => this.#stopWriters(error))
+    if (this.#running === null && this.#writers.size > 0) this.#writers.clear()
+  }
+
+  /** Calls a listener, and notes whether it writes. The listener must not throw. */
+  runListener(listener: () => void): void {
+    if (this.#isStopping && this.#writers.has(listener)) return
+    this.#running = listener
+    listener()
+    this.#running = null
   }
 
   publishSoon(): void {
@@ -35,6 +49,20 @@ export class Publisher {
       this.#isTurnDue = false
       this.publish()
     })
+  }
+
+  /** Ends rounds that would never end. Only the listeners that have not written hear of the last write. */
+  #stopWriters(error: unknown): void {
+    this.#isStopping = true
+    try {
+      this.#runRound()
+    } finally {
+      this.#isStopping = false
+    }
+    // A listener that subscribes anew at each call has written again, and would go on in the next turn.
+    for (const index of this.#indexes) index.takeNoted()
+    this.#due.clear()
+    this.port.reportError(error)
   }
 
   #runRound(): void {

@@ -5,6 +5,7 @@
 import React from 'react'
 import test from 'tape'
 import { useValue, type Subscribable } from '../../lib/adapters/react.js'
+import { records } from '../../lib/records/index.js'
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
@@ -139,4 +140,15 @@ test('tells React of a few pages only, and of the last one, when a turn has many
   clock.run(0)
   t.deepEqual(sizes, [1, 2, 3, 500])
   t.end()
+})
+
+test("does not block a render for a long list's scan, also when another list is ready", async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'page')
+  for (let n = 0; n < 3_000; n += 1) store.register(`chat/${String(n).padStart(29, '0')}1`).write({ n })
+  await records(store, 'channel/').ready()
+  const root = new Root()
+  root.render(() => useValue(records(store, 'chat/').newest(1)).map(({ n }) => n))
+  clock.run(100)
+  t.deepEqual(root.shown, [[], [2_999]])
 })

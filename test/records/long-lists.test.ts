@@ -2,8 +2,12 @@
  * Tests the handles of a list that is too long to scan or index in one turn.
  */
 import test from 'tape'
+import type { Store } from '../../index.js'
 import { records } from '../../lib/records/index.js'
+import { hiddenIdentitiesOf } from '../../lib/host/core/hidden-identities.js'
+import { ann, bob, hostOf } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'
 import { titles } from './lists.js'
 
@@ -53,4 +57,29 @@ test('keeps its array when many rows have come and gone between two reads', (t) 
   for (let i = 0; i < 100; i += 1) list.delete(list.insert({ title: 'passing' }))
   t.equal(list.value, before)
   t.end()
+})
+
+function fill(store: Store, prefix: string): void {
+  for (let title = 0; title < 3_000; title += 1) store.register(prefix + idOf(title)).write({ title })
+}
+
+test('has the rows in the window of any other list when a ready has resolved', async (t) => {
+  const store = storeAt(new Clock(), 'ann')
+  for (const prefix of ['early/', 'late/', 'heard/']) fill(store, prefix)
+  const early = records(store, 'early/').newest(2)
+  t.deepEqual([records(store, 'short/').value, early.value], [[], []], 'without ready, a window does not block')
+  await records(store, 'short/').ready()
+  records(store, 'heard/').subscribe(() => {})
+  const windows = [early, records(store, 'late/').newest(2), records(store, 'heard/').newest(2)]
+  t.deepEqual(windows.map(titles), ['2999 2998', '2999 2998', '2999 2998'])
+})
+
+test("has the rows in an author's window when a timeline is ready, also while a block is applied", slow, async (t) => {
+  const store = hostOf(new Clock(), ann)
+  fill(store, `${ann.id}/post/`)
+  await records(store, 'short/').ready()
+  const posts = records(store, `${ann.id}/post/`)
+  t.equal(titles(posts.newest(1)), '2999')
+  hiddenIdentitiesOf(store.core).replace([ann.id, bob.id])
+  t.equal(titles(posts.newest(1)), '')
 })
