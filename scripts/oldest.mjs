@@ -16,6 +16,7 @@ const copied = [
   'example',
   'test/support/untyped.d.ts',
   'test/support/slow.ts',
+  'test/records/public-types.test.ts',
   'test/host/stream/types.test.ts',
   'test/host/store/schema.test.ts'
 ]

@@ -1,12 +1,12 @@
 /**
- * Keeps a row's edits for as long as the row.
+ * Renews rows, and keeps a row's edits for as long as the row.
  *
  * An edit is written with its row's expiry. But the row's expiry can rise later, as when a second
  * device inserts the same keyed row. The row would then return to its inserted values.
  *
  * Only hosts that wrote the row or the edit extend it. If every host did, read-only ones would be refused.
  */
-import { portOf, type BasicStore, type Port } from './port.js'
+import { portOf, together, type BasicStore, type Port, type Until } from './port.js'
 
 /** Whether this host must extend an edit. `row` and `edits` are names of registers. */
 export function hasShortEdits(port: Port, row: string, edits: readonly string[]): boolean {
@@ -16,14 +16,24 @@ export function hasShortEdits(port: Port, row: string, edits: readonly string[])
 /** Gives the edits their row's expiry. Throws like a register's `write`. */
 export function extendEdits(store: BasicStore, row: string, edits: readonly string[]): void {
   const port = portOf(store)
-  for (const name of edits.filter((edit) => isShort(port, row, edit))) {
-    const edit = store.register(name)
-    const expire = store.register(row).expire ?? 'never'
-    const { value } = edit
-    if (port.canExtend) edit.extend(expire)
-    // A signed store has no `extend`.
-    else if (value !== undefined) edit.write(value, { expire })
-  }
+  for (const name of edits.filter((edit) => isShort(port, row, edit))) extend(store, name, store.register(row).expire ?? 'never')
+}
+
+/** Extends all those registers of a row that expire before `expire`, or none. Throws like a register's `write`. */
+export function extendRow(store: BasicStore, names: readonly string[], expire: Until): void {
+  const endAt = expire === 'never' ? Infinity : expire
+  const short = names.filter((name) => (portOf(store).expiryOf(name) ?? Infinity) < endAt)
+  together(store, () => {
+    for (const name of short) extend(store, name, expire)
+  })
+}
+
+function extend(store: BasicStore, name: string, expire: Until): void {
+  const register = store.register(name)
+  const { value } = register
+  if (portOf(store).canExtend) register.extend(expire)
+  // A signed store has no `extend`.
+  else if (value !== undefined) register.write(value, { expire })
 }
 
 function isShort(port: Port, row: string, edit: string): boolean {

@@ -1,8 +1,11 @@
 /**
  * Carries over what a schema hides inside fields, such as a newer app's keys, when an update writes them.
+ *
+ * Add no further way to recognise an object. Where an `id` is missing, the answer is a warning.
  */
 import { isObject } from '../base/json.js'
 import { idOf, originsOf, sortedText, sourcesOf, stringFieldsOf } from './pairs.js'
+import { givenElementsOf, isRemoved, removesInside } from './removals.js'
 import { isEqual, isPlainObject, ownField } from './schema.js'
 
 /** One place inside a field, before the update. */
@@ -37,6 +40,9 @@ export class Hidden {
   readonly #left = new Set<unknown>()
   readonly #come = new Set<unknown>()
   #hasDropped = false
+  #hasPassedOn = false
+  /** Whether an array that the caller has emptied still holds hidden elements. */
+  hasLeftovers = false
 
   constructor(fields: readonly Versions[]) {
     const olds = fields.flatMap((field) => movablesIn(field))
@@ -46,10 +52,10 @@ export class Hidden {
     this.#keepSole(olds.filter(({ isElement }) => isElement), news.filter(({ isElement }) => isElement))
   }
 
-  /** Whether `restore` may have lost a hidden part that the caller did not remove. */
-  get isLossy(): boolean {
+  /** Whether `restore` may have lost a hidden part that the caller did not remove, or given it to another object. */
+  get isUnsure(): boolean {
     const mayHaveCome = (id: unknown): boolean => id === undefined ? this.#come.size > 0 : this.#come.has(id)
-    return this.#hasDropped || [...this.#left].some(mayHaveCome)
+    return this.#hasDropped || this.#hasPassedOn || [...this.#left].some(mayHaveCome)
   }
 
   /** Returns the new value with the stored parts that the schema hides. */
@@ -57,21 +63,27 @@ export class Hidden {
     const { value, given, before, stored } = versions
     const moved = hasUniqueId(value) ? this.#keptOf(value) : undefined
     if (moved !== undefined && idOf(before) !== idOf(value)) return this.restore({ ...moved, value, given }, keeps)
-    if (keeps !== 'keys' && stored !== undefined && isEqual(value, before)) return stored
+    if (keeps !== 'keys' && stored !== undefined && isEqual(value, before) && !removesInside(versions)) return stored
     if (Array.isArray(value)) return this.#restoreElements(versions, value, keeps)
     if (!isPlainObject(value)) return value
     const isSame = isPlainObject(before) && isPlainObject(stored) && !haveOtherIds(value, before)
-    const hidden = isSame && keeps !== 'forms' ? Object.entries(stored).filter(([key]) => !Object.hasOwn(before, key)) : []
+    const entries = isSame && keeps !== 'forms' ? Object.entries(stored) : []
+    const hidden = entries.filter(([key]) => !Object.hasOwn(before as object, key) && !isRemoved(versions, key))
     const shown = Object.entries(value).map(([key, one]) => {
-      const old = isSame ? inside(versions, key, key) : {}
+      const old = isSame && !isRemoved(versions, key) ? inside(versions, key, key) : {}
       return [key, this.restore({ ...old, value: one, given: ownField(given, key) }, keeps)]
     })
-    return Object.fromEntries([...hidden, ...shown])
+    const restored: unknown = Object.fromEntries([...hidden, ...shown])
+    if (isSame && hasOtherStrings(value, before) && !isEqual(restored, value)) this.#hasPassedOn = true
+    return restored
   }
 
   #restoreElements(versions: Versions, value: unknown[], keeps: Keeps): unknown[] {
     const { given, held } = versions
-    const [before, stored] = [arrayOf(versions.before), arrayOf(versions.stored)]
+    const before = arrayOf(versions.before)
+    // An array that was not shown at all, as in another branch of a union, is overwritten like any other value.
+    const stored = Array.isArray(versions.before) ? arrayOf(versions.stored) : []
+    const givenElements = givenElementsOf(value, given)
     const sources = sourcesOf(before, stored)
     const origins = originsOf(value, before, given, held)
     const olds = before.map((one, i) => this.#keptOf(one) === undefined ? inside(versions, i, sources.get(i)) : undefined)
@@ -83,13 +95,14 @@ export class Hidden {
       if (!origins.guessed.has(i)) gone.delete(old)
       const isRecognised = kept !== undefined || (old !== undefined && !origins.placed.has(i))
       if (isObject(element) && !isRecognised) this.#come.add(idOf(element))
-      return this.restore({ ...old, value: element, given: ownField(given, i) }, keeps)
+      return this.restore({ ...old, value: element, given: givenElements[i] }, keeps)
     })
     for (const old of gone) if (hasHiddenParts(old)) this.#left.add(idOf(old?.before))
     if (sources.guessed.size > 0 || origins.twins.some((i) => hasHiddenParts(olds[i]))) this.#hasDropped = true
     if (sources.unpaired.size === 0) return elements
     // A stored element without a shown one is hidden, unless it may be the source of a shown one.
     if (keeps !== 'keys' && before.every((_, i) => sources.get(i) !== undefined)) {
+      if (value.length === 0) this.hasLeftovers = true
       return withUnshown(elements, value.map((_, i) => sources.get(origins.get(i) ?? -1)), stored, sources.unpaired)
     }
     this.#hasDropped = true
@@ -174,6 +187,14 @@ function exceeds(stored: unknown, shown: unknown): boolean {
 
 function haveOtherIds(a: unknown, b: unknown): boolean {
   return idOf(a) !== undefined && idOf(b) !== undefined && !isEqual(idOf(a), idOf(b))
+}
+
+/** Whether a string of an object has changed or gone, at any depth outside arrays, and no `id` says that it is the same object. */
+function hasOtherStrings(value: unknown, before: unknown): boolean {
+  if (typeof before === 'string') return value == null || (typeof value === 'string' && value !== before)
+  if (!isPlainObject(before)) return false
+  if (idOf(before) !== undefined && idOf(value) !== undefined) return haveOtherIds(value, before)
+  return Object.entries(before).some(([key, one]) => hasOtherStrings(ownField(value, key), one))
 }
 
 function arrayOf(value: unknown): unknown[] {

@@ -1,11 +1,11 @@
 /**
  * Public API of `pull-gossip/records`.
  */
-export { records } from './open.js'
+export { records, signedRecords } from './open.js'
 export { presence } from './presence/open.js'
 export type { Presence } from './presence/presence.js'
-export type { InsertOptions, Place, Records, RowChanges } from './records.js'
-export type { InvalidRow, Row } from './row-reader.js'
+export type { InsertOptions, Place, Records, RowChanges, UpdateOptions } from './records.js'
+export type { Authored, InvalidRow, Row } from './row-reader.js'
 export type { LiveRows } from './rows.js'
 export type { SchemaIssue, StandardSchema, Validated } from './schema.js'
 export type { FieldKey } from './selection.js'

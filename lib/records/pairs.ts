@@ -43,11 +43,6 @@ export function sortedText(value: unknown, only?: ReadonlySet<string>): string {
   })
 }
 
-/** Returns a copy of `value` without the keys that `other` has at no depth. */
-export function withKeysOf(value: unknown, other: unknown): unknown {
-  return isObject(value) ? JSON.parse(sortedText(value, new Set(keysIn(other)))) : value
-}
-
 /** Pairs the indexes of a left array with those of a right one, each at most once. */
 export class Pairs {
   /** The right indexes without a partner, in rising order. */
@@ -141,6 +136,6 @@ function soleSigns(signs: readonly unknown[]): SignOf {
   return (i) => counts.get(signs[i]) === 1 ? signs[i] : undefined
 }
 
-function keysIn(value: unknown): string[] {
+export function keysIn(value: unknown): string[] {
   return isObject(value) ? Object.entries(value).flatMap(([key, one]) => [key, ...keysIn(one)]) : []
 }

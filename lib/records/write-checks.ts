@@ -7,6 +7,7 @@ import { BoundedMap } from '../base/bounded-map.js'
 import { shown } from '../base/errors.js'
 import { exceeds } from '../base/json.js'
 import { warn } from '../base/warn.js'
+import type { Doubt } from './edits.js'
 import { fieldName } from './format.js'
 import type { Port } from './port.js'
 import { isEqual, ownField } from './schema.js'
@@ -48,13 +49,17 @@ export class WriteChecks {
     if (problem !== undefined) this.#warn('field', prefix, `was inserted, but ${problem}`)
   }
 
-  /** Call it for an update whose fields may lack parts that the schema hides. */
-  lostHidden(prefix: string, fields: readonly string[]): void {
-    const problem = `was updated, but keys that its schema hides in ${shown(fields.join())} may be lost`
-    this.#warn('hidden', prefix, `${problem}. Give array elements a UUID as id, or let the schema pass unknown keys`)
+  /** Call it for an update that may not have done what the caller meant with the data that the schema hides. */
+  doubted(prefix: string, fields: readonly string[], doubt: Doubt): void {
+    const hides = `that its schema hides in ${shown(fields.join())}`
+    const problem = doubt === 'leftovers'
+      ? `the emptied array still stores elements ${hides}`
+      : `keys ${hides} may be lost, or may now belong to another object. ` +
+        'To keep such keys, give nested objects a UUID as id, or let the schema pass unknown keys'
+    this.#warn(doubt, prefix, `was updated, but ${problem}. To remove them, pass { replace: true } to update`)
   }
 
-  #warn(topic: 'key' | 'field' | 'hidden', prefix: string, problem: string): void {
+  #warn(topic: 'key' | 'field' | Doubt, prefix: string, problem: string): void {
     const now = this.port.time.now()
     if (now < (this.#warned.get(topic + prefix) ?? -Infinity) + quietMs) return
     this.#warned.set(topic + prefix, now)

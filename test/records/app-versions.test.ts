@@ -224,10 +224,12 @@ for (const [library, schema] of Object.entries(boards)) {
         older.update(id, { todo, later })
         deepStrictEqual(older.get(id), { id, todo, later })
         const hasWarned = warnings().length > 0
-        if (columns.some((column) => looksRenamed(before[column], meant[column]))) continue
+        if (columns.some((column) => looksRenamed(before[column], meant[column])) && hasWarned) continue
         const has = (...names: string[]): boolean => names.every((name) => made.includes(name))
         const mayWarn = (has('rename') && new Set(made).size > 1) || has('remove', 'add') || has('tick', 'transfer')
-        if (!hasWarned || !mayWarn) deepStrictEqual([whole.get(id), hasWarned], [{ id, ...meant }, false])
+        if (!hasWarned || !mayWarn) deepStrictEqual(whole.get(id), { id, ...meant })
+        // A new text may also mean another task, so the list warns although it keeps the note.
+        if (!mayWarn && !has('rename')) deepStrictEqual(hasWarned, false)
       }
     })
   })

@@ -8,6 +8,7 @@ import { Club } from '../private/groups.js'
 import { ann, hostOf, link, meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'
+import { refuses } from '../support/thrown.js'
 import { cellsOf, titles } from './lists.js'
 
 const minute = 60_000
@@ -68,3 +69,37 @@ test("stops writing when a fast clock has put a row's expiry beyond this host's 
   clock.run(40 * minute)
   t.deepEqual([titles(list), changes < 5], ['Holiday', true])
 })
+
+for (const sort of ['plain', 'signed', 'group'] as const) {
+  test(`renews a row with its edits and its place at every host, when another device extends it in a ${sort} store`, async (t) => {
+    const club = await Club.open()
+    const { clock } = club
+    const [phone, laptop] = ['phone', 'laptop'].map((device) => {
+      if (sort === 'signed') return hostOf(clock, ann, { device })
+      return sort === 'group' ? club.member(device) : storeAt(clock, device)
+    }) as [Store, Store]
+    const pub = club.pub()
+    const sync = (): void => {
+      if (sort === 'group') { for (const device of [phone, laptop, phone]) club.visit(device, pub) }
+      else meet(clock, phone, laptop)
+    }
+    const prefix = sort === 'signed' ? `${ann.id}/ad/` as const : 'ad/'
+    const [first, second] = [records(phone, prefix), records(laptop, prefix)]
+    const lasting = first.insert({ title: 'lasting' })
+    const [renewed = '', ending = ''] = ['a', 'b'].map((title) => first.insert({ title }, { expire: phone.now() + 10 * minute }))
+    first.update(renewed, { title: 'renewed' })
+    first.move(renewed, { before: lasting })
+    sync()
+    for (const id of [renewed, lasting]) t.ok(second.extend(id, laptop.now() + 30 * minute))
+    const cells = cellsOf(laptop)
+    second.extend(renewed, laptop.now() + minute)
+    refuses(t, () => second.extend(renewed, '1h' as never), 'ERR_OPTION', 'not a time')
+    t.deepEqual(cellsOf(laptop), cells, 'an earlier expiry writes nothing')
+    sync()
+    clock.run(20 * minute)
+    t.deepEqual([titles(first), titles(second)], ['renewed lasting', 'renewed lasting'])
+    t.notOk(second.extend(ending, 'never'), 'an expired row is gone')
+    clock.run(20 * minute)
+    t.deepEqual([titles(first), titles(second)], ['lasting', 'lasting'])
+  })
+}

@@ -115,3 +115,14 @@ test('dates a row by its repair when its author corrects a fast clock', async (t
     for (const store of [anns, eves]) t.equal(titles(postsOf(store)), 'a e b')
   }
 })
+
+test("sorts a new row before one that it has seen when that row's clock is over skewMsMax ahead", async (t) => {
+  const clock = new Clock()
+  const anns = hostOf(clock, ann, { follow: [eve], stamps: 'any' })
+  const eves = hostOf(clock, eve, { now: () => clock.date() + day / 24, stamps: 'any' })
+  link(anns, eves)
+  postsOf(eves).insert({ title: 'question' })
+  clock.run(500)
+  postsOf(anns).insert({ title: 'answer' })
+  t.equal(titles(postsOf(anns)), 'answer question')
+})
