@@ -1,0 +1,28 @@
+/**
+ * Tests follow graphs in rooms that sync while they are closed.
+ */
+import test from 'tape'
+import { followGraph, signed } from '../../../lib/signed/index.js'
+import { minute, World } from '../../rooms/world.js'
+import { ann, bob, carl, eve, net, person, type Person } from '../hosts.js'
+
+test('ends the session of a closed room only after the last hop, also when other rooms wait', async (t) => {
+  const world = new World()
+  const names = ['a', 'b', 'c']
+  const start = ({ keys }: Person, host: string, follow: () => Parameters<typeof signed>[0]['follow'], limits = {}) =>
+    world.start({ host, limits, options: async () => ({ signed: await signed({ keys, follow: follow() }), net }) })
+  const pub = await start(person('pub'), 'pub', () => 'all')
+  const anns = await start(ann, 'ann', () => followGraph({ hops: 3 }), { sessionsMax: 1 })
+  for (const [one, friend] of [[bob, eve], [eve, carl], [carl, bob]] as const) {
+    const host = await start(one, one.id.slice(1, 5), () => [])
+    for (const name of names) await host.use((store) => store.set(`${one.id}/friends`).add(friend.id), name)
+    world.connect(host, pub)
+    await world.run(1_000)
+    world.cut()
+  }
+  for (const name of names) await anns.use((store) => store.set(`${ann.id}/friends`).add(bob.id), name)
+  world.connect(anns, pub)
+  await world.run(minute)
+  t.deepEqual(anns.rooms.pending(), [])
+  for (const name of names) t.deepEqual(await anns.stored((store) => store.set(`${carl.id}/friends`).value, name), [bob.id], name)
+})
