@@ -162,6 +162,11 @@ export function isCancelled(markers: Name, { author, seq }: Change): boolean {
   return seq <= (markers.find(author, cancelPart)?.seq ?? 0)
 }
 
+/** For a counter's cell, its author's cancel. Undefined if there is none, and for all other kinds. */
+export function cancelOf({ name: { markers }, author }: Change): Change | undefined {
+  return markers?.kind.startsWith('-counter') === true ? markers.find(author, cancelPart) : undefined
+}
+
 /** Whether an author must write a cancel before it makes its cell of the counter anew. */
 export function needsCancel(markers: Name, author: Author): boolean {
   return markers.cells().some((marker) => marker.author === author && !isCancelled(markers, marker))

@@ -22,12 +22,14 @@ export class ChangeReceiver {
     counts.addChangesIn(seqs.length)
     if (!session.options.receive || session.signed?.ignores(message) === true) return void peer.idOfNumber(number, id)
     const author = isForged ? null : peer.author(number, id, (called) => deletingAuthorOf(replica, called, message))
+    const repeatsBefore = repeats.count
     if (author === null) this.#refuseAll(message, peer, isForged ? 'signature' : 'authors')
     else this.#changesOf(author, message, peer)
     if (refusals.unreported.size > 0) {
       for (const [code, count] of refusals.takeUnreported()) replica.listener.refused(session, code, count, 'us')
       session.review()
     }
+    if (repeats.count > repeatsBefore) session.signed?.follows.excuse(id, repeats.count - repeatsBefore)
     if (repeats.count > 0) repeats.check(session.name, counts.changesIn)
   }
 

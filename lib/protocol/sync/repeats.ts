@@ -24,7 +24,7 @@ export class Repeats {
   #resends = 0
   #from = -Infinity
   /** How many changes were refused, each counted once. */
-  #refused = 0
+  refused = 0
 
   constructor(private readonly replica: Replica) {}
 
@@ -35,7 +35,12 @@ export class Repeats {
   /** Counts a refused change. `again` means that it was refused before. */
   refuse(again: boolean): void {
     if (again) this.count += 1
-    else this.#refused += 1
+    else this.refused += 1
+  }
+
+  /** Allows repeats that have a known cause. */
+  allow(count: number): void {
+    this.#allowed += count
   }
 
   /**
@@ -47,7 +52,7 @@ export class Repeats {
     const now = clock()
     if (now >= this.#from + askMs) [this.#from, this.#resends] = [now, 0]
     this.#resends += 1
-    if (this.#resends <= resendsMax) this.#allowed += log.size + this.#refused
+    if (this.#resends <= resendsMax) this.#allowed += log.size + this.refused
   }
 
   /**
