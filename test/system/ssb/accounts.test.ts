@@ -29,6 +29,7 @@ type MailRecipe = {
   openMail: (store: Store, identity: string, secret: string) => Promise<Mail>
   generateX25519Identity: () => Promise<string>
 }
+type DeleteRecipe = { deleteAccount: (tab: object, name: string, identity: string, options: object) => Promise<void> }
 type CopyRecipe = {
   copyOf: (store: Store, graph: FollowGraph, identity: string) => string
   publishCopy: (store: Store, graph: FollowGraph, identity: string, copy: string) => void
@@ -151,6 +152,35 @@ test(
     t.deepEqual([bob.posts.value.map(({ text }) => text), [...likers.value.keys()]], [['Soup?'], [bob.id]])
   }
 )
+
+test('keeps the keys and names the pub when an account is deleted at a pub where it is a stray', async (t) => {
+  const { deleteAccount } = recipeOf('Delete an account') as DeleteRecipe
+  const members = followGraph()
+  const club = createStore({ signed: await signed({ keys: await createKeys(), follow: members }), net })
+  t.teardown(() => club.close())
+  const home = await openPub(t)
+  const eve = await openDevice(t, home)
+  members.follow(eve.id)
+  link(eve.store, club)
+  eve.posts.insert({ text: 'My address' })
+  const counts = (): number[] => [home, club].map((pub) => pub.names(`${eve.id}/post/`).length)
+  const isStray = (): boolean => eve.store.peers().some(({ obstacle }) => obstacle === 'unfollowed')
+  await until('both pubs have the post', () => counts().join() === '1,1')
+  members.unfollow(eve.id)
+  await until('Eve has heard of the unfollow', isStray)
+
+  const tab = {
+    status: { value: { connected: true, synced: true } },
+    value: eve,
+    close: () => Promise.reject(new Error('closes'))
+  }
+  const leave = (force = false): Promise<string> => deleteAccount(tab, 'lunch', eve.id, { force }).then(String, String)
+  t.deepEqual([(await leave()).includes(club.host), counts()], [true, [0, 1]])
+  t.match(await leave(true), /closes/)
+  members.follow(eve.id)
+  await until('Eve has heard of the follow', () => !isStray())
+  t.deepEqual([await leave(), counts()], ['Error: closes', [0, 0]])
+})
 
 test('a copy brings the posts back under a new identity, after a stolen key has deleted them everywhere', async (t) => {
   const { copyOf, publishCopy } = recipeOf('A lost device') as CopyRecipe
