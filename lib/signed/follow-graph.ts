@@ -7,6 +7,7 @@
 import { GossipError, misuse, wrongOption } from '../base/errors.js'
 import { isCount } from '../base/limits.js'
 import { call, check, checkOptions, whole, type Rule } from '../base/option-rules.js'
+import { ignore } from '../base/pull.js'
 import { warn } from '../base/warn.js'
 import type { Core } from '../host/core/core.js'
 import type { Cryptography } from '../protocol/signed/cryptography.js'
@@ -26,6 +27,9 @@ export type FollowGraphOptions = {
   /** Called when a limit keeps posts from arriving. Default: a warning on the console. */
   onWarning?: ((warning: FollowWarning) => void) | undefined
 }
+
+/** `stopRelay` ends the listener's subscription at the graph that `forwardTo` has named. */
+type Subscription = { readonly listener: () => void; stopRelay: () => void }
 
 const count: Rule = ['a whole number', isCount]
 
@@ -62,11 +66,13 @@ export class FollowGraph {
   private resolveReady = (): void => {}
   /** Null while no store is open. */
   private steering: Steering | null = null
+  /** See `forwardTo`. */
+  private serving: FollowGraph | null = null
   /** The distances that `shown` was last compared with, and those that listeners have heard of. */
   private compared = this.initial
   private told = this.initial
   private shown = this.initial
-  private readonly listeners = new Set<{ listener: () => void }>()
+  private readonly listeners = new Set<Subscription>()
 
   /** @internal */
   constructor(
@@ -82,7 +88,7 @@ export class FollowGraph {
    * same Map until it changes, and stays while no store is open.
    */
   get value(): ReadonlyMap<Identity, number> {
-    const distances = this.steering?.reach.distances ?? this.compared
+    const distances = this.serving?.value ?? this.steering?.reach.distances ?? this.compared
     if (distances !== this.compared && !areEqual(distances, this.shown)) this.shown = distances
     this.compared = distances
     return this.shown
@@ -90,10 +96,13 @@ export class FollowGraph {
 
   /** Adds a listener for changes of `value`, and returns a function that removes it. It needs no `this`. */
   readonly subscribe = (listener: () => void): () => void => {
-    const subscription = { listener }
     check('a listener', call, listener ?? null)
+    const subscription = { listener, stopRelay: this.serving?.subscribe(listener) ?? ignore }
     this.listeners.add(subscription)
-    return () => void this.listeners.delete(subscription)
+    return () => {
+      subscription.stopRelay()
+      this.listeners.delete(subscription)
+    }
   }
 
   /**
@@ -123,7 +132,7 @@ export class FollowGraph {
 
   /** The bytes of each identity that is stored, but out of reach. Empty while no store is open. */
   strays(): Map<Identity, number> {
-    return this.steering?.strays() ?? new Map<Identity, number>()
+    return this.current?.strays() ?? new Map<Identity, number>()
   }
 
   /**
@@ -147,12 +156,33 @@ export class FollowGraph {
 
   /** @internal */
   attach(core: Core, signing: GraphSigning): void {
+    this.relayFrom(null)
     this.steering = new Steering(core, signing, this.bounds, {
       change: () => this.tell(core),
       warn: (warning) => core.call(() => this.onWarning(warning)),
       close: () => this.detach(core)
     })
     this.resolveReady()
+  }
+
+  /**
+   * @internal Until this graph has a store of its own, it shows and changes the graph `serving`. A
+   * review of rooms calls their `options` again, and the application may keep what that call made.
+   */
+  forwardTo(serving: FollowGraph): void {
+    if (this.steering !== null || serving.steering === null) return
+    this.relayFrom(serving)
+    this.resolveReady()
+    this.tell(serving.steering.core)
+  }
+
+  /** The serving graph holds only the listeners, so that it keeps no graph of an earlier review alive. */
+  private relayFrom(serving: FollowGraph | null): void {
+    this.serving = serving
+    for (const subscription of this.listeners) {
+      subscription.stopRelay()
+      subscription.stopRelay = serving?.subscribe(subscription.listener) ?? ignore
+    }
   }
 
   private detach(core: Core): void {
@@ -168,8 +198,12 @@ export class FollowGraph {
     for (const one of [...listeners]) if (listeners.has(one)) core.call(one.listener)
   }
 
+  private get current(): Steering | null {
+    return this.steering ?? this.serving?.steering ?? null
+  }
+
   private get open(): Steering {
-    if (this.steering !== null) return this.steering
+    if (this.current !== null) return this.current
     throw new GossipError(
       'ERR_CLOSED',
       'the follow graph has no open store; nothing was changed. Call it once its store has loaded.'

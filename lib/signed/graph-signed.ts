@@ -5,6 +5,7 @@ import { misuse } from '../base/errors.js'
 import type { Core } from '../host/core/core.js'
 import { hiddenIdentitiesOf } from '../host/core/hidden-identities.js'
 import type { CoreOptions } from '../host/core/options.js'
+import type { SignedPart } from '../host/core/signed-part.js'
 import { set } from '../host/store/handles/set.js'
 import type { Cautions } from '../protocol/replica/replica-options.js'
 import type { Replica } from '../protocol/replica/replica.js'
@@ -19,7 +20,12 @@ import type { Bounds } from './reach.js'
 import { Signed } from './signed.js'
 
 /** What this file needs of a follow graph. */
-export type Graph = { readonly bounds: Bounds; checkUnused(): void; attach(core: Core, signing: GraphSigning): void }
+export type Graph = {
+  readonly bounds: Bounds
+  checkUnused(): void
+  attach(core: Core, signing: GraphSigning): void
+  forwardTo(serving: Graph): void
+}
 
 export class GraphSigned extends Signed {
   readonly hasGraph = true
@@ -48,6 +54,11 @@ export class GraphSigned extends Signed {
     this.graph.checkUnused()
     super.attach(core)
     this.graph.attach(core, core.replica.signing as GraphSigning)
+  }
+
+  override forwardTo(serving: SignedPart | undefined): void {
+    super.forwardTo(serving)
+    if (serving?.hasGraph === true && serving.identity === this.identity) this.graph.forwardTo((serving as GraphSigned).graph)
   }
 
   /** Each store begins with the own identity, and finds the others in its journal. */

@@ -12,7 +12,7 @@
  * 4. When an identity leaves or enters the reach, no later claim covers what a peer has stated of it.
  *    This host may have ignored those changes meanwhile.
  * 5. When a stray returns, each peer sends all that it has of it, as after any follow. This host sends
- *    what the peer is not known to hold. More would count as repeats, which end a session.
+ *    what the peer is not known to hold. More would count as repeats (protocol/signed/refetches.ts).
  * 6. A load walks the stored lists before it drops the blocked, and before any session begins.
  * 7. An import takes all identities but the blocked, because their lists may stand in later lines.
  * 8. The journal refuses a start with a list of follows, which would drop strays (seal-journal.ts).
@@ -31,7 +31,8 @@ import { identityIn, ownerOf, type Identity } from '../protocol/signed/identity.
 import { Signing, type SigningOptions } from '../protocol/signed/signing.js'
 import type { Summaries } from '../protocol/signed/summaries.js'
 import type { Session } from '../protocol/sync/session.js'
-import { Lists, type Bounds, type Reach } from './reach.js'
+import { Lists } from './lists.js'
+import { walk, type Bounds, type Reach } from './reach.js'
 
 export class GraphSigning extends Signing {
   readonly lists: Lists
@@ -42,9 +43,14 @@ export class GraphSigning extends Signing {
   #isWalkDue = false
   #loaded: Reach | null = null
 
-  constructor(replica: Replica, options: SigningOptions, bounds: Bounds) {
+  constructor(replica: Replica, options: SigningOptions, private readonly bounds: Bounds) {
     super(replica, options)
-    this.lists = new Lists(replica, options.identity, bounds)
+    this.lists = new Lists(replica, options.identity)
+  }
+
+  /** Finds the reach by the stored lists. It changes nothing. */
+  walk(): Work<Reach> {
+    return walk(this.lists, { ...this.bounds, followsMax: this.replica.limits.followsMax })
   }
 
   /** Whether a list has changed since the last applied walk. Peers are then `unclaimed`. */
@@ -73,25 +79,28 @@ export class GraphSigning extends Signing {
   }
 
   override *loadFollows(): Work {
-    this.#loaded = yield* this.lists.walk()
+    this.#loaded = yield* this.walk()
     this.#setFollows(this.#loaded)
   }
 
   /** Returns the reach at the start. Call it once, after the load. */
   takeLoaded(): Reach {
-    const reach = this.#loaded ?? atOnce(this.lists.walk())
+    const reach = this.#loaded ?? atOnce(this.walk())
     this.#loaded = null
     return reach
   }
 
-  /** Follows the identities in reach and no others, and drops the blocked ones. */
-  apply(reach: Reach): void {
+  /**
+   * Follows the identities in reach and no others, and drops the blocked ones. Returns the stored
+   * identities that have entered or left the reach.
+   */
+  apply(reach: Reach): Identity[] {
     const changed = this.#setFollows(reach)
     const stored = changed.filter((identity) => this.hasCells(identity))
     this.forgetAtSessions(changed)
     for (const identity of changed) this.refollow(identity)
     for (const [identity, distance] of reach.distances) if (distance < 0 && this.hasCells(identity)) this.dropAll(identity)
-    this.#report(stored)
+    return stored
   }
 
   /** Drops an identity that has just been blocked, without waiting for a walk. */
@@ -111,6 +120,18 @@ export class GraphSigning extends Signing {
     return this.shares.livesOf(identity).some(({ series }) => series.size > 0)
   }
 
+  /** The shared names in which these identities have cells. */
+  sharedNamesOf(identities: readonly Identity[]): Name[] {
+    const names = new Map<number, Name>()
+    for (const author of identities.flatMap((identity) => this.shares.livesOf(identity))) {
+      author.series.after(0, ({ name }) => {
+        if (ownerOf(name.text) === null) names.set(name.id, name)
+        return true
+      })
+    }
+    return [...names.values()]
+  }
+
   protected override dropAll(identity: Identity): void {
     if (this.canDrop(identity)) super.dropAll(identity)
   }
@@ -126,12 +147,10 @@ export class GraphSigning extends Signing {
   private forgetAtSessions(changed: readonly Identity[]): void {
     const { sessions, log } = this.replica
     const all = new Set(changed)
-    const hasReturned = changed.some((identity) => this.wants(identity) && this.hasCells(identity))
-    for (const { peer, repeats } of all.size === 0 ? [] : sessions) {
+    for (const { peer } of all.size === 0 ? [] : sessions) {
       if (peer === null) continue
       peer.refollow((id) => all.has(identityIn(id)) && log.author(id) === undefined)
-      for (const author of peer.unclaimed) if (all.has(identityIn(author.id))) peer.unclaimed.delete(author)
-      if (hasReturned) repeats.allowResend()
+      for (const author of peer.unclaimed) if (all.has(identityIn(author.id))) peer.closeClaim(author)
     }
   }
 
@@ -142,18 +161,6 @@ export class GraphSigning extends Signing {
     const changed = [...new Set([...follows.exceptions, ...distances.keys()])].filter((one) => follows.has(one) !== isNear(one))
     for (const identity of changed) follows.set(identity, isNear(identity))
     return changed
-  }
-
-  /** Tells the listeners of `by` that these identities show again, or no longer. */
-  #report(identities: readonly Identity[]): void {
-    const names = new Map<number, Name>()
-    for (const author of identities.flatMap((identity) => this.shares.livesOf(identity))) {
-      author.series.after(0, ({ name }) => {
-        if (ownerOf(name.text) === null) names.set(name.id, name)
-        return true
-      })
-    }
-    for (const name of names.values()) if (name.isHeld) this.replica.listener.expire(name)
   }
 }
 

@@ -1,118 +1,114 @@
 /**
- * Reads the stored lists of a follow graph, and finds the identities in reach.
+ * Walks the lists of a follow graph (lists.ts), and finds the identities in reach.
  *
- * Stored data depends on these two names, so they must not change:
- *
- *     IDENTITY/friends    a set: the identities that IDENTITY follows
- *     IDENTITY/blocks     a set: those that it blocks
- *
- * An identity's *list* is its friends without its blocks. Elements that are no identities mean nothing.
- * They are two sets because in one register, an unfollow on another device would undo a block.
+ * The result depends only on the lists of those identities, so all devices of a person agree. If
+ * more are within `hops` than the limits allow, fair-choice.ts chooses among them.
  */
 import type { Work } from '../base/slices.js'
-import type { SetKind } from '../protocol/kinds/set.js'
-import type { Name } from '../protocol/log/names.js'
-import type { Replica } from '../protocol/replica/replica.js'
-import { isIdentity, ownerOf, type Identity } from '../protocol/signed/identity.js'
-
-export const friendsName = (owner: Identity): string => `${owner}/friends`
-export const blocksName = (owner: Identity): string => `${owner}/blocks`
+import type { Identity } from '../protocol/signed/identity.js'
+import { chooseFairly } from './fair-choice.js'
+import type { Edit, Lists } from './lists.js'
 
 /** The hops to each identity in reach: 0 for the own one, and -1 for those that it blocks. */
 export type Distances = ReadonlyMap<Identity, number>
 
 export type Bounds = { readonly hops: number; readonly reachMax: number }
 
-/** The result of a walk. `cutBy` is the limit that left an identity out. */
-export type Reach = { readonly distances: Distances; readonly cutBy: 'reachMax' | 'followsMax' | null }
+/** A limit has left identities out. `leftOut` counts them by the owner of each list that has some. */
+export type Cut = { readonly limit: 'reachMax' | 'followsMax'; readonly leftOut: ReadonlyMap<Identity, number> }
 
-type List = { readonly friends: readonly Identity[]; readonly blocks: readonly Identity[] }
+/** What a search has found. `routes` counts, for each identity, the lists of the hop before that have it. */
+type Found = { distances: Map<Identity, number>; routes: Map<Identity, number>; leftOut: Map<Identity, number> }
 
-/** The cost of reading an element, and of visiting one, in the steps of base/slices.ts. */
-const [readSteps, visitSteps] = [2, 0.2]
+/** The cost of visiting an element, in the steps of base/slices.ts. */
+const visitSteps = 0.2
 
-export class Lists {
-  /** The lists that a walk has read, and that have not changed since. */
-  readonly #read = new Map<Identity, List>()
+/** The result of a walk. */
+export class Reach {
+  readonly distances: Distances
+  readonly #routes: Map<Identity, number>
 
-  constructor(private readonly replica: Replica, private readonly own: Identity, private readonly bounds: Bounds) {}
-
-  /** Whether the own identity blocks another one at this moment. */
-  isBlocked(identity: Identity): boolean {
-    const name = this.#find(blocksName(this.own))
-    return name !== undefined && this.#kind.has(name, identity)
+  constructor({ distances, routes }: Found, private readonly hops: number, readonly cut: Cut | null) {
+    this.distances = distances
+    this.#routes = routes
   }
 
-  /** Call when a set has changed. Returns whether the reach may depend on it. */
-  note(text: string): boolean {
-    const owner = ownerOf(text)
-    return owner !== null && (text === friendsName(owner) || text === blocksName(owner)) && this.#read.delete(owner)
-  }
-
-  /** Frees the lists that this reach does not depend on. */
-  keepFor({ distances }: Reach): void {
-    for (const owner of this.#read.keys()) {
-      const distance = distances.get(owner) ?? -1
-      if (distance < 0 || distance >= this.bounds.hops) this.#read.delete(owner)
-    }
+  /** Whether a change of an identity's list may change this reach. */
+  dependsOn(owner: Identity): boolean {
+    const distance = this.distances.get(owner) ?? -1
+    return distance >= 0 && distance < this.hops
   }
 
   /**
-   * Walks the graph, hop by hop. The result depends only on the lists, so all devices agree.
-   *
-   * The lists of one hop take turns, so that a long one cannot use up `reachMax`.
+   * Takes an edit that changes no distance, and returns true. Otherwise a walk is needed. So it is
+   * after a cut, where the place of each entry in its list decides who is left out.
    */
-  *walk(): Work<Reach> {
-    const { own, bounds: { hops, reachMax }, replica: { limits: { followsMax } } } = this
-    const { blocks } = yield* this.#listOf(own)
-    const distances = new Map(blocks.map((identity) => [identity, -1])).set(own, 0)
-    const left = { followsMax: followsMax - 1, reachMax }
-    let owners = [own]
-    for (let hop = 1; hop <= hops && owners.length > 0; hop++) {
-      let lists: (readonly Identity[])[] = []
-      for (const owner of owners) lists.push((yield* this.#listOf(owner)).friends)
-      owners = []
-      for (let turn = 0; lists.length > 0; turn++) {
-        lists = lists.filter(({ length }) => turn < length)
-        for (const list of lists) {
-          const identity = list[turn] as Identity
-          if (distances.has(identity)) continue
-          if (hop > 1 && left.reachMax === 0) return { distances, cutBy: 'reachMax' }
-          if (left.followsMax === 0) return { distances, cutBy: 'followsMax' }
-          if (hop > 1) left.reachMax -= 1
-          left.followsMax -= 1
-          distances.set(identity, hop)
-          owners.push(identity)
+  absorb({ owner, friend, isAdded }: Edit): boolean {
+    if (!this.dependsOn(owner)) return true
+    const hop = (this.distances.get(owner) as number) + 1
+    const distance = this.distances.get(friend) ?? Infinity
+    if (this.cut !== null || distance > hop) return false
+    if (distance < hop) return true
+    const routes = (this.#routes.get(friend) as number) + (isAdded ? 1 : -1)
+    this.#routes.set(friend, routes)
+    return routes > 0
+  }
+}
+
+export function* walk(lists: Lists, { hops, reachMax, followsMax }: Bounds & { followsMax: number }): Work<Reach> {
+  // Once the own list is read, `Lists` reports each change of the own blocks.
+  const friends = yield* lists.of(lists.own)
+  const blocked = lists.blocked()
+  const limit = friends.length + reachMax < followsMax ? 'reachMax' : 'followsMax'
+  const sizeMax = Math.min(friends.length + reachMax, followsMax - 1)
+  const all = yield* search(lists, blocked, hops, sizeMax, null)
+  if (all !== null) return new Reach(all, hops, null)
+  const chosen = yield* chooseFairly(lists, new Set(blocked), hops, sizeMax)
+  const found = (yield* search(lists, blocked, hops, sizeMax, chosen)) as Found
+  // A list may have become shorter during a pause of this walk.
+  return new Reach(found, hops, found.leftOut.size === 0 ? null : { limit, leftOut: found.leftOut })
+}
+
+/**
+ * Searches hop by hop, among the `chosen` identities if there are any. Returns null if it finds
+ * more than `sizeMax`. The lists of a hop are read round-robin, which gives `distances` its order.
+ */
+function* search(
+  lists: Lists,
+  blocked: readonly Identity[],
+  hops: number,
+  sizeMax: number,
+  chosen: ReadonlySet<Identity> | null
+): Work<Found | null> {
+  const distances = new Map(blocked.map((identity) => [identity, -1])).set(lists.own, 0)
+  const [routes, leftOut] = [new Map<Identity, number>(), new Map<Identity, number>()]
+  let owners = [lists.own]
+  for (let hop = 1; hop <= hops && owners.length > 0; hop++) {
+    let unread: { owner: Identity; list: readonly Identity[] }[] = []
+    for (const owner of owners) unread.push({ owner, list: yield* lists.of(owner) })
+    owners = []
+    for (let index = 0; unread.length > 0; index++) {
+      unread = unread.filter(({ list }) => index < list.length)
+      for (const { owner, list } of unread) {
+        const identity = list[index] as Identity
+        const distance = distances.get(identity)
+        if (distance === hop) increase(routes, identity)
+        if (distance !== undefined) continue
+        if (chosen?.has(identity) === false) {
+          increase(leftOut, owner)
+          continue
         }
-        yield visitSteps * (1 + lists.length)
+        if (routes.size === sizeMax) return null
+        distances.set(identity, hop)
+        routes.set(identity, 1)
+        owners.push(identity)
       }
+      yield visitSteps * (1 + unread.length)
     }
-    return { distances, cutBy: null }
   }
+  return { distances, routes, leftOut }
+}
 
-  /** The friends are sorted, and begin after the own identity. So no identity comes first for everybody. */
-  *#listOf(owner: Identity): Work<List> {
-    const known = this.#read.get(owner)
-    if (known !== undefined) return known
-    const blocks = new Set(this.#identitiesIn(blocksName(owner)))
-    const all = this.#identitiesIn(friendsName(owner)).filter((identity) => !blocks.has(identity))
-    const friends = [...all.filter((identity) => identity > this.own), ...all.filter((identity) => identity < this.own)]
-    const list = { friends, blocks: owner === this.own ? [...blocks] : [] }
-    this.#read.set(owner, list)
-    yield readSteps * (1 + all.length + blocks.size)
-    return list
-  }
-
-  #identitiesIn(text: string): Identity[] {
-    const name = this.#find(text)
-    return name === undefined ? [] : [...this.#kind.elements(name)].filter(isIdentity).sort()
-  }
-
-  #find(text: string): Name | undefined {
-    return this.replica.nameRules.find('set', text)
-  }
-
-  get #kind(): SetKind {
-    return this.replica.kind('set') as SetKind
-  }
+function increase(counts: Map<Identity, number>, identity: Identity): void {
+  counts.set(identity, (counts.get(identity) ?? 0) + 1)
 }

@@ -1,5 +1,5 @@
 /**
- * Runs a follow graph on one store: walks after each change of a list, writes the own lists, and warns.
+ * Runs a follow graph on one store: walks when a list may change the reach, writes the own lists, and warns.
  *
  * A walk runs in slices, and lists may change meanwhile. Its result is applied all the same, and another
  * walk follows. That is safe, because a walk drops nothing (graph-signing.ts).
@@ -10,17 +10,21 @@ import { slicerIn } from '../base/turns.js'
 import type { Core } from '../host/core/core.js'
 import type { PeerEvents } from '../host/core/events.js'
 import { hiddenIdentitiesOf } from '../host/core/hidden-identities.js'
-import { watchNames } from '../host/core/watch-names.js'
 import { BasicStore } from '../host/store/basic-store.js'
 import type { Elements } from '../host/store/handles/set.js'
+import { clearPart } from '../protocol/kinds/set.js'
+import { unmarked } from '../protocol/log/marker-names.js'
 import type { Identity } from '../protocol/signed/identity.js'
 import type { GraphSigning } from './graph-signing.js'
-import { blocksName, friendsName, type Bounds, type Reach } from './reach.js'
+import { blocksName, friendsName } from './lists.js'
+import type { Bounds, Cut, Reach } from './reach.js'
 
 /** A limit keeps posts of somebody in reach from arriving. */
 export type FollowWarning = {
   /** `'full'` stands for `bytesMax`, `cellsMax` and `authorsMax`. */
   limit: 'reachMax' | 'followsMax' | 'full'
+  /** For `'reachMax'` and `'followsMax'`: the identity from whose list the most people are left out. */
+  list?: Identity
   /** A sentence with the remedies. */
   message: string
 }
@@ -32,6 +36,9 @@ const pauseMsMin = 50
 
 /** After a long walk, the pause is longer: walks take about a tenth of the time at most. */
 const pauseMsPerStep = 0.01
+
+/** The cost of applying a walk, for each identity in reach. */
+const applySteps = 2
 
 /** A store that goes on refusing changes repeats its warning after this time. */
 const warnMs = 3_600_000
@@ -51,11 +58,11 @@ export class Steering {
   /** Whether a change was refused for lack of space in this turn. */
   #hasRefused = false
   /** What the last warnings said, so that none repeats. */
-  #warnedOfCut: Reach['cutBy'] = null
+  #warnedOfCut: { limit: Cut['limit']; list: Identity } | null = null
   #warnedOfSpace = { at: -Infinity, hasStrays: false }
 
   constructor(
-    private readonly core: Core,
+    readonly core: Core,
     private readonly signing: GraphSigning,
     private readonly bounds: Bounds,
     private readonly listener: SteeringListener
@@ -64,9 +71,11 @@ export class Steering {
     this.#found = { reach: signing.takeLoaded(), version: 0 }
     this.#hideStrays()
     signing.watchStrays((identity) => hiddenIdentitiesOf(core).add(identity))
-    watchNames(core, (kind, text) => {
-      if (kind === 'set' && signing.lists.note(text)) this.#noteChange()
-    })
+    // This comes before users' listeners, which may read the reach.
+    core.attach({
+      change: ({ name, part }) => this.#noteWrite(name, name.kind === 'set' ? part : clearPart),
+      expire: (name) => this.#noteWrite(name, clearPart)
+    }, true)
     core.attach({
       notify: (event, ...args) => {
         if (event === 'refused') this.#noteRefusal(...args as PeerEvents['refused'])
@@ -81,7 +90,7 @@ export class Steering {
   /** The reach by the lists as they are now. The store may follow it only a moment later. */
   get reach(): Reach {
     const version = this.#version
-    if (this.#found.version < version) this.#found = { reach: atOnce(this.signing.lists.walk()), version }
+    if (this.#found.version < version) this.#found = { reach: atOnce(this.signing.walk()), version }
     return this.#found.reach
   }
 
@@ -89,6 +98,7 @@ export class Steering {
     const { followsMax } = this.core.limits
     const friends = this.#ownSet(friendsName, identity)
     if (this.signing.lists.isBlocked(identity)) throw misuse(`${identity} is blocked: unblock it first`)
+    if (this.signing.lists.hasPermanently(friendsName, identity)) return false
     if (!friends.has(identity) && friends.size + 1 >= followsMax) {
       const remedy = 'Unfollow somebody, or raise that limit at every host.'
       throw new GossipError('ERR_FULL', `this identity follows followsMax ${followsMax}; nothing was changed. ${remedy}`)
@@ -103,7 +113,8 @@ export class Steering {
   /** Only the add can be refused for lack of space, so it comes first. */
   block(identity: Identity): boolean {
     const friends = this.#ownSet(friendsName, identity)
-    const isNew = this.#ownSet(blocksName, identity).add(identity)
+    const isStored = this.signing.lists.hasPermanently(blocksName, identity)
+    const isNew = !isStored && this.#ownSet(blocksName, identity).add(identity)
     friends.delete(identity)
     this.signing.block(identity)
     return this.#finishWrite(isNew)
@@ -150,6 +161,16 @@ export class Steering {
     return hasChanged
   }
 
+  /** Call after a name has changed at a part. `clearPart` means that any element may have changed. */
+  #noteWrite({ kind, text }: { kind: string; text: string }, part: string): void {
+    if (unmarked(kind) !== 'set') return
+    const edit = this.signing.lists.note(text, part)
+    if (edit === null) return
+    const { reach, version } = this.#found
+    const isAbsorbed = edit !== 'many' && version === this.#version && reach.absorb(edit)
+    if (!isAbsorbed) this.#noteChange()
+  }
+
   #noteChange(): void {
     this.#version += 1
     if (this.#review === null) this.#reviewLater()
@@ -168,7 +189,7 @@ export class Steering {
 
   *#walkAndApply(review: object): Work {
     const version = this.#version
-    const walk = this.signing.lists.walk()
+    const walk = this.signing.walk()
     let steps = 0
     while (review === this.#review && !this.core.isClosed) {
       if (this.#found.version >= version) return this.#apply(steps)
@@ -183,14 +204,22 @@ export class Steering {
 
   #apply(steps: number): void {
     const { reach, version } = this.#found
-    this.#pauseMs = Math.max(pauseMsMin, steps * pauseMsPerStep)
+    this.#pauseMs = Math.max(pauseMsMin, (steps + applySteps * reach.distances.size) * pauseMsPerStep)
     this.#review = null
     if (version < this.#version) this.#reviewLater()
-    this.signing.lists.keepFor(reach)
+    this.signing.lists.keep((owner) => reach.dependsOn(owner))
     this.#hideStrays()
-    this.signing.apply(reach)
+    this.#refreshReaders(this.signing.apply(reach))
     this.#publish()
     this.signing.setWalkDue(version < this.#version)
+  }
+
+  /**
+   * Makes the handles of `by` read again, because these identities show again or no longer. Nothing has
+   * expired: `expire` is how a core tells its readers that a name's value has changed without a write.
+   */
+  #refreshReaders(identities: readonly Identity[]): void {
+    for (const name of this.signing.sharedNamesOf(identities)) if (name.isHeld) this.core.replica.listener.expire(name)
   }
 
   #hideStrays(): void {
@@ -217,17 +246,18 @@ export class Steering {
   }
 
   #warnOfCut(): void {
-    const { cutBy: limit } = this.#found.reach
-    if (limit === this.#warnedOfCut) return
-    this.#warnedOfCut = limit
-    if (limit === null) return
+    const [{ cut }, warned] = [this.#found.reach, this.#warnedOfCut]
+    if (cut === null) this.#warnedOfCut = null
+    if (cut === null || (cut.limit === warned?.limit && cut.leftOut.has(warned.list))) return
+    const { limit, leftOut } = cut
+    const [list, count] = [...leftOut].reduce((most, one) => (one[1] > most[1] ? one : most))
+    this.#warnedOfCut = { limit, list }
     const { hops, reachMax } = this.bounds
     const max = limit === 'reachMax' ? reachMax : this.core.limits.followsMax
     const problem = `more identities are within ${hops} hops than ${limit} ${max} allows, so some are left out`
-    this.listener.warn({
-      limit,
-      message: `${problem}. Raise that limit${limit === 'reachMax' ? '' : ' at every host'}, or lower hops.`
-    })
+    const others = leftOut.size === 1 ? '' : `, and some from other lists (${leftOut.size - 1})`
+    const remedy = `Raise that limit${limit === 'reachMax' ? '' : ' at every host'}, or lower hops.`
+    this.listener.warn({ limit, list, message: `${problem}: ${count} from the list of ${list}${others}. ${remedy}` })
   }
 
   #warnOfSpace(): void {

@@ -123,6 +123,33 @@ test('steers a room that nobody opens, also after a review and a restart', async
   await Promise.all([...stores, pub].map((one) => one.close()))
 })
 
+test("acts on the open room when a room's options make a new graph at a review", async (t) => {
+  const graphs: FollowGraph[] = []
+  const sizes: number[] = []
+  const options = async () => {
+    const graph = followGraph()
+    graphs.push(graph)
+    if (graphs.length === 2) graph.subscribe(() => sizes.push(graph.value.size))
+    return { signed: await signed({ keys: ann.keys, follow: graph }), net }
+  }
+  const rooms = await createRooms({ host: 'laptop', journal: scratchFolder(), options })
+  await rooms.open('feed')
+  rooms.review()
+  await until('the second graph', () => sizes.splice(0).includes(1))
+  const [first, second] = graphs as [FollowGraph, FollowGraph]
+  await second.ready
+  const stop = second.subscribe(() => sizes.push(-second.value.size))
+  second.follow(bob.id)
+  stop()
+  first.follow(carl.id)
+  t.deepEqual([sizes, second.value, second.strays(), second.prune()], [[2, -2, 3], first.value, new Map(), []])
+  await rooms.close()
+  t.deepEqual([second.value.size, thrown(() => second.unfollow(bob.id))], [3, 'ERR_CLOSED'])
+  const store = await storeOf(ann, second)
+  t.deepEqual([first.value.size, second.value.size], [3, 1], 'until it has a store of its own')
+  await store.close()
+})
+
 test('keeps a room with a stray pending on a stream with whole, names the remedy, and finishes after it', async (t) => {
   for (const remedy of ['follow', 'prune'] as const) {
     const graph = followGraph()

@@ -7,8 +7,9 @@
  * - each graph ends as a plain search of the lists says, and each feed with the posts in reach,
  * - strays are neither fetched nor sent, and blocked identities are not stored.
  */
-import { identityIn, type Identity } from '../../../lib/protocol/signed/identity.js'
+import { identityIn } from '../../../lib/protocol/signed/identity.js'
 import { ann, carl, eve, Hand, person, record, type Person } from '../hosts.js'
+import { search } from './reach-history.js'
 import { madeUp, World, type Device, type DeviceOptions } from './world.js'
 
 const people = ['ann', 'bob', 'cat', 'dan'].map(person)
@@ -172,18 +173,6 @@ class History {
 
 function follows({ options: { follow }, graph, person: own }: Device, one: Person): boolean {
   return follow === undefined ? (graph.value.get(one.id) ?? -1) >= 0 : follow === 'all' || one === own || follow.includes(one)
-}
-
-/** The distances by a plain search of all lists. */
-function search({ store }: Device, own: Identity, hops: number): Map<string, number> {
-  const distances = new Map<string, number>([[own, 0]])
-  for (const blocked of store.set(`${own}/blocks`).value) distances.set(blocked, -1)
-  for (const [owner, distance] of distances) {
-    for (const friend of distance >= 0 && distance < hops ? store.set(`${owner}/friends`).value : []) {
-      if (!distances.has(friend) && !store.set(`${owner}/blocks`).has(friend)) distances.set(friend, distance + 1)
-    }
-  }
-  return distances
 }
 
 /**

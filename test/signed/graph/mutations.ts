@@ -2,19 +2,33 @@
  * Plants bugs in the follow graph, against the invariants of lib/signed/graph-signing.ts.
  */
 import { FollowExchange } from '../../../lib/protocol/signed/follows.js'
+import { Refetches } from '../../../lib/protocol/signed/refetches.js'
+import { SignedSession } from '../../../lib/protocol/signed/signed-session.js'
+import { Backlog } from '../../../lib/protocol/sync/backlog.js'
 import { GraphExchange, GraphSigning } from '../../../lib/signed/graph-signing.js'
+import { Reach } from '../../../lib/signed/reach.js'
 import type { Mutation } from '../../sim/mutations.js'
 import { replacerOf } from '../../sim/plant.js'
 import { method } from '../../sim/spot.js'
 import { postsAfterLateClaim } from './history.js'
+import { reachHistory } from './reach-history.js'
+import { doubtAfter, downloadAfter, toggleHistory } from './traffic.js'
 
 const replace = replacerOf({
   'whether an identity may be dropped': method(GraphSigning, (it) => it['canDrop']),
   'how a load finds its follows': method(GraphSigning, (it) => it.loadFollows),
   'what sessions forget when the reach changes': method(GraphSigning, (it) => it['forgetAtSessions']),
   'whether a session carries an author': method(GraphExchange, (it) => it.has),
-  'what a session does when the reach changes': method(GraphExchange, (it) => it.note)
+  'what a session does when the reach changes': method(GraphExchange, (it) => it.note),
+  'whether a change is sent on request': method(Backlog, (it) => it['canResend']),
+  'which repeats a follow excuses': method(Refetches, (it) => it.excuse),
+  "what a session expects after the peer's follow": method(FollowExchange, (it) => it['expectStrays']),
+  'what becomes of refusals after an unfollow': method(SignedSession, (it) => it['reviewRefusals']),
+  'whether an edit of a list needs no walk': method(Reach, (it) => it.absorb)
 })
+
+const failsSome = (history: (seed: number) => string[]) => (): boolean =>
+  Array.from({ length: 20 }, (_, i) => i + 1).some((seed) => history(seed).length > 0)
 
 export const graphMutations: Mutation[] = [
   {
@@ -48,5 +62,33 @@ export const graphMutations: Mutation[] = [
   {
     name: 'a stray that returns is not sent',
     patches: [replace('what a session does when the reach changes', () => FollowExchange.prototype.note)]
+  },
+  {
+    name: 'a download goes on after a block',
+    story: () => downloadAfter('block', 'connected').sent > 4,
+    patches: [replace('whether a change is sent on request', () => () => true)]
+  },
+  {
+    name: 'the answers to follows count as repeats',
+    story: failsSome(toggleHistory),
+    patches: [replace('which repeats a follow excuses', () => () => {})]
+  },
+  {
+    name: 'a stray that returns at the peer counts as repeats',
+    story: failsSome(toggleHistory),
+    patches: [replace("what a session expects after the peer's follow", () => () => {})]
+  },
+  {
+    name: 'the refused changes of a pruned identity stay a doubt',
+    story: () => doubtAfter('prune', false).ms >= 1_000,
+    patches: [replace('what becomes of refusals after an unfollow', () => () => {})]
+  },
+  {
+    name: 'no unfollow of an identity in reach causes a walk',
+    story: failsSome(reachHistory),
+    patches: [replace('whether an edit of a list needs no walk', (real) =>
+      function(this: Reach, edit) {
+        return real.call(this, edit) || !edit.isAdded
+      })]
   }
 ]

@@ -1,0 +1,64 @@
+/**
+ * Runs follow graphs beside those of 0.8.0.
+ */
+import test from 'tape'
+import * as main from '../../index.js'
+import * as signing from '../../lib/signed/index.js'
+import { Chance } from '../../lib/sim/chance.js'
+import { madeUp } from '../signed/graph/world.js'
+import { link, net, person, type Person } from '../signed/hosts.js'
+import { faultsIn, seedsOf, toldOf } from '../sim/seeds.js'
+import { Clock } from '../support/clock.js'
+import { lack } from '../support/lack.js'
+import { openRelease } from '../support/released.js'
+
+const { project, why } = openRelease('0.8.0')
+const options = { skip: why !== null && lack(why) }
+const people = Array.from({ length: 6 }, (_, i) => person(`p${i}`))
+
+async function deviceOf(isOld: boolean, clock: Clock, { id, keys }: Person, bounds: signing.FollowGraphOptions | 'all') {
+  if (project === null) throw new Error(why)
+  const { createStore } = isOld ? await project.load<typeof main>('.') : main
+  const { followGraph, signed } = isOld ? await project.load<typeof signing>('./signed') : signing
+  const graph = followGraph({ ...bounds === 'all' ? {} : bounds, onWarning: () => {} })
+  const me = await signed({ keys, follow: bounds === 'all' ? bounds : graph })
+  return { id, graph, store: createStore({ signed: me, net, time: clock, now: clock.date }) }
+}
+
+/** Each person has an old and a new device at one pub. Returns what differs between them in the end. */
+async function history(seed: number): Promise<string[]> {
+  const [clock, chance] = [new Clock(), new Chance(seed)]
+  // With more than two hops, 0.8.0 chooses other identities at reachMax.
+  const bounds = seed % 4 < 2 ? { hops: 3 } : { hops: 2, reachMax: 3 }
+  const pub = await deviceOf(seed % 2 === 0, clock, person('pub'), 'all')
+  const pairs = await Promise.all(
+    people.map((one) => Promise.all([deviceOf(true, clock, one, bounds), deviceOf(false, clock, one, bounds)]))
+  )
+  const everybody = [...people.map(({ id }) => id), ...[1, 2, 3].map(madeUp)]
+  for (const { store } of pairs.flat()) link(store, pub.store)
+  for (let step = 0; step < 60; step++) {
+    const { id, graph, store } = chance.pick(pairs.flat())
+    const other = chance.pick(everybody.filter((one) => one !== id))
+    const call = chance.pick(['follow', 'follow', 'follow', 'follow', 'unfollow', 'block'] as const)
+    graph[graph.value.get(other) === -1 ? 'unblock' : call](other)
+    store.register(`${id}/post/${step}`).write(step)
+    clock.run(chance.pick([0, 20, 200]))
+  }
+  clock.run(2_000)
+  const viewOf = ({ graph, store }: typeof pub): string => {
+    const near = [...graph.value].filter(([, hops]) => hops >= 0)
+    return JSON.stringify([
+      [...graph.value].map(String).sort(),
+      near.flatMap(([id]) => store.names(`${id}/post/`).map(({ name }) => name)).sort()
+    ])
+  }
+  const faults = pairs.flatMap(([old, today], i) => (viewOf(old) === viewOf(today) ? [] : [`the devices of person ${i} differ`]))
+  return pub.store.peers().length === 2 * people.length ? faults : [...faults, 'a session has ended']
+}
+
+test('has the same reach and posts as a device of 0.8.0, at a pub of either version', options, async (t) => {
+  const seeds = seedsOf(20, 4)
+  const faults = new Map<number, string[]>()
+  for (const seed of seeds) faults.set(seed, await history(seed))
+  t.deepEqual(faultsIn(seeds, (seed) => faults.get(seed) ?? []), [], toldOf(seeds))
+})
