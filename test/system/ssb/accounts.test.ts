@@ -8,9 +8,12 @@ import { buildSync } from 'esbuild'
 import test, { type Test } from 'tape'
 import { createStore, link, type Store } from '../../../index.js'
 import { replicate } from '../../../lib/adapters/stream/index.js'
+import { realTime } from '../../../lib/base/time.js'
 import { deleteAll } from '../../../lib/node/browser/index.js'
 import { records, type Records } from '../../../lib/records/index.js'
 import { createKeys, followGraph, signed, type FollowGraph } from '../../../lib/signed/index.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { Shelf } from '../../../lib/sim/journal.js'
 import { entries, pageOf, root } from '../../docs/pages.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, host, inPage, pageOf as tabOf, served, skip as skipChromium } from '../../support/chromium.js'
@@ -159,10 +162,13 @@ test('keeps the keys and names the pub when an account is deleted at a pub where
   const club = createStore({ signed: await signed({ keys: await createKeys(), follow: members }), net })
   t.teardown(() => club.close())
   const home = await openPub(t)
-  const eve = await openDevice(t, home)
+  const keys = await createKeys()
+  const journal = new Shelf(new Chance(1)).open(realTime)
+  const eve = { id: keys.id, store: createStore({ signed: await signed({ keys, follow: [] }), net, journal }) }
+  t.teardown(() => eve.store.close())
   members.follow(eve.id)
-  link(eve.store, club)
-  eve.posts.insert({ text: 'My address' })
+  for (const pub of [home, club]) link(eve.store, pub)
+  records(eve.store, 'post/').insert({ text: 'My address' })
   const counts = (): number[] => [home, club].map((pub) => pub.names(`${eve.id}/post/`).length)
   const isStray = (): boolean => eve.store.peers().some(({ obstacle }) => obstacle === 'unfollowed')
   await until('both pubs have the post', () => counts().join() === '1,1')
