@@ -163,8 +163,8 @@ test('does not let a deleted photo come back from a device, a crash or a backup'
   for (const photo of [deleted, rowless]) await upload(ann.login, photo)
   await upload(bob.login, bobs)
   const [backup, path = ''] = [`${pub.folder}-backup`, photosIn(pub.folder).find((one) => one.endsWith(deleted.id))]
-  // The journal's lock names this process, which lives on after the pub.
-  cpSync(pub.folder, backup, { recursive: true, filter: (one) => !/lock[^/\\]*$/i.test(one) })
+  // A backup leaves out the journal's lock.
+  cpSync(pub.folder, backup, { recursive: true, filter: (one) => !one.endsWith('lock') })
   const hasOnlyRowless = (): boolean => photosIn(pub.folder).map((one) => one.slice(-32)).join() === rowless.id
 
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>()
