@@ -128,21 +128,19 @@ test('stores 256 own changes ahead, and none of 257', (t) => {
   t.end()
 })
 
-test('keeps a name that is written again while the removals of many expired names wait', (t) => {
+test('stores no write ahead while the removal of its expired name still waits', (t) => {
   const entries: Entry[] = []
-  const { store, flush, finishBatch, clock } = start(entries)
+  const { store, flush, clock } = start(entries)
   const last = `brief/${sliceSteps + 9}`
   for (let i = 0; i < sliceSteps + 10; i += 1) store.counter(`brief/${i}`).increment(1, { expire: clock.date() + 60_000 + i })
   flush()
   store.counter('running').increment()
   clock.run(3_600_000)
   store.counter(last).increment(5)
-  for (let i = 0; i < 3; i += 1) {
-    finishBatch()
-    const isStored = replicaOf(store).writer?.hasUnstoredWrites === false
-    if (isStored) t.equal(start([...entries]).store.counter(last).value, 5)
-  }
-  t.equal(replicaOf(store).writer?.hasUnstoredWrites, false)
+  flush()
+  const history = entries.filter(([key]) => key.startsWith(`c["counter","${last}"`)).map(([, value]) => value && 'written')
+  t.deepEqual(history, ['written', null, 'written'], 'a crash at any entry keeps the new cell once it is stored')
+  t.equal(start(entries).store.counter(last).value, 5)
   t.end()
 })
 
