@@ -13,7 +13,7 @@
  */
 import { isObject } from '../../base/json.js'
 import { isWellFormed } from '../../base/utf8.js'
-import { pack, withoutRequest } from './ascii.js'
+import { asAscii, isPacked, pack, withoutRequest } from './ascii.js'
 import type { Frame } from './message.js'
 import { Sized } from './size.js'
 
@@ -21,15 +21,17 @@ const levelsMax = 100
 const byteOrderMark = 0xfeff
 
 /**
- * Whether the peer's hello has come through another package's codec. If this package's codec has
- * decoded it, or no codec at all, the session need not look for fragile values.
+ * Chooses from the form of the peer's hello how a session protects its frames. Returns null if this
+ * package's codec has decoded the hello, or no codec at all, because then no frame is changed.
  */
-export function isFromOtherCodec(hello: unknown): boolean {
-  return Sized.of(hello) === undefined && withoutRequest(hello) === hello
+export function protectionFor(hello: object): ((frame: Frame) => Frame) | null {
+  if (isPacked(hello)) return asAscii
+  const isFromOtherCodec = Sized.of(hello) === undefined && withoutRequest(hello) === hello
+  return isFromOtherCodec ? forAnyCodec : null
 }
 
 /** Returns the frame itself unless it has a fragile value, and else packs it. */
-export function forAnyCodec(frame: Frame): Frame {
+function forAnyCodec(frame: Frame): Frame {
   if (!isFragile(frame, levelsMax)) return frame
   // Hosts before 0.4.0 cannot unpack, and would ignore the frame. They read `b` as a bye instead.
   const packed = { ...pack(frame), b: 'codec' }

@@ -100,7 +100,7 @@ type Bytes = pull.Duplex<Uint8Array, Uint8Array>
 function encoded(codec: string, stream: Duplex<unknown, unknown>): Bytes {
   const json = ({ doubleline, 'pull-json-doubleline': published } as Record<string, typeof doubleline | undefined>)[codec]
   if (json !== undefined)
-    return { source: json.stringify()(stream.source), sink: (read) => stream.sink(json.parse()(read as never)) } as Bytes
+    return { source: json.stringify()(stream.source), sink: (read) => stream.sink(json.parse()(read)) }
   const bytes = {} as Bytes
   const early: Parameters<Bytes['source']>[] = []
   let incoming: Bytes['source'] = (...read) => void early.push(read)
