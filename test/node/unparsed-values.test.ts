@@ -22,12 +22,12 @@ async function lineOf(t: Test, options: Partial<NodeOptions> = {}): Promise<[wri
 }
 
 /** Writes values of three kinds in one turn, and waits until the reader holds them. */
-async function writeAll({ store }: GossipNode, reader: GossipNode): Promise<void> {
+async function writeAll({ store }: GossipNode, reader: GossipNode, written = value): Promise<void> {
   const { cells } = reader.store.statistics()
   store.counter(`counter ${cells}`).increment()
-  store.register(`first ${cells}`).write(value)
-  store.register(`second ${cells}`).write(value, { expire: Date.now() + 600_000 })
-  store.use(expiringRegister, `third ${cells}`).write(value, { ttlMs: 600_000 })
+  store.register(`first ${cells}`).write(written)
+  store.register(`second ${cells}`).write(written, { expire: Date.now() + 600_000 })
+  store.use(expiringRegister, `third ${cells}`).write(written, { ttlMs: 600_000 })
   await until('the reader holds all', () => reader.store.statistics().cells === cells + 4)
 }
 
@@ -65,7 +65,8 @@ test('gives plain frames to a stream when a link of the node sends the same chan
   const [writer, reader] = await lineOf(t)
   const peer = new FakePeer(writer.store.createStream()).hello().say({ a: {}, u: 0, y: true })
   for (const count of [3, 6]) {
-    await writeAll(writer, reader)
+    // A frame with a lone surrogate would be packed for this peer, which may use a binary codec.
+    await writeAll(writer, reader, { ...value, texts: value.texts.slice(0, 2) })
     await until('the peer has heard all', () => JSON.stringify(peer.heard).split(mark).length > count)
   }
   checkPlain(t, peer.heard)
