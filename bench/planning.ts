@@ -133,6 +133,7 @@ const lines: readonly Line[] = [
   ofSocial('CPU of a start with 30,000 signed items of 300 people, until the newest 20 posts', 'ms', 'a start'),
   ofSocial('CPU of the first thread after that start', 'ms', 'the first thread'),
   ofSocial('CPU of a further thread', 'ms', 'a further thread'),
+  ofSocial('CPU of the first hashtag', 'ms', 'the first hashtag'),
   ofSocial('Heap of that process', 'MB', 'heap'),
   ofSocial('CPU of that start with 300,000 items', 'ms', 'a start', '300,000'),
   ofSocial('Heap with 300,000 items', 'MB', 'heap', '300,000'),
