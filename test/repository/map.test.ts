@@ -14,14 +14,9 @@ function foldersIn(folder: string): string[] {
   )
 }
 
-test('names only files that exist, by their full path or under their folder', (t) => {
-  const paragraphs = map.replace(/^```.*?^```$/gms, '').split(/\n(?! )/)
-  const paths = paragraphs.flatMap((text) => {
-    const [, folder] = /^- \*\*`([^`]+)`\*\*/.exec(text) ?? []
-    return [...text.matchAll(/`([^`]+)`/g)].flatMap(([, span = '']) => {
-      return /^(lib|program|test)\//.test(span) ? [span] : /\.tsx?$/.test(span) ? [`${folder}/${span}`] : []
-    })
-  })
+test('names only files that exist, by their full path', (t) => {
+  const spans = [...map.replace(/^```.*?^```$/gms, '').matchAll(/`([^`]+)`/g)].map(([, span = '']) => span)
+  const paths = spans.filter((span) => /^(lib|program|test)\/|\.tsx?$/.test(span))
   t.ok(paths.includes('lib/journal/file/lock.ts'), `${paths.length} paths were found`)
   t.deepEqual(paths.filter((path) => !existsSync(root + path)), [])
   t.end()
