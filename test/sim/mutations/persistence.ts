@@ -116,11 +116,11 @@ export const journalMutations: (Mutation & { journal: JournaledOptions })[] = [
   },
   {
     name: 'a batch stores only the last of the own cells ahead',
-    seed: 56,
+    seed: 285,
     journal: { small: true },
     patches: [replace('which cells a journal batch stores ahead', (real) =>
-      function(end) {
-        return real.call(this, end).slice(-1)
+      function(...args) {
+        return real.apply(this, args).slice(-1)
       })]
   },
   {
@@ -128,9 +128,9 @@ export const journalMutations: (Mutation & { journal: JournaledOptions })[] = [
     seed: 4,
     journal: {},
     patches: [replace('which cells a journal batch takes in their order', (real) =>
-      function(arrived) {
-        const isAll = real.call(this, arrived, 1)
-        if (!isAll) arrived.push(...this['collectAhead'](arrived.at(-1)?.arrival ?? 0))
+      function(arrived, end) {
+        const isAll = real.call(this, arrived, end, 1)
+        if (!isAll) arrived.push(...this.collectAhead(arrived.at(-1)?.arrival ?? 0, 0))
         return isAll
       })]
   },
