@@ -556,6 +556,16 @@ async function post(tab: Tab, name: string): Promise<string[]> {
   return store.names().map((one) => one.name)
 }
 
+/** Starts a new page, and leaves it without a write. Returns the error code of its start, if that fails. */
+async function codeOfVisit(t: Test, site: Site, options: Options): Promise<string | undefined> {
+  beginPage(t)
+  const tab = site.open(options)
+  await until('the start had ended', () => tab.value ?? tab.status.value.error)
+  const { error } = tab.status.value
+  await tab.close()
+  return error?.code
+}
+
 for (const how of ['clear', 'delete'] as const) {
   test(`starts empty with new keys after a ${how} of the data of an open page with unsent writes`, async (t) => {
     const [site, keys] = [new Site(t), { person: ann }]
@@ -600,6 +610,82 @@ test('starts with new keys after a waiting tab has used those from before a clea
   beginPage(t)
   t.deepEqual(await post(site.open(keptBy({ person: bob })), 'new'), ['new'])
 })
+
+test('keeps a journal from before a clearing when the keys fit, and another option does not', async (t) => {
+  const site = new Site(t)
+  const before = site.open(keptBy({ person: ann }))
+  await post(before, 'unsent')
+  site.storage.clear()
+  await before.close()
+  t.equal(await codeOfVisit(t, site, async () => ({ kinds, ...await signedAs(ann) })), 'ERR_JOURNAL')
+  t.deepEqual(await post(site.open(keptBy({ person: ann })), 'next'), ['next', 'unsent'])
+})
+
+test('starts empty after a clearing when the app has chosen a new host name', async (t) => {
+  const site = new Site(t)
+  const before = site.open(() => ({ kinds, host: 'old' }))
+  await post(before, 'unsent')
+  site.storage.clear()
+  await before.close()
+  beginPage(t)
+  t.deepEqual(await post(site.open(() => ({ kinds, host: 'new' })), 'new'), ['new'])
+})
+
+test('starts with new keys when the first write came after a clearing', async (t) => {
+  const site = new Site(t)
+  const before = site.open(keptBy({ person: ann }))
+  await before.node()
+  await turn()
+  site.storage.clear()
+  await post(before, 'old keys')
+  await before.close()
+  t.equal(await codeOfVisit(t, site, keptBy({ person: bob })), undefined)
+})
+
+test('refuses other keys when two tabs have taken turns before the first write', async (t) => {
+  const site = new Site(t)
+  const first = site.open(keptBy({ person: ann }))
+  await first.node()
+  await site.open(keptBy({ person: ann })).node()
+  first.use()
+  await post(first, 'unsent')
+  await first.close()
+  t.equal(await codeOfVisit(t, site, keptBy({ person: bob })), 'ERR_JOURNAL')
+})
+
+test('refuses other keys when two tabs have competed at the first visit', async (t) => {
+  const site = new Site(t)
+  let isSigningIn = false
+  site.open(() => new Promise(() => isSigningIn = true))
+  await until('the first tab waited for its options', () => isSigningIn)
+  // Only the answer comes from a visible tab.
+  let reads = 0
+  Object.defineProperty(site.document, 'hidden', { get: () => ++reads !== 2, configurable: true })
+  const second = site.open(keptBy({ person: ann }))
+  await hears(second, 'ERR_LOCKED')
+  Object.defineProperty(site.document, 'hidden', { value: false })
+  second.use()
+  await post(second, 'unsent')
+  await second.close()
+  t.equal(await codeOfVisit(t, site, keptBy({ person: bob })), 'ERR_JOURNAL')
+})
+
+for (const aheadMs of [0, 86_400_000]) {
+  test(`refuses other keys after visits that only read, when the clock was ${aheadMs} ms ahead at a clearing`, async (t) => {
+    const site = new Site(t)
+    const before = site.open(keptBy({ person: ann }))
+    await post(before, 'unsent')
+    const { now } = Date
+    t.teardown(() => void (Date.now = now))
+    Date.now = () => now() + aheadMs
+    site.storage.clear()
+    await until('the journal was stored again', () => site.storage.databases.get(database)?.has('cleared') === true)
+    Date.now = now
+    await before.close()
+    for (let visit = 0; visit < 2; visit += 1) await codeOfVisit(t, site, keptBy({ person: ann }))
+    t.equal(await codeOfVisit(t, site, keptBy({ person: bob })), 'ERR_JOURNAL')
+  })
+}
 
 test('says at once that other code has deleted unsent writes, and leaves the database deleted until a write', async (t) => {
   const site = new Site(t)

@@ -8,7 +8,7 @@ import { canListDatabases, databaseNames, databaseOf, deleteDatabase, storageErr
 import { readRows } from '../storage/index-entries.js'
 import type { RoomJournals } from '../storage/journals.js'
 import { clearData, connectionsTo, FencedDatabase } from '../../journal/tabs/fenced-database.js'
-import { isRefusal, PackedJournal } from '../../journal/tabs/packed-journal.js'
+import { isOfOtherOwner, PackedJournal } from '../../journal/tabs/packed-journal.js'
 import { RoomsLock } from './rooms-lock.js'
 
 export class PageJournals implements RoomJournals {
@@ -45,7 +45,7 @@ export class PageJournals implements RoomJournals {
   }
 
   async discardIfCleared(name: string, error: unknown): Promise<boolean> {
-    if (!isRefusal(error)) return false
+    if (!isOfOtherOwner(error)) return false
     const journal = await this.open(name)
     try {
       return await journal.discardIfCleared()

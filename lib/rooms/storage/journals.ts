@@ -36,8 +36,8 @@ export interface RoomJournals {
    */
   watchClearing?(listener: () => void): void
   /**
-   * Empties a closed journal if it has outlived such a clearing, and `error` is a store's refusal of
-   * it. Resolves with whether it has.
+   * Empties a closed journal if it has outlived such a clearing, and `error` says that it has another
+   * owner. Resolves with whether it has.
    *
    * @internal
    */
