@@ -3,7 +3,8 @@
  */
 import type { SessionError } from './errors.js'
 
-const lostCodes: unknown[] = ['ERR_RESET', 'ERR_CUT', 'ERR_TIMEOUT']
+/** The last two are Node's. Another package's socket passes them on without wrapping them. */
+const lostCodes: unknown[] = ['ERR_RESET', 'ERR_CUT', 'ERR_TIMEOUT', 'ECONNRESET', 'EPIPE']
 
 /** Node's codes for a dial that finds no server: nothing listens, or the name does not resolve. */
 const noServerCodes: unknown[] = ['ECONNREFUSED', 'ENOENT', 'ENOTFOUND', 'EAI_AGAIN']

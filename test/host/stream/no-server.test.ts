@@ -56,6 +56,10 @@ test('does not warn when the caller listens, or a visitor only drops its connect
     fail(storeAt(clock, 'a').createStream({ onEnd() {} }), 'ECONNREFUSED')
     fail(storeAt(clock, 'b').on('error', () => {}).createStream(), 'ECONNREFUSED')
     fail(storeAt(clock, 'c').createStream(), 'ECONNRESET')
+    // Other packages, such as stream-to-pull-stream, pass Node's error on as it is.
+    for (const code of ['ECONNRESET', 'EPIPE']) {
+      storeAt(clock, 'd').createStream().sink(pull.error(Object.assign(new Error(code), { code })))
+    }
     clock.run(100)
   })
   t.deepEqual(warnings, [])
