@@ -41,9 +41,9 @@ export class Lists {
     return this.#identitiesIn(blocksName(this.own)).sort()
   }
 
-  /** Whether any device has added an identity to one of the own sets, without an expiry. */
-  hasPermanently(nameOf: (owner: Identity) => string, identity: Identity): boolean {
-    const name = this.#find(nameOf(this.own))
+  /** Whether any device has added an identity to the own friends, without an expiry. */
+  followsPermanently(identity: Identity): boolean {
+    const name = this.#find(friendsName(this.own))
     return name !== undefined && this.#kind.standing(name, partOf(identity)).some(({ expire }) => momentOf(expire) === Infinity)
   }
 

@@ -98,7 +98,7 @@ export class Steering {
     const { followsMax } = this.core.limits
     const friends = this.#ownSet(friendsName, identity)
     if (this.signing.lists.isBlocked(identity)) throw misuse(`${identity} is blocked: unblock it first`)
-    if (this.signing.lists.hasPermanently(friendsName, identity)) return false
+    if (this.signing.lists.followsPermanently(identity)) return false
     if (!friends.has(identity) && friends.size + 1 >= followsMax) {
       const remedy = 'Unfollow somebody, or raise that limit at every host.'
       throw new GossipError('ERR_FULL', `this identity follows followsMax ${followsMax}; nothing was changed. ${remedy}`)
@@ -110,11 +110,13 @@ export class Steering {
     return this.#finishWrite(this.#ownSet(friendsName, identity).delete(identity))
   }
 
-  /** Only the add can be refused for lack of space, so it comes first. */
+  /**
+   * Only the add can be refused for lack of space, so it comes first. Each device writes an add of its
+   * own, so that the block wins against a concurrent unblock.
+   */
   block(identity: Identity): boolean {
     const friends = this.#ownSet(friendsName, identity)
-    const isStored = this.signing.lists.hasPermanently(blocksName, identity)
-    const isNew = !isStored && this.#ownSet(blocksName, identity).add(identity)
+    const isNew = this.#ownSet(blocksName, identity).add(identity)
     friends.delete(identity)
     this.signing.block(identity)
     return this.#finishWrite(isNew)

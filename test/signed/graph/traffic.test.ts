@@ -2,6 +2,7 @@
  * Tests what follows, unfollows and blocks write, and what they make sessions send.
  */
 import test from 'tape'
+import { shortDigits } from '../../../lib/protocol/signed/identity.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
@@ -41,13 +42,26 @@ test('sends a stray to no peer that asks for it', (t) => {
   t.end()
 })
 
-test('writes nothing for a repeated follow or block, also on another device', (t) => {
+test('writes nothing for a repeated block, or for a follow that any device has written', (t) => {
   const world = new World()
   const [phone, laptop] = [world.device(ann), world.device(ann)]
-  const repeat = ({ graph }: Device): boolean[] => [graph.follow(bob.id), graph.block(eve.id)]
-  repeat(phone)
+  phone.graph.follow(bob.id)
+  phone.graph.block(eve.id)
   world.meet(phone, laptop)
-  for (const one of [phone, laptop]) t.equal(writesOf(one, () => t.deepEqual(repeat(one), [false, false])), 0)
+  for (const one of [phone, laptop]) t.equal(writesOf(one, () => t.equal(one.graph.follow(bob.id), false)), 0)
+  t.equal(writesOf(phone, () => t.equal(phone.graph.block(eve.id), false)), 0)
+  t.end()
+})
+
+test('keeps a block when one device unblocks, and another blocks again at the same time', (t) => {
+  const world = new World()
+  const [phone, laptop] = [world.device(ann), world.device(ann)]
+  phone.graph.block(eve.id)
+  world.meet(phone, laptop)
+  phone.graph.unblock(eve.id)
+  t.deepEqual([1, 2].map(() => writesOf(laptop, () => t.equal(laptop.graph.block(eve.id), false))), [1, 0])
+  world.meet(phone, laptop)
+  t.deepEqual([phone, laptop].map(({ graph }) => graph.value.get(eve.id)), [-1, -1])
   t.end()
 })
 
@@ -90,6 +104,24 @@ test('ends a session whose peer repeats an identity more often than this host ha
     return hand.bye
   })
   t.deepEqual(byes, [null, null, null, null, 'repeat'])
+  t.end()
+})
+
+test('ends a session whose peer follows an identity again and again, and repeats it each time', (t) => {
+  const world = new World()
+  const [anns, eves] = [world.device(ann, { limits: { repeatsMax: 1 } }), world.device(eve, { follow: [] })]
+  eves.post(5)
+  anns.graph.follow(eve.id)
+  const posts = record(world.clock, eves.store)
+  const hand = new Hand(world.clock, anns.store, carl).send(...posts)
+  const key = eve.id.slice(1, 1 + shortDigits)
+  const byeAfter = (rounds: number): string | null => {
+    for (let i = 0; i < rounds && hand.bye === null; i++) {
+      hand.tell({ follow: [], unfollow: [key], all: true }).tell({ follow: [key], unfollow: [], all: true }).send(...posts)
+    }
+    return hand.bye
+  }
+  t.deepEqual([byeAfter(10), byeAfter(200)], [null, 'repeat'])
   t.end()
 })
 
