@@ -59,7 +59,13 @@ export class WriteChecks {
     this.#warn(doubt, prefix, `was updated, but ${problem}. To remove them, pass { replace: true } to update`)
   }
 
-  #warn(topic: 'key' | 'field' | Doubt, prefix: string, problem: string): void {
+  /** Call it for an update that could not remove hidden fields, because a shown field falls back to them. */
+  keptNeeded(prefix: string, fields: readonly string[]): void {
+    const problem = `${shown(fields.join())} stays stored, because the schema shows it under another name`
+    this.#warn('needed', prefix, `was updated, but ${problem}. To remove it, also pass the new name, with a value or undefined`)
+  }
+
+  #warn(topic: 'key' | 'field' | 'needed' | Doubt, prefix: string, problem: string): void {
     const now = this.port.time.now()
     if (now < (this.#warned.get(topic + prefix) ?? -Infinity) + quietMs) return
     this.#warned.set(topic + prefix, now)

@@ -103,3 +103,11 @@ for (const sort of ['plain', 'signed', 'group'] as const) {
     t.deepEqual([titles(first), titles(second)], ['lasting', 'lasting'])
   })
 }
+
+test('refuses to renew a row until a time that has passed, such as a span that was meant as one', async (t) => {
+  const store = storeAt(new Clock(), 'phone')
+  const list = listOf(store)
+  const id = list.insert({ title: 'Bike' }, { expire: store.now() + minute })
+  refuses(t, () => list.extend(id, store.now() - 1), 'ERR_EXPIRED', 'the time has passed')
+  t.equal(list.extend(id, store.now() + 1), true, 'an earlier time that is still ahead is no mistake')
+})

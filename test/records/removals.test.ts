@@ -103,10 +103,22 @@ test('writes nothing when a copy of a row has undefined where the schema shows t
   t.deepEqual(cellsOf(store), cells)
 })
 
-test('refuses to remove an old name, and says how to, when a shown field falls back to it', async (t) => {
+test('refuses to remove a renamed field by its new name alone, and says how to', async (t) => {
   const { update } = start(t, { deadline: 5 }, Task)
-  for (const field of ['due', 'deadline']) t.throws(() => update({ [field]: undefined }), /both its names/)
+  t.throws(() => update({ due: undefined }), /both its names/)
 })
+
+for (const [sort, due] of Object.entries({ optional: number.optional(), required: number })) {
+  test(`writes the other changes, and warns, when an update removes an old name that a shown ${sort} field needs`, async (t) => {
+    const schema = z.preprocess((row: Fields) => ({ due: row['deadline'], ...row }), z.object({ title: text, due }))
+    const { update } = start(t, { title: 'a', deadline: 5, phone: '1' }, schema)
+    t.throws(() => update({ title: 5, deadline: undefined }), /rejects the row/)
+    t.throws(() => update({ deadline: undefined }, { replace: true }), /ERR_OPTION/)
+    const [stored, warning] = update({ title: 'b', deadline: undefined, phone: undefined })
+    t.deepEqual(stored, { title: 'b', deadline: 5 })
+    t.match(warning, /"deadline" stays stored/)
+  })
+}
 
 test('warns, and names the option, when an emptied array still stores filtered elements', async (t) => {
   const [stored, warning] = start(t, { at: [1, 20] }, z.object({ at: recent })).update({ at: [] })
